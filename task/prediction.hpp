@@ -6,6 +6,7 @@
 #include <optional>
 #include <span>
 #include "base/progress_listener.hpp"
+#include "notes/mention.hpp"
 #include "task/example.hpp"
 #include "task/sequences/token_sequence.hpp"
 
@@ -41,16 +42,6 @@ struct Document {
 };
 using Documents = std::vector<Document>;
 
-/// One mention of a fact. The value is the text at its place, with one space for each run of white
-/// space.
-struct FoundFact {
-  notes::Fact fact;
-  /// Bytes of the document as it was given. Only Request::is_free gives facts without a place.
-  std::optional<notes::TextPlace> place;
-  double confidence = 0.0;     ///< from 0 to 1
-  std::string assertion = {};  ///< as assertion_text (task/facts/assertion.hpp) gives it
-};
-
 struct WindowLabels {
   notes::TextPlace place;  ///< bytes of the document
   std::size_t tokens = 0;  ///< of the window, without the template's; at least 1
@@ -60,7 +51,9 @@ struct WindowLabels {
 /// Each task fills the members that it asks for.
 struct Prediction {
   /// In the order of the document; those without a place come last. No kind is twice at one place.
-  std::vector<FoundFact> facts = {};
+  /// A value is the text at its place, with one space for each run of white space. Only
+  /// Request::is_free gives mentions without a place.
+  std::vector<notes::Mention> mentions = {};
   /// Windows that were asked about; 0 for a blank document, or a prompt that is too long.
   std::size_t windows = 0;
   bool is_cut_short = false;  ///< an answer reached its token limit, so facts may be missing

@@ -38,9 +38,9 @@ std::vector<std::string_view> brat_words(std::string_view text) {
 }
 
 /// Reads "Drug 10 17\taspirin"; the places of a text in several pieces are divided by ';'.
-std::optional<Mention> read_brat_mention(std::string_view rest) {
+std::optional<Mark> read_brat_mention(std::string_view rest) {
   std::string_view places = cut_at(rest, '\t');
-  Mention mention{.kind = std::string{cut_at(places, ' ')}, .quote = std::string{rest}};
+  Mark mention{.kind = std::string{cut_at(places, ' ')}, .quote = std::string{rest}};
   while (!places.empty() && mention.pieces.size() < max_mention_parts) {
     const auto words = brat_words(cut_at(places, ';'));
     if (words.size() != 2) return {};
@@ -74,13 +74,13 @@ class BratFile {
   const char* read_line(std::string_view line);
   bool read_event(std::string_view id, std::string_view rest);
   bool read_attribute(std::string_view rest);
-  void add_attributes_of(const Event& event, Mention& mention) const;
+  void add_attributes_of(const Event& event, Mark& mention) const;
 
   NoteFileReport* report_;
-  std::map<std::string_view, Mention> mentions_;
+  std::map<std::string_view, Mark> mentions_;
   std::map<std::string_view, std::vector<Event>> events_;  // by their trigger
   std::map<std::string_view, Attributes> attributes_;      // by what they belong to
-  Mention* open_ = nullptr;                                // of the line before
+  Mark* open_ = nullptr;                                // of the line before
 };
 
 /// Reads "Tobacco:T1 Status:T2".
@@ -111,7 +111,7 @@ const char* BratFile::read_line(std::string_view line) {
   const bool has_id = (id.size() < line.size() && id.find(' ') == std::string_view::npos) ||
                       (id.size() > 1 && is_upper(id[0]) && is_digit(id[1]) &&
                        std::string_view{"TEAM"}.find(id[0]) != std::string_view::npos);
-  Mention* const before = std::exchange(open_, nullptr);
+  Mark* const before = std::exchange(open_, nullptr);
   if (!has_id || id.empty()) {
     // Some converters copy the line breaks of a mention into the file.
     const bool is_cut = before != nullptr && before->pieces.size() == 1 &&
@@ -150,7 +150,7 @@ Status BratFile::read(std::string_view annotations) {
   return {};
 }
 
-void BratFile::add_attributes_of(const Event& event, Mention& mention) const {
+void BratFile::add_attributes_of(const Event& event, Mark& mention) const {
   const auto add = [&](std::string_view id, bool is_argument) {
     const auto found = attributes_.find(id);
     if (found == attributes_.end()) return;
@@ -179,7 +179,7 @@ Result<Marks> BratFile::marks() {
       continue;
     }
     for (const Event& event : events->second) {
-      Mention of_event = mention;
+      Mark of_event = mention;
       add_attributes_of(event, of_event);
       HIPPOCRYPT_TRY_VOID(all.add(of_event));
       owners.push_back(event.id);

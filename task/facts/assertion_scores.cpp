@@ -16,14 +16,14 @@ std::vector<std::string> scored_assertions(AssertionSet assertions) {
 
 }  // namespace
 
-void AssertionCounts::add(std::span<const notes::Span> there, std::span<const FoundFact> found,
+void AssertionCounts::add(std::span<const notes::Span> there, std::span<const notes::Mention> found,
                           double threshold) {
   // The key holds the bare kind, the end and the beginning.
   std::map<std::tuple<std::string_view, std::size_t, std::size_t>, AssertionSet> predicted;
-  for (const FoundFact& one : found) {
+  for (const notes::Mention& one : found) {
     if (!one.place || one.confidence < threshold) continue;
-    predicted[{bare_kind(one.fact.kind), one.place->end, one.place->begin}] =
-        assertions_of_kind(one.fact.kind);
+    predicted[{bare_kind(one.kind), one.place->end, one.place->begin}] =
+        assertions_of_kind(one.kind);
   }
   marked += there.size();
   for (const notes::Span& span : there) {
@@ -49,7 +49,7 @@ Report assertion_report(const ScoredModel& model) {
   for (std::size_t i = 0; i < model.documents.size(); ++i) {
     const notes::Note& note = *model.documents[i].note;
     by_patient[note.patient_id].add(marked_mentions(note, model.request.task),
-                                    model.predictions[i].facts,
+                                    model.predictions[i].mentions,
                                     model.request.threshold.value_or(0));
   }
   AssertionCounts all;

@@ -12,9 +12,9 @@ namespace {
 
 std::vector<notes::Fact> facts_in(const Prediction& prediction, const Request& request) {
   std::vector<notes::Fact> facts;
-  facts.reserve(prediction.facts.size());
-  for (const FoundFact& one : prediction.facts) {
-    if (one.confidence >= request.threshold.value_or(0)) facts.push_back(one.fact);
+  facts.reserve(prediction.mentions.size());
+  for (const notes::Mention& one : prediction.mentions) {
+    if (one.confidence >= request.threshold.value_or(0)) facts.push_back({one.kind, one.value});
   }
   return facts;
 }
@@ -51,10 +51,10 @@ class AssertingPredictor final : public Predictor {
                                            documents, results, silent, stop));
     }
     for (Prediction& result : results) {
-      for (FoundFact& found : result.facts) {
-        AssertionSet taught = assertions_taught_by(learned_, found.fact.kind);
+      for (notes::Mention& found : result.mentions) {
+        AssertionSet taught = assertions_taught_by(learned_, found.kind);
         if (judge_ && found.place) taught |= assertion_set(judge_->task().assertions);
-        found.assertion = assertion_text(found.fact.kind, taught);
+        found.assertion = assertion_text(found.kind, taught);
       }
     }
     return results;

@@ -24,16 +24,16 @@ std::vector<std::size_t> character_starts(std::string_view text) {
 }
 
 /// `starts` are the character_starts of the row's document.
-Result<FoundFact> fact_in_row(const PredictionTable& table, const PredictionRow& row,
+Result<notes::Mention> fact_in_row(const PredictionTable& table, const PredictionRow& row,
                               const std::vector<std::size_t>& starts) {
   const auto characters = static_cast<double>(starts.size() - 1);
   HIPPOCRYPT_TRY(const auto begin, table.number(row, "begin", characters));
   HIPPOCRYPT_TRY(const auto end, table.number(row, "end", characters));
   HIPPOCRYPT_TRY(const auto confidence, table.number(row, "confidence", 1));
-  FoundFact found{{std::string{table.cell(row, "kind")}, std::string{table.cell(row, "value")}},
+  notes::Mention found{std::string{table.cell(row, "kind")}, std::string{table.cell(row, "value")},
                   std::nullopt,
                   confidence.value_or(1)};
-  if (found.fact.kind.empty() || after_spaces(found.fact.value).empty()) {
+  if (found.kind.empty() || after_spaces(found.value).empty()) {
     return table.error_at(row, "a fact needs the cells kind and value");
   }
   if (!begin && !end) return found;
@@ -43,13 +43,13 @@ Result<FoundFact> fact_in_row(const PredictionTable& table, const PredictionRow&
 }
 
 void add_threshold_counts(const std::vector<notes::Fact>& there,
-                          const std::vector<FoundFact>& found, FactOutcome& outcome) {
+                          const std::vector<notes::Mention>& found, FactOutcome& outcome) {
   using Key = std::pair<std::string, std::string>;
   std::set<Key> known;
   for (const notes::Fact& fact : there) known.emplace(fact.kind, notes::same_value_key(fact.value));
   std::map<Key, double> confidences;
-  for (const FoundFact& one : found) {
-    double& best = confidences[{one.fact.kind, notes::same_value_key(one.fact.value)}];
+  for (const notes::Mention& one : found) {
+    double& best = confidences[{one.kind, notes::same_value_key(one.value)}];
     best = std::max(best, one.confidence);
   }
   for (notes::FactCounts& counts : outcome.by_threshold) counts.there += known.size();
@@ -63,7 +63,7 @@ void add_threshold_counts(const std::vector<notes::Fact>& there,
   }
 }
 
-void add_mention_counts(const KnownNote& note, const std::vector<FoundFact>& found,
+void add_mention_counts(const KnownNote& note, const std::vector<notes::Mention>& found,
                         FactOutcome& outcome) {
   const std::vector<std::size_t> starts = character_starts(note.document);
   const auto in_characters = [&starts](std::vector<notes::Span> spans) {
@@ -78,9 +78,9 @@ void add_mention_counts(const KnownNote& note, const std::vector<FoundFact>& fou
     return spans;
   };
   std::vector<notes::Span> spans;
-  for (const FoundFact& one : found) {
+  for (const notes::Mention& one : found) {
     const notes::TextPlace place = one.place.value_or(notes::TextPlace{});
-    spans.push_back({place.begin, place.end, one.fact.kind});
+    spans.push_back({place.begin, place.end, one.kind});
   }
   const auto there = in_characters(note.reference.spans),
              predicted = in_characters(std::move(spans));
@@ -140,13 +140,13 @@ Result<Predictions> facts_in_table(const PredictionTable& table, const KnownFact
     const std::vector<std::size_t> starts = character_starts(note.document);
     Prediction& answer = answers.emplace_back(Prediction{{}, 1, false});
     for (const PredictionRow* row : rows[note.note]) {
-      HIPPOCRYPT_TRY(FoundFact found, fact_in_row(table, *row, starts));
+      HIPPOCRYPT_TRY(notes::Mention found, fact_in_row(table, *row, starts));
       if (const auto place = found.place) {
         const std::string_view marked =
             note.document.substr(place->begin, place->end - place->begin);
-        if (notes::same_value_key(marked) != notes::same_value_key(found.fact.value)) ++misplaced;
+        if (notes::same_value_key(marked) != notes::same_value_key(found.value)) ++misplaced;
       }
-      answer.facts.push_back(std::move(found));
+      answer.mentions.push_back(std::move(found));
     }
   }
   if (misplaced > 0) {
@@ -168,20 +168,20 @@ FactOutcome score_facts(const KnownFacts& known, const Predictions& answers, dou
     const KnownNote& note = known.notes[i];
     if (answers[i].windows == 0 && !after_spaces(note.document).empty()) ++outcome.unanswered;
     if (answers[i].is_cut_short) ++outcome.cut_short;
-    std::vector<FoundFact> found = answers[i].facts;
-    outcome.outside += std::erase_if(found, [&known](const FoundFact& one) {
-      if (known.scores_any_prefix && known.scored_kinds.contains(asserted_kind(one.fact.kind, 0)))
+    std::vector<notes::Mention> found = answers[i].mentions;
+    outcome.outside += std::erase_if(found, [&known](const notes::Mention& one) {
+      if (known.scores_any_prefix && known.scored_kinds.contains(asserted_kind(one.kind, 0)))
         return false;
-      return !known.scored_kinds.empty() && !known.scored_kinds.contains(one.fact.kind);
+      return !known.scored_kinds.empty() && !known.scored_kinds.contains(one.kind);
     });
     add_threshold_counts(note.reference.facts, found, outcome);
-    std::erase_if(found, [threshold](const FoundFact& one) { return one.confidence < threshold; });
+    std::erase_if(found, [threshold](const notes::Mention& one) { return one.confidence < threshold; });
     if (!outcome.mentions.empty() && (has_spans(note) || note.reference.facts.empty())) {
       add_mention_counts(note, found, outcome);
     }
     std::vector<notes::Fact> facts;
     facts.reserve(found.size());
-    for (FoundFact& one : found) facts.push_back(std::move(one.fact));
+    for (notes::Mention& one : found) facts.push_back({one.kind, one.value});
     for (const auto& [kind, count] :
          notes::compare_facts(note.document, note.reference.facts, facts)) {
       outcome.patients[note.patient][kind] += count;

@@ -64,15 +64,15 @@ std::vector<model::ByteRange> meant_places(const FactQuery& window, std::size_t 
 }
 
 /// Sorts the facts by place, and keeps the most confident of those that are the same.
-void sort_found_facts(std::vector<FoundFact>& facts) {
-  const auto key = [](const FoundFact& found) {
+void sort_found_facts(std::vector<notes::Mention>& facts) {
+  const auto key = [](const notes::Mention& found) {
     const auto place = found.place.value_or(notes::TextPlace{std::string::npos, 0});
-    return std::tuple{place.begin, place.end, found.fact.kind,
-                      notes::same_value_key(found.fact.value)};
+    return std::tuple{place.begin, place.end, found.kind,
+                      notes::same_value_key(found.value)};
   };
-  std::ranges::stable_sort(facts, std::greater{}, &FoundFact::confidence);
+  std::ranges::stable_sort(facts, std::greater{}, &notes::Mention::confidence);
   std::ranges::stable_sort(facts, {}, key);
-  const auto same = [&](const FoundFact& a, const FoundFact& b) { return key(a) == key(b); };
+  const auto same = [&](const notes::Mention& a, const notes::Mention& b) { return key(a) == key(b); };
   facts.erase(std::unique(facts.begin(), facts.end(), same), facts.end());
 }
 
@@ -81,9 +81,9 @@ std::string_view asked_text(const Document& document) {
 }
 
 /// Turns places in a whole prompt into those of its document.
-void place_in_document(const Document& document, std::vector<FoundFact>& facts) {
+void place_in_document(const Document& document, std::vector<notes::Mention>& facts) {
   const auto offset = static_cast<std::size_t>(document.text.data() - asked_text(document).data());
-  for (FoundFact& found : facts) {
+  for (notes::Mention& found : facts) {
     if (found.place && found.place->begin < offset) found.place.reset();
     if (found.place) found.place = {found.place->begin - offset, found.place->end - offset};
   }
@@ -207,10 +207,10 @@ void FactFinder::add_facts(const FactQuery& window, std::span<const FactQuery> t
     const model::Quote& quote = window.quotes[i];
     const std::string& kind = kinds_[quote.kind];
     if (std::ranges::find(request_.task.kinds, kind) == request_.task.kinds.end()) continue;
-    if (quote.places.empty()) answer.facts.push_back({{kind, quote.value}, {}, quote.probability});
+    if (quote.places.empty()) answer.mentions.push_back({kind, quote.value, {}, quote.probability});
     for (const model::ByteRange place : meant_places(window, i, tests)) {
       const std::string value = window.text.substr(place.begin, place.end - place.begin);
-      answer.facts.push_back({{kind, model::with_single_spaces(value)},
+      answer.mentions.push_back({kind, model::with_single_spaces(value),
                               notes::TextPlace{byte_as_given(document, window.begin, place.begin),
                                                byte_as_given(document, window.begin, place.end)},
                               quote.probability});
@@ -249,8 +249,8 @@ Result<Predictions> FactFinder::find(std::span<const Document> documents,
     add_facts(window, tests, asked_text(documents[window.document]), answers[window.document]);
   }
   for (std::size_t i = 0; i < answers.size(); ++i) {
-    sort_found_facts(answers[i].facts);
-    place_in_document(documents[i], answers[i].facts);
+    sort_found_facts(answers[i].mentions);
+    place_in_document(documents[i], answers[i].mentions);
   }
   return answers;
 }

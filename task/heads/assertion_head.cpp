@@ -83,12 +83,12 @@ AssertionSet listed_assertion(const TaskConfig& task, std::size_t index) {
   return assertion_set(std::span{task.assertions}.subspan(index, 1));
 }
 
-void join_equal_mentions(std::vector<FoundFact>& facts) {
+void join_equal_mentions(std::vector<notes::Mention>& facts) {
   std::map<std::tuple<std::size_t, std::size_t, std::string>, std::size_t> positions;
-  for (FoundFact& one : std::exchange(facts, {})) {
+  for (notes::Mention& one : std::exchange(facts, {})) {
     std::size_t at = facts.size();
     if (one.place)
-      at = positions.try_emplace({one.place->begin, one.place->end, one.fact.kind}, at)
+      at = positions.try_emplace({one.place->begin, one.place->end, one.kind}, at)
                .first->second;
     if (at == facts.size()) {
       facts.push_back(std::move(one));
@@ -164,21 +164,21 @@ double assertion_loss(HeadLayout layout, std::span<const std::uint8_t> targets, 
 }
 
 void decide_assertions(const TaskConfig& task, std::string_view document, const WordWindows& cut,
-                       ConstMatrixView logits, std::vector<FoundFact>& facts) {
+                       ConstMatrixView logits, std::vector<notes::Mention>& facts) {
   if (task.assertions.empty()) return;
   const HeadLayout layout = head_layout(task);
   const std::vector<Word> words = cut.visible_words();
   const std::vector<bool> continues = continued_words(document, cut, words);
-  for (FoundFact& one : facts) {
+  for (notes::Mention& one : facts) {
     if (!one.place) continue;
     const auto [begin, end] = touched_words(words, *one.place);
     // A mention that this tokenizer drops is judged by the word beside it.
     const auto zones = zone_words(continues, std::min(begin, words.size() - 1), end - begin);
-    AssertionSet decided = assertions_of_kind(one.fact.kind) & ~assertion_set(task.assertions);
+    AssertionSet decided = assertions_of_kind(one.kind) & ~assertion_set(task.assertions);
     for (std::size_t i = 0; i < layout.assertions; ++i) {
       if (assertion_logit(layout, i, zones, logits) > 0) decided |= listed_assertion(task, i);
     }
-    one.fact.kind = asserted_kind(one.fact.kind, decided);
+    one.kind = asserted_kind(one.kind, decided);
   }
   join_equal_mentions(facts);
 }

@@ -34,6 +34,6 @@ double assertion_loss(HeadLayout layout, std::span<const std::uint8_t> targets, 
 /// Sets those prefixes of the facts' kinds that the task has learned, and keeps the others. Facts
 /// that have become the same are joined.
 void decide_assertions(const TaskConfig& task, std::string_view document, const WordWindows& cut,
-                       ConstMatrixView logits, std::vector<FoundFact>& facts);
+                       ConstMatrixView logits, std::vector<notes::Mention>& facts);
 
 }  // namespace hippocrypt::task

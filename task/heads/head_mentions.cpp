@@ -82,12 +82,12 @@ std::vector<double> odds_between(const KindTags& left, const KindTags& word,
 
 }  // namespace
 
-std::vector<FoundFact> head_mentions(std::string_view document, std::span<const Word> words,
+std::vector<notes::Mention> head_mentions(std::string_view document, std::span<const Word> words,
                                      std::span<const std::string> kinds, ConstMatrixView logits) {
   HIPPOCRYPT_CHECK(logits.rows() == words.size());
   const auto adjacent =
       static_cast<double>(std::exp(-adjacent_mention_cost / confidence_temperature));
-  std::vector<FoundFact> candidates, mentions;
+  std::vector<notes::Mention> candidates, mentions;
   std::vector<TagProbabilities> tags(words.size());
   for (std::size_t kind = 0; kind < kinds.size(); ++kind) {
     for (std::size_t w = 0; w < tags.size(); ++w) tags[w] = decoding_weights(logits.row(w), kind);
@@ -97,25 +97,25 @@ std::vector<FoundFact> head_mentions(std::string_view document, std::span<const 
     }
   }
   // A finding cannot be both present and absent, so the more confident mention stays.
-  std::ranges::stable_sort(candidates, std::greater{}, &FoundFact::confidence);
+  std::ranges::stable_sort(candidates, std::greater{}, &notes::Mention::confidence);
   std::map<std::string_view, std::map<std::size_t, std::size_t>> begins_by_end;
-  const auto place_of = [](const FoundFact& one) { return one.place.value_or(notes::TextPlace{}); };
-  for (const FoundFact& candidate : candidates) {
+  const auto place_of = [](const notes::Mention& one) { return one.place.value_or(notes::TextPlace{}); };
+  for (const notes::Mention& candidate : candidates) {
     const notes::TextPlace place = place_of(candidate);
-    const std::string_view kind = candidate.fact.kind;
+    const std::string_view kind = candidate.kind;
     auto& taken = begins_by_end[kind.substr(notes::size_of_prefixes(kind))];
     const auto next = taken.upper_bound(place.begin);
     if (next != taken.end() && next->second < place.end) continue;
     taken.emplace(place.end, place.begin);
     mentions.push_back(candidate);
   }
-  std::ranges::sort(mentions, {}, [&](const FoundFact& one) {
-    return std::pair{place_of(one).begin, std::string_view{one.fact.kind}};
+  std::ranges::sort(mentions, {}, [&](const notes::Mention& one) {
+    return std::pair{place_of(one).begin, std::string_view{one.kind}};
   });
   return mentions;
 }
 
-std::vector<FoundFact> head_words(std::string_view document, std::span<const Word> words,
+std::vector<notes::Mention> head_words(std::string_view document, std::span<const Word> words,
                                   std::span<const std::string> kinds,
                                   std::span<const std::string> asked, ConstMatrixView logits) {
   std::vector<std::size_t> chosen;
@@ -128,7 +128,7 @@ std::vector<FoundFact> head_words(std::string_view document, std::span<const Wor
     const auto since = text_at(document, {words[w - 1].place.begin, words[w].place.begin});
     return since.find_first_of("\r\n") == since.npos;
   };
-  std::vector<FoundFact> marked;
+  std::vector<notes::Mention> marked;
   for (std::size_t w = 0; w < words.size() && !chosen.empty(); ++w) {
     const auto odds = odds_between(continues_line(w) ? tags_at(w - 1) : KindTags{}, tags_at(w),
                                    continues_line(w + 1) ? tags_at(w + 1) : KindTags{});

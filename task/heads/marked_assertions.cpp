@@ -29,8 +29,8 @@ class MarkedMentionJudge final : public Predictor {
         if (!has_kind(request_.task, span.kind)) continue;
         const notes::TextPlace place{span.begin, span.end};
         // The annotators' own assertions must not reach the prediction.
-        result.facts.push_back(
-            {{asserted_kind(span.kind, 0), std::string{text_at(document.text, place)}}, place, 1});
+        result.mentions.push_back(
+            {asserted_kind(span.kind, 0), std::string{text_at(document.text, place)}, place});
       }
     }
     HIPPOCRYPT_TRY_VOID(judge_assertions(model_, request_, documents, results, progress, stop));
@@ -79,7 +79,7 @@ class MarkedAssertions final : public FactTask {
   void count(const Request& request, const Document& document, const Prediction& prediction,
              std::span<double> counts) const override {
     AssertionCounts compared;
-    compared.add(marked_mentions(*document.note, request.task), prediction.facts, 0);
+    compared.add(marked_mentions(*document.note, request.task), prediction.mentions, 0);
     for (const std::string& name : request.task.assertions) {
       const notes::FactCounts& own = compared.by_assertion[name];
       counts[0] += static_cast<double>(own.strict);

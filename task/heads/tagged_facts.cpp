@@ -35,9 +35,9 @@ class WordTagger final : public Predictor {
         if (!window.is_last()) continue;
         Prediction& result = results[window.document];
         result.windows = window.cut->windows.size();
-        result.facts = tagged_mentions(documents[window.document].text, words);
-        std::erase_if(result.facts, [this](const FoundFact& found) {
-          return std::ranges::count(request_.task.kinds, found.fact.kind) == 0;
+        result.mentions = tagged_mentions(documents[window.document].text, words);
+        std::erase_if(result.mentions, [this](const notes::Mention& found) {
+          return std::ranges::count(request_.task.kinds, found.kind) == 0;
         });
         words.clear();
       }

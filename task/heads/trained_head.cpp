@@ -124,15 +124,15 @@ class HeadPredictor final : public Predictor {
 
   Prediction facts(std::string_view text, const WordWindows& cut, ConstMatrixView logits) const {
     if (request_.by_word) {
-      return {.facts = head_words(text, cut.visible_words(), model_.task().kinds,
+      return {.mentions = head_words(text, cut.visible_words(), model_.task().kinds,
                                   request_.task.kinds, logits),
               .windows = cut.windows.size()};
     }
     auto found = head_mentions(text, cut.visible_words(), model_.task().kinds, logits);
     decide_assertions(model_.task(), text, cut, logits, found);
     std::erase_if(found,
-                  [this](const FoundFact& one) { return !has_kind(request_.task, one.fact.kind); });
-    return {.facts = std::move(found), .windows = cut.windows.size()};
+                  [this](const notes::Mention& one) { return !has_kind(request_.task, one.kind); });
+    return {.mentions = std::move(found), .windows = cut.windows.size()};
   }
 
   /// The head is linear, so the mean of the windows' logits is the logits of the document's row.
@@ -179,10 +179,10 @@ Status judge_assertions(TaskModel& model, const Request& request,
   Documents asked{documents.begin(), documents.end()};
   for (std::size_t d = 0; d < asked.size(); ++d) {
     // A blind server must not learn which documents have facts.
-    if (found[d].facts.empty() && !model.has_server()) asked[d].text = {};
+    if (found[d].mentions.empty() && !model.has_server()) asked[d].text = {};
   }
   const auto judge = [&](std::size_t d, const WordWindows& cut, ConstMatrixView logits) {
-    decide_assertions(model.task(), asked[d].text, cut, logits, found[d].facts);
+    decide_assertions(model.task(), asked[d].text, cut, logits, found[d].mentions);
   };
   return HeadPredictor{model, request}.read_documents(asked, judge, progress, stop);
 }

@@ -112,7 +112,7 @@ TEST(PatientCountsTest, AValueMatchesAsAWholeInItsKindOrInAny) {
   const std::vector<std::string> values{"a= Low  dose ", "b=low dose", "low dose", "low", "rash"};
   config.evaluation.counting = {CountSource::predictions, 1, values, values};
   const task::Predictions found{
-      {.facts = {{{"a", "LOW dose"}, {}, 0.9}, {{"a", "rash"}, {}, 0.1}}}};
+      {.mentions = {{"a", "LOW dose", {}, 0.9}, {"a", "rash", {}, 0.1}}}};
   EXPECT_EQ(PatientCounter{config}.of_predictions(found, 0.3),
             (std::vector<float>{1, 1, 0, 1, 0, 0}));
 }
@@ -125,7 +125,7 @@ TEST(PatientCountsTest, ACodeCountsOnceAndOnlyIfThePatientHasOrHadIt) {
   const PatientCounter counter{config, [](const notes::Fact& fact) { return fact.value; }};
   const auto counts = [&](const std::vector<notes::Fact>& facts) {
     task::Predictions found(1);
-    for (const notes::Fact& fact : facts) found[0].facts.push_back({fact, {}, 1});
+    for (const notes::Fact& fact : facts) found[0].mentions.push_back({fact.kind, fact.value});
     return counter.of_predictions(found, 0.3);
   };
   EXPECT_EQ(counts({{"a", "X"}, {"b", "Y"}, {"past_a", "Z"}}),

@@ -61,14 +61,14 @@ TEST_F(AssertionHeadTest, GradientMatchesFiniteDifferences) {
 
 TEST_F(AssertionHeadTest, ACueReachesNeitherTheNextSentenceNorTheNextWindow) {
   logits(0, 5) = logits(5, 5) = assertion_offset + 100;
-  std::vector<FoundFact> facts{{{"family_a", ""}, {{7, 13}}, 1},
-                               {{"absent_b", ""}, {{15, 20}}, 0.25},
-                               {{"b", ""}, {{15, 20}}, 0.5},
-                               {{"c", ""}, {{28, 33}}, 1},
-                               {{"past_d", ""}, std::nullopt, 1}};
+  std::vector<notes::Mention> facts{{"family_a", "", {{7, 13}}, 1},
+                               {"absent_b", "", {{15, 20}}, 0.25},
+                               {"b", "", {{15, 20}}, 0.5},
+                               {"c", "", {{28, 33}}, 1},
+                               {"past_d", "", std::nullopt, 1}};
   decide_assertions(task, text, cut, logits, facts);
   std::string kinds;
-  for (const FoundFact& one : facts) kinds += one.fact.kind + ' ';
+  for (const notes::Mention& one : facts) kinds += one.kind + ' ';
   ASSERT_EQ(kinds, "absent_family_a b c past_d ");
   EXPECT_EQ(facts[1].confidence, 0.5);
 }
@@ -97,10 +97,10 @@ TEST(AssertionTest, OnlyAModelThatLearnedAbsenceSaysPresent) {
 TEST(AssertionTest, OnlyMentionsThatWereFoundAreScored) {
   const std::vector<notes::Span> marked{
       {0, 5, "absent_a"}, {6, 9, "absent_a"}, {10, 15, "a"}, {20, 25, "a"}};
-  const std::vector<FoundFact> found{{{"absent_past_a", ""}, {{2, 5}}, 1},
-                                     {{"absent_b", ""}, {{6, 9}}, 1},
-                                     {{"absent_a", ""}, {{10, 15}}, 1},
-                                     {{"a", ""}, {{20, 25}}, 0.1}};
+  const std::vector<notes::Mention> found{{"absent_past_a", "", {{2, 5}}, 1},
+                                     {"absent_b", "", {{6, 9}}, 1},
+                                     {"absent_a", "", {{10, 15}}, 1},
+                                     {"a", "", {{20, 25}}, 0.1}};
   AssertionCounts counts;
   counts.add(marked, found, 0.3);
   EXPECT_EQ(counts.compared, 2U);

@@ -37,8 +37,8 @@ class TagsTest : public testing::Test {
   }
   static std::string found(const std::vector<TaggedWord>& words) {
     std::string text;
-    for (const FoundFact& one : tagged_mentions("abcdefghijkl", words))
-      text += one.fact.kind + '=' + one.fact.value + ' ';
+    for (const notes::Mention& one : tagged_mentions("abcdefghijkl", words))
+      text += one.kind + '=' + one.value + ' ';
     return text;
   }
   std::deque<Tag> tags;
@@ -57,7 +57,7 @@ TEST_F(TagsTest, EverySchemeGivesItsMentions) {
 }
 
 TEST_F(TagsTest, AMentionKeepsItsCombiningAccent) {
-  EXPECT_EQ(tagged_mentions("e\u0301.", tagged("B-X")).at(0).fact.value, "e\u0301");
+  EXPECT_EQ(tagged_mentions("e\u0301.", tagged("B-X")).at(0).value, "e\u0301");
 }
 
 TEST_F(TagsTest, WindowsThatDisagreeAreJoinedOutsideTheirMentions) {

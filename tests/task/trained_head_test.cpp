@@ -109,7 +109,7 @@ TEST(HeadMentionsTest, KindsOverlapUnlessTheyContradictEachOther) {
                           4, -9, -9, 0, -9, -9, 9,  -9, -9, -9};
   std::string found;
   for (const auto& one : head_mentions("chest pain fever", words, kinds, {logits, 3, 7}))
-    found += one.fact.kind + ": " + one.fact.value + "; ";
+    found += one.kind + ": " + one.value + "; ";
   EXPECT_EQ(found, "absent_finding: chest pain; organ: chest; finding: fever; ");
 }
 
@@ -184,7 +184,7 @@ TEST(HeadMentionsTest, OnlyAClearBeginningDividesAMention) {
   const float logits[] = {0, 9, 0, 0, 9, 6, 0, 9, 0};
   const auto found = head_mentions("a b c", words, std::vector<std::string>{"k"}, {logits, 3, 3});
   ASSERT_EQ(found.size(), 2U);
-  EXPECT_EQ(found.front().fact.value, "a b");
+  EXPECT_EQ(found.front().value, "a b");
 }
 
 TEST_F(TrainedHeadTest, SpansMayTouchNestAndOverlap) {
@@ -254,7 +254,7 @@ TEST_F(TrainedHeadTest, KeptRowsServeAnotherHeadWithoutTheEncoder) {
   const auto confidences = [&](RowMemo* used) {
     const Predictions both = predict(long_text, used).value();
     std::vector<double> all;
-    for (const FoundFact& one : both[1].facts) all.push_back(one.confidence);
+    for (const notes::Mention& one : both[1].mentions) all.push_back(one.confidence);
     return all;
   };
   const auto first = confidences(&memo);

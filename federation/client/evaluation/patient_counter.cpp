@@ -81,8 +81,8 @@ std::vector<float> PatientCounter::of_predictions(std::span<const task::Predicti
                                                   double threshold) const {
   Entries found;
   for (const task::Prediction& prediction : unit) {
-    for (const task::FoundFact& one : prediction.facts) {
-      if (one.confidence >= threshold) add_entries_of(one.fact, found);
+    for (const notes::Mention& one : prediction.mentions) {
+      if (one.confidence >= threshold) add_entries_of({one.kind, one.value}, found);
     }
     if (prediction.probabilities.empty()) continue;
     const auto labels = task::chosen_labels(prediction.probabilities, config_.task.multi_label);

@@ -235,7 +235,7 @@ Status AttributeMeanings::refuse_cues(const Marks& marks) const {
   std::set<std::string> names = marks.relations;
   names.insert(marks.groups.begin(), marks.groups.end());
   if (marks.questions.contains("accept")) names.insert(marks.labels.begin(), marks.labels.end());
-  for (const Mention& m : marks.mentions)
+  for (const Mark& m : marks.mentions)
     if (!marks.relations.empty() && RE2::PartialMatch(m.kind, cue)) names.insert(m.kind);
   const auto name = std::ranges::find_if(names, [this](const std::string& word) {
     return of({word}) ? qualifies(word) : RE2::PartialMatch(word, cue);
@@ -247,20 +247,20 @@ Status AttributeMeanings::refuse_cues(const Marks& marks) const {
                            shown(*name), how_to_set("attributes", shown(*name) + "=ignore"))};
 }
 
-std::size_t AttributeMeanings::attach_qualifiers(std::vector<Mention>& mentions) const {
-  std::map<std::pair<std::size_t, std::size_t>, std::vector<Mention*>> places;
-  for (Mention& m : mentions) places[{m.pieces.front().begin, m.pieces.back().end}].push_back(&m);
+std::size_t AttributeMeanings::attach_qualifiers(std::vector<Mark>& mentions) const {
+  std::map<std::pair<std::size_t, std::size_t>, std::vector<Mark*>> places;
+  for (Mark& m : mentions) places[{m.pieces.front().begin, m.pieces.back().end}].push_back(&m);
   for (auto& [place, all] : places) {
     if (all.size() < 2 || all.size() > max_mention_parts) continue;
     const auto facts =
         std::partition(all.begin(), all.end(), [this](auto* m) { return qualifies(m->kind); });
-    for (Mention* qualifier : std::span{all.begin(), facts}) {
-      for (Mention* fact : std::span{facts, all.end()})
+    for (Mark* qualifier : std::span{all.begin(), facts}) {
+      for (Mark* fact : std::span{facts, all.end()})
         fact->attributes.push_back({qualifier->kind});
       if (facts != all.end()) qualifier->pieces.clear();
     }
   }
-  return std::erase_if(mentions, [](const Mention& m) { return m.pieces.empty(); });
+  return std::erase_if(mentions, [](const Mark& m) { return m.pieces.empty(); });
 }
 
 std::string AttributeMeanings::how_to_map(std::string_view attribute) {

@@ -50,7 +50,7 @@ class AttributeMeanings {
   Status refuse_cues(const Marks& marks) const;
   /// Turns mentions of such a kind into attributes of the others at exactly their place, if there
   /// are any. Returns their number.
-  std::size_t attach_qualifiers(std::vector<Mention>& mentions) const;
+  std::size_t attach_qualifiers(std::vector<Mark>& mentions) const;
 
   /// Returns the words that tell the user how to map `attribute`.
   static std::string how_to_map(std::string_view attribute);

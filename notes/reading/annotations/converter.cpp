@@ -77,7 +77,7 @@ void remember_attribute(std::set<std::string>& known, const std::string& attribu
 }
 
 /// Returns the span from the first piece to the last, without white space at its ends.
-Span span_of(std::string_view text, const Mention& mention, std::string kind) {
+Span span_of(std::string_view text, const Mark& mention, std::string kind) {
   Span span{.begin = text.size(), .kind = std::move(kind), .value = mention.value};
   for (const Stretch& piece : mention.pieces) {
     span.begin = std::min(span.begin, piece.begin);
@@ -141,7 +141,7 @@ Result<std::optional<std::string>> AnnotationConverter::choose(std::string_view 
   return choice_.choose(prefixes, kind);
 }
 
-Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mention& mention,
+Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mark& mention,
                                                                 std::string_view text) {
   const Span place = span_of(text, mention, {});
   const std::string marked = lower(value_of_span(place, text));
@@ -197,14 +197,14 @@ Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
     if (!is_verbatim_) ++report_->without_text;
     return is_verbatim_;
   }
-  std::vector<Mention>& mentions = marks.mentions;
-  if (std::ranges::any_of(mentions, [](const Mention& m) { return m.kind == unreviewed_mark; }))
+  std::vector<Mark>& mentions = marks.mentions;
+  if (std::ranges::any_of(mentions, [](const Mark& m) { return m.kind == unreviewed_mark; }))
     return keeps_unreviewed();
   const std::size_t given = mentions.size();
   located_ += given;
   if (given > 0) HIPPOCRYPT_TRY_VOID(locate_mentions(note.text, marks, given_, *report_));
   const bool is_first = given_.has_first_rules();
-  report_->count(empty_spans, std::erase_if(mentions, [&](const Mention& mention) {
+  report_->count(empty_spans, std::erase_if(mentions, [&](const Mark& mention) {
                    const Span span = span_of(note.text, mention, {});
                    return !is_first && (span.begin == span.end || is_blank(mention.kind));
                  }));
@@ -224,10 +224,10 @@ Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
   }
   if (!is_verbatim_) HIPPOCRYPT_TRY_VOID(meanings_.refuse_cues(marks));
   if (!is_verbatim_) clean_document(note.text, mentions, marks.is_cell);
-  std::ranges::stable_sort(mentions, {}, [](const Mention& m) { return m.pieces.front().begin; });
+  std::ranges::stable_sort(mentions, {}, [](const Mark& m) { return m.pieces.front().begin; });
   Annotations annotations{.labels = std::move(marks.labels)};
   std::vector<Fact> facts;
-  for (const Mention& mention : mentions) {
+  for (const Mark& mention : mentions) {
     HIPPOCRYPT_TRY(std::optional<std::string> kind, kind_of(mention, note.text));
     if (!kind) continue;
     Span span = span_of(note.text, mention, std::move(*kind));
@@ -249,7 +249,7 @@ Status AnnotationConverter::restore(Note& note, Marks marks) {
   Annotations annotations{.labels = std::move(marks.labels)};
   if (!marks.mentions.empty()) {
     if (locate_characters(note.prompt, marks.mentions)) {
-      for (Mention& mention : marks.mentions) {
+      for (Mark& mention : marks.mentions) {
         annotations.spans.push_back(span_of(note.prompt, mention, std::move(mention.kind)));
       }
     }
@@ -330,7 +330,7 @@ void AnnotationConverter::settle(GatheredNotes& gathered) {
   if (records_have_spans_ && !is_verbatim_) {
     report_->count(misfitting_texts, gathered.filter([&](std::size_t i) {
       if (!gathered.notes[i].prompt.empty()) return true;
-      std::vector<Mention> none;
+      std::vector<Mark> none;
       clean_document(gathered.notes[i].text, none, false);
       return is_first || !gathered.origins[i].has_broken_spans;
     }));

@@ -61,7 +61,7 @@ class AnnotationConverter {
     return is_verbatim_;
   }
   /// Returns the kind of the mention's fact, or nothing if it is not kept. Errors: limit_exceeded.
-  Result<std::optional<std::string>> kind_of(const Mention& mention, std::string_view text);
+  Result<std::optional<std::string>> kind_of(const Mark& mention, std::string_view text);
   Result<std::optional<std::string>> choose(std::string_view prefixes, std::string_view kind);
   Status restore(Note& note, Marks marks);
   bool keeps_empty(bool is_done);

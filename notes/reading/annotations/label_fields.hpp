@@ -44,7 +44,7 @@ std::vector<std::string> label_names_of(const ReadOptions& options);
 
 /// Adds what a field beside a span may say about it, at any depth. With `is_foreign`, the field
 /// may be about something else, and only names of known attributes count.
-void add_span_field(Mention& mention, const JsonField& field, const AttributeMeanings& meanings,
+void add_span_field(Mark& mention, const JsonField& field, const AttributeMeanings& meanings,
                     bool is_foreign = false);
 /// spaCy lists the extensions of spans apart, with their offsets. Other lists of attributes do not
 /// say in a known way to which span they belong, so they are not understood.

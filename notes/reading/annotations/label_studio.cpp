@@ -53,7 +53,7 @@ Result<std::vector<std::string>> chosen_in(const TaskJson& value) {
 }
 
 struct TaskRegion {
-  Mention mention;
+  Mark mention;
   std::vector<std::string> kinds;
   std::vector<std::string> paths;  // of a <Taxonomy>, which are the kinds if there are no others
 };
@@ -162,7 +162,7 @@ Status read_task_results(const TaskJson& results, const NoteSource& source, bool
 /// Returns what an annotation says, whatever its order and its IDs.
 std::set<std::string> statements_of(const Marks& marks) {
   std::set<std::string> all{marks.labels.begin(), marks.labels.end()};
-  for (const Mention& mention : marks.mentions) {
+  for (const Mark& mention : marks.mentions) {
     const auto span =
         fmt::format("{} {} {} ", mention.pieces[0].begin, mention.pieces[0].end, mention.kind);
     all.insert(span);

@@ -24,7 +24,8 @@ struct MentionAttribute {
   bool is_of_event = false;  ///< the mention has it as the trigger of an event
 };
 
-struct Mention {
+/// A mention as its tool recorded it, which may not fit the text.
+struct Mark {
   std::vector<Stretch> pieces = {};  ///< at least one, in whatever units the tool counts
   std::string kind = {};
   std::string quote = {};  ///< the marked text, if the tool repeats it; it checks the offsets
@@ -34,7 +35,7 @@ struct Mention {
 };
 
 struct Marks {
-  std::vector<Mention> mentions = {};
+  std::vector<Mark> mentions = {};
   std::vector<std::string> labels = {};  ///< of the whole document
   bool is_done = false;    ///< an annotator has finished it, so that no mention means no fact
   bool is_broken = false;  ///< a field that may hold spans could not be read
@@ -48,7 +49,7 @@ struct Marks {
   std::size_t bytes = 0;  ///< that the mentions take
 
   /// Adds a copy, since one region may give many mentions. Errors: limit_exceeded (over 64 MiB).
-  Status add(const Mention& mention);
+  Status add(const Mark& mention);
 };
 
 }  // namespace hippocrypt::notes

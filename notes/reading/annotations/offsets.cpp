@@ -73,7 +73,7 @@ class OffsetMap {
   }
 
   /// Returns no piece unless all lie between characters of the text.
-  std::vector<Stretch> bytes_of(const Mention& mention) const {
+  std::vector<Stretch> bytes_of(const Mark& mention) const {
     std::vector<Stretch> pieces;
     for (auto [begin, end] : mention.pieces) {
       if (counting_.is_inclusive) ++end;
@@ -129,9 +129,9 @@ bool cuts_no_word(std::string_view text, const Stretch& piece) {
          !is_inside_word(text, piece.end);
 }
 
-std::size_t count_fitting(std::string_view text, const std::vector<Mention>& mentions,
+std::size_t count_fitting(std::string_view text, const std::vector<Mark>& mentions,
                           const OffsetMap& map, decltype(&cuts_no_word) fits = marks_whole_words) {
-  return static_cast<std::size_t>(std::ranges::count_if(mentions, [&](const Mention& mention) {
+  return static_cast<std::size_t>(std::ranges::count_if(mentions, [&](const Mark& mention) {
     const std::vector<Stretch> pieces = map.bytes_of(mention);
     if (pieces.empty()) return false;
     return mention.quote.empty() ? fits(text, pieces.front())
@@ -161,13 +161,13 @@ std::vector<Counting> other_countings(std::string_view text, bool has_quotes) {
 
 /// Another way of counting is taken only if most quotes fit it, since one may fit by chance.
 /// Without quotes, it must make whole words of all mentions.
-OffsetMap best_offset_map(std::string_view text, const std::vector<Mention>& mentions,
+OffsetMap best_offset_map(std::string_view text, const std::vector<Mark>& mentions,
                           bool is_inclusive, NoteFileReport& report) {
   OffsetMap best{text, {.is_inclusive = is_inclusive}};
   std::size_t most = count_fitting(text, mentions, best);
   if (most == mentions.size()) return best;
   const bool has_quotes =
-      std::ranges::any_of(mentions, [](const Mention& mention) { return !mention.quote.empty(); });
+      std::ranges::any_of(mentions, [](const Mark& mention) { return !mention.quote.empty(); });
   most = has_quotes ? std::max(most, mentions.size() / 2) : mentions.size() - 1;
   const std::size_t to_beat = most;
   for (Counting counting : other_countings(text, has_quotes)) {
@@ -187,7 +187,7 @@ OffsetMap best_offset_map(std::string_view text, const std::vector<Mention>& men
 /// decides, so that no patient changes how another is read.
 void recognise_ends(std::string_view text, const Marks& marks, const std::vector<Stretch>& tokens,
                     OffsetMap& map, NoteFileReport& report) {
-  const std::vector<Mention>& mentions = marks.mentions;
+  const std::vector<Mark>& mentions = marks.mentions;
   const std::size_t fitting = count_fitting(text, mentions, map, cuts_no_word);
   const auto takes = [&](const Counting& counting, const Finding& finding) {
     OffsetMap other{text, counting};
@@ -224,9 +224,9 @@ std::optional<Stretch> find_quote(std::string_view text, std::string_view quote,
 }
 
 /// Each mention's text is compared and copied, so their sum must stay in proportion.
-bool covers_too_much(std::string_view text, const std::vector<Mention>& mentions) {
+bool covers_too_much(std::string_view text, const std::vector<Mark>& mentions) {
   std::size_t covered = 0;
-  for (const Mention& mention : mentions) {
+  for (const Mark& mention : mentions) {
     for (const auto& [begin, end] : mention.pieces) covered += std::min(end - begin, text.size());
   }
   return covered > std::min(32 * text.size() + 4096, 4 * max_note_line_bytes);
@@ -236,7 +236,7 @@ bool covers_too_much(std::string_view text, const std::vector<Mention>& mentions
 
 Status locate_mentions(std::string_view text, Marks& marks, const ReadOptions& options,
                        NoteFileReport& report) {
-  std::vector<Mention>& mentions = marks.mentions;
+  std::vector<Mark>& mentions = marks.mentions;
   Error too_much{
       Errc::limit_exceeded,
       "the annotations cover the text more than 32 times or 16 MiB of it; check their offsets"};
@@ -249,7 +249,7 @@ Status locate_mentions(std::string_view text, Marks& marks, const ReadOptions& o
                       : best_offset_map(text, mentions, is_inclusive, report);
   if (way.empty() && !is_first) recognise_ends(text, marks, tokens, map, report);
   std::size_t searches_left = 1000;
-  for (Mention& mention : mentions) {
+  for (Mark& mention : mentions) {
     const Stretch given = mention.pieces.front();
     mention.pieces = map.bytes_of(mention);
     if (mention.quote.empty() && mention.pieces.empty()) {
@@ -269,10 +269,10 @@ Status locate_mentions(std::string_view text, Marks& marks, const ReadOptions& o
       report.count(moved_mentions);
     }
   }
-  report.count(lost_mentions, std::erase_if(mentions, [](const Mention& mention) {
+  report.count(lost_mentions, std::erase_if(mentions, [](const Mark& mention) {
                  return mention.pieces.empty();
                }));
-  for (const Mention& mention : mentions) {
+  for (const Mark& mention : mentions) {
     const Stretch& piece = mention.pieces.front();
     if (is_first || piece.begin == piece.end || cuts_no_word(text, piece)) continue;
     report.count(mention.quote.empty() && way != "exact" ? cut_words : word_parts);
@@ -280,17 +280,17 @@ Status locate_mentions(std::string_view text, Marks& marks, const ReadOptions& o
   return !is_first && covers_too_much(text, mentions) ? Status{too_much} : Status{};
 }
 
-bool locate_characters(std::string_view text, std::vector<Mention>& mentions) {
+bool locate_characters(std::string_view text, std::vector<Mark>& mentions) {
   if (covers_too_much(text, mentions)) return false;
   const OffsetMap map{text, {}};
-  for (Mention& mention : mentions) {
+  for (Mark& mention : mentions) {
     mention.pieces = map.bytes_of(mention);
     if (mention.pieces.empty()) return false;
   }
   return true;
 }
 
-void clean_document(std::string& text, std::vector<Mention>& mentions, bool is_cell) {
+void clean_document(std::string& text, std::vector<Mark>& mentions, bool is_cell) {
   const std::string_view own = is_cell ? without_outer_spaces(text) : text;
   const std::size_t first = text.find(own);
   text.resize(first + own.size());
@@ -309,7 +309,7 @@ void clean_document(std::string& text, std::vector<Mention>& mentions, bool is_c
     const auto before = std::ranges::lower_bound(removed, at) - removed.begin();
     return std::min(at - static_cast<std::size_t>(before), text.size());
   };
-  for (Mention& mention : mentions) {
+  for (Mark& mention : mentions) {
     for (Stretch& piece : mention.pieces) piece = {moved(piece.begin), moved(piece.end)};
   }
 }

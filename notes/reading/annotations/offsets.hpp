@@ -29,10 +29,10 @@ Status locate_mentions(std::string_view text, Marks& marks, const ReadOptions& o
 
 /// Turns offsets in characters into bytes of `text`. Returns false if they lie outside it, or cover
 /// it dozens of times.
-bool locate_characters(std::string_view text, std::vector<Mention>& mentions);
+bool locate_characters(std::string_view text, std::vector<Mark>& mentions);
 
 /// Makes every line break '\n' and removes those at the end, and a cell's outer spaces. The
 /// mentions move with their bytes.
-void clean_document(std::string& text, std::vector<Mention>& mentions, bool is_cell);
+void clean_document(std::string& text, std::vector<Mark>& mentions, bool is_cell);
 
 }  // namespace hippocrypt::notes

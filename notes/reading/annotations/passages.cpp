@@ -30,7 +30,7 @@ Status take_passages(PassageDocument& document, std::size_t line, NoteSource& so
     text.append(text.empty() ? "" : "\n").append(passage);
     characters += count_characters(passage) + 1;
   }
-  for (Mention& mention : record.marks.mentions) {
+  for (Mark& mention : record.marks.mentions) {
     for (Stretch& piece : mention.pieces) {
       const auto [from, to] = *std::prev(moved.upper_bound(piece.begin));
       piece = {piece.begin - from + to, piece.end - from + to};
@@ -84,7 +84,7 @@ class BiocReader final : public XmlHandler {
 
 Status BiocReader::add_annotation(Element& element) {
   const char* kind = element.infons.contains("type") ? "type" : "class";
-  Mention mention{
+  Mark mention{
       .pieces = element.pieces, .kind = element.infons[kind], .quote = element.parts["text"]};
   if (mention.pieces.size() > 1) mention.value = mention.quote;
   if (mention.pieces.empty()) mention.pieces.emplace_back();  // which is counted as broken
@@ -167,7 +167,7 @@ Status add_pubtator_line(std::string_view line, PassageDocument& document, NoteS
                  "the marked text and a kind between tabs"};
   }
   if (begin && end) {
-    Mention mention{.pieces = {{*begin, *end}}, .kind = cells[4], .quote = cells[3]};
+    Mark mention{.pieces = {{*begin, *end}}, .kind = cells[4], .quote = cells[3]};
     while (!line.empty()) {
       const std::string word{cut_at(line, '\t')};
       if (source.annotations.meanings().qualifies(word)) mention.attributes.push_back({word});

@@ -49,14 +49,14 @@ bool holds_assertion(const JsonField& field, const NoteSource& source) {
          (role == FieldRole::other && source.annotations.meanings().is_attribute(field.name));
 }
 
-std::optional<Mention> marked_phrase(const std::vector<JsonField>& fields, PhraseFields found,
+std::optional<Mark> marked_phrase(const std::vector<JsonField>& fields, PhraseFields found,
                                      Marks& marks, NoteSource& source) {
   const auto value = [&](std::string_view names) {
     const JsonField* field = first_field(fields, names);
     return field == nullptr ? std::string{} : field->value;
   };
   const std::string& phrase = fields[found.phrase].value;
-  Mention mention{.kind = value("kind entitytype")};
+  Mark mention{.kind = value("kind entitytype")};
   if (mention.kind.empty()) mention.kind = "phrase";
   const auto start = parse_number<std::size_t>(plain_id(value("start begin startchar")));
   const auto end = parse_number<std::size_t>(plain_id(value("end endchar")));
@@ -117,7 +117,7 @@ bool read_marked_phrase(std::vector<JsonField>& fields, Marks& marks, NoteSource
     source.name_fields({.text = std::exchange(text.name, "text")});
   if (source.options().label == "none") return true;
 
-  std::optional<Mention> mention = marked_phrase(fields, *found, marks, source);
+  std::optional<Mark> mention = marked_phrase(fields, *found, marks, source);
   if (mention) marks.mentions.push_back(*std::move(mention));
   source.report.count(missing_phrases, marks.mentions.empty() ? 1 : 0);
   const std::string& label = source.options().label;

@@ -87,7 +87,7 @@ std::vector<std::vector<JsonField>> span_rows(const JsonField& field) {
 
 }  // namespace
 
-void add_span_field(Mention& mention, const JsonField& field, const AttributeMeanings& meanings,
+void add_span_field(Mark& mention, const JsonField& field, const AttributeMeanings& meanings,
                     bool is_foreign) {
   const std::string name = shown(field.name, max_name_bytes);
   const bool is_list = name == "attributes" || name == "attrs";
@@ -127,7 +127,7 @@ void add_detached_attributes(const JsonField& field, const AttributeMeanings& me
     marks.mentions.front().attributes.push_back({field.name, "a list"});
   }
   if (field.name != "underscore_span" && field.name != "underscore_token") return;
-  std::map<std::string, Mention> extensions;
+  std::map<std::string, Mark> extensions;
   for (const JsonField& extension : entries_of(field)) {
     if (field.name == "underscore_token") add_detached_attributes(extension, meanings, marks);
     for (const JsonField& entry : entries_of(extension)) {
@@ -140,7 +140,7 @@ void add_detached_attributes(const JsonField& field, const AttributeMeanings& me
                        meanings);
     }
   }
-  for (Mention& mention : marks.mentions) {
+  for (Mark& mention : marks.mentions) {
     const auto [begin, end] = mention.pieces.front();
     auto& found = extensions[std::to_string(begin) + ' ' + std::to_string(end)].attributes;
     if (found.size() > max_mention_parts) found = {{field.name}};
@@ -156,7 +156,7 @@ Result<bool> read_span(std::span<const JsonField> fields, const AttributeMeaning
   if (!begin || !end || kinds == nullptr || kinds->type == JsonType::object) return false;
   if (start->name == "token_start") marks.offsets = "tokens-inclusive";
   const bool is_first = meanings.has_first_rules();
-  Mention mention{.pieces = {{*begin, *end}}};
+  Mark mention{.pieces = {{*begin, *end}}};
   const JsonField* quote = first_field(fields, is_first ? "text" : span_quotes);
   const auto is_text = [](const JsonField* f) {
     return f != nullptr && f->type == JsonType::string;

@@ -1,0 +1,21 @@
+#pragma once
+// One mention of a fact in a document, whether annotators marked it or a model found it.
+
+#include <optional>
+#include <string>
+
+#include "notes/fact_place.hpp"
+
+namespace hippocrypt::notes {
+
+struct Mention {
+  std::string kind;   ///< with the prefixes of its assertions: "drug", "absent_finding"
+  std::string value;  ///< as the note has it: "aspirin 75 mg once daily"
+  std::optional<TextPlace> place = {};  ///< bytes of the document; nothing: unknown
+  double confidence = 1;                ///< from 0 to 1
+  std::string assertion = {};           ///< "present", "absent+past", ...; only predictions have it
+
+  bool operator==(const Mention&) const = default;
+};
+
+}  // namespace hippocrypt::notes
