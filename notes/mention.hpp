@@ -1,9 +1,11 @@
 #pragma once
 // One mention of a fact in a document, whether annotators marked it or a model found it.
 
+#include <memory>
 #include <optional>
 #include <string>
 
+#include "hippocrypt/code_match.hpp"
 #include "notes/fact_place.hpp"
 
 namespace hippocrypt::notes {
@@ -14,6 +16,8 @@ struct Mention {
   std::optional<TextPlace> place = {};  ///< bytes of the document; nothing: unknown
   double confidence = 1;                ///< from 0 to 1
   std::string assertion = {};           ///< "present", "absent+past", ...; only predictions have it
+  TextPlace characters = {};            ///< the place in characters; only a pipeline fills it
+  std::shared_ptr<const CodeMatch> code = {};  ///< null: none, or none was looked up
 
   bool operator==(const Mention&) const = default;
 };

@@ -55,10 +55,6 @@ Result<Report> Task::report(const ReportInput& input) const {
   return out;
 }
 
-Result<TableWork> Task::table(TaskModel&, const Request&, const TableInput&) const {
-  return Error{Errc::unsupported, type().name + " has no tables; use `hippocrypt generate`"};
-}
-
 const Task& task_of(const TaskConfig& config) {
   const auto found = std::ranges::find_if(
       known_tasks(), [&config](const Task* task) { return &task->type() == &type_of(config); });
@@ -73,7 +69,10 @@ Result<const Task*> task_for(const TaskModel& model, const TaskConfig& config) {
   const Task& own = head_task(model.task());
   if (&own.type() == &type_of(config)) return &own;
   if (config.type == assertion_type().name) return &marked_assertions();
-  if (&own == &marked_assertions()) return model_finds_no_mentions();
+  if (&own == &marked_assertions()) {
+    if (&type_of(config) == &extraction_type()) return &own;
+    return model_finds_no_mentions();
+  }
   return Error{Errc::invalid_config,
                fmt::format("{0} was trained for {1}; use `hippocrypt {2}` or `hippocrypt eval {1}`",
                            model.head() != nullptr ? name : "the head", own.type().name,

@@ -6,7 +6,6 @@
 #include "task/config/task_type.hpp"
 #include "task/scoring/report.hpp"
 #include "task/sequences/note_sequences.hpp"
-#include "task/table.hpp"
 #include "task/task_model.hpp"
 
 namespace hippocrypt::task {
@@ -42,6 +41,9 @@ class Task {
     return model.task();
   }
 
+  /// Refuses a user's notes if the task can say nothing about them. Errors: invalid_config.
+  virtual Status check_input(const TaskModel&, std::span<const notes::Note>) const { return {}; }
+
   /// Returns whether a prediction for the note can be counted.
   virtual bool has_answer(const notes::Note&, const TaskConfig&) const { return true; }
 
@@ -66,17 +68,13 @@ class Task {
   virtual std::vector<Mistake> mistakes(const Request&, const Document&, const Prediction&) const {
     return {};
   }
-
-  /// Prepares the table of predictions. Errors: invalid_config, unsupported (the task has none).
-  virtual Result<TableWork> table(TaskModel& model, const Request& request,
-                                  const TableInput& input) const;
 };
 
 /// Returns the text task if none is declared.
 const Task& task_of(const TaskConfig& config);
 
-/// Returns the same task as this model answers it. Errors: invalid_config (an encoder without a
-/// head for it).
+/// Returns the same task as this model answers it. A head that only judges mentions extracts the
+/// marked ones. Errors: invalid_config (an encoder without a head for the task).
 Result<const Task*> task_for(const TaskModel& model, const TaskConfig& config);
 
 /// Makes a task known to this process, before any thread uses tasks. It must never be destroyed.

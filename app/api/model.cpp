@@ -7,12 +7,12 @@
 #include <utility>
 
 #include "base/guarded_call.hpp"
-#include "inference/session/model_session.hpp"
+#include "inference/pipeline/pipeline.hpp"
 #include "inference/text/conversation.hpp"
 #include "inference/text/text_generator.hpp"
 #include "inference/text/text_scores.hpp"
+#include "inference/writers/result_rows.hpp"
 #include "task/generation/task_prompt.hpp"
-#include "task/task.hpp"
 
 namespace hippocrypt {
 
@@ -50,21 +50,15 @@ struct Model::State {
 
   Status expect_decoder() const {
     if (generator) return {};
-    HIPPOCRYPT_TRY_VOID(model::expect_decoder(session->bundle().name, "generate or score text"));
+    HIPPOCRYPT_TRY_VOID(model::expect_decoder(session().bundle().name, "generate or score text"));
     return Error{Errc::unsupported, "the model is an encoder; use extract or classify"};
   }
 
-  /// Answers the task that the model records, or else the default of its type.
-  Result<task::Prediction> predict(const task::TaskType& type, std::string_view text) const {
-    task::Request request{.flags = {type.name}};
-    HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(*session, request.flags));
-    HIPPOCRYPT_TRY(request.task, answering->settled(*session, request.flags));
-    HIPPOCRYPT_TRY(const auto predictor, answering->predictor(*session, request));
-    const task::Document document{.text = text};
-    ProgressListener silent;
-    HIPPOCRYPT_TRY(auto predictions, predictor->predict({&document, 1}, silent, is_stopped));
-    return std::move(predictions.front());
+  /// Asks for the task that the model records, or else for the default of its type.
+  Result<app::Pipeline> pipeline(const task::TaskType& type) const {
+    return app::Pipeline::create(models, {.flags = {type.name}}, is_stopped);
   }
+  app::ModelSession& session() const { return *models.session; }
 
   std::mutex mutex;  // guards the next three
   std::function<void(const std::string&)> on_message;
@@ -72,7 +66,7 @@ struct Model::State {
   Status said;
   std::atomic<bool> is_stopped{false};
   std::stop_callback<std::function<void()>> on_stop;
-  std::unique_ptr<app::ModelSession> session;  // uses all of the above
+  app::PipelineModels models;  // uses all of the above
   std::optional<app::TextGenerator> generator;
 };
 
@@ -106,40 +100,49 @@ Result<Model> Model::open(const ModelOptions& options) {
   auto state = std::make_shared<State>(options);
   ModelOptions guarded = options;
   guarded.on_notice = [listener = state.get()](const Notice& notice) { listener->say(notice); };
-  auto session = app::ModelSession::open(guarded, state->is_stopped, app::ModelUse::either);
+  auto models = app::PipelineModels::open(guarded, state->is_stopped, app::ModelUse::either);
   {
     const std::lock_guard lock{state->mutex};
     if (!state->said) return state->said.error();
   }
-  if (!session) return session.error();
-  state->session = std::move(session).value();
-  if (!state->session->has_head()) state->generator.emplace(*state->session);
+  HIPPOCRYPT_TRY(state->models, std::move(models));
+  if (!state->session().has_head()) state->generator.emplace(state->session());
   return Model{std::move(state)};
 }
 
 Result<std::vector<FactMention>> Model::extract(std::string_view note) {
-  HIPPOCRYPT_TRY(const auto prediction, state_->predict(task::extraction_type(), note));
+  HIPPOCRYPT_TRY(const auto pipeline, state_->pipeline(task::extraction_type()));
+  const notes::Note asked{{}, {}, {}, std::string{note}};
+  HIPPOCRYPT_TRY(const app::NoteResult result, pipeline.run(asked));
+  const app::ResultRows table{pipeline};
+  const std::vector<app::Cells> rows = table.rows(result);
   std::vector<FactMention> mentions;
-  for (const task::FoundFact& found : prediction.facts) {
-    if (!found.place || found.confidence < state_->session->default_threshold()) continue;
-    mentions.push_back({found.fact.kind, std::string{task::text_at(note, *found.place)},
-                        found.place->begin, found.place->end, found.confidence});
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const notes::Mention& found = result.mentions[i];
+    if (!found.place) continue;
+    mentions.push_back({found.kind, found.value, found.place->begin, found.place->end,
+                        found.confidence, found.assertion});
+    if (found.code) mentions.back().code = *found.code;
+    for (std::size_t column = 0; column < rows[i].size(); ++column)
+      mentions.back().columns[table.columns()[column]] = app::cell_text(rows[i][column]);
   }
   return mentions;
 }
 
 Result<std::vector<LabelProbability>> Model::classify(std::string_view note) {
-  HIPPOCRYPT_TRY(const auto prediction, state_->predict(task::classification_type(), note));
-  std::vector<LabelProbability> labels(prediction.probabilities.size());
+  HIPPOCRYPT_TRY(const auto pipeline, state_->pipeline(task::classification_type()));
+  const notes::Note asked{{}, {}, {}, std::string{note}};
+  HIPPOCRYPT_TRY(const app::NoteResult result, pipeline.run(asked));
+  std::vector<LabelProbability> labels(result.probabilities.size());
   for (std::size_t i = 0; i < labels.size(); ++i)
-    labels[i] = {state_->session->task().labels.at(i), prediction.probabilities[i]};
+    labels[i] = {pipeline.task().labels.at(i), result.probabilities[i]};
   return labels;
 }
 
 Result<Generation> Model::generate(std::string_view prompt, const GenerateOptions& options) {
   HIPPOCRYPT_TRY_VOID(state_->expect_decoder());
   const auto asked = options.raw_prompt ? task::TaskPrompt{std::string{prompt}}
-                                        : task::prompt_for_task(*state_->session, prompt);
+                                        : task::prompt_for_task(state_->session(), prompt);
   for (const auto& message : asked.messages) HIPPOCRYPT_TRY_VOID(state_->tell(message));
   HIPPOCRYPT_TRY(Generation generation, state_->generator->continue_prompt(asked.text, options));
   HIPPOCRYPT_TRY_VOID(state_->warn_if_closed_early(generation));
@@ -153,28 +156,28 @@ Result<Chat> Model::chat(const ChatOptions& options) {
                                    .max_tokens = options.context,
                                    .cache_limit_bytes = app::cache_limit_bytes(options.cache_mib)};
   for (const auto& [role, content] : options.history) start.said.push_back({role, content});
-  HIPPOCRYPT_TRY(auto conversation, app::Conversation::create(*state_->session, start));
+  HIPPOCRYPT_TRY(auto conversation, app::Conversation::create(state_->session(), start));
   return Chat{std::make_unique<Chat::State>(Chat::State{state_, std::move(conversation)})};
 }
 
 Result<Score> Model::score(std::string_view text, const ScoreOptions& options) {
   HIPPOCRYPT_TRY_VOID(state_->expect_decoder());
   const std::string only{text};
-  return app::score_in_windows(*state_->session, {&only, 1}, options);
+  return app::score_in_windows(state_->session(), {&only, 1}, options);
 }
 
 Result<Score> Model::score(std::span<const std::string> texts, const ScoreOptions& options) {
   HIPPOCRYPT_TRY_VOID(state_->expect_decoder());
-  return app::score_in_windows(*state_->session, texts, options);
+  return app::score_in_windows(state_->session(), texts, options);
 }
 
 Result<Score> Model::score_completion(std::string_view prompt, std::string_view completion) {
   HIPPOCRYPT_TRY_VOID(state_->expect_decoder());
-  return app::score_after_prompt(*state_->session, prompt, completion);
+  return app::score_after_prompt(state_->session(), prompt, completion);
 }
 
-std::size_t Model::context_length() const { return state_->session->config()->max_context; }
-std::uint64_t Model::bytes_sent() const { return state_->session->oracle().bytes_up(); }
-std::uint64_t Model::bytes_received() const { return state_->session->oracle().bytes_down(); }
+std::size_t Model::context_length() const { return state_->session().config()->max_context; }
+std::uint64_t Model::bytes_sent() const { return state_->session().oracle().bytes_up(); }
+std::uint64_t Model::bytes_received() const { return state_->session().oracle().bytes_down(); }
 
 }  // namespace hippocrypt

@@ -8,11 +8,11 @@
 #include "base/file.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/common/run_settings.hpp"
+#include "inference/scoring/evaluation.hpp"
 #include "model/inference/choice.hpp"
 #include "model/inference/question_file.hpp"
 #include "task/heads/head_rows.hpp"
 #include "task/heads/trained_head.hpp"
-#include "task/scoring/measure.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {
@@ -129,10 +129,10 @@ Result<double> Yardstick::take(const Measure& measure, const std::string& model,
   ModelOptions flags;
   flags.model = model;
   flags.adapter = adapter;
-  HIPPOCRYPT_TRY(const auto session,
+  HIPPOCRYPT_TRY(const std::shared_ptr<ModelSession> session,
                  is_accuracy ? ModelSession::open(flags, stop) : open(flags, stop));
   HIPPOCRYPT_TRY(const double value, is_accuracy                       ? accuracy(*session, stop)
-                                     : measure.kind == MeasureKind::f1 ? f1(*session, stop)
+                                     : measure.kind == MeasureKind::f1 ? f1(session, stop)
                                                                        : loss(*session, model));
   if (stop) return Error{Errc::cancelled, "stopped by the user"};
   if (!std::isfinite(value)) {
@@ -167,7 +167,8 @@ Result<double> Yardstick::loss(ModelSession& session, const std::string& model) 
   return pooled.loss;
 }
 
-Result<double> Yardstick::f1(ModelSession& session, const std::atomic<bool>& stop) const {
+Result<double> Yardstick::f1(const std::shared_ptr<ModelSession>& session,
+                             const std::atomic<bool>& stop) const {
   const task::TaskConfig task = measured_task(base_.task);
   ProgressListener quiet;
   HIPPOCRYPT_TRY(const auto measure, task_measure(session, task, scored_.notes, quiet, stop));

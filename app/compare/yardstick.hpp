@@ -48,7 +48,8 @@ class Yardstick {
   Result<std::unique_ptr<ModelSession>> open(const ModelOptions& flags,
                                              const std::atomic<bool>& stop) const;
   Result<double> loss(ModelSession& session, const std::string& model);
-  Result<double> f1(ModelSession& session, const std::atomic<bool>& stop) const;
+  Result<double> f1(const std::shared_ptr<ModelSession>& session,
+                    const std::atomic<bool>& stop) const;
   Result<double> accuracy(ModelSession& session, const std::atomic<bool>& stop) const;
 
   federation::FederationConfig base_;

@@ -5,7 +5,7 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
-#include "task/task.hpp"
+#include "inference/pipeline/pipeline.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -19,12 +19,10 @@ using CategoryByKind = std::map<std::string, privacy::Category>;
 
 class IdentifierModel {
  public:
-  IdentifierModel(std::unique_ptr<task::Predictor> predictor, CategoryByKind categories,
-                  double lowest_score, const std::atomic<bool>& stop)
-      : predictor_{std::move(predictor)},
+  IdentifierModel(Pipeline pipeline, CategoryByKind categories, double lowest_score)
+      : pipeline_{std::move(pipeline)},
         categories_{std::move(categories)},
-        lowest_score_{lowest_score},
-        stop_{stop} {}
+        lowest_score_{lowest_score} {}
 
   Result<std::vector<privacy::Span>> words(std::string_view text) {
     const Hash256 key = Sha256{}.add_field(text).finish();
@@ -41,16 +39,16 @@ class IdentifierModel {
     if (after_spaces(text).empty()) return found;
     const task::Document document{.text = text};
     ProgressListener silent;
-    HIPPOCRYPT_TRY(const auto predictions, predictor_->predict({&document, 1}, silent, stop_));
+    HIPPOCRYPT_TRY(const auto predictions, pipeline_.predict({&document, 1}, silent));
     const task::Prediction& prediction = predictions.front();
     if (prediction.is_cut_short || prediction.windows == 0) {
       return Error{Errc::limit_exceeded,
                    "the model's answer is incomplete, so identifiers could stay; train an encoder, "
                    "which judges every word"};
     }
-    for (const task::FoundFact& one : prediction.facts) {
+    for (const notes::Mention& one : prediction.mentions) {
       if (!one.place || one.confidence < lowest_score_) continue;
-      const auto known = categories_.find(one.fact.kind);
+      const auto known = categories_.find(one.kind);
       found.push_back({one.place->begin, one.place->end,
                        known == categories_.end() ? privacy::Category::other : known->second,
                        std::min(1.0, one.confidence), "model"});
@@ -59,10 +57,9 @@ class IdentifierModel {
     return found;
   }
 
-  std::unique_ptr<task::Predictor> predictor_;
+  Pipeline pipeline_;
   CategoryByKind categories_;
   double lowest_score_;
-  const std::atomic<bool>& stop_;
   std::map<Hash256, std::vector<privacy::Span>> remembered_;
   std::size_t words_ = 0;
 };
@@ -91,10 +88,11 @@ void warn_of_identifier_kinds(const CategoryByKind& masked,
 
 }  // namespace
 
-Result<privacy::Finders> model_finders(task::TaskModel& model,
+Result<privacy::Finders> model_finders(const PipelineModels& models,
                                        const privacy::KindCategories& categories,
                                        std::optional<double> threshold, ProgressListener& progress,
                                        const std::atomic<bool>& stop) {
+  const ModelSession& model = *models.session;
   if (model.task().type != task::extraction_type().name || model.task().kinds.empty()) {
     return Error{Errc::invalid_config,
                  "the model was not trained for extraction, so it cannot find identifiers; train "
@@ -113,13 +111,11 @@ Result<privacy::Finders> model_finders(task::TaskModel& model,
                  "--category keeps every kind of the model; mask at least one of them"};
   }
   warn_of_identifier_kinds(masked, categories, progress);
-  HIPPOCRYPT_TRY(const task::Task* extraction, task::task_for(model, request.flags));
-  HIPPOCRYPT_TRY(request.task, extraction->settled(model, request.flags));
-  HIPPOCRYPT_TRY(auto predictor, extraction->predictor(model, request));
+  HIPPOCRYPT_TRY(Pipeline pipeline, Pipeline::create(models, request, stop));
   const double chosen =
       threshold.value_or(model.has_head() ? identifier_threshold : task::forced_fact_confidence);
   const auto shared = std::make_shared<IdentifierModel>(
-      std::move(predictor), std::move(masked), std::min(chosen, compared_thresholds.front()), stop);
+      std::move(pipeline), std::move(masked), std::min(chosen, compared_thresholds.front()));
   return privacy::Finders{privacy::RuleChoice::neutral,
                           [shared](std::string_view text) { return shared->words(text); }, chosen};
 }

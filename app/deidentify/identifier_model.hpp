@@ -5,9 +5,9 @@
 #include <atomic>
 
 #include "base/progress_listener.hpp"
+#include "inference/pipeline/pipeline_models.hpp"
 #include "privacy/deidentify/engine.hpp"
 #include "privacy/deidentify/kinds.hpp"
-#include "task/task_model.hpp"
 
 namespace hippocrypt::app {
 
@@ -15,9 +15,9 @@ namespace hippocrypt::app {
 inline constexpr std::array compared_thresholds{0.05, 0.1, 0.3, 0.5};
 
 /// Returns the model with the neutral rules, and warns of kinds without a category. The scorer
-/// fails for a text that the model has not read to its end. `model` and `stop` must outlive it.
+/// fails for a text that the model has not read to its end. `stop` must outlive it.
 /// Errors: invalid_config (the model was not trained to extract, or all its kinds are kept).
-Result<privacy::Finders> model_finders(task::TaskModel& model,
+Result<privacy::Finders> model_finders(const PipelineModels& models,
                                        const privacy::KindCategories& categories,
                                        std::optional<double> threshold, ProgressListener& progress,
                                        const std::atomic<bool>& stop);

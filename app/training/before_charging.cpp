@@ -13,7 +13,6 @@
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "federation/common/ledger_place.hpp"
-#include "inference/scoring/count_details.hpp"
 #include "notes/report_warnings.hpp"
 #include "privacy/registry/overlap_record.hpp"
 #include "records/runs/trained_notes.hpp"
@@ -130,12 +129,11 @@ Status check_notes(const IntendedRun& run, RunChannel& channel) {
   return check_overlap(run, readable, channel);
 }
 
-Status announce_run(const IntendedRun& run, RunChannel& channel) {
+Status announce_run(const IntendedRun& run, std::span<const Notice> of_count, RunChannel& channel) {
   for (const Notice& warning : federation::setting_warnings(run.config)) channel.note(warning);
   HIPPOCRYPT_TRY(const auto of_start, federation::start_adapter_warnings(run.config));
   for (const Notice& warning : of_start) channel.note(warning);
   if (const auto notice = peft_notice(run.config.model.path.string())) channel.note(*notice);
-  HIPPOCRYPT_TRY(const auto of_count, check_count_details(run.config));
   for (const Notice& warning : of_count) channel.note(warning);
   say_spending(run, channel);
   std::string toy_model;

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <filesystem>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "app/training/run_channel.hpp"
@@ -30,10 +31,10 @@ struct IntendedRun {
 /// Errors: invalid_config, mismatch; with is_training, those of RunNotes::of.
 Status check_notes(const IntendedRun& run, RunChannel& channel);
 
-/// Tells the configuration's warnings and what the run leaves of each budget. A new run that would
-/// spend it on a toy model must be confirmed. An overridden overlap is then recorded. Errors:
-/// cancelled, io.
-Status announce_run(const IntendedRun& run, RunChannel& channel);
+/// Tells the warnings of the configuration and of a count, and what the run leaves of each budget.
+/// A new run that would spend it on a toy model must be confirmed. An overridden overlap is then
+/// recorded. Errors: cancelled, io.
+Status announce_run(const IntendedRun& run, std::span<const Notice> of_count, RunChannel& channel);
 
 /// Returns whether privacy.patients leaves out patients of any hospital. Notes that cannot be read
 /// are not trained on, so they do not count.

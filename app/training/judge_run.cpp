@@ -8,10 +8,9 @@
 #include "app/training/heldout_sample.hpp"
 #include "app/training/likely_cause.hpp"
 #include "common/without_exceptions.hpp"
-#include "inference/session/model_session.hpp"
+#include "inference/scoring/evaluation.hpp"
 #include "model/files/hospital_part.hpp"
 #include "records/runs/verdict.hpp"
-#include "task/scoring/measure.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -87,7 +86,7 @@ Result<task::TaskMeasure> measure_locally(const FinishedRun& run,
   const federation::FederationConfig& config = run.config;
   if (channel.stop()) return Error{Errc::cancelled, "stopped by the user"};
   channel.monitor().show("opening the model");
-  HIPPOCRYPT_TRY(const auto session,
+  HIPPOCRYPT_TRY(const std::shared_ptr<ModelSession> session,
                  ModelSession::of_run(config, adapter, channel.stop(), run.resources.engine));
   if (sample.empty()) {
     HIPPOCRYPT_TRY(sample, sample_heldout_notes(*run.resources.notes, run.hospitals,
@@ -99,7 +98,7 @@ Result<task::TaskMeasure> measure_locally(const FinishedRun& run,
   ProgressListener& progress = channel.monitor().stages();
   progress.begin(fmt::format("{} {}", task_measure_name(config.task), title), sample.size());
   HIPPOCRYPT_TRY(const auto measure,
-                 task_measure(*session, config.task, sample, progress, channel.stop()));
+                 task_measure(session, config.task, sample, progress, channel.stop()));
   progress.end(fmt::format("{:.1f} %", 100 * measure.value));
   return measure;
 }

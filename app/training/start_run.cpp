@@ -21,6 +21,7 @@
 #include "federation/client/state/first_adapter.hpp"
 #include "federation/client/state/own_account.hpp"
 #include "federation/common/ledger_place.hpp"
+#include "inference/scoring/count_details.hpp"
 #include "inference/scoring/unit_counts.hpp"
 #include "inference/session/hint_maker.hpp"
 #include "records/result/result_files.hpp"
@@ -114,7 +115,9 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(check_notes(intended(), channel_));
     HIPPOCRYPT_TRY_VOID(public_notes_.check(intended(), channel_));
     if (request_.kind == RunKind::join) HIPPOCRYPT_TRY_VOID(check_joining_account());
-    HIPPOCRYPT_TRY_VOID(announce_run(intended(), channel_));
+    HIPPOCRYPT_TRY(CountDetails count, check_count_details(config()));
+    resources_.scorer = unit_scorer(std::move(count.coder));
+    HIPPOCRYPT_TRY_VOID(announce_run(intended(), count.warnings, channel_));
     HIPPOCRYPT_TRY_VOID(config().encryption.engine.is_external() ? start_engine()
                                                                  : choose_backend());
     channel_.monitor().show(preparing_activity);
@@ -382,7 +385,7 @@ class RunStarter {
   const RunOptions& options_;
   RunChannel channel_;
   PublicNotes public_notes_;
-  federation::HospitalResources resources_{.tokens = request_.tokens, .scorer = unit_scorer()};
+  federation::HospitalResources resources_{.tokens = request_.tokens};
   std::vector<std::size_t> hospitals_;  ///< that this process trains for
   std::optional<std::filesystem::path> resumed_;
   std::filesystem::path first_adapter_;  ///< that RunOptions::from_adapter names

@@ -59,22 +59,21 @@ Status run_deidentify(const DeidentifyFlags& flags) {
 
 }  // namespace
 
-Result<OpenFinders> open_finders(const DeidentifyFlags& flags, Progress& progress,
-                                 std::set<std::string> kinds) {
+Result<privacy::Finders> open_finders(const DeidentifyFlags& flags, Progress& progress,
+                                      std::set<std::string> kinds) {
   HIPPOCRYPT_TRY(const auto categories, privacy::KindCategories::parse(flags.categories));
-  OpenFinders open;
+  privacy::Finders finders;
   if (names_model(flags)) {
-    HIPPOCRYPT_TRY(open.model, open_session(flags.model, progress, ModelUse::task));
-    HIPPOCRYPT_TRY(open.finders, model_finders(*open.model, categories, flags.threshold, progress,
-                                               interrupt_flag()));
-    kinds.insert(open.model->task().kinds.begin(), open.model->task().kinds.end());
+    HIPPOCRYPT_TRY(const auto models, open_models(flags.model, progress));
+    HIPPOCRYPT_TRY(finders,
+                   model_finders(models, categories, flags.threshold, progress, interrupt_flag()));
+    kinds.insert(models.session->task().kinds.begin(), models.session->task().kinds.end());
   }
   HIPPOCRYPT_TRY_VOID(categories.check_choices(kinds));
   for (std::size_t i = 0; i < rule_set_names.size(); ++i) {
-    if (flags.rule_set == rule_set_names[i])
-      open.finders.rules = static_cast<privacy::RuleChoice>(i);
+    if (flags.rule_set == rule_set_names[i]) finders.rules = static_cast<privacy::RuleChoice>(i);
   }
-  return open;
+  return finders;
 }
 
 const char* const deidentify_limits =

@@ -39,15 +39,10 @@ struct DeidentifyFlags {
   bool misses = false;
 };
 
-struct OpenFinders {
-  std::unique_ptr<task::TaskModel> model = {};  ///< null: only rules search
-  privacy::Finders finders = {};
-};
-
 /// Opens the model, if the flags name one; `progress` must outlive it. `kinds` are those of the
 /// annotated notes. Errors: invalid_config, and those of the model.
-Result<OpenFinders> open_finders(const DeidentifyFlags& flags, Progress& progress,
-                                 std::set<std::string> kinds = {});
+Result<privacy::Finders> open_finders(const DeidentifyFlags& flags, Progress& progress,
+                                      std::set<std::string> kinds = {});
 
 /// Lists the values of --rule-set in the order of RuleChoice.
 inline constexpr std::array<std::string_view, 3> rule_set_names{"english", "neutral", "none"};

@@ -184,13 +184,13 @@ Status evaluate_deidentify(const DeidentifyFlags& flags) {
   }
   Progress progress{std::cerr, {progress_style_of_stderr(), terminal_columns()}};
   HIPPOCRYPT_TRY(const auto marked, marked_notes_of(flags, progress));
-  HIPPOCRYPT_TRY(const OpenFinders open, open_finders(flags, progress, marked.kinds));
-  if (open.finders.rules == privacy::RuleChoice::english) {
+  HIPPOCRYPT_TRY(const privacy::Finders finders, open_finders(flags, progress, marked.kinds));
+  if (finders.rules == privacy::RuleChoice::english) {
     privacy::LanguageCounts languages;
     for (const privacy::GoldNote& note : marked.notes) languages.add(note.text);
     if (const auto warning = languages.warning()) progress.note(*warning);
   }
-  std::vector<ScoredFinders> scored = finders_to_score(open.finders);
+  std::vector<ScoredFinders> scored = finders_to_score(finders);
   std::vector<privacy::Miss> misses;
   // The patterns are compiled once in a program, not in the time of the notes.
   HIPPOCRYPT_TRY_VOID(privacy::find_identifiers("warm up"));
@@ -198,7 +198,7 @@ Status evaluate_deidentify(const DeidentifyFlags& flags) {
   const auto start = std::chrono::steady_clock::now();
   HIPPOCRYPT_TRY(scored.front().report,
                  privacy::evaluate(marked.notes, [&progress] { progress.advance(); },
-                                   flags.misses ? &misses : nullptr, {flags.strict, open.finders}));
+                                   flags.misses ? &misses : nullptr, {flags.strict, finders}));
   const std::chrono::duration<double> seconds = std::chrono::steady_clock::now() - start;
   for (ScoredFinders& one : std::span{scored}.subspan(1)) {
     HIPPOCRYPT_TRY(one.report,

@@ -152,8 +152,8 @@ Status deidentify_notes(const DeidentifyFlags& flags) {
   install_interrupt_handler();
   HIPPOCRYPT_TRY(privacy::ReplaceOptions options, options_of(flags));
   Progress opening{std::cerr, Progress::for_stderr()};
-  HIPPOCRYPT_TRY(const OpenFinders open, open_finders(flags, opening));
-  options.finders = open.finders;
+  HIPPOCRYPT_TRY(const privacy::Finders finders, open_finders(flags, opening));
+  options.finders = finders;
   HIPPOCRYPT_TRY(TextOutput out, TextOutput::create(flags.out));
   std::optional<TextOutput> report;
   if (!flags.report.empty()) {

@@ -12,7 +12,6 @@
 #include "cli/support/note_flags.hpp"
 #include "cli/support/notices.hpp"
 #include "cli/support/output.hpp"
-#include "inference/pipeline/mention_details.hpp"
 #include "inference/scoring/evaluation.hpp"
 
 namespace hippocrypt::cli {
@@ -20,7 +19,6 @@ namespace {
 
 struct TaskEvalFlags {
   EvaluationOptions options;
-  MentionOptions mentions;
   bool json = false;
 };
 
@@ -33,13 +31,10 @@ Status evaluate_task(const TaskEvalFlags& flags) {
     return open_session(model, progress, ModelUse::task);
   };
   EvaluationOptions options = flags.options;
-  HIPPOCRYPT_TRY(
-      const auto details,
-      MentionDetails::open(flags.mentions, reporting_to(progress, options.model), plan.task, stop));
-  options.request.assertion_model = details.judge;
+  options.model = reporting_to(progress, options.model);
   HIPPOCRYPT_TRY(const Evaluation result, app::evaluate(options, plan, open, progress, stop));
   print_either(flags.json, result.json, result.text);
-  if (plan.results_file.empty() || details.judge) return {};
+  if (plan.results_file.empty() || !options.model.assertion.empty()) return {};
   std::ostringstream stored;
   print_json(stored, result.json);
   return write_file_atomically(plan.results_file, as_bytes(stored.str()));
@@ -73,7 +68,7 @@ EvaluationOptions& add_task_eval_flags(CLI::App& command, int& exit_code) {
                 "Maximum number of windows per batch; an encoder takes one batch per thread")
       ->check(CLI::Range(std::size_t{1}, std::size_t{4096}));
   if (command.get_name() == task::extraction_type().name) {
-    add_assertion_flag(command, flags->mentions.assertion);
+    add_assertion_flag(command, options.model.assertion);
     command.get_option("--assertion")->excludes("--predictions");
   }
   command.add_flag("--json", flags->json, "Print the result as JSON");

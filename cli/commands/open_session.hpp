@@ -5,7 +5,7 @@
 
 #include "cli/support/progress.hpp"
 #include "common/interrupt.hpp"
-#include "inference/session/model_session.hpp"
+#include "inference/pipeline/pipeline_models.hpp"
 
 namespace hippocrypt::cli {
 
@@ -23,6 +23,15 @@ inline Result<std::unique_ptr<ModelSession>> open_session(const ModelOptions& fl
   auto session = ModelSession::open(reporting_to(progress, flags), interrupt_flag(), use);
   progress.hide();
   return session;
+}
+
+/// Errors: those of PipelineModels::open.
+inline Result<PipelineModels> open_models(const ModelOptions& flags, Progress& progress) {
+  progress.show(
+      {flags.codes.empty() ? "opening the model" : "opening the model and the terminology"});
+  auto models = PipelineModels::open(reporting_to(progress, flags), interrupt_flag());
+  progress.hide();
+  return models;
 }
 
 }  // namespace hippocrypt::cli

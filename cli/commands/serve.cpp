@@ -74,7 +74,7 @@ void add_serve(CLI::App& app, int& exit_code) {
                   "Lowest confidence of a fact to return; default: as in `extract`")
       ->type_name("FRACTION")
       ->check(CLI::Range(0.0, 1.0));
-  add_mention_flags(command, flags->service.mentions);
+  add_mention_flags(command, flags->service.model);
   add_choice(command, "--markup", flags->service.markup,
              "Whether RTF and HTML are converted to plain text", {"convert", "keep"});
   add_listening_flags(command, flags->service);

@@ -11,7 +11,6 @@
 #include "cli/support/note_flags.hpp"
 #include "cli/support/notices.hpp"
 #include "cli/support/text_output.hpp"
-#include "inference/pipeline/mention_details.hpp"
 #include "inference/tables/table_checks.hpp"
 #include "notes/report_warnings.hpp"
 #include "notes/suggestions.hpp"
@@ -26,7 +25,7 @@ bool is_table_file(const std::string& path) {
 }
 
 /// Says what the summary of the task does not: which notes were chosen, and what to do next.
-void print_table_advice(const app::TableOptions& options, task::TableCounts counts) {
+void print_table_advice(const app::TableOptions& options, TableCounts counts) {
   if (options.min_uncertainty) {
     std::cerr << fmt::format(
         "{} notes have an uncertainty of at least {}; the other {} are left out\n",
@@ -48,22 +47,13 @@ void print_table_advice(const app::TableOptions& options, task::TableCounts coun
   }
 }
 
-Result<MentionDetails> open_mention_details(const TableFlags& flags, const ModelSession& session,
-                                            Progress& progress) {
-  if (!flags.mentions.codes.empty()) progress.show({"opening the terminology"});
-  auto details = MentionDetails::open(flags.mentions, reporting_to(progress, flags.model),
-                                      session.task(), interrupt_flag());
-  progress.hide();
-  return details;
-}
-
 /// Writes to a file, a device or standard output.
-Result<task::TableCounts> write_table(const app::TableOptions& options, notes::NoteFile& file,
-                                      ModelSession& session, const app::NoteWork& work,
-                                      Progress& progress, const std::atomic<bool>& stop) {
+Result<TableCounts> write_table(const app::TableOptions& options, notes::NoteFile& file,
+                                const Pipeline& pipeline, Progress& progress,
+                                const std::atomic<bool>& stop) {
   const std::string path = options.out == "/dev/stdout" ? "-" : options.out;
   if (is_table_file(path)) {
-    return write_note_table(options, file, session, work, {}, progress, stop);
+    return write_note_table(options, file, pipeline, {}, progress, stop);
   }
   HIPPOCRYPT_TRY(TextOutput out, TextOutput::create(path));
   const auto print = [&](const std::string& text) -> Result<bool> {
@@ -72,7 +62,7 @@ Result<task::TableCounts> write_table(const app::TableOptions& options, notes::N
     HIPPOCRYPT_TRY_VOID(out.status());
     return false;
   };
-  return write_note_table(options, file, session, work, print, progress, stop);
+  return write_note_table(options, file, pipeline, print, progress, stop);
 }
 
 }  // namespace
@@ -118,29 +108,23 @@ Status write_task_table(const TableFlags& flags) {
   app::TableOptions table = flags.table;
   while (table.format == "brat" && table.out.size() > 1 && table.out.ends_with('/'))
     table.out.pop_back();
-  HIPPOCRYPT_TRY_VOID(check_table_options(table, type, flags.per, is_table_file(table.out)));
+  HIPPOCRYPT_TRY_VOID(check_table_options(table, type, is_table_file(table.out)));
   notes::ReadOptions reading = table.reading;
   if (table.format == "omop" && reading.markup.empty()) reading.markup = "keep";
   auto file = notes::read_verbatim_notes(table.input, reading);
   if (!file) return type.has_key("kinds") ? with_renamed_flag(file.error(), "kind") : file.error();
   print_notices(notes::reading_warnings(file->report, table.input));
   Progress progress{std::cerr, Progress::for_stderr()};
-  HIPPOCRYPT_TRY(const auto session, open_session(flags.model, progress, ModelUse::task));
-  const bool judges_marks = type.has_key("kinds") && session->task().type == "assertion";
-  HIPPOCRYPT_TRY(const task::Task* task,
-                 task::task_for(*session, judges_marks ? session->task() : flags.request.flags));
   task::Request request = flags.request;
   request.batch = flags.table.batch;
   // A trained head's own threshold would hide the mentions about which it is least certain.
   if (table.min_uncertainty && type.has_key("kinds") && !request.threshold)
     request.threshold = task::forced_fact_confidence;
-  task::TableInput input{*file, progress, stop, reading.kept_fields.size(), flags.per};
-  input.has_adapter = !flags.model.adapter.empty() || !flags.model.run.empty();
-  HIPPOCRYPT_TRY(const auto details, open_mention_details(flags, *session, progress));
-  HIPPOCRYPT_TRY(const auto work, details.table(*task, *session, request, input));
-  HIPPOCRYPT_TRY(const auto counts, write_table(table, *file, *session, work, progress, stop));
+  HIPPOCRYPT_TRY(const auto models, open_models(flags.model, progress));
+  HIPPOCRYPT_TRY(const auto pipeline, Pipeline::create(models, request, stop, file->notes));
+  HIPPOCRYPT_TRY(const auto counts, write_table(table, *file, pipeline, progress, stop));
   if (counts.empty()) return {};
-  std::cerr << work.summary(counts);
+  std::cerr << table_summary(pipeline, table.per, counts);
   print_table_advice(table, counts);
   return {};
 }

@@ -91,7 +91,7 @@ void add_assertion_flag(CLI::App& command, std::string& run) {
       ->type_name("RUN");
 }
 
-void add_mention_flags(CLI::App& command, MentionOptions& options) {
+void add_mention_flags(CLI::App& command, ModelOptions& options) {
   add_assertion_flag(command, options.assertion);
   auto* const codes = command
                           .add_option("--codes", options.codes,
@@ -139,7 +139,7 @@ void add_extract(CLI::App& app, int& exit_code) {
       .add_option("--window", flags.request.flags.window,
                   "Tokens of a note per prompt; default: the adapter's or encoder's")
       ->check(CLI::PositiveNumber);
-  add_mention_flags(command, flags.mentions);
+  add_mention_flags(command, flags.model);
   add_table_flags(command, flags.table);
   command.footer(
       "Each row is one mention; begin and end count characters of the note from 0. In CSV, a text\n"
@@ -159,7 +159,8 @@ void add_classify(CLI::App& app, int& exit_code) {
   auto& flags = set_work<TableFlags>(command, write_task_table, exit_code);
   flags.request.flags.type = task::classification_type().name;
   add_model_flags(command, flags.model);
-  add_choice(command, "--per", flags.per, "What a row stands for", {"note", "patient", "window"});
+  add_choice(command, "--per", flags.table.per, "What a row stands for",
+             {"note", "patient", "window"});
   add_classification_flags(command, flags.request.flags);
   add_table_flags(command, flags.table);
   command.footer(

@@ -2,7 +2,6 @@
 // What the commands of all tasks share.
 
 #include "cli/support/flags.hpp"
-#include "inference/pipeline/mention_options.hpp"
 #include "inference/scoring/evaluation.hpp"
 #include "inference/tables/note_table.hpp"
 
@@ -12,13 +11,11 @@ struct TableFlags {
   ModelOptions model;
   TableOptions table;
   task::Request request;  ///< flags.type names the task
-  std::string per = "note";
-  MentionOptions mentions;
 };
 
 void add_assertion_flag(CLI::App& command, std::string& run);
 /// Adds --assertion and the flags of codes.
-void add_mention_flags(CLI::App& command, MentionOptions& options);
+void add_mention_flags(CLI::App& command, ModelOptions& options);
 
 /// Adds the notes, --output, --format, --keep, --batch, --restart and the flags for reading notes.
 /// Call it after the command's own flags, as add_note_flags.

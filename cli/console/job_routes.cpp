@@ -27,6 +27,19 @@ Result<Json> task_model_of(const std::string& run, const Workplace& workplace) {
   return Json{{"run", run}, {"adapter", adapter.string()}, {"task", task}};
 }
 
+/// Adds the second model and the terminology that `body` names. Errors: not_found, invalid_config.
+Status add_mention_details(const Json& body, const Workplace& workplace, Json& request) {
+  if (const std::string run = text_in(body, "assertion"); !run.empty()) {
+    HIPPOCRYPT_TRY(const auto adapter, workplace.adapter_of(run));
+    request["assertion"] = adapter.string();
+  }
+  if (const std::string path = text_in(body, "codes"); !path.empty()) {
+    HIPPOCRYPT_TRY(const Json allowed, allowed_notes({{"path", path}}, workplace.paths()));
+    request["codes"] = text_in(allowed, "path");
+  }
+  return {};
+}
+
 /// Returns the checked parts of a request for a job. Errors: not_found, invalid_config.
 Result<Json> job_request(const Json& body, const Workplace& workplace) {
   const std::string work = text_in(body, "work");
@@ -42,6 +55,7 @@ Result<Json> job_request(const Json& body, const Workplace& workplace) {
   HIPPOCRYPT_TRY(Json request, task_model_of(text_in(body, "run"), workplace));
   request["work"] = work;
   request["keep"] = texts_in(body, "keep");
+  if (work == "table") HIPPOCRYPT_TRY_VOID(add_mention_details(body, workplace, request));
   if (work == "table" || body.contains("notes")) {
     HIPPOCRYPT_TRY(request["notes"], allowed_notes(field_in(body, "notes"), workplace.paths()));
     return request;
@@ -86,6 +100,7 @@ void add_job_routes(net::HttpRouter& router, Workplace& workplace) {
   add_json(router, "POST", "/api/runs/*/answer",
            [&](const auto& call, const Json& body) -> Result<Json> {
              HIPPOCRYPT_TRY(Json request, task_model_of(call.names.front(), workplace));
+             HIPPOCRYPT_TRY_VOID(add_mention_details(body, workplace, request));
              request["text"] = text_in(body, "text");
              request["base"] = is_set(body, "base");
              return ask_worker("answer", request, call.exchange);

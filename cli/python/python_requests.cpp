@@ -4,12 +4,12 @@
 
 #include "base/byte_reader.hpp"
 #include "base/sha256.hpp"
-#include "base/text_table.hpp"
 #include "cli/support/exit_codes.hpp"
 #include "common/json_output.hpp"
 #include "inference/pipeline/model_digest.hpp"
 #include "inference/session/adapter_source.hpp"
 #include "inference/writers/note_nlp.hpp"
+#include "inference/writers/result_rows.hpp"
 #include "model/files/model_sample.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/fields.hpp"
@@ -44,36 +44,10 @@ Result<PythonJson> roles_of_frame(const PythonJson& request) {
   return fields;
 }
 
-/// Asks about the document within each prompt. Offsets still count in the whole prompt.
-Result<std::vector<PythonJson>> rows_of_prompts(app::TextRows& model,
-                                                std::vector<std::string> prompts,
-                                                task::TableCounts& counts) {
-  std::vector<std::size_t> skipped;
-  skipped.reserve(prompts.size());
-  for (std::string& prompt : prompts) {
-    notes::Note note;
-    note.prompt = prompt;
-    const std::string_view document = task::document_of(note, model.task());
-    skipped.push_back(document.empty()
-                          ? 0
-                          : display_width(std::string_view{note.prompt.c_str(), document.data()}));
-    prompt = document;
-  }
-  HIPPOCRYPT_TRY(auto answers, model.rows(std::move(prompts), counts));
-  for (std::size_t i = 0; i < answers.size(); ++i) {
-    for (PythonJson& row : answers[i]) {
-      if (!row.value("in_note", false)) continue;
-      for (const char* key : {"begin", "end"}) row[key] = row[key].get<std::size_t>() + skipped[i];
-    }
-  }
-  return answers;
-}
-
-PythonJson note_nlp_objects(const app::TextRows& model, const PythonJson& answer,
-                            std::string_view text, const app::NlpSource& source) {
-  const app::NoteResult found = model.result(answer.get_ref<const PythonJson::array_t&>());
+PythonJson note_nlp_objects(const app::NoteResult& found, const app::NlpSource& source,
+                            std::int64_t unix_time_s) {
   auto objects = PythonJson::array();
-  for (const auto& cells : app::note_nlp_rows(found, text, 0, 0, source)) {
+  for (const auto& cells : app::note_nlp_rows(found, 0, 0, source, unix_time_s)) {
     PythonJson& object = objects.emplace_back();
     for (std::size_t i = 0; i < cells.size(); ++i) object[app::note_nlp_columns[i]] = cells[i];
   }
@@ -100,19 +74,17 @@ void PythonRequests::note(const Notice& notice) {
 Result<PythonJson> PythonRequests::open() {
   HIPPOCRYPT_TRY(ModelOptions found, app::with_base_model(flags_.model));
   found.on_notice = [this](const Notice& notice) { note(notice); };
-  HIPPOCRYPT_TRY(session_, app::ModelSession::open(found, stop_, app::ModelUse::task));
-  HIPPOCRYPT_TRY(details_,
-                 app::MentionDetails::open(flags_.mentions, found, session_->task(), stop_));
+  HIPPOCRYPT_TRY(models_, app::PipelineModels::open(found, stop_));
   task::TaskConfig asked;
-  if (type_of(session_->task()).has_answers || !implied_type(flags_.request.flags).empty()) {
+  if (type_of(models_.session->task()).has_answers || !implied_type(flags_.request.flags).empty()) {
     HIPPOCRYPT_TRY_VOID(prepare(PythonJson::object()));
-    asked = rows_->task();
+    asked = pipeline_->task();
     prepared_.first = asked.type;
   }
   return PythonJson{{"model", found.model},
                     {"adapter", found.adapter},
-                    {"fingerprint", stored_model_fingerprint(*session_, found.model)},
-                    {"details", details_.digest()},
+                    {"fingerprint", stored_model_fingerprint(*models_.session, found.model)},
+                    {"details", models_.details_digest()},
                     {"task", asked.type},
                     {"labels", asked.labels},
                     {"kinds", asked.kinds}};
@@ -123,15 +95,17 @@ Status PythonRequests::prepare(const PythonJson& request) {
   asked.flags.type = request.value("task", "");
   if (request.contains("threshold")) asked.threshold = request["threshold"].get<double>();
   const std::pair wanted{asked.flags.type, asked.threshold};
-  if (rows_ && prepared_ == wanted) return {};
-  HIPPOCRYPT_TRY(rows_, app::TextRows::create(*session_, std::move(asked), details_, stop_));
+  if (pipeline_ && prepared_ == wanted) return {};
+  HIPPOCRYPT_TRY(pipeline_, app::Pipeline::create(models_, std::move(asked), stop_));
   prepared_ = wanted;
-  for (const Notice& warning : rows_->warnings()) note(warning);
+  for (const Notice& warning : pipeline_->warnings()) note(warning);
   return {};
 }
 
-Result<std::vector<std::string>> PythonRequests::texts_of(const PythonJson& request) {
+Result<std::vector<notes::Note>> PythonRequests::notes_of(const PythonJson& request) {
   auto texts = request.at("texts").get<std::vector<std::string>>();
+  const bool are_prompts = request.value("are_prompts", false);
+  std::vector<notes::Note> input;
   notes::NoteFileReport report;
   const bool counts_in_note = flags_.markup.empty() && request.at("ask") == "note_nlp";
   bool has_markup = false;
@@ -144,6 +118,8 @@ Result<std::vector<std::string>> PythonRequests::texts_of(const PythonJson& requ
     if (flags_.markup != "keep" && !counts_in_note)
       HIPPOCRYPT_TRY_VOID(notes::convert_markup(text, report));
     if (notes::is_null_marker(text, notes::ValueKind::text)) text.clear();
+    notes::Note& note = input.emplace_back();
+    (are_prompts ? note.prompt : note.text) = std::move(text);
   }
   if (has_markup) {
     note(Notice::warning(
@@ -151,12 +127,12 @@ Result<std::vector<std::string>> PythonRequests::texts_of(const PythonJson& requ
         "notes in RTF or HTML are read with their markup, so that offsets count "
         "in NOTE; Model(..., markup=\"convert\") may find more, but its offsets do not"));
   }
-  if (!report.findings.empty() && rows_->task().labels.empty()) {
+  if (!report.findings.empty() && !pipeline_->classifies()) {
     note(Notice::warning("converted_offsets",
                          "where a note was converted from RTF or HTML, offsets count in the "
                          "converted text; Model(..., markup=\"keep\") reads notes as they are"));
   }
-  return texts;
+  return input;
 }
 
 Result<PythonJson> PythonRequests::result_of(const PythonJson& request) {
@@ -164,25 +140,28 @@ Result<PythonJson> PythonRequests::result_of(const PythonJson& request) {
     return Error{Errc::malformed, "a text is not valid Unicode; decode it with its own encoding"};
   const std::string asked = request.value("ask", "");
   if (asked == "fields") return roles_of_frame(request);
-  if (!session_) return open();
+  if (!models_.session) return open();
   HIPPOCRYPT_TRY_VOID(prepare(request));
-  HIPPOCRYPT_TRY(const auto texts, texts_of(request));
-  task::TableCounts counts;
-  HIPPOCRYPT_TRY(auto answers, request.value("are_prompts", false)
-                                   ? rows_of_prompts(*rows_, texts, counts)
-                                   : rows_->rows(texts, counts));
-  if (counts["cut_short"] + counts["unanswered"] > 0) {
+  HIPPOCRYPT_TRY(const auto input, notes_of(request));
+  ProgressListener silent;
+  HIPPOCRYPT_TRY(const auto results, pipeline_->run(app::list_of(input), silent));
+  if (std::ranges::any_of(results, &app::NoteResult::is_incomplete)) {
     note(Notice::warning("closed_early",
                          "some notes reached the model's token limit, so facts may be missing; "
                          "give a smaller window"));
   }
-  if (asked == "rows") return PythonJson{{"columns", rows_->columns()}, {"rows", answers}};
-  if (version_.empty()) {
-    HIPPOCRYPT_TRY(version_, app::model_version(*session_));
+  auto answers = PythonJson::array();
+  if (asked == "rows") {
+    const app::ResultRows table{*pipeline_};
+    for (const app::NoteResult& result : results) answers.push_back(table.objects(result));
+    return PythonJson{{"columns", table.columns()}, {"rows", answers}};
   }
-  const app::NlpSource source{version_, request.at("time").get<std::int64_t>()};
-  for (std::size_t i = 0; i < texts.size(); ++i)
-    answers[i] = note_nlp_objects(*rows_, answers[i], texts[i], source);
+  if (version_.empty()) {
+    HIPPOCRYPT_TRY(version_, app::model_version(*models_.session));
+  }
+  const app::NlpSource source = app::nlp_source(*pipeline_, version_);
+  for (const app::NoteResult& result : results)
+    answers.push_back(note_nlp_objects(result, source, request.at("time").get<std::int64_t>()));
   return PythonJson{{"columns", app::note_nlp_columns}, {"rows", answers}};
 }
 

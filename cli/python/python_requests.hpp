@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "inference/pipeline/text_rows.hpp"
+#include "inference/pipeline/pipeline.hpp"
 
 namespace hippocrypt::cli {
 
@@ -18,7 +18,6 @@ struct PythonFlags {
   ModelOptions model = {};
   task::Request request = {};
   std::string markup = {};  ///< "convert" or "keep"; empty: it is kept only for NOTE_NLP
-  app::MentionOptions mentions = {};
 };
 
 class PythonRequests {
@@ -31,19 +30,18 @@ class PythonRequests {
  private:
   Result<nlohmann::ordered_json> result_of(const nlohmann::ordered_json& request);
   Result<nlohmann::ordered_json> open();
-  /// Makes `rows_` answer the request's task with its threshold.
+  /// Makes `pipeline_` answer the request's task with its threshold.
   Status prepare(const nlohmann::ordered_json& request);
   /// Returns the texts as the readers of files would.
-  Result<std::vector<std::string>> texts_of(const nlohmann::ordered_json& request);
+  Result<std::vector<notes::Note>> notes_of(const nlohmann::ordered_json& request);
   void note(const Notice& notice);
 
   PythonFlags flags_;
   std::mutex mutex_;  // It guards notices_, which a site's connections add to.
   std::vector<Notice> notices_;
   std::atomic<bool> stop_{false};  // It is never set, because Python ends the process instead.
-  std::unique_ptr<app::ModelSession> session_;
-  app::MentionDetails details_;
-  std::unique_ptr<app::TextRows> rows_;
+  app::PipelineModels models_;
+  std::optional<app::Pipeline> pipeline_;
   std::pair<std::string, std::optional<double>> prepared_;
   std::string version_;
 };

@@ -2,6 +2,7 @@
 // Includes the whole public API.
 
 #include "hippocrypt/aggregate.hpp"
+#include "hippocrypt/code_match.hpp"
 #include "hippocrypt/config.hpp"
 #include "hippocrypt/events.hpp"
 #include "hippocrypt/gradient_engine.hpp"

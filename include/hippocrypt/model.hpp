@@ -4,14 +4,17 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
 #include <stop_token>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
+#include "hippocrypt/code_match.hpp"
 #include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 
@@ -62,6 +65,17 @@ struct ModelOptions {
 
   /// Receives the same as `on_message`, with codes.
   OnNotice on_notice = {};
+
+  /// A second model for Model::extract, which decides whether each mention is negated, past and so
+  /// on: a run, an adapter or a merged model. Empty: the first model does, if it was taught that.
+  std::string assertion = {};
+  /// A terminology that gives mentions their codes: a table of terms and codes, or OMOP's
+  /// vocabularies. Empty: none.
+  std::string codes = {};
+  /// Each is "KIND=NAME,NAME" with domains or vocabularies, "KIND=none", or names for other kinds.
+  std::vector<std::string> code_limits = {};
+  /// The lowest score of a term that gives its code; by default that of `hippocrypt extract`.
+  std::optional<double> code_threshold = {};
 };
 
 /// How text is generated. The defaults decode greedily.
@@ -145,7 +159,23 @@ struct FactMention {
   std::string value;               ///< the note's text from `begin` to `end`
   std::size_t begin = 0, end = 0;  ///< in bytes
   double confidence = 0.0;         ///< from 0 to 1
+  /// "present", the kind's prefixes as in "absent+past", or "unknown" if negation was never taught.
+  std::string assertion = {};
+  std::optional<CodeMatch> code = {};  ///< nothing without a terminology or a fitting term
+  /// The mention's row of `hippocrypt extract` by column, where begin and end count characters.
+  std::map<std::string, std::string> columns = {};
 };
+
+/// Lets a structured binding name the first five members, however many follow them.
+template <std::size_t index, class Mention>
+requires std::is_same_v<std::remove_cvref_t<Mention>, FactMention>
+auto&& get(Mention&& mention) {
+  using Own = Mention&&;
+  return std::get<index>(
+      std::forward_as_tuple(static_cast<Own>(mention).kind, static_cast<Own>(mention).value,
+                            static_cast<Own>(mention).begin, static_cast<Own>(mention).end,
+                            static_cast<Own>(mention).confidence));
+}
 
 /// How likely a note has one of the task's labels.
 struct LabelProbability {
@@ -235,3 +265,10 @@ class Model {
 };
 
 }  // namespace hippocrypt
+
+template <>
+struct std::tuple_size<hippocrypt::FactMention> : std::integral_constant<std::size_t, 5> {};
+
+template <std::size_t index>
+struct std::tuple_element<index, hippocrypt::FactMention>
+    : std::tuple_element<index, tuple<string, string, size_t, size_t, double>> {};

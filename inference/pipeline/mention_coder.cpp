@@ -38,26 +38,17 @@ Result<CodeLimits> read_code_limits(const std::vector<std::string>& given,
   return limits;
 }
 
-/// Returns the cells of all columns that add_columns knows, or none.
-std::vector<nlohmann::ordered_json> code_cells(const std::optional<task::CodeMatch>& found) {
-  if (!found) return {};
-  nlohmann::ordered_json vocabulary;
-  if (!found->vocabulary.empty()) vocabulary = found->vocabulary;
-  return {found->code, found->term, found->score, vocabulary, found->concept_id, found->standard};
-}
-
 }  // namespace
 
-Result<MentionCoder> MentionCoder::open(const MentionOptions& options,
-                                        const std::vector<std::string>& kinds,
-                                        const OnNotice& note) {
+Result<MentionCoder> MentionCoder::open(const ModelOptions& options,
+                                        const std::vector<std::string>& kinds) {
   HIPPOCRYPT_TRY(const CodeLimits limits, read_code_limits(options.code_limits, kinds));
   std::filesystem::path cache = model::default_packed_cache();
   if (!cache.empty()) cache.replace_filename("codes");
   HIPPOCRYPT_TRY(auto terminology, task::Terminology::open(options.codes, cache));
   MentionCoder coder{std::move(terminology)};
   for (const std::string& warning : coder.terminology_.warnings()) {
-    if (note) note(Notice::warning("terminology", warning));
+    if (options.on_notice) options.on_notice(Notice::warning("terminology", warning));
   }
   coder.threshold_ = options.code_threshold.value_or(task::default_code_threshold);
   coder.identity_ = fmt::format("{} {}", coder.terminology_.digest(), coder.threshold_);
@@ -81,35 +72,11 @@ std::vector<std::string> MentionCoder::terms_of(std::string_view kind,
   return filter ? terminology_.terms_of(code, *filter) : std::vector<std::string>{};
 }
 
-std::optional<task::CodeMatch> MentionCoder::match(std::string_view kind,
-                                                   std::string_view mention) const {
+std::optional<CodeMatch> MentionCoder::match(std::string_view kind,
+                                             std::string_view mention) const {
   const auto& filter = filter_of(kind);
   if (!filter) return std::nullopt;
   return terminology_.match(mention, *filter, threshold_);
-}
-
-void MentionCoder::add_columns(task::TableWork& work) const {
-  work.columns.insert(work.columns.end(), {"code", "term", "code_score", "vocabulary"});
-  if (terminology_.has_concept_ids())
-    work.columns.insert(work.columns.end(), {"concept_id", "is_standard"});
-  work.rows = [coder = *this, uncoded = work.rows, width = work.columns.size()](
-                  std::size_t begin, std::size_t end, task::TableCounts& counts) {
-    auto rows = uncoded(begin, end, counts);
-    if (!rows) return rows;
-    for (task::TableRow& row : *rows) {
-      const auto cells =
-          code_cells(coder.match(row.cells[0].get<std::string>(), row.cells[1].get<std::string>()));
-      if (!cells.empty()) ++counts["coded"];
-      row.cells.insert(row.cells.end(), cells.begin(), cells.end());
-      row.cells.resize(width);
-    }
-    return rows;
-  };
-  work.summary = [first = work.summary,
-                  terms = terminology_.term_count()](task::TableCounts counts) {
-    return first(counts) + fmt::format("{} of {} facts have a code, from {} terms\n",
-                                       counts["coded"], counts["facts"], terms);
-  };
 }
 
 }  // namespace hippocrypt::app

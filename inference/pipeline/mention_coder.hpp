@@ -3,26 +3,23 @@
 
 #include <map>
 
-#include "inference/pipeline/mention_options.hpp"
+#include "hippocrypt/model.hpp"
 #include "task/codes/terminology.hpp"
-#include "task/table.hpp"
 
 namespace hippocrypt::app {
 
 /// Any number of threads may use it at once.
 class MentionCoder {
  public:
-  /// Limits must name one of `kinds`, if there are any. Errors: invalid_config; those of
-  /// Terminology.
-  static Result<MentionCoder> open(const MentionOptions& options,
-                                   const std::vector<std::string>& kinds, const OnNotice& note);
+  /// Opens options.codes. Limits must name one of `kinds`, if there are any. Errors:
+  /// invalid_config; those of Terminology.
+  static Result<MentionCoder> open(const ModelOptions& options,
+                                   const std::vector<std::string>& kinds);
 
   /// The prefixes of `kind` make no difference.
-  std::optional<task::CodeMatch> match(std::string_view kind, std::string_view mention) const;
+  std::optional<CodeMatch> match(std::string_view kind, std::string_view mention) const;
   /// Returns the terms of a code that the limits of this kind allow.
   std::vector<std::string> terms_of(std::string_view kind, std::string_view code) const;
-  /// Appends the columns of codes to a table of facts.
-  void add_columns(task::TableWork& work) const;
 
   const task::Terminology& terminology() const { return terminology_; }
   /// Returns a text that changes with the terms, the limits and the threshold.

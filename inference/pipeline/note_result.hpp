@@ -1,57 +1,49 @@
 #pragma once
-// What a model says about one note, gathered from that note's rows of a task's table.
+// What a pipeline says about one note. Every output format is written from it.
 
-#include <cstddef>
-#include <span>
-#include <string>
-#include <vector>
+#include <fmt/format.h>
 
-#include "task/codes/terminology.hpp"
-#include "task/config/assertions.hpp"
-#include "task/table.hpp"
+#include "base/characters.hpp"
+#include "hippocrypt/model.hpp"
+#include "task/prediction.hpp"
 
 namespace hippocrypt::app {
 
-/// Holds a task's table, with what the formats must know about the models behind it.
-struct NoteWork : task::TableWork {
-  task::TaskConfig learned = {};  ///< by all models together, whichever kinds are asked for
-  std::string details = {};       ///< see MentionDetails::digest
-};
-
-struct NoteMention {
-  std::string kind, value;
-  std::size_t begin = 0, end = 0;  ///< characters of the note; equal if the value is not in it
-  double confidence = 0;
-  task::AssertionSet decided = 0;  ///< the assertions that a model could have given it
-  std::optional<task::CodeMatch> code = {};
-  std::vector<std::string> attributes = {};  ///< see make_attributes
-
-  /// Moves the prefixes of the kind into `attributes`.
-  void make_attributes();
-};
-
-struct NoteLabel {
-  std::string name;
-  double probability = 0;
-};
-
-struct NoteResult {
-  std::vector<NoteMention> mentions = {};
-  std::vector<NoteLabel> labels = {};  ///< the chosen ones
+/// Holds the mentions that reach the threshold. Their places count in `text`, and a mention with a
+/// place has exactly that part of the text as its value. The note must outlive the result.
+struct NoteResult : task::Prediction {
+  const notes::Note* note = nullptr;
+  std::string_view text = {};      ///< the cell, field, message or file that holds the document
+  std::string_view document = {};  ///< what the model has read; windows count in it
+  std::size_t below_threshold = 0;
+  std::vector<LabelProbability> labels = {};  ///< the chosen ones
   /// The confidence of the least certain mention or decision about a label; 1 without any.
   double confidence = 1;
-  std::string task_suffix = {};  ///< see nlp_system_suffix
-  bool has_concepts = false;     ///< the mentions were looked up among OMOP's concepts
+  bool is_unanswered = false;  ///< the model takes too few tokens to read the document
+
+  bool is_incomplete() const { return is_cut_short || is_unanswered; }
 };
 
-/// Returns the end of nlp_system, which tells apart jobs that ask one model for different things.
-std::string nlp_system_suffix(const NoteWork& work);
+/// Returns a fraction with the six significant digits that all formats show.
+inline double as_in_table(double fraction) {
+  return std::strtod(fmt::format("{:.6g}", fraction).c_str(), nullptr);
+}
 
-/// Returns the task as annotators see it. With a head for assertions, these are attributes and no
-/// kind has a prefix, because all combinations would be too many to choose from.
-task::TaskConfig task_for_annotators(task::TaskConfig task);
+/// Turns bytes of a text into characters. It reads the text once if the places ascend.
+class CharacterCounter {
+ public:
+  explicit CharacterCounter(std::string_view text) : text_{text} {}
 
-/// `rows` are all rows of one note, from a table of facts or from one of labels per note.
-NoteResult note_result(const NoteWork& work, std::span<const task::TableRow> rows);
+  notes::TextPlace characters_of(notes::TextPlace bytes) {
+    if (bytes.begin < bytes_) bytes_ = characters_ = 0;
+    characters_ += count_characters(task::text_at(text_, {bytes_, bytes.begin}));
+    bytes_ = bytes.begin;
+    return {characters_, characters_ + count_characters(task::text_at(text_, bytes))};
+  }
+
+ private:
+  std::string_view text_;
+  std::size_t bytes_ = 0, characters_ = 0;
+};
 
 }  // namespace hippocrypt::app

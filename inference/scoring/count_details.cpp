@@ -24,10 +24,11 @@ Result<MentionCoder> open_count_coder(const federation::FederationConfig& config
                  "evaluation.codes needs a table of terms and codes; set evaluation.terminology to "
                  "this hospital's copy"};
   }
-  MentionOptions options{.codes = counting.terminology.string(),
-                         .code_limits = counting.code_limits};
+  ModelOptions options{.on_notice = note,
+                       .codes = counting.terminology.string(),
+                       .code_limits = counting.code_limits};
   if (counting.code_threshold > 0) options.code_threshold = counting.code_threshold;
-  return MentionCoder::open(options, config.task.kinds, note);
+  return MentionCoder::open(options, config.task.kinds);
 }
 
 /// Refuses a code that no mention of these kinds can get, and warns if another code takes its
@@ -38,7 +39,7 @@ Status check_counted_code(const MentionCoder& coder, const std::vector<std::stri
   bool is_reached = false;
   for (const std::string& kind : kinds) {
     for (const std::string& term : coder.terms_of(kind, code)) {
-      const std::string given = coder.match(kind, term).value_or(task::CodeMatch{}).code;
+      const std::string given = coder.match(kind, term).value_or(CodeMatch{}).code;
       is_reached |= given == code;
       if (given != code)
         rival = fmt::format("the term '{}' gives '{}' instead of '{}'", shown(term), shown(given),
@@ -63,8 +64,8 @@ Status check_counted_code(const MentionCoder& coder, const std::vector<std::stri
                         code)};
 }
 
-Status check_counted_codes(const federation::FederationConfig& config, const OnNotice& note) {
-  HIPPOCRYPT_TRY(const MentionCoder coder, open_count_coder(config, note));
+Status check_counted_codes(const federation::FederationConfig& config, const MentionCoder& coder,
+                           const OnNotice& note) {
   for (const std::string& entry : config.evaluation.counting.codes) {
     const auto [kind, codes] = task::counted_value(entry);
     const auto kinds = kind.empty() ? config.task.kinds : std::vector{std::string{kind}};
@@ -91,18 +92,19 @@ std::vector<std::string> undetected_mentions(const federation::FederationConfig&
 
 }  // namespace
 
-Result<std::vector<Notice>> check_count_details(const federation::FederationConfig& config) {
+Result<CountDetails> check_count_details(const federation::FederationConfig& config) {
   const federation::PatientCountConfig& counting = config.evaluation.counting;
-  std::vector<Notice> warnings;
+  CountDetails details;
+  std::vector<Notice>& warnings = details.warnings;
   if (!counting.codes.empty()) {
-    HIPPOCRYPT_TRY_VOID(
-        check_counted_codes(config, [&](const Notice& one) { warnings.push_back(one); }));
+    const OnNotice note = [&](const Notice& one) { warnings.push_back(one); };
+    HIPPOCRYPT_TRY(details.coder, open_count_coder(config, note));
+    HIPPOCRYPT_TRY_VOID(check_counted_codes(config, *details.coder, note));
   }
-  if (!counts_predicted_facts(config)) return warnings;
+  if (!counts_predicted_facts(config)) return details;
   task::TaskConfig second;
   if (!counting.assertion.empty()) {
-    HIPPOCRYPT_TRY(const auto model,
-                   assertion_model_options(counting.assertion.string(), local_options(config, "")));
+    HIPPOCRYPT_TRY(const auto model, assertion_model_options(counting_options(config)));
     HIPPOCRYPT_TRY(second, recorded_task(model));
     HIPPOCRYPT_TRY(const auto history, model.adapter.empty()
                                            ? federation::read_model_statement(model.model)
@@ -115,25 +117,19 @@ Result<std::vector<Notice>> check_count_details(const federation::FederationConf
     }
   }
   const auto missed = undetected_mentions(config, task::assertion_set(second.assertions));
-  if (missed.empty()) return warnings;
+  if (missed.empty()) return details;
   warnings.push_back(Notice::warning(
       "assertion_untaught", fmt::format("no model was taught which mentions are {}, so those count "
                                         "too; name one that was in evaluation.assertion",
                                         word_list(missed, "or"))));
-  return warnings;
+  return details;
 }
 
-Result<MentionDetails> open_count_details(const federation::FederationConfig& config,
-                                          const std::atomic<bool>& stop) {
-  MentionOptions options;
+ModelOptions counting_options(const federation::FederationConfig& config) {
+  ModelOptions options = local_options(config, "");
   if (counts_predicted_facts(config))
     options.assertion = config.evaluation.counting.assertion.string();
-  HIPPOCRYPT_TRY(auto details,
-                 MentionDetails::open(options, local_options(config, ""), config.task, stop));
-  if (!config.evaluation.counting.codes.empty()) {
-    HIPPOCRYPT_TRY(details.coder, open_count_coder(config, {}));
-  }
-  return details;
+  return options;
 }
 
 }  // namespace hippocrypt::app

@@ -1,15 +1,28 @@
 #include "inference/scoring/evaluation.hpp"
 
-#include "task/scoring/measure.hpp"
+#include "inference/pipeline/pipeline.hpp"
 
 namespace hippocrypt::app {
+namespace {
+
+Status answer_question(const PipelineModels& models, task::ScoredModel& question,
+                       ProgressListener& progress, const std::atomic<bool>& stop) {
+  HIPPOCRYPT_TRY(const Pipeline pipeline, Pipeline::for_task(models, question.request, stop));
+  HIPPOCRYPT_TRY(question.predictions, pipeline.predict(question.documents, progress));
+  return {};
+}
+
+}  // namespace
 
 Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPlan& plan,
                             const OpenSession& open, ProgressListener& progress,
                             const std::atomic<bool>& stop) {
   const task::Task& task = task::task_of(options.request.flags);
   task::ReportInput input{plan.scored, options.request, progress};
+  PipelineModels models;
+  HIPPOCRYPT_TRY_VOID(models.open_details(options.model, plan.task, stop));
   input.request.task = plan.task;
+  input.request.assertion_model = models.judge;
   std::ranges::copy(plan.scored.kinds_passed_over, std::back_inserter(input.request.flags.kinds));
   input.detailed = plan.models.size() > 1 && !options.skips_base ? 1 : 0;  // the first adapter
   input.has_filtered_kinds = !options.reading.kinds.empty();
@@ -17,8 +30,9 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
     HIPPOCRYPT_TRY(input.table, task::PredictionTable::read(options.predictions, plan.scored));
   }
   bool has_untrained_head = false;
+  std::shared_ptr<ModelSession>& session = models.session;
   for (const EvaluatedModel& model : plan.models) {
-    std::unique_ptr<ModelSession> session;
+    session.reset();
     if (model.options.adapter.empty() && plan.models.size() > 1) {
       HIPPOCRYPT_TRY(session, ModelSession::untrained_encoder(model.options, model.task));
       has_untrained_head = session != nullptr;
@@ -33,7 +47,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
     HIPPOCRYPT_TRY(auto asked,
                    answering->question(*session, own, plan.scored.notes, input.request));
     progress.begin(model.name, asked.documents.size());
-    HIPPOCRYPT_TRY_VOID(task::answer(*answering, *session, asked, progress, stop));
+    HIPPOCRYPT_TRY_VOID(answer_question(models, asked, progress, stop));
     progress.end(fmt::format("{} notes", asked.documents.size()));
     input.models.emplace_back(std::move(asked)).name = model.name;
   }
@@ -52,6 +66,18 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
     out.remark(input.table->other_rows, "rows of the table are about notes that are not scored");
   }
   return Evaluation{std::move(out), std::move(input.models)};
+}
+
+Result<task::TaskMeasure> task_measure(const std::shared_ptr<ModelSession>& session,
+                                       const task::TaskConfig& config,
+                                       std::span<const notes::Note> input,
+                                       ProgressListener& progress, const std::atomic<bool>& stop) {
+  HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(*session, config));
+  HIPPOCRYPT_TRY(auto question, answering->question(*session, config, input, {config}));
+  HIPPOCRYPT_TRY_VOID(answer_question({session}, question, progress, stop));
+  task::TaskMeasure measure = measure_of(*answering, question);
+  if (!config.labels.empty()) measure.chance = measure_by_chance(*answering, question);
+  return measure;
 }
 
 }  // namespace hippocrypt::app

@@ -11,7 +11,7 @@
 
 #include "inference/scoring/scored_notes.hpp"
 #include "inference/session/model_session.hpp"
-#include "task/task.hpp"
+#include "task/scoring/measure.hpp"
 
 namespace hippocrypt::app {
 
@@ -49,10 +49,17 @@ struct Evaluation : task::Report {
 
 using OpenSession = std::function<Result<std::unique_ptr<ModelSession>>(const ModelOptions&)>;
 
-/// Opens one model at a time, with a stage of `progress` for each. Errors: those of `open` and of
-/// the task.
+/// Opens one model at a time, with a stage of `progress` for each. Errors: those of `open`, of
+/// PipelineModels::open_details and of the task.
 Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPlan& plan,
                             const OpenSession& open, ProgressListener& progress,
                             const std::atomic<bool>& stop);
+
+/// Scores all of `input` that have a usable answer, whatever their split, as `eval` does. Each
+/// advances `progress` by one. Errors: those of Task::question and of Pipeline.
+Result<task::TaskMeasure> task_measure(const std::shared_ptr<ModelSession>& session,
+                                       const task::TaskConfig& config,
+                                       std::span<const notes::Note> input,
+                                       ProgressListener& progress, const std::atomic<bool>& stop);
 
 }  // namespace hippocrypt::app

@@ -9,8 +9,8 @@
 #include "federation/client/data/window_draw.hpp"
 #include "federation/client/evaluation/patient_counter.hpp"
 #include "federation/client/training/local_plan.hpp"
+#include "inference/pipeline/pipeline.hpp"
 #include "inference/scoring/count_details.hpp"
-#include "inference/session/model_session.hpp"
 #include "model/files/hospital_part.hpp"
 #include "task/heads/row_memo.hpp"
 
@@ -33,9 +33,9 @@ Result<task::Sequences> drawn_sequences(const federation::FederationConfig& conf
 }
 
 Result<std::vector<double>> count_unit(const federation::FederationConfig& config,
-                                       const ModelSession& session, task::Predictor& predictor,
-                                       const std::vector<notes::Note>& unit,
-                                       const std::atomic<bool>& stop) {
+                                       const Pipeline& pipeline,
+                                       const std::vector<notes::Note>& unit) {
+  const ModelSession& session = *pipeline.models().session;
   const task::Task& task = task::task_of(config.task);
   std::vector<double> counts(count_layout(config.task).size());
   task::Documents documents = documents_to_score(config, session.bundle().tokenizer, unit);
@@ -46,7 +46,7 @@ Result<std::vector<double>> count_unit(const federation::FederationConfig& confi
     documents.front().sequences = sequences;
   }
   ProgressListener silent;
-  HIPPOCRYPT_TRY(const auto predictions, predictor.predict(documents, silent, stop));
+  HIPPOCRYPT_TRY(const auto predictions, pipeline.predict(documents, silent));
   for (std::size_t i = 0; i < documents.size(); ++i) {
     task.count(scoring_request(config), documents[i], predictions[i], counts);
   }
@@ -54,14 +54,14 @@ Result<std::vector<double>> count_unit(const federation::FederationConfig& confi
 }
 
 /// Reads every note of the unit, with or without annotations. One that fails has no findings.
-task::Predictions predict_unit(const federation::FederationConfig& config,
-                               task::Predictor& predictor, const std::vector<notes::Note>& unit,
+task::Predictions predict_unit(const federation::FederationConfig& config, const Pipeline& pipeline,
+                               const std::vector<notes::Note>& unit,
                                const std::atomic<bool>& stop) {
   task::Predictions predictions;
   ProgressListener silent;
   for (const notes::Note& note : unit) {
     const task::Document document{&note, task::document_of(note, config.task)};
-    auto one = without_exceptions([&] { return predictor.predict({&document, 1}, silent, stop); });
+    auto one = without_exceptions([&] { return pipeline.predict({&document, 1}, silent); });
     if (one) predictions.push_back(std::move(one->front()));
     if (stop) break;
   }
@@ -77,47 +77,48 @@ Hash256 encoder_identity(const model::LoraAdapter& adapter, const model::ModelCo
 }
 
 std::string code_of_fact(const std::optional<MentionCoder>& coder, const notes::Fact& fact) {
-  return coder ? coder->match(fact.kind, fact.value).value_or(task::CodeMatch{}).code : "";
+  return coder ? coder->match(fact.kind, fact.value).value_or(CodeMatch{}).code : "";
 }
 
 Result<federation::UnitCounts> score_units(const std::shared_ptr<task::RowMemo>& memo,
+                                           const std::optional<MentionCoder>& coder,
                                            const federation::FederationConfig& config,
                                            model::LoraAdapter adapter,
                                            const federation::ScoredUnits& units,
                                            const std::atomic<bool>& stop,
                                            const std::function<void(std::size_t done)>& on_unit,
                                            const std::shared_ptr<GradientEngine>& engine) {
-  HIPPOCRYPT_TRY(const MentionDetails details, open_count_details(config, stop));
-  const federation::PatientCounter counter{config, std::bind_front(code_of_fact, details.coder)};
+  HIPPOCRYPT_CHECK(coder || config.evaluation.counting.codes.empty());
+  const federation::PatientCounter counter{config, std::bind_front(code_of_fact, coder)};
   federation::UnitCounts counts;
   if (config.evaluation.counts_annotations()) {
     for (const auto& unit : units) counts.push_back(counter.of_annotations(unit));
     return counts;
   }
   HIPPOCRYPT_TRY_VOID(check_can_score(config));
-  HIPPOCRYPT_TRY(const auto session, ModelSession::of_run(config, "", stop, engine));
+  PipelineModels models;
+  HIPPOCRYPT_TRY_VOID(models.open_details(counting_options(config), config.task, stop));
+  HIPPOCRYPT_TRY(models.session, ModelSession::of_run(config, "", stop, engine));
+  const std::shared_ptr<ModelSession>& session = models.session;
   task::Request request = scoring_request(config);
-  request.assertion_model = details.judge;
   const bool is_count = config.evaluation.counts_patients();
   if (config.has_head() && !is_count && memo->serves(encoder_identity(adapter, session->config())))
     request.memo = memo.get();
   session->use_adapter(std::move(adapter), config.task);
-  HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(*session, config.task));
-  HIPPOCRYPT_TRY(const auto predictor, answering->predictor(*session, request));
+  HIPPOCRYPT_TRY(const Pipeline pipeline, Pipeline::for_task(models, request, stop));
   for (const auto& unit : units) {
     if (is_count) {
-      counts.push_back(counter.of_predictions(predict_unit(config, *predictor, unit, stop),
+      counts.push_back(counter.of_predictions(predict_unit(config, pipeline, unit, stop),
                                               session->default_threshold()));
     } else {
       // A unit that cannot be scored counts as absent, since a failure would show that it is there.
-      const auto own =
-          without_exceptions([&] { return count_unit(config, *session, *predictor, unit, stop); });
+      const auto own = without_exceptions([&] { return count_unit(config, pipeline, unit); });
       counts.emplace_back(count_layout(config.task).size());
       if (own) counts.back().assign(own->begin(), own->end());
     }
     // A worker that has failed on one unit cannot score the others either.
     HIPPOCRYPT_TRY_VOID(session->oracle().hospital_oracle().verdict());
-    if (details.judge) HIPPOCRYPT_TRY_VOID(details.judge->oracle().hospital_oracle().verdict());
+    if (models.judge) HIPPOCRYPT_TRY_VOID(models.judge->oracle().hospital_oracle().verdict());
     on_unit(counts.size());
     if (stop) return Error{Errc::cancelled, "stopped during an evaluation"};
   }
@@ -134,8 +135,8 @@ Status check_can_score(const federation::FederationConfig& config) {
                "the whole model to take part in it"};
 }
 
-federation::UnitScorer unit_scorer() {
-  return std::bind_front(score_units, std::make_shared<task::RowMemo>());
+federation::UnitScorer unit_scorer(std::optional<MentionCoder> coder) {
+  return std::bind_front(score_units, std::make_shared<task::RowMemo>(), std::move(coder));
 }
 
 task::Documents documents_to_score(const federation::FederationConfig& config,

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "federation/client/evaluation/scored_units.hpp"
+#include "inference/pipeline/mention_coder.hpp"
 #include "model/tokenizer/tokenizer.hpp"
 #include "task/task.hpp"
 
@@ -15,9 +16,10 @@ Status check_can_score(const federation::FederationConfig& config);
 
 /// Returns the scorer of one run. It computes locally, because requests would show a blind server
 /// how long notes and answers are. Each unit is a batch of its own, so that not even rounding
-/// depends on another. As long as only a head changes, the encoder reads each note once. Errors:
-/// cancelled, and those of opening the model.
-federation::UnitScorer unit_scorer();
+/// depends on another. As long as only a head changes, the encoder reads each note once. A count of
+/// codes needs the `coder` of check_count_details. Errors: cancelled, and those of opening the
+/// model.
+federation::UnitScorer unit_scorer(std::optional<MentionCoder> coder = {});
 
 /// Returns the notes of a unit that are scored: of those with an answer, in the order of their
 /// hashes, as many as reach training.max_patient_tokens. For a task without answers, one empty

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "inference/writers/suggested_spans.hpp"
 #include "notes/reading/xml_reader.hpp"
 #include "task/facts/assertion.hpp"
 
@@ -33,7 +34,7 @@ class InterfaceControls final : public notes::XmlHandler {
       assertions_.push_back(get(get("alias").empty() ? "value" : "alias"));
     if (name == entry_ + 's') {
       is_in_control_ = task::is_task_value(get("name")) && task::is_task_value(get("toName"));
-      if (is_in_control_) controls_.push_back({{get("name"), get("toName")}});
+      if (is_in_control_) controls_.push_back({get("name"), get("toName")});
     }
     if (name != entry_ || !is_in_control_) return {};
     const std::string stored = get(get("alias").empty() ? "value" : "alias");
@@ -52,9 +53,10 @@ class InterfaceControls final : public notes::XmlHandler {
   Result<LabelingInterface> best() const {
     LabelingInterface found;
     for (const LabelingInterface& control : controls_) {
-      const auto field = fields_.find(control.names.to_name);
+      const auto field = fields_.find(control.to_name);
       if (field == fields_.end() || control.values.size() <= found.values.size()) continue;
-      found = {control.names, field->second, control.values, task::assertion_set(assertions_)};
+      found = {control.from_name, control.to_name, field->second, control.values,
+               task::assertion_set(assertions_)};
     }
     if (!found.values.empty()) return found;
     return Error{Errc::mismatch,
@@ -78,26 +80,7 @@ class InterfaceControls final : public notes::XmlHandler {
   bool is_in_control_ = false, is_in_assertions_ = false;
 };
 
-NoteResult result_in_project(const NoteAnswer& answer, const TextRows& model,
-                             const LabelingInterface& project) {
-  const auto& values = project.values;
-  NoteResult result = model.result(answer.rows);
-  std::erase_if(result.mentions, [&](const auto& one) { return !project.offers(one.kind); });
-  std::erase_if(result.labels, [&](const auto& one) { return !values.contains(one.name); });
-  for (NoteMention& mention : result.mentions) {
-    if (!values.contains(mention.kind)) mention.make_attributes();
-    mention.kind = values.at(mention.kind);
-  }
-  for (NoteLabel& label : result.labels) label.name = values.at(label.name);
-  return result;
-}
-
 }  // namespace
-
-bool LabelingInterface::offers(const std::string& value) const {
-  return values.contains(value) || (values.contains(std::string{task::bare_kind(value)}) &&
-                                    (task::assertions_of_kind(value) & ~attributes) == 0);
-}
 
 std::vector<std::string> suggested_values(const task::TaskConfig& task) {
   return task.labels.empty() ? task::predicted_kinds({task}) : task.labels;
@@ -115,14 +98,15 @@ Result<LabelingInterface> read_labeling_interface(const nlohmann::json& xml,
                "the labeling interface is not plain XML; use the one from GET /labeling-interface"};
 }
 
-Result<NoteRequest> read_prediction_request(const nlohmann::json& body, const TextRows& model,
+Result<NoteRequest> read_prediction_request(const nlohmann::json& body,
+                                            const task::TaskConfig& task,
                                             const std::string& version) {
   const nlohmann::json& tasks = request_field(body, "tasks");
   const auto has_data = [](const auto& one) { return request_field(one, "data").is_object(); };
   if (!tasks.is_array() || !std::all_of(tasks.begin(), tasks.end(), has_data))
     return Error{Errc::malformed, R"(tasks are missing; send {"tasks": [{"data": {...}}]})"};
   HIPPOCRYPT_TRY(const LabelingInterface project,
-                 read_labeling_interface(request_field(body, "label_config"), model.task()));
+                 read_labeling_interface(request_field(body, "label_config"), task));
   NoteRequest request;
   for (const nlohmann::json& one : tasks) {
     // Label Studio stores the lines of an imported text file under "$undefined$".
@@ -136,12 +120,10 @@ Result<NoteRequest> read_prediction_request(const nlohmann::json& body, const Te
     }
     HIPPOCRYPT_TRY_VOID(request.add(text.get_ref<const std::string&>()));
   }
-  request.reply = [project, version, &model](const std::vector<NoteAnswer>& answers) {
+  request.reply = [project, version](const std::vector<NoteResult>& answers) {
     auto results = nlohmann::ordered_json::array();
-    for (const NoteAnswer& answer : answers) {
-      results.push_back(label_studio_prediction(result_in_project(answer, model, project), version,
-                                                project.names));
-    }
+    for (const NoteResult& answer : answers)
+      results.push_back(label_studio_prediction(answer, version, project));
     return nlohmann::ordered_json{{"results", std::move(results)}};
   };
   return request;

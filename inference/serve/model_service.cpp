@@ -13,6 +13,7 @@
 #include "base/utf8.hpp"
 #include "inference/pipeline/model_digest.hpp"
 #include "inference/serve/labeling_interface.hpp"
+#include "inference/serve/note_queue.hpp"
 #include "inference/serve/openapi.hpp"
 #include "inference/serve/request_gate.hpp"
 #include "inference/serve/service_metrics.hpp"
@@ -74,8 +75,8 @@ class RunningService final : public ModelService {
   const ModelServiceOptions options_;
   const std::atomic<bool> never_stops_{false};
   std::optional<ServiceToken> token_;
-  std::unique_ptr<ModelSession> session_;
-  std::shared_ptr<TextRows> table_;
+  task::TaskConfig task_;
+  std::optional<ResultRows> table_;
   std::string version_, last_warning_;
   std::unique_ptr<NoteQueue> queue_;
   std::mutex parsing_, warning_;
@@ -89,23 +90,26 @@ Status RunningService::load() {
   if (!options_.token_file.empty()) {
     HIPPOCRYPT_TRY(token_, ServiceToken::open(options_.token_file, options_.model.on_notice));
   }
-  HIPPOCRYPT_TRY(session_, ModelSession::open(options_.model, never_stops_, ModelUse::task));
-  HIPPOCRYPT_TRY(const auto details, MentionDetails::open(options_.mentions, options_.model,
-                                                          session_->task(), never_stops_));
-  std::size_t count = serving_workers(*session_, options_.model);
-  if (details.judge) count = std::min(count, serving_workers(*details.judge, options_.model));
+  HIPPOCRYPT_TRY(const auto models, PipelineModels::open(options_.model, never_stops_));
+  std::size_t count = serving_workers(*models.session, options_.model);
+  if (models.judge) count = std::min(count, serving_workers(*models.judge, options_.model));
   std::vector<NoteQueue::Worker> workers(count);
+  std::shared_ptr<const Pipeline> pipeline;
   for (NoteQueue::Worker& worker : workers) {
-    HIPPOCRYPT_TRY(table_, TextRows::create(*session_, options_.request, details, never_stops_));
-    worker = [own = table_](std::vector<std::string> texts, task::TableCounts& counts) {
-      return own->rows(std::move(texts), counts);
+    HIPPOCRYPT_TRY(Pipeline own, Pipeline::create(models, options_.request, never_stops_));
+    pipeline = std::make_shared<const Pipeline>(std::move(own));
+    worker = [pipeline](const NoteList& input) {
+      ProgressListener silent;
+      return pipeline->run(input, silent);
     };
   }
-  if (options_.request.threshold && !table_->task().labels.empty())
+  if (options_.request.threshold && pipeline->classifies())
     return Error{Errc::invalid_config, "this model classifies; leave out --threshold"};
-  for (const Notice& warning : table_->warnings()) warn(warning);
-  HIPPOCRYPT_TRY(version_, model_version(*session_));
-  if (const std::string digest = details.digest(); !digest.empty())
+  for (const Notice& warning : pipeline->warnings()) warn(warning);
+  task_ = pipeline->task();
+  table_.emplace(*pipeline);
+  HIPPOCRYPT_TRY(version_, model_version(*models.session));
+  if (const std::string digest = models.details_digest(); !digest.empty())
     version_ += '-' + digest.substr(0, 8);
   queue_ = std::make_unique<NoteQueue>(std::move(workers));
   return {};
@@ -119,24 +123,23 @@ void RunningService::add_routes() {
     add("POST", path,
         [this, reader](auto& exchange, auto& ticket) { return ask(exchange, ticket, reader); });
   };
-  const task::TaskConfig& task = table_->task();
   const net::HttpAnswer up = served_json({{"status", "UP"}});
-  get("/", served_json({{"post", table_route(task)}, {"openapi", "/openapi.json"}}));
+  get("/", served_json({{"post", table_route(task_)}, {"openapi", "/openapi.json"}}));
   get("/health", up);
   get("/openapi.json",
-      {200, "application/json", openapi_description(task, table_->columns(), token_.has_value())});
-  get("/labeling-interface", {.body = label_studio_interface(task)});
+      {200, "application/json", openapi_description(task_, *table_, token_.has_value())});
+  get("/labeling-interface", {.body = label_studio_interface(task_)});
   add("GET", "/ready", [this, up](auto&, auto&) { return gate_.is_closed() ? unavailable() : up; });
   add("GET", "/metrics", [this](auto&, auto&) -> net::HttpAnswer {
     return {200, "text/plain; version=0.0.4; charset=utf-8",
             metrics_.page(*queue_, gate_.requests())};
   });
-  post(table_route(task), [this](const nlohmann::json& body) {
-    return read_table_request(body, options_.markup == "keep");
+  post(table_route(task_), [this](const nlohmann::json& body) {
+    return read_table_request(body, *table_, options_.markup == "keep");
   });
   post("/setup", [this](const nlohmann::json& body) { return set_up(body); });
   post("/predict", [this](const nlohmann::json& body) {
-    return read_prediction_request(body, *table_, version_);
+    return read_prediction_request(body, task_, version_);
   });
 }
 
@@ -151,9 +154,9 @@ Status RunningService::listen() {
   http.timeout = std::chrono::seconds{75};  // Proxies keep an idle connection for a minute.
   http.body_timeout = std::chrono::seconds{10};
   HIPPOCRYPT_TRY(server_, net::HttpServer::start(http, [this](auto& one) { router_.handle(one); }));
-  options_.model.on_notice(
-      Notice::info("serving", fmt::format("{} answers POST {}, as /openapi.json describes",
-                                          version_, table_route(table_->task()))));
+  options_.model.on_notice(Notice::info(
+      "serving",
+      fmt::format("{} answers POST {}, as /openapi.json describes", version_, table_route(task_))));
   return {};
 }
 
@@ -217,10 +220,10 @@ net::HttpAnswer RunningService::ask(net::HttpExchange& exchange, RequestGate::Ti
     return served_error(409, error.detail);
   }
   std::size_t bytes = 0;
-  for (const std::string& text : request->texts) bytes += text.size();
+  for (const notes::Note& note : request->input) bytes += note.text.size();
   if (!ticket.reserve(bytes)) return unavailable();
   const auto began = std::chrono::steady_clock::now();
-  const auto answers = queue_->answer(request->texts);
+  const auto answers = queue_->answer(request->input);
   if (!answers) {
     warn(Notice::warning("request_failed", answers.error().detail));
     return served_error(500, "the model has failed; the service's log has the cause");
@@ -233,9 +236,8 @@ net::HttpAnswer RunningService::ask(net::HttpExchange& exchange, RequestGate::Ti
 }
 
 Result<NoteRequest> RunningService::set_up(const nlohmann::json& body) {
-  const task::TaskConfig& task = table_->task();
-  HIPPOCRYPT_TRY(const auto project, read_labeling_interface(request_field(body, "schema"), task));
-  std::vector<std::string> missing = suggested_values(task);
+  HIPPOCRYPT_TRY(const auto project, read_labeling_interface(request_field(body, "schema"), task_));
+  std::vector<std::string> missing = suggested_values(task_);
   std::erase_if(missing, [&](const std::string& value) { return project.offers(value); });
   if (!missing.empty()) {
     warn(Notice::warning(

@@ -7,7 +7,6 @@
 
 #include "hippocrypt/model.hpp"
 #include "hippocrypt/notice.hpp"
-#include "inference/pipeline/mention_options.hpp"
 #include "task/prediction.hpp"
 
 namespace hippocrypt::app {
@@ -18,7 +17,6 @@ inline constexpr std::size_t most_open_requests = 128;
 struct ModelServiceOptions {
   ModelOptions model = {};
   task::Request request = {};
-  MentionOptions mentions = {};
   std::string markup = "convert";  ///< or "keep"
   std::string address = "127.0.0.1";
   std::uint16_t port = 8480;

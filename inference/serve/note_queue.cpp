@@ -7,8 +7,8 @@
 namespace hippocrypt::app {
 
 struct NoteQueue::Job {
-  std::span<const std::string> texts;
-  std::vector<NoteAnswer> answers;
+  std::span<const notes::Note> input;
+  std::vector<NoteResult> answers;
   std::size_t taken = 0, answered = 0;
   Status status = {};
   std::condition_variable is_done = {};
@@ -35,13 +35,13 @@ NoteQueue::~NoteQueue() {
   for (std::thread& thread : threads_) thread.join();
 }
 
-Result<std::vector<NoteAnswer>> NoteQueue::answer(std::span<const std::string> texts) {
-  Job job{texts, std::vector<NoteAnswer>(texts.size())};
+Result<std::vector<NoteResult>> NoteQueue::answer(std::span<const notes::Note> input) {
+  Job job{input, std::vector<NoteResult>(input.size())};
   std::unique_lock lock{mutex_};
-  if (!texts.empty()) waiting_.push_back(&job);
-  waiting_notes_ += texts.size();
+  if (!input.empty()) waiting_.push_back(&job);
+  waiting_notes_ += input.size();
   has_work_.notify_one();
-  job.is_done.wait(lock, [&job] { return job.answered == job.texts.size(); });
+  job.is_done.wait(lock, [&job] { return job.answered == job.input.size(); });
   HIPPOCRYPT_TRY_VOID(job.status);
   return std::move(job.answers);
 }
@@ -55,9 +55,9 @@ std::vector<NoteQueue::Item> NoteQueue::next_batch() {
   while (!waiting_.empty() && batch.size() < full_notes && bytes < full_bytes) {
     Job* const job = waiting_.front();
     waiting_.pop_front();
-    bytes += job->texts[job->taken].size();
+    bytes += job->input[job->taken].text.size();
     batch.push_back({job, job->taken++});
-    if (job->taken < job->texts.size()) waiting_.push_back(job);
+    if (job->taken < job->input.size()) waiting_.push_back(job);
   }
   waiting_notes_ -= batch.size();
   if (!waiting_.empty()) has_work_.notify_one();
@@ -65,20 +65,17 @@ std::vector<NoteQueue::Item> NoteQueue::next_batch() {
 }
 
 void NoteQueue::compute(const Worker& worker, std::span<const Item> batch) {
-  std::vector<std::string> texts;
-  texts.reserve(batch.size());
-  for (const Item& item : batch) texts.push_back(item.job->texts[item.index]);
-  task::TableCounts counts;
-  auto rows = [&]() -> Result<std::vector<nlohmann::ordered_json>> {
+  NoteList input;
+  for (const Item& item : batch) input.push_back(&item.job->input[item.index]);
+  auto results = [&]() -> Result<std::vector<NoteResult>> {
     try {
-      return worker(std::move(texts), counts);
+      return worker(input);
     } catch (const std::exception&) {  // Its message could quote a note.
       return Error{Errc::io, "the computation was aborted; check that there is enough memory"};
     }
   }();
   ++batches_;
-  const bool is_incomplete = counts["cut_short"] + counts["unanswered"] > 0;
-  if ((!rows || is_incomplete) && batch.size() > 1) {
+  if (!results && batch.size() > 1) {
     // Only the notes that caused this may be affected, so each is asked again by itself.
     for (const Item& item : batch) compute(worker, {&item, 1});
     return;
@@ -87,13 +84,12 @@ void NoteQueue::compute(const Worker& worker, std::span<const Item> batch) {
   const std::lock_guard lock{mutex_};
   for (std::size_t i = 0; i < batch.size(); ++i) {
     Job& job = *batch[i].job;
-    if (rows) {
-      auto& own = (*rows)[i].get_ref<nlohmann::ordered_json::array_t&>();
-      job.answers[batch[i].index] = {std::move(own), is_incomplete};
+    if (results) {
+      job.answers[batch[i].index] = std::move((*results)[i]);
     } else {
-      job.status = rows.error();
+      job.status = results.error();
     }
-    if (++job.answered == job.texts.size()) job.is_done.notify_one();
+    if (++job.answered == job.input.size()) job.is_done.notify_one();
   }
 }
 

@@ -7,36 +7,28 @@
 #include <deque>
 #include <functional>
 #include <mutex>
-#include <nlohmann/json.hpp>
 #include <span>
-#include <string>
 #include <thread>
 #include <vector>
 
 #include "hippocrypt/result.hpp"
-#include "task/table.hpp"
+#include "inference/pipeline/pipeline.hpp"
 
 namespace hippocrypt::app {
 
-struct NoteAnswer {
-  std::vector<nlohmann::ordered_json> rows = {};
-  bool is_incomplete = false;  ///< a decoder reached its token limit, so facts may be missing
-};
-
 class NoteQueue {
  public:
-  /// Works as TextRows::rows does.
-  using Worker = std::function<Result<std::vector<nlohmann::ordered_json>>(
-      std::vector<std::string> texts, task::TableCounts& counts)>;
+  /// Works as Pipeline::run does.
+  using Worker = std::function<Result<std::vector<NoteResult>>(const NoteList&)>;
 
   /// Starts one thread for each worker.
   explicit NoteQueue(std::vector<Worker> workers);
   /// No call of answer() may be under way.
   ~NoteQueue();
 
-  /// Waits for one answer for each text. Requests take turns note by note, so that a large one does
-  /// not hold up a small one. Errors: the worker's, for one of these texts.
-  Result<std::vector<NoteAnswer>> answer(std::span<const std::string> texts);
+  /// Waits for one result for each note. Requests take turns note by note, so that a large one does
+  /// not hold up a small one. Errors: the worker's, for one of these notes.
+  Result<std::vector<NoteResult>> answer(std::span<const notes::Note> input);
 
   std::uint64_t batches() const { return batches_; }
   std::uint64_t notes() const { return notes_; }

@@ -42,16 +42,16 @@ Result<nlohmann::ordered_json> served_note_ids(const nlohmann::json& note, std::
 }  // namespace
 
 Status NoteRequest::add(const std::string& text) {
-  if (texts.size() == most_served_notes) {
+  if (input.size() == most_served_notes) {
     return Error{Errc::out_of_range,
                  fmt::format("a request may have {} notes; send fewer at once", most_served_notes)};
   }
   if (count_characters(text) > most_served_note_characters) {
     return Error{Errc::limit_exceeded,
                  fmt::format("note {} has more than {} characters; send it in parts",
-                             texts.size() + 1, most_served_note_characters)};
+                             input.size() + 1, most_served_note_characters)};
   }
-  texts.push_back(text);
+  input.emplace_back().text = text;
   return {};
 }
 
@@ -61,7 +61,8 @@ const nlohmann::json& request_field(const nlohmann::json& object, const std::str
   return found == object.end() ? missing : *found;
 }
 
-Result<NoteRequest> read_table_request(const nlohmann::json& body, bool keeps_markup) {
+Result<NoteRequest> read_table_request(const nlohmann::json& body, const ResultRows& table,
+                                       bool keeps_markup) {
   std::span<const nlohmann::json> given{&body, 1};
   if (body.contains("notes")) {
     if (body.size() > 1 || !body["notes"].is_array())
@@ -85,13 +86,13 @@ Result<NoteRequest> read_table_request(const nlohmann::json& body, bool keeps_ma
     HIPPOCRYPT_TRY_VOID(request.add(text));
     found.push_back(std::move(own));
   }
-  request.reply = [ids = std::move(found),
-                   converted = std::move(plain)](const std::vector<NoteAnswer>& answers) {
+  request.reply = [&table, ids = std::move(found),
+                   converted = std::move(plain)](const std::vector<NoteResult>& answers) {
     auto rows = nlohmann::ordered_json::array(), incomplete = nlohmann::ordered_json::array();
     for (std::size_t i = 0; i < answers.size(); ++i) {
-      for (const nlohmann::ordered_json& row : answers[i].rows)
+      for (const nlohmann::ordered_json& row : table.objects(answers[i]))
         rows.emplace_back(ids[i]).update(row);
-      if (answers[i].is_incomplete) incomplete.push_back(ids[i]["note"]);
+      if (answers[i].is_incomplete()) incomplete.push_back(ids[i]["note"]);
     }
     return nlohmann::ordered_json{
         {"rows", std::move(rows)}, {"incomplete", std::move(incomplete)}, {"converted", converted}};

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "inference/serve/note_queue.hpp"
+#include "inference/writers/result_rows.hpp"
 
 namespace hippocrypt::app {
 
@@ -18,8 +18,8 @@ inline constexpr std::size_t most_served_id_characters = 200;
 
 /// Holds what a request asks the model, and how the answers become its reply.
 struct NoteRequest {
-  std::vector<std::string> texts = {};
-  std::function<nlohmann::ordered_json(const std::vector<NoteAnswer>&)> reply = {};
+  std::vector<notes::Note> input = {};
+  std::function<nlohmann::ordered_json(const std::vector<NoteResult>&)> reply = {};
 
   /// Errors: out_of_range (too many notes), limit_exceeded (too long a note).
   Status add(const std::string& text);
@@ -28,8 +28,9 @@ struct NoteRequest {
 /// Returns null unless `object` is an object that has the field.
 const nlohmann::json& request_field(const nlohmann::json& object, const std::string& name);
 
-/// Reads one note or {"notes": [...]}. The reply has the rows of the task's table. Errors:
-/// malformed, those of NoteRequest::add.
-Result<NoteRequest> read_table_request(const nlohmann::json& body, bool keeps_markup);
+/// Reads one note or {"notes": [...]}. The reply has the rows of `table`, which must outlive it.
+/// Errors: malformed, those of NoteRequest::add.
+Result<NoteRequest> read_table_request(const nlohmann::json& body, const ResultRows& table,
+                                       bool keeps_markup);
 
 }  // namespace hippocrypt::app

@@ -54,39 +54,18 @@ constexpr const char* api_fixed_schemas = R"({
   "Error": {"type": "object", "required": ["error"], "properties": {"error": {"type": "string"}}}
 })";
 
-constexpr const char* api_mention_details = R"({
-  "assertion": {"type": "string", "example": "absent+past",
-    "description": "The kind's prefixes, or present, or unknown if negation was never taught."},
-  "code": {"type": "string", "nullable": true, "description": "Null if no term is close enough."},
-  "term": {"type": "string", "nullable": true, "description": "The term that has matched."},
-  "code_score": {"type": "number", "nullable": true, "minimum": 0, "maximum": 1},
-  "vocabulary": {"type": "string", "nullable": true},
-  "concept_id": {"type": "integer", "format": "int64", "nullable": true},
-  "is_standard": {"type": "boolean", "nullable": true}
-})";
-
 ApiJson api_reference(const std::string& name) {
   return {{"$ref", "#/components/schemas/" + name}};
 }
 
-ApiJson api_row_schema(const task::TaskConfig& task, const std::vector<std::string>& columns) {
+ApiJson api_row_schema(const task::TaskConfig& task, const ResultRows& table) {
   const ApiJson fraction{{"type", "number"}, {"minimum", 0}, {"maximum", 1}};
   const ApiJson name{{"type", "string"}, {"enum", suggested_values(task)}};
   ApiJson cells{{"patient", api_reference("Id")}, {"note", api_reference("Id")}};
   if (task.labels.empty()) {
-    const ApiJson offset{{"type", "integer"},
-                         {"nullable", true},
-                         {"description", "Counts Unicode code points from 0."}};
-    cells.update({{"kind", name},
-                  {"value", api_reference("Text")},
-                  {"begin", offset},
-                  {"end", offset},
-                  {"in_note", {{"type", "boolean"}}},
-                  {"confidence", fraction}});
-    const ApiJson details = ApiJson::parse(api_mention_details);
-    for (const std::string& column : columns) {
-      if (details.contains(column)) cells[column] = details[column];
-    }
+    for (const MentionColumn& column : table.of_mentions())
+      cells[column.name] = ApiJson::parse(column.schema);
+    cells["kind"] = name;
   } else {
     const auto add = [&cells](const std::string& column, const ApiJson& schema) {
       cells[column] = schema;
@@ -101,7 +80,7 @@ ApiJson api_row_schema(const task::TaskConfig& task, const std::vector<std::stri
   return row;
 }
 
-ApiJson api_schemas(const task::TaskConfig& task, const std::vector<std::string>& columns) {
+ApiJson api_schemas(const task::TaskConfig& task, const ResultRows& table) {
   ApiJson schemas = ApiJson::parse(api_fixed_schemas);
   schemas["Id"]["oneOf"][0]["maxLength"] = most_served_id_characters;
   schemas["Note"]["properties"]["text"]["description"] =
@@ -109,7 +88,7 @@ ApiJson api_schemas(const task::TaskConfig& task, const std::vector<std::string>
                   most_served_note_characters);
   schemas["Notes"]["properties"]["notes"]["maxItems"] = most_served_notes;
   schemas["Tasks"]["properties"]["tasks"]["maxItems"] = most_served_notes;
-  schemas["Row"] = api_row_schema(task, columns);
+  schemas["Row"] = api_row_schema(task, table);
   return schemas;
 }
 
@@ -147,8 +126,8 @@ std::string table_route(const task::TaskConfig& task) {
   return std::string{"/v1/"} + type_of(task).command;
 }
 
-std::string openapi_description(const task::TaskConfig& task,
-                                const std::vector<std::string>& columns, bool has_token) {
+std::string openapi_description(const task::TaskConfig& task, const ResultRows& table,
+                                bool has_token) {
   ApiJson paths;
   paths[table_route(task)] =
       api_path(type_of(task).command, api_body("The rows of one note or many.", "Table"), has_token,
@@ -173,7 +152,7 @@ std::string openapi_description(const task::TaskConfig& task,
   ApiJson all{{"openapi", "3.0.3"},
               {"info", {{"title", "Hippocrypt: " + type_of(task).name}, {"version", "1"}}},
               {"paths", paths},
-              {"components", {{"schemas", api_schemas(task, columns)}}}};
+              {"components", {{"schemas", api_schemas(task, table)}}}};
   if (has_token) {
     for (const char* scheme : {"bearer", "basic"})
       all["components"]["securitySchemes"][scheme] = {{"type", "http"}, {"scheme", scheme}};

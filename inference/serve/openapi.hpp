@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "inference/writers/result_rows.hpp"
 #include "task/config/task_config.hpp"
 
 namespace hippocrypt::app {
@@ -10,7 +11,7 @@ namespace hippocrypt::app {
 /// Returns "/v1/extract" or "/v1/classify".
 std::string table_route(const task::TaskConfig& task);
 
-std::string openapi_description(const task::TaskConfig& task,
-                                const std::vector<std::string>& columns, bool has_token);
+std::string openapi_description(const task::TaskConfig& task, const ResultRows& table,
+                                bool has_token);
 
 }  // namespace hippocrypt::app

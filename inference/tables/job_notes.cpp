@@ -82,7 +82,7 @@ std::string keep_changed_notes(notes::NoteFile& file, JobState& state, const Tab
   printer.columns.emplace_back(is_omop ? "note_id" : "patient");
   printer.columns.emplace_back(is_omop ? "nlp_system" : "note");
   std::string replaced = printer.header();
-  task::TableCounts counts;
+  TableCounts counts;
   std::size_t redone = 0;
   const std::size_t unchanged = std::erase_if(file.notes, [&](const notes::Note& note) {
     Sha256 hash;

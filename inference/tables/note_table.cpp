@@ -13,12 +13,15 @@
 #include "base/file.hpp"
 #include "base/sha256.hpp"
 #include "inference/pipeline/model_digest.hpp"
+#include "inference/pipeline/patient_labels.hpp"
 #include "inference/tables/job_notes.hpp"
 #include "inference/tables/resumable_file.hpp"
 #include "inference/tables/table_checks.hpp"
 #include "inference/tables/table_lines.hpp"
 #include "inference/writers/brat_folder.hpp"
 #include "inference/writers/label_studio.hpp"
+#include "inference/writers/note_nlp.hpp"
+#include "inference/writers/suggested_spans.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -36,17 +39,19 @@ std::size_t next_piece_items(std::size_t items, double seconds, std::size_t batc
 struct NoteTableWriter {
   const TableOptions& options;
   notes::NoteFile& file;
-  const NoteWork& work;
+  const Pipeline& pipeline;
   ProgressListener& progress;
-  const TableLines& lines;
-  std::size_t items = work.items;
+  TableLines lines;
+  std::vector<NoteList> patients;  ///< only where a row stands for one
+  std::size_t items = is_per_patient() ? patients.size() : file.notes.size();
   std::uint64_t first_id = options.first_id;
   std::optional<JobState> state = {};
   std::string companion = {};  ///< the content for companion_path
   std::unique_ptr<ResumableFile> out = {};
 
-  const TableFormat& format() const { return lines.printer().format; }
-  const char* unit() const { return work.has_note_column ? "notes" : "patients"; }
+  const TableFormat& format() const { return lines.format(); }
+  bool is_per_patient() const { return options.per == "patient"; }
+  const char* unit() const { return is_per_patient() ? "patients" : "notes"; }
 
   std::size_t done() const {
     if (!out || !out->counts().contains("items")) return 0;
@@ -59,17 +64,23 @@ struct NoteTableWriter {
 
   /// Spells out all that changes rows, besides the notes and the model.
   std::string settings(const std::string& syntax) const {
-    const task::TaskConfig& task = work.task;
+    const task::TaskConfig& task = pipeline.task();
+    const std::string asked =
+        pipeline.classifies()
+            ? "--per " + options.per
+            : fmt::format("{} {}{}", pipeline.request().is_free, pipeline.threshold(),
+                          pipeline.models().details_digest());
     std::string text =
-        fmt::format("{} {} {}{} {} {} {} {} {} {} {}", type_of(task).command, work.settings, syntax,
+        fmt::format("{} {} {}{} {} {} {} {} {} {} {}", type_of(task).command, asked, syntax,
                     format().layout, lines.printer().columns, task.kinds, task.labels,
                     task.label_names, task.multi_label, task.window, task::template_of(task));
     if (options.min_uncertainty) text += fmt::format(" {}", *options.min_uncertainty);
     return text;
   }
 
-  Status open_state(const std::string& model, const std::string& version) {
-    const std::string table = fmt::format("{}/{}", type_of(work.task).command, format().layout);
+  Status open_state(const std::string& model) {
+    const std::string table =
+        fmt::format("{}/{}", type_of(pipeline.task()).command, format().layout);
     const bool was_finishing = is_there(options.state + ".next");
     HIPPOCRYPT_TRY(JobState opened, JobState::open(options.state, table));
     if (was_finishing && !is_there(options.out) && !is_there(options.out + ".partial")) {
@@ -80,22 +91,22 @@ struct NoteTableWriter {
     }
     const std::string method = to_hex(sha256(as_bytes(model + settings("")))).substr(0, 15);
     companion = keep_changed_notes(file, opened, format(), method,
-                                   version + nlp_system_suffix(work), progress);
+                                   nlp_system(pipeline, lines.model_version()), progress);
     items = file.notes.size();
     first_id = std::max(first_id, opened.next_id);
     state.emplace(std::move(opened));
     return {};
   }
 
-  Status open_file(const std::string& model, const std::string& version) {
-    if (!options.state.empty()) HIPPOCRYPT_TRY_VOID(open_state(model, version));
+  Status open_file(const std::string& model) {
+    if (!options.state.empty()) HIPPOCRYPT_TRY_VOID(open_state(model));
     if (format().layout == "brat")
       HIPPOCRYPT_TRY_VOID(prepare_brat_folder(options.out, file.notes));
-    if (format().layout == "label-studio") companion = label_studio_interface(work.task);
+    if (format().layout == "label-studio") companion = label_studio_interface(pipeline.task());
     Sha256 of_notes;
     for (const notes::Note& note : file.notes) add_table_note(of_notes, note);
     std::string all = settings(format().syntax);
-    if (format().layout == "omop") all += fmt::format(" {} {}", first_id, version);
+    if (format().layout == "omop") all += fmt::format(" {} {}", first_id, lines.model_version());
     HIPPOCRYPT_TRY(out,
                    ResumableFile::open({options.out,
                                         {{"other notes or kept columns", to_hex(of_notes.finish())},
@@ -112,14 +123,22 @@ struct NoteTableWriter {
     return {};
   }
 
+  Result<std::vector<NoteResult>> results(std::size_t begin, std::size_t end) const {
+    if (is_per_patient())
+      return classify_patients(pipeline, std::span{patients}.subspan(begin, end - begin), progress);
+    return pipeline.run(list_of(std::span{file.notes}.subspan(begin, end - begin)), progress,
+                        options.reading.kept_fields.size());
+  }
+
   /// Returns the lines of the items [begin, end).
-  Result<std::string> piece(std::size_t begin, std::size_t end, task::TableCounts& counts) const {
+  Result<std::string> piece(std::size_t begin, std::size_t end, TableCounts& counts) const {
     std::string text = begin == 0 ? lines.printer().header() : "";
     if (begin < end) {
-      HIPPOCRYPT_TRY(const std::vector<task::TableRow> rows, work.rows(begin, end, counts));
-      text +=
-          lines.print(std::span{file.notes}.subspan(begin, work.has_note_column ? end - begin : 0),
-                      rows, counts);
+      HIPPOCRYPT_TRY(const std::vector<NoteResult> found, results(begin, end));
+      for (const NoteResult& result : found) {
+        count_result(pipeline, options.per, result, counts);
+        text += lines.print(result, counts);
+      }
     }
     constexpr std::uint64_t most = std::numeric_limits<std::int32_t>::max();
     if (format().layout == "omop" && options.first_id <= most &&
@@ -134,10 +153,9 @@ struct NoteTableWriter {
   }
 
   /// Every piece but the last has at least `least` items.
-  Result<task::TableCounts> write_pieces(std::size_t least, std::size_t batch,
-                                         const PrintTable& print,
-                                         const std::atomic<bool>& stop) const {
-    task::TableCounts counts = out ? out->counts() : task::TableCounts{};
+  Result<TableCounts> write_pieces(std::size_t least, std::size_t batch, const PrintTable& print,
+                                   const std::atomic<bool>& stop) const {
+    TableCounts counts = out ? out->counts() : TableCounts{};
     counts["first_id"] = first_id;
     counts.emplace("time", static_cast<std::uint64_t>(std::time(nullptr)));
     std::size_t size = std::max(least, std::min<std::size_t>(batch, 4));
@@ -153,7 +171,7 @@ struct NoteTableWriter {
         continue;
       }
       HIPPOCRYPT_TRY(const bool is_read, print(text));
-      if (!is_read) return task::TableCounts{};
+      if (!is_read) return TableCounts{};
     }
     return counts;
   }
@@ -190,8 +208,8 @@ struct NoteTableWriter {
 
   Status finish_file(std::uint64_t records) {
     if (format().layout == "brat") {
-      HIPPOCRYPT_TRY_VOID(
-          write_brat_folder(out->partial_path(), options.out, task_for_annotators(work.task)));
+      HIPPOCRYPT_TRY_VOID(write_brat_folder(out->partial_path(), options.out,
+                                            task_for_annotators(pipeline.task())));
       out->discard();
       return {};
     }
@@ -208,52 +226,55 @@ struct NoteTableWriter {
   }
 };
 
-/// An earlier release began its tables of facts without the last column, which is `assertion`.
-NoteWork without_assertion_column(NoteWork work) {
-  work.columns.pop_back();
-  work.rows = [whole = work.rows](std::size_t begin, std::size_t end, task::TableCounts& counts) {
-    auto rows = whole(begin, end, counts);
-    if (rows) std::ranges::for_each(*rows, [](task::TableRow& row) { row.cells.pop_back(); });
-    return rows;
-  };
-  return work;
+Status check_table_input(const TableOptions& options, const TableFormat& format,
+                         const notes::NoteFile& file, const task::TaskConfig& task) {
+  const auto is_unnamed = [](const notes::Note& note) { return note.patient_id.empty(); };
+  if (options.per == "patient" && !file.notes.empty() &&
+      std::ranges::all_of(file.notes, is_unnamed)) {
+    return Error{Errc::invalid_config,
+                 "no note names its patient; name that column with --patient, or use --per note"};
+  }
+  if (format.layout == "omop" || !options.state.empty())
+    HIPPOCRYPT_TRY_VOID(check_note_ids(file, format));
+  if (!format.is_for_annotators() || !task.kinds.empty() || !task.labels.empty()) return {};
+  return Error{Errc::invalid_config,
+               "this model finds no mentions to suggest; use one that does, and name this one with "
+               "--assertion"};
 }
 
 }  // namespace
 
-Result<task::TableCounts> write_note_table(const TableOptions& options, notes::NoteFile& file,
-                                           ModelSession& session, const NoteWork& work,
-                                           const PrintTable& print, ProgressListener& progress,
-                                           const std::atomic<bool>& stop) {
+Result<TableCounts> write_note_table(const TableOptions& options, notes::NoteFile& file,
+                                     const Pipeline& pipeline, const PrintTable& print,
+                                     ProgressListener& progress, const std::atomic<bool>& stop) {
   HIPPOCRYPT_TRY(const TableFormat format, table_format(options.format, options.out));
-  if (format.layout == "omop" || !options.state.empty())
-    HIPPOCRYPT_TRY_VOID(check_note_ids(file, format));
-  if (format.is_for_annotators() && work.task.kinds.empty() && work.task.labels.empty()) {
-    return Error{Errc::invalid_config,
-                 "this model finds no mentions to suggest; use one that does, and name this one "
-                 "with --assertion"};
-  }
+  HIPPOCRYPT_TRY_VOID(check_table_input(options, format, file, pipeline.task()));
+  ModelSession& session = *pipeline.models().session;
   std::string version;
   if (!format.layout.empty()) {
     HIPPOCRYPT_TRY(version, model_version(session));
   }
-  const TableLines lines{options, format, work, version};
-  NoteTableWriter table{options, file, work, progress, lines};
+  NoteTableWriter table{
+      options,
+      file,
+      pipeline,
+      progress,
+      {options, format, pipeline, version},
+      options.per == "patient" ? notes_of_named_patients(file.notes) : std::vector<NoteList>{}};
   if (!print) {
     HIPPOCRYPT_TRY(const std::string model, digest_of_table_model(session));
-    const Status opened = table.open_file(model, version);
-    if (!opened && opened.error().code == Errc::mismatch && format.layout.empty() &&
-        options.state.empty() && work.columns.back() == "assertion") {
-      return write_note_table(options, file, session, without_assertion_column(work), print,
-                              progress, stop);
+    Status opened = table.open_file(model);
+    if (!opened && opened.error().code == Errc::mismatch && options.state.empty() &&
+        table.lines.print_as_earlier_release()) {
+      opened = table.open_file(model);
     }
     HIPPOCRYPT_TRY_VOID(opened);
   }
-  for (const Notice& warning : work.warnings) progress.note(warning);
-  for (const Notice& warning : table_warnings(options, format, file, work.task))
+  for (const Notice& warning : table_warnings(options, format, file, pipeline))
     progress.note(warning);
   if (table.done() > 0) progress.note(Notice::info("resumed", "continuing: " + table.kept()));
-  progress.begin(type_of(work.task).command, std::max<std::size_t>(table.items - table.done(), 1));
+  progress.begin(type_of(pipeline.task()).command,
+                 std::max<std::size_t>(table.items - table.done(), 1));
   const std::size_t batch = options.batch * session.parallel_batches();
   // A piece ends with nearly empty micro-batches, which take as long on a GPU as full ones.
   const std::size_t least = session.bundle().engine ? 4 * batch : 1;

@@ -6,17 +6,14 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "base/progress_listener.hpp"
 #include "hippocrypt/result.hpp"
-#include "inference/pipeline/note_result.hpp"
-#include "inference/session/model_session.hpp"
+#include "inference/tables/table_summary.hpp"
 #include "notes/note_file.hpp"
-#include "task/table.hpp"
 
 namespace hippocrypt::app {
 
@@ -31,6 +28,7 @@ struct TableOptions {
   std::string state = {};      ///< the file of a recurring job; empty: all notes are processed
   std::uint64_t first_id = 1;  ///< the lowest note_nlp_id
   std::optional<double> min_uncertainty = {};  ///< notes below it are left out
+  std::string per = "note";  ///< what a row of labels stands for: also "patient" or "window"
 };
 
 /// Takes whole lines of a table that goes to no file. Returns false if its reader has had enough.
@@ -38,13 +36,12 @@ using PrintTable = std::function<Result<bool>(const std::string& lines)>;
 
 /// Prints the table, or without `print` writes or continues its file, and begins and ends the stage
 /// of `progress`. Returns the counts of all items, with their number as "items", or none at all if
-/// the reader of a pipe has had enough. Errors: those of `work.rows`; cancelled; io; unavailable
+/// the reader of a pipe has had enough. Errors: those of Pipeline::run; cancelled; io; unavailable
 /// (another command writes this table); mismatch (the unfinished table has other notes, another
 /// model or other options); those of JobState and check_note_ids. With a state, `file` loses the
 /// notes that need no work.
-Result<task::TableCounts> write_note_table(const TableOptions& options, notes::NoteFile& file,
-                                           ModelSession& session, const NoteWork& work,
-                                           const PrintTable& print, ProgressListener& progress,
-                                           const std::atomic<bool>& stop);
+Result<TableCounts> write_note_table(const TableOptions& options, notes::NoteFile& file,
+                                     const Pipeline& pipeline, const PrintTable& print,
+                                     ProgressListener& progress, const std::atomic<bool>& stop);
 
 }  // namespace hippocrypt::app

@@ -11,11 +11,10 @@
 namespace hippocrypt::app {
 namespace {
 
-const char* job_conflict(const TableOptions& options, const TableFormat& format,
-                         const std::string& per, bool is_file) {
+const char* job_conflict(const TableOptions& options, const TableFormat& format, bool is_file) {
   if (!is_file) return "--state must know that the rows were stored; name a file with --output";
   if (format.is_for_annotators()) return "--state is for tables, not for suggestions; leave it out";
-  if (per == "patient")
+  if (options.per == "patient")
     return "a patient's row needs unchanged notes too; leave out --state or --per";
   if (lies_within(options.state, options.input) || lies_within(options.out, options.input))
     return "the next job would read its own files as notes; put --state and --output elsewhere";
@@ -26,9 +25,9 @@ const char* job_conflict(const TableOptions& options, const TableFormat& format,
 }
 
 const char* table_conflict(const TableOptions& options, const TableFormat& format,
-                           const task::TaskType& type, const std::string& per, bool is_file) {
+                           const task::TaskType& type, bool is_file) {
   const bool is_brat = format.layout == "brat", is_omop = format.layout == "omop";
-  if (per != "note" && (!format.layout.empty() || options.min_uncertainty))
+  if (options.per != "note" && (!format.layout.empty() || options.min_uncertainty))
     return "suggestions, NOTE_NLP and --min-uncertainty are about whole notes; leave out --per";
   if (is_brat && !type.has_key("kinds"))
     return "brat has no labels for a whole note; use --format label-studio or doccano";
@@ -40,7 +39,25 @@ const char* table_conflict(const TableOptions& options, const TableFormat& forma
   if (std::filesystem::equivalent(companion_path(options), options.input, failure))
     return "the file that accompanies this output would overwrite the notes; choose another "
            "--output";
-  return options.state.empty() ? nullptr : job_conflict(options, format, per, is_file);
+  return options.state.empty() ? nullptr : job_conflict(options, format, is_file);
+}
+
+/// Warns if offsets cannot count in the file's own text.
+void warn_of_offsets(const notes::NoteFileReport& report, std::vector<Notice>& warnings) {
+  using notes::NoteFormat;
+  const std::size_t changed =
+      report.count_of("rtf") + report.count_of("html") + report.count_of("joined_notes");
+  const bool is_converted =
+      report.format == NoteFormat::hl7v2 || report.format == NoteFormat::cda ||
+      report.format == NoteFormat::fhir || report.format == NoteFormat::conll ||
+      report.format == NoteFormat::pubtator || report.format == NoteFormat::bioc ||
+      report.count_of("joined_tokens") > 0;
+  if (changed == 0 && !is_converted) return;
+  warnings.push_back(Notice::warning(
+      "converted_offsets",
+      fmt::format("where a text was converted from {}, begin and end count in the text that "
+                  "`hippocrypt notes convert` writes, and not in the file",
+                  is_converted ? "this format" : "RTF or HTML or joined from several rows")));
 }
 
 }  // namespace
@@ -52,17 +69,26 @@ std::filesystem::path companion_path(const TableOptions& options) {
   return path.replace_extension(".replaced" + path.extension().string());
 }
 
-Status check_table_options(const TableOptions& options, const task::TaskType& type,
-                           const std::string& per, bool is_file) {
+Status check_table_options(const TableOptions& options, const task::TaskType& type, bool is_file) {
   HIPPOCRYPT_TRY(const TableFormat format, table_format(options.format, options.out));
-  const char* const conflict = table_conflict(options, format, type, per, is_file);
+  const char* const conflict = table_conflict(options, format, type, is_file);
   if (conflict != nullptr) return Error{Errc::invalid_config, conflict};
   return {};
 }
 
 std::vector<Notice> table_warnings(const TableOptions& options, const TableFormat& format,
-                                   const notes::NoteFile& file, const task::TaskConfig& task) {
+                                   const notes::NoteFile& file, const Pipeline& pipeline) {
   std::vector<Notice> warnings;
+  if (!pipeline.classifies()) warn_of_offsets(file.report, warnings);
+  std::ranges::copy(pipeline.warnings(), std::back_inserter(warnings));
+  const auto unnamed = std::ranges::count(file.notes, "", &notes::Note::patient_id);
+  if (options.per == "patient" && unnamed > 0) {
+    warnings.push_back(Notice::warning(
+        "notes_in_no_row",
+        fmt::format(
+            "notes without a patient are in no row ({}); fill in their patient, or use --per note",
+            unnamed)));
+  }
   if (const std::string named = format_in_name(options.out);
       !named.empty() && named != format.syntax) {
     warnings.push_back(Notice::warning(
@@ -79,13 +105,12 @@ std::vector<Notice> table_warnings(const TableOptions& options, const TableForma
         "notes in RTF or HTML are read with their markup, so that offsets count in NOTE; the model "
         "may find more with --markup convert, whose offsets do not"));
   }
-  if (format.is_for_annotators() &&
-      std::ranges::count(file.notes, "", &notes::Note::patient_id) > 0) {
+  if (format.is_for_annotators() && unnamed > 0) {
     warnings.push_back(Notice::warning(
         "suggestions_without_patient",
         "some notes name no patient, which training will need; name that column with --patient"));
   }
-  for (const std::string& kind : task.kinds) {
+  for (const std::string& kind : pipeline.task().kinds) {
     if (format.layout != "brat" || brat_name(kind) == kind) continue;
     warnings.push_back(
         Notice::warning("renamed_kind", fmt::format("brat does not allow the name '{0}'; read the "

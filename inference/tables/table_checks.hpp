@@ -15,11 +15,10 @@ namespace hippocrypt::app {
 /// interface for Label Studio. It is empty for other tables.
 std::filesystem::path companion_path(const TableOptions& options);
 
-/// `per` is that of TableInput. Errors: invalid_config (the options do not go together).
-Status check_table_options(const TableOptions& options, const task::TaskType& type,
-                           const std::string& per, bool is_file);
+/// Errors: invalid_config (the options do not go together).
+Status check_table_options(const TableOptions& options, const task::TaskType& type, bool is_file);
 
 std::vector<Notice> table_warnings(const TableOptions& options, const TableFormat& format,
-                                   const notes::NoteFile& file, const task::TaskConfig& task);
+                                   const notes::NoteFile& file, const Pipeline& pipeline);
 
 }  // namespace hippocrypt::app

@@ -1,7 +1,6 @@
 #include "inference/tables/table_lines.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -10,22 +9,15 @@
 #include "base/text.hpp"
 #include "base/text_table.hpp"
 #include "hippocrypt/check.hpp"
-#include "inference/writers/label_studio.hpp"
-#include "inference/writers/note_nlp.hpp"
 #include "inference/writers/suggested_spans.hpp"
 #include "notes/suggestions.hpp"
-#include "notes/verbatim.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
 std::string separated_cell(const nlohmann::ordered_json& cell, const TableFormat& format) {
-  if (cell.is_null()) return {};
-  if (cell.is_boolean()) return cell.get<bool>() ? "yes" : "no";
-  if (cell.is_number()) return cell.dump();
-  const std::string text =
-      cell.is_string() ? cell.get<std::string>()
-                       : fmt::to_string(fmt::join(cell.get<std::vector<std::string>>(), "; "));
+  std::string text = cell_text(cell);
+  if (!cell.is_string() && !cell.is_array()) return text;
   // A database would store the apostrophe that protects a spreadsheet.
   std::string written = format.layout == "omop" ? csv_cell(text) : csv_text_cell(text);
   if (format.syntax == "csv") return written;
@@ -37,11 +29,11 @@ std::string separated_cell(const nlohmann::ordered_json& cell, const TableFormat
 
 std::string RecordPrinter::header() const {
   if (format.syntax.starts_with("json")) return format.syntax == "json" ? "[\n" : "";
-  task::TableCounts unused;
+  TableCounts unused;
   return line({columns.begin(), columns.end()}, unused);
 }
 
-std::string RecordPrinter::line(const Cells& cells, task::TableCounts& counts) const {
+std::string RecordPrinter::line(const Cells& cells, TableCounts& counts) const {
   HIPPOCRYPT_CHECK(cells.size() == columns.size(), "a row that does not fit its table");
   if (format.syntax.starts_with("json")) {
     auto object = nlohmann::ordered_json::object();
@@ -57,116 +49,93 @@ std::string RecordPrinter::line(const Cells& cells, task::TableCounts& counts) c
 }
 
 std::string RecordPrinter::line_of_object(const nlohmann::ordered_json& object,
-                                          task::TableCounts& counts) const {
+                                          TableCounts& counts) const {
   const bool is_first = counts["records"]++ == 0;
   return fmt::format("{}{}\n", format.syntax == "json" && !is_first ? "," : "",
                      object.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace));
 }
 
-TableLines::TableLines(const TableOptions& options, TableFormat format, const NoteWork& work,
+TableLines::TableLines(const TableOptions& options, TableFormat format, const Pipeline& pipeline,
                        std::string model_version)
     : options_{options},
-      work_{work},
+      pipeline_{pipeline},
       printer_{std::move(format)},
-      model_version_{std::move(model_version)},
-      kept_{options.reading.kept_fields.size()} {
+      model_version_{std::move(model_version)} {
+  name_columns();
+}
+
+void TableLines::name_columns() {
   std::vector<std::string>& columns = printer_.columns;
   if (printer_.format.layout == "omop") {
     columns.assign(note_nlp_columns.begin(), note_nlp_columns.end());
   } else if (printer_.format.is_for_annotators()) {
     columns = {"patient_id", "note_id", "text", "label", notes::suggesting_model_field};
   } else {
-    columns.emplace_back("patient");
-    if (work.has_note_column) columns.emplace_back("note");
-    columns.insert(columns.end(), work.columns.begin(), work.columns.end());
+    columns = {"patient"};
+    if (options_.per != "patient") columns.emplace_back("note");
+    columns.insert(columns.end(), rows_.columns().begin(), rows_.columns().end());
   }
-  for (std::string name : options.reading.kept_fields) {
+  for (std::string name : options_.reading.kept_fields) {
     while (std::ranges::count(columns, name) > 0) name.insert(0, "input_");
     columns.push_back(std::move(name));
   }
 }
 
-std::string TableLines::print(std::span<const notes::Note> notes,
-                              std::span<const task::TableRow> rows,
-                              task::TableCounts& counts) const {
-  const std::string& layout = printer_.format.layout;
-  if (layout.empty() && !options_.min_uncertainty) return plain_rows(rows, counts);
+bool TableLines::print_as_earlier_release() {
+  if (format().layout == "omop") {
+    model_version_ = "Hippocrypt 0.1.0" + model_version_.substr(model_version_.rfind(' '));
+    source_ = nlp_source(pipeline_, model_version_);
+    return true;
+  }
+  if (!format().layout.empty() || !rows_.remove_column("assertion")) return false;
+  name_columns();
+  return true;
+}
+
+std::string TableLines::print(const NoteResult& result, TableCounts& counts) const {
+  if (as_in_table(1 - result.confidence) < options_.min_uncertainty.value_or(0)) {
+    ++counts["certain"];
+    return {};
+  }
+  if (format().layout.empty()) return plain_rows(result, counts);
+  return format().layout == "omop" ? omop_rows(result, counts) : suggestions(result, counts);
+}
+
+std::string TableLines::plain_rows(const NoteResult& result, TableCounts& counts) const {
   std::string text;
-  for (const notes::Note& note : notes) {
-    std::size_t size = 0;
-    while (size < rows.size() && rows[size].note == &note) ++size;
-    const auto own = rows.first(size);
-    rows = rows.subspan(size);
-    NoteResult result = note_result(work_, own);
-    if (!work_.task.assertions.empty() && (layout == "brat" || layout == "label-studio"))
-      std::ranges::for_each(result.mentions, &NoteMention::make_attributes);
-    if (task::as_in_table(1 - result.confidence) < options_.min_uncertainty.value_or(0)) {
-      ++counts["certain"];
-    } else if (layout.empty()) {
-      text += plain_rows(own, counts);
-    } else {
-      text +=
-          layout == "omop" ? omop_rows(note, result, counts) : suggestions(note, result, counts);
-    }
+  for (Cells& row : rows_.rows(result)) {
+    if (options_.per != "patient") row.emplace(row.begin(), result.note->note_id);
+    row.emplace(row.begin(), result.note->patient_id);
+    for (std::size_t i = 0; i < kept_; ++i) row.emplace_back(result.note->kept->at(i));
+    text += printer_.line(row, counts);
   }
   return text;
 }
 
-std::string TableLines::plain_rows(std::span<const task::TableRow> rows,
-                                   task::TableCounts& counts) const {
+std::string TableLines::omop_rows(const NoteResult& result, TableCounts& counts) const {
+  const std::vector<NoteNlpRow> rows = note_nlp_rows(
+      result, parse_number<std::int64_t>(result.note->note_id).value_or(0),
+      counts["first_id"] + counts["records"], source_, static_cast<std::int64_t>(counts["time"]));
   std::string text;
-  for (const task::TableRow& row : rows) {
-    RecordPrinter::Cells cells;
-    cells.emplace_back(row.note->patient_id);
-    if (work_.has_note_column) cells.emplace_back(row.note->note_id);
-    cells.insert(cells.end(), row.cells.begin(), row.cells.end());
-    for (nlohmann::ordered_json& cell : cells) {
-      for (auto& part : cell) {  // A single value is a range of one.
-        if (part.is_number_float()) part = task::as_in_table(part.get<double>());
-      }
-    }
-    for (std::size_t i = 0; i < kept_; ++i) cells.emplace_back(row.note->kept->at(i));
-    text += printer_.line(cells, counts);
-  }
+  for (const NoteNlpRow& row : rows) text += printer_.line(Cells(row.begin(), row.end()), counts);
   return text;
 }
 
-std::string_view TableLines::text_of(const notes::Note& note) const {
-  std::string_view text = notes::own_text_of(note, kept_);
-  if (!note.prompt.empty() && text.ends_with(notes::facts_question))
-    text.remove_suffix(notes::facts_question.size());
-  return text;
-}
-
-std::string TableLines::omop_rows(const notes::Note& note, const NoteResult& result,
-                                  task::TableCounts& counts) const {
-  const std::vector<NoteNlpRow> rows =
-      note_nlp_rows(result, text_of(note), parse_number<std::int64_t>(note.note_id).value_or(0),
-                    counts["first_id"] + counts["records"],
-                    {model_version_, static_cast<std::int64_t>(counts["time"])});
-  std::string text;
-  for (const NoteNlpRow& row : rows)
-    text += printer_.line(RecordPrinter::Cells(row.begin(), row.end()), counts);
-  return text;
-}
-
-std::string TableLines::suggestions(const notes::Note& note, const NoteResult& result,
-                                    task::TableCounts& counts) const {
-  const std::string_view text = text_of(note);
-  if (after_spaces(text).empty()) return {};
+std::string TableLines::suggestions(const NoteResult& result, TableCounts& counts) const {
+  if (after_spaces(result.text).empty()) return {};
+  const notes::Note& note = *result.note;
   nlohmann::ordered_json record{
-      {"patient_id", note.patient_id}, {"note_id", note.note_id}, {"text", text}};
+      {"patient_id", note.patient_id}, {"note_id", note.note_id}, {"text", result.text}};
   for (std::size_t i = 0; i < kept_; ++i)
     record[printer_.columns[printer_.columns.size() - kept_ + i]] = note.kept->at(i);
-  if (printer_.format.layout == "brat") {
-    record["label"] = brat_annotations(result, text);
-  } else if (printer_.format.layout == "doccano") {
-    record["label"] = doccano_labels(result, text, work_.task.labels.empty());
+  if (format().layout == "brat") {
+    record["label"] = brat_annotations(result, !pipeline_.task().assertions.empty());
+  } else if (format().layout == "doccano") {
+    record["label"] = doccano_labels(result, !pipeline_.classifies());
   } else {
     record[notes::suggesting_model_field] = model_version_;
-    record = {{"data", record},
-              {"predictions",
-               nlohmann::ordered_json::array({label_studio_prediction(result, model_version_)})}};
+    const auto prediction = label_studio_prediction(result, model_version_, project_);
+    record = {{"data", record}, {"predictions", nlohmann::ordered_json::array({prediction})}};
   }
   return printer_.line_of_object(record, counts);
 }

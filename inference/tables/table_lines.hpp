@@ -1,57 +1,62 @@
 #pragma once
-// Prints a task's rows in the format of a table.
+// Prints a pipeline's results in the format of a table.
 
 #include <cstddef>
 #include <nlohmann/json.hpp>
-#include <span>
 #include <string>
 #include <vector>
 
-#include "inference/pipeline/note_result.hpp"
 #include "inference/tables/note_table.hpp"
+#include "inference/writers/label_studio.hpp"
+#include "inference/writers/note_nlp.hpp"
+#include "inference/writers/result_rows.hpp"
 #include "inference/writers/table_format.hpp"
 
 namespace hippocrypt::app {
 
 /// Prints records that have the same fields. All that it returns is whole lines.
 struct RecordPrinter {
-  using Cells = std::vector<nlohmann::ordered_json>;
-
   TableFormat format;
   std::vector<std::string> columns = {};
 
   std::string header() const;
   /// Counts the record as "records".
-  std::string line(const Cells& cells, task::TableCounts& counts) const;
-  std::string line_of_object(const nlohmann::ordered_json& object, task::TableCounts& counts) const;
+  std::string line(const Cells& cells, TableCounts& counts) const;
+  std::string line_of_object(const nlohmann::ordered_json& object, TableCounts& counts) const;
   std::string footer() const { return format.syntax == "json" ? "]\n" : ""; }
 };
 
-/// The options and the work must outlive it.
+/// The options and the pipeline must outlive it.
 class TableLines {
  public:
-  TableLines(const TableOptions& options, TableFormat format, const NoteWork& work,
+  TableLines(const TableOptions& options, TableFormat format, const Pipeline& pipeline,
              std::string model_version);
 
   const RecordPrinter& printer() const { return printer_; }
-  /// Prints the rows of `notes`, which is empty where a row stands for a patient. NOTE_NLP takes
-  /// its IDs and dates from the counts "first_id", "records" and "time".
-  std::string print(std::span<const notes::Note> notes, std::span<const task::TableRow> rows,
-                    task::TableCounts& counts) const;
+  const TableFormat& format() const { return printer_.format; }
+  const std::string& model_version() const { return model_version_; }
+
+  /// NOTE_NLP takes its IDs and dates from the counts "first_id", "records" and "time".
+  std::string print(const NoteResult& result, TableCounts& counts) const;
+
+  /// Switches to the rows of earlier releases, which may have begun the table, and returns whether
+  /// they differ. Those releases all called themselves 0.1.0, and some lacked the column assertion.
+  bool print_as_earlier_release();
 
  private:
-  std::string plain_rows(std::span<const task::TableRow> rows, task::TableCounts& counts) const;
-  std::string omop_rows(const notes::Note& note, const NoteResult& result,
-                        task::TableCounts& counts) const;
-  std::string suggestions(const notes::Note& note, const NoteResult& result,
-                          task::TableCounts& counts) const;
-  std::string_view text_of(const notes::Note& note) const;
+  void name_columns();
+  std::string plain_rows(const NoteResult& result, TableCounts& counts) const;
+  std::string omop_rows(const NoteResult& result, TableCounts& counts) const;
+  std::string suggestions(const NoteResult& result, TableCounts& counts) const;
 
   const TableOptions& options_;
-  const NoteWork& work_;
+  const Pipeline& pipeline_;
   RecordPrinter printer_;
   std::string model_version_;
-  std::size_t kept_;
+  ResultRows rows_{pipeline_, options_.per == "window"};
+  NlpSource source_ = nlp_source(pipeline_, model_version_);
+  LabelingInterface project_ = LabelingInterface::of_task(pipeline_.task());
+  std::size_t kept_ = options_.reading.kept_fields.size();
 };
 
 }  // namespace hippocrypt::app

@@ -6,16 +6,17 @@
 #include <string_view>
 #include <utility>
 
+#include "inference/writers/suggested_spans.hpp"
+
 namespace hippocrypt::app {
 namespace {
 
 /// The choices belong to the region whose ID and place they repeat.
-nlohmann::ordered_json choices_of_region(nlohmann::ordered_json region,
-                                         const std::vector<std::string>& choices) {
+nlohmann::ordered_json choices_of_region(nlohmann::ordered_json region, std::string_view kind) {
   region["from_name"] = label_studio_assertion;
   region["type"] = "choices";
   region["value"].erase("labels");
-  region["value"]["choices"] = choices;
+  region["value"]["choices"] = task::names_of_assertions(task::assertions_of_kind(kind));
   return region;
 }
 
@@ -31,31 +32,48 @@ std::string assertion_control(const std::vector<std::string>& assertions) {
 
 }  // namespace
 
+LabelingInterface LabelingInterface::of_task(const task::TaskConfig& task) {
+  const task::TaskConfig offered = task_for_annotators(task);
+  LabelingInterface project{.attributes = ~0U};
+  for (const std::string& value : task.labels.empty() ? offered.kinds : task.labels)
+    project.values.emplace(value, value);
+  return project;
+}
+
+bool LabelingInterface::offers(const std::string& value) const {
+  return values.contains(value) || (values.contains(std::string{task::bare_kind(value)}) &&
+                                    (task::assertions_of_kind(value) & ~attributes) == 0);
+}
+
 nlohmann::ordered_json label_studio_prediction(const NoteResult& note,
                                                const std::string& model_version,
-                                               const LabelStudioNames& names) {
+                                               const LabelingInterface& project) {
   auto results = nlohmann::ordered_json::array();
   const auto add = [&](const char* type, nlohmann::ordered_json value, double score) {
     results.push_back({{"id", fmt::format("s{}", results.size() + 1)},
-                       {"from_name", names.from_name},
-                       {"to_name", names.to_name},
+                       {"from_name", project.from_name},
+                       {"to_name", project.to_name},
                        {"type", type},
                        {"value", std::move(value)},
                        {"score", score}});
   };
-  for (const NoteMention& mention : note.mentions) {
-    if (mention.begin == mention.end) continue;
+  for (const notes::Mention& mention : note.mentions) {
+    const auto [begin, end] = mention.characters;
+    if (begin == end || !project.offers(mention.kind)) continue;
+    const bool has_attributes = !project.values.contains(mention.kind);
+    const std::string kind{has_attributes ? task::bare_kind(mention.kind) : mention.kind};
     add("labels",
-        {{"start", mention.begin},
-         {"end", mention.end},
+        {{"start", begin},
+         {"end", end},
          {"text", mention.value},
-         {"labels", nlohmann::ordered_json::array({mention.kind})}},
-        mention.confidence);
-    if (!mention.attributes.empty())
-      results.push_back(choices_of_region(results.back(), mention.attributes));
+         {"labels", nlohmann::ordered_json::array({project.values.at(kind)})}},
+        as_in_table(mention.confidence));
+    if (has_attributes) results.push_back(choices_of_region(results.back(), mention.kind));
   }
   auto choices = nlohmann::ordered_json::array();
-  for (const NoteLabel& label : note.labels) choices.push_back(label.name);
+  for (const LabelProbability& label : note.labels) {
+    if (project.values.contains(label.label)) choices.push_back(project.values.at(label.label));
+  }
   if (!choices.empty()) add("choices", {{"choices", std::move(choices)}}, note.confidence);
   return {
       {"model_version", model_version}, {"score", note.confidence}, {"result", std::move(results)}};

@@ -1,13 +1,15 @@
 #include "inference/writers/note_nlp.hpp"
 
 #include <fmt/chrono.h>
-#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <ctime>
 
+#include "base/sha256.hpp"
 #include "inference/writers/character_index.hpp"
 #include "task/config/counted_value.hpp"
+#include "task/facts/assertion.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -35,11 +37,15 @@ struct TermStatus {
 };
 
 /// Claims nothing that no model was taught to decide.
-TermStatus asserted_status(const NoteMention& mention) {
-  const auto answer = [&mention](const std::string& name) -> std::string_view {
+TermStatus asserted_status(const notes::Mention& mention, const task::TaskConfig& learned) {
+  // A head cannot judge a value that is not in the note.
+  const bool is_judged = mention.place || learned.assertions.empty();
+  const task::AssertionSet decided =
+      is_judged ? task::assertions_taught_by(learned, mention.kind) : 0;
+  const auto answer = [&](const std::string& name) -> std::string_view {
     const task::AssertionSet asked = task::assertion_set({&name, 1});
     if ((task::assertions_of_kind(mention.kind) & asked) != 0) return "true";
-    return (mention.decided & asked) != 0 ? "false" : "unknown";
+    return (decided & asked) != 0 ? "false" : "unknown";
   };
   TermStatus status;
   if (answer("absent") == "false") status.exists = "Y";
@@ -54,20 +60,20 @@ TermStatus asserted_status(const NoteMention& mention) {
       "history={};confidence={}",
       nlp_modifier_value(task::bare_kind(mention.kind)), answer("absent"), subject,
       answer("conditional"), answer("hypothetical"), answer("possible"), answer("past"),
-      mention.confidence);
+      as_in_table(mention.confidence));
   return status;
 }
 
-TermStatus term_status(const NoteMention& mention, bool has_concepts) {
-  TermStatus status = asserted_status(mention);
-  const task::CodeMatch code = mention.code.value_or(task::CodeMatch{});
-  if (has_concepts) {  // In OMOP, the concept 0 says that none matches.
+TermStatus term_status(const notes::Mention& mention, const NlpSource& source) {
+  TermStatus status = asserted_status(mention, source.learned);
+  const CodeMatch code = mention.code ? *mention.code : CodeMatch{};
+  if (source.has_concepts) {  // In OMOP, the concept 0 says that none matches.
     status.standard_concept = code.standard ? code.concept_id : 0;
     status.source_concept = code.concept_id;
   }
   if (!mention.code) return status;
   status.modifiers += fmt::format(";code={};term={};code_score={}", nlp_modifier_value(code.code),
-                                  nlp_modifier_value(code.term), code.score);
+                                  nlp_modifier_value(code.term), as_in_table(code.score));
   if (!code.vocabulary.empty())
     status.modifiers += ";vocabulary=" + nlp_modifier_value(code.vocabulary);
   return status;
@@ -75,39 +81,51 @@ TermStatus term_status(const NoteMention& mention, bool has_concepts) {
 
 }  // namespace
 
-std::vector<NoteNlpRow> note_nlp_rows(const NoteResult& note, std::string_view text,
-                                      std::int64_t note_id, std::uint64_t first_id,
-                                      const NlpSource& source) {
-  const std::string time = fmt::format("{:%Y-%m-%d %H:%M:%S}",
-                                       fmt::gmtime(static_cast<std::time_t>(source.unix_time_s)));
+std::string nlp_system(const Pipeline& pipeline, const std::string& model_version) {
+  const std::string asked = fmt::format("{}{}{}", pipeline.task().kinds, pipeline.task().labels,
+                                        pipeline.models().details_digest());
+  return model_version + '-' + to_hex(sha256(as_bytes(asked))).substr(0, 8);
+}
+
+NlpSource nlp_source(const Pipeline& pipeline, const std::string& model_version) {
+  return {nlp_system(pipeline, model_version), pipeline.learned(),
+          pipeline.models().has_concept_ids()};
+}
+
+std::vector<NoteNlpRow> note_nlp_rows(const NoteResult& note, std::int64_t note_id,
+                                      std::uint64_t first_id, const NlpSource& source,
+                                      std::int64_t unix_time_s) {
+  const std::string time =
+      fmt::format("{:%Y-%m-%d %H:%M:%S}", fmt::gmtime(static_cast<std::time_t>(unix_time_s)));
   std::vector<NoteNlpRow> rows;
   const auto add = [&](const nlohmann::ordered_json& snippet, const nlohmann::ordered_json& offset,
                        const std::string& term, const TermStatus& status) {
     rows.push_back({first_id + rows.size(), note_id, nullptr, snippet, offset, nlp_text_cell(term),
-                    status.standard_concept, status.source_concept,
-                    source.system + note.task_suffix, time.substr(0, time.find(' ')), time,
-                    status.exists, status.temporal, status.modifiers});
+                    status.standard_concept, status.source_concept, source.system,
+                    time.substr(0, time.find(' ')), time, status.exists, status.temporal,
+                    status.modifiers});
   };
-  const CharacterIndex characters{text};
-  for (const NoteMention& mention : note.mentions) {
-    const TermStatus status = term_status(mention, note.has_concepts);
-    if (mention.begin == mention.end) {
+  const CharacterIndex characters{note.text};
+  for (const notes::Mention& mention : note.mentions) {
+    const TermStatus status = term_status(mention, source);
+    const auto [begin, end] = mention.characters;
+    if (begin == end) {
       add(nullptr, nullptr, mention.value, status);
       continue;
     }
-    const std::size_t length = std::min(mention.end - mention.begin, nlp_text_characters);
+    const std::size_t length = std::min(end - begin, nlp_text_characters);
     const std::size_t context =
         std::min(nlp_context_characters, (nlp_text_characters - length) / 2);
-    std::string snippet = nlp_text_cell(
-        characters.part(mention.begin - std::min(mention.begin, context), mention.end + context));
+    std::string snippet =
+        nlp_text_cell(characters.part(begin - std::min(begin, context), end + context));
     // A line that holds only "\." would end psql's \copy, even between quotes.
     std::ranges::replace_if(
         snippet, [](char c) { return c == '\n' || c == '\r'; }, ' ');
-    add(snippet, std::to_string(mention.begin),
-        mention.value.substr(0, mention.value.find("\n\\.")), status);
+    add(snippet, std::to_string(begin), mention.value.substr(0, mention.value.find("\n\\.")),
+        status);
   }
-  for (const NoteLabel& label : note.labels) {
-    add(nullptr, nullptr, label.name,
+  for (const LabelProbability& label : note.labels) {
+    add(nullptr, nullptr, label.label,
         {nullptr, nullptr, fmt::format("kind=label;confidence={}", label.probability)});
   }
   return rows;

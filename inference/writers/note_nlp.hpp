@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "inference/pipeline/note_result.hpp"
+#include "inference/pipeline/pipeline.hpp"
 
 namespace hippocrypt::app {
 
@@ -20,16 +20,22 @@ inline constexpr std::array note_nlp_columns{
 
 /// Holds what all rows of a job have in common.
 struct NlpSource {
-  std::string system;  ///< see model_version
-  std::int64_t unix_time_s = 0;
+  std::string system;             ///< see nlp_system
+  task::TaskConfig learned = {};  ///< by all models together; nothing else is claimed
+  bool has_concepts = false;      ///< the mentions were looked up among OMOP's concepts
 };
+
+/// Returns the model's version with an ending that tells apart jobs which ask it different things.
+std::string nlp_system(const Pipeline& pipeline, const std::string& model_version);
+
+NlpSource nlp_source(const Pipeline& pipeline, const std::string& model_version);
 
 /// Holds null, a whole number or a text for each of note_nlp_columns.
 using NoteNlpRow = std::array<nlohmann::ordered_json, note_nlp_columns.size()>;
 
-/// Returns a row for each mention or label, numbered from `first_id`. Offsets count in `text`.
-std::vector<NoteNlpRow> note_nlp_rows(const NoteResult& note, std::string_view text,
-                                      std::int64_t note_id, std::uint64_t first_id,
-                                      const NlpSource& source);
+/// Returns a row for each mention or label, numbered from `first_id`.
+std::vector<NoteNlpRow> note_nlp_rows(const NoteResult& note, std::int64_t note_id,
+                                      std::uint64_t first_id, const NlpSource& source,
+                                      std::int64_t unix_time_s);
 
 }  // namespace hippocrypt::app

@@ -9,21 +9,12 @@
 #include <string_view>
 #include <vector>
 
+#include "hippocrypt/code_match.hpp"
 #include "hippocrypt/result.hpp"
 
 namespace hippocrypt::task {
 
 inline constexpr double default_code_threshold = 0.5;
-
-struct CodeMatch {
-  std::string code = {};
-  std::string term = {};  // as the table spells it
-  double score = 0;       // 1 if only case, accents, punctuation and word order differ
-  std::string vocabulary = {};
-  std::string domain = {};
-  std::int64_t concept_id = 0;  // 0 unless the table has OMOP's concept IDs
-  bool standard = false;        // whether OMOP allows the concept in note_nlp_concept_id
-};
 
 // Limits a search to a part of the terminology that made it. The default allows everything.
 struct CodeFilter {

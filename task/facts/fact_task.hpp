@@ -28,8 +28,6 @@ class FactTask : public Task {
   std::vector<std::string> mistake_columns() const override { return {"error", "kind", "value"}; }
   std::vector<Mistake> mistakes(const Request& request, const Document& document,
                                 const Prediction& prediction) const override;
-  Result<TableWork> table(TaskModel& model, const Request& request,
-                          const TableInput& input) const override;
 
  private:
   virtual Result<std::unique_ptr<Predictor>> finder(TaskModel& model,

@@ -109,11 +109,9 @@ class MarkedAssertions final : public FactTask {
     return out;
   }
 
-  Result<TableWork> table(TaskModel& model, const Request& request,
-                          const TableInput& input) const override {
+  Status check_input(const TaskModel& model, std::span<const notes::Note> input) const override {
     const auto is_marked = [&](const notes::Note& note) { return has_answer(note, model.task()); };
-    if (std::ranges::none_of(input.file.notes, is_marked)) return model_finds_no_mentions();
-    return FactTask::table(model, request, input);
+    return std::ranges::any_of(input, is_marked) ? Status{} : model_finds_no_mentions();
   }
 };
 

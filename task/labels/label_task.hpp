@@ -24,8 +24,6 @@ class LabelTask : public Task {
   std::vector<std::string> mistake_columns() const override { return {"expected", "predicted"}; }
   std::vector<Mistake> mistakes(const Request& request, const Document& document,
                                 const Prediction& prediction) const override;
-  Result<TableWork> table(TaskModel& model, const Request& request,
-                          const TableInput& input) const override;
 };
 
 /// Returns the probabilities of a document or a patient from those of the windows; none without

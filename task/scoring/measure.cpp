@@ -3,9 +3,7 @@
 #include "notes/bootstrap.hpp"
 
 namespace hippocrypt::task {
-namespace {
 
-/// Returns the measure of the predictions when they are paired with arbitrary documents.
 double measure_by_chance(const Task& task, const ScoredModel& answered) {
   constexpr std::size_t most_pairs = 10'000;
   const std::size_t size = answered.documents.size();
@@ -15,15 +13,6 @@ double measure_by_chance(const Task& task, const ScoredModel& answered) {
                answered.predictions[(pair + 1 + pair / size) % size], counts);
   }
   return task.measure(answered.request.task, counts);
-}
-
-}  // namespace
-
-Status answer(const Task& task, TaskModel& model, ScoredModel& question, ProgressListener& progress,
-              const std::atomic<bool>& stop) {
-  HIPPOCRYPT_TRY(const auto predictor, task.predictor(model, question.request));
-  HIPPOCRYPT_TRY(question.predictions, predictor->predict(question.documents, progress, stop));
-  return {};
 }
 
 TaskMeasure measure_of(const Task& task, const ScoredModel& answered) {
@@ -54,18 +43,6 @@ TaskMeasure measure_of(const Task& task, const ScoredModel& answered) {
   const double value = weighted(std::vector<double>(patients.size(), 1));
   return {
       {measure_name(layout.kind), value, low, high}, answered.documents.size(), patients.size()};
-}
-
-Result<TaskMeasure> task_measure(TaskModel& model, const TaskConfig& config,
-                                 std::span<const notes::Note> notes, ProgressListener& progress,
-                                 const std::atomic<bool>& stop) {
-  HIPPOCRYPT_TRY(const Task* answering, task_for(model, config));
-  const Task& task = *answering;
-  HIPPOCRYPT_TRY(ScoredModel question, task.question(model, config, notes, {config}));
-  HIPPOCRYPT_TRY_VOID(answer(task, model, question, progress, stop));
-  TaskMeasure measure = measure_of(task, question);
-  if (!config.labels.empty()) measure.chance = measure_by_chance(task, question);
-  return measure;
 }
 
 }  // namespace hippocrypt::task

@@ -22,16 +22,9 @@ struct TaskMeasure : Estimate {
   double chance = 0;  ///< what guessing the same labels would score; set by task_measure
 };
 
-/// Fills in the predictions for a question. Errors: those of Task::predictor and Predictor.
-Status answer(const Task& task, TaskModel& model, ScoredModel& question, ProgressListener& progress,
-              const std::atomic<bool>& stop);
-
 TaskMeasure measure_of(const Task& task, const ScoredModel& answered);
 
-/// Scores all of `notes` that have a usable answer, whatever their split, as `eval` does. Each
-/// advances `progress` by one. Errors: those of Task::question and of answer.
-Result<TaskMeasure> task_measure(TaskModel& model, const TaskConfig& config,
-                                 std::span<const notes::Note> notes, ProgressListener& progress,
-                                 const std::atomic<bool>& stop);
+/// Returns the measure of the predictions when they are paired with arbitrary documents.
+double measure_by_chance(const Task& task, const ScoredModel& answered);
 
 }  // namespace hippocrypt::task

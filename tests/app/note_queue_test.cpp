@@ -17,7 +17,7 @@ using Texts = std::vector<std::string>;
 std::vector<Result<std::vector<NoteAnswer>>> ask_together(const std::vector<Texts>& requests,
                                                           std::vector<Texts>& batches) {
   std::promise<void> is_busy, is_queued;
-  const NoteQueue::Worker echo = [&](const Texts& texts, task::TableCounts& counts) {
+  const NoteQueue::Worker echo = [&](const Texts& texts, TableCounts& counts) {
     if (texts.front() == "hold") {
       is_busy.set_value();
       is_queued.get_future().wait();

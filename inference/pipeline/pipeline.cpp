@@ -1,0 +1,159 @@
+#include "inference/pipeline/pipeline.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/text.hpp"
+#include "notes/verbatim.hpp"
+#include "task/config/assertions.hpp"
+#include "task/labels/label_task.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+Status check_request(const PipelineModels& models, const task::TaskConfig& flags) {
+  const char* conflict = nullptr;
+  if (!type_of(flags).has_answers) {
+    conflict =
+        "this model was trained for neither extraction nor classification; use a run of one of "
+        "these tasks, or name the kinds of fact or the labels";
+  } else if ((models.judge || models.coder) && type_of(flags).has_key("labels")) {
+    conflict = "this model classifies; leave out --codes and --assertion";
+  } else if (models.judge && std::ranges::any_of(flags.kinds, task::assertions_of_kind)) {
+    conflict =
+        "--kind chooses mentions before --assertion judges them; name kinds without prefixes, and "
+        "filter the table by its column assertion";
+  }
+  return conflict == nullptr ? Status{} : Error{Errc::invalid_config, conflict};
+}
+
+/// Moves a place from the document into the text around it, or drops it if it lies outside.
+void place_in_text(notes::Mention& mention, const NoteResult& result, CharacterCounter& counter) {
+  const auto in_document = std::exchange(mention.place, std::nullopt);
+  if (!in_document) return;
+  const std::string_view value = task::text_at(result.document, *in_document);
+  if (value.begin() < result.text.begin() || value.end() > result.text.end()) return;
+  const auto begin = static_cast<std::size_t>(value.begin() - result.text.begin());
+  mention.value = value;
+  mention.place = {begin, begin + value.size()};
+  mention.characters = counter.characters_of(*mention.place);
+}
+
+}  // namespace
+
+Pipeline::Pipeline(PipelineModels models, task::Request request, const std::atomic<bool>& stop)
+    : models_{std::move(models)}, request_{std::move(request)}, task_{request_.task}, stop_{&stop} {
+  request_.assertion_model = models_.judge;
+  if (models_.judge) task_.assertions = learned().assertions;
+}
+
+Result<Pipeline> Pipeline::open(const ModelOptions& options, const task::Request& request,
+                                const std::atomic<bool>& stop, std::span<const notes::Note> input) {
+  HIPPOCRYPT_TRY(PipelineModels models, PipelineModels::open(options, stop));
+  return create(std::move(models), request, stop, input);
+}
+
+Result<Pipeline> Pipeline::create(PipelineModels models, task::Request request,
+                                  const std::atomic<bool>& stop,
+                                  std::span<const notes::Note> input) {
+  const ModelSession& session = *models.session;
+  task::TaskConfig& flags = request.flags;
+  flags.type = implied_type(flags);
+  if (!flags.is_declared()) flags.type = implied_type(session.task());
+  HIPPOCRYPT_TRY_VOID(check_request(models, flags));
+  HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(session, flags));
+  HIPPOCRYPT_TRY_VOID(answering->check_input(session, input));
+  HIPPOCRYPT_TRY(request.task, answering->settled(session, flags));
+  const bool guesses_kinds = models.has_adapter && !session.has_head() && flags.kinds.empty() &&
+                             session.task().kinds.empty() && !request.task.kinds.empty();
+  HIPPOCRYPT_TRY(Pipeline pipeline, for_task(std::move(models), std::move(request), stop));
+  if (guesses_kinds) {
+    pipeline.warnings_.push_back(Notice::warning(
+        "unrecorded_kinds",
+        "the adapter does not record its kinds of fact, so those of the synthetic notes are "
+        "asked for; if it was trained on others, name each with --kind"));
+  }
+  return pipeline;
+}
+
+Result<Pipeline> Pipeline::for_task(PipelineModels models, task::Request request,
+                                    const std::atomic<bool>& stop) {
+  Pipeline pipeline{std::move(models), std::move(request), stop};
+  const task::Request& asked = pipeline.request_;
+  ModelSession& session = *pipeline.models_.session;
+  HIPPOCRYPT_TRY(const task::Task* answering,
+                 task::task_for(session, asked.flags.is_declared() ? asked.flags : asked.task));
+  HIPPOCRYPT_TRY(pipeline.predictor_, answering->predictor(session, asked));
+  return pipeline;
+}
+
+double Pipeline::threshold() const {
+  return request_.threshold.value_or(models_.session->default_threshold());
+}
+
+task::TaskConfig Pipeline::learned() const {
+  task::TaskConfig all = models_.session->task();
+  if (!models_.judge) return all;
+  all.assertions = task::names_of_assertions(task::assertion_set(all.assertions) |
+                                             task::assertion_set(models_.judge->task().assertions));
+  return all;
+}
+
+Result<task::Predictions> Pipeline::predict(std::span<const task::Document> documents,
+                                            ProgressListener& progress) const {
+  return predictor_->predict(documents, progress, *stop_);
+}
+
+Result<std::vector<NoteResult>> Pipeline::run(const NoteList& input, ProgressListener& progress,
+                                              std::size_t kept_fields) const {
+  task::Documents documents;
+  for (const notes::Note* note : input) documents.push_back({note, document_of(*note, task_)});
+  HIPPOCRYPT_TRY(task::Predictions predictions, predict(documents, progress));
+  std::vector<NoteResult> results;
+  results.reserve(input.size());
+  for (std::size_t i = 0; i < input.size(); ++i) {
+    NoteResult result{std::move(predictions[i]), input[i],
+                      notes::own_text_of(*input[i], kept_fields), documents[i].text};
+    result.is_unanswered =
+        !classifies() && result.windows == 0 && !after_spaces(result.document).empty();
+    finish_mentions(result);
+    choose_labels(result);
+    results.push_back(std::move(result));
+  }
+  return results;
+}
+
+Result<NoteResult> Pipeline::run(const notes::Note& note) const {
+  ProgressListener silent;
+  HIPPOCRYPT_TRY(auto results, run({&note}, silent));
+  return std::move(results.front());
+}
+
+void Pipeline::finish_mentions(NoteResult& result) const {
+  result.below_threshold =
+      std::erase_if(result.mentions, [least = threshold()](const notes::Mention& mention) {
+        return as_in_table(mention.confidence) < least;
+      });
+  CharacterCounter counter{result.text};
+  for (notes::Mention& mention : result.mentions) {
+    place_in_text(mention, result, counter);
+    result.confidence = std::min(result.confidence, as_in_table(mention.confidence));
+    if (!models_.coder) continue;
+    if (auto code = models_.coder->match(mention.kind, mention.value))
+      mention.code = std::make_shared<const CodeMatch>(std::move(*code));
+  }
+}
+
+void Pipeline::choose_labels(NoteResult& result) const {
+  const auto chosen = task::chosen_labels(result.probabilities, task_.multi_label);
+  for (std::size_t i = 0; i < result.probabilities.size(); ++i) {
+    const bool is_chosen = std::ranges::binary_search(chosen, i);
+    if (!is_chosen && !task_.multi_label) continue;
+    const double probability = result.probabilities[i];
+    const double certainty = as_in_table(is_chosen ? probability : 1 - probability);
+    if (is_chosen) result.labels.push_back({task_.labels[i], certainty});
+    result.confidence = std::min(result.confidence, certainty);
+  }
+}
+
+}  // namespace hippocrypt::app

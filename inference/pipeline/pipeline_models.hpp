@@ -1,0 +1,35 @@
+#pragma once
+// Opens the models and the terminology that ModelOptions name.
+
+#include "inference/pipeline/mention_coder.hpp"
+#include "inference/session/model_session.hpp"
+
+namespace hippocrypt::app {
+
+/// Returns the options of the model that first.assertion names. It always computes locally, in the
+/// same way as the first model. Errors: invalid_config (it has not learned any assertions); those
+/// of with_base_model.
+Result<ModelOptions> assertion_model_options(const ModelOptions& first);
+
+/// Copies share the models and the terminology.
+struct PipelineModels {
+  std::shared_ptr<ModelSession> session = {};
+  std::shared_ptr<ModelSession> judge = {};  ///< decides assertions; null: the first model does
+  std::optional<MentionCoder> coder = {};
+  bool has_adapter = false;  ///< the user has named one
+
+  /// `stop` must outlive the result. Errors: those of ModelSession::open and of open_details.
+  static Result<PipelineModels> open(const ModelOptions& options, const std::atomic<bool>& stop,
+                                     ModelUse use = ModelUse::task);
+
+  /// Opens the judge and the coder for a first model that has `learned` this task. Errors: those of
+  /// assertion_model_options, ModelSession::open and MentionCoder::open.
+  Status open_details(const ModelOptions& options, const task::TaskConfig& learned,
+                      const std::atomic<bool>& stop);
+
+  bool has_concept_ids() const { return coder && coder->terminology().has_concept_ids(); }
+  /// Identifies the judge and the coder in the same way on every machine; empty without them.
+  std::string details_digest() const;
+};
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,85 @@
+#include "inference/tables/table_summary.hpp"
+
+#include <fmt/format.h>
+
+#include "base/text.hpp"
+#include "task/facts/assertion.hpp"
+#include "task/labels/label_task.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+void count_mentions(const NoteResult& result, TableCounts& counts) {
+  counts["facts"] += result.mentions.size();
+  counts["below_threshold"] += result.below_threshold;
+  for (const notes::Mention& mention : result.mentions) {
+    if (mention.assertion == task::unknown_assertion) ++counts["unknown_assertion"];
+    if (mention.confidence < task::forced_fact_confidence) ++counts["forced"];
+    if (!mention.place) ++counts["unplaced"];
+    if (mention.code) ++counts["coded"];
+  }
+  if (after_spaces(result.document).empty()) ++counts["empty"];
+  if (result.is_unanswered) ++counts["unanswered"];
+  if (result.windows > 0 && result.mentions.empty()) ++counts["without_facts"];
+  if (result.windows > 1) ++counts["divided"];
+  if (result.is_cut_short) ++counts["cut_short"];
+}
+
+std::string mention_summary(TableCounts& counts) {
+  constexpr std::pair<const char*, const char*> phrases[] = {
+      {"unplaced", "facts do not stand in their note (in_note: no)"},
+      {"below_threshold", "facts below the threshold left out"},
+      {"forced", "facts are probably wrong (--threshold 0.001 drops them)"},
+      {"unknown_assertion",
+       "facts may be negated, as the model was not taught that for their kinds"},
+      {"without_facts", "notes without facts"},
+      {"empty", "empty notes"},
+      {"divided", "notes read in parts, as they are longer than the window"},
+      {"cut_short", "notes whose answer was cut short, so facts may be missing"},
+      {"unanswered", "notes not read, as the model takes too few tokens"}};
+  std::string text = fmt::format("{} notes, {} facts", counts["items"], counts["facts"]);
+  for (const auto& [key, words] : phrases) {
+    if (counts[key] > 0) text += fmt::format("; {} {}", counts[key], words);
+  }
+  return text;
+}
+
+std::string label_summary(TableCounts& counts, const std::string& per) {
+  const std::string items = per == "patient" ? "patients" : "notes";
+  std::string text = fmt::format("{} {}, {} windows", counts["items"], items, counts["windows"]);
+  if (counts["empty"] > 0) text += fmt::format("; {} {} without text", counts["empty"], items);
+  if (counts["unlabelled"] > 0)
+    text += fmt::format("; {} {}s with none of the labels", counts["unlabelled"], per);
+  return text;
+}
+
+}  // namespace
+
+void count_result(const Pipeline& pipeline, const std::string& per, const NoteResult& result,
+                  TableCounts& counts) {
+  if (!pipeline.classifies()) return count_mentions(result, counts);
+  counts["windows"] += result.windows;
+  if (result.probabilities.empty()) {
+    ++counts["empty"];
+  } else if (per == "window") {
+    for (const task::WindowLabels& window : result.by_window) {
+      if (task::chosen_labels(window.probabilities, pipeline.task().multi_label).empty())
+        ++counts["unlabelled"];
+    }
+  } else if (result.labels.empty()) {
+    ++counts["unlabelled"];
+  }
+}
+
+std::string table_summary(const Pipeline& pipeline, const std::string& per, TableCounts counts) {
+  std::string text = pipeline.classifies() ? label_summary(counts, per) : mention_summary(counts);
+  if (per != "patient" && counts["without_patient"] > 0)
+    text += fmt::format("; {} notes without a patient", counts["without_patient"]);
+  if (const auto& coder = pipeline.models().coder) {
+    text += fmt::format("\n{} of {} facts have a code, from {} terms", counts["coded"],
+                        counts["facts"], coder->terminology().term_count());
+  }
+  return text + '\n';
+}
+
+}  // namespace hippocrypt::app
