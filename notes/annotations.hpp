@@ -1,27 +1,31 @@
 #pragma once
 // What annotators said about a document.
 
-#include <cstddef>
 #include <string>
+#include <string_view>
 #include <vector>
+
+#include "notes/mention.hpp"
 
 namespace hippocrypt::notes {
 
-/// A marked part of a document: bytes [begin, end) of the note's prompt.
-struct Span {
-  std::size_t begin = 0, end = 0;
-  std::string kind;  ///< as in the note's facts: "drug", "absent_diagnosis"
-  /// The fact's value where it is not these bytes, as for a mention in several pieces.
-  std::string value = {};
-
-  bool operator==(const Span&) const = default;
-};
-
 struct Annotations {
-  std::vector<Span> spans = {};          ///< by their beginning
+  /// The marked mentions, by their places. A value differs from the text at its place only if the
+  /// mention is in several pieces.
+  std::vector<Mention> mentions = {};
   std::vector<std::string> labels = {};  ///< of the whole document
+  bool has_facts = false;                ///< it was annotated for facts, although it may have none
+  /// The facts without places, in the order of their source. Some sources mark no mentions.
+  std::vector<Mention> facts = {};
+  /// A record's own JSON of the facts, if print_facts gives other bytes. Fingerprints hash it.
+  std::string wording = {};
 
   bool operator==(const Annotations&) const = default;
+
+  /// Sets the facts to the distinct ones of `stated`, in the order in which they are printed.
+  void set_facts(const std::vector<Mention>& stated);
+  /// Returns whether there are mentions, which fit `document` and mark exactly the facts.
+  bool has_valid_mentions(std::string_view document) const;
 };
 
 }  // namespace hippocrypt::notes

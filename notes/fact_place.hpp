@@ -15,6 +15,10 @@ struct TextPlace {
   friend bool operator==(const TextPlace&, const TextPlace&) = default;
 };
 
+inline std::string_view text_at(std::string_view text, TextPlace place) {
+  return text.substr(place.begin, place.end - place.begin);
+}
+
 /// Where two values are the same: capitals of A to Z and the length of white space do not count.
 std::string same_value_key(std::string_view value);
 

@@ -17,10 +17,10 @@ struct Placed {
 };
 using PlacedByKind = std::map<std::string, std::vector<Placed>>;
 
-PlacedByKind place_facts(std::string_view text, const std::vector<Fact>& facts) {
+PlacedByKind place_facts(std::string_view text, const std::vector<Mention>& facts) {
   PlacedByKind out;
   std::set<std::pair<std::string, std::string>> seen;
-  for (const Fact& fact : facts) {
+  for (const Mention& fact : facts) {
     std::string key = same_value_key(fact.value);
     if (!seen.emplace(fact.kind, key).second) continue;
     out[fact.kind].push_back({std::move(key), find_value(text, fact.value)});
@@ -89,8 +89,8 @@ FactCounts& FactCounts::operator+=(const FactCounts& other) {
   return *this;
 }
 
-CountsByKind compare_facts(std::string_view text, const std::vector<Fact>& there,
-                           const std::vector<Fact>& found) {
+CountsByKind compare_facts(std::string_view text, const std::vector<Mention>& there,
+                           const std::vector<Mention>& found) {
   CountsByKind counts;
   const PlacedByKind true_facts = place_facts(text, there);
   const PlacedByKind found_facts = place_facts(text, found);

@@ -28,8 +28,8 @@ struct FactCounts {
 using CountsByKind = std::map<std::string, FactCounts>;
 
 /// Both are facts of `text`. A fact that stands in a list twice counts once.
-CountsByKind compare_facts(std::string_view text, const std::vector<Fact>& there,
-                           const std::vector<Fact>& found);
+CountsByKind compare_facts(std::string_view text, const std::vector<Mention>& there,
+                           const std::vector<Mention>& found);
 
 enum class Match : std::uint8_t { strict, lenient };
 

@@ -20,10 +20,10 @@ Error not_facts(const std::string& reason) {
 }
 
 std::map<std::string_view, std::vector<std::string_view>> values_by_kind(
-    const std::vector<Fact>& facts) {
+    const std::vector<Mention>& facts) {
   std::map<std::string_view, std::vector<std::string_view>> by_kind;
   std::set<std::pair<std::string_view, std::string_view>> printed;
-  for (const Fact& fact : facts) {
+  for (const Mention& fact : facts) {
     if (printed.emplace(fact.kind, fact.value).second) by_kind[fact.kind].push_back(fact.value);
   }
   return by_kind;
@@ -31,15 +31,24 @@ std::map<std::string_view, std::vector<std::string_view>> values_by_kind(
 
 }  // namespace
 
-std::string print_facts(const std::vector<Fact>& facts) {
+std::vector<Mention> distinct_facts(const std::vector<Mention>& mentions) {
+  std::vector<Mention> facts;
+  for (const auto& [kind, values] : values_by_kind(mentions)) {
+    for (const std::string_view value : values)
+      facts.push_back({std::string{kind}, std::string{value}});
+  }
+  return facts;
+}
+
+std::string print_facts(const std::vector<Mention>& facts) {
   Json object = Json::object();
   for (const auto& [kind, values] : values_by_kind(facts)) object[std::string{kind}] = values;
   return object.dump();
 }
 
-std::string print_fact_lines(const std::vector<Fact>& facts) {
-  std::vector<Fact> single_lines;
-  for (const Fact& fact : facts) {
+std::string print_fact_lines(const std::vector<Mention>& facts) {
+  std::vector<Mention> single_lines;
+  for (const Mention& fact : facts) {
     std::string value = single_spaced(fact.value);
     if (!value.empty()) single_lines.push_back({fact.kind, std::move(value)});
   }
@@ -51,10 +60,10 @@ std::string print_fact_lines(const std::vector<Fact>& facts) {
   return text;
 }
 
-Result<std::vector<Fact>> parse_facts(std::string_view json) {
+Result<std::vector<Mention>> parse_facts(std::string_view json) {
   const auto kinds = split_json(json);
   if (!kinds || !after_spaces(json).starts_with('{')) return not_facts("this is not a JSON object");
-  std::vector<Fact> facts;
+  std::vector<Mention> facts;
   for (const JsonField& kind : *kinds) {
     std::vector<JsonField> values{kind};
     if (kind.type == JsonType::array) {

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "notes/fact_place.hpp"
 
@@ -16,6 +17,11 @@ struct Mention {
   std::string assertion = {};           ///< "present", "absent+past", ...; only predictions have it
 
   bool operator==(const Mention&) const = default;
+
+  /// Returns the place, or an empty one if it is unknown.
+  TextPlace span() const { return place.value_or(TextPlace{}); }
+  /// Returns whether the value is exactly the text at its place, which must lie in `document`.
+  bool quotes(std::string_view document) const { return text_at(document, span()) == value; }
 };
 
 }  // namespace hippocrypt::notes

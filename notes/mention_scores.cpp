@@ -8,21 +8,21 @@ namespace hippocrypt::notes {
 namespace {
 
 /// Returns whether `found` covers at least one percent of `there`.
-bool covers_enough(const Span& found, const Span& there) {
+bool covers_enough(TextPlace found, TextPlace there) {
   const std::size_t begin = std::max(found.begin, there.begin);
   const std::size_t end = std::min(found.end, there.end);
   return begin < end && 100 * (end - begin) >= there.end - there.begin;
 }
 
-std::size_t boundary_distance(const Span& a, const Span& b) {
+std::size_t boundary_distance(TextPlace a, TextPlace b) {
   const auto apart = [](std::size_t x, std::size_t y) { return x < y ? y - x : x - y; };
   return apart(a.begin, b.begin) + apart(a.end, b.end);
 }
 
-bool is_correct_mention(const Span& found, const Span& there, MentionScheme scheme) {
+bool is_correct_mention(const Mention& found, const Mention& there, MentionScheme scheme) {
   const bool needs_kind = scheme == MentionScheme::strict || scheme == MentionScheme::type;
   if (needs_kind && found.kind != there.kind) return false;
-  return scheme == MentionScheme::type || boundary_distance(found, there) == 0;
+  return scheme == MentionScheme::type || boundary_distance(found.span(), there.span()) == 0;
 }
 
 }  // namespace
@@ -42,18 +42,19 @@ FactScore MentionCounts::score() const {
                   Match::strict);
 }
 
-MentionCounts compare_mentions(std::span<const Span> there, std::span<const Span> found,
+MentionCounts compare_mentions(std::span<const Mention> there, std::span<const Mention> found,
                                MentionScheme scheme) {
   MentionCounts counts;
   std::vector<bool> is_paired(there.size());
-  for (const Span& mention : found) {
+  for (const Mention& mention : found) {
     std::optional<std::size_t> correct, overlapped;
     for (std::size_t i = 0; i < there.size(); ++i) {
-      if (is_paired[i] || !covers_enough(mention, there[i])) continue;
+      if (is_paired[i] || !covers_enough(mention.span(), there[i].span())) continue;
       if (!overlapped) overlapped = i;
       if (!is_correct_mention(mention, there[i], scheme)) continue;
-      const std::size_t distance = boundary_distance(mention, there[i]);
-      if (!correct || distance < boundary_distance(mention, there[*correct])) correct = i;
+      const std::size_t distance = boundary_distance(mention.span(), there[i].span());
+      if (!correct || distance < boundary_distance(mention.span(), there[*correct].span()))
+        correct = i;
     }
     if (correct) {
       ++counts.correct;

@@ -7,8 +7,8 @@
 #include <cstdint>
 #include <span>
 
-#include "notes/annotations.hpp"
 #include "notes/fact_scores.hpp"
+#include "notes/mention.hpp"
 
 namespace hippocrypt::notes {
 
@@ -24,8 +24,8 @@ struct MentionCounts {
 };
 
 /// Pairs each found mention, in their order, with at most one true mention that is still unpaired.
-/// Offsets count characters. A found mention without any character is spurious.
-MentionCounts compare_mentions(std::span<const Span> there, std::span<const Span> found,
+/// Their places count characters. A found mention without any character is spurious.
+MentionCounts compare_mentions(std::span<const Mention> there, std::span<const Mention> found,
                                MentionScheme scheme);
 
 }  // namespace hippocrypt::notes

@@ -1,20 +1,13 @@
 #include "notes/note.hpp"
 
 #include <algorithm>
+#include <forward_list>
 #include <tuple>
 #include <unordered_map>
 
+#include "notes/prompt_pair.hpp"
+
 namespace hippocrypt::notes {
-namespace {
-
-/// Returns whole_text, which is composed in `buffer` only if the note has several parts.
-std::string_view whole_text_in(const Note& note, std::string& buffer) {
-  if (note.turns.empty() && note.prompt.empty()) return note.text;
-  buffer = whole_text(note);
-  return buffer;
-}
-
-}  // namespace
 
 std::string_view to_string(Split split) { return split == Split::train ? "train" : "heldout"; }
 
@@ -28,13 +21,24 @@ bool Note::operator==(const Note& other) const {
     return std::tie(note.patient_id, note.note_id, note.speciality, note.text, note.split,
                     note.prompt, note.turns);
   };
-  if (content(*this) != content(other)) return false;
+  return content(*this) == content(other) && known() == other.known();
+}
+
+const Annotations& Note::known() const {
   static const Annotations none;
-  return (annotations ? *annotations : none) == (other.annotations ? *other.annotations : none);
+  return annotations ? *annotations : none;
+}
+
+void Note::annotate(Annotations all) {
+  annotations =
+      all == Annotations{} ? nullptr : std::make_shared<const Annotations>(std::move(all));
 }
 
 std::string whole_text(const Note& note) {
-  if (note.turns.empty()) return note.prompt + note.text;
+  if (note.turns.empty()) {
+    PromptPair pair = prompt_pair(note);
+    return std::move(pair.prompt) + std::move(pair.completion);
+  }
   std::string text;
   for (const Turn& turn : note.turns) {
     if (!text.empty()) text.push_back('\n');
@@ -66,19 +70,24 @@ std::vector<Patient> group_by_patient(std::span<const Note> notes, Split split) 
 }
 
 Hash256 dataset_fingerprint(std::span<const Note> notes) {
-  std::vector<const Note*> sorted;
-  for (const Note& note : notes) {
-    if (note.split == Split::train) sorted.push_back(&note);
-  }
-  std::string first, second;
-  std::sort(sorted.begin(), sorted.end(), [&](const Note* a, const Note* b) {
-    const int order = a->patient_id.compare(b->patient_id);
-    return order != 0 ? order < 0 : whole_text_in(*a, first) < whole_text_in(*b, second);
-  });
+  auto patients = positions_by_patient(notes, Split::train);
+  const auto id_of = [notes](const auto& own) -> std::string_view {
+    return notes[own.front()].patient_id;
+  };
+  std::ranges::sort(patients, {}, id_of);
   Sha256 hash;
-  hash.add_field("hippocrypt notes fingerprint 1").add_u64(sorted.size());
-  for (const Note* note : sorted) {
-    hash.add_field(note->patient_id).add_field(whole_text_in(*note, first));
+  hash.add_field("hippocrypt notes fingerprint 1");
+  hash.add_u64(static_cast<std::uint64_t>(std::ranges::count(notes, Split::train, &Note::split)));
+  for (const auto& own : patients) {
+    std::forward_list<std::string> composed;  // so that plain notes are not copied
+    std::vector<std::string_view> texts;
+    texts.reserve(own.size());
+    for (const std::uint32_t at : own) {
+      const Note& note = notes[at];
+      texts.emplace_back(note.is_plain() ? note.text : composed.emplace_front(whole_text(note)));
+    }
+    std::ranges::sort(texts);
+    for (const std::string_view text : texts) hash.add_field(id_of(own)).add_field(text);
   }
   return hash.finish();
 }

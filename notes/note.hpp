@@ -40,12 +40,13 @@ struct Turn {
   bool operator==(const Turn&) const = default;
 };
 
-/// One note: a text, a prompt with its completion, or a conversation. All text is UTF-8.
+/// One note: a document, a free prompt with its completion, or a conversation. Each may have
+/// labels, and a document may have facts. All text is UTF-8.
 struct Note {
   std::string patient_id;
   std::string note_id;  ///< distinct within the patient
   std::string speciality;
-  std::string text;  ///< the note, or the completion of `prompt`; empty where there are turns
+  std::string text;  ///< the document, or the completion of `prompt`; empty where there are turns
   Split split = Split::train;
   std::string prompt = {};       ///< empty: none
   std::vector<Turn> turns = {};  ///< of a conversation; empty: none
@@ -56,6 +57,14 @@ struct Note {
 
   /// Compares all but the line and the kept values.
   bool operator==(const Note& other) const;
+
+  /// Returns the annotations, which are empty if there are none.
+  const Annotations& known() const;
+  /// Replaces the annotations; empty ones take no memory.
+  void annotate(Annotations all);
+  bool has_facts() const { return annotations && annotations->has_facts; }
+  /// Returns whether the note is a document without facts.
+  bool is_plain() const { return prompt.empty() && turns.empty() && !has_facts(); }
 };
 
 /// All notes of one patient, in the order of the file. The unit of privacy.
@@ -64,7 +73,7 @@ struct Patient {
   std::vector<Note> notes;
 };
 
-/// All that a note says: the turns, one a line, or the prompt and the text.
+/// All that a note says: the turns, one a line, or both parts of its prompt_pair.
 std::string whole_text(const Note& note);
 
 /// The patients of `split`, in the order of their first notes.

@@ -87,13 +87,12 @@ Result<NoteFile> gather_notes(const std::filesystem::path& name, const ReadOptio
     HIPPOCRYPT_TRY_VOID(in_file(options.label_file, labels->apply(file)));
   }
   for (const Note& note : file.notes) {
-    if (note.annotations && has_unreviewed_label(note.annotations->labels) &&
-        !options.is_verbatim) {
+    if (has_unreviewed_label(note.known().labels) && !options.is_verbatim) {
       return in_file(name, {Errc::malformed,
                             "some labels are suggestions that nobody has reviewed; give the "
                             "annotation tool's own export as the notes"});
     }
-    if (note.annotations && !note.annotations->labels.empty()) file.report.count(labelled_notes);
+    if (!note.known().labels.empty()) file.report.count(labelled_notes);
   }
   return file;
 }

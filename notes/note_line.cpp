@@ -6,9 +6,10 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/characters.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
-#include "notes/note_spans.hpp"
+#include "notes/prompt_pair.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -32,7 +33,7 @@ Status check_note(const Note& note) {
     return malformed("a note needs note_id and speciality");
   }
   if (!note.turns.empty()) return check_conversation(note);
-  if (!is_blank(note.text)) return {};
+  if (note.has_facts() || !is_blank(note.text)) return {};
   return malformed("the note has no text; leave it out");
 }
 
@@ -47,16 +48,15 @@ Json to_json(const std::vector<Turn>& turns) {
 /// Offsets count characters, as readers in most languages do.
 Json spans_to_json(const Note& note) {
   std::vector<std::size_t> characters{0};  // before each byte
-  characters.reserve(note.prompt.size() + 1);
-  for (const char c : note.prompt) {
-    const bool continues = (static_cast<unsigned char>(c) & 0xC0) == 0x80;
-    characters.push_back(characters.back() + (continues ? 0 : 1));
-  }
+  characters.reserve(note.text.size() + 1);
+  for (const char c : note.text)
+    characters.push_back(characters.back() + (is_utf8_continuation(c) ? 0 : 1));
   Json spans = Json::array();
-  for (const Span& span : note.annotations->spans) {
+  for (const Mention& mention : note.known().mentions) {
+    const auto [begin, end] = mention.span();
     spans.push_back(
-        {{"start", characters[span.begin]}, {"end", characters[span.end]}, {"kind", span.kind}});
-    if (!span.value.empty()) spans.back()["value"] = span.value;
+        {{"start", characters[begin]}, {"end", characters[end]}, {"kind", mention.kind}});
+    if (!mention.quotes(note.text)) spans.back()["value"] = mention.value;
   }
   return spans;
 }
@@ -65,9 +65,7 @@ Status check_utf8(const Note& note) {
   std::vector<const std::string*> texts{&note.patient_id, &note.note_id, &note.speciality,
                                         &note.text, &note.prompt};
   for (const Turn& turn : note.turns) texts.push_back(&turn.text);
-  if (note.annotations) {
-    for (const std::string& label : note.annotations->labels) texts.push_back(&label);
-  }
+  for (const std::string& label : note.known().labels) texts.push_back(&label);
   for (const std::string* text : texts) {
     if (valid_utf8_prefix(*text) < text->size()) {
       return malformed("a field is not UTF-8; replace the bytes first");
@@ -116,16 +114,15 @@ Result<std::string> print_note_line(const Note& note) {
   object["split"] = to_string(note.split);
   if (!note.turns.empty()) {
     object["messages"] = to_json(note.turns);
-  } else if (!note.prompt.empty()) {
-    object["prompt"] = note.prompt;
-    object["completion"] = note.text;
-  } else {
+  } else if (note.is_plain()) {
     object["text"] = note.text;
+  } else {
+    PromptPair pair = prompt_pair(note);
+    object["prompt"] = std::move(pair.prompt);
+    object["completion"] = std::move(pair.completion);
   }
-  if (has_valid_spans(note)) object["spans"] = spans_to_json(note);
-  if (note.annotations && !note.annotations->labels.empty()) {
-    object["labels"] = note.annotations->labels;
-  }
+  if (note.known().has_valid_mentions(note.text)) object["spans"] = spans_to_json(note);
+  if (!note.known().labels.empty()) object["labels"] = note.known().labels;
   return object.dump();
 }
 

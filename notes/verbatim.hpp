@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "notes/note_file.hpp"
+#include "notes/prompt_pair.hpp"
 
 namespace hippocrypt::notes {
 
@@ -21,8 +22,11 @@ inline std::string_view own_text_of(const Note& note, std::size_t kept_fields) {
     if (turn.role == Role::user) whole = turn.text;
   }
   if (!note.kept || note.kept->size() == kept_fields) return whole;
-  const std::size_t begin = whole.rfind(note.kept->back());
-  return begin == std::string_view::npos ? whole : whole.substr(begin, note.kept->back().size());
+  std::string_view field = note.kept->back();
+  if (note.has_facts() && field.ends_with(facts_question))
+    field.remove_suffix(facts_question.size());
+  const std::size_t begin = whole.rfind(field);
+  return begin == std::string_view::npos ? whole : whole.substr(begin, field.size());
 }
 
 }  // namespace hippocrypt::notes

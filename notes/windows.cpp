@@ -17,10 +17,6 @@ struct WindowPiece {
   std::size_t line_breaks = 0;  // behind it
 };
 
-std::string_view text_at(std::string_view text, TextPlace place) {
-  return text.substr(place.begin, place.end - place.begin);
-}
-
 TextPlace trimmed_place(std::string_view text, TextPlace place) {
   const std::string_view core = without_outer_spaces(text_at(text, place));
   const auto begin = static_cast<std::size_t>(core.data() - text.data());

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/trim.hpp"
+#include "notes/prompt_pair.hpp"
 #include "task/config/assertions.hpp"
 #include "task/config/task_type.hpp"
 
@@ -35,10 +36,21 @@ std::string_view after_byte_order_mark(std::string_view text) {
   return text.substr(text.starts_with(mark) ? mark.size() : 0);
 }
 
+/// A template may have words before and behind a document with facts, if it ends like their
+/// question.
+std::string_view annotated_document(std::string_view text, std::string_view form) {
+  const std::size_t behind = form.size() - form.find(text_placeholder) - text_placeholder.size();
+  const std::size_t kept = form.size() - std::min(behind, notes::facts_question.size());
+  if (!notes::facts_question.ends_with(form.substr(kept))) return text;
+  return inside_template(text, form.substr(0, kept)).value_or(text);
+}
+
 }  // namespace
 
 std::string_view document_of(const notes::Note& note, const TaskConfig& task) {
-  if (note.turns.empty() && note.prompt.empty()) return after_byte_order_mark(note.text);
+  if (note.is_plain()) return after_byte_order_mark(note.text);
+  if (note.has_facts())
+    return annotated_document(after_byte_order_mark(note.text), template_of(task));
   const std::string_view prompt = after_byte_order_mark(
       note.turns.empty() ? std::string_view{note.prompt} : last_turn_of(note, notes::Role::user));
   if (const auto document = inside_template(prompt, template_of(task))) return *document;
@@ -48,9 +60,9 @@ std::string_view document_of(const notes::Note& note, const TaskConfig& task) {
   return prompt;
 }
 
-std::string_view completion_of(const notes::Note& note) {
-  if (!note.turns.empty()) return last_turn_of(note, notes::Role::assistant);
-  return note.prompt.empty() ? std::string_view{} : std::string_view{note.text};
+std::string completion_of(const notes::Note& note) {
+  if (!note.turns.empty()) return std::string{last_turn_of(note, notes::Role::assistant)};
+  return note.is_plain() ? std::string{} : notes::prompt_pair(note).completion;
 }
 
 NoteLabels labels_of(const notes::Note& note, const TaskConfig& task) {
@@ -65,12 +77,12 @@ NoteLabels labels_of(const notes::Note& note, const TaskConfig& task) {
     return true;
   };
   const auto add = [&](std::string_view value) { labels.outside += is_taken(value) ? 0U : 1U; };
-  if (!note.annotations || note.annotations->labels.empty()) {
+  const std::vector<std::string>& values = note.known().labels;
+  if (values.empty()) {
     add(completion_of(note));
     return labels;
   }
   // The reader divides "Carcinoma, ductal" at its comma, but the list may have it as one label.
-  const std::vector<std::string>& values = note.annotations->labels;
   if (values.size() > 1 && is_taken(fmt::format("{}", fmt::join(values, ", ")))) return labels;
   for (const std::string& value : values) add(value);
   std::sort(labels.known.begin(), labels.known.end());
@@ -79,20 +91,22 @@ NoteLabels labels_of(const notes::Note& note, const TaskConfig& task) {
 }
 
 std::optional<NoteFacts> facts_of(const notes::Note& note, const TaskConfig& task) {
-  auto all = notes::parse_facts(completion_of(note));
-  if (!all) return {};
-  NoteFacts found{std::move(*all), {}, 0};
-  found.outside = std::erase_if(
-      found.facts, [&task](const notes::Fact& fact) { return !has_kind(task, fact.kind); });
-  if (!note.annotations || note.prompt.empty() || !note.turns.empty()) return found;
+  NoteFacts found{note.known().facts, {}, 0};
+  if (!note.has_facts()) {
+    auto stated = notes::parse_facts(completion_of(note));
+    if (!stated) return {};
+    found.facts = std::move(*stated);
+  }
+  const auto is_outside = [&task](const notes::Mention& one) { return !has_kind(task, one.kind); };
+  found.outside = std::erase_if(found.facts, is_outside);
+  if (!note.turns.empty()) return found;
   const std::string_view document = document_of(note, task);
-  const auto offset = static_cast<std::size_t>(document.data() - note.prompt.data());
-  for (notes::Span span : note.annotations->spans) {
-    if (!has_kind(task, span.kind)) continue;
-    if (span.begin < offset || span.end > offset + document.size()) continue;
-    span.begin -= offset;
-    span.end -= offset;
-    found.spans.push_back(std::move(span));
+  const std::string& marked = note.has_facts() ? note.text : note.prompt;
+  const auto offset = static_cast<std::size_t>(document.data() - marked.data());
+  for (const notes::Mention& mention : note.known().mentions) {
+    const auto [begin, end] = mention.span();
+    if (is_outside(mention) || begin < offset || end > offset + document.size()) continue;
+    found.spans.emplace_back(mention).place = notes::TextPlace{begin - offset, end - offset};
   }
   return found;
 }

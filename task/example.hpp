@@ -14,21 +14,19 @@
 
 namespace hippocrypt::task {
 
-/// Returns the part of `note` that the task is about: a plain note's text, or else its prompt or
-/// the last message of the user. From these two, the words of the task's template or of a default
+/// Returns the part of `note` that the task is about: its document, or else its prompt or the last
+/// message of the user. Unless the note is plain, the words of the task's template or of a default
 /// one are removed if they are there. The view points into the note.
 std::string_view document_of(const notes::Note& note, const TaskConfig& task);
 
-inline std::string_view text_at(std::string_view document, notes::TextPlace place) {
-  return document.substr(place.begin, place.end - place.begin);
-}
+using notes::text_at;
 
 inline bool is_blank_at(std::string_view document, notes::TextPlace place) {
   return text_at(document, place).find_first_not_of(" \t\r\n") == std::string_view::npos;
 }
 
 /// Returns the note's completion or the assistant's last message; empty for a plain note.
-std::string_view completion_of(const notes::Note& note);
+std::string completion_of(const notes::Note& note);
 
 struct NoteLabels {
   std::vector<std::size_t> known;  ///< places in task.labels, ascending and each once
@@ -43,13 +41,14 @@ struct NoteLabels {
 NoteLabels labels_of(const notes::Note& note, const TaskConfig& task);
 
 struct NoteFacts {
-  std::vector<notes::Fact> facts;  ///< of the task's kinds; all, if it lists none
+  std::vector<notes::Mention> facts;  ///< of the task's kinds; all, if it lists none
   /// The marked mentions of these kinds, in bytes of document_of(); empty if there are only facts.
-  std::vector<notes::Span> spans;
+  std::vector<notes::Mention> spans;
   std::size_t outside = 0;  ///< facts of other kinds
 };
 
-/// Returns nothing for a note whose completion is not a JSON object of facts.
+/// Returns the facts of a document, or those that a free prompt or a conversation has as its answer
+/// in JSON; otherwise nothing.
 std::optional<NoteFacts> facts_of(const notes::Note& note, const TaskConfig& task);
 
 }  // namespace hippocrypt::task

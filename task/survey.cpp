@@ -35,7 +35,7 @@ bool is_listed_before(const std::string& a, const std::string& b) {
 
 NoteLabels labels_in(const std::vector<std::string>& cell, const TaskConfig& task) {
   notes::Note note;
-  note.annotations = std::make_shared<const notes::Annotations>(notes::Annotations{{}, cell});
+  note.annotate({.labels = cell});
   return labels_of(note, task);
 }
 
@@ -90,25 +90,25 @@ void TaskSurvey::add(const notes::NoteFile& file) {
 
 void TaskSurvey::add_note(const notes::Note& note, std::size_t patient) {
   const ValueTally once{1, {patient}};
-  const std::string_view completion = without_outer_spaces(completion_of(note));
+  const std::string completion{note.has_facts() ? "" : without_outer_spaces(completion_of(note))};
   ++notes_;
-  if (!completion.empty()) {
+  if (note.has_facts() || !completion.empty()) {
     add_prompt(note);
     prompts_.add(once);
   }
-  if (note.annotations && !note.annotations->labels.empty()) {
+  if (!note.known().labels.empty()) {
     ++labelled_notes_;
-    labels_[note.annotations->labels].add(once);
+    labels_[note.known().labels].add(once);
   }
   const auto found = facts_of(note, {});
   if (!found) {
-    if (is_task_value(completion)) answers_[{std::string{completion}}].add(once);
+    if (is_task_value(completion)) answers_[{completion}].add(once);
     return;
   }
   ++fact_notes_;
   const std::string_view document = document_of(note, {});
   std::set<std::string> kinds;
-  for (const notes::Fact& fact : found->facts) {
+  for (const notes::Mention& fact : found->facts) {
     ++facts_;
     quoted_facts_ += !found->spans.empty() || notes::find_value(document, fact.value) ? 1U : 0U;
     if (is_task_value(fact.kind)) kinds.insert(fact.kind);
@@ -126,7 +126,8 @@ void TaskSurvey::add_note(const notes::Note& note, std::size_t patient) {
 
 void TaskSurvey::add_prompt(const notes::Note& note) {
   std::string_view prompt = document_of(note, {});
-  if (prompt.size() < note.prompt.size()) prompt = {};  // It has a default template.
+  // Such a note has a default template.
+  if (note.has_facts() || prompt.size() < note.prompt.size()) prompt = {};
   if (!beginning_ || !ending_) beginning_ = ending_ = std::string{prompt};
   std::string &first = *beginning_, &last = *ending_;
   first.erase(std::mismatch(first.begin(), first.end(), prompt.begin(), prompt.end()).first,

@@ -8,6 +8,7 @@
 #include "app/inference/model_flags.hpp"
 #include "base/guarded_call.hpp"
 #include "hippocrypt/model.hpp"
+#include "notes/prompt_pair.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -30,9 +31,10 @@ Result<MetricInputs> metric_inputs(const federation::FederationConfig& config,
   HIPPOCRYPT_TRY(auto held, notes.heldout(hospital));
   std::vector<hippocrypt::Note> heldout;
   for (notes::Note& note : held) {
-    std::string text = note.turns.empty() ? std::move(note.text) : notes::whole_text(note);
+    notes::PromptPair pair = notes::prompt_pair(note);
+    std::string text = note.turns.empty() ? std::move(pair.completion) : notes::whole_text(note);
     heldout.push_back({std::move(note.patient_id), std::move(text), std::move(note.note_id),
-                       std::move(note.prompt), true});
+                       std::move(pair.prompt), true});
   }
   // The backend is local: requests would show a blind server how long the held-out notes are.
   HIPPOCRYPT_TRY(Model opened, Model::open(local_options(config, adapter)));

@@ -44,10 +44,11 @@ void annotate_for(const task::TaskConfig& task, notes::NoteFile& file) {
       known.labels = {task.labels.front()};
     } else {
       note.prompt = std::exchange(note.text, "{}");
-      known.spans = {
-          {0, note.prompt.find(' '), task.kinds.empty() ? "phrase" : task.kinds.front()}};
+      const std::string word = note.prompt.substr(0, note.prompt.find(' '));
+      known.mentions = {{task.kinds.empty() ? "phrase" : task.kinds.front(), word,
+                         notes::TextPlace{0, word.size()}}};
     }
-    note.annotations = std::make_shared<notes::Annotations>(std::move(known));
+    note.annotate(std::move(known));
   }
 }
 

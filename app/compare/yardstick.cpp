@@ -10,6 +10,7 @@
 #include "federation/common/run_settings.hpp"
 #include "model/inference/choice.hpp"
 #include "model/inference/question_file.hpp"
+#include "notes/prompt_pair.hpp"
 #include "task/heads/head_rows.hpp"
 #include "task/heads/trained_head.hpp"
 #include "task/scoring/measure.hpp"
@@ -83,7 +84,7 @@ Result<Hash256> notes_identity(const federation::FederationConfig& config,
     hash.add_u64(file.notes.size());
     for (const notes::Note& note : file.notes) {
       hash.add_field(note.patient_id).add_field(note.speciality).add_field(to_string(note.split));
-      hash.add_u64(note.prompt.size()).add_field(notes::whole_text(note));
+      hash.add_u64(notes::prompt_pair(note).prompt.size()).add_field(notes::whole_text(note));
     }
   }
   return hash.finish();

@@ -100,7 +100,7 @@ Result<NoteLines> as_lines(const DeidentifyJob& job, notes::NoteFile read,
                             notes::rank_label_name(column) > 0;
   std::string lines;
   for (notes::Note& note : read.notes) {
-    if (drops_labels && note.prompt.empty()) note.annotations.reset();
+    if (drops_labels && note.prompt.empty() && !note.has_facts()) note.annotations.reset();
     if (!read.report.has_patients) note.patient_id.clear();
     HIPPOCRYPT_TRY(const std::string line, print_note_line(note));
     lines.append(line).push_back('\n');

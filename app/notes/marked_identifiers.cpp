@@ -9,20 +9,19 @@ namespace hippocrypt::app {
 namespace {
 
 /// Facts without offsets are marked wherever their value stands.
-std::vector<notes::Span> identifier_mentions(const task::NoteFacts& known, std::string_view text,
-                                             std::size_t& unplaced) {
+std::vector<notes::Mention> identifier_mentions(const task::NoteFacts& known, std::string_view text,
+                                                std::size_t& unplaced) {
   if (!known.spans.empty()) return known.spans;
   const notes::ValueFinder finder{text};
-  std::vector<notes::Span> spans;
+  std::vector<notes::Mention> spans;
   std::set<std::string> seen;
-  for (const notes::Fact& fact : known.facts) {
+  for (const notes::Mention& fact : known.facts) {
     if (!seen.insert(notes::same_value_key(fact.value)).second) continue;
     const auto places = finder.places_of(fact.value);
     unplaced += places.empty() ? 1U : 0U;
-    for (const notes::TextPlace place : places)
-      spans.push_back({place.begin, place.end, fact.kind});
+    for (const notes::TextPlace place : places) spans.push_back({fact.kind, fact.value, place});
   }
-  std::ranges::sort(spans, {}, &notes::Span::begin);
+  std::ranges::sort(spans, {}, [](const notes::Mention& one) { return one.span().begin; });
   return spans;
 }
 
@@ -44,10 +43,10 @@ Result<MarkedIdentifiers> read_marked_identifiers(const std::string& path,
     if (!known) continue;
     privacy::GoldNote& own = marked.notes.emplace_back();
     own.text = task::document_of(note, {});
-    for (const notes::Span& span : identifier_mentions(*known, own.text, unplaced)) {
-      marked.kinds.insert(span.kind);
-      if (const auto category = categories.category(span.kind))
-        own.gold.push_back({span.begin, span.end, *category, 1, "gold"});
+    for (const notes::Mention& mention : identifier_mentions(*known, own.text, unplaced)) {
+      marked.kinds.insert(mention.kind);
+      if (const auto category = categories.category(mention.kind))
+        own.gold.push_back({mention.span().begin, mention.span().end, *category, 1, "gold"});
     }
     identifiers += own.gold.size();
   }

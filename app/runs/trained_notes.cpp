@@ -34,7 +34,8 @@ Result<notes::NoteFile> read_by_first_rules(const federation::FederationConfig& 
 std::vector<notes::Annotations> taught_annotations(const notes::NoteFile& file) {
   std::vector<notes::Annotations> all;
   for (const notes::Note& note : file.notes) {
-    if (note.annotations && note.split == notes::Split::train) all.push_back(*note.annotations);
+    const notes::Annotations taught{note.known().mentions, note.known().labels};
+    if (note.split == notes::Split::train && taught != notes::Annotations{}) all.push_back(taught);
   }
   return all;
 }

@@ -15,6 +15,7 @@
 #include "model/training/pretrain.hpp"
 #include "model/transformer/transformer.hpp"
 #include "notes/note_file.hpp"
+#include "notes/prompt_pair.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -48,12 +49,13 @@ Result<model::PretrainSequence> sequence_of(const notes::Note& note, const Pretr
                                             const model::Tokenizer& tokenizer, model::TokenId bos,
                                             model::TokenId eos) {
   model::PretrainSequence sequence{.tokens = {bos}};
-  if (!note.prompt.empty()) {
-    HIPPOCRYPT_TRY(const auto prompt, tokenizer.encode(note.prompt));
+  const notes::PromptPair pair = notes::prompt_pair(note);
+  if (!pair.prompt.empty()) {
+    HIPPOCRYPT_TRY(const auto prompt, tokenizer.encode(pair.prompt));
     sequence.tokens.insert(sequence.tokens.end(), prompt.begin(), prompt.end());
     if (flags.loss == "completion") sequence.given = sequence.tokens.size();
   }
-  const std::string text = note.turns.empty() ? note.text : notes::whole_text(note);
+  const std::string text = note.turns.empty() ? pair.completion : notes::whole_text(note);
   HIPPOCRYPT_TRY(const auto ids, tokenizer.encode(text));
   sequence.tokens.insert(sequence.tokens.end(), ids.begin(), ids.end());
   sequence.tokens.push_back(eos);

@@ -80,7 +80,7 @@ class BratFile {
   std::map<std::string_view, Mark> mentions_;
   std::map<std::string_view, std::vector<Event>> events_;  // by their trigger
   std::map<std::string_view, Attributes> attributes_;      // by what they belong to
-  Mark* open_ = nullptr;                                // of the line before
+  Mark* open_ = nullptr;                                   // of the line before
 };
 
 /// Reads "Tobacco:T1 Status:T2".

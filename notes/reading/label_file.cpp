@@ -51,11 +51,9 @@ std::string id_in_cell(std::string_view cell) {
 }
 
 void replace_labels(Note& note, std::vector<std::string> labels) {
-  Annotations annotations{.labels = std::move(labels)};
-  if (note.annotations) annotations.spans = note.annotations->spans;
-  note.annotations = annotations == Annotations{}
-                         ? nullptr
-                         : std::make_shared<const Annotations>(std::move(annotations));
+  Annotations known = note.known();
+  known.labels = std::move(labels);
+  note.annotate(std::move(known));
 }
 
 /// Holds the labels of all rows with one key.

@@ -7,6 +7,7 @@
 
 #include "base/utf8.hpp"
 #include "notes/note_line.hpp"
+#include "notes/prompt_pair.hpp"
 #include "notes/reading/annotations/label_fields.hpp"
 #include "notes/reading/chat_record.hpp"
 #include "notes/reading/gathering/note_rows.hpp"
@@ -38,9 +39,15 @@ Status check_source_options(const ReadOptions& options) {
 }
 
 Status convert_note_markup(Note& note, NoteFileReport& report) {
-  HIPPOCRYPT_TRY_VOID(convert_markup(note.prompt, report));
   for (Turn& turn : note.turns) HIPPOCRYPT_TRY_VOID(convert_markup(turn.text, report));
-  return convert_markup(note.text, report);
+  if (note.is_plain()) return convert_markup(note.text, report);
+  // Facts are converted with their document, so that they still quote it.
+  const PromptPair given = prompt_pair(note);
+  PromptPair converted = given;
+  HIPPOCRYPT_TRY_VOID(convert_markup(converted.prompt, report));
+  HIPPOCRYPT_TRY_VOID(convert_markup(converted.completion, report));
+  if (converted != given) set_prompt_pair(note, std::move(converted));
+  return {};
 }
 
 /// Keeps the field with the document where several become one prompt; see notes/verbatim.hpp.
@@ -78,14 +85,14 @@ Status NoteSource::apply_pattern(std::string& patient) const {
 }
 
 Result<bool> NoteSource::finish_text(Note& note) {
-  if (!note.annotations || note.annotations->spans.empty()) {
+  if (note.known().mentions.empty()) {
     if (options().markup != "keep") {
       HIPPOCRYPT_TRY_VOID(convert_note_markup(note, report));
     }
-    if (note.prompt.empty()) null_markers_.clear(note.text, ValueKind::text);
+    if (note.is_plain()) null_markers_.clear(note.text, ValueKind::text);
   }
   const bool is_empty = note.turns.empty() ? is_blank(note.text) : !has_answer(note.turns);
-  if (is_empty && !options().is_verbatim) {
+  if (is_empty && !note.has_facts() && !options().is_verbatim) {
     ++report.without_text;
     return false;
   }
@@ -131,9 +138,8 @@ void NoteSource::add_side_values(SideValues side, const FieldChoice& choice, Not
   // Beside a prompt, such a field describes the question; the completion is the answer.
   if (side.label.empty() || choice[FieldRole::label] || !choice[FieldRole::text]) return;
   if (note.annotations || !note.prompt.empty()) return;
-  Annotations labelled{.labels = labels_in_cell(side.label, options(), report)};
-  if (labelled.labels.empty()) return;
-  note.annotations = std::make_shared<const Annotations>(std::move(labelled));
+  note.annotate({.labels = labels_in_cell(side.label, options(), report)});
+  if (!note.annotations) return;
   origin.has_side_labels = true;
   if (side_names_.label.empty()) side_names_.label = side.label_field;
 }
@@ -229,7 +235,7 @@ Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t l
   note.patient_id = record.take(choice, FieldRole::patient);
   note.note_id = record.take(choice, FieldRole::note);
   note.speciality = record.take(choice, FieldRole::speciality);
-  origin.is_row = choice[FieldRole::line] && note.prompt.empty() && note.turns.empty();
+  origin.is_row = choice[FieldRole::line] && note.is_plain();
   if (origin.is_row) {
     origin.number = read_row_number(record.take(choice, FieldRole::line));
     note.text.shrink_to_fit();

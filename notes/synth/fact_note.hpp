@@ -15,7 +15,7 @@ namespace hippocrypt::notes {
 
 struct FactNote {
   std::string text;
-  std::vector<Fact> facts;  ///< in the order of the text
+  std::vector<Mention> facts;  ///< in the order of the text
 };
 
 /// A note of the patient in one form, with the terms of the speciality or with invented ones.

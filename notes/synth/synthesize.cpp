@@ -95,21 +95,21 @@ std::string write_text(SeededSequence& random, const PatientCase& patient, std::
   return text;
 }
 
-/// What one note says: a text, or a question about one with the answer.
-struct Written {
-  std::string prompt, text;
-};
-
-Written write(SeededSequence& random, const SynthOptions& options, const PatientCase& patient,
-              std::size_t note_index, Split split) {
-  if (!options.has_facts) return {"", write_text(random, patient, note_index)};
+/// Sets the text of `note`, and its facts if they are asked for.
+void write(SeededSequence& random, const SynthOptions& options, const PatientCase& patient,
+           std::size_t note_index, Note& note) {
+  if (!options.has_facts) {
+    note.text = write_text(random, patient, note_index);
+    return;
+  }
   const std::vector<FactForm>& all = fact_forms();
   const FactForm& form = options.forms.empty()
                              ? all[random.below(all.size())]
                              : *find_fact_form(options.forms[random.below(options.forms.size())]);
   const bool invented = random.uniform() < options.invented_share;
-  FactNote note = write_fact_note(random, patient, note_index, form, split, invented);
-  return {note.text.append(facts_question), print_facts(note.facts)};
+  FactNote written = write_fact_note(random, patient, note_index, form, note.split, invented);
+  note.text = std::move(written.text);
+  note.annotate({.has_facts = true, .facts = distinct_facts(written.facts)});
 }
 
 }  // namespace
@@ -139,17 +139,11 @@ Result<std::vector<Note>> synthesize(const SynthOptions& options) {
     const std::size_t ticket = random.below(10);
     const std::size_t count = ticket < 4 ? 1 : (ticket < 8 ? 2 : 3);
     for (std::size_t n = 0; n < count; ++n) {
-      Written written = write(random, options, patient, n, splits[i]);
-      for (int tries = 0; tries < max_rewrites; ++tries) {
-        if (seen.insert(written.prompt + written.text).second) break;
-        written = write(random, options, patient, n, splits[i]);
-      }
-      notes.push_back(Note{.patient_id = fmt::format("{}-{:06}", options.id_prefix, i + 1),
-                           .note_id = fmt::format("N{}", n + 1),
-                           .speciality = name,
-                           .text = std::move(written.text),
-                           .split = splits[i],
-                           .prompt = std::move(written.prompt)});
+      Note& note = notes.emplace_back(Note{fmt::format("{}-{:06}", options.id_prefix, i + 1),
+                                           fmt::format("N{}", n + 1), name, "", splits[i]});
+      write(random, options, patient, n, note);
+      for (int tries = 0; tries < max_rewrites && !seen.insert(whole_text(note)).second; ++tries)
+        write(random, options, patient, n, note);
     }
   }
   return notes;

@@ -23,7 +23,7 @@ struct SynthOptions {
   double heldout_share = 0.15;            ///< of the patients, in [0, 1)
   std::string id_prefix = "P";            ///< 1 to 16 letters, digits or '-'; "P-000001"
 
-  bool has_facts = false;               ///< each note is a prompt, with its facts as the completion
+  bool has_facts = false;               ///< each note is annotated with its facts
   std::vector<std::string> forms = {};  ///< of such notes; each note has one; empty: any
   double invented_share = 0.0;          ///< of the notes with facts, with terms that nobody has
 };

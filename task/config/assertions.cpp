@@ -3,21 +3,6 @@
 #include <algorithm>
 
 namespace hippocrypt::task {
-namespace {
-
-AssertionSet take_assertion_prefixes(std::string_view& kind) {
-  AssertionSet taken = 0;
-  for (std::size_t i = 0; i < assertion_names.size(); ++i) {
-    const std::string_view name = assertion_names[i];
-    if (kind.size() > name.size() + 1 && kind.starts_with(name) && kind[name.size()] == '_') {
-      kind.remove_prefix(name.size() + 1);
-      taken |= 1U << i;
-    }
-  }
-  return taken;
-}
-
-}  // namespace
 
 AssertionSet assertion_set(std::span<const std::string> names) {
   AssertionSet assertions = 0;
@@ -40,17 +25,15 @@ bool has_valid_assertions(const TaskConfig& task) {
          (task.assertions.empty() || std::ranges::none_of(task.kinds, assertions_of_kind));
 }
 
-AssertionSet assertions_of_kind(std::string_view kind) { return take_assertion_prefixes(kind); }
+AssertionSet assertions_of_kind(std::string_view kind) { return take_prefixes(kind); }
 
 std::string_view bare_kind(std::string_view kind) {
-  take_assertion_prefixes(kind);
+  take_prefixes(kind);
   return kind;
 }
 
 std::string asserted_kind(std::string_view kind, AssertionSet assertions) {
-  std::string text;
-  for (const std::string& name : names_of_assertions(assertions)) text += name + '_';
-  return text.append(bare_kind(kind));
+  return print_prefixes(assertions).append(bare_kind(kind));
 }
 
 bool has_kind(const TaskConfig& task, std::string_view kind) {

@@ -4,16 +4,12 @@
 
 #include <span>
 
+#include "base/kind_prefixes.hpp"
 #include "task/config/task_config.hpp"
 
 namespace hippocrypt::task {
 
-/// Holds the prefixes that the readers of annotations write, in their order.
-inline constexpr std::array<std::string_view, 7> assertion_names{
-    "absent", "possible", "conditional", "hypothetical", "family", "nonpatient", "past"};
-
-/// Has bit i set for entry i of assertion_names.
-using AssertionSet = std::uint32_t;
+using hippocrypt::AssertionSet;
 
 /// Passes over names that are no assertions.
 AssertionSet assertion_set(std::span<const std::string> names);

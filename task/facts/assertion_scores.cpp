@@ -16,8 +16,8 @@ std::vector<std::string> scored_assertions(AssertionSet assertions) {
 
 }  // namespace
 
-void AssertionCounts::add(std::span<const notes::Span> there, std::span<const notes::Mention> found,
-                          double threshold) {
+void AssertionCounts::add(std::span<const notes::Mention> there,
+                          std::span<const notes::Mention> found, double threshold) {
   // The key holds the bare kind, the end and the beginning.
   std::map<std::tuple<std::string_view, std::size_t, std::size_t>, AssertionSet> predicted;
   for (const notes::Mention& one : found) {
@@ -26,8 +26,9 @@ void AssertionCounts::add(std::span<const notes::Span> there, std::span<const no
         assertions_of_kind(one.kind);
   }
   marked += there.size();
-  for (const notes::Span& span : there) {
-    const std::string_view kind = bare_kind(span.kind);
+  for (const notes::Mention& mention : there) {
+    const std::string_view kind = bare_kind(mention.kind);
+    const notes::TextPlace span = mention.span();
     auto match = predicted.find({kind, span.end, span.begin});
     if (match == predicted.end()) match = predicted.lower_bound({kind, span.begin + 1, 0});
     if (match == predicted.end() || std::get<0>(match->first) != kind ||
@@ -35,7 +36,7 @@ void AssertionCounts::add(std::span<const notes::Span> there, std::span<const no
       continue;
     }
     ++compared;
-    const auto right = scored_assertions(assertions_of_kind(span.kind));
+    const auto right = scored_assertions(assertions_of_kind(mention.kind));
     for (const std::string& name : right) ++by_assertion[name].there;
     for (const std::string& name : scored_assertions(match->second)) {
       ++by_assertion[name].found;

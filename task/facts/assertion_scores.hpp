@@ -12,7 +12,8 @@ struct AssertionCounts {
 
   /// Compares each marked mention with the found one of its bare kind that is at the same place, or
   /// else overlaps it.
-  void add(std::span<const notes::Span> there, std::span<const notes::Mention> found, double threshold);
+  void add(std::span<const notes::Mention> there, std::span<const notes::Mention> found,
+           double threshold);
 };
 
 /// Returns a table, and the fields that docs/how-to/assertion.md describes for one model.

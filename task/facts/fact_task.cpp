@@ -2,6 +2,7 @@
 
 #include <fmt/ranges.h>
 #include "base/utf8.hpp"
+#include "notes/prompt_pair.hpp"
 #include "task/facts/assertion.hpp"
 #include "task/facts/assertion_scores.hpp"
 #include "task/facts/known_facts.hpp"
@@ -10,25 +11,26 @@
 namespace hippocrypt::task {
 namespace {
 
-std::vector<notes::Fact> facts_in(const Prediction& prediction, const Request& request) {
-  std::vector<notes::Fact> facts;
+std::vector<notes::Mention> facts_in(const Prediction& prediction, const Request& request) {
+  std::vector<notes::Mention> facts;
   facts.reserve(prediction.mentions.size());
   for (const notes::Mention& one : prediction.mentions) {
-    if (one.confidence >= request.threshold.value_or(0)) facts.push_back({one.kind, one.value});
+    if (one.confidence >= request.threshold.value_or(0)) facts.push_back(one);
   }
   return facts;
 }
 
-std::vector<notes::Fact> facts_in(const Document& document, const TaskConfig& config) {
+std::vector<notes::Mention> facts_in(const Document& document, const TaskConfig& config) {
   return facts_of(*document.note, config).value_or(NoteFacts{}).facts;
 }
 
 /// Adds each fact of `these` that `others` lack, as strict F1 compares them.
-void add_facts_beyond(const char* error, const std::vector<notes::Fact>& these,
-                      const std::vector<notes::Fact>& others, std::vector<Mistake>& mistakes) {
+void add_facts_beyond(const char* error, const std::vector<notes::Mention>& these,
+                      const std::vector<notes::Mention>& others, std::vector<Mistake>& mistakes) {
   std::set<std::pair<std::string, std::string>> seen;
-  for (const notes::Fact& fact : others) seen.emplace(fact.kind, notes::same_value_key(fact.value));
-  for (const notes::Fact& fact : these) {
+  for (const notes::Mention& fact : others)
+    seen.emplace(fact.kind, notes::same_value_key(fact.value));
+  for (const notes::Mention& fact : these) {
     if (!seen.emplace(fact.kind, notes::same_value_key(fact.value)).second) continue;
     mistakes.push_back({{error, fact.kind, fact.value}, fact.value});
   }
@@ -180,7 +182,7 @@ Result<ScoredModel> FactTask::question(const TaskModel& model, const TaskConfig&
   // asks for. Only notes with a scheme of their own, in any split, choose the kinds.
   std::set<std::string> kinds{request.flags.kinds.begin(), request.flags.kinds.end()};
   for (Document& document : asked.documents) {
-    for (const notes::Fact& fact : facts_in(document, request.task)) kinds.insert(fact.kind);
+    for (const notes::Mention& fact : facts_in(document, request.task)) kinds.insert(fact.kind);
     const std::string& prompt = document.note->prompt;
     if (!prompt.ends_with(notes::facts_question)) document.own_prompt = prompt;
   }

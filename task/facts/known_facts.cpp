@@ -6,6 +6,7 @@
 #include <map>
 #include <tuple>
 
+#include "base/characters.hpp"
 #include "base/text.hpp"
 #include "notes/verbatim.hpp"
 #include "task/config/assertions.hpp"
@@ -17,7 +18,7 @@ namespace {
 std::vector<std::size_t> character_starts(std::string_view text) {
   std::vector<std::size_t> starts;
   for (std::size_t i = 0; i < text.size(); ++i) {
-    if ((static_cast<unsigned char>(text[i]) & 0xC0U) != 0x80U) starts.push_back(i);
+    if (!is_utf8_continuation(text[i])) starts.push_back(i);
   }
   starts.push_back(text.size());
   return starts;
@@ -25,14 +26,13 @@ std::vector<std::size_t> character_starts(std::string_view text) {
 
 /// `starts` are the character_starts of the row's document.
 Result<notes::Mention> fact_in_row(const PredictionTable& table, const PredictionRow& row,
-                              const std::vector<std::size_t>& starts) {
+                                   const std::vector<std::size_t>& starts) {
   const auto characters = static_cast<double>(starts.size() - 1);
   HIPPOCRYPT_TRY(const auto begin, table.number(row, "begin", characters));
   HIPPOCRYPT_TRY(const auto end, table.number(row, "end", characters));
   HIPPOCRYPT_TRY(const auto confidence, table.number(row, "confidence", 1));
   notes::Mention found{std::string{table.cell(row, "kind")}, std::string{table.cell(row, "value")},
-                  std::nullopt,
-                  confidence.value_or(1)};
+                       std::nullopt, confidence.value_or(1)};
   if (found.kind.empty() || after_spaces(found.value).empty()) {
     return table.error_at(row, "a fact needs the cells kind and value");
   }
@@ -42,11 +42,12 @@ Result<notes::Mention> fact_in_row(const PredictionTable& table, const Predictio
   return found;
 }
 
-void add_threshold_counts(const std::vector<notes::Fact>& there,
+void add_threshold_counts(const std::vector<notes::Mention>& there,
                           const std::vector<notes::Mention>& found, FactOutcome& outcome) {
   using Key = std::pair<std::string, std::string>;
   std::set<Key> known;
-  for (const notes::Fact& fact : there) known.emplace(fact.kind, notes::same_value_key(fact.value));
+  for (const notes::Mention& fact : there)
+    known.emplace(fact.kind, notes::same_value_key(fact.value));
   std::map<Key, double> confidences;
   for (const notes::Mention& one : found) {
     double& best = confidences[{one.kind, notes::same_value_key(one.value)}];
@@ -66,24 +67,18 @@ void add_threshold_counts(const std::vector<notes::Fact>& there,
 void add_mention_counts(const KnownNote& note, const std::vector<notes::Mention>& found,
                         FactOutcome& outcome) {
   const std::vector<std::size_t> starts = character_starts(note.document);
-  const auto in_characters = [&starts](std::vector<notes::Span> spans) {
-    for (notes::Span& span : spans) {
-      for (std::size_t* const byte : {&span.begin, &span.end}) {
-        *byte = static_cast<std::size_t>(std::ranges::lower_bound(starts, *byte) - starts.begin());
-      }
-    }
-    std::sort(spans.begin(), spans.end(), [](const notes::Span& a, const notes::Span& b) {
-      return std::tie(a.begin, a.end, a.kind) < std::tie(b.begin, b.end, b.kind);
-    });
-    return spans;
+  const auto character = [&starts](std::size_t byte) {
+    return static_cast<std::size_t>(std::ranges::lower_bound(starts, byte) - starts.begin());
   };
-  std::vector<notes::Span> spans;
-  for (const notes::Mention& one : found) {
-    const notes::TextPlace place = one.place.value_or(notes::TextPlace{});
-    spans.push_back({place.begin, place.end, one.kind});
-  }
-  const auto there = in_characters(note.reference.spans),
-             predicted = in_characters(std::move(spans));
+  const auto in_characters = [&character](std::vector<notes::Mention> mentions) {
+    for (notes::Mention& one : mentions)
+      one.place = notes::TextPlace{character(one.span().begin), character(one.span().end)};
+    std::ranges::sort(mentions, {}, [](const notes::Mention& one) {
+      return std::tuple{one.span().begin, one.span().end, std::string_view{one.kind}};
+    });
+    return mentions;
+  };
+  const auto there = in_characters(note.reference.spans), predicted = in_characters(found);
   auto& counts = outcome.mentions[note.patient];
   for (std::size_t i = 0; i < counts.size(); ++i) {
     counts[i] += notes::compare_mentions(there, predicted, static_cast<notes::MentionScheme>(i));
@@ -101,7 +96,7 @@ Result<KnownFacts> known_facts(std::span<const notes::Note> notes, const TaskCon
     auto reference = facts_of(notes[i], task);
     if (!reference) continue;
     known.outside += reference->outside;
-    for (const notes::Fact& fact : reference->facts) known.kinds.insert(fact.kind);
+    for (const notes::Mention& fact : reference->facts) known.kinds.insert(fact.kind);
     // The offsets in a table count in one field of a prompt that was joined from several.
     const bool is_joined = notes[i].kept && reference->spans.empty();
     const std::string_view document =
@@ -141,11 +136,8 @@ Result<Predictions> facts_in_table(const PredictionTable& table, const KnownFact
     Prediction& answer = answers.emplace_back(Prediction{{}, 1, false});
     for (const PredictionRow* row : rows[note.note]) {
       HIPPOCRYPT_TRY(notes::Mention found, fact_in_row(table, *row, starts));
-      if (const auto place = found.place) {
-        const std::string_view marked =
-            note.document.substr(place->begin, place->end - place->begin);
-        if (notes::same_value_key(marked) != notes::same_value_key(found.value)) ++misplaced;
-      }
+      const std::string marked = notes::same_value_key(text_at(note.document, found.span()));
+      if (found.place && marked != notes::same_value_key(found.value)) ++misplaced;
       answer.mentions.push_back(std::move(found));
     }
   }
@@ -175,15 +167,13 @@ FactOutcome score_facts(const KnownFacts& known, const Predictions& answers, dou
       return !known.scored_kinds.empty() && !known.scored_kinds.contains(one.kind);
     });
     add_threshold_counts(note.reference.facts, found, outcome);
-    std::erase_if(found, [threshold](const notes::Mention& one) { return one.confidence < threshold; });
+    std::erase_if(found,
+                  [threshold](const notes::Mention& one) { return one.confidence < threshold; });
     if (!outcome.mentions.empty() && (has_spans(note) || note.reference.facts.empty())) {
       add_mention_counts(note, found, outcome);
     }
-    std::vector<notes::Fact> facts;
-    facts.reserve(found.size());
-    for (notes::Mention& one : found) facts.push_back({one.kind, one.value});
     for (const auto& [kind, count] :
-         notes::compare_facts(note.document, note.reference.facts, facts)) {
+         notes::compare_facts(note.document, note.reference.facts, found)) {
       outcome.patients[note.patient][kind] += count;
     }
   }

@@ -6,7 +6,7 @@
 
 namespace hippocrypt::task {
 
-inline std::string print_answer(const std::vector<notes::Fact>& facts, AnswerFormat format) {
+inline std::string print_answer(const std::vector<notes::Mention>& facts, AnswerFormat format) {
   return format == AnswerFormat::lines ? print_fact_lines(facts) : print_facts(facts);
 }
 

@@ -67,12 +67,13 @@ std::vector<model::ByteRange> meant_places(const FactQuery& window, std::size_t 
 void sort_found_facts(std::vector<notes::Mention>& facts) {
   const auto key = [](const notes::Mention& found) {
     const auto place = found.place.value_or(notes::TextPlace{std::string::npos, 0});
-    return std::tuple{place.begin, place.end, found.kind,
-                      notes::same_value_key(found.value)};
+    return std::tuple{place.begin, place.end, found.kind, notes::same_value_key(found.value)};
   };
   std::ranges::stable_sort(facts, std::greater{}, &notes::Mention::confidence);
   std::ranges::stable_sort(facts, {}, key);
-  const auto same = [&](const notes::Mention& a, const notes::Mention& b) { return key(a) == key(b); };
+  const auto same = [&](const notes::Mention& a, const notes::Mention& b) {
+    return key(a) == key(b);
+  };
   facts.erase(std::unique(facts.begin(), facts.end(), same), facts.end());
 }
 
@@ -210,10 +211,11 @@ void FactFinder::add_facts(const FactQuery& window, std::span<const FactQuery> t
     if (quote.places.empty()) answer.mentions.push_back({kind, quote.value, {}, quote.probability});
     for (const model::ByteRange place : meant_places(window, i, tests)) {
       const std::string value = window.text.substr(place.begin, place.end - place.begin);
-      answer.mentions.push_back({kind, model::with_single_spaces(value),
-                              notes::TextPlace{byte_as_given(document, window.begin, place.begin),
-                                               byte_as_given(document, window.begin, place.end)},
-                              quote.probability});
+      answer.mentions.push_back(
+          {kind, model::with_single_spaces(value),
+           notes::TextPlace{byte_as_given(document, window.begin, place.begin),
+                            byte_as_given(document, window.begin, place.end)},
+           quote.probability});
     }
   }
 }

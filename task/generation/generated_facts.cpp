@@ -17,11 +17,11 @@ PlacedFacts facts_in_window(const NoteFacts& known, std::string_view document,
     return begin >= end || is_blank_at(document, {begin, end});
   };
   PlacedFacts placed;
-  const std::vector<notes::Span>& spans = known.spans;
-  for (auto span = spans.begin(); span != spans.end() && span->begin < window.end; ++span) {
-    if (span->end <= window.begin) continue;
-    const bool is_inside = is_blank(span->begin, window.begin) && is_blank(window.end, span->end);
-    if (is_inside) placed.emplace_back(span->begin, span - spans.begin());
+  const std::vector<notes::Mention>& spans = known.spans;
+  for (std::size_t i = 0; i < spans.size() && spans[i].span().begin < window.end; ++i) {
+    const auto [begin, end] = spans[i].span();
+    if (end > window.begin && is_blank(begin, window.begin) && is_blank(window.end, end))
+      placed.emplace_back(begin, i);
   }
   if (!spans.empty()) return placed;
   // A value that is no quotation can only be learned from a whole note. After masking, it may be
@@ -36,13 +36,6 @@ PlacedFacts facts_in_window(const NoteFacts& known, std::string_view document,
   return placed;
 }
 
-notes::Fact placed_fact(const NoteFacts& known, std::string_view document, std::size_t index) {
-  if (known.spans.empty()) return known.facts[index];
-  const notes::Span& span = known.spans[index];
-  return {span.kind,
-          span.value.empty() ? std::string{text_at(document, {span.begin, span.end})} : span.value};
-}
-
 class GeneratedFacts final : public FactTask {
   Result<Sequences> sequences(const notes::Note& note,
                               const SequenceBuilder& builder) const override {
@@ -51,12 +44,12 @@ class GeneratedFacts final : public FactTask {
     if (!annotations) return builder.unannotated();
     const NoteFacts& known = *annotations;
     const std::string_view document = document_of(note, config);
+    const std::vector<notes::Mention>& stated = known.spans.empty() ? known.facts : known.spans;
     std::set<std::size_t> taught;
     const auto write = [&](notes::TextPlace window, TokenSequence& sequence) -> Status {
       const PlacedFacts placed = facts_in_window(known, document, window, builder.codec.deidentify);
-      std::vector<notes::Fact> facts;
-      for (const auto& [place, index] : placed)
-        facts.push_back(placed_fact(known, document, index));
+      std::vector<notes::Mention> facts;
+      for (const auto& [place, index] : placed) facts.push_back(stated[index]);
       HIPPOCRYPT_TRY_VOID(builder.add_text(sequence, print_answer(facts, config.answer), true));
       builder.add_end(sequence);
       if (sequence.size() > builder.max_tokens) return {};
@@ -65,8 +58,7 @@ class GeneratedFacts final : public FactTask {
     };
     auto all = builder.windows(note, write);
     builder.report.outside_values += known.outside;
-    builder.report.unplaced_facts +=
-        (known.spans.empty() ? known.facts.size() : known.spans.size()) - taught.size();
+    builder.report.unplaced_facts += stated.size() - taught.size();
     return all;
   }
 

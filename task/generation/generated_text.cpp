@@ -34,7 +34,7 @@ class GeneratedText final : public Task {
 
   Result<Sequences> sequences(const notes::Note& note,
                               const SequenceBuilder& builder) const override {
-    if (builder.codec.task.is_declared() && note.prompt.empty() && note.turns.empty()) {
+    if (builder.codec.task.is_declared() && note.is_plain()) {
       const std::string_view document = document_of(note, builder.codec.task);
       return builder.windows(note, [&](notes::TextPlace window, TokenSequence& sequence) {
         if (is_blank_at(document, {window.end, document.size()})) builder.add_end(sequence);

@@ -77,7 +77,7 @@ std::vector<MentionTest> mention_tests(std::string_view window,
                                        std::span<const std::string> kinds, AnswerFormat format) {
   const auto fact_at = [&](const model::Quote& quote, model::ByteRange place) {
     const std::string_view value = window.substr(place.begin, place.end - place.begin);
-    return notes::Fact{kinds[quote.kind], model::with_single_spaces(value)};
+    return notes::Mention{kinds[quote.kind], model::with_single_spaces(value)};
   };
   const model::Quote& tested = quotes[index];
   std::vector<MentionTest> tests;
@@ -88,7 +88,7 @@ std::vector<MentionTest> mention_tests(std::string_view window,
       if (!is_removed[at]) text += window[at];
     }
     // Answers list the values of a kind in the order of their first mentions.
-    std::multimap<std::size_t, notes::Fact> earlier;
+    std::multimap<std::size_t, notes::Mention> earlier;
     for (const model::Quote& quote : quotes) {
       const auto place = std::ranges::find_if(quote.places, [&](model::ByteRange one) {
         return !is_removed[one.begin] && !is_removed[one.end - 1];
@@ -98,7 +98,7 @@ std::vector<MentionTest> mention_tests(std::string_view window,
         earlier.emplace(place->begin, fact_at(quote, *place));
       }
     }
-    std::vector<notes::Fact> facts;
+    std::vector<notes::Mention> facts;
     for (auto& [begin, fact] : earlier) facts.push_back(std::move(fact));
     facts.push_back(fact_at(tested, own));
     tests.push_back({std::string{without_outer_spaces(text)}, print_answer(facts, format)});

@@ -88,8 +88,7 @@ void join_equal_mentions(std::vector<notes::Mention>& facts) {
   for (notes::Mention& one : std::exchange(facts, {})) {
     std::size_t at = facts.size();
     if (one.place)
-      at = positions.try_emplace({one.place->begin, one.place->end, one.kind}, at)
-               .first->second;
+      at = positions.try_emplace({one.place->begin, one.place->end, one.kind}, at).first->second;
     if (at == facts.size()) {
       facts.push_back(std::move(one));
     } else {
@@ -110,7 +109,7 @@ WordRange touched_words(std::span<const Word> words, notes::TextPlace place) {
 }
 
 void set_assertion_targets(const TaskConfig& task, std::string_view document,
-                           const WordWindows& cut, std::span<const notes::Span> mentions,
+                           const WordWindows& cut, std::span<const notes::Mention> mentions,
                            std::span<std::uint8_t> targets) {
   if (task.assertions.empty()) return;
   const HeadLayout layout = head_layout(task);
@@ -121,8 +120,8 @@ void set_assertion_targets(const TaskConfig& task, std::string_view document,
   const std::vector<bool> continues = continued_words(document, cut, words);
   for (std::size_t w = 0; w < words.size(); ++w)
     of_word(w)[continues_target] = continues[w] ? 1 : 0;
-  for (const notes::Span& mention : mentions) {
-    const auto [begin, end] = touched_words(words, {mention.begin, mention.end});
+  for (const notes::Mention& mention : mentions) {
+    const auto [begin, end] = touched_words(words, mention.span());
     if (begin == end || of_word(begin)[length_target] != 0) continue;
     unsigned asserted = 0;
     for (std::size_t i = 0; i < layout.assertions; ++i) {

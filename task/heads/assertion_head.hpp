@@ -25,7 +25,7 @@ WordRange touched_words(std::span<const Word> words, notes::TextPlace place);
 /// Fills in the targets behind the tags. Of mentions that begin with one word, the first is
 /// learned.
 void set_assertion_targets(const TaskConfig& task, std::string_view document,
-                           const WordWindows& cut, std::span<const notes::Span> mentions,
+                           const WordWindows& cut, std::span<const notes::Mention> mentions,
                            std::span<std::uint8_t> targets);
 
 /// Returns the cross-entropy of all mentions, and replaces the assertions' logits by its gradient.

@@ -6,7 +6,7 @@
 #include <numeric>
 
 #include "base/text.hpp"
-#include "notes/reading/annotations/attribute_meanings.hpp"
+#include "task/config/assertions.hpp"
 #include "task/heads/tag_paths.hpp"
 #include "task/heads/tags.hpp"
 
@@ -83,7 +83,8 @@ std::vector<double> odds_between(const KindTags& left, const KindTags& word,
 }  // namespace
 
 std::vector<notes::Mention> head_mentions(std::string_view document, std::span<const Word> words,
-                                     std::span<const std::string> kinds, ConstMatrixView logits) {
+                                          std::span<const std::string> kinds,
+                                          ConstMatrixView logits) {
   HIPPOCRYPT_CHECK(logits.rows() == words.size());
   const auto adjacent =
       static_cast<double>(std::exp(-adjacent_mention_cost / confidence_temperature));
@@ -99,25 +100,23 @@ std::vector<notes::Mention> head_mentions(std::string_view document, std::span<c
   // A finding cannot be both present and absent, so the more confident mention stays.
   std::ranges::stable_sort(candidates, std::greater{}, &notes::Mention::confidence);
   std::map<std::string_view, std::map<std::size_t, std::size_t>> begins_by_end;
-  const auto place_of = [](const notes::Mention& one) { return one.place.value_or(notes::TextPlace{}); };
   for (const notes::Mention& candidate : candidates) {
-    const notes::TextPlace place = place_of(candidate);
-    const std::string_view kind = candidate.kind;
-    auto& taken = begins_by_end[kind.substr(notes::size_of_prefixes(kind))];
+    const notes::TextPlace place = candidate.span();
+    auto& taken = begins_by_end[bare_kind(candidate.kind)];
     const auto next = taken.upper_bound(place.begin);
     if (next != taken.end() && next->second < place.end) continue;
     taken.emplace(place.end, place.begin);
     mentions.push_back(candidate);
   }
-  std::ranges::sort(mentions, {}, [&](const notes::Mention& one) {
-    return std::pair{place_of(one).begin, std::string_view{one.kind}};
+  std::ranges::sort(mentions, {}, [](const notes::Mention& one) {
+    return std::pair{one.span().begin, std::string_view{one.kind}};
   });
   return mentions;
 }
 
 std::vector<notes::Mention> head_words(std::string_view document, std::span<const Word> words,
-                                  std::span<const std::string> kinds,
-                                  std::span<const std::string> asked, ConstMatrixView logits) {
+                                       std::span<const std::string> kinds,
+                                       std::span<const std::string> asked, ConstMatrixView logits) {
   std::vector<std::size_t> chosen;
   for (std::size_t kind = 0; kind < kinds.size(); ++kind) {
     if (std::ranges::count(asked, kinds[kind]) > 0) chosen.push_back(kind);

@@ -14,7 +14,7 @@ namespace {
 using RowTargets = std::vector<std::uint8_t>;
 
 /// Returns (words, targets) with the tags of all kinds. A mention takes every word that it touches.
-RowTargets tags_of_words(std::span<const notes::Span> spans, bool has_offsets,
+RowTargets tags_of_words(std::span<const notes::Mention> spans, bool has_offsets,
                          const std::vector<Word>& words, const SequenceBuilder& builder) {
   const TaskConfig& config = builder.codec.task;
   const std::vector<std::string>& kinds = config.kinds;
@@ -25,15 +25,15 @@ RowTargets tags_of_words(std::span<const notes::Span> spans, bool has_offsets,
     report.marked_facts += spans.size();
     return tags;
   }
-  for (const notes::Span& span : spans) {
+  for (const notes::Mention& mention : spans) {
     const std::string_view name =
-        config.assertions.empty() ? std::string_view{span.kind} : bare_kind(span.kind);
+        config.assertions.empty() ? std::string_view{mention.kind} : bare_kind(mention.kind);
     const auto kind = static_cast<std::size_t>(std::ranges::find(kinds, name) - kinds.begin());
-    const WordRange range = touched_words(words, {span.begin, span.end});
+    const WordRange range = touched_words(words, mention.span());
     std::vector<std::uint8_t*> own;
     for (std::size_t w = range.begin; w < range.end; ++w) own.push_back(&tags.at(w * width + kind));
     if (own.empty()) {
-      ++report.unquoted_facts[span.kind];
+      ++report.unquoted_facts[mention.kind];
     } else if (std::ranges::any_of(own, [](const auto* tag) { return *tag != outside_tag; })) {
       report.nested_facts += has_offsets ? 1U : 0U;
     } else {
@@ -106,8 +106,8 @@ Result<Sequences> tagged_sequences(const notes::Note& note, const SequenceBuilde
   HIPPOCRYPT_TRY(const WordWindows cut, cut_for_head(document, builder, true));
   auto spans = mentions_of(*known, document, builder.report.unquoted_facts);
   // A mention in pieces also covers the words between them, so it gives way to all others.
-  std::ranges::stable_sort(spans, std::greater{}, [](const notes::Span& span) {
-    return std::pair{span.value.empty(), span.end - span.begin};
+  std::ranges::stable_sort(spans, std::greater{}, [document](const notes::Mention& one) {
+    return std::pair{one.quotes(document), one.span().end - one.span().begin};
   });
   RowTargets tags = tags_of_words(spans, !known->spans.empty(), cut.visible_words(), builder);
   set_assertion_targets(config, document, cut, spans, tags);

@@ -24,13 +24,14 @@ class MarkedMentionJudge final : public Predictor {
     for (const Document& document : documents) {
       Prediction& result = results.emplace_back(Prediction{.windows = 1});
       auto spans = marked_mentions(*document.note, request_.task);
-      std::ranges::stable_sort(spans, {}, &notes::Span::begin);
-      for (const notes::Span& span : spans) {
-        if (!has_kind(request_.task, span.kind)) continue;
-        const notes::TextPlace place{span.begin, span.end};
+      std::ranges::stable_sort(spans, {},
+                               [](const notes::Mention& one) { return one.span().begin; });
+      for (const notes::Mention& mention : spans) {
+        if (!has_kind(request_.task, mention.kind)) continue;
+        const notes::TextPlace place = mention.span();
         // The annotators' own assertions must not reach the prediction.
         result.mentions.push_back(
-            {asserted_kind(span.kind, 0), std::string{text_at(document.text, place)}, place});
+            {asserted_kind(mention.kind, 0), std::string{text_at(document.text, place)}, place});
       }
     }
     HIPPOCRYPT_TRY_VOID(judge_assertions(model_, request_, documents, results, progress, stop));

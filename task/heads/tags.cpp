@@ -77,14 +77,14 @@ void join_tagged_window(std::vector<TaggedWord>& words, std::span<const TaggedWo
   words.insert(words.end(), rest.begin(), rest.end());
 }
 
-notes::Mention mention_at(std::string_view document, const std::string& kind, notes::TextPlace place,
-                     double confidence) {
+notes::Mention mention_at(std::string_view document, const std::string& kind,
+                          notes::TextPlace place, double confidence) {
   place.end = behind_accents(document, place.end);
   return {kind, model::with_single_spaces(text_at(document, place)), place, confidence};
 }
 
 std::vector<notes::Mention> tagged_mentions(std::string_view document,
-                                       std::span<const TaggedWord> words) {
+                                            std::span<const TaggedWord> words) {
   std::vector<notes::Mention> mentions;
   for (std::size_t begin = 0, end = 0; begin < words.size(); begin = end) {
     double sum = words[end++].probability;

@@ -29,11 +29,11 @@ struct TaggedWord {
 void join_tagged_window(std::vector<TaggedWord>& words, std::span<const TaggedWord> window);
 
 /// Takes the place from a mention's first word to its last.
-notes::Mention mention_at(std::string_view document, const std::string& kind, notes::TextPlace place,
-                     double confidence);
+notes::Mention mention_at(std::string_view document, const std::string& kind,
+                          notes::TextPlace place, double confidence);
 
 /// Returns the mentions in order. A mention's confidence is the mean probability of its tags.
 std::vector<notes::Mention> tagged_mentions(std::string_view document,
-                                       std::span<const TaggedWord> words);
+                                            std::span<const TaggedWord> words);
 
 }  // namespace hippocrypt::task

@@ -125,7 +125,7 @@ class HeadPredictor final : public Predictor {
   Prediction facts(std::string_view text, const WordWindows& cut, ConstMatrixView logits) const {
     if (request_.by_word) {
       return {.mentions = head_words(text, cut.visible_words(), model_.task().kinds,
-                                  request_.task.kinds, logits),
+                                     request_.task.kinds, logits),
               .windows = cut.windows.size()};
     }
     auto found = head_mentions(text, cut.visible_words(), model_.task().kinds, logits);

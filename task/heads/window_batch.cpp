@@ -19,6 +19,10 @@ struct WindowRoom {
   }
 };
 
+WindowRoom packed_room(const Request& request, std::size_t batches) {
+  return {batches * request.batch, batches * most_packed_tokens};
+}
+
 Status pack_into_room(const model::Tokenizer& tokenizer, const Request& request, WindowRoom room,
                       std::span<const Document> documents, const WindowBatchSink& sink,
                       ProgressListener& progress, const std::atomic<bool>& stop, WindowCut how) {
@@ -60,17 +64,15 @@ Result<std::size_t> longest_encoder_window(const model::ModelConfig& config,
 Status pack_windows(const model::Tokenizer& tokenizer, const Request& request, std::size_t batches,
                     std::span<const Document> documents, const WindowBatchSink& sink,
                     ProgressListener& progress, const std::atomic<bool>& stop, WindowCut how) {
-  const WindowRoom room{batches * request.batch, batches * most_packed_tokens};
-  return pack_into_room(tokenizer, request, room, documents, sink, progress, stop, how);
+  return pack_into_room(tokenizer, request, packed_room(request, batches), documents, sink,
+                        progress, stop, how);
 }
 
 Status pack_windows(const TaskModel& model, const Request& request,
                     std::span<const Document> documents, const WindowBatchSink& sink,
                     ProgressListener& progress, const std::atomic<bool>& stop, WindowCut how) {
-  const std::size_t batches = model.parallel_batches();
-  const WindowRoom room = model.pads_windows()
-                              ? WindowRoom{request.batch, most_padded_tokens, true}
-                              : WindowRoom{batches * request.batch, batches * most_packed_tokens};
+  const WindowRoom room = model.pads_windows() ? WindowRoom{request.batch, most_padded_tokens, true}
+                                               : packed_room(request, model.parallel_batches());
   return pack_into_room(model.bundle().tokenizer, request, room, documents, sink, progress, stop,
                         how);
 }

@@ -31,14 +31,11 @@ std::vector<std::string_view> listed_labels(std::string_view cell) {
 
 std::vector<std::string> occurring_labels(const PredictionTable& table,
                                           std::span<const notes::Note> notes) {
-  std::map<std::string, std::string_view> by_key;
+  std::map<std::string, std::string> by_key;
   const auto add = [&](std::string_view label) { by_key.emplace(label_key(label), label); };
   for (const notes::Note& note : notes) {
-    if (!note.annotations || note.annotations->labels.empty()) {
-      add(without_outer_spaces(completion_of(note)));
-    } else {
-      for (const std::string& label : note.annotations->labels) add(label);
-    }
+    if (note.known().labels.empty()) add(without_outer_spaces(completion_of(note)));
+    for (const std::string& label : note.known().labels) add(label);
   }
   for (const PredictionRow& row : table.rows) {
     for (const std::string_view label : listed_labels(label_cell(table, row))) add(label);

@@ -1,6 +1,7 @@
 #include "task/sequences/note_sequences.hpp"
 
 #include <algorithm>
+#include "notes/prompt_pair.hpp"
 #include "task/config/task_type.hpp"
 #include "task/example.hpp"
 #include "task/sequences/chat_sequence.hpp"
@@ -45,9 +46,10 @@ Result<TokenSequence> conversation_sequence(const notes::Note& note,
 
 Result<TokenSequence> uncut_sequence(const notes::Note& note, const SequenceBuilder& builder) {
   if (!note.turns.empty()) return conversation_sequence(note, builder);
-  HIPPOCRYPT_TRY(const TokenIds prompt, builder.codec.start_with(note.prompt));
+  const notes::PromptPair pair = notes::prompt_pair(note);
+  HIPPOCRYPT_TRY(const TokenIds prompt, builder.codec.start_with(pair.prompt));
   TokenSequence sequence = prompted_sequence(builder.codec, prompt, builder.learns_prompts);
-  HIPPOCRYPT_TRY_VOID(builder.add_text(sequence, note.text, true));
+  HIPPOCRYPT_TRY_VOID(builder.add_text(sequence, pair.completion, true));
   if (sequence.size() == prompt.size()) return TokenSequence{};
   builder.add_end(sequence);
   sequence.learned.front() = false;
@@ -63,7 +65,7 @@ Result<TokenSequence> SequenceBuilder::whole(const notes::Note& note) const {
   report.tokens += sequence.size();
   if (sequence.size() > max_tokens) {
     ++report.truncated_notes;
-    report.truncated_answers += note.prompt.empty() ? 0U : 1U;
+    report.truncated_answers += note.is_plain() || !note.turns.empty() ? 0U : 1U;
     report.lost_tokens += sequence.size() - max_tokens;
     sequence.tokens.resize(max_tokens);
     sequence.learned.resize(max_tokens);

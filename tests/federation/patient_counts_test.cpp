@@ -111,8 +111,7 @@ TEST(PatientCountsTest, AValueMatchesAsAWholeInItsKindOrInAny) {
   FederationConfig config = counting_config();
   const std::vector<std::string> values{"a= Low  dose ", "b=low dose", "low dose", "low", "rash"};
   config.evaluation.counting = {CountSource::predictions, 1, values, values};
-  const task::Predictions found{
-      {.mentions = {{"a", "LOW dose", {}, 0.9}, {"a", "rash", {}, 0.1}}}};
+  const task::Predictions found{{.mentions = {{"a", "LOW dose", {}, 0.9}, {"a", "rash", {}, 0.1}}}};
   EXPECT_EQ(PatientCounter{config}.of_predictions(found, 0.3),
             (std::vector<float>{1, 1, 0, 1, 0, 0}));
 }
@@ -122,10 +121,9 @@ TEST(PatientCountsTest, ACodeCountsOnceAndOnlyIfThePatientHasOrHadIt) {
   const std::vector<std::string> codes{"X or Y", "a=Z", "absent_a=Z", "V", "W"};
   config.evaluation.counting = {
       .source = CountSource::predictions, .entries = codes, .codes = codes};
-  const PatientCounter counter{config, [](const notes::Fact& fact) { return fact.value; }};
-  const auto counts = [&](const std::vector<notes::Fact>& facts) {
-    task::Predictions found(1);
-    for (const notes::Fact& fact : facts) found[0].mentions.push_back({fact.kind, fact.value});
+  const PatientCounter counter{config, [](const notes::Mention& fact) { return fact.value; }};
+  const auto counts = [&](const std::vector<notes::Mention>& facts) {
+    const task::Predictions found{{.mentions = facts}};
     return counter.of_predictions(found, 0.3);
   };
   EXPECT_EQ(counts({{"a", "X"}, {"b", "Y"}, {"past_a", "Z"}}),

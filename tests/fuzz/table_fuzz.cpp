@@ -6,7 +6,6 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
-#include "notes/note_spans.hpp"
 #include "notes/reading/brat.hpp"
 #include "notes/reading/readers.hpp"
 #include "notes/reading/tables/workbook.hpp"
@@ -65,8 +64,7 @@ void check_fuzzed(unsigned choice, std::string_view bytes) {
   for (const Note& note : file->notes) {
     const std::string text = note.patient_id + whole_text(note);
     if (note.patient_id.empty() || valid_utf8_prefix(text) != text.size()) std::abort();
-    if (note.annotations && !note.annotations->spans.empty() && !has_valid_spans(note))
-      std::abort();
+    if (!note.known().mentions.empty() && !note.known().has_valid_mentions(note.text)) std::abort();
   }
 }
 

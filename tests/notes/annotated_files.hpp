@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "notes/note_spans.hpp"
+#include "notes/prompt_pair.hpp"
 #include "tests/notes/note_files.hpp"
 
 namespace hippocrypt::notes {
@@ -13,13 +13,16 @@ namespace hippocrypt::notes {
 /// Returns "kind:marked bytes@begin" for every span.
 inline std::vector<std::string> marked_in(const Note& note) {
   std::vector<std::string> marked;
-  if (!note.annotations) return marked;
-  for (const Span& span : note.annotations->spans) {
-    marked.push_back(span.kind + ":" + note.prompt.substr(span.begin, span.end - span.begin) + "@" +
-                     std::to_string(span.begin));
+  for (const Mention& mention : note.known().mentions) {
+    marked.push_back(mention.kind + ":" + std::string{text_at(note.text, mention.span())} + "@" +
+                     std::to_string(mention.span().begin));
   }
   return marked;
 }
+
+inline std::string facts_json(const Note& note) { return prompt_pair(note).completion; }
+
+inline bool has_valid_spans(const Note& note) { return note.known().has_valid_mentions(note.text); }
 
 inline std::vector<std::string> labels_in(const Note& note) {
   return note.annotations ? note.annotations->labels : std::vector<std::string>{};
@@ -44,7 +47,7 @@ class AnnotatedFiles : public NoteFiles {
   std::string brat_facts(const std::string& text, const std::string& annotations,
                          const ReadOptions& options = {}) const {
     const auto file = read_brat(text, annotations, options);
-    return file ? file->notes.at(0).text : file.error().detail;
+    return file ? facts_json(file->notes.at(0)) : file.error().detail;
   }
 };
 

@@ -187,7 +187,7 @@ TEST_F(AnnotationChecks, TablesSayWhatTheirJsonWould) {
   for (const std::string name : {"label", "entities"}) {
     const std::string bytes = "text," + name + "\n    Has gout and ,\"[[8,12,'Dx']]\"\n";
     EXPECT_EQ(marks(bytes), "dx:gout ;");
-    EXPECT_EQ(notes_of(bytes).notes.at(0).prompt, "Has gout and\nFacts:");
+    EXPECT_EQ(prompt_pair(notes_of(bytes).notes.at(0)).prompt, "Has gout and\nFacts:");
   }
   EXPECT_EQ(marks("id,text,label,Comments\n1,x,a#b#C#,\n"), "a b C# ;");
   EXPECT_EQ(marks("id,text,label\n1,x,a#b\n"), "a#b ;");

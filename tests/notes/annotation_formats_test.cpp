@@ -19,7 +19,7 @@ TEST_F(SpanFormatsTest, ToolsWriteTheSameSpanInManyWays) {
         R"({"text":"Ü gout","spans":[{"start":2,"end":6,"label":"DX","is_negated":false}]})",
         json_min, "text,label\nÜ gout,\"[(2, 6, 'Dx')]\"\n", "Ü O\ngout B-Dx\n"}) {
     const Note note = notes_of(bytes).notes.at(0);
-    EXPECT_EQ(note.prompt + note.text, "Ü gout\nFacts:{\"dx\":[\"gout\"]}") << bytes;
+    EXPECT_EQ(whole_text(note), "Ü gout\nFacts:{\"dx\":[\"gout\"]}") << bytes;
     EXPECT_THAT(marked_in(note), ElementsAre("dx:gout@3")) << bytes;
   }
 }
@@ -90,7 +90,7 @@ TEST_F(SpanFormatsTest, ReadsLabelStudiosTasks) {
   ASSERT_EQ(file.notes.size(), 2U);
   EXPECT_THAT(marked_in(file.notes[0]), ElementsAre("absent_sign:fever@8"));
   EXPECT_THAT(labels_in(file.notes[0]), ElementsAre("low"));
-  EXPECT_EQ(file.notes[1].patient_id + file.notes[1].text, "2{}");
+  EXPECT_EQ(file.notes[1].patient_id + facts_json(file.notes[1]), "2{}");
   for (const char* key :
        {"further_annotators", "skipped_by_annotator", "predictions", "unreviewed"}) {
     EXPECT_EQ(file.report.count_of(key), 1U) << key;
@@ -117,7 +117,7 @@ TEST_F(SpanFormatsTest, ReadsConllInEverySchemeAndLayout) {
         "# text = a\na N B-NP B-X\nb N I-NP L-X\nc N O U-X\n# N O O\nd N O S-Y\n\n",
         "1\ta\tB-X\tO\n2\tb\tE-X\tO\n3\tc\tS-X\tO\n4\t#\tO\tO\n5\td\tS-Y\tO\n"}) {
     const Note note = notes_of(bytes).notes.at(0);
-    EXPECT_EQ(note.prompt, "a b c # d\nFacts:") << bytes;
+    EXPECT_EQ(note.text, "a b c # d") << bytes;
     EXPECT_THAT(marked_in(note), ElementsAre("x:a b@0", "x:c@4", "y:d@8")) << bytes;
   }
 }
@@ -145,7 +145,7 @@ TEST_F(SpanFormatsTest, OurSpansAreDroppedWhenTheTextHasChanged) {
   };
   EXPECT_THAT(marked_in(notes_of(line("Ü gout")).notes.at(0)), ElementsAre("past_dx:gout@3"));
   const Note renamed = notes_of(line("Ü gout"), {.kinds = {"dx=disease"}}).notes.at(0);
-  EXPECT_EQ(renamed.text, R"({"past_disease":["gout"]})");
+  EXPECT_EQ(facts_json(renamed), R"({"past_disease":["gout"]})");
   EXPECT_THAT(marked_in(renamed), ElementsAre("past_disease:gout@3"));
   for (const std::string text : {"[NAME] gout", ""}) {
     const auto file = notes_of(line(text));
@@ -154,7 +154,7 @@ TEST_F(SpanFormatsTest, OurSpansAreDroppedWhenTheTextHasChanged) {
     EXPECT_EQ(file.report.count_of("stale_spans"), 1U);
   }
   Note masked = renamed;
-  masked.prompt.insert(0, "[NAME]");
+  masked.text.insert(0, "[NAME]");
   ASSERT_TRUE(write_notes(path(), std::vector{masked}));
   const auto again = value_of(read_notes(path()));
   EXPECT_THAT(marked_in(again.notes.at(0)), IsEmpty());

@@ -177,7 +177,7 @@ TEST_F(AnnotationProperties, EveryFormatGivesTheSameNoteAndOursKeepsIt) {
       ASSERT_TRUE(file) << file.error().detail;
       ASSERT_EQ(file->notes.size(), 1U);
       Note note = value_of(file).notes.at(0);
-      ASSERT_EQ(note.prompt, sample.text + "\nFacts:");
+      ASSERT_EQ(note.text, sample.text);
       ASSERT_EQ(marked_in(note), sample.marked) << sample.text;
       note.patient_id = "P" + std::to_string(notes.size());
       notes.push_back(std::move(note));

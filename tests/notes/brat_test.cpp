@@ -22,9 +22,9 @@ TEST_F(BratTest, TextsBecomePromptsWithTheirFacts) {
                                        "A2\tStatus T4 past\r\n"
                                        "#1\tAnnotatorNotes T1\tsure?\r\n\r\n"));
   const Note& note = file.notes.at(0);
-  EXPECT_EQ(note.prompt, "He takes aspirin 75 mg. No dia, betes. Earlier: a gout.\nFacts:");
-  EXPECT_EQ(note.text, R"({"absent_disease":["dia betes"],"drug":["aspirin"],)"
-                       R"("past_disease":["gout"],"strength":["75 mg"]})");
+  EXPECT_EQ(note.text, "He takes aspirin 75 mg. No dia, betes. Earlier: a gout.");
+  EXPECT_EQ(facts_json(note), R"({"absent_disease":["dia betes"],"drug":["aspirin"],)"
+                              R"("past_disease":["gout"],"strength":["75 mg"]})");
   EXPECT_THAT(marked_in(note), ElementsAre("drug:aspirin@9", "strength:75 mg@17",
                                            "absent_disease:dia, betes@27", "past_disease:gout@50"));
   EXPECT_TRUE(has_valid_spans(note));
@@ -36,7 +36,7 @@ TEST_F(BratTest, TextsBecomePromptsWithTheirFacts) {
 
 TEST_F(BratTest, ATabAtTheEndOfALineIsNoPartOfTheFact) {
   const auto file = value_of(read_brat("gout", "T1\tDx 0 4\tgout\t\nA1\tNegation T1\t\n"));
-  EXPECT_EQ(file.notes.at(0).text, R"({"absent_dx":["gout"]})");
+  EXPECT_EQ(facts_json(file.notes.at(0)), R"({"absent_dx":["gout"]})");
   EXPECT_EQ(file.report.count_of("trimmed_mentions"), 1U);
 }
 
@@ -97,7 +97,7 @@ TEST_F(BratTest, UnknownAttributesAreListedAndCanBeMapped) {
                                               HasSubstr("--attribute Status:stopped=MEANING")));
   const auto file = value_of(
       read_brat("a b", lines, {.attributes = {"status:Stopped=past+absent", "Template=drop"}}));
-  EXPECT_EQ(file.notes[0].text, R"({"absent_past_dx":["a"]})");
+  EXPECT_EQ(facts_json(file.notes[0]), R"({"absent_past_dx":["a"]})");
   EXPECT_THAT(file.report.remarks, Contains("attributes that do not change a fact: Side"));
   EXPECT_EQ(brat_facts("a b", lines, {.attributes = {"Status=ignore", "Template=present"}}),
             R"({"dx":["a","b"]})");
@@ -127,12 +127,12 @@ TEST_F(BratTest, TextsWithoutAnnotationsAreLeftOutUnlessKept) {
   write("brat/unread.txt", "Nobody has read this.");
   const auto file = value_of(read_brat("a", "T1\tDrug 0 1\ta\n", {.kinds = {"drug"}}));
   ASSERT_EQ(file.notes.size(), 2U);
-  EXPECT_EQ(file.notes[1].prompt + file.notes[1].text, "gout\nFacts:{}");
+  EXPECT_EQ(whole_text(file.notes[1]), "gout\nFacts:{}");
   EXPECT_EQ(file.report.count_of("without_annotations"), 1U);
   EXPECT_THAT(file.report.ignored_files, ElementsAre("unread.txt"));
   const auto kept = value_of(read_brat("a", "T1\tDrug 0 1\ta\n", {.empty_annotations = "keep"}));
   ASSERT_EQ(kept.notes.size(), 3U);
-  EXPECT_EQ(kept.notes[1].prompt + kept.notes[1].text, "Nothing new.\nFacts:{}");
+  EXPECT_EQ(whole_text(kept.notes[1]), "Nothing new.\nFacts:{}");
 }
 
 TEST_F(BratTest, OffsetsFitHoweverTheyWereCounted) {
@@ -157,7 +157,7 @@ TEST_F(BratTest, OffsetsThatDoNotFitAreCounted) {
 TEST_F(BratTest, AMentionMayCrossALineBreak) {
   for (const std::string quote : {"chest pain", "chest\npain"}) {
     const auto file = value_of(read_brat("chest\r\npain", "T1\tSign 0 11\t" + quote));
-    EXPECT_EQ(file.notes.at(0).text, R"({"sign":["chest pain"]})");
+    EXPECT_EQ(facts_json(file.notes.at(0)), R"({"sign":["chest pain"]})");
     EXPECT_THAT(marked_in(file.notes[0]), ElementsAre("sign:chest\npain@0"));
   }
 }

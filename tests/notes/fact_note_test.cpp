@@ -15,7 +15,7 @@ namespace {
 TEST(FactNote, MarksBecomeFacts) {
   const FactNote note = read_marks("Has <finding:a  mild  rash> and <drug: zinc >.");
   EXPECT_EQ(note.text, "Has a mild rash and zinc.");
-  EXPECT_EQ(note.facts, (std::vector<Fact>{{"finding", "a mild rash"}, {"drug", "zinc"}}));
+  EXPECT_EQ(note.facts, (std::vector<Mention>{{"finding", "a mild rash"}, {"drug", "zinc"}}));
 }
 
 TEST(FactNote, EveryFactStandsInItsNote) {
@@ -26,12 +26,10 @@ TEST(FactNote, EveryFactStandsInItsNote) {
                                           .invented_share = 0.3}));
   std::set<std::string> kinds;
   for (const Note& note : notes) {
-    ASSERT_TRUE(note.prompt.ends_with(facts_question));
-    const auto facts = parse_facts(note.text);
-    ASSERT_TRUE(facts) << note.text;
-    for (const Fact& fact : *facts) {
+    ASSERT_TRUE(note.has_facts());
+    for (const Mention& fact : note.known().facts) {
       kinds.insert(fact.kind);
-      EXPECT_TRUE(find_value(note.prompt, fact.value)) << note.prompt << '\n' << fact.value;
+      EXPECT_TRUE(find_value(note.text, fact.value)) << note.text << '\n' << fact.value;
     }
   }
   EXPECT_TRUE(std::equal(kinds.begin(), kinds.end(), fact_kinds.begin(), fact_kinds.end()));

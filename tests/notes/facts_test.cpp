@@ -11,14 +11,14 @@ namespace hippocrypt::notes {
 namespace {
 
 TEST(Facts, StandByKindInAlphabeticalOrderAndEachOnce) {
-  const std::vector<Fact> facts{
+  const std::vector<Mention> facts{
       {"drug", "b"}, {"diagnosis", "say \"ah\""}, {"drug", "a"}, {"drug", "b"}};
   const std::string json = R"({"diagnosis":["say \"ah\""],"drug":["b","a"]})";
   EXPECT_EQ(print_facts(facts), json);
   EXPECT_EQ(parse_facts(json).value(),
-            (std::vector<Fact>{{"diagnosis", "say \"ah\""}, {"drug", "b"}, {"drug", "a"}}));
+            (std::vector<Mention>{{"diagnosis", "say \"ah\""}, {"drug", "b"}, {"drug", "a"}}));
   EXPECT_EQ(print_facts({}), "{}");
-  EXPECT_EQ(parse_facts(R"({"drug":"a"})").value(), (std::vector<Fact>{{"drug", "a"}}));
+  EXPECT_EQ(parse_facts(R"({"drug":"a"})").value(), (std::vector<Mention>{{"drug", "a"}}));
   EXPECT_FALSE(
       parse_facts("{\"a\":" + std::string(100'000, '[') + std::string(100'000, ']') + "}"));
   for (const char* bad : {"", "[]", "{\"drug\":[1]}", "{\"drug\":[\"a\"]"}) {
@@ -27,11 +27,11 @@ TEST(Facts, StandByKindInAlphabeticalOrderAndEachOnce) {
 }
 
 TEST(Facts, TakeOneLineEachWhateverTheirValuesHold) {
-  const std::vector<Fact> facts{{"drug", "b\r\n  c"},
-                                {"diagnosis", " say \"ah\" "},
-                                {"drug", "a"},
-                                {"drug", "b c"},
-                                {"drug", "\n"}};
+  const std::vector<Mention> facts{{"drug", "b\r\n  c"},
+                                   {"diagnosis", " say \"ah\" "},
+                                   {"drug", "a"},
+                                   {"drug", "b c"},
+                                   {"drug", "\n"}};
   EXPECT_EQ(print_fact_lines(facts), "\ndiagnosis: say \"ah\"\ndrug: b c\ndrug: a\n");
   EXPECT_EQ(print_fact_lines({}), "\n");
 }
@@ -47,7 +47,7 @@ TEST(FactPlace, IsThatOfWholeWordsWhateverTheirCapitalsAndSpaces) {
 
 TEST(FactScores, CountTheSameWordsStrictlyAndOverlapsLeniently) {
   const std::string text = "severe chest pain since noon, aspirin 75 mg, no fever";
-  const std::vector<Fact> there{
+  const std::vector<Mention> there{
       {"finding", "severe chest pain"}, {"drug", "aspirin 75 mg"}, {"absent_finding", "fever"}};
   const auto counts = compare_facts(text, there,
                                     {{"finding", "chest pain"},

@@ -259,6 +259,13 @@ TEST_F(HealthRecords, ASpecimenBelongsToTheOrderAfterIt) {
   expect({head + specimen}, {"7: s"});
 }
 
+TEST_F(HealthRecords, TheSegmentsOfASpecimenAreLimitedInSum) {
+  std::string bytes = message("OUL^R22", 1, "7") + "SPM|1\r";
+  const std::string segment = obx("S|", std::string(std::size_t{1} << 20, 's'));
+  for (int i = 0; i < 128; ++i) bytes += segment;
+  expect_error(bytes, Errc::limit_exceeded, "before an order take more than 128 MiB");
+}
+
 TEST_F(HealthRecords, ANarrativeMayHaveASegmentForEachLine) {
   expect({oru(1, "F") + "OBX|1|ST|&GDT|1|a|||A\rOBX|2|ST|&GDT|1|b|||A\rOBX|3|CE|&IMP|1|^c\r"},
          {"7: a\nb\nc"});

@@ -7,7 +7,6 @@
 
 #include <cmath>
 
-#include "notes/reading/annotations/attribute_meanings.hpp"
 #include "task/config/assertion_outputs.hpp"
 #include "task/facts/assertion_scores.hpp"
 #include "task/heads/assertion_head.hpp"
@@ -36,7 +35,8 @@ class AssertionHeadTest : public testing::Test {
 
 TEST_F(AssertionHeadTest, GradientMatchesFiniteDifferences) {
   std::vector<std::uint8_t> targets(7 * layout.targets());
-  const std::vector<notes::Span> marked{{3, 13, "absent_a"}, {15, 20, "b"}, {25, 33, "past_a"}};
+  const std::vector<notes::Mention> marked{
+      {"absent_a", "", {{3, 13}}}, {"b", "", {{15, 20}}}, {"past_a", "", {{25, 33}}}};
   set_assertion_targets(task, text, cut, marked, targets);
   for (std::size_t i = 0; i < logits.size(); ++i)
     logits.values()[i] += std::sin(static_cast<float>(i));
@@ -62,10 +62,10 @@ TEST_F(AssertionHeadTest, GradientMatchesFiniteDifferences) {
 TEST_F(AssertionHeadTest, ACueReachesNeitherTheNextSentenceNorTheNextWindow) {
   logits(0, 5) = logits(5, 5) = assertion_offset + 100;
   std::vector<notes::Mention> facts{{"family_a", "", {{7, 13}}, 1},
-                               {"absent_b", "", {{15, 20}}, 0.25},
-                               {"b", "", {{15, 20}}, 0.5},
-                               {"c", "", {{28, 33}}, 1},
-                               {"past_d", "", std::nullopt, 1}};
+                                    {"absent_b", "", {{15, 20}}, 0.25},
+                                    {"b", "", {{15, 20}}, 0.5},
+                                    {"c", "", {{28, 33}}, 1},
+                                    {"past_d", "", std::nullopt, 1}};
   decide_assertions(task, text, cut, logits, facts);
   std::string kinds;
   for (const notes::Mention& one : facts) kinds += one.kind + ' ';
@@ -73,10 +73,12 @@ TEST_F(AssertionHeadTest, ACueReachesNeitherTheNextSentenceNorTheNextWindow) {
   EXPECT_EQ(facts[1].confidence, 0.5);
 }
 
-TEST(AssertionTest, PrefixesAreThoseOfTheReaders) {
-  EXPECT_EQ(asserted_kind("past_x", ~0U), notes::print_prefixes(~0U) + 'x');
-  for (const std::string_view kind : {"absent_past_x", "past_absent_x", "absent_", "pasta", ""})
-    EXPECT_EQ(bare_kind(kind), kind.substr(notes::size_of_prefixes(kind)));
+TEST(AssertionTest, PrefixesHaveAFixedOrderAndLeaveAKind) {
+  EXPECT_EQ(asserted_kind("past_x", ~0U),
+            "absent_possible_conditional_hypothetical_family_nonpatient_past_x");
+  EXPECT_EQ(bare_kind("absent_past_x"), "x");
+  EXPECT_EQ(bare_kind("past_absent_x"), "absent_x");
+  for (const std::string_view kind : {"absent_", "pasta", ""}) EXPECT_EQ(bare_kind(kind), kind);
 }
 
 TEST(AssertionTest, OnlyAModelThatLearnedAbsenceSaysPresent) {
@@ -95,12 +97,14 @@ TEST(AssertionTest, OnlyAModelThatLearnedAbsenceSaysPresent) {
 }
 
 TEST(AssertionTest, OnlyMentionsThatWereFoundAreScored) {
-  const std::vector<notes::Span> marked{
-      {0, 5, "absent_a"}, {6, 9, "absent_a"}, {10, 15, "a"}, {20, 25, "a"}};
+  const std::vector<notes::Mention> marked{{"absent_a", "", {{0, 5}}},
+                                           {"absent_a", "", {{6, 9}}},
+                                           {"a", "", {{10, 15}}},
+                                           {"a", "", {{20, 25}}}};
   const std::vector<notes::Mention> found{{"absent_past_a", "", {{2, 5}}, 1},
-                                     {"absent_b", "", {{6, 9}}, 1},
-                                     {"absent_a", "", {{10, 15}}, 1},
-                                     {"a", "", {{20, 25}}, 0.1}};
+                                          {"absent_b", "", {{6, 9}}, 1},
+                                          {"absent_a", "", {{10, 15}}, 1},
+                                          {"a", "", {{20, 25}}, 0.1}};
   AssertionCounts counts;
   counts.add(marked, found, 0.3);
   EXPECT_EQ(counts.compared, 2U);

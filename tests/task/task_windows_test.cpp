@@ -7,6 +7,7 @@
 
 #include "federation/client/data/window_draw.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
+#include "notes/prompt_pair.hpp"
 #include "task/task.hpp"
 #include "tests/federation/training_fixture.hpp"
 
@@ -39,9 +40,10 @@ class TaskWindowsTest : public TrainingTest {
     codec_.task = std::move(task);
   }
   static notes::Note annotated(const std::string& text, const std::string& facts,
-                               std::vector<notes::Span> spans = {}) {
-    notes::Note note{"p", "n", "", facts, notes::Split::train, text + "\nFacts:"};
-    note.annotations = std::make_shared<notes::Annotations>(notes::Annotations{std::move(spans)});
+                               std::vector<notes::Mention> spans = {}) {
+    notes::Note note{"p", "n", "", ""};
+    note.annotate({std::move(spans)});
+    notes::set_prompt_pair(note, {text + "\nFacts:", facts});
     return note;
   }
   static notes::Note labelled(std::vector<std::string> labels) {
@@ -59,9 +61,9 @@ class TaskWindowsTest : public TrainingTest {
 
 TEST_F(TaskWindowsTest, AMentionGoesToItsOwnWindow) {
   declare({"extraction", {"no", "yes"}}, "He has gout.");
-  const auto note =
-      annotated("He has gout. He had gout.", R"({"no":["gout"],"other":["He"],"yes":["gout"]})",
-                {{0, 2, "other"}, {7, 11, "yes"}, {20, 24, "no"}});
+  const auto note = annotated(
+      "He has gout. He had gout.", R"({"no":["gout"],"other":["He"],"yes":["gout"]})",
+      {{"other", "He", {{0, 2}}}, {"yes", "gout", {{7, 11}}}, {"no", "gout", {{20, 24}}}});
   EXPECT_EQ(windows(note), (Texts{"He has gout.\nFacts:|{\"yes\":[\"gout\"]}$",
                                   "He had gout.\nFacts:|{\"no\":[\"gout\"]}$"}));
   EXPECT_EQ(report_.outside_values, 1U);

@@ -1,6 +1,7 @@
 // Targets, gradients and decoding of the heads that our runs train.
 
 #include "task/heads/trained_head.hpp"
+#include "notes/prompt_pair.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -131,12 +132,11 @@ class TrainedHeadTest : public testing::Test {
 
   static notes::Note note(const std::string& text, const char* answer,
                           notes::Annotations marks = {}) {
-    return {.patient_id = "p",
-            .note_id = text,
-            .speciality = "",
-            .text = answer,
-            .prompt = text,
-            .annotations = std::make_shared<const notes::Annotations>(std::move(marks))};
+    notes::Note made{"p", text, "", ""};
+    for (notes::Mention& mention : marks.mentions) mention.value = text_at(text, mention.span());
+    made.annotate(std::move(marks));
+    notes::set_prompt_pair(made, {text + "\nFacts:", answer});
+    return made;
   }
 
   federation::DataUnit unit_of(std::vector<notes::Note> own, bool deidentify = false) {
@@ -188,8 +188,11 @@ TEST(HeadMentionsTest, OnlyAClearBeginningDividesAMention) {
 }
 
 TEST_F(TrainedHeadTest, SpansMayTouchNestAndOverlap) {
-  const notes::Annotations marks{
-      {{0, 1, "a"}, {0, 3, "a"}, {2, 7, "b"}, {4, 5, "a"}, {9, 10, "a"}}};
+  const notes::Annotations marks{{{"a", "", {{0, 1}}},
+                                  {"a", "", {{0, 3}}},
+                                  {"b", "", {{2, 7}}},
+                                  {"a", "", {{4, 5}}},
+                                  {"a", "", {{9, 10}}}}};
   EXPECT_THAT(tags_of(note("a b c d no a", "{}", marks)), ElementsAre("BIB.B.", ".BII.."));
   EXPECT_EQ(report.nested_facts, 1U);
 }
@@ -219,7 +222,8 @@ TEST_F(TrainedHeadTest, TheLinesOfALongNoteAreReadLikeShortNotes) {
 }
 
 TEST_F(TrainedHeadTest, SpansKeepTheirWordsWhenIdentifiersAreMasked) {
-  const auto one = note("pain on 03/04/2021 no pain", "{}", {{{11, 13, "b"}, {22, 26, "a"}}});
+  const auto one =
+      note("pain on 03/04/2021 no pain", "{}", {{{"b", "", {{11, 13}}}, {"a", "", {{22, 26}}}}});
   EXPECT_THAT(tags_of(one, true), ElementsAre(".......B", "..BIII.."));  // [DATE 2021]
 }
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "notes/note_spans.hpp"
+#include "notes/prompt_pair.hpp"
 #include "notes/reading/gathering/splits.hpp"
 #include "privacy/deidentify/driver.hpp"
 #include "task/config/head_outputs.hpp"
@@ -30,9 +30,9 @@ Positions positions_by_unit(const std::vector<notes::Note>& notes, notes::Split 
 
 /// Moves the note's spans to where they are in its masked prompt. One that begins or ends inside an
 /// identifier takes its whole tag, such as [NAME].
-void move_spans(notes::Note& note, const privacy::NoteText& masked) {
+void move_spans(notes::Note& note, std::string_view prompt, const privacy::NoteText& masked) {
   const std::vector<privacy::Span>& identifiers = masked.finding.spans;
-  if (!note.annotations || identifiers.empty()) return;
+  if (note.known().mentions.empty() || identifiers.empty()) return;
   std::vector<notes::TextPlace> tags;
   const auto behind = [&](std::size_t count, std::size_t at) {
     return count == 0 ? at : tags[count - 1].end + at - identifiers[count - 1].end;
@@ -47,17 +47,27 @@ void move_spans(notes::Note& note, const privacy::NoteText& masked) {
     const auto count = static_cast<std::size_t>(next - identifiers.begin());
     return next != identifiers.end() && next->begin < at ? tags[count].*side : behind(count, at);
   };
-  notes::Annotations annotations = *note.annotations;
-  for (notes::Span& span : annotations.spans) {
-    span.begin = moved(span.begin, &notes::TextPlace::begin);
-    span.end = moved(span.end, &notes::TextPlace::end);
+  notes::Annotations known = note.known();
+  for (notes::Mention& mention : known.mentions) {
+    const bool is_quotation = mention.quotes(prompt);
+    mention.place = notes::TextPlace{moved(mention.span().begin, &notes::TextPlace::begin),
+                                     moved(mention.span().end, &notes::TextPlace::end)};
+    if (is_quotation) mention.value = text_at(masked.text, mention.span());
   }
-  note.annotations = std::make_shared<const notes::Annotations>(std::move(annotations));
+  note.annotate(std::move(known));
+}
+
+void drop_spans(notes::Note& note) {
+  notes::Annotations known = note.known();
+  known.mentions.clear();
+  note.annotate(std::move(known));
 }
 
 /// Shows `visit` the texts of the note that become tokens, together or each by itself.
 Status visit_note(notes::Note& note, bool are_apart, const privacy::TextVisitor& visit) {
-  std::vector<std::string*> places{&note.prompt, &note.text};
+  const notes::PromptPair given = notes::prompt_pair(note);
+  notes::PromptPair pair = given;
+  std::vector<std::string*> places{&pair.prompt, &pair.completion};
   for (notes::Turn& turn : note.turns) places.push_back(&turn.text);
   std::erase_if(places, [](const std::string* text) { return text->empty(); });
   std::vector<privacy::NoteText> texts(places.size());
@@ -66,9 +76,10 @@ Status visit_note(notes::Note& note, bool are_apart, const privacy::TextVisitor&
   for (std::size_t i = 0; i < texts.size(); i += size) {
     HIPPOCRYPT_TRY_VOID(visit(note.patient_id, std::span{texts}.subspan(i, size)));
   }
-  if (are_apart && !places.empty() && places.front() == &note.prompt)
-    move_spans(note, texts.front());
+  if (are_apart && !places.empty() && places.front() == &pair.prompt)
+    move_spans(note, given.prompt, texts.front());
   for (std::size_t i = 0; i < texts.size(); ++i) *places[i] = std::move(texts[i].text);
+  if (pair != given) notes::set_prompt_pair(note, std::move(pair));
   return {};
 }
 
@@ -94,7 +105,7 @@ Status mask_identifiers(std::vector<notes::Note>& notes, PrivacyUnit unit,
     }
   }
   // A head learns only the places of spans. A decoder would learn their unmasked values too.
-  if (!has_head || !are_apart) std::ranges::for_each(notes, notes::drop_spans);
+  if (!has_head || !are_apart) std::ranges::for_each(notes, drop_spans);
   if (const auto warning = languages.warning()) report.warnings.push_back(*warning);
   return {};
 }

@@ -27,7 +27,7 @@ PatientCounter::PatientCounter(const FederationConfig& config, CodeOf code_of)
   }
 }
 
-void PatientCounter::add_entries_of(const notes::Fact& fact, Entries& found) const {
+void PatientCounter::add_entries_of(const notes::Mention& fact, Entries& found) const {
   const bool has_codes = !config_.evaluation.counting.codes.empty();
   const std::string value = has_codes ? code_of_(fact) : notes::same_value_key(fact.value), any;
   const auto add = [&](const std::string& kind) {
@@ -69,7 +69,7 @@ std::vector<float> PatientCounter::of_annotations(std::span<const notes::Note> u
       const auto labels = task::labels_of(note, asked).known;
       found.insert(labels.begin(), labels.end());
     } else if (const auto known = task::facts_of(note, asked)) {
-      for (const notes::Fact& fact : known->facts) add_entries_of(fact, found);
+      for (const notes::Mention& fact : known->facts) add_entries_of(fact, found);
     }
   }
   std::vector<float> counts = bounded_counts(found);
@@ -82,7 +82,7 @@ std::vector<float> PatientCounter::of_predictions(std::span<const task::Predicti
   Entries found;
   for (const task::Prediction& prediction : unit) {
     for (const notes::Mention& one : prediction.mentions) {
-      if (one.confidence >= threshold) add_entries_of({one.kind, one.value}, found);
+      if (one.confidence >= threshold) add_entries_of(one, found);
     }
     if (prediction.probabilities.empty()) continue;
     const auto labels = task::chosen_labels(prediction.probabilities, config_.task.multi_label);

@@ -17,7 +17,7 @@ namespace hippocrypt::federation {
 class PatientCounter {
  public:
   /// Returns the code of a fact, or an empty text. It must depend on no other fact.
-  using CodeOf = std::function<std::string(const notes::Fact&)>;
+  using CodeOf = std::function<std::string(const notes::Mention&)>;
 
   /// `config` must outlive the counter. Only evaluation.codes needs `code_of`.
   explicit PatientCounter(const FederationConfig& config, CodeOf code_of = {});
@@ -28,7 +28,7 @@ class PatientCounter {
 
  private:
   using Entries = std::set<std::size_t>;
-  void add_entries_of(const notes::Fact& fact, Entries& found) const;
+  void add_entries_of(const notes::Mention& fact, Entries& found) const;
   std::vector<float> bounded_counts(const Entries& found) const;
 
   const FederationConfig& config_;

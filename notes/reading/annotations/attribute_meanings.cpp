@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include "base/kind_prefixes.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "notes/reading/option_help.hpp"
@@ -12,10 +13,6 @@
 
 namespace hippocrypt::notes {
 namespace {
-
-/// Bit i of AttributeMeaning::prefixes stands for entry i.
-constexpr std::string_view kind_prefixes[] = {"absent", "possible",   "conditional", "hypothetical",
-                                              "family", "nonpatient", "past"};
 
 // All lists have their words as attribute_word leaves them, with a space on either side.
 
@@ -120,9 +117,9 @@ std::optional<AttributeMeaning> parse_meaning(std::string_view words) {
   if (words == "drop") return AttributeMeaning{.drops = true};
   AttributeMeaning meaning;
   while (!words.empty()) {
-    const auto found = std::ranges::find(kind_prefixes, cut_at(words, '+'));
-    if (found == std::end(kind_prefixes)) return {};
-    meaning.prefixes |= 1U << (found - std::begin(kind_prefixes));
+    const auto found = std::ranges::find(assertion_names, cut_at(words, '+'));
+    if (found == assertion_names.end()) return {};
+    meaning.prefixes |= 1U << (found - assertion_names.begin());
   }
   return meaning.prefixes != 0 ? std::optional{meaning} : std::nullopt;
 }
@@ -150,24 +147,6 @@ std::optional<AttributeMeaning> known_meaning(const std::string& name, const std
 }
 
 }  // namespace
-
-std::string print_prefixes(std::uint32_t prefixes) {
-  std::string text;
-  for (std::size_t i = 0; i < std::size(kind_prefixes); ++i) {
-    if ((prefixes >> i & 1U) != 0) text.append(kind_prefixes[i]).push_back('_');
-  }
-  return text;
-}
-
-std::size_t size_of_prefixes(std::string_view kind) {
-  std::string_view rest = kind;
-  for (const std::string_view prefix : kind_prefixes) {
-    if (rest.size() > prefix.size() + 1 && rest.starts_with(prefix) && rest[prefix.size()] == '_') {
-      rest.remove_prefix(prefix.size() + 1);
-    }
-  }
-  return kind.size() - rest.size();
-}
 
 std::string_view released_prefix(std::span<const MentionAttribute> attributes) {
   std::string_view prefix;
@@ -255,8 +234,7 @@ std::size_t AttributeMeanings::attach_qualifiers(std::vector<Mark>& mentions) co
     const auto facts =
         std::partition(all.begin(), all.end(), [this](auto* m) { return qualifies(m->kind); });
     for (Mark* qualifier : std::span{all.begin(), facts}) {
-      for (Mark* fact : std::span{facts, all.end()})
-        fact->attributes.push_back({qualifier->kind});
+      for (Mark* fact : std::span{facts, all.end()}) fact->attributes.push_back({qualifier->kind});
       if (facts != all.end()) qualifier->pieces.clear();
     }
   }

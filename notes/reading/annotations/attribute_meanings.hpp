@@ -20,12 +20,6 @@ struct AttributeMeaning {
   bool drops = false;          ///< the mention is no fact at all
 };
 
-/// Returns the prefixes in their fixed order, such as "absent_past_".
-std::string print_prefixes(std::uint32_t prefixes);
-
-/// Returns how many bytes of a fact's kind are such prefixes.
-std::size_t size_of_prefixes(std::string_view kind);
-
 /// Returns the prefix that releases up to 0.1 gave a mention with these attributes.
 std::string_view released_prefix(std::span<const MentionAttribute> attributes);
 

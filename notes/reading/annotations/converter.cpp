@@ -9,12 +9,12 @@
 #include <utility>
 #include <vector>
 
+#include "base/kind_prefixes.hpp"
 #include "base/parse.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
-#include "notes/facts.hpp"
 #include "notes/note_line.hpp"
-#include "notes/note_spans.hpp"
+#include "notes/prompt_pair.hpp"
 #include "notes/reading/annotations/label_fields.hpp"
 #include "notes/reading/annotations/offsets.hpp"
 #include "notes/reading/annotations/tokens.hpp"
@@ -76,35 +76,29 @@ void remember_attribute(std::set<std::string>& known, const std::string& attribu
   if (known.size() < most_kinds) known.insert(shown_entry(attribute));
 }
 
-/// Returns the span from the first piece to the last, without white space at its ends.
-Span span_of(std::string_view text, const Mark& mention, std::string kind) {
-  Span span{.begin = text.size(), .kind = std::move(kind), .value = mention.value};
-  for (const Stretch& piece : mention.pieces) {
-    span.begin = std::min(span.begin, piece.begin);
-    span.end = std::max(span.end, piece.end);
+/// Returns the mention from the first piece to the last, without white space at its ends.
+Mention mention_of(std::string_view text, const Mark& mark, std::string kind = {}) {
+  TextPlace place{.begin = text.size()};
+  for (const Stretch& piece : mark.pieces) {
+    place.begin = std::min(place.begin, piece.begin);
+    place.end = std::max(place.end, piece.end);
   }
-  while (span.begin < span.end && is_space(text[span.begin])) ++span.begin;
-  while (span.begin < span.end && is_space(text[span.end - 1])) --span.end;
-  if (span.value == text.substr(span.begin, span.end - span.begin)) span.value.clear();
-  return span;
+  while (place.begin < place.end && is_space(text[place.begin])) ++place.begin;
+  while (place.begin < place.end && is_space(text[place.end - 1])) --place.end;
+  return {std::move(kind), mark.value.empty() ? std::string{text_at(text, place)} : mark.value,
+          place};
 }
 
-/// Sorts the spans by their place, each once.
-void set_annotations(Note& note, Annotations annotations) {
-  std::vector<Span>& spans = annotations.spans;
-  std::ranges::sort(spans, {}, [](const Span& span) {
-    return std::tie(span.begin, span.end, span.kind, span.value);
+/// Sorts the mentions by their place, each once.
+void annotate_in_order(Note& note, Annotations known) {
+  std::vector<Mention>& mentions = known.mentions;
+  std::ranges::sort(mentions, {}, [&note](const Mention& one) {
+    return std::tuple{one.span().begin, one.span().end, std::string_view{one.kind},
+                      !one.quotes(note.text), std::string_view{one.value}};
   });
-  spans.erase(std::unique(spans.begin(), spans.end()), spans.end());
-  spans.shrink_to_fit();
-  note.annotations = annotations == Annotations{}
-                         ? nullptr
-                         : std::make_shared<const Annotations>(std::move(annotations));
-}
-
-void ask_for_facts(Note& note, const std::vector<Fact>& facts) {
-  note.prompt = std::exchange(note.text, print_facts(facts));
-  note.prompt.append(facts_question).shrink_to_fit();
+  mentions.erase(std::unique(mentions.begin(), mentions.end()), mentions.end());
+  mentions.shrink_to_fit();
+  note.annotate(std::move(known));
 }
 
 }  // namespace
@@ -143,8 +137,9 @@ Result<std::optional<std::string>> AnnotationConverter::choose(std::string_view 
 
 Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mark& mention,
                                                                 std::string_view text) {
-  const Span place = span_of(text, mention, {});
-  const std::string marked = lower(value_of_span(place, text));
+  const Mention placed = mention_of(text, mention);
+  const TextPlace place = placed.span();
+  const std::string marked = lower(placed.value);
   const std::string around =
       lower(text.substr(place.begin - std::min<std::size_t>(place.begin, 4096),
                         mention.attributes.empty() ? 0 : 8192));
@@ -205,7 +200,7 @@ Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
   if (given > 0) HIPPOCRYPT_TRY_VOID(locate_mentions(note.text, marks, given_, *report_));
   const bool is_first = given_.has_first_rules();
   report_->count(empty_spans, std::erase_if(mentions, [&](const Mark& mention) {
-                   const Span span = span_of(note.text, mention, {});
+                   const TextPlace span = mention_of(note.text, mention).span();
                    return !is_first && (span.begin == span.end || is_blank(mention.kind));
                  }));
   bool is_broken = mentions.size() < given && (!is_first || mentions.empty());
@@ -225,58 +220,54 @@ Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
   if (!is_verbatim_) HIPPOCRYPT_TRY_VOID(meanings_.refuse_cues(marks));
   if (!is_verbatim_) clean_document(note.text, mentions, marks.is_cell);
   std::ranges::stable_sort(mentions, {}, [](const Mark& m) { return m.pieces.front().begin; });
-  Annotations annotations{.labels = std::move(marks.labels)};
-  std::vector<Fact> facts;
-  for (const Mark& mention : mentions) {
-    HIPPOCRYPT_TRY(std::optional<std::string> kind, kind_of(mention, note.text));
+  Annotations known{.labels = std::move(marks.labels)};
+  for (const Mark& mark : mentions) {
+    HIPPOCRYPT_TRY(std::optional<std::string> kind, kind_of(mark, note.text));
     if (!kind) continue;
-    Span span = span_of(note.text, mention, std::move(*kind));
-    if (span.begin == span.end) continue;
-    facts.push_back({span.kind, std::string{value_of_span(span, note.text)}});
-    annotations.spans.push_back(std::move(span));
+    Mention mention = mention_of(note.text, mark, std::move(*kind));
+    if (mention.span().begin != mention.span().end) known.mentions.push_back(std::move(mention));
   }
-  if (facts.empty() && is_broken) {
+  if (known.mentions.empty() && is_broken) {
     if (!is_verbatim_) report_->count(misfitting_texts);
     return is_verbatim_;
   }
-  if (facts.empty() && !keeps_empty(given > 0 || marks.is_done)) return is_verbatim_;
-  ask_for_facts(note, facts);
-  set_annotations(note, std::move(annotations));
+  if (known.mentions.empty() && !keeps_empty(given > 0 || marks.is_done)) return is_verbatim_;
+  known.set_facts(known.mentions);
+  annotate_in_order(note, std::move(known));
   return true;
 }
 
+Status AnnotationConverter::choose_kinds(std::vector<Mention>& mentions) {
+  for (Mention& mention : mentions) {
+    std::string_view bare = mention.kind;
+    const std::string prefixes = print_prefixes(take_prefixes(bare));
+    HIPPOCRYPT_TRY(const auto chosen, choose(prefixes, bare));
+    mention.kind = chosen.value_or("");
+  }
+  std::erase_if(mentions, [](const Mention& mention) { return mention.kind.empty(); });
+  return {};
+}
+
 Status AnnotationConverter::restore(Note& note, Marks marks) {
-  Annotations annotations{.labels = std::move(marks.labels)};
-  if (!marks.mentions.empty()) {
-    if (locate_characters(note.prompt, marks.mentions)) {
-      for (Mark& mention : marks.mentions) {
-        annotations.spans.push_back(span_of(note.prompt, mention, std::move(mention.kind)));
-      }
-    }
-    set_annotations(note, annotations);
-    if (!has_valid_spans(note)) {
-      annotations.spans.clear();
-      report_->count(stale_spans);
-    }
+  const PromptPair given = prompt_pair(note);
+  set_prompt_pair(note, given);
+  Annotations known = note.known();
+  known.labels = std::move(marks.labels);
+  if (!marks.mentions.empty() && locate_characters(given.prompt, marks.mentions)) {
+    for (const Mark& mark : marks.mentions)
+      known.mentions.push_back(mention_of(given.prompt, mark, mark.kind));
   }
-  const auto rename = [this](std::string& kind) -> Status {
-    const std::string_view whole = kind;
-    const std::size_t size = size_of_prefixes(whole);
-    HIPPOCRYPT_TRY(const auto chosen, choose(whole.substr(0, size), whole.substr(size)));
-    kind = chosen.value_or("");
-    return {};
-  };
-  auto facts =
-      choice_.keeps_all() ? Result<std::vector<Fact>>{std::vector<Fact>{}} : parse_facts(note.text);
-  if (facts && !facts->empty()) {
-    for (Fact& fact : *facts) HIPPOCRYPT_TRY_VOID(rename(fact.kind));
-    for (Span& span : annotations.spans) HIPPOCRYPT_TRY_VOID(rename(span.kind));
-    const auto is_unchosen = [](const auto& entry) { return entry.kind.empty(); };
-    report_->count(unchosen_mentions, std::erase_if(*facts, is_unchosen));
-    std::erase_if(annotations.spans, is_unchosen);
-    note.text = print_facts(*facts);
+  if (!marks.mentions.empty() && !known.has_valid_mentions(note.text)) {
+    known.mentions.clear();
+    report_->count(stale_spans);
   }
-  set_annotations(note, std::move(annotations));
+  if (const std::size_t stated = known.facts.size(); stated > 0 && !choice_.keeps_all()) {
+    HIPPOCRYPT_TRY_VOID(choose_kinds(known.facts));
+    HIPPOCRYPT_TRY_VOID(choose_kinds(known.mentions));
+    report_->count(unchosen_mentions, stated - known.facts.size());
+    known.set_facts(known.facts);
+  }
+  annotate_in_order(note, std::move(known));
   return {};
 }
 
@@ -288,7 +279,7 @@ Result<bool> AnnotationConverter::apply(Note& note, Marks marks) {
     return true;
   }
   if (marks.is_cell && marks.mentions.empty()) note.text = without_outer_spaces(note.text);
-  const bool is_plain = note.prompt.empty() && note.turns.empty();
+  const bool is_plain = note.is_plain();
   for (const std::string& question : marks.questions) remember_attribute(questions_, question);
   if (marks.labels.size() == 1 && is_token_tag(marks.labels[0]) &&
       note.text.find(' ') == note.text.npos) {
@@ -308,20 +299,18 @@ Result<bool> AnnotationConverter::apply(Note& note, Marks marks) {
 }
 
 bool AnnotationConverter::settle(Note& note, const NoteOrigin& origin) {
-  if (note.annotations) {
-    for (const Span& span : note.annotations->spans) {
-      if (kept_kinds_.size() < most_kinds) ++kept_kinds_[span.kind];
-    }
-    for (const std::string& label : note.annotations->labels)
-      if (const auto number = parse_number<int>(label)) ++classes_[std::clamp(*number, -2, 2)];
+  for (const Mention& mention : note.known().mentions) {
+    if (kept_kinds_.size() < most_kinds) ++kept_kinds_[mention.kind];
   }
-  if (!note.prompt.empty() || !note.turns.empty()) return true;
+  for (const std::string& label : note.known().labels)
+    if (const auto number = parse_number<int>(label)) ++classes_[std::clamp(*number, -2, 2)];
+  if (!note.is_plain()) return true;
   // Labels from a side field do not show that an annotator has read the text.
   const bool is_done = note.annotations != nullptr && !origin.has_side_labels;
   if (is_done && note.annotations->labels.empty()) note.annotations.reset();
   if (!records_have_spans_) return true;
   if (!keeps_empty(is_done)) return is_verbatim_;
-  ask_for_facts(note, {});
+  note.annotate({.labels = note.known().labels, .has_facts = true});
   return true;
 }
 
@@ -329,7 +318,7 @@ void AnnotationConverter::settle(GatheredNotes& gathered) {
   const bool is_first = given_.has_first_rules();
   if (records_have_spans_ && !is_verbatim_) {
     report_->count(misfitting_texts, gathered.filter([&](std::size_t i) {
-      if (!gathered.notes[i].prompt.empty()) return true;
+      if (gathered.notes[i].has_facts() || !gathered.notes[i].prompt.empty()) return true;
       std::vector<Mark> none;
       clean_document(gathered.notes[i].text, none, false);
       return is_first || !gathered.origins[i].has_broken_spans;

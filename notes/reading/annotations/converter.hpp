@@ -1,6 +1,5 @@
 #pragma once
-// Turns the marked spans of every annotation format into notes: the document and the question for
-// its facts become the prompt, and the facts the completion.
+// Turns the marked spans of every annotation format into the mentions and facts of notes.
 
 #include <cstddef>
 #include <map>
@@ -43,8 +42,8 @@ class AnnotationConverter {
   /// counted. Errors: malformed (offsets outside the text), limit_exceeded, invalid_config.
   Result<bool> convert(Note& note, Marks marks);
   /// Gives the note of a record its marks. A text with mentions is converted, a prompt for facts
-  /// gets back the spans that still agree with it, and others get their labels. Returns and fails
-  /// as `convert` does.
+  /// becomes a document with them and with the spans that still agree, and others get their labels.
+  /// Returns and fails as `convert` does.
   Result<bool> apply(Note& note, Marks marks);
   /// Completes the notes once all are read: repeated texts are merged, and where other records have
   /// spans, a plain text is a document without annotations.
@@ -63,6 +62,8 @@ class AnnotationConverter {
   /// Returns the kind of the mention's fact, or nothing if it is not kept. Errors: limit_exceeded.
   Result<std::optional<std::string>> kind_of(const Mark& mention, std::string_view text);
   Result<std::optional<std::string>> choose(std::string_view prefixes, std::string_view kind);
+  /// Renames the kinds, and removes the mentions that are not chosen. Errors: limit_exceeded.
+  Status choose_kinds(std::vector<Mention>& mentions);
   Status restore(Note& note, Marks marks);
   bool keeps_empty(bool is_done);
   bool settle(Note& note, const NoteOrigin& origin);

@@ -269,9 +269,8 @@ Status locate_mentions(std::string_view text, Marks& marks, const ReadOptions& o
       report.count(moved_mentions);
     }
   }
-  report.count(lost_mentions, std::erase_if(mentions, [](const Mark& mention) {
-                 return mention.pieces.empty();
-               }));
+  report.count(lost_mentions,
+               std::erase_if(mentions, [](const Mark& mention) { return mention.pieces.empty(); }));
   for (const Mark& mention : mentions) {
     const Stretch& piece = mention.pieces.front();
     if (is_first || piece.begin == piece.end || cuts_no_word(text, piece)) continue;

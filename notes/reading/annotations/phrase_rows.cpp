@@ -50,7 +50,7 @@ bool holds_assertion(const JsonField& field, const NoteSource& source) {
 }
 
 std::optional<Mark> marked_phrase(const std::vector<JsonField>& fields, PhraseFields found,
-                                     Marks& marks, NoteSource& source) {
+                                  Marks& marks, NoteSource& source) {
   const auto value = [&](std::string_view names) {
     const JsonField* field = first_field(fields, names);
     return field == nullptr ? std::string{} : field->value;

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <tuple>
 
-#include "notes/facts.hpp"
-#include "notes/note_spans.hpp"
 #include "notes/reading/annotations/converter.hpp"
 
 namespace hippocrypt::notes {
@@ -23,26 +21,23 @@ constexpr Finding differing_copies{"differing_copies",
 
 /// Returns the text to which annotations may belong, or nothing.
 std::string_view annotated_text(const Note& note) {
-  if (note.prompt.empty()) return note.text;
-  const bool is_marked =
-      note.text == "{}" || (note.annotations && !note.annotations->spans.empty());
-  if (!is_marked || !note.prompt.ends_with(facts_question)) return {};
-  return std::string_view{note.prompt}.substr(0, note.prompt.size() - facts_question.size());
+  const Annotations& known = note.known();
+  const bool is_marked = !known.mentions.empty() || (known.facts.empty() && known.wording.empty());
+  return note.prompt.empty() && is_marked ? note.text : std::string_view{};
 }
 
 /// Holds what one annotator has said about a text, in any number of rows.
 struct AnnotatorAnswer {
-  std::map<std::pair<std::size_t, std::size_t>, std::vector<Span>> spans;  // by their place
+  std::map<std::pair<std::size_t, std::size_t>, std::vector<Mention>> spans;  // by their place
   std::vector<std::string> labels;
 
   bool operator==(const AnnotatorAnswer& other) const {
     return spans == other.spans && std::ranges::is_permutation(labels, other.labels);
   }
 
-  explicit AnnotatorAnswer(const Note& note) {
-    if (!note.annotations) return;
-    for (const Span& span : note.annotations->spans) spans[{span.begin, span.end}].push_back(span);
-    labels = note.annotations->labels;
+  explicit AnnotatorAnswer(const Note& note) : labels{note.known().labels} {
+    for (const Mention& one : note.known().mentions)
+      spans[{one.span().begin, one.span().end}].push_back(one);
   }
 
   /// Returns false if the row gives a place other kinds, which are not added.
@@ -57,14 +52,10 @@ struct AnnotatorAnswer {
   }
 
   void write_to(Note& note) const {
-    Annotations all{.labels = labels};
-    for (const auto& place : spans) std::ranges::copy(place.second, std::back_inserter(all.spans));
-    if (!spans.empty() && note.prompt.empty()) note.prompt = note.text.append(facts_question);
-    std::vector<Fact> facts;
-    facts.reserve(all.spans.size());
-    for (const Span& s : all.spans)
-      facts.push_back({s.kind, std::string{value_of_span(s, note.prompt)}});
-    if (!facts.empty()) note.text = print_facts(facts);
+    Annotations all{.labels = labels, .has_facts = note.has_facts()};
+    for (const auto& place : spans)
+      std::ranges::copy(place.second, std::back_inserter(all.mentions));
+    if (!spans.empty()) all.set_facts(all.mentions);
     note.annotations = std::make_shared<const Annotations>(std::move(all));
   }
 };
@@ -76,7 +67,7 @@ std::optional<std::uint32_t> merge_rows(std::vector<std::uint32_t> rows, Gathere
   const std::uint32_t earliest = rows.front();
   std::erase_if(rows, [&](std::uint32_t i) {
     const Note& note = gathered.notes[i];
-    return note.prompt.empty() &&
+    return note.is_plain() &&
            (!note.annotations || (has_spans && gathered.origins[i].has_side_labels));
   });
   if (rows.empty()) return has_spans ? std::optional{earliest} : std::nullopt;
@@ -113,8 +104,7 @@ std::optional<std::uint32_t> merge_rows(std::vector<std::uint32_t> rows, Gathere
 void merge_repeated_texts(GatheredNotes& gathered, const ReadOptions& options, bool has_spans,
                           NoteFileReport& report) {
   const std::vector<Note>& notes = gathered.notes;
-  if (std::ranges::all_of(notes, [](const Note& n) { return !n.annotations && n.text != "{}"; }) &&
-      !has_spans)
+  if (std::ranges::all_of(notes, [](const Note& n) { return !n.annotations; }) && !has_spans)
     return;
   const auto key = [&](std::size_t i) {
     return std::tuple{annotated_text(notes[i]), gathered.origins[i].split};

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include <map>
+
 #include "base/parse.hpp"
 #include "base/utf8.hpp"
 #include "notes/note_line.hpp"
@@ -60,15 +62,15 @@ void lift_offsets(std::vector<JsonField>& span) {
 
 /// Returns the fields of each span: a list has an entry for each, and `datasets` a column for each
 /// field. spaCy and MedCAT key their spans or groups of them.
-std::vector<std::vector<JsonField>> span_rows(const JsonField& field) {
-  std::vector<JsonField> entries = entries_of(field);
+std::vector<std::vector<JsonField>> span_rows(const JsonField& field,
+                                              const std::vector<JsonField>& entries) {
   std::vector<std::vector<JsonField>> rows;
   const JsonField* start = first_field(entries, span_starts);
   if (start != nullptr && !start->is_nested()) return {entries};
   for (const JsonField& entry : entries) {
     if (field.type == JsonType::object && start == nullptr) {
       if (entry.name != "relations" && entry.name != "cats")
-        std::ranges::move(span_rows(entry), std::back_inserter(rows));
+        std::ranges::move(span_rows(entry, entries_of(entry)), std::back_inserter(rows));
       continue;
     }
     std::vector<JsonField> cells = entries_of(entry);
@@ -83,6 +85,47 @@ std::vector<std::vector<JsonField>> span_rows(const JsonField& field) {
     if (start == nullptr) rows.push_back(are_numbers ? std::vector<JsonField>{} : std::move(cells));
   }
   return rows;
+}
+
+/// Holds the marks under their offsets, such as "7 11".
+using MarksByPlace = std::map<std::string, std::vector<Mark*>>;
+
+MarksByPlace marks_by_place(Marks& marks) {
+  MarksByPlace all;
+  for (Mark& mark : marks.mentions)
+    all[fmt::format("{} {}", mark.pieces.front().begin, mark.pieces.front().end)].push_back(&mark);
+  return all;
+}
+
+/// `by_place` is filled when it is first needed, and then serves all nested fields.
+void add_extensions(const JsonField& field, const AttributeMeanings& meanings, Marks& marks,
+                    MarksByPlace& by_place) {
+  if (field.type == JsonType::array && field.value != "[]" &&
+      (has_word("attributes modifications", field.name) || meanings.is_attribute(field.name))) {
+    marks.mentions.front().attributes.push_back({field.name, "a list"});
+  }
+  if (field.name != "underscore_span" && field.name != "underscore_token") return;
+  std::map<std::string, Mark> extensions;
+  for (const JsonField& extension : entries_of(field)) {
+    if (field.name == "underscore_token") add_extensions(extension, meanings, marks, by_place);
+    for (const JsonField& entry : entries_of(extension)) {
+      const std::vector<JsonField> parts = entries_of(entry);
+      const JsonField* value = first_field(parts, "value");
+      const auto place =
+          std::string{value_named(parts, "start")}.append(" ").append(value_named(parts, "end"));
+      if (value != nullptr)
+        add_span_field(extensions[place], {shown(extension.name), value->type, value->value},
+                       meanings);
+    }
+  }
+  if (by_place.empty()) by_place = marks_by_place(marks);
+  for (auto& [place, extension] : extensions) {
+    std::vector<MentionAttribute>& found = extension.attributes;
+    if (found.size() > max_mention_parts) found = {{field.name}};
+    if (found.empty()) continue;
+    for (Mark* mention : by_place[place])
+      mention->attributes.insert(mention->attributes.end(), found.begin(), found.end());
+  }
 }
 
 }  // namespace
@@ -122,30 +165,8 @@ void add_span_field(Mark& mention, const JsonField& field, const AttributeMeanin
 
 void add_detached_attributes(const JsonField& field, const AttributeMeanings& meanings,
                              Marks& marks) {
-  if (field.type == JsonType::array && field.value != "[]" &&
-      (has_word("attributes modifications", field.name) || meanings.is_attribute(field.name))) {
-    marks.mentions.front().attributes.push_back({field.name, "a list"});
-  }
-  if (field.name != "underscore_span" && field.name != "underscore_token") return;
-  std::map<std::string, Mark> extensions;
-  for (const JsonField& extension : entries_of(field)) {
-    if (field.name == "underscore_token") add_detached_attributes(extension, meanings, marks);
-    for (const JsonField& entry : entries_of(extension)) {
-      const std::vector<JsonField> parts = entries_of(entry);
-      const JsonField* value = first_field(parts, "value");
-      const auto place =
-          std::string{value_named(parts, "start")}.append(" ").append(value_named(parts, "end"));
-      if (value != nullptr)
-        add_span_field(extensions[place], {shown(extension.name), value->type, value->value},
-                       meanings);
-    }
-  }
-  for (Mark& mention : marks.mentions) {
-    const auto [begin, end] = mention.pieces.front();
-    auto& found = extensions[std::to_string(begin) + ' ' + std::to_string(end)].attributes;
-    if (found.size() > max_mention_parts) found = {{field.name}};
-    mention.attributes.insert(mention.attributes.end(), found.begin(), found.end());
-  }
+  MarksByPlace by_place;
+  add_extensions(field, meanings, marks, by_place);
 }
 
 Result<bool> read_span(std::span<const JsonField> fields, const AttributeMeanings& meanings,
@@ -185,12 +206,13 @@ Result<bool> read_span(std::span<const JsonField> fields, const AttributeMeaning
 Result<bool> read_spans(const JsonField& field, const AttributeMeanings& meanings, Marks& marks) {
   const bool is_first = meanings.has_first_rules();
   if (is_first ? field.type != JsonType::array : !field.is_nested()) return false;
-  auto rows = span_rows(field);
+  const std::vector<JsonField> entries = entries_of(field);
+  auto rows = span_rows(field, entries);
   if (!is_first) std::ranges::for_each(rows, lift_offsets);
-  for (const auto& group :
-       field.type == JsonType::object ? entries_of(field) : std::vector<JsonField>{})
-    if (group.value.starts_with("[{") || group.value.starts_with("[["))
-      marks.groups.insert(group.name);
+  for (const JsonField& group : entries) {
+    const bool has_spans = group.value.starts_with("[{") || group.value.starts_with("[[");
+    if (field.type == JsonType::object && has_spans) marks.groups.insert(group.name);
+  }
   const auto has_offset = [](const std::vector<JsonField>& row) {
     return offset_of(first_field(row, span_starts)) || offset_of(first_field(row, span_ends));
   };

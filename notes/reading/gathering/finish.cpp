@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <tuple>
 
 #include "base/utf8.hpp"
 #include "notes/reading/gathering/note_rows.hpp"
@@ -31,17 +32,20 @@ void number_notes(std::vector<Note>& notes, const NumberedPatients& patients, bo
 /// Returns whether `again` is `first` once more. A table may have a row for each label of a note,
 /// so `first` gains the labels.
 bool merge_duplicate(Note& first, Note& again) {
-  const auto added = std::exchange(again.annotations, first.annotations);
-  if (first != again) return false;
-  if (!added) return true;
-  Annotations merged = first.annotations ? *first.annotations : *added;
-  for (const std::string& label : added->labels) {
+  const Annotations& own = first.known();
+  const Annotations added = again.known();
+  again.annotations = first.annotations;
+  const bool has_same_facts = std::tie(own.has_facts, own.facts, own.wording) ==
+                              std::tie(added.has_facts, added.facts, added.wording);
+  if (!has_same_facts || first != again) return false;
+  Annotations merged = own.mentions.empty() && own.labels.empty() ? added : own;
+  for (const std::string& label : added.labels) {
     if (merged.labels.size() >= max_mention_parts) break;  // which keeps the time linear
     if (std::ranges::find(merged.labels, label) == merged.labels.end()) {
       merged.labels.push_back(label);
     }
   }
-  first.annotations = std::make_shared<const Annotations>(std::move(merged));
+  first.annotate(std::move(merged));
   again.annotations.reset();
   return true;
 }

@@ -7,6 +7,7 @@
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
 #include "notes/reading/charset.hpp"
+#include "notes/reading/health/attachment.hpp"
 #include "notes/reading/health/health_export.hpp"
 #include "notes/reading/health/hl7_report.hpp"
 #include "notes/reading/readers.hpp"
@@ -157,13 +158,21 @@ class Hl7Reader {
       message_.begins_with_specimen |= !message_.has_report;
       if (message_.begins_with_specimen) return end_report();
     }
-    if (message_.begins_with_specimen && !text_ && name == "OBX") {
-      specimen_.emplace_back(segment_);
-      return {};
-    }
+    if (message_.begins_with_specimen && !text_ && name == "OBX") return hold_for_order();
     if (name == "OBX" && !text_) begin_report({}, complete);
     if (name == "OBX" && text_) text_->add_observation(segment_, syntax());
     if (name == "NTE" && text_) text_->add_comment(segment_, syntax());
+    return {};
+  }
+
+  Status hold_for_order() {
+    specimen_bytes_ += sizeof(std::string) + segment_.size();
+    if (specimen_bytes_ > max_attachment_bytes) {
+      return Error{Errc::limit_exceeded,
+                   "the OBX segments before an order take more than 128 MiB; export the messages "
+                   "without their images"};
+    }
+    specimen_.emplace_back(segment_);
     return {};
   }
 
@@ -221,6 +230,7 @@ class Hl7Reader {
                  .stage = stage,
                  .may_be_partial = message_.is_result()};
     text_.emplace("message " + message_.id, source_);
+    specimen_bytes_ = 0;
     for (const auto& obx : std::exchange(specimen_, {}))
       text_->add_observation(obx, syntax(), true);
   }
@@ -297,6 +307,7 @@ class Hl7Reader {
   HealthDocument document_;
   Hl7Order order_;
   std::vector<std::string> specimen_;  // its OBX segments, which wait for their order
+  std::size_t specimen_bytes_ = 0;
 };
 
 }  // namespace
