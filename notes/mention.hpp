@@ -4,6 +4,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "hippocrypt/code_match.hpp"
 #include "notes/fact_place.hpp"
@@ -20,6 +21,11 @@ struct Mention {
   std::shared_ptr<const CodeMatch> code = {};  ///< null: none, or none was looked up
 
   bool operator==(const Mention&) const = default;
+
+  /// Returns the place, or an empty one if it is unknown.
+  TextPlace span() const { return place.value_or(TextPlace{}); }
+  /// Returns whether the value is exactly the text at its place, which must lie in `document`.
+  bool quotes(std::string_view document) const { return text_at(document, span()) == value; }
 };
 
 }  // namespace hippocrypt::notes

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "notes/note_file.hpp"
+#include "notes/prompt_pair.hpp"
 
 namespace hippocrypt::notes {
 
@@ -16,13 +17,18 @@ Result<NoteFile> read_verbatim_notes(const std::filesystem::path& path, ReadOpti
 /// several fields were joined into a prompt, the reader appends the one with the document to
 /// Note::kept, after the values of the `kept_fields` that were asked for.
 inline std::string_view own_text_of(const Note& note, std::size_t kept_fields) {
-  std::string_view whole = note.prompt.empty() ? note.text : note.prompt;
+  const auto without_question = [&note](std::string_view text) {
+    const bool asks = (note.has_facts() || !note.prompt.empty()) && text.ends_with(facts_question);
+    return text.substr(0, text.size() - (asks ? facts_question.size() : 0));
+  };
+  std::string_view whole = note.prompt.empty() ? note.text : without_question(note.prompt);
   for (const Turn& turn : note.turns) {
     if (turn.role == Role::user) whole = turn.text;
   }
   if (!note.kept || note.kept->size() == kept_fields) return whole;
-  const std::size_t begin = whole.rfind(note.kept->back());
-  return begin == std::string_view::npos ? whole : whole.substr(begin, note.kept->back().size());
+  const std::string_view field = without_question(note.kept->back());
+  const std::size_t begin = whole.rfind(field);
+  return begin == std::string_view::npos ? whole : whole.substr(begin, field.size());
 }
 
 }  // namespace hippocrypt::notes

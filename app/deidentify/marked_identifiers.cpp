@@ -3,27 +3,23 @@
 #include <fmt/format.h>
 
 #include "inference/scoring/scored_notes.hpp"
-#include "task/example.hpp"
+#include "task/facts/marked_mentions.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
-/// Facts without offsets are marked wherever their value stands.
-std::vector<notes::Span> identifier_mentions(const task::NoteFacts& known, std::string_view text,
-                                             std::size_t& unplaced) {
-  if (!known.spans.empty()) return known.spans;
-  const notes::ValueFinder finder{text};
-  std::vector<notes::Span> spans;
-  std::set<std::string> seen;
-  for (const notes::Fact& fact : known.facts) {
-    if (!seen.insert(notes::same_value_key(fact.value)).second) continue;
-    const auto places = finder.places_of(fact.value);
-    unplaced += places.empty() ? 1U : 0U;
-    for (const notes::TextPlace place : places)
-      spans.push_back({place.begin, place.end, fact.kind});
-  }
-  std::ranges::sort(spans, {}, &notes::Span::begin);
-  return spans;
+/// Returns each marked place once, in order.
+std::vector<notes::Mention> identifier_mentions(const task::NoteFacts& known, std::string_view text,
+                                                std::size_t& unplaced) {
+  std::map<std::string, std::size_t> unquoted;
+  std::vector<notes::Mention> mentions = task::mentions_of(known, text, unquoted);
+  for (const auto& [kind, count] : unquoted) unplaced += count;
+  if (!known.spans.empty()) return mentions;
+  std::ranges::stable_sort(mentions, {}, [](const auto& one) {
+    return std::pair{one.span().begin, one.span().end};
+  });
+  mentions.erase(std::ranges::unique(mentions, {}, &notes::Mention::place).begin(), mentions.end());
+  return mentions;
 }
 
 }  // namespace
@@ -44,10 +40,10 @@ Result<MarkedIdentifiers> read_marked_identifiers(const std::string& path,
     if (!known) continue;
     privacy::GoldNote& own = marked.notes.emplace_back();
     own.text = task::document_of(note, {});
-    for (const notes::Span& span : identifier_mentions(*known, own.text, unplaced)) {
-      marked.kinds.insert(span.kind);
-      if (const auto category = categories.category(span.kind))
-        own.gold.push_back({span.begin, span.end, *category, 1, "gold"});
+    for (const notes::Mention& mention : identifier_mentions(*known, own.text, unplaced)) {
+      marked.kinds.insert(mention.kind);
+      if (const auto category = categories.category(mention.kind))
+        own.gold.push_back({mention.span().begin, mention.span().end, *category, 1, "gold"});
     }
     identifiers += own.gold.size();
   }

@@ -59,6 +59,7 @@ Result<Json> models(const Workplace& workplace) {
     adapters.push_back({{"run", run},
                         {"task", task_of_run(place)},
                         {"has_head", run_has_head(place)},
+                        {"has_assertions", run_has_assertions(place)},
                         {"adapter", folder.string()},
                         {"model", base ? base->model : ""}});
   }

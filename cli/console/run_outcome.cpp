@@ -38,6 +38,11 @@ std::string task_of_run(const std::filesystem::path& folder) {
   return text_in(field_in(stored_json(folder / "adapter/adapter_record.json"), "task"), "type");
 }
 
+bool run_has_assertions(const std::filesystem::path& folder) {
+  const Json task = field_in(stored_json(folder / "adapter/adapter_record.json"), "task");
+  return !texts_in(task, "assertions").empty();
+}
+
 bool run_has_head(const std::filesystem::path& folder) {
   return text_in(stored_json(folder / "adapter/adapter_config.json"), "task_type")
       .ends_with("_CLS");

@@ -11,6 +11,7 @@ std::string task_of_run(const std::filesystem::path& folder);
 
 /// Returns whether the run's adapter is an encoder's head, which writes no text.
 bool run_has_head(const std::filesystem::path& folder);
+bool run_has_assertions(const std::filesystem::path& folder);
 
 /// Returns {task, has_head, result, study_result, has_result_page, planned_epsilon, model_epsilon,
 /// privacy_headline, privacy_warnings}. `result` is measured on this machine's notes, and

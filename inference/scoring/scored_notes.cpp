@@ -18,7 +18,7 @@ void add_scored_file(notes::NoteFile file, const std::string& path, ScoredPart p
   const std::size_t others = std::erase_if(file.notes, [&](const notes::Note& note) {
     if (is_whole || note.split == notes::Split::heldout) return false;
     if (const auto known = task::facts_of(note, {})) {
-      for (const notes::Fact& fact : known->facts) scored.kinds_passed_over.insert(fact.kind);
+      for (const notes::Mention& fact : known->facts) scored.kinds_passed_over.insert(fact.kind);
     }
     return true;
   });

@@ -76,7 +76,7 @@ Hash256 encoder_identity(const model::LoraAdapter& adapter, const model::ModelCo
   return sha256(raw_bytes(values));
 }
 
-std::string code_of_fact(const std::optional<MentionCoder>& coder, const notes::Fact& fact) {
+std::string code_of_fact(const std::optional<MentionCoder>& coder, const notes::Mention& fact) {
   return coder ? coder->match(fact.kind, fact.value).value_or(CodeMatch{}).code : "";
 }
 

@@ -7,6 +7,7 @@
 
 #include "base/parse.hpp"
 #include "inference/tables/table_lines.hpp"
+#include "notes/prompt_pair.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -68,8 +69,8 @@ Status check_note_ids(const notes::NoteFile& file, const TableFormat& format) {
 }
 
 void add_table_note(Sha256& hash, const notes::Note& note) {
-  hash.add_field(note.patient_id).add_field(note.note_id).add_field(note.prompt);
-  hash.add_field(notes::whole_text(note));
+  hash.add_field(note.patient_id).add_field(note.note_id);
+  hash.add_field(notes::prompt_pair(note).prompt).add_field(notes::whole_text(note));
   if (!note.kept) return;
   for (const std::string& value : *note.kept) hash.add_field(value);
 }

@@ -96,7 +96,7 @@ std::vector<Notice> table_warnings(const TableOptions& options, const TableForma
                                    options.out, format.syntax, named)));
   }
   const auto has_markup = [](const notes::Note& note) {
-    return notes::find_markup(note.text) != notes::Markup::none;
+    return !note.has_facts() && notes::find_markup(note.text) != notes::Markup::none;
   };
   if (format.layout == "omop" && options.reading.markup.empty() &&
       std::ranges::any_of(file.notes, has_markup)) {

@@ -8,9 +8,21 @@
 
 #include "inference/writers/note_nlp.hpp"
 #include "inference/writers/suggested_spans.hpp"
+#include "task/config/assertions.hpp"
 
 namespace hippocrypt::app {
 namespace {
+
+notes::Mention mention_at(const std::string& kind, const std::string& value, std::size_t begin,
+                          std::size_t end) {
+  return {kind, value, notes::TextPlace{}, 1, {}, {begin, end}};
+}
+
+NoteNlpRow note_nlp_row(const notes::Mention& mention, std::string_view text,
+                        const std::vector<std::string>& taught = {}) {
+  const NlpSource source{{}, {.assertions = taught}};
+  return note_nlp_rows({{{mention}}, nullptr, text}, 7, 1, source, 0).at(0);
+}
 
 TEST(NoteNlp, PrefixesSayWhetherAndWhenATermHolds) {
   const std::vector<std::array<std::string, 4>> cases{
@@ -24,7 +36,7 @@ TEST(NoteNlp, PrefixesSayWhetherAndWhenATermHolds) {
       {"nonpatient_drug", "N", "present", "subject=other"}};
   for (const auto& [kind, exists, temporal, modifier] : cases) {
     const NoteNlpRow row =
-        note_nlp_rows({{{kind, "zinc", 0, 4, 0.5, ~0U}}}, "zinc", 7, 1, {}).at(0);
+        note_nlp_row(mention_at(kind, "zinc", 0, 4), "zinc", task::names_of_assertions(~0U));
     EXPECT_EQ(row[11].get<std::string>(), exists) << kind;
     EXPECT_EQ(row[12].get<std::string>(), temporal) << kind;
     EXPECT_NE(row[13].get<std::string>().find(modifier), std::string::npos) << kind;
@@ -33,8 +45,7 @@ TEST(NoteNlp, PrefixesSayWhetherAndWhenATermHolds) {
 
 TEST(NoteNlp, NothingIsClaimedThatTheModelWasNotTaught) {
   const auto status = [](const char* kind, const std::vector<std::string>& taught) {
-    const NoteMention mention{kind, "zinc", 0, 4, 1, task::assertion_set(taught)};
-    const NoteNlpRow row = note_nlp_rows({{mention}}, "zinc", 7, 1, {}).at(0);
+    const NoteNlpRow row = note_nlp_row(mention_at(kind, "zinc", 0, 4), "zinc", taught);
     const auto modifiers = row[13].get<std::string>();
     return row[11].dump() + ' ' + row[12].dump() + ' ' + modifiers.substr(0, modifiers.find(";c"));
   };
@@ -46,18 +57,18 @@ TEST(NoteNlp, NothingIsClaimedThatTheModelWasNotTaught) {
 TEST(NoteNlp, TextsAreCutToTheirColumnsByCharacters) {
   std::string value;
   for (int i = 0; i < 300; ++i) value += "ä";
-  const NoteNlpRow row =
-      note_nlp_rows({{{"drug", value, 2, 302, 1}}}, "ö " + value, 7, 1, {}).at(0);
+  const NoteNlpRow row = note_nlp_row(mention_at("drug", value, 2, 302), "ö " + value);
   EXPECT_EQ(row[3].get<std::string>(), value.substr(0, 500));
   EXPECT_EQ(row[5].get<std::string>(), value.substr(0, 500));
 }
 
 TEST(SuggestedSpans, EachToolGetsItsOwnOffsetsAndAMarkOutsideTheMentions) {
-  const NoteResult note{{{"side effect", "dry\r\neye", 0, 8, 1}, {"drug", "zinc", 11, 15, 1}}};
-  const std::string text = "dry\r\neye 😀 zinc";
-  EXPECT_EQ(doccano_labels(note, text, true).dump(),
+  NoteResult note{{}, nullptr, "dry\r\neye 😀 zinc"};
+  note.mentions = {mention_at("side effect", "dry\r\neye", 0, 8),
+                   mention_at("drug", "zinc", 11, 15)};
+  EXPECT_EQ(doccano_labels(note, true).dump(),
             R"([[9,11,"UNREVIEWED_SUGGESTIONS"],[0,8,"side effect"],[12,16,"drug"]])");
-  EXPECT_EQ(brat_annotations(note, text),
+  EXPECT_EQ(brat_annotations(note, false),
             "T1\tUNREVIEWED_SUGGESTIONS 9 10\t😀\nT2\tside_effect 0 3;5 8\tdry eye\nT3\tdrug 11 "
             "15\tzinc\n");
 }

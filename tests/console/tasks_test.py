@@ -262,6 +262,12 @@ class TasksTest(unittest.TestCase):
         self.assertTrue(places)
         self.assertEqual("".join(browser.texts("mark")), "".join(note[place] for place in places))
         self.assertNotIn("Text and chat", browser.text())
+        (self.files / "terms.csv").write_text("term,code\n" + "".join(f'"{one["value"]}",X42\n' for one in facts))
+        browser.click("Assertions and codes")
+        browser.choose_file(self.files / "terms.csv", "terminology")
+        browser.wait(lambda: browser.find("[name=codes]").get_attribute("value"), "the upload")
+        browser.click("Find the facts")
+        browser.wait(lambda: any(cell.startswith("X42 (") for cell in browser.texts("td")), "the code")
         check_screen(browser, "use-facts")
 
         browser.click("Evaluation")

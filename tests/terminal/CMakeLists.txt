@@ -1,4 +1,5 @@
 # The program as a user runs it, against a mock of the Hugging Face Hub or on a pseudo-terminal.
+hippocrypt_program(hippocrypt-added-column SOURCES added_column.cpp LIBS cli_hospital)
 file(GLOB scripts CONFIGURE_DEPENDS *_test.py)
 foreach(script IN LISTS scripts)
   string(REGEX REPLACE ".*/(.*)_test.py" "\\1" name ${script})

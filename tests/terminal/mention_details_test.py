@@ -1,16 +1,23 @@
 """Assertions and codes reach every output alike."""
 
+import contextlib
+import csv
 import importlib
 import json
 import os
 import pickle
 import shutil
+import subprocess
 import sys
+import time
 import unittest
 import warnings
 from http.client import HTTPConnection
-from typing import Any
+from pathlib import Path
+from types import ModuleType
+from typing import IO, Any
 from unittest import mock
+from urllib.parse import urlsplit
 
 from program import PROGRAM, SOURCE, ProgramTest
 
@@ -32,6 +39,7 @@ encryption.oracle = "plain-fp32"
 hospital = [{{name = "a", notes = "notes.jsonl"}}]
 """
 DETAILS = ("--run=finder", "--threads=1", "--assertion=judge", "--codes=athena", "--code-limit=finding=Condition")
+WITH_COLUMN = PROGRAM.parents[1] / "tests/terminal/hippocrypt-added-column"
 NOTES = [{"patient_id": str(i), "note_id": str(i), "text": case[0]} for i, case in enumerate(CASES)]
 
 
@@ -59,8 +67,8 @@ class MentionDetailsTest(ProgramTest):
                                        for i, (text, kind, value) in enumerate(CASES * 6)])
             self.succeed("train", "run.toml", f"--set=run.name={name}", f"--set=task.assertions={taught}")
         self.rows = self.extract(*DETAILS)
-        for check in (self.check_table, self.check_suggestions, self.check_service, self.check_counts,
-                      self.check_nightly_job, self.check_python):
+        for check in (self.check_table, self.check_suggestions, self.check_service, self.check_console,
+                      self.check_added_column, self.check_counts, self.check_nightly_job, self.check_python):
             with self.subTest(check.__name__):
                 check()
 
@@ -105,6 +113,56 @@ class MentionDetailsTest(ProgramTest):
             negated = ask("/predict", tasks=[{"data": NOTES[1]}], label_config=interface)["results"][0]["result"]
             self.assertEqual([one["type"] for one in negated], types)
 
+    def check_console(self) -> None:
+        console = self.start("console", "--port=0")
+        assert console.stdout is not None
+        address = urlsplit(console.stdout.readline().removeprefix("console: ").strip())
+
+        def ask(path: str, **body: object) -> dict[str, Any]:
+            with contextlib.closing(HTTPConnection(address.netloc)) as link:
+                link.request("POST" if body else "GET", path, json.dumps(body) if body else None,
+                             {"Authorization": "Bearer " + address.query.removeprefix("token=")})
+                return dict(json.load(link.getresponse()))
+
+        self.assertEqual({one["run"]: one["has_assertions"] for one in ask("/api/models")["adapters"]},
+                         {"finder": False, "judge": True})
+        details = {"assertion": "judge", "codes": "athena"}
+        answer = ask("/api/runs/finder/answer", text="No fever.", **details)
+        row = dict(zip(answer["columns"], answer["rows"][0], strict=True))
+        self.assertEqual((row["assertion"], row["code"]), ("absent", "F"))
+        self.assertIn("no head", ask("/api/runs/judge/answer", text="No fever.", assertion="finder")["error"])
+        job = "/api/jobs/" + ask("/api/jobs", work="table", run="finder", notes={"path": "plain.jsonl"},
+                                 **details)["job"]
+        while ask(job)["status"] == "running":
+            time.sleep(0.05)
+        page = ask(job + "/rows")
+        rows = [dict(zip(page["columns"], cells, strict=True)) for cells in page["rows"]]
+        self.assertEqual([(row["assertion"], row["code"]) for row in rows[:2]], [("present", "F"), ("absent", "F")])
+
+    def check_added_column(self) -> None:
+        """A column that a program appends to the one list reaches CSV, the service, Python and the C++ API."""
+        def start(*arguments: str) -> IO[str]:
+            process = self.enterContext(subprocess.Popen([WITH_COLUMN, *arguments], cwd=self.folder, text=True,
+                                                         env=self.environment, stdout=subprocess.PIPE))
+            self.addCleanup(process.kill)
+            assert process.stdout is not None
+            return process.stdout
+
+        expected = [text[:text.index(value)] for text, _, value in CASES]
+        self.assertEqual([row["before"] for row in csv.DictReader(start("extract", "plain.jsonl", *DETAILS))], expected)
+        port = int(start("serve", "--port=0", *DETAILS).readline().rpartition(":")[2])
+        with contextlib.closing(HTTPConnection("127.0.0.1", port)) as link:
+            link.request("POST", "/v1/extract", json.dumps({"notes": NOTES}))
+            self.assertEqual([row["before"] for row in json.load(link.getresponse())["rows"]], expected)
+            link.request("GET", "/openapi.json")
+            self.assertIn("before", json.load(link.getresponse())["components"]["schemas"]["Row"]["required"])
+        with self.python_module(WITH_COLUMN).Model("finder", runs=self.folder / "runs") as model:
+            self.assertEqual([row["before"] for row in model.extract([note["text"] for note in NOTES])], expected)
+        mention = json.load(start("api", "finder", "judge", "athena", "No fever."))
+        self.assertEqual(mention["columns"]["before"], "No ")
+        self.assertEqual((mention["first_members"], mention["assertion"], mention["code"]),
+                         (["absent_finding", "fever", 3, 8, True], "absent", "F"))
+
     def check_counts(self) -> None:
         count = ["simulate", "run.toml", "--json", "--from-adapter=finder", "--set=evaluation.count_epsilon=5000",
                  "--set=evaluation.count=predictions", "--set=evaluation.codes=['F', 'F or P']"]
@@ -129,11 +187,14 @@ class MentionDetailsTest(ProgramTest):
         (self.folder / "athena/CONCEPT.csv").write_text(CONCEPTS.replace("Drug", "Condition"))
         self.assertEqual(night(*DETAILS)[-1], ("Y", 13, 13))
 
-    def check_python(self) -> None:
-        self.enterContext(mock.patch.dict(os.environ, self.environment, HIPPOCRYPT_PROGRAM=str(PROGRAM)))
+    def python_module(self, program: Path) -> ModuleType:
+        self.enterContext(mock.patch.dict(os.environ, self.environment, HIPPOCRYPT_PROGRAM=str(program)))
         self.enterContext(mock.patch.object(sys, "path", [str(SOURCE / "python"), *sys.path]))
         self.enterContext(warnings.catch_warnings(action="ignore"))  # The runs have no noise.
-        module = importlib.import_module("hippocrypt")
+        return importlib.import_module("hippocrypt")
+
+    def check_python(self) -> None:
+        module = self.python_module(PROGRAM)
         with module.Model("finder", runs=self.folder / "runs", assertion="judge", codes=self.folder / "athena") as own:
             sent = pickle.dumps(own)
         shutil.rmtree(self.folder / "runs")

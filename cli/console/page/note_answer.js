@@ -21,10 +21,14 @@ function markedText(text, facts, kinds) {
 }
 
 function factsView(text, facts, kinds, title) {
-  const columns = [{ name: "Kind" }, { name: "Value", css: "text" }, { name: "Confidence", css: "number" }];
+  const hasCodes = facts.some((fact) => "code" in fact);
+  const columns = [{ name: "Kind" }, { name: "Value", css: "text" }, { name: "Assertion" }, ...(hasCodes ? [{ name: "Code", css: "text" }] : []),
+    { name: "Confidence", css: "number" }];
+  const cells = (fact) => [fact.kind, fact.value, fact.assertion, ...(hasCodes ? [fact.code === null ? "" : `${fact.code} (${fact.term})`] : []),
+    percent(fact.confidence)];
   return [markedText(text, facts.filter((fact) => fact.in_note), kinds), facts.length === 0 ? hint("It has found no facts.")
     : fold(`Facts with their confidence (${facts.length})`,
-      table(columns, facts.map((fact) => [fact.kind, fact.value, percent(fact.confidence)]), { class: "rows", "aria-label": `${title}: facts` }))];
+      table(columns, facts.map(cells), { class: "rows", "aria-label": `${title}: facts` }))];
 }
 
 function labelsView(found, { labels, label_names: names }) {
@@ -33,11 +37,11 @@ function labelsView(found, { labels, label_names: names }) {
   return [element("p", { class: "figure user-text" }, [found.label].flat().map(nameOf).join(", ") || "None of the labels"), shares(rows)];
 }
 
-export function noteView({ run, task, has_head: hasHead }) {
+export function noteView({ run, task, has_head: hasHead }, details) {
   const box = element("textarea", { name: "note", spellcheck: "false" });
   const [sides, failures] = [element("div", { class: "beside", "aria-live": "polite" }), element("div")];
   const answer = async (text, base, title) => {
-    const { columns, rows, warnings, ...names } = await post(runPath(run, "/answer"), { text, base });
+    const { columns, rows, warnings, ...names } = await post(runPath(run, "/answer"), { text, base, ...details.request() });
     const found = rows.map((cells) => Object.fromEntries(cells.map((cell, i) => [columns[i], cell])));
     return [names.kinds.length > 0 ? factsView(text, found, names.kinds, title) : labelsView(found[0], names), warnings.map(warning)];
   };
@@ -51,6 +55,6 @@ export function noteView({ run, task, has_head: hasHead }) {
     // Each uses all of the machine, so the fine-tuned one goes first.
     for (const { title, base, place } of models.reverse()) fill(place, await answer(text, base, title).catch(problem));
   };
-  return [field("Paste a note", box, "It is not stored."),
+  return [field("Paste a note", box, "It is not stored."), details.view,
     row(action(tasks[task].action, ask, failures, { class: "main" })), failures, sides];
 }

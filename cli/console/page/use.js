@@ -1,6 +1,7 @@
 // Applies a run's model to one note or to a whole file, or evaluates it, and lists the results so far.
 
 import { action, badge, card, checkbox, choice, element, field, fill, hint, link, moment, named, pageOf, paragraph, part, polling, row, select, table } from "./elements.js";
+import { mentionDetails } from "./mention_details.js";
 import { noteView } from "./note_answer.js";
 import { singleSource } from "./note_source.js";
 import { resultTitle } from "./result.js";
@@ -11,13 +12,14 @@ async function startJob(request) {
   location.hash = pageOf("result", (await post("/api/jobs", request)).job);
 }
 
-function fileView({ run }) {
+function fileView({ run }, details) {
   const [place, failures] = [element("div"), element("div")];
   const form = (source) => {
     const boxes = source.columns.map((value) => checkbox({ value }));
-    const start = () => startJob({ work: "table", run, notes: source.request, keep: boxes.filter((box) => box.checked).map((box) => box.value) });
+    const start = () => startJob({ work: "table", run, notes: source.request, ...details.request(),
+      keep: boxes.filter((box) => box.checked).map((box) => box.value) });
     return [boxes.length > 0 && element("fieldset", {}, element("legend", {}, "Columns to copy into the result"), row(boxes.map((box) => choice(box, box.value)))),
-      row(action("Run the file", start, failures, { class: "main" }))];
+      details.view, row(action("Run the file", start, failures, { class: "main" }))];
   };
   return [element("h2", {}, "Which notes?"), singleSource(true, (source) => fill(place, source && form(source))), place, failures];
 }
@@ -45,18 +47,19 @@ function resultList() {
 
 const tabs = { note: ["One note", noteView], file: ["A whole file", fileView], evaluation: ["Evaluation", evaluationView] };
 
-function modelView(models, model, tab) {
+function modelView(adapters, model, tab) {
+  const models = adapters.filter(hasTask);
   return [field("Training run", select("run", models.map(({ run, task }) => [run, `${run} (${task})`]), model.run, (run) => (location.hash = pageOf("use", run, tab)))),
     element("nav", { class: "tabs", "aria-label": "Ways to use the model" },
       Object.entries(tabs).map(([name, [title]]) => element("a", { href: pageOf("use", model.run, name), "aria-current": name === tab && "page" }, title)),
       !model.has_head && element("a", { href: pageOf("try", model.run) }, "Text and chat")),
-    tabs[tab][1](model)];
+    tabs[tab][1](model, mentionDetails(model, adapters))];
 }
 
 export async function showUse(content, run = "", tab = "note") {
-  const models = (await get("/api/models")).adapters.filter(hasTask);
-  const model = run ? models.find((one) => one.run === run) : models[0];
-  fill(content, element("h1", {}, "Use a model"), model ? modelView(models, model, tab in tabs ? tab : "note")
+  const { adapters } = await get("/api/models");
+  const model = adapters.filter(hasTask).find((one) => !run || one.run === run);
+  fill(content, element("h1", {}, "Use a model"), model ? modelView(adapters, model, tab in tabs ? tab : "note")
     : card(run ? `${run} has no model that extracts or classifies` : "No model here extracts or classifies yet",
       hint("Train one on annotated notes, or on a table with a column of labels."),
       row(link("New training run", "#/new", { class: "button main" }), link("Text and chat", "#/try"))), resultList());

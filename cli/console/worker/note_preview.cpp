@@ -80,7 +80,7 @@ Json annotation_summary(const notes::NoteFile& file, const notes::ReadOptions& o
   std::map<std::string, std::size_t> labels, kinds;
   for (const notes::Note& note : file.notes) {
     if (const auto found = task::facts_of(note, {})) {
-      for (const notes::Fact& fact : found->facts) ++kinds[fact.kind];
+      for (const notes::Mention& fact : found->facts) ++kinds[fact.kind];
     }
     if (!note.annotations) continue;
     for (const std::string& label : note.annotations->labels) ++labels[label];
