@@ -11,6 +11,7 @@
 #include "federation/client/data/text_beginning.hpp"
 #include "federation/client/state/first_adapter.hpp"
 #include "federation/client/state/stored_shares.hpp"
+#include "federation/client/training/full_batch.hpp"
 #include "federation/client/training/heldout_loss.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/ledger_place.hpp"
@@ -22,7 +23,7 @@ namespace hippocrypt::federation {
 namespace {
 
 bool reads_features_only(LocalSite& site) {
-  return site.trainer().has_features() && !site.config().trains_lora();
+  return site.model().features && !site.config().trains_lora();
 }
 
 struct Opened {
@@ -159,10 +160,7 @@ events::Hospital Hospital::round_event(std::uint32_t round, DurableRounds::Traff
   return event;
 }
 
-void Hospital::use_step_capacity() {
-  oracle_->set_capacity(
-      step_room(site_->config().training, site_->config().encryption).pass_tokens);
-}
+void Hospital::use_step_capacity() { oracle_->set_capacity(site_->model().room.pass_tokens); }
 
 void Hospital::report_step(std::uint64_t round, std::uint64_t step, std::uint64_t tokens) const {
   if (!on_work_) return;
@@ -175,21 +173,21 @@ Status Hospital::prepare(const Watcher& watcher) {
   if (!site_->config().privacy.constant_time) return {};
   use_step_capacity();
   site_->random().seek("constant time", 0, 0, 0);
-  LocalTrainer& trainer = site_->trainer();
+  LocalModel& local = site_->model();
   const std::size_t heldout = eval_capacity(site_->config().encryption);
-  const Seconds stored = trainer.has_features() ? trainer.time_stored_batch(heldout) : Seconds{};
+  const Seconds stored = local.features ? time_stored_batch(local, heldout) : Seconds{};
   HIPPOCRYPT_TRY(const Seconds full_batch, reads_features_only(*site_)
                                                ? Result<Seconds>{stored}
-                                               : trainer.time_full_batch(watcher));
+                                               : time_full_batch(local, watcher));
   // In fp16, the worker tries up to three loss scales on a sequence whose gradient overflows.
   const bool may_repeat = site_->config().encryption.engine.precision == Precision::fp16 &&
                           !reads_features_only(*site_);
-  trainer.use_constant_time({full_batch * (may_repeat ? 3 : 1), *interrupt_},
-                            {stored, *interrupt_});
+  site_->trainer().use_constant_time({full_batch * (may_repeat ? 3 : 1), *interrupt_},
+                                     {stored, *interrupt_});
   watcher.note(Notice::info(
       "constant_time",
       fmt::format("with privacy.constant_time every step{} takes {:.3g} s",
-                  trainer.has_features() && site_->config().trains_lora() ? " of LoRA" : "",
+                  local.features && site_->config().trains_lora() ? " of LoRA" : "",
                   step_time().count())));
   return {};
 }
@@ -222,7 +220,7 @@ Status Hospital::adopt_start(const RoundStart& start) {
   HIPPOCRYPT_TRY(const auto expected, site_->first_values());
   if (values == expected) return {};
   const model::LoraAdapter first = site_->trainer().adapter_of(values);
-  if (is_late && site_->trainer().has_features_for(first)) return {};
+  if (is_late && site_->model().has_features_for(first)) return {};
   const Watcher watcher{.is_stopped = [this] { return interrupt_ && interrupt_->load(); }};
   HIPPOCRYPT_TRY_VOID(site_->prepare_features(*oracle_, first, watcher));
   HIPPOCRYPT_TRY(report_.loss_before, loss_of(values, WorkKind::training, start.round));
@@ -243,7 +241,7 @@ Result<double> Hospital::loss_of(const std::vector<float>& values, WorkKind kind
   ConstantTime* const time = site_->trainer().constant_time();
   if (time == nullptr || !loss) return loss;
   // An evaluation costs less than training on as many tokens, or on one micro-batch.
-  const StepRoom room = step_room(config.training, config.encryption);
+  const StepRoom& room = site_->model().room;
   const double steps = static_cast<double>(std::max(tokens, room.pass_tokens)) /
                        static_cast<double>(room.lot_capacity());
   const Seconds used = std::chrono::steady_clock::now() - began;
@@ -252,7 +250,7 @@ Result<double> Hospital::loss_of(const std::vector<float>& values, WorkKind kind
 }
 
 Status Hospital::check_global(const std::vector<float>& global) const {
-  const std::size_t size = site_->trainer().round_size();
+  const std::size_t size = site_->trainer().drift().round_size();
   if (global.size() != size) {
     return Error{Errc::mismatch,
                  fmt::format("the aggregator's adapter has {} values; this hospital's has {}",
@@ -298,7 +296,7 @@ Status Hospital::train_alone(std::vector<float>& values, const StepCallback& on_
 
 Status Hospital::verdict() const {
   HIPPOCRYPT_TRY_VOID(oracle_->verdict());
-  return site_->trainer().engine_status();
+  return site_->model().engine_status;
 }
 
 std::vector<Notice> Hospital::take_warnings() {

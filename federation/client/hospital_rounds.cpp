@@ -38,7 +38,7 @@ Status Hospital::attach_share(const RoundStart& start, Update& update) {
   const float range = static_cast<float>(site_->config().secagg.range) * 0.9999F;
   update.values = {update.status == UpdateStatus::contributed ? range : 0};
   if (carries_whitening(site_->config(), start.round)) {
-    const auto matrix = site_->trainer().whitening().matrix.values();
+    const auto matrix = site_->model().whitening().matrix.values();
     const auto [lowest, highest] = std::ranges::minmax(matrix);
     for (const float value : matrix)
       update.values.push_back(value / std::max(-lowest, highest) * range);

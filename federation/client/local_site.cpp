@@ -6,7 +6,6 @@
 #include "base/file.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/state/own_account.hpp"
-#include "federation/client/training/spilled_pass.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -59,13 +58,6 @@ privacy::ChargeHook charge_hook(const std::shared_ptr<privacy::HospitalAccount>&
   if (!account) return {};
   return
       [account](std::uint64_t rows, const Hash256& hash) { return account->note_head(rows, hash); };
-}
-
-/// Returns about the tokens of two lines of facts. An empty answer has two tokens, whose mean loss
-/// would outweigh the facts of other patients after clipping, and teach the model to find nothing.
-std::size_t least_loss_divisor(const FederationConfig& config) {
-  const bool has_lines = config.task.answer == task::AnswerFormat::lines;
-  return has_lines && is_private(config.privacy) ? 12 : 1;
 }
 
 }  // namespace
@@ -135,6 +127,26 @@ Status LocalSite::set_up_forward(const LocalPlan& plan, const Hash256& dataset) 
   return {};
 }
 
+Status LocalSite::set_up_trainer(LocalPlan plan, model::LinearOracle& backend) {
+  const model::TransformerOptions how{options_.threads, nullptr, config().encryption.head_place()};
+  const model::Transformer transformer{model_config_, *weights_, backend, how};
+  // Somebody watches when a step's messages come.
+  const bool is_padded = options_.fill_passes && config().encryption.uses_server();
+  model_.emplace(LocalModel{config(), model_config_, engine_->params(), backend, transformer,
+                            std::move(plan.adapter), options_.threads, is_padded, cache_folder()});
+  if (forward_) {
+    model_->inputs = [this](model::Batch& batch, const HiddenStates::Sequences& sequences) {
+      forward_->fill(batch, sequences);
+      return Status{};
+    };
+  }
+  HIPPOCRYPT_TRY(auto optimizer,
+                 AdapterOptimizer::create(config(), model_->adapter, engine_->params().clip));
+  trainer_.emplace(*model_, std::move(optimizer), std::move(plan.data.train), *engine_,
+                   [this](std::uint64_t step) { begin_step(step); });
+  return {};
+}
+
 Result<std::unique_ptr<LocalSite>> LocalSite::create(
     LocalSiteOptions options, const model::ModelConfig& model_config,
     std::shared_ptr<const model::ClientWeights> weights, LocalPlan plan,
@@ -154,37 +166,7 @@ Result<std::unique_ptr<LocalSite>> LocalSite::create(
   plan.params.roster = site->options_.roster;
   HIPPOCRYPT_TRY(site->engine_, site->make_engine(plan.params, plan.data.train.size()));
   HIPPOCRYPT_TRY_VOID(site->set_up_forward(plan, fingerprint));
-  LocalTrainerOptions trainer;
-  trainer.inputs = site->forward_ ? &*site->forward_ : nullptr;
-  trainer.training = config.training;
-  trainer.aggregation = config.aggregation;
-  trainer.room = step_room(config.training, config.encryption);
-  if (!config.encryption.uses_server()) {
-    trainer.micro_batch_tokens = micro_batch_tokens(config, model_config, site->options_.threads);
-    trainer.parallel_micro_batches =
-        parallel_micro_batches(config, model_config, site->options_.threads);
-  }
-  // Somebody watches when a step's messages come.
-  trainer.fill_passes = site->options_.fill_passes && config.encryption.uses_server();
-  trainer.dummy_tokens =
-      std::min<std::size_t>(config.training.max_note_tokens, model_config->max_context);
-  trainer.total_steps = std::uint64_t{config.run.rounds} * config.run.steps_per_round;
-  trainer.trainable = trainable_of(config.adapter.mode);
-  if (config.adapter.mode == AdapterMode::rolora) {
-    trainer.alternate_every = config.run.steps_per_round;
-  }
-  trainer.most_tokens_in_memory = most_tokens_in_memory(config, model_config);
-  trainer.spill_folder = site->cache_folder();
-  trainer.least_loss_divisor = least_loss_divisor(config);
-  trainer.task_head = HeadTraining::of(config);
-  trainer.seed = config.run.seed;
-  trainer.threads = site->options_.threads;
-  trainer.head = config.encryption.head_place();
-  trainer.before_lot = [own = site.get()](std::uint64_t step) { own->begin_step(step); };
-  HIPPOCRYPT_TRY(
-      site->trainer_,
-      LocalTrainer::create({std::move(trainer), site->model_config_, *site->weights_, oracle,
-                            std::move(plan.adapter), std::move(plan.data.train), *site->engine_}));
+  HIPPOCRYPT_TRY_VOID(site->set_up_trainer(std::move(plan), oracle));
   return site;
 }
 

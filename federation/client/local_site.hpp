@@ -10,6 +10,7 @@
 
 #include "federation/client/backend/oracle_factory.hpp"
 #include "federation/client/backend/run_model.hpp"
+#include "federation/client/data/forward_inputs.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/local_trainer.hpp"
 #include "privacy/ledger/ledger.hpp"
@@ -50,7 +51,7 @@ class LocalSite {
  public:
   /// `oracle` must outlive the site. With DP-Forward its release is charged here, before anything
   /// is computed from it. Errors: those of Ledger::open, PrivacyEngine::create,
-  /// NoiseSeed::load_or_create, EmbeddingRelease::pay and LocalTrainer::create.
+  /// NoiseSeed::load_or_create, EmbeddingRelease::pay and AdapterOptimizer::create.
   static Result<std::unique_ptr<LocalSite>> create(
       LocalSiteOptions options, const model::ModelConfig& model_config,
       std::shared_ptr<const model::ClientWeights> weights, LocalPlan plan,
@@ -60,9 +61,9 @@ class LocalSite {
 
   /// Calibrates the checked scale and finds or computes the hidden states or features, where the
   /// configuration asks for them. `oracle` is the site's own, and its capacity changes. Afterwards
-  /// the trainer evaluates only this site's notes. Errors: cancelled, io, those of the oracle.
+  /// the model evaluates only this site's notes. Errors: cancelled, io, those of the oracle.
   Status prepare(HospitalOracle& oracle, const Watcher& watcher = {});
-  /// Finds or computes a head's features under the LoRA part of `first`, unless the trainer has
+  /// Finds or computes a head's features under the LoRA part of `first`, unless the model has
   /// them. Errors: those of prepare().
   Status prepare_features(HospitalOracle& oracle, const model::LoraAdapter& first,
                           const Watcher& watcher);
@@ -83,6 +84,7 @@ class LocalSite {
   const HospitalConfig& hospital() const { return options_.config->hospitals[options_.index]; }
   const std::string& name() const { return hospital().name; }
   const model::ModelConfig& model_config() const { return model_config_; }
+  LocalModel& model() { return *model_; }
   LocalTrainer& trainer() { return *trainer_; }
   privacy::PrivacyEngine& engine() { return *engine_; }
   const privacy::Ledger& ledger() const { return ledger_; }
@@ -110,6 +112,7 @@ class LocalSite {
   std::filesystem::path features_folder() const;
   void begin_step(std::uint64_t step);
   Status set_up_forward(const LocalPlan& plan, const Hash256& dataset);
+  Status set_up_trainer(LocalPlan plan, model::LinearOracle& backend);
 
   LocalSiteOptions options_;
   model::ModelConfig model_config_;
@@ -127,7 +130,9 @@ class LocalSite {
   privacy::SecretUniformSource secret_;
   std::optional<privacy::PrivacyEngine> engine_;
   std::optional<ForwardInputs> forward_;
-  std::unique_ptr<LocalTrainer> trainer_;  // after the inputs that it uses
+  std::optional<HiddenStates> states_;
+  std::optional<LocalModel> model_;  // after the inputs that it uses
+  std::optional<LocalTrainer> trainer_;
 };
 
 }  // namespace hippocrypt::federation

@@ -11,7 +11,8 @@
 #include "federation/client/backend/scale_calibration.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/client/state/first_adapter.hpp"
-#include "federation/client/training/spilled_pass.hpp"
+#include "federation/client/training/full_batch.hpp"
+#include "federation/client/training/micro_batch_size.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -74,7 +75,7 @@ std::filesystem::path LocalSite::cache_folder() const {
 }
 
 Status LocalSite::prepare(HospitalOracle& oracle, const Watcher& watcher) {
-  HIPPOCRYPT_TRY_VOID(trainer_->try_engine());
+  HIPPOCRYPT_TRY_VOID(try_engine(*model_));
   HIPPOCRYPT_TRY_VOID(prepare_scale(oracle));
   return prepare_states(oracle, watcher);
 }
@@ -102,13 +103,12 @@ std::filesystem::path LocalSite::features_folder() const {
 Status LocalSite::prepare_features(HospitalOracle& oracle, const model::LoraAdapter& first,
                                    const Watcher& watcher) {
   if (!config().has_head() || config().head.rounds == 0 || config().evaluation.only) return {};
-  if (trainer_->has_features_for(first)) return {};
+  if (model_->has_features_for(first)) return {};
   HIPPOCRYPT_TRY(
-      auto features,
+      model_->features,
       FeatureStore::open({config(), model_config_, *weights_, oracle, first, trainer_->units(),
                           heldout_, public_text_, features_folder(), options_.threads},
                          watcher));
-  trainer_->use_features(std::move(features));
   return {};
 }
 
@@ -139,15 +139,17 @@ Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher)
                                    states ? "found" : "computing", block, source.file.string())));
   if (!states) states = compute_states(source, oracle, watcher);
   if (!states) return states.error();
-  trainer_->use_states(std::move(*states),
-                       encryption.blocks_at_server(model_config_->blocks) > block);
+  states_ = std::move(*states);
+  model_->inputs = std::bind_front(&HiddenStates::fill, &*states_);
+  // Steps that no longer ask a server need no dummies.
+  model_->is_padded &= encryption.blocks_at_server(model_config_->blocks) > block;
   return {};
 }
 
 Result<HiddenStates> LocalSite::compute_states(const HiddenStates::Source& source,
                                                HospitalOracle& oracle, const Watcher& watcher) {
   HiddenStates::Work work;
-  work.pass_tokens = step_room(config().training, config().encryption).pass_tokens;
+  work.pass_tokens = model_->room.pass_tokens;
   if (config().encryption.uses_server()) {
     work.constant_passes = hidden_state_passes(config());
   } else {
@@ -169,7 +171,7 @@ Result<HiddenStates> LocalSite::compute_states(const HiddenStates::Source& sourc
     }
     ++passes;
     notes += sequences.size();
-    return trainer_->states_of(sequences);
+    return model_->states_of(sequences);
   };
   Result<HiddenStates> states = HiddenStates::compute(source, work);
   if (states || states.error().code != Errc::io) return states;

@@ -2,6 +2,7 @@
 
 #include <numeric>
 
+#include "federation/adapter/adapter_factory.hpp"
 #include "model/lora/unit_gradient.hpp"
 
 namespace hippocrypt::federation {
@@ -23,41 +24,42 @@ std::size_t Phase::size(const model::LoraAdapter& adapter) const {
   return std::accumulate(sizes.begin(), sizes.end(), std::size_t{0});
 }
 
+std::vector<float> Phase::values(const model::LoraAdapter& adapter) const {
+  std::vector<float> flat(size(adapter));
+  model::gather<float>(adapter, factors, flat, part);
+  return flat;
+}
+
 TrainingConfig Phase::optimizer(const TrainingConfig& training) const {
   if (!is_head_alone()) return training;
   return {.optimizer = OptimizerKind::sgd, .momentum = head_momentum};
 }
 
-HeadTraining HeadTraining::of(const FederationConfig& config) {
-  if (!config.has_head()) return {};
+TrainingPhases TrainingPhases::of(const FederationConfig& config) {
+  const std::uint64_t round = config.run.steps_per_round;
+  TrainingPhases phases{trainable_of(config.adapter.mode), config.run.rounds * round,
+                        config.adapter.mode == AdapterMode::rolora ? round : 0};
+  if (!config.has_head()) return phases;
+  phases.layout = task::head_layout(config.task);
+  phases.head_steps = std::min(config.head.rounds, config.run.rounds) * round;
+  phases.lora_steps -= phases.head_steps;
+  phases.head_rate = config.head.learning_rate;
   const bool stays_fixed = is_private(config.privacy) && config.head.rounds > 0;
-  const std::uint64_t rounds = std::min(config.head.rounds, config.run.rounds);
-  return {task::head_layout(config.task), rounds * config.run.steps_per_round,
-          config.head.learning_rate, stays_fixed ? model::FlatPart::lora : model::FlatPart::all};
+  if (!stays_fixed) phases.later = model::FlatPart::all;
+  return phases;
 }
 
-double HeadTraining::rate_at(std::uint64_t step) const {
-  const double left = 1 - static_cast<double>(step) / static_cast<double>(steps);
-  return learning_rate * std::clamp(2 * left, 0.0, 1.0);
-}
-
-Phase HeadTraining::phase_at(std::uint64_t step, model::Trainable trainable,
-                             std::uint64_t alternate_every) const {
-  if (step < steps) return {trainable, model::FlatPart::head};
+Phase TrainingPhases::at(std::uint64_t step) const {
+  if (step < head_steps) return {trainable, model::FlatPart::head};
   if (alternate_every == 0) return {trainable, later};
-  const bool odd = (step - steps) / alternate_every % 2 == 1;
+  const bool odd = (step - head_steps) / alternate_every % 2 == 1;
   return {odd ? model::Trainable::a_only : model::Trainable::b_only, later};
 }
 
-void HeadTraining::clear_fixed_row(const Matrix& head, std::span<float> gradient) const {
-  if (layout && layout->has_tags())
+void TrainingPhases::clear_fixed_row(std::uint64_t step, const Matrix& head,
+                                     std::span<float> gradient) const {
+  if (at(step).part != model::FlatPart::lora && layout && layout->has_tags())
     std::ranges::fill(gradient.last(head.size()).first(head.cols()), 0.0F);
-}
-
-Result<model::Schedule> lora_schedule(const TrainingConfig& training, std::uint64_t steps) {
-  return model::Schedule::create({training.schedule, training.learning_rate,
-                                  training.final_learning_rate, training.warmup_steps,
-                                  std::max<std::uint64_t>(steps, 1)});
 }
 
 }  // namespace hippocrypt::federation

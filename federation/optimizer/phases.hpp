@@ -27,29 +27,29 @@ struct Phase {
   /// Returns the sizes of the layers of its gradient.
   std::vector<std::size_t> layers(const model::LoraAdapter& adapter) const;
   std::size_t size(const model::LoraAdapter& adapter) const;
+  std::vector<float> values(const model::LoraAdapter& adapter) const;
   /// Returns the settings of its optimizer, given those for LoRA.
   TrainingConfig optimizer(const TrainingConfig& training) const;
   bool operator==(const Phase&) const = default;
 };
 
-/// Says how an encoder's head is trained. The default stands for a model without one.
-struct HeadTraining {
-  std::optional<task::HeadLayout> layout = {};
-  std::uint64_t steps = 0;  ///< So many first steps train the head alone.
-  double learning_rate = 0;
-  model::FlatPart later = model::FlatPart::lora;  ///< The other steps train this.
+/// An encoder's head is trained alone first. All other steps train LoRA.
+struct TrainingPhases {
+  model::Trainable trainable = model::Trainable::b_only;  ///< The adapter's flat form holds these.
+  std::uint64_t lora_steps = 0;
+  /// Above 0, LoRA's two factors take turns of so many steps, B first (RoLoRA).
+  std::uint64_t alternate_every = 0;
+  std::optional<task::HeadLayout> layout = {};  ///< A decoder has none.
+  std::uint64_t head_steps = 0;
+  double head_rate = 0;
+  model::FlatPart later = model::FlatPart::lora;  ///< The steps of LoRA train this.
 
-  static HeadTraining of(const FederationConfig& config);
-  /// The rate is constant for half of the steps, and then falls linearly.
-  double rate_at(std::uint64_t step) const;
-  /// With `alternate_every` above 0, LoRA's two factors take turns of so many steps.
-  Phase phase_at(std::uint64_t step, model::Trainable trainable,
-                 std::uint64_t alternate_every) const;
+  static TrainingPhases of(const FederationConfig& config);
+  Phase at(std::uint64_t step) const;
+  /// Returns a phase that trains all values at once, and so costs at least as much as any other.
+  Phase whole() const { return {trainable, model::FlatPart::all}; }
   /// The logit of the tag O is fixed, so its row of a gradient that ends with `head` is only noise.
-  void clear_fixed_row(const Matrix& head, std::span<float> gradient) const;
+  void clear_fixed_row(std::uint64_t step, const Matrix& head, std::span<float> gradient) const;
 };
-
-/// Returns the learning rates of the steps that train LoRA. Errors: those of Schedule::create.
-Result<model::Schedule> lora_schedule(const TrainingConfig& training, std::uint64_t steps);
 
 }  // namespace hippocrypt::federation

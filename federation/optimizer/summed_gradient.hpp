@@ -10,7 +10,7 @@
 
 namespace hippocrypt::federation {
 
-/// `adapter` gives the shapes. Errors: those of the learning rate's schedule and of [secagg].
+/// `adapter` gives the shapes. Errors: those of AdapterOptimizer::create and of [secagg].
 Result<std::unique_ptr<Strategy>> summed_gradient_strategy(const FederationConfig& config,
                                                            model::LoraAdapter adapter);
 

@@ -7,7 +7,7 @@
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/backend/run_model.hpp"
 #include "federation/client/features/feature_bounds.hpp"
-#include "federation/client/training/spilled_pass.hpp"
+#include "federation/client/training/micro_batch_size.hpp"
 #include "federation/plan/server_traffic.hpp"
 #include "model/core/encoder_family.hpp"
 #include "model/core/weights.hpp"

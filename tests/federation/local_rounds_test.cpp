@@ -78,7 +78,7 @@ TEST_F(LocalRoundsTest, ScaffoldStartsAsFedAvgAndSendsTwiceAsMuch) {
   const auto global = start(*plain);
   const auto expected = round(*plain, 1, global);
   const auto scaffold = site(StrategyKind::scaffold);
-  EXPECT_EQ(scaffold->site->trainer().round_size(), 2 * global.size());
+  EXPECT_EQ(scaffold->site->trainer().drift().round_size(), 2 * global.size());
   const auto update = round(*scaffold, 1, start(*scaffold));
   ASSERT_EQ(update.size(), 2 * expected.size());
   for (std::size_t i = 0; i < expected.size(); ++i) {
@@ -91,13 +91,13 @@ TEST_F(LocalRoundsTest, ScaffoldsControlVariateSurvivesTheProcess) {
   const auto whole = site(StrategyKind::scaffold);
   const auto first = round(*whole, 1, start(*whole));
   auto global = plus_update(start(*whole), first);
-  const Bytes state = whole->site->trainer().local_state();
+  const Bytes state = whole->site->trainer().drift().save();
   const auto optimizer = whole->site->trainer().optimizer_state();
   const auto expected = round(*whole, 2, global);
 
   const auto resumed = site(StrategyKind::scaffold);
   ASSERT_TRUE(resumed->site->trainer().restore(optimizer, steps).has_value());
-  ASSERT_TRUE(resumed->site->trainer().restore_local_state(state).has_value());
+  ASSERT_TRUE(resumed->site->trainer().drift().restore(state).has_value());
   EXPECT_EQ(round(*resumed, 2, global), expected);
 
   // Alone, c is c_i, so that nothing is corrected; without its state a hospital would drift.

@@ -86,7 +86,7 @@ class SealedFeatures final : public FeatureStore {
     return lora_update_hash(adapter) == lora_;
   }
 
-  Status fetch(std::span<const std::size_t> units, const Watcher& watcher) override {
+  Status fetch(std::span<const std::size_t> units) override {
     HIPPOCRYPT_TRY_VOID(failure_);
     std::vector<std::size_t> group;
     std::size_t tokens = 0;
@@ -96,8 +96,6 @@ class SealedFeatures final : public FeatureStore {
         tokens += source_.units[units[i]].token_count();
       }
       if (group.empty() || (tokens < 4 * pass_tokens_ && i + 1 < units.size())) continue;
-      // A round may be called off and tried again, so it stops only between whole units.
-      if (watcher.is_stopped()) return Error{Errc::cancelled, "stopped by the user"};
       failure_ = write_passes(group_into_passes(assign_places(group), pass_tokens_, 0), {}, {}, {});
       HIPPOCRYPT_TRY_VOID(failure_);
       HIPPOCRYPT_TRY_VOID(load(std::exchange(group, {})));

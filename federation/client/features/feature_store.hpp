@@ -42,8 +42,8 @@ class FeatureStore {
   virtual bool is_for(const model::LoraAdapter& adapter) const = 0;
 
   /// Must precede rows_of() for a batch's units. It computes those that open() has left for later,
-  /// and never asks a blind server. Errors: those of open().
-  virtual Status fetch(std::span<const std::size_t> units, const Watcher& watcher = {}) = 0;
+  /// and never asks a blind server. Errors: io, those of the backend.
+  virtual Status fetch(std::span<const std::size_t> units) = 0;
   /// Returns z (rows, hidden + 1) and the targets for all sequences of a unit. Many
   /// threads may call it at once. Errors: io.
   virtual Result<task::HeadRows> rows_of(std::size_t unit) const = 0;

@@ -9,7 +9,7 @@
 
 #include "base/bytes.hpp"
 #include "federation/common/run_settings.hpp"
-#include "federation/optimizer/local_optimizer.hpp"
+#include "federation/optimizer/adapter_optimizer.hpp"
 #include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation {

@@ -39,7 +39,7 @@ class DurableRounds {
   struct Traffic {
     std::uint64_t up = 0, down = 0;
   };
-  /// Whether the update of `round` is in its round (LocalTrainer::settle_round).
+  /// Whether the update of `round` is in its round (DriftCorrection::settle).
   void settle(std::uint32_t round, bool counted);
   /// What an oracle of this process has moved, with what those of earlier ones had.
   Traffic total(Traffic now) const { return {before_.up + now.up, before_.down + now.down}; }

@@ -2,14 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <cmath>
-#include <limits>
-
 #include "base/flush_denormals.hpp"
 #include "base/gemm/gemm.hpp"
 #include "base/parallel.hpp"
+#include "federation/client/training/gradient_source.hpp"
 #include "model/lora/unit_gradient.hpp"
-#include "model/transformer/external_engine.hpp"
+#include "model/transformer/encoding_engine.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -31,8 +29,7 @@ std::vector<float> gradient_of_cores(const model::LoraAdapter& adapter,
   return cores;
 }
 
-}  // namespace
-
+/// Clips one patient's gradient as an engine gives it, with that of the head if `lot` has one.
 void add_engine_gradient(const model::LoraAdapter& adapter, model::Trainable trained,
                          std::span<const float> of_lora, std::span<const float> of_head,
                          privacy::LotAccumulator& lot, std::size_t threads) {
@@ -53,30 +50,108 @@ void add_engine_gradient(const model::LoraAdapter& adapter, model::Trainable tra
   lot.add_units({1, layers.size(), squares, layer_of}, threads);
 }
 
-Result<double> add_engine_gradients(GradientEngine& engine, const model::LoraAdapter& adapter,
-                                    model::Trainable trained,
-                                    std::span<const PatientTokens> patients,
-                                    privacy::LotAccumulator& lot, std::size_t threads) {
+/// The engine returns each patient's whole gradient.
+class EngineDecoderSource final : public GradientSource {
+ public:
+  EngineDecoderSource(LocalModel& local, Phase phase) : local_{local}, phase_{phase} {}
+
+  Result<UnitLosses> add(const SampledBatch& batch, ClippedSum& sum) override {
+    std::vector<PatientTokens> patients(batch.units.size());
+    for (std::size_t i = 0; i < patients.size(); ++i) {
+      const model::Batch own = local_.pack(batch.units, {i}).packed;
+      for (const auto& span : own.sequences) patients[i].push_back(weighted_tokens(own, span));
+    }
+    auto losses = add_engine_gradients(*local_.backend.engine(), local_.adapter, phase_.factors,
+                                       patients, sum, local_.threads);
+    local_.engine_status = losses ? Status{} : losses.error();
+    return losses;
+  }
+
+ private:
+  LocalModel& local_;
+  Phase phase_;
+};
+
+/// Takes as many of the first units as fit. The limits bound memory and change no result.
+MicroBatch encoder_request(std::span<const DataUnit> units) {
+  constexpr std::size_t enough_tokens = 8192, most_units = 64;
+  MicroBatch request;
+  while (request.units < std::min(units.size(), most_units) && request.tokens() < enough_tokens)
+    request.append(units[request.units++].sequences, 0);
+  return request;
+}
+
+/// The engine returns hidden states and takes their gradient. The head is computed in between.
+class EngineEncoderSource final : public GradientSource {
+ public:
+  EngineEncoderSource(LocalModel& local, Phase phase) : local_{local}, phase_{phase} {}
+
+  Result<UnitLosses> add(const SampledBatch& batch, ClippedSum& sum) override {
+    model::EncodingEngine& engine = model::as_encoding(*local_.backend.engine());
+    const model::LoraAdapter& adapter = local_.adapter;
+    const LoraValues values = model::lora_values(&adapter, phase_.factors);
+    const auto input = model::HeadInput::of(adapter);
+    const FloatMode mode = flush_denormals();
+    UnitLosses losses;
+    while (losses.size() < batch.units.size()) {
+      const MicroBatch next = encoder_request(std::span{batch.units}.subspan(losses.size()));
+      HIPPOCRYPT_TRY(const Matrix states,
+                     engine.states(values, input, next.packed, model::Padding::none));
+      const HeadBackward head = head_backward(*local_.phases.layout, adapter.head(), next, states,
+                                              phase_.part == model::FlatPart::all, local_.threads);
+      std::size_t added = 0;
+      const auto add_next = [&](std::span<const float> of_lora) {
+        add_engine_gradient(adapter, phase_.factors, of_lora, head.gradients.row(added++), sum,
+                            local_.threads);
+      };
+      if (values.matrices.empty()) {
+        while (added < next.units) add_next({});
+      } else {
+        HIPPOCRYPT_TRY_VOID(
+            engine.backward(values, input, next.packed, next.spans, head.state_gradient, add_next));
+      }
+      losses.insert(losses.end(), head.losses.begin(), head.losses.end());
+    }
+    return losses;
+  }
+
+ private:
+  LocalModel& local_;
+  Phase phase_;
+};
+
+}  // namespace
+
+std::unique_ptr<GradientSource> engine_decoder_source(LocalModel& local, Phase phase) {
+  return std::make_unique<EngineDecoderSource>(local, phase);
+}
+
+std::unique_ptr<GradientSource> engine_encoder_source(LocalModel& local, Phase phase) {
+  return std::make_unique<EngineEncoderSource>(local, phase);
+}
+
+Result<UnitLosses> add_engine_gradients(GradientEngine& engine, const model::LoraAdapter& adapter,
+                                        model::Trainable trained,
+                                        std::span<const PatientTokens> patients,
+                                        privacy::LotAccumulator& lot, std::size_t threads) {
   const LoraValues values = model::lora_values(&adapter, trained);
   Error unfit{Errc::mismatch,
               fmt::format("the gradient engine must return exactly one gradient of {} values for "
                           "each patient; correct the engine",
                           values.gradient_size())};
-  std::size_t received = 0;
+  UnitLosses losses;
   bool is_unfit = false;  // An engine may ignore the sink's error.
-  double sum = 0, count = 0;
   const auto sink = [&](double loss, std::span<const float> gradient) -> Status {
-    is_unfit |= ++received > patients.size() || gradient.size() != values.gradient_size();
+    is_unfit |= losses.size() == patients.size() || gradient.size() != values.gradient_size();
     if (is_unfit) return unfit;
     add_engine_gradient(adapter, trained, gradient, {}, lot, threads);
-    sum += std::isfinite(loss) ? loss : 0;
-    count += std::isfinite(loss) ? 1 : 0;
+    losses.push_back(loss);
     return {};
   };
   const Status done = engine.gradients(values, patients, sink);
-  if (is_unfit || (done && received < patients.size())) return unfit;
+  if (is_unfit || (done && losses.size() < patients.size())) return unfit;
   if (!done) return done.error();
-  return count > 0 ? sum / count : std::numeric_limits<double>::quiet_NaN();
+  return losses;
 }
 
 }  // namespace hippocrypt::federation

@@ -9,17 +9,12 @@
 
 namespace hippocrypt::federation {
 
-/// Clips one patient's gradient as an engine gives it, with that of the head if `lot` has one.
-void add_engine_gradient(const model::LoraAdapter& adapter, model::Trainable trained,
-                         std::span<const float> of_lora, std::span<const float> of_head,
-                         privacy::LotAccumulator& lot, std::size_t threads);
-
-/// Adds each patient's clipped gradient to `lot`, and returns the mean of the finite losses. After
-/// an error, `lot` must be discarded. Errors: the engine's; mismatch (a wrong length or number of
-/// gradients).
-Result<double> add_engine_gradients(GradientEngine& engine, const model::LoraAdapter& adapter,
-                                    model::Trainable trained,
-                                    std::span<const PatientTokens> patients,
-                                    privacy::LotAccumulator& lot, std::size_t threads);
+/// Adds each patient's clipped gradient to `lot`, and returns their losses. After an error, `lot`
+/// must be discarded. Errors: the engine's; mismatch (a wrong length or number of gradients).
+Result<std::vector<double>> add_engine_gradients(GradientEngine& engine,
+                                                 const model::LoraAdapter& adapter,
+                                                 model::Trainable trained,
+                                                 std::span<const PatientTokens> patients,
+                                                 privacy::LotAccumulator& lot, std::size_t threads);
 
 }  // namespace hippocrypt::federation

@@ -3,6 +3,7 @@
 #include <limits>
 
 #include "base/gemm/gemm.hpp"
+#include "base/parallel.hpp"
 #include "task/heads/head_loss.hpp"
 
 namespace hippocrypt::federation {
@@ -12,6 +13,30 @@ namespace {
 double loss_without_rows(std::span<float> gradient) {
   std::ranges::fill(gradient, 0.0F);
   return std::numeric_limits<double>::quiet_NaN();
+}
+
+/// Returns the unit's mean loss. Adds to `state_gradient`, and writes a nonempty `head_gradient`.
+double unit_backward(task::HeadLayout layout, const Matrix& head,
+                     std::span<const TokenSequence> sequences, ConstMatrixView states,
+                     MatrixView state_gradient, std::span<float> head_gradient) {
+  const task::HeadRows rows = task::pool_rows(layout, sequences, states);
+  const std::size_t count = rows.features.rows(), hidden = states.rows();
+  if (count == 0) return loss_without_rows(head_gradient);
+  Matrix logits = task::head_logits(head, rows.features);
+  const double sum = task::head_loss(layout, rows.targets, logits.view());
+  Matrix row_gradient = Matrix::for_overwrite(count, hidden);
+  gemm<float>(Transpose::no, logits, Transpose::no, head.view().columns(0, hidden),
+              row_gradient.view());
+  task::pool_rows_backward(layout, sequences, states, row_gradient, state_gradient);
+  if (!head_gradient.empty()) {
+    HIPPOCRYPT_CHECK(head_gradient.size() == head.size());
+    const MatrixView out{head_gradient.data(), head.rows(), head.cols(), head.cols()};
+    const std::vector<float> ones(count, 1.0F);
+    gemm<float>(Transpose::yes, logits, Transpose::no, rows.features, out.columns(0, hidden));
+    gemm<float>(Transpose::yes, logits, Transpose::no, {ones.data(), count, 1},
+                out.columns(hidden, 1));
+  }
+  return sum / static_cast<double>(count);
 }
 
 }  // namespace
@@ -61,27 +86,17 @@ double WhitenedHead::loss(ConstMatrixView rows, std::span<const std::uint8_t> ta
   return sum / static_cast<double>(rows.rows());
 }
 
-double head_backward(task::HeadLayout layout, const Matrix& head,
-                     std::span<const TokenSequence> sequences, ConstMatrixView states,
-                     MatrixView state_gradient, std::span<float> head_gradient) {
-  const task::HeadRows rows = task::pool_rows(layout, sequences, states);
-  const std::size_t count = rows.features.rows(), hidden = states.rows();
-  if (count == 0) return loss_without_rows(head_gradient);
-  Matrix logits = task::head_logits(head, rows.features);
-  const double sum = task::head_loss(layout, rows.targets, logits.view());
-  Matrix row_gradient = Matrix::for_overwrite(count, hidden);
-  gemm<float>(Transpose::no, logits, Transpose::no, head.view().columns(0, hidden),
-              row_gradient.view());
-  task::pool_rows_backward(layout, sequences, states, row_gradient, state_gradient);
-  if (!head_gradient.empty()) {
-    HIPPOCRYPT_CHECK(head_gradient.size() == head.size());
-    const MatrixView out{head_gradient.data(), head.rows(), head.cols(), head.cols()};
-    const std::vector<float> ones(count, 1.0F);
-    gemm<float>(Transpose::yes, logits, Transpose::no, rows.features, out.columns(0, hidden));
-    gemm<float>(Transpose::yes, logits, Transpose::no, {ones.data(), count, 1},
-                out.columns(hidden, 1));
-  }
-  return sum / static_cast<double>(count);
+HeadBackward head_backward(task::HeadLayout layout, const Matrix& head, const MicroBatch& batch,
+                           const Matrix& states, bool is_trained, std::size_t threads) {
+  const std::size_t members = batch.members.size();
+  HeadBackward out{Matrix{states.rows(), states.cols()},
+                   Matrix{members, is_trained ? head.size() : 0}, std::vector<double>(members)};
+  run_pieces(members, threads, [&](std::size_t i, std::size_t) {
+    out.losses[i] =
+        unit_backward(layout, head, batch.members[i], batch.columns_of(i, states.view()),
+                      batch.columns_of(i, out.state_gradient.view()), out.gradients.row(i));
+  });
+  return out;
 }
 
 }  // namespace hippocrypt::federation

@@ -1,10 +1,10 @@
 #pragma once
-// The loss of one privacy unit under an encoder's head, and its gradients. No function here sees a
-// second unit, or fails because of a value.
+// The loss of a privacy unit under an encoder's head, and its gradients. No function here mixes two
+// units, or fails because of a value.
 
 #include <span>
 
-#include "federation/client/data/hospital_data.hpp"
+#include "federation/client/training/micro_batch.hpp"
 #include "task/heads/head_rows.hpp"
 
 namespace hippocrypt::federation {
@@ -33,11 +33,15 @@ class WhitenedHead {
   float scale_;
 };
 
-/// Returns the mean loss of a unit's rows under a raw head. Adds the summed loss's gradient with
-/// respect to `states` (hidden, tokens) to `state_gradient`, and writes `head_gradient` unless that
-/// is empty.
-double head_backward(task::HeadLayout layout, const Matrix& head,
-                     std::span<const TokenSequence> sequences, ConstMatrixView states,
-                     MatrixView state_gradient, std::span<float> head_gradient);
+/// Holds the gradients of each member's summed loss under a raw head.
+struct HeadBackward {
+  Matrix state_gradient;       ///< (hidden, tokens)
+  Matrix gradients;            ///< (members, the head's size); no columns unless it is trained
+  std::vector<double> losses;  ///< Each is the mean of a member's rows.
+};
+
+/// Takes the members' losses back to `states` (hidden, tokens), and to the head if it `is_trained`.
+HeadBackward head_backward(task::HeadLayout layout, const Matrix& head, const MicroBatch& batch,
+                           const Matrix& states, bool is_trained, std::size_t threads);
 
 }  // namespace hippocrypt::federation

@@ -33,7 +33,7 @@ std::vector<DataUnit> heldout_parts(const std::vector<TokenSequence>& sequences,
 Result<double> heldout_loss_of(LocalSite& site, const std::vector<float>& values, WorkKind kind,
                                const WorkListener& listener) {
   if (site.config().evaluation.counts_patients()) return std::numeric_limits<double>::quiet_NaN();
-  HIPPOCRYPT_TRY(const auto stored, site.trainer().stored_heldout_loss(values, site.heldout()));
+  HIPPOCRYPT_TRY(const auto stored, site.model().stored_heldout_loss(values, site.heldout()));
   if (stored) return stored->mean();
   const auto parts = heldout_parts(site.heldout(), site.config().encryption.uses_server()
                                                        ? std::numeric_limits<std::size_t>::max()
@@ -43,7 +43,7 @@ Result<double> heldout_loss_of(LocalSite& site, const std::vector<float>& values
   if (listener) listener(report);
   LossSum all;
   for (const DataUnit& part : parts) {
-    HIPPOCRYPT_TRY(const LossSum sum, site.trainer().sum_losses(values, part.sequences));
+    HIPPOCRYPT_TRY(const LossSum sum, site.model().sum_losses(values, part.sequences));
     all.loss += sum.loss;
     all.tokens += sum.tokens;
     report.tokens = part.token_count();

@@ -1,27 +1,14 @@
 #include "federation/client/training/lot_gradients.hpp"
 
 #include <algorithm>
-#include <cmath>
-#include <limits>
 
 #include "base/parallel.hpp"
 #include "model/lora/unit_gradient.hpp"
 
 namespace hippocrypt::federation {
+namespace {
 
-double mean_finite_loss(std::span<const double> losses) {
-  double sum = 0, count = 0;
-  for (const double loss : losses) {
-    sum += std::isfinite(loss) ? loss : 0;
-    count += std::isfinite(loss) ? 1 : 0;
-  }
-  return count > 0 ? sum / count : std::numeric_limits<double>::quiet_NaN();
-}
-
-void add_head_gradient(std::span<const float> gradient, privacy::LotAccumulator& lot) {
-  add_with_heads({1, 0, {}, {}}, {gradient.data(), 1, gradient.size()}, lot, 1);
-}
-
+/// Clips and adds units whose last layer may come from `heads`.
 void add_with_heads(const privacy::UnitGradients& lora, HeadGradients heads,
                     privacy::LotAccumulator& lot, std::size_t threads) {
   if (heads.cols() == 0) return lot.add_units(lora, threads);
@@ -39,8 +26,14 @@ void add_with_heads(const privacy::UnitGradients& lora, HeadGradients heads,
   lot.add_units({lora.units, last + 1, squares, layer_of}, threads);
 }
 
-void add_units(const model::LoraTape& tape, std::span<const std::vector<model::SequenceSpan>> units,
-               privacy::LotAccumulator& lot, std::size_t threads, HeadGradients heads) {
+}  // namespace
+
+void add_head_gradient(std::span<const float> gradient, privacy::LotAccumulator& lot) {
+  add_with_heads({1, 0, {}, {}}, {gradient.data(), 1, gradient.size()}, lot, 1);
+}
+
+void add_units(const model::LoraTape& tape, UnitSpans units, privacy::LotAccumulator& lot,
+               std::size_t threads, HeadGradients heads) {
   const auto squares = model::unit_squares(tape, units, threads);
   const std::vector<std::size_t>& sizes = lot.layers();
   std::vector<std::vector<float>> memory(threads);
@@ -55,31 +48,64 @@ void add_units(const model::LoraTape& tape, std::span<const std::vector<model::S
   add_with_heads({units.size(), layers, squares, layer_of}, heads, lot, threads);
 }
 
-KeptGradients::KeptGradients(std::span<const std::vector<model::SequenceSpan>> units,
-                             std::span<const std::size_t> sizes, std::size_t threads)
+LayerGradients::LayerGradients(UnitSpans units, privacy::LotAccumulator& sum, SealedFile* file,
+                               std::size_t threads)
     : units_{units},
-      sizes_{sizes},
+      sum_{sum},
+      file_{file},
       threads_{threads},
-      squares_(units.size() * sizes.size()),
-      gradients_(sizes.size()) {}
+      squares_(units.size() * sum.layers().size()),
+      places_(squares_.size()),
+      gradients_(sum.layers().size()) {}
 
-void KeptGradients::take_tape(std::size_t block, const model::LoraTape& tape) {
-  run_pieces(tape.shapes.size(), threads_, [&](std::size_t target, std::size_t) {
-    const std::size_t layer = block * tape.shapes.size() + target;
-    gradients_[layer] = Matrix::for_overwrite(units_.size(), sizes_[layer]);
-    for (std::size_t unit = 0; unit < units_.size(); ++unit) {
-      const std::span<float> values = gradients_[layer].row(unit);
-      model::layer_gradient<float>(tape, target, units_[unit], values);
-      squares_[unit * sizes_.size() + layer] = model::square_of_layer(values);
-    }
-  });
+Status LayerGradients::take_layer(std::size_t layer, const model::LoraTape& tape,
+                                  std::size_t target) {
+  const bool spills = file_ != nullptr;
+  Matrix rows = Matrix::for_overwrite(spills ? 1 : units_.size(), sum_.layers()[layer]);
+  for (std::size_t unit = 0; unit < units_.size(); ++unit) {
+    const std::span<float> values = rows.row(spills ? 0 : unit);
+    const std::size_t at = unit * sum_.layers().size() + layer;
+    model::layer_gradient<float>(tape, target, units_[unit], values);
+    squares_[at] = model::square_of_layer(values);
+    if (!spills) continue;
+    HIPPOCRYPT_TRY(places_[at], file_->append(std::as_writable_bytes(values)));
+  }
+  if (!spills) gradients_[layer] = std::move(rows);
+  return {};
 }
 
-void KeptGradients::add_to(privacy::LotAccumulator& lot, HeadGradients heads) const {
-  const auto layer_of = [this](std::size_t unit, std::size_t layer, std::size_t) {
-    return gradients_[layer].row(unit);
+Status LayerGradients::take_tape(std::size_t block, const model::LoraTape& tape) {
+  if (units_.empty()) return {};
+  const std::size_t targets = tape.shapes.size();
+  std::vector<Status> outcomes(targets);
+  // Only one thread can append to a file.
+  run_pieces(targets, file_ != nullptr ? 1 : threads_, [&](std::size_t target, std::size_t) {
+    outcomes[target] = take_layer(block * targets + target, tape, target);
+  });
+  for (const Status& outcome : outcomes) HIPPOCRYPT_TRY_VOID(outcome);
+  return {};
+}
+
+Status LayerGradients::add_to_sum(HeadGradients heads) {
+  if (units_.empty()) return {};
+  const std::vector<std::size_t>& sizes = sum_.layers();
+  std::vector<std::vector<float>> memory(threads_);
+  std::vector<Status> outcomes(threads_);
+  const auto layer_of = [&](std::size_t unit, std::size_t layer,
+                            std::size_t worker) -> std::span<const float> {
+    if (file_ == nullptr) return gradients_[layer].row(unit);
+    std::vector<float>& values = memory[worker];
+    values.resize(sizes[layer]);
+    const std::uint64_t place = places_[unit * sizes.size() + layer];
+    if (Status read = file_->read(place, std::as_writable_bytes(std::span{values})); !read) {
+      std::ranges::fill(values, 0.0F);
+      outcomes[worker] = std::move(read);
+    }
+    return values;
   };
-  add_with_heads({units_.size(), sizes_.size(), squares_, layer_of}, heads, lot, threads_);
+  add_with_heads({units_.size(), sizes.size(), squares_, layer_of}, heads, sum_, threads_);
+  for (const Status& outcome : outcomes) HIPPOCRYPT_TRY_VOID(outcome);
+  return {};
 }
 
 }  // namespace hippocrypt::federation

@@ -1,9 +1,9 @@
-#include "federation/client/training/spilled_pass.hpp"
+#include "federation/client/training/micro_batch_size.hpp"
 
 #include <algorithm>
 
 #include "base/machine_limits.hpp"
-#include "model/lora/unit_gradient.hpp"
+#include "model/core/linear_oracle.hpp"
 
 namespace hippocrypt::federation {
 
@@ -57,52 +57,6 @@ std::size_t parallel_micro_batches(const FederationConfig& config, const model::
   const std::size_t largest = std::max<std::size_t>(micro_batch_tokens(config, shape, threads),
                                                     config.training.max_patient_tokens);
   return threads * largest <= tokens_at_once(config, shape, threads) ? threads : 1;
-}
-
-SpilledGradients::SpilledGradients(SealedFile& file,
-                                   std::span<const std::vector<model::SequenceSpan>> units,
-                                   privacy::LotAccumulator& lot, std::size_t threads)
-    : file_{file},
-      units_{units},
-      lot_{lot},
-      threads_{threads},
-      squares_(units.size() * lot.layers().size()),
-      places_(squares_.size()) {}
-
-Status SpilledGradients::take_tape(std::size_t block, const model::LoraTape& tape) {
-  const std::size_t layers = tape.shapes.size(), first = block * layers;
-  const auto squares = model::unit_squares(tape, units_, threads_);
-  std::vector<float> values;
-  for (std::size_t unit = 0; unit < units_.size(); ++unit) {
-    for (std::size_t layer = 0; layer < layers; ++layer) {
-      const std::size_t at = unit * lot_.layers().size() + first + layer;
-      squares_[at] = squares[unit * layers + layer];
-      values.resize(lot_.layers()[first + layer]);
-      model::layer_gradient<float>(tape, layer, units_[unit], values);
-      HIPPOCRYPT_TRY(places_[at], file_.append(std::as_writable_bytes(std::span{values})));
-    }
-  }
-  return {};
-}
-
-Status SpilledGradients::add_to_lot(HeadGradients heads) {
-  const std::vector<std::size_t>& sizes = lot_.layers();
-  std::vector<std::vector<float>> memory(threads_);
-  std::vector<Status> outcomes(threads_);
-  const auto layer_of = [&](std::size_t unit, std::size_t layer, std::size_t worker) {
-    std::vector<float>& values = memory[worker];
-    values.resize(sizes[layer]);
-    Status read =
-        file_.read(places_[unit * sizes.size() + layer], std::as_writable_bytes(std::span{values}));
-    if (!read) {
-      std::fill(values.begin(), values.end(), 0.0F);
-      outcomes[worker] = std::move(read);
-    }
-    return std::span<const float>{values};
-  };
-  add_with_heads({units_.size(), sizes.size(), squares_, layer_of}, heads, lot_, threads_);
-  for (const Status& outcome : outcomes) HIPPOCRYPT_TRY_VOID(outcome);
-  return {};
 }
 
 }  // namespace hippocrypt::federation

@@ -1,0 +1,111 @@
+// The gradient sources that take a loss back through the transformer to LoRA.
+
+#include "federation/client/training/gradient_source.hpp"
+#include "federation/client/training/lot_gradients.hpp"
+#include "federation/client/training/micro_batch_size.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+using TapeSink = model::SpillT<float>;
+
+/// Holds what the forward and backward pass leave for the members of a micro-batch.
+struct Backward {
+  model::LoraTape tape;
+  UnitLosses losses;
+  Matrix heads;  ///< It holds HeadGradients.
+
+  HeadGradients unit_heads(std::size_t units) const { return heads.view().row_block(0, units); }
+  HeadGradients dummy_heads(std::size_t units) const {
+    return heads.view().row_block(units, heads.rows() - units);
+  }
+};
+
+Result<Backward> decoder_backward(const LocalModel& local, const MicroBatch& batch, Phase phase,
+                                  const TapeSink* sink) {
+  HIPPOCRYPT_TRY(auto step,
+                 local.transformer.forward_backward(batch.packed, local.adapter, phase.factors,
+                                                    local.config.training.backprop, sink));
+  Backward result{std::move(step.tape), {}, Matrix{batch.members.size(), 0}};
+  for (std::size_t i = 0; i < batch.members.size(); ++i)
+    result.losses.push_back(batch.weighted_loss(i, step.report));
+  return result;
+}
+
+Result<Backward> encoder_backward(const LocalModel& local, const MicroBatch& batch, Phase phase,
+                                  const TapeSink* sink) {
+  HeadBackward head;
+  const auto through_head = [&](const Matrix& states) -> Result<Matrix> {
+    head = head_backward(*local.phases.layout, local.adapter.head(), batch, states,
+                         phase.part == model::FlatPart::all, local.threads);
+    return std::move(head.state_gradient);
+  };
+  HIPPOCRYPT_TRY(auto tape, local.transformer.backward_from_hidden(
+                                batch.packed, local.adapter, phase.factors, through_head,
+                                local.config.training.backprop, sink));
+  return Backward{std::move(tape), std::move(head.losses), std::move(head.gradients)};
+}
+
+/// The size of a micro-batch decides where its tape and gradients are kept, which changes no bit.
+class BackwardSource final : public MicroBatchSource {
+ public:
+  using Pass = Result<Backward> (*)(const LocalModel&, const MicroBatch&, Phase, const TapeSink*);
+  BackwardSource(LocalModel& local, Phase phase, Pass pass)
+      : MicroBatchSource{local}, phase_{phase}, pass_{pass} {}
+
+  Result<UnitLosses> add_micro_batch(MicroBatch& batch, ClippedSum& sum,
+                                     ClippedSum& discarded) override {
+    if (batch.tokens() > most_tokens_in_memory(local().config, local().shape)) {
+      const auto file = SealedFile::temporary(local().spill_folder);
+      auto losses = file ? add_by_layer(batch, file->get(), sum, discarded) : file.error();
+      if (losses || losses.error().code != Errc::io) return losses;
+      return Error{Errc::io, losses.error().detail +
+                                 "; name another folder for activations with training.cache, or "
+                                 "raise training.activation_mib"};
+    }
+    // A unit's gradient is about as large as the tape of `rank` tokens.
+    const bool is_smaller =
+        batch.members.size() * local().adapter.config().rank() <= batch.tokens();
+    if (is_smaller && !local().config.encryption.uses_server())
+      return add_by_layer(batch, nullptr, sum, discarded);
+    HIPPOCRYPT_TRY(Backward step, pass_(local(), batch, phase_, nullptr));
+    const UnitSpans spans{batch.spans};
+    const std::size_t units = batch.units, threads = local().threads;
+    const auto guard = lock();
+    add_units(step.tape, spans.first(units), sum, threads, step.unit_heads(units));
+    add_units(step.tape, spans.subspan(units), discarded, threads, step.dummy_heads(units));
+    return std::move(step.losses);
+  }
+
+ private:
+  Result<UnitLosses> add_by_layer(const MicroBatch& batch, SealedFile* file, ClippedSum& sum,
+                                  ClippedSum& discarded) {
+    const UnitSpans spans{batch.spans};
+    LayerGradients units{spans.first(batch.units), sum, file, local().threads};
+    LayerGradients dummies{spans.subspan(batch.units), discarded, file, local().threads};
+    const TapeSink sink{file, [&](std::size_t block, const model::LoraTape& tape) -> Status {
+                          HIPPOCRYPT_TRY_VOID(units.take_tape(block, tape));
+                          return dummies.take_tape(block, tape);
+                        }};
+    HIPPOCRYPT_TRY(Backward step, pass_(local(), batch, phase_, &sink));
+    const auto guard = lock();
+    HIPPOCRYPT_TRY_VOID(units.add_to_sum(step.unit_heads(batch.units)));
+    HIPPOCRYPT_TRY_VOID(dummies.add_to_sum(step.dummy_heads(batch.units)));
+    return std::move(step.losses);
+  }
+
+  Phase phase_;
+  Pass pass_;
+};
+
+}  // namespace
+
+std::unique_ptr<MicroBatchSource> decoder_source(LocalModel& local, Phase phase) {
+  return std::make_unique<BackwardSource>(local, phase, decoder_backward);
+}
+
+std::unique_ptr<MicroBatchSource> encoder_source(LocalModel& local, Phase phase) {
+  return std::make_unique<BackwardSource>(local, phase, encoder_backward);
+}
+
+}  // namespace hippocrypt::federation

@@ -1,0 +1,98 @@
+// The gradient sources that train an encoder's head alone, on whitened features.
+
+#include "base/flush_denormals.hpp"
+#include "base/parallel.hpp"
+#include "federation/client/training/gradient_source.hpp"
+#include "federation/client/training/lot_gradients.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+class StoredFeatureSource final : public GradientSource {
+ public:
+  explicit StoredFeatureSource(LocalModel& local) : local_{local} {}
+  bool reads_features() const override { return true; }
+
+  Result<UnitLosses> add(const SampledBatch& batch, ClippedSum& sum) override {
+    HIPPOCRYPT_TRY_VOID(local_.features->fetch(batch.indices));
+    const auto read = [&](std::size_t i) { return local_.features->rows_of(batch.indices[i]); };
+    return add_rows(batch.indices.size(), read, sum);
+  }
+
+  /// Gives each index the rows of the longest unit.
+  Result<Seconds> time(const SampledBatch& dummies, ClippedSum& sum, const Watcher&) override {
+    constexpr double with_reading = 2;  // The dummies are neither decrypted nor widened.
+    const std::size_t rows = local_.room.max_unit_tokens;
+    task::HeadRows dummy{Matrix{rows, local_.adapter.head().cols()},
+                         std::vector<std::uint8_t>(rows * local_.phases.layout->targets())};
+    const auto read = [&](std::size_t) -> Result<task::HeadRows> { return dummy; };
+    const auto began = std::chrono::steady_clock::now();
+    HIPPOCRYPT_TRY_VOID(add_rows(dummies.indices.size(), read, sum));
+    return with_reading * Seconds{std::chrono::steady_clock::now() - began};
+  }
+
+ private:
+  /// The threads' sums are integers, so their number changes no result.
+  Result<UnitLosses> add_rows(std::size_t count,
+                              const std::function<Result<task::HeadRows>(std::size_t)>& read,
+                              ClippedSum& sum) const {
+    const WhitenedHead head = local_.whitened_head();
+    const std::size_t threads = local_.threads;
+    const FloatMode mode = flush_denormals();
+    std::vector<ClippedSum> sums;
+    sums.reserve(threads);
+    for (std::size_t i = 0; i < threads; ++i) sums.emplace_back(sum.layers(), sum.rule());
+    Matrix gradients{threads, sum.size()};
+    std::vector<Status> outcomes(threads);
+    UnitLosses losses(count);
+    run_pieces(count, threads, [&](std::size_t unit, std::size_t worker) {
+      const Result<task::HeadRows> rows = read(unit);
+      if (!rows) {
+        outcomes[worker] = rows.error();
+        return;
+      }
+      losses[unit] = head.loss(rows->features, rows->targets, gradients.row(worker));
+      add_head_gradient(gradients.row(worker), sums[worker]);
+    });
+    for (const Status& outcome : outcomes) HIPPOCRYPT_TRY_VOID(outcome);
+    for (ClippedSum& part : sums) sum.merge(std::move(part));
+    return losses;
+  }
+
+  LocalModel& local_;
+};
+
+class FreshFeatureSource final : public MicroBatchSource {
+ public:
+  using MicroBatchSource::MicroBatchSource;
+
+  Result<UnitLosses> add_micro_batch(MicroBatch& batch, ClippedSum& sum,
+                                     ClippedSum& discarded) override {
+    const model::LoraAdapter& adapter = local().adapter;
+    HIPPOCRYPT_TRY(const Matrix states,
+                   local().transformer.hidden(batch.packed, &adapter, adapter.blocks()));
+    const WhitenedHead head = local().whitened_head();
+    std::vector<float> gradient(sum.size());
+    UnitLosses losses;
+    for (std::size_t i = 0; i < batch.members.size(); ++i) {
+      const task::HeadRows rows = task::pool_rows(*local().phases.layout, batch.members[i],
+                                                  batch.columns_of(i, states.view()));
+      losses.push_back(head.loss(local().whitening().apply(rows.features), rows.targets, gradient));
+      const auto guard = lock();
+      add_head_gradient(gradient, i < batch.units ? sum : discarded);
+    }
+    return losses;
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<GradientSource> stored_feature_source(LocalModel& local) {
+  return std::make_unique<StoredFeatureSource>(local);
+}
+
+std::unique_ptr<MicroBatchSource> fresh_feature_source(LocalModel& local) {
+  return std::make_unique<FreshFeatureSource>(local);
+}
+
+}  // namespace hippocrypt::federation

@@ -1,0 +1,45 @@
+#include "federation/client/training/gradient_source.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+/// Lets another source start from DP-Forward's noisy embeddings, or from stored hidden states.
+class ReplacedInputs final : public MicroBatchSource {
+ public:
+  ReplacedInputs(LocalModel& local, std::unique_ptr<MicroBatchSource> inner)
+      : MicroBatchSource{local}, inner_{std::move(inner)} {}
+
+  Result<UnitLosses> add_micro_batch(MicroBatch& batch, ClippedSum& sum,
+                                     ClippedSum& discarded) override {
+    auto guard = lock();
+    HIPPOCRYPT_TRY_VOID(local().replace_inputs(batch));
+    guard.unlock();
+    return inner_->add_micro_batch(batch, sum, discarded);
+  }
+
+ private:
+  std::unique_ptr<MicroBatchSource> inner_;
+};
+
+}  // namespace
+
+Result<Seconds> GradientSource::time(const SampledBatch& dummies, ClippedSum& sum, const Watcher&) {
+  const auto began = std::chrono::steady_clock::now();
+  HIPPOCRYPT_TRY_VOID(add(dummies, sum));
+  return Seconds{std::chrono::steady_clock::now() - began};
+}
+
+std::unique_ptr<GradientSource> gradient_source(LocalModel& local, Phase phase) {
+  if (phase.is_head_alone()) {
+    if (local.features_apply()) return stored_feature_source(local);
+    return fresh_feature_source(local);
+  }
+  const bool is_encoder = local.phases.layout.has_value();
+  if (local.backend.engine() != nullptr)
+    return is_encoder ? engine_encoder_source(local, phase) : engine_decoder_source(local, phase);
+  auto source = is_encoder ? encoder_source(local, phase) : decoder_source(local, phase);
+  if (local.inputs) return std::make_unique<ReplacedInputs>(local, std::move(source));
+  return source;
+}
+
+}  // namespace hippocrypt::federation

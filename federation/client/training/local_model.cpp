@@ -1,0 +1,151 @@
+#include "federation/client/training/local_model.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "base/flush_denormals.hpp"
+#include "federation/client/features/feature_encoder.hpp"
+#include "task/heads/head_loss.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+/// Returns about the tokens of two lines of facts. An empty answer has two tokens, whose mean loss
+/// would outweigh the facts of other patients after clipping, and teach the model to find nothing.
+std::size_t least_loss_divisor(const FederationConfig& config) {
+  const bool has_lines = config.task.answer == task::AnswerFormat::lines;
+  return has_lines && is_private(config.privacy) ? 12 : 1;
+}
+
+void count_loss(LocalModel& local, double loss, std::size_t tokens, LossSum& sum) {
+  const bool counts = std::isfinite(loss);
+  sum.loss += counts ? loss : 0;
+  sum.tokens += counts ? tokens : 0;
+  local.rejected_heldout += counts ? 0 : 1;
+}
+
+LossSum sum_document_losses(LocalModel& local, Matrix logits,
+                            std::span<const TokenSequence> sequences) {
+  const task::HeadLayout layout = *local.phases.layout;
+  LossSum sum;
+  for (std::size_t row = 0; !sequences.empty();) {
+    const auto next = std::ranges::find_if(
+        sequences, [&](const auto& each) { return each.document != sequences.front().document; });
+    const std::vector<std::uint8_t> targets = head_targets(layout, {sequences.begin(), next});
+    const std::size_t rows = targets.size() / layout.targets();
+    const double loss = task::head_loss(layout, targets, logits.view().row_block(row, rows));
+    count_loss(local, loss, rows, sum);
+    row += rows;
+    sequences = {next, sequences.end()};
+  }
+  return sum;
+}
+
+/// Returns the result of `work`, whose products belong together.
+template <class T>
+Result<T> compute_whole(model::LinearOracle& backend, const std::function<Result<T>()>& work) {
+  T result;
+  HIPPOCRYPT_TRY_VOID(backend.run_whole([&]() -> Status {
+    HIPPOCRYPT_TRY(result, work());
+    return {};
+  }));
+  return result;
+}
+
+/// Makes each sequence a unit of its own.
+MicroBatch one_by_one(const HiddenStates::Sequences& sequences, float weight) {
+  MicroBatch batch;
+  for (const TokenSequence* sequence : sequences) batch.append({*sequence}, weight);
+  batch.units = sequences.size();
+  return batch;
+}
+
+}  // namespace
+
+const Whitening& LocalModel::whitening() const {
+  HIPPOCRYPT_CHECK(features != nullptr, "the site was not prepared");
+  return features->whitening();
+}
+
+WhitenedHead LocalModel::whitened_head() const {
+  return {*phases.layout, adapter.head(), whitening().inverse, params.clip / head_clip};
+}
+
+std::size_t LocalModel::longest_sequence() const {
+  return std::min<std::size_t>(config.training.max_note_tokens, shape->max_context);
+}
+
+MicroBatch LocalModel::pack(std::span<const DataUnit> units,
+                            const std::vector<std::size_t>& group) const {
+  MicroBatch batch;
+  batch.packed.head_takes_all = is_padded;
+  batch.units = group.size();
+  for (const std::size_t unit : group) {
+    const std::vector<TokenSequence>& sequences = units[unit].sequences;
+    const std::size_t divisor = std::max(predicted_tokens(sequences), least_loss_divisor(config));
+    batch.append(sequences, 1.0F / static_cast<float>(divisor));
+  }
+  if (is_padded) add_dummies(batch);
+  // An empty micro-batch takes the same steps: one token, nothing predicted.
+  if (batch.tokens() == 0) model::append_sequence(batch.packed, {0}, 0);
+  return batch;
+}
+
+void LocalModel::add_dummies(MicroBatch& batch) const {
+  while (batch.tokens() < room.pass_tokens) {
+    const std::size_t tokens = std::min(longest_sequence(), room.pass_tokens - batch.tokens());
+    batch.append({dummy_sequence(tokens, phases.layout)}, 1.0F / static_cast<float>(tokens));
+  }
+}
+
+Status LocalModel::replace_inputs(MicroBatch& batch) const {
+  if (!inputs) return {};
+  FeatureWindows sequences;
+  for (std::size_t i = 0; i < batch.units; ++i) add_windows(sequences, batch.members[i]);
+  return inputs(batch.packed, sequences);
+}
+
+Result<Matrix> LocalModel::states_of(const HiddenStates::Sequences& sequences) {
+  MicroBatch batch = one_by_one(sequences, 0);
+  if (is_padded || sequences.empty()) add_dummies(batch);
+  const FloatMode mode = flush_denormals();
+  return compute_whole<Matrix>(backend, [&] {
+    backend.set_units(batch.lengths);
+    return transformer.hidden(batch.packed, nullptr, adapter.first_block());
+  });
+}
+
+Result<LossSum> LocalModel::sum_losses(const std::vector<float>& values,
+                                       const std::vector<TokenSequence>& sequences) {
+  FeatureWindows all;
+  add_windows(all, sequences);
+  MicroBatch batch = one_by_one(all, 1);
+  HIPPOCRYPT_TRY_VOID(replace_inputs(batch));
+  load(values);
+  const FloatMode mode = flush_denormals();
+  if (phases.layout) {
+    const auto encode = [&] {
+      return transformer.hidden(batch.packed, &adapter, adapter.blocks());
+    };
+    HIPPOCRYPT_TRY(const Matrix states, compute_whole<Matrix>(backend, encode));
+    const task::HeadRows rows = task::pool_rows(*phases.layout, sequences, states);
+    return sum_document_losses(*this, task::head_logits(adapter.head(), rows.features), sequences);
+  }
+  const auto decode = [&] { return transformer.evaluate(batch.packed, &adapter); };
+  HIPPOCRYPT_TRY(const auto report, compute_whole<model::LossReport>(backend, decode));
+  LossSum sum;
+  for (std::size_t s = 0; s < sequences.size(); ++s)
+    count_loss(*this, batch.weighted_loss(s, report), sequences[s].predicted(), sum);
+  return sum;
+}
+
+Result<std::optional<LossSum>> LocalModel::stored_heldout_loss(
+    const std::vector<float>& values, const std::vector<TokenSequence>& heldout) {
+  load(values);
+  if (!features_apply()) return std::optional<LossSum>{};
+  const FloatMode mode = flush_denormals();
+  HIPPOCRYPT_TRY(const task::HeadRows rows, features->heldout_rows());
+  return std::optional{sum_document_losses(*this, whitened_head().logits(rows.features), heldout)};
+}
+
+}  // namespace hippocrypt::federation

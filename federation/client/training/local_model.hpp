@@ -1,0 +1,83 @@
+#pragma once
+// The model as one hospital computes it. Gradient sources and held-out losses both work on it.
+
+#include <filesystem>
+#include <functional>
+#include <limits>
+#include <memory>
+
+#include "federation/client/backend/hidden_states.hpp"
+#include "federation/client/features/feature_store.hpp"
+#include "federation/client/training/head_gradients.hpp"
+#include "federation/client/training/lot_packing.hpp"
+#include "federation/optimizer/phases.hpp"
+#include "model/transformer/transformer.hpp"
+#include "privacy/dp_sgd/privacy_engine.hpp"
+
+namespace hippocrypt::federation {
+
+/// The negative log-likelihood of some learned tokens, or of a head's rows.
+struct LossSum {
+  double loss = 0;
+  std::size_t tokens = 0;
+  double mean() const {
+    return tokens > 0 ? loss / static_cast<double>(tokens)
+                      : std::numeric_limits<double>::quiet_NaN();
+  }
+};
+
+/// One worker thread owns it. The references must outlive it.
+struct LocalModel {
+  const FederationConfig& config;
+  const model::ModelConfig& shape;
+  const privacy::DpSgdParams& params;
+  model::LinearOracle& backend;
+  model::Transformer transformer;
+  model::LoraAdapter adapter;  ///< It has the values that were loaded last.
+  std::size_t threads = 1;
+  /// Every micro-batch is filled with dummies, so that the time between a step's messages does not
+  /// follow its batch.
+  bool is_padded = false;
+  std::filesystem::path spill_folder = {};
+  TrainingPhases phases = TrainingPhases::of(config);
+  StepRoom room = step_room(config.training, config.encryption);
+
+  /// Unless it is empty, it replaces the embeddings of a batch that begins with these sequences: by
+  /// DP-Forward's noisy ones, or by stored hidden states. It is not thread-safe.
+  std::function<Status(model::Batch&, const HiddenStates::Sequences&)> inputs = {};
+  std::unique_ptr<FeatureStore> features = {};  ///< Steps that train the head alone need them.
+  Status engine_status = {};                    ///< It has the error of an engine's last batch.
+  std::uint64_t rejected_heldout = 0;           ///< It counts the losses that were not finite.
+
+  void load(std::span<const float> values) { model::scatter(values, phases.trainable, adapter); }
+  bool has_features_for(const model::LoraAdapter& other) const {
+    return features && features->is_for(other);
+  }
+  /// Returns whether the stored features stand in for the encoder under the current adapter. It
+  /// depends on public values only. A run without LoRA steps ignores changes to the LoRA values.
+  bool features_apply() const {
+    return features && (!config.trains_lora() || features->is_for(adapter));
+  }
+  const Whitening& whitening() const;
+  WhitenedHead whitened_head() const;
+
+  /// Returns the tokens of the longest sequence that the settings allow.
+  std::size_t longest_sequence() const;
+  /// Packs the units that `group` names, each with the weight of its mean loss, and pads them.
+  MicroBatch pack(std::span<const DataUnit> units, const std::vector<std::size_t>& group) const;
+  /// Fills a micro-batch up to the size that a blind server sees.
+  void add_dummies(MicroBatch& batch) const;
+  /// Applies `inputs`, if there are any.
+  Status replace_inputs(MicroBatch& batch) const;
+
+  /// Takes one padded micro-batch through the layers below the adapter. Errors: the backend's.
+  Result<Matrix> states_of(const HiddenStates::Sequences& sequences);
+  /// Sums the losses of `sequences` with adapter `values`, except those that are not finite.
+  Result<LossSum> sum_losses(const std::vector<float>& values,
+                             const std::vector<TokenSequence>& sequences);
+  /// Does the same for the held-out notes from stored features, if those apply to `values`.
+  Result<std::optional<LossSum>> stored_heldout_loss(const std::vector<float>& values,
+                                                     const std::vector<TokenSequence>& heldout);
+};
+
+}  // namespace hippocrypt::federation
