@@ -151,10 +151,10 @@ Result<MembershipScores> membership_scores(const SiteAuditOptions& options,
                          std::vector<double>& scores) -> Status {
     for (const DataUnit& unit : units) {
       HIPPOCRYPT_TRY_VOID(stopped(options));
-      HIPPOCRYPT_TRY(const double base,
-                     site->trainer().evaluate(site->start_values(), unit.sequences));
-      HIPPOCRYPT_TRY(const double with, site->trainer().evaluate(*after, unit.sequences));
-      scores.push_back(base - with);
+      HIPPOCRYPT_TRY(const auto base,
+                     site->model().sum_losses(site->start_values(), unit.sequences));
+      HIPPOCRYPT_TRY(const auto with, site->model().sum_losses(*after, unit.sequences));
+      scores.push_back(base.mean() - with.mean());
     }
     return {};
   };

@@ -184,11 +184,11 @@ Status Hospital::prepare(const Watcher& watcher) {
                           !reads_features_only(*site_);
   site_->trainer().use_constant_time({full_batch * (may_repeat ? 3 : 1), *interrupt_},
                                      {stored, *interrupt_});
-  watcher.note(Notice::info(
-      "constant_time",
-      fmt::format("with privacy.constant_time every step{} takes {:.3g} s",
-                  local.features && site_->config().trains_lora() ? " of LoRA" : "",
-                  step_time().count())));
+  watcher.note(
+      Notice::info("constant_time",
+                   fmt::format("with privacy.constant_time every step{} takes {:.3g} s",
+                               local.features && site_->config().trains_lora() ? " of LoRA" : "",
+                               step_time().count())));
   return {};
 }
 

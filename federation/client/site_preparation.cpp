@@ -12,7 +12,6 @@
 #include "federation/client/local_site.hpp"
 #include "federation/client/state/first_adapter.hpp"
 #include "federation/client/training/full_batch.hpp"
-#include "federation/client/training/micro_batch_size.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -154,8 +153,7 @@ Result<HiddenStates> LocalSite::compute_states(const HiddenStates::Source& sourc
     work.constant_passes = hidden_state_passes(config());
   } else {
     work.pass_tokens =
-        std::max<std::size_t>(config().training.max_note_tokens,
-                              micro_batch_tokens(config(), model_config_, options_.threads));
+        std::max<std::size_t>(config().training.max_note_tokens, model_->local_tokens);
   }
   oracle.set_capacity(work.pass_tokens);
   std::size_t passes = 0, notes = 0;

@@ -2,7 +2,6 @@
 
 #include "federation/client/training/gradient_source.hpp"
 #include "federation/client/training/lot_gradients.hpp"
-#include "federation/client/training/micro_batch_size.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -51,11 +50,11 @@ class BackwardSource final : public MicroBatchSource {
  public:
   using Pass = Result<Backward> (*)(const LocalModel&, const MicroBatch&, Phase, const TapeSink*);
   BackwardSource(LocalModel& local, Phase phase, Pass pass)
-      : MicroBatchSource{local}, phase_{phase}, pass_{pass} {}
+      : MicroBatchSource{local, phase}, pass_{pass} {}
 
   Result<UnitLosses> add_micro_batch(MicroBatch& batch, ClippedSum& sum,
                                      ClippedSum& discarded) override {
-    if (batch.tokens() > most_tokens_in_memory(local().config, local().shape)) {
+    if (batch.tokens() > local().tokens_in_memory) {
       const auto file = SealedFile::temporary(local().spill_folder);
       auto losses = file ? add_by_layer(batch, file->get(), sum, discarded) : file.error();
       if (losses || losses.error().code != Errc::io) return losses;
@@ -68,7 +67,7 @@ class BackwardSource final : public MicroBatchSource {
         batch.members.size() * local().adapter.config().rank() <= batch.tokens();
     if (is_smaller && !local().config.encryption.uses_server())
       return add_by_layer(batch, nullptr, sum, discarded);
-    HIPPOCRYPT_TRY(Backward step, pass_(local(), batch, phase_, nullptr));
+    HIPPOCRYPT_TRY(Backward step, pass_(local(), batch, phase(), nullptr));
     const UnitSpans spans{batch.spans};
     const std::size_t units = batch.units, threads = local().threads;
     const auto guard = lock();
@@ -87,14 +86,13 @@ class BackwardSource final : public MicroBatchSource {
                           HIPPOCRYPT_TRY_VOID(units.take_tape(block, tape));
                           return dummies.take_tape(block, tape);
                         }};
-    HIPPOCRYPT_TRY(Backward step, pass_(local(), batch, phase_, &sink));
+    HIPPOCRYPT_TRY(Backward step, pass_(local(), batch, phase(), &sink));
     const auto guard = lock();
     HIPPOCRYPT_TRY_VOID(units.add_to_sum(step.unit_heads(batch.units)));
     HIPPOCRYPT_TRY_VOID(dummies.add_to_sum(step.dummy_heads(batch.units)));
     return std::move(step.losses);
   }
 
-  Phase phase_;
   Pass pass_;
 };
 

@@ -53,23 +53,19 @@ void add_engine_gradient(const model::LoraAdapter& adapter, model::Trainable tra
 /// The engine returns each patient's whole gradient.
 class EngineDecoderSource final : public GradientSource {
  public:
-  EngineDecoderSource(LocalModel& local, Phase phase) : local_{local}, phase_{phase} {}
+  using GradientSource::GradientSource;
 
   Result<UnitLosses> add(const SampledBatch& batch, ClippedSum& sum) override {
     std::vector<PatientTokens> patients(batch.units.size());
     for (std::size_t i = 0; i < patients.size(); ++i) {
-      const model::Batch own = local_.pack(batch.units, {i}).packed;
+      const model::Batch own = local().pack(batch.units, {i}).packed;
       for (const auto& span : own.sequences) patients[i].push_back(weighted_tokens(own, span));
     }
-    auto losses = add_engine_gradients(*local_.backend.engine(), local_.adapter, phase_.factors,
-                                       patients, sum, local_.threads);
-    local_.engine_status = losses ? Status{} : losses.error();
+    auto losses = add_engine_gradients(*local().backend.engine(), local().adapter, phase().factors,
+                                       patients, sum, local().threads);
+    local().engine_status = losses ? Status{} : losses.error();
     return losses;
   }
-
- private:
-  LocalModel& local_;
-  Phase phase_;
 };
 
 /// Takes as many of the first units as fit. The limits bound memory and change no result.
@@ -84,12 +80,12 @@ MicroBatch encoder_request(std::span<const DataUnit> units) {
 /// The engine returns hidden states and takes their gradient. The head is computed in between.
 class EngineEncoderSource final : public GradientSource {
  public:
-  EngineEncoderSource(LocalModel& local, Phase phase) : local_{local}, phase_{phase} {}
+  using GradientSource::GradientSource;
 
   Result<UnitLosses> add(const SampledBatch& batch, ClippedSum& sum) override {
-    model::EncodingEngine& engine = model::as_encoding(*local_.backend.engine());
-    const model::LoraAdapter& adapter = local_.adapter;
-    const LoraValues values = model::lora_values(&adapter, phase_.factors);
+    model::EncodingEngine& engine = model::as_encoding(*local().backend.engine());
+    const model::LoraAdapter& adapter = local().adapter;
+    const LoraValues values = model::lora_values(&adapter, phase().factors);
     const auto input = model::HeadInput::of(adapter);
     const FloatMode mode = flush_denormals();
     UnitLosses losses;
@@ -97,12 +93,13 @@ class EngineEncoderSource final : public GradientSource {
       const MicroBatch next = encoder_request(std::span{batch.units}.subspan(losses.size()));
       HIPPOCRYPT_TRY(const Matrix states,
                      engine.states(values, input, next.packed, model::Padding::none));
-      const HeadBackward head = head_backward(*local_.phases.layout, adapter.head(), next, states,
-                                              phase_.part == model::FlatPart::all, local_.threads);
+      const bool trains_head = phase().part == model::FlatPart::all;
+      const HeadBackward head = head_backward(*local().phases.layout, adapter.head(), next, states,
+                                              trains_head, local().threads);
       std::size_t added = 0;
       const auto add_next = [&](std::span<const float> of_lora) {
-        add_engine_gradient(adapter, phase_.factors, of_lora, head.gradients.row(added++), sum,
-                            local_.threads);
+        add_engine_gradient(adapter, phase().factors, of_lora, head.gradients.row(added++), sum,
+                            local().threads);
       };
       if (values.matrices.empty()) {
         while (added < next.units) add_next({});
@@ -114,10 +111,6 @@ class EngineEncoderSource final : public GradientSource {
     }
     return losses;
   }
-
- private:
-  LocalModel& local_;
-  Phase phase_;
 };
 
 }  // namespace

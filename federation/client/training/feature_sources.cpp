@@ -10,21 +10,21 @@ namespace {
 
 class StoredFeatureSource final : public GradientSource {
  public:
-  explicit StoredFeatureSource(LocalModel& local) : local_{local} {}
+  using GradientSource::GradientSource;
   bool reads_features() const override { return true; }
 
   Result<UnitLosses> add(const SampledBatch& batch, ClippedSum& sum) override {
-    HIPPOCRYPT_TRY_VOID(local_.features->fetch(batch.indices));
-    const auto read = [&](std::size_t i) { return local_.features->rows_of(batch.indices[i]); };
+    HIPPOCRYPT_TRY_VOID(local().features->fetch(batch.indices));
+    const auto read = [&](std::size_t i) { return local().features->rows_of(batch.indices[i]); };
     return add_rows(batch.indices.size(), read, sum);
   }
 
   /// Gives each index the rows of the longest unit.
   Result<Seconds> time(const SampledBatch& dummies, ClippedSum& sum, const Watcher&) override {
     constexpr double with_reading = 2;  // The dummies are neither decrypted nor widened.
-    const std::size_t rows = local_.room.max_unit_tokens;
-    task::HeadRows dummy{Matrix{rows, local_.adapter.head().cols()},
-                         std::vector<std::uint8_t>(rows * local_.phases.layout->targets())};
+    const std::size_t rows = local().room.max_unit_tokens;
+    task::HeadRows dummy{Matrix{rows, local().adapter.head().cols()},
+                         std::vector<std::uint8_t>(rows * local().phases.layout->targets())};
     const auto read = [&](std::size_t) -> Result<task::HeadRows> { return dummy; };
     const auto began = std::chrono::steady_clock::now();
     HIPPOCRYPT_TRY_VOID(add_rows(dummies.indices.size(), read, sum));
@@ -36,8 +36,8 @@ class StoredFeatureSource final : public GradientSource {
   Result<UnitLosses> add_rows(std::size_t count,
                               const std::function<Result<task::HeadRows>(std::size_t)>& read,
                               ClippedSum& sum) const {
-    const WhitenedHead head = local_.whitened_head();
-    const std::size_t threads = local_.threads;
+    const WhitenedHead head = local().whitened_head();
+    const std::size_t threads = local().threads;
     const FloatMode mode = flush_denormals();
     std::vector<ClippedSum> sums;
     sums.reserve(threads);
@@ -58,8 +58,6 @@ class StoredFeatureSource final : public GradientSource {
     for (ClippedSum& part : sums) sum.merge(std::move(part));
     return losses;
   }
-
-  LocalModel& local_;
 };
 
 class FreshFeatureSource final : public MicroBatchSource {
@@ -87,12 +85,12 @@ class FreshFeatureSource final : public MicroBatchSource {
 
 }  // namespace
 
-std::unique_ptr<GradientSource> stored_feature_source(LocalModel& local) {
-  return std::make_unique<StoredFeatureSource>(local);
+std::unique_ptr<GradientSource> stored_feature_source(LocalModel& local, Phase phase) {
+  return std::make_unique<StoredFeatureSource>(local, phase);
 }
 
-std::unique_ptr<MicroBatchSource> fresh_feature_source(LocalModel& local) {
-  return std::make_unique<FreshFeatureSource>(local);
+std::unique_ptr<MicroBatchSource> fresh_feature_source(LocalModel& local, Phase phase) {
+  return std::make_unique<FreshFeatureSource>(local, phase);
 }
 
 }  // namespace hippocrypt::federation

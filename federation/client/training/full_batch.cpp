@@ -59,8 +59,9 @@ Seconds time_stored_batch(LocalModel& local, std::size_t tokens) {
       static_cast<double>(tokens * local.threads) / static_cast<double>(local.room.max_unit_tokens);
   const double units = std::max(far_more_than(local.params.expected_lot), least);
   const SampledBatch sample{std::vector<std::size_t>(16 * local.threads)};
-  ClippedSum sum = unread_sum(local, {.part = model::FlatPart::head});
-  const Seconds took = stored_feature_source(local)->time(sample, sum, {}).value();
+  const Phase phase{.part = model::FlatPart::head};
+  ClippedSum sum = unread_sum(local, phase);
+  const Seconds took = stored_feature_source(local, phase)->time(sample, sum, {}).value();
   return std::ceil(units / static_cast<double>(sample.indices.size())) * took;
 }
 

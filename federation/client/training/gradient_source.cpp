@@ -6,8 +6,8 @@ namespace {
 /// Lets another source start from DP-Forward's noisy embeddings, or from stored hidden states.
 class ReplacedInputs final : public MicroBatchSource {
  public:
-  ReplacedInputs(LocalModel& local, std::unique_ptr<MicroBatchSource> inner)
-      : MicroBatchSource{local}, inner_{std::move(inner)} {}
+  ReplacedInputs(LocalModel& local, Phase phase, std::unique_ptr<MicroBatchSource> inner)
+      : MicroBatchSource{local, phase}, inner_{std::move(inner)} {}
 
   Result<UnitLosses> add_micro_batch(MicroBatch& batch, ClippedSum& sum,
                                      ClippedSum& discarded) override {
@@ -31,14 +31,14 @@ Result<Seconds> GradientSource::time(const SampledBatch& dummies, ClippedSum& su
 
 std::unique_ptr<GradientSource> gradient_source(LocalModel& local, Phase phase) {
   if (phase.is_head_alone()) {
-    if (local.features_apply()) return stored_feature_source(local);
-    return fresh_feature_source(local);
+    if (local.features_apply()) return stored_feature_source(local, phase);
+    return fresh_feature_source(local, phase);
   }
   const bool is_encoder = local.phases.layout.has_value();
   if (local.backend.engine() != nullptr)
     return is_encoder ? engine_encoder_source(local, phase) : engine_decoder_source(local, phase);
   auto source = is_encoder ? encoder_source(local, phase) : decoder_source(local, phase);
-  if (local.inputs) return std::make_unique<ReplacedInputs>(local, std::move(source));
+  if (local.inputs) return std::make_unique<ReplacedInputs>(local, phase, std::move(source));
   return source;
 }
 

@@ -22,6 +22,7 @@ using UnitLosses = std::vector<double>;
 /// A source serves one step, under the adapter that its model has loaded.
 class GradientSource {
  public:
+  GradientSource(LocalModel& local, Phase phase) : local_{local}, phase_{phase} {}
   virtual ~GradientSource() = default;
   /// Adds each unit's clipped gradient to `sum`, which has the layers of the source's phase.
   /// Errors: those of the backend, io. After an error, `sum` must be discarded.
@@ -30,6 +31,14 @@ class GradientSource {
   virtual Result<Seconds> time(const SampledBatch& dummies, ClippedSum& sum, const Watcher&);
   /// Stored features cover whole units, and a batch of them has no limit on its tokens.
   virtual bool reads_features() const { return false; }
+
+ protected:
+  LocalModel& local() const { return local_; }
+  Phase phase() const { return phase_; }
+
+ private:
+  LocalModel& local_;
+  Phase phase_;
 };
 
 /// Chooses the source of a phase. The choice depends on public values only.
@@ -39,7 +48,7 @@ std::unique_ptr<GradientSource> gradient_source(LocalModel& local, Phase phase);
 /// blind server in a constant number of a constant size.
 class MicroBatchSource : public GradientSource {
  public:
-  explicit MicroBatchSource(LocalModel& local) : local_{local} {}
+  using GradientSource::GradientSource;
   Result<UnitLosses> add(const SampledBatch& batch, ClippedSum& sum) final;
   Result<Seconds> time(const SampledBatch& dummies, ClippedSum& sum, const Watcher& watcher) final;
   /// Adds the units' gradients to `sum` and the dummies' to `discarded`, and returns the losses of
@@ -48,18 +57,16 @@ class MicroBatchSource : public GradientSource {
                                              ClippedSum& discarded) = 0;
 
  protected:
-  LocalModel& local() const { return local_; }
   /// Guards what parallel micro-batches share.
   std::unique_lock<std::mutex> lock() { return std::unique_lock{mutex_}; }
 
  private:
-  LocalModel& local_;
   std::mutex mutex_;
 };
 
 /// These train a head alone, from stored features or by running the encoder forwards.
-std::unique_ptr<GradientSource> stored_feature_source(LocalModel& local);
-std::unique_ptr<MicroBatchSource> fresh_feature_source(LocalModel& local);
+std::unique_ptr<GradientSource> stored_feature_source(LocalModel& local, Phase phase);
+std::unique_ptr<MicroBatchSource> fresh_feature_source(LocalModel& local, Phase phase);
 /// These take the loss of a decoder's tokens or of an encoder's head back to LoRA.
 std::unique_ptr<MicroBatchSource> decoder_source(LocalModel& local, Phase phase);
 std::unique_ptr<MicroBatchSource> encoder_source(LocalModel& local, Phase phase);

@@ -44,7 +44,7 @@ LossSum sum_document_losses(LocalModel& local, Matrix logits,
 /// Returns the result of `work`, whose products belong together.
 template <class T>
 Result<T> compute_whole(model::LinearOracle& backend, const std::function<Result<T>()>& work) {
-  T result;
+  T result{};
   HIPPOCRYPT_TRY_VOID(backend.run_whole([&]() -> Status {
     HIPPOCRYPT_TRY(result, work());
     return {};

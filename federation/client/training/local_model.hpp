@@ -10,6 +10,7 @@
 #include "federation/client/features/feature_store.hpp"
 #include "federation/client/training/head_gradients.hpp"
 #include "federation/client/training/lot_packing.hpp"
+#include "federation/client/training/micro_batch_size.hpp"
 #include "federation/optimizer/phases.hpp"
 #include "model/transformer/transformer.hpp"
 #include "privacy/dp_sgd/privacy_engine.hpp"
@@ -41,6 +42,10 @@ struct LocalModel {
   std::filesystem::path spill_folder = {};
   TrainingPhases phases = TrainingPhases::of(config);
   StepRoom room = step_room(config.training, config.encryption);
+  std::size_t tokens_in_memory = most_tokens_in_memory(config, shape);
+  /// Without a blind server, micro-batches have this size, and so many are computed at once.
+  std::size_t local_tokens = micro_batch_tokens(config, shape, threads);
+  std::size_t local_parallel = parallel_micro_batches(config, shape, threads);
 
   /// Unless it is empty, it replaces the embeddings of a batch that begins with these sequences: by
   /// DP-Forward's noisy ones, or by stored hidden states. It is not thread-safe.

@@ -52,6 +52,7 @@ Result<ClippedSum> LocalTrainer::sum_batch(privacy::PrivateRound& round, std::ui
   }
   HIPPOCRYPT_TRY(const UnitLosses losses, source->add(batch, sum));
   report.loss = mean_finite_loss(losses);
+  batch.units.clear();  // Freeing them takes a time that depends on the batch, so it is measured.
   report.work = std::chrono::steady_clock::now() - began;
   report.used_features = is_stored;
   return sum;

@@ -5,7 +5,6 @@
 #include "base/flush_denormals.hpp"
 #include "base/parallel.hpp"
 #include "federation/client/training/gradient_source.hpp"
-#include "federation/client/training/micro_batch_size.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -17,8 +16,7 @@ std::vector<std::vector<std::size_t>> group_units(const LocalModel& local,
   std::vector<std::size_t> all(units.size());
   std::iota(all.begin(), all.end(), std::size_t{0});
   const std::vector<std::uint32_t> tokens = token_counts(units);
-  if (!local.config.encryption.uses_server())
-    return micro_batches(all, tokens, micro_batch_tokens(local.config, local.shape, local.threads));
+  if (!local.config.encryption.uses_server()) return micro_batches(all, tokens, local.local_tokens);
   if (!are_dummies) return split_lot(all, tokens, local.room);
   auto groups = micro_batches(all, tokens, local.room.pass_tokens);
   groups.resize(std::max(groups.size(), local.room.passes));
@@ -28,10 +26,7 @@ std::vector<std::vector<std::size_t>> group_units(const LocalModel& local,
 /// Calls work(index) for `count` micro-batches, locally on several threads at once.
 Status for_each_micro_batch(LocalModel& local, std::size_t count,
                             const std::function<Status(std::size_t)>& work) {
-  const std::size_t threads =
-      local.config.encryption.uses_server()
-          ? 1
-          : parallel_micro_batches(local.config, local.shape, local.threads);
+  const std::size_t threads = local.config.encryption.uses_server() ? 1 : local.local_parallel;
   // Threads that share a micro-batch wait for each other, so they share only those that are left.
   const std::size_t parallel = threads > 1 ? count - count % threads : 0;
   const FloatMode mode = flush_denormals();
@@ -48,35 +43,35 @@ Status for_each_micro_batch(LocalModel& local, std::size_t count,
 
 Result<UnitLosses> MicroBatchSource::add(const SampledBatch& batch, ClippedSum& sum) {
   ClippedSum discarded{sum.layers(), sum.rule()};  // It is never read.
-  const auto groups = group_units(local_, batch.units, false);
+  const auto groups = group_units(local(), batch.units, false);
   UnitLosses losses(batch.units.size());
   const auto work = [&](std::size_t index) -> Status {
-    MicroBatch part = local_.pack(batch.units, groups[index]);
-    local_.backend.set_units(part.lengths);
+    MicroBatch part = local().pack(batch.units, groups[index]);
+    local().backend.set_units(part.lengths);
     HIPPOCRYPT_TRY(const UnitLosses own, add_micro_batch(part, sum, discarded));
     for (std::size_t i = 0; i < part.units; ++i) losses[groups[index][i]] = own[i];
     return {};
   };
-  HIPPOCRYPT_TRY_VOID(for_each_micro_batch(local_, groups.size(), work));
+  HIPPOCRYPT_TRY_VOID(for_each_micro_batch(local(), groups.size(), work));
   return losses;
 }
 
 Result<Seconds> MicroBatchSource::time(const SampledBatch& dummies, ClippedSum& sum,
                                        const Watcher& watcher) {
-  const auto groups = group_units(local_, dummies.units, true);
+  const auto groups = group_units(local(), dummies.units, true);
   const auto work = [&](const std::vector<std::size_t>& group) -> Status {
     if (watcher.is_stopped()) return Error{Errc::cancelled, "stopped by the user"};
-    MicroBatch part = local_.pack(dummies.units, group);
+    MicroBatch part = local().pack(dummies.units, group);
     part.units = 0;
-    local_.backend.set_units(part.lengths);
+    local().backend.set_units(part.lengths);
     HIPPOCRYPT_TRY_VOID(add_micro_batch(part, sum, sum));
     return {};
   };
   // The first micro-batch of a process also loads the weights.
-  HIPPOCRYPT_TRY_VOID(for_each_micro_batch(local_, 1, [&](std::size_t) { return work({}); }));
+  HIPPOCRYPT_TRY_VOID(for_each_micro_batch(local(), 1, [&](std::size_t) { return work({}); }));
   const auto began = std::chrono::steady_clock::now();
   HIPPOCRYPT_TRY_VOID(
-      for_each_micro_batch(local_, groups.size(), [&](std::size_t i) { return work(groups[i]); }));
+      for_each_micro_batch(local(), groups.size(), [&](std::size_t i) { return work(groups[i]); }));
   return Seconds{std::chrono::steady_clock::now() - began};
 }
 
