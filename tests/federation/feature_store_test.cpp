@@ -233,14 +233,12 @@ TEST_F(FeatureStoreTest, RarelySampledPatientsWaitUnlessARoundCouldBeLate) {
   config_.privacy.sampling_rate = 0.01;
   config_.hospitals.resize(3);
   const auto store = open().value();
-  const Watcher stopped{.is_stopped = [] { return true; }};
-  const std::vector<std::size_t> batch{2, 7};
-  EXPECT_FALSE(store->fetch(batch, stopped));
-  EXPECT_TRUE(store->fetch(batch));
-  EXPECT_TRUE(store->fetch(batch, stopped));
+  EXPECT_FALSE(std::filesystem::exists(file())) << "only a store of all patients is kept";
+  EXPECT_TRUE(store->fetch(std::vector<std::size_t>{2, 7}));
   EXPECT_EQ(values(*store, 7), eager);
   config_.rounds.deadline_s = 1e-12;
-  EXPECT_TRUE(open().value()->fetch(batch, stopped));
+  EXPECT_EQ(values(7), eager) << "nothing is left to fetch";
+  EXPECT_TRUE(std::filesystem::exists(file()));
 }
 
 TEST_F(FeatureStoreTest, TheServerSeesPublicBoundsOnlyAndEachMicroBatchOnce) {

@@ -37,7 +37,8 @@ class ForwardInputsTest : public TrainingTest {
   /// Held-out loss of a fresh site.
   double loss(const std::string& ledger) {
     TinySite tiny{tiny_, ledger, LotSource::seeded_by_step, 1, tiny_.folder() / "seed"};
-    return tiny.site->trainer().evaluate(tiny.site->start_values(), tiny.site->heldout()).value();
+    LocalSite& site = *tiny.site;
+    return site.model().sum_losses(site.start_values(), site.heldout()).value().mean();
   }
 };
 

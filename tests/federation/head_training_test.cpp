@@ -99,7 +99,7 @@ TEST_P(HeadTrainingTest, TheGradientOfLoraAndHeadIsThatOfTheLoss) {
         moved[first + i] += distance * direction[i] / length;
       double sum = 0;
       for (const DataUnit& unit : trainer().units())
-        sum += trainer().sum_losses(moved, unit.sequences).value().loss;
+        sum += hospital_->site().model().sum_losses(moved, unit.sequences).value().loss;
       return sum / config_.privacy.expected_lot;
     };
     EXPECT_NEAR((loss_at(1e-3F) - loss_at(-1e-3F)) / 2e-3 / static_cast<double>(length), 1, 0.01);

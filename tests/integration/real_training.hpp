@@ -103,6 +103,22 @@ struct RealTraining {
     return out;
   }
 
+  federation::FederationConfig training_config(std::uint64_t steps) const {
+    federation::FederationConfig config;
+    const auto& optimizer = reference.at("optimizer");
+    config.training.learning_rate = optimizer.at("lr").get<double>();
+    config.training.beta1 = optimizer.at("betas").at(0).get<double>();
+    config.training.beta2 = optimizer.at("betas").at(1).get<double>();
+    config.training.epsilon = optimizer.at("eps").get<double>();
+    config.training.weight_decay = optimizer.at("weight_decay").get<double>();
+    config.run.rounds = 1;
+    config.run.steps_per_round = static_cast<std::uint32_t>(steps);
+    config.adapter.mode = federation::AdapterMode::lora;
+    config.encryption.oracle = session->has_server() ? federation::OracleKind::encrypted
+                                                     : federation::OracleKind::plain_fp32;
+    return config;
+  }
+
   /// Ten AdamW steps of a hospital's own trainer without noise: every example in every lot, no
   /// clipping. Gives the losses before each step and the adapter after all.
   std::pair<std::vector<double>, model::LoraAdapter> train(std::uint64_t steps) {
@@ -120,36 +136,28 @@ struct RealTraining {
                       params, ledger, {{}, privacy::PrivacyUnit::note, units.size()},
                       {"reference", "reference", "test"}, sampler, noise, [] { return 0; })
                       .value();
-    federation::LocalTrainerOptions options;
-    const auto& optimizer = reference.at("optimizer");
-    options.training.learning_rate = optimizer.at("lr").get<double>();
-    options.training.beta1 = optimizer.at("betas").at(0).get<double>();
-    options.training.beta2 = optimizer.at("betas").at(1).get<double>();
-    options.training.epsilon = optimizer.at("eps").get<double>();
-    options.training.weight_decay = optimizer.at("weight_decay").get<double>();
-    options.room = {1, 2048, 256};
-    options.total_steps = steps;
-    options.trainable = model::Trainable::both;
-    options.threads = test_threads();
-    options.head = training_head;
-    if (!session->has_server()) {  // as a hospital that computes locally
-      options.micro_batch_tokens = 256;
-      options.parallel_micro_batches = test_threads();
-    }
-    const auto trainer =
-        federation::LocalTrainer::create(
-            {options, model.config, model.client, session->oracle(), adapter, units, engine})
-            .value();
+    const federation::FederationConfig config = training_config(steps);
+    const model::Transformer transformer{
+        model.config, model.client, session->oracle(), {test_threads(), nullptr, training_head}};
+    federation::LocalModel local{config,      model.config, engine.params(), session->oracle(),
+                                 transformer, adapter,      test_threads()};
+    local.room = {1, 2048, 256};
+    local.tokens_in_memory = SIZE_MAX;
+    local.local_tokens = 256;
+    local.local_parallel = test_threads();
+    federation::LocalTrainer trainer{
+        local, federation::AdapterOptimizer::create(config, local.adapter, params.clip).value(),
+        units, engine};
     std::vector<float> values(
         model::trainable_count(model.config, adapter.config(), model::Trainable::both));
     model::gather<float>(adapter, model::Trainable::both, values);
     std::vector<double> losses;
     const std::atomic<bool> never{false};
     const Status status =
-        trainer->take_steps({1, 0, steps}, values, never,
-                            [&losses](const auto& report) { losses.push_back(report.loss); });
+        trainer.take_steps({1, 0, steps}, values, never,
+                           [&losses](const auto& report) { losses.push_back(report.loss); });
     EXPECT_TRUE(status) << status.error().detail;
-    return {std::move(losses), trainer->adapter_of(values)};
+    return {std::move(losses), trainer.adapter_of(values)};
   }
 
   model::Model model;  // its base weights are with the oracle

@@ -107,10 +107,10 @@ Outcome train(Backprop backprop) {
                         .value();
   auto values = site->start_values();
   Outcome outcome;
-  outcome.before = site->trainer().evaluate(values, site->heldout()).value();
+  outcome.before = site->model().sum_losses(values, site->heldout()).value().mean();
   const std::atomic<bool> never{false};
   EXPECT_TRUE(site->trainer().take_steps({1, 0, steps}, values, never, [](const auto&) {}));
-  outcome.after = site->trainer().evaluate(values, site->heldout()).value();
+  outcome.after = site->model().sum_losses(values, site->heldout()).value().mean();
   return outcome;
 }
 
