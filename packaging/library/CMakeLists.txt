@@ -32,6 +32,7 @@ install(EXPORT Hippocrypt NAMESPACE Hippocrypt:: FILE HippocryptTargets.cmake DE
   COMPONENT dev)
 
 include(CMakePackageConfigHelpers)
-write_basic_package_version_file(HippocryptConfigVersion.cmake COMPATIBILITY SameMinorVersion)
+# Programs that were written for an earlier minor version still compile.
+write_basic_package_version_file(HippocryptConfigVersion.cmake COMPATIBILITY SameMajorVersion)
 install(FILES HippocryptConfig.cmake ${CMAKE_CURRENT_BINARY_DIR}/HippocryptConfigVersion.cmake
   DESTINATION lib/cmake/Hippocrypt COMPONENT dev)

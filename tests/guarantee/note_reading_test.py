@@ -128,7 +128,7 @@ class BeforeChargingTest(ReadingTest):
 
 
 class EarlierReadingTest(ReadingTest):
-    """With markup = "keep", notes are read as release 0.1 read them."""
+    """With markup = "keep", notes are read as release 522d9b0 read them."""
 
     def setUp(self) -> None:
         super().setUp()

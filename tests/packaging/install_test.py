@@ -33,6 +33,12 @@ class Install(Scratch):
         for unit in (PREFIX / "lib/systemd/system").glob("*.service"):
             self.assertRegex(unit.read_text(encoding="utf-8"), rf"ExecStart={PLACE}/first/bin/hippocrypt")
 
+    def test_a_project_that_asks_for_an_earlier_version_finds_the_package(self) -> None:
+        (self.folder / "CMakeLists.txt").write_text(
+            "cmake_minimum_required(VERSION 3.20)\nproject(user NONE)\nfind_package(Hippocrypt 0.1 REQUIRED)\n",
+            encoding="utf-8")
+        output_of("cmake", "-S", ".", "-B", "build", "-G", "Ninja", f"-DCMAKE_PREFIX_PATH={PREFIX}", folder=self.folder)
+
     def test_every_command_has_a_page_in_the_manual(self) -> None:
         need("help2man")
         pages = {page.name.removesuffix(".1.gz") for page in (PREFIX / "share/man/man1").iterdir()}
@@ -119,7 +125,7 @@ class Library(Scratch):
                   *(f"{header.stem}.cpp" for header in headers), folder=self.folder)
 
     def test_the_library_exports_the_api_and_nothing_else(self) -> None:
-        library = PREFIX / "lib/libhippocrypt.so.0.1"
+        library = PREFIX / "lib/libhippocrypt.so.0.2"
         text = "".join(header.read_text(encoding="utf-8") for header in (PREFIX / "include/hippocrypt").iterdir())
         functions = set(re.findall(r"^[\w\[][^(=\n]*[ *&](\w+)\(", text, re.M))
         classes = set(re.findall(r"^(?:class|struct) (\w+) \{", text, re.M))
