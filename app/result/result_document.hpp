@@ -12,7 +12,7 @@
 
 namespace hippocrypt::app {
 
-/// Holds only what an adapter's folder does.
+/// Holds only what an adapter's folder does, and the run's name and release.
 struct SharedResult {
   std::string run;
   federation::AdapterRecord record;
@@ -20,6 +20,7 @@ struct SharedResult {
   privacy::Statement statement;
   std::optional<federation::EvaluationResult> evaluation;
   model::HeadDescription head = {};
+  std::string release = {};  ///< empty: unknown
 };
 
 std::vector<Passage> result_sections(const SharedResult& result);

@@ -28,7 +28,8 @@ Result<SharedResult> read_shared_result(const std::filesystem::path& run_folder)
                       history,
                       state_model(history),
                       std::move(evaluation),
-                      std::move(head)};
+                      std::move(head),
+                      run.release};
 }
 
 std::string opening_sentence(const SharedResult& result) {
@@ -67,7 +68,9 @@ std::string model_card(const SharedResult& result) {
   text += fmt::format("tags: [lora, federated-learning, hippocrypt]\n---\n\n# {}\n\n{}\n\n{}\n",
                       markdown_text(result.run), markdown_text(opening_sentence(result)),
                       sharing_sentence(result.statement));
-  return text + passages_markdown(result_sections(result));
+  text += passages_markdown(result_sections(result));
+  if (result.release.empty()) return text;
+  return text + "\nThis was made with Hippocrypt " + markdown_text(result.release) + ".\n";
 }
 
 Status write_result_files(const std::filesystem::path& run_folder) {

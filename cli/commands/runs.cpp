@@ -187,6 +187,7 @@ ordered_json to_json(const RunSummary& run) {
           {"started", run.started},
           {"seconds", record.seconds},
           {"verdict", run.verdict},
+          {"release", record.release},
           {"folder", run.folder.string()}};
 }
 
@@ -199,10 +200,11 @@ std::string table_of(const std::vector<RunSummary>& runs) {
                    {"worst epsilon", Align::right},
                    {"budget", Align::right},
                    {"started (UTC)"},
-                   {"took", Align::right}}};
+                   {"took", Align::right},
+                   {"release"}}};
   for (const auto& run : runs) {
     if (!run.damage.empty()) {
-      table.add_row({run.name, "damaged", "-", "-", "-", "-", "-", "-", "-"});
+      table.add_row({run.name, "damaged", "-", "-", "-", "-", "-", "-", "-", "-"});
       continue;
     }
     const auto& record = run.record;
@@ -216,7 +218,8 @@ std::string table_of(const std::vector<RunSummary>& runs) {
          worst ? epsilon_text(worst->epsilon) + privacy::collusion_suffix(worst->collusion)
                : std::string{"-"},
          worst ? budget_text(worst->budget) : std::string{"-"}, started.empty() ? "-" : started,
-         record.seconds > 0 ? duration_text(record.seconds) : std::string{"-"}});
+         record.seconds > 0 ? duration_text(record.seconds) : std::string{"-"},
+         record.release.empty() ? "-" : record.release});
   }
   std::string text = table.str();
   for (const auto& run : runs) {

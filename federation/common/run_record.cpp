@@ -75,6 +75,7 @@ RunRecord record_from(const json& value) {
   RunRecord record;
   run_fields(JsonFieldReader{value}, record);
   record.status = status_from(value.at("status"));
+  record.release = value.value("release", std::string{});
   record.sharing = read_sharing(value);
   require_json(!record.sharing.is_shared() ||
                record.sharing.colluders < record.sharing.contributors);
@@ -114,6 +115,7 @@ Status save_run_record(const std::filesystem::path& run_folder, const RunRecord&
              {"hospitals", json::array()}};
   run_fields(JsonFieldWriter{value}, record);
   value["status"] = to_string(record.status);
+  if (!record.release.empty()) value["release"] = record.release;
   write_sharing(value, record.sharing);
   if (record.dp_forward) forward_fields(JsonFieldWriter{value["dp_forward"]}, *record.dp_forward);
   for (const HospitalRecord& hospital : record.hospitals) {
@@ -177,6 +179,8 @@ RunRecord start_record(const FederationConfig& config, std::span<const HospitalC
                        const std::filesystem::path& run_folder) {
   RunRecord record;
   record.run = run_folder.filename().string();
+  const auto begun = load_run_record(run_folder);
+  record.release = begun ? begun->release : HIPPOCRYPT_VERSION;
   record.oracle = config.encryption.backend_name();
   record.delta = config.privacy.delta;
   record.rounds_planned = config.training_rounds();

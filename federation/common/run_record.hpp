@@ -58,6 +58,7 @@ struct RunRecord {
   std::optional<ForwardRecord> dp_forward;
   std::vector<HospitalRecord> hospitals;
   privacy::NoiseSharing sharing = {};
+  std::string release = {};  ///< that began the run; empty before 0.2.0
 };
 
 /// Whether JSON can hold a path that will be read back. Errors: invalid_config (it is not UTF-8).
@@ -85,7 +86,7 @@ std::filesystem::path noise_seed_file(const std::filesystem::path& run_folder,
                                       const std::string& hospital);
 
 /// The record of a run that begins in `run_folder`: what `config` says, with an entry for each of
-/// `hospitals`, losses unknown.
+/// `hospitals`, losses unknown. A resumed run keeps its release.
 RunRecord start_record(const FederationConfig& config, std::span<const HospitalConfig> hospitals,
                        const std::filesystem::path& run_folder);
 

@@ -48,6 +48,18 @@ TEST_F(RunFilesTest, ARunThatNobodyHasClaimedIsInterrupted) {
   EXPECT_EQ(claim_run("/dev/null").error().code, Errc::io);
 }
 
+TEST_F(RunFilesTest, AResumedRunKeepsTheReleaseThatBeganIt) {
+  fs::create_directories(folder_);
+  const FederationConfig config;
+  RunRecord record = start_record(config, {}, folder_);
+  EXPECT_EQ(record.release, HIPPOCRYPT_VERSION);
+  for (const char* release : {"0.1.7", ""}) {
+    record.release = release;
+    ASSERT_TRUE(save_run_record(folder_, record));
+    EXPECT_EQ(start_record(config, {}, folder_).release, release);
+  }
+}
+
 TEST_F(RunFilesTest, DamagedGlobalVectorsAreRefused) {
   const RunStore store{folder_};
   ASSERT_TRUE(store.save_global(1, {1, 2}));
