@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/file.hpp"
+#include "base/folder_entries.hpp"
 #include "base/sha256.hpp"
 #include "federation/adapter/statement_json.hpp"
 #include "federation/common/collusion_fields.hpp"
@@ -17,6 +18,7 @@ using StatementJson = nlohmann::ordered_json;
 constexpr JsonFormat statement_format{
     1, 64U << 20, 8, ": this privacy statement is damaged; copy it again", false, 2};
 constexpr const char* origin_file = "origin.json";
+constexpr const char* used_models_folder = "used_models";
 constexpr const char* stated_weights_file = "adapter_model.safetensors";
 
 constexpr const char* run_plan_file = "planned_run.json";
@@ -103,10 +105,25 @@ Result<AdapterStatement> read_start_statement(const std::filesystem::path& run_f
   return read_statement(run_folder / start_folder);
 }
 
+Status keep_used_model(const std::filesystem::path& run_folder,
+                       const std::filesystem::path& model) {
+  const bool is_adapter = has_file(model, "adapter_config.json") || !has_file(model, "config.json");
+  HIPPOCRYPT_TRY(const auto used, is_adapter ? read_statement(model) : read_model_statement(model));
+  const std::string text = history_file_text(used);
+  const auto folder = run_folder / used_models_folder;
+  HIPPOCRYPT_TRY_VOID(create_private_folder(folder));
+  return write_file_atomically(folder / (to_hex(sha256(as_bytes(text))) + ".json"), as_bytes(text));
+}
+
 Result<AdapterStatement> read_origin(const std::filesystem::path& run_folder) {
   HIPPOCRYPT_TRY(const auto origin, read_statement_file(run_folder / origin_file, {}));
   HIPPOCRYPT_TRY(auto statement, read_start_statement(run_folder));
   statement.append(origin);
+  for (const auto& file : folder_entries(run_folder / used_models_folder)) {
+    if (file.extension() != ".json") continue;
+    HIPPOCRYPT_TRY(const auto used, read_statement_file(file, {}));
+    statement.depend_on(used);
+  }
   return statement;
 }
 

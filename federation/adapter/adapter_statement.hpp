@@ -46,8 +46,11 @@ Status keep_origin(const std::filesystem::path& run_folder, const std::filesyste
 /// Returns the statement of the run's adapter.start, which is empty without one. Errors: those of
 /// read_statement.
 Result<AdapterStatement> read_start_statement(const std::filesystem::path& run_folder);
-/// Includes adapter.start. The origin is unknown if the run has kept none. Errors: those of
-/// read_statement.
+/// Keeps the statement of another adapter or model whose outputs the run uses. One that a resumed
+/// run no longer names stays in its history. Errors: io, those of read_statement.
+Status keep_used_model(const std::filesystem::path& run_folder, const std::filesystem::path& model);
+/// Includes adapter.start and the used models. The origin is unknown if the run has kept none.
+/// Errors: those of read_statement.
 Result<AdapterStatement> read_origin(const std::filesystem::path& run_folder);
 
 /// Returns what keep_origin has kept, for the hospitals. Errors: those of read_statement.

@@ -69,6 +69,11 @@ Status begin_with_start(const AdapterConfig& config, const model::ModelConfig& m
 
 Status keep_start(const FederationConfig& config, const std::filesystem::path& run_folder) {
   HIPPOCRYPT_TRY_VOID(keep_run_plan(config, run_folder));
+  const PatientCountConfig& counting = config.evaluation.counting;
+  const bool finds_facts =
+      counting.source == CountSource::predictions && !config.task.kinds.empty();
+  if (finds_facts && !counting.assertion.empty())
+    HIPPOCRYPT_TRY_VOID(keep_used_model(run_folder, counting.assertion));
   const auto folder = run_folder / start_folder;
   if (config.adapter.start.empty())
     return keep_scaled_start(config, run_folder / scaled_start_folder);

@@ -24,8 +24,9 @@ std::string start_hash_of(const model::LoraAdapter& start);
 Status begin_with_start(const AdapterConfig& config, const model::ModelConfig& model_config,
                         model::LoraAdapter& adapter);
 
-/// Keeps the run's plan in its folder. With adapter.start, it also keeps the first adapter once,
-/// with the run's task and the start's statement, as checkpoints do not hold its frozen factors.
+/// Keeps the run's plan in its folder, and the statement of a count's second model. With
+/// adapter.start, it also keeps the first adapter once, with the run's task and the start's
+/// statement, as checkpoints do not hold its frozen factors.
 /// Errors: io, those of make_initial_adapter and read_statement.
 Status keep_start(const FederationConfig& config, const std::filesystem::path& run_folder);
 

@@ -22,10 +22,14 @@ void ModelHistory::append(const ModelHistory& later) {
     runs.clear();
     if (begins_with_runs(later.evaluations, evaluations)) evaluations.clear();
   }
-  runs.insert(runs.end(), later.runs.begin(), later.runs.end());
-  evaluations.insert(evaluations.end(), later.evaluations.begin(), later.evaluations.end());
-  has_unknown_origin = has_unknown_origin || later.has_unknown_origin;
-  for (const std::string& run : later.public_runs) {
+  depend_on(later);
+}
+
+void ModelHistory::depend_on(const ModelHistory& other) {
+  runs.insert(runs.end(), other.runs.begin(), other.runs.end());
+  evaluations.insert(evaluations.end(), other.evaluations.begin(), other.evaluations.end());
+  has_unknown_origin = has_unknown_origin || other.has_unknown_origin;
+  for (const std::string& run : other.public_runs) {
     if (std::ranges::count(public_runs, run) == 0) public_runs.push_back(run);
   }
 }

@@ -65,6 +65,9 @@ struct ModelHistory {
   /// Adds the runs of weights that were trained on top of these, or are merged into them. An
   /// adapter repeats the runs of its base model, which then count once.
   void append(const ModelHistory& later);
+  /// Adds the runs of another model whose outputs the result depends on. A run that both histories
+  /// list counts twice, since two runs can look the same.
+  void depend_on(const ModelHistory& other);
   /// Returns the runs, followed by the evaluations.
   std::vector<const StatedRun*> charged() const;
   bool lacks_noise() const;

@@ -74,6 +74,15 @@ TEST(StatementTest, RunsComposeWithoutLedgersWhateverTheHospitalsAreCalled) {
   EXPECT_EQ(losses_by_hospital(history, statement).at("st-anna").epsilon, cost_of(10));
 }
 
+TEST(StatementTest, AResultInheritsFromEveryModelThatItDependsOn) {
+  ModelHistory history{{ten_steps_at("a")}};
+  history.depend_on({{ten_steps_at("a"), ten_steps_at("b")}, false, {"textbook"}});
+  EXPECT_NEAR(state_model(history).epsilon.value_or(0), cost_of(30), 1e-9);
+  EXPECT_THAT(history.public_runs, ElementsAre("textbook"));
+  history.depend_on({{}, true});
+  EXPECT_FALSE(state_model(history).epsilon);
+}
+
 TEST(StatementTest, ALedgerOnlyRaisesTheFigureAndALocalOneShowsNowhere) {
   StatedRun run = ten_steps_at("a");
   run.hospitals[0].epsilon = 0.1;
