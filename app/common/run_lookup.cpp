@@ -16,19 +16,23 @@ namespace fs = std::filesystem;
 
 struct SiteRuns {
   fs::path site_file, runs;
+  bool is_hospital = false;
 };
 
-/// Lists the site files in `folder` that name a folder of runs under `key`. Nothing else in them
-/// is checked, since a run must be found after its notes or certificates are gone.
-std::vector<SiteRuns> site_runs(const fs::path& folder, const char* key) {
+/// Lists the site files in `folder` that name a folder of runs. Nothing else in them is checked,
+/// since a run must be found after its notes or certificates are gone.
+std::vector<SiteRuns> site_runs(const fs::path& folder) {
   std::vector<SiteRuns> found;
   for (const fs::path& file : folder_entries(folder / ".")) {
     std::error_code ignored;
     if (file.extension() != ".toml" || !fs::is_regular_file(file, ignored)) continue;
     const auto site = Document::load(file, {});
     if (!site || site->find("site") == nullptr) continue;
-    const auto runs = site->root().at_path(key).value<std::string>();
-    if (runs) found.push_back({folder / file.filename(), folder / *runs});
+    for (const bool is_hospital : {true, false}) {
+      const char* key = is_hospital ? "hospital.folder" : "site.runs";
+      const auto runs = site->root().at_path(key).value<std::string>();
+      if (runs) found.push_back({folder / file.filename(), folder / *runs, is_hospital});
+    }
   }
   return found;
 }
@@ -66,18 +70,20 @@ std::vector<fs::path> run_places(const fs::path& folder) {
   add(folder / "runs");
   // A coordinator who is also a hospital has each run twice, and the hospital's copy says more.
   add(folder / federation::hospital_runs_folder);
-  for (const SiteRuns& site : site_runs(folder, "hospital.folder")) add(site.runs);
-  for (const fs::path& aggregator : {folder, folder / "aggregator"}) {
-    for (const SiteRuns& site : site_runs(aggregator, "site.runs")) add(site.runs);
-    add(aggregator / "runs");
+  auto sites = site_runs(folder);
+  std::ranges::stable_partition(sites, &SiteRuns::is_hospital);
+  for (const SiteRuns& site : sites) add(site.runs);
+  for (const SiteRuns& site : site_runs(folder / "aggregator")) {
+    if (!site.is_hospital) add(site.runs);
   }
+  add(folder / "aggregator" / "runs");
   return places;
 }
 
 std::optional<fs::path> site_file_of_run(const fs::path& run_folder) {
   for (const fs::path& folder : {fs::path{}, (run_folder / "../..").lexically_normal()}) {
-    for (const SiteRuns& site : site_runs(folder, "hospital.folder")) {
-      if (is_same_place(site.runs, run_folder / "..")) return site.site_file;
+    for (const SiteRuns& site : site_runs(folder)) {
+      if (site.is_hospital && is_same_place(site.runs, run_folder / "..")) return site.site_file;
     }
   }
   return std::nullopt;

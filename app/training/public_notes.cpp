@@ -3,7 +3,6 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <set>
 
 #include "app/runs/trained_notes.hpp"
 #include "federation/adapter/adapter_statement.hpp"
@@ -16,12 +15,6 @@
 
 namespace hippocrypt::app {
 namespace {
-
-/// Names the runs that the initial weights descend from.
-struct Ancestors {
-  std::set<std::string> public_runs, charged_runs;
-  std::vector<std::filesystem::path> folders;  ///< in which those runs may still be
-};
 
 /// A statement that cannot be read is left to the run, which reports it.
 Ancestors ancestors_of(const IntendedRun& run) {
@@ -71,18 +64,9 @@ std::set<std::string> runs_on_same_notes(const std::set<std::string>& runs,
   return found;
 }
 
-Result<std::set<std::string>> public_runs_on(const IntendedRun& run, const Ancestors& ancestors,
-                                             const federation::HospitalNotes& own) {
-  auto found = runs_on_same_notes(ancestors.public_runs, ancestors, own);
-  HIPPOCRYPT_TRY(const auto names, federation::public_runs_on_notes(run.config, own));
-  found.insert(names.begin(), names.end());
-  return found;
-}
-
-Status check_declared_public(const IntendedRun& run, const federation::HospitalNotes& own) {
+Status check_declared_public(const IntendedRun& run, const Ancestors& ancestors,
+                             const federation::HospitalNotes& own) {
   HIPPOCRYPT_TRY_VOID(check_has_no_account(run.config, own));
-  if (run.resumed) return {};
-  const Ancestors ancestors = ancestors_of(run);
   const auto earlier = runs_on_same_notes(ancestors.charged_runs, ancestors, own);
   if (earlier.empty()) return {};
   return Error{Errc::mismatch,
@@ -102,25 +86,27 @@ Status store_public_tags(const IntendedRun& run, const std::string& name) {
 }  // namespace
 
 Status PublicNotes::check(const IntendedRun& run, RunChannel& channel) {
+  const Ancestors ancestors = run.resumed ? Ancestors{} : ancestors_of(run);
   for (const std::size_t hospital : run.hospitals) {
     if (channel.stop()) break;
     const auto own = run.notes.of(hospital);
     if (!own) continue;
-    HIPPOCRYPT_TRY_VOID(run.config.privacy.is_public ? check_declared_public(run, **own)
-                                                     : check_start(run, **own, channel));
+    HIPPOCRYPT_TRY_VOID(run.config.privacy.is_public ? check_declared_public(run, ancestors, **own)
+                                                     : check_start(run, ancestors, **own, channel));
   }
   return {};
 }
 
-Status PublicNotes::check_start(const IntendedRun& run, const federation::HospitalNotes& own,
-                                RunChannel& channel) {
+Status PublicNotes::check_start(const IntendedRun& run, const Ancestors& ancestors,
+                                const federation::HospitalNotes& own, RunChannel& channel) {
   if (run.resumed || !is_private(run.config.privacy)) return {};
-  const Ancestors ancestors = ancestors_of(run);
   const bool has_account = run.config.privacy.ledger == federation::LedgerPlace::dataset;
   const bool may_get_any_start =
       has_account && run.is_joining && !run.config.privacy.allows_overlap;
   if (ancestors.public_runs.empty() && !may_get_any_start) return {};
-  HIPPOCRYPT_TRY(const auto found, public_runs_on(run, ancestors, own));
+  auto found = runs_on_same_notes(ancestors.public_runs, ancestors, own);
+  HIPPOCRYPT_TRY(const auto tagged, federation::public_runs_on_notes(run.config, own));
+  found.insert(tagged.begin(), tagged.end());
   const auto refusal = [&](const std::string& name, const char* consequence) {
     return Error{Errc::mismatch,
                  fmt::format("run {} learned some of the notes in {} with --public, and {}", name,

@@ -3,12 +3,19 @@
 
 #include <filesystem>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "app/training/before_charging.hpp"
 
 namespace hippocrypt::app {
+
+/// Names the runs that the initial weights descend from.
+struct Ancestors {
+  std::set<std::string> public_runs, charged_runs;
+  std::vector<std::filesystem::path> folders;  ///< in which those runs may still be
+};
 
 class PublicNotes {
  public:
@@ -23,8 +30,8 @@ class PublicNotes {
                 RunChannel& channel) const;
 
  private:
-  Status check_start(const IntendedRun& run, const federation::HospitalNotes& own,
-                     RunChannel& channel);
+  Status check_start(const IntendedRun& run, const Ancestors& ancestors,
+                     const federation::HospitalNotes& own, RunChannel& channel);
 
   std::map<std::string, std::vector<std::string>> public_starts_;  ///< by hospital
 };

@@ -166,20 +166,17 @@ task::TaskConfig task_of_start(const InitFlags& flags) {
   return record && *record ? (*record)->task : task::TaskConfig{};
 }
 
-/// Returns whether prefixes of kinds become assertions. A continued head keeps its outputs.
-bool learns_assertions_apart(const InitFlags& flags) {
-  return model::is_encoder(flags.model) && flags.setting("task.assertions") != "[]" &&
-         task_of_start(flags).kinds.empty();
-}
-
 /// Returns the task that the flags and the notes give together. Errors: invalid_config.
 Result<task::TaskProposal> propose_task(const InitFlags& flags, const task::TaskConfig& given,
+                                        const task::TaskConfig& of_start,
                                         const task::TaskSurvey& survey) {
   if (flags.task_type == "none") return task::TaskProposal{};
   HIPPOCRYPT_TRY_VOID(check_annotations(flags, given, survey));
   const bool names_labels = !flags.fields.label.empty() || !flags.fields.label_file.empty();
-  HIPPOCRYPT_TRY(task::TaskProposal proposal,
-                 survey.propose(given, names_labels, learns_assertions_apart(flags)));
+  // A continued head keeps its outputs, so the prefixes of its kinds do not become assertions.
+  const bool learns_assertions = model::is_encoder(flags.model) && of_start.kinds.empty() &&
+                                 flags.setting("task.assertions") != "[]";
+  HIPPOCRYPT_TRY(auto proposal, survey.propose(given, names_labels, learns_assertions));
   if (survey.lacks_annotations() && !given.is_declared() && proposal.remark.empty()) {
     proposal.remark = fmt::format(
         "The notes have no annotations, so the model only learns to write such text. For facts or "
@@ -227,9 +224,10 @@ Status init(InitFlags flags) {
   task::TaskSurvey survey;
   HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags, survey));
   task::TaskConfig given = flags.given_task(flags.task_type);
+  const task::TaskConfig of_start = task_of_start(flags);
   if (given.assertions.empty() && (!given.is_declared() || type_of(given).has_key("assertions")))
-    given.assertions = task_of_start(flags).assertions;
-  HIPPOCRYPT_TRY(task::TaskProposal proposal, propose_task(flags, given, survey));
+    given.assertions = of_start.assertions;
+  HIPPOCRYPT_TRY(task::TaskProposal proposal, propose_task(flags, given, of_start, survey));
   flags.task = proposal.task;
   HIPPOCRYPT_TRY_VOID(check_model_for_task(flags.model, flags.task, survey.quoted_share()));
   HIPPOCRYPT_TRY(const auto names, name_hospitals(hospitals, flags.hospitals, charged_home(flags)));

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <map>
 #include <vector>
 
 #include "base/text.hpp"
@@ -17,26 +18,26 @@ namespace {
 
 constexpr int year_of_dates_without = 2001;
 
-/// Days since 1970-01-01 of the proleptic Gregorian calendar, and back (Hinnant's algorithms).
-int days_of(int y, int m, int d) {
-  y -= m <= 2 ? 1 : 0;
-  const int era = (y >= 0 ? y : y - 399) / 400;
-  const int yoe = y - era * 400;
-  const int doy = (153 * (m + (m > 2 ? -3 : 9)) + 2) / 5 + d - 1;
-  return era * 146097 + yoe * 365 + yoe / 4 - yoe / 100 + doy - 719468;
-}
-
-std::array<int, 3> date_of(int days) {
-  const std::chrono::year_month_day date{std::chrono::sys_days{std::chrono::days{days}}};
+/// Returns the year, month and day so many days later. A day beyond its month's end carries over.
+std::array<int, 3> date_after(int year, int month, int day, int days) {
+  const std::chrono::sys_days first{std::chrono::year{year} / month / 1};
+  const std::chrono::year_month_day date{first + std::chrono::days{day - 1 + days}};
   return {int{date.year()}, static_cast<int>(unsigned{date.month()}),
           static_cast<int>(unsigned{date.day()})};
 }
 
 /// 1 to 12; 0: no month. Only English months may be abbreviated.
 int month_of(std::string_view word, const Language& language) {
+  static const auto plain_names = [] {
+    std::map<std::string_view, std::string> names;
+    for (const Language& each : date_languages()) {
+      for (const std::string_view name : each.months) names[name] = lower(normalize(name).text);
+    }
+    return names;
+  }();
   const std::string written = lower(word);
   for (std::size_t i = 0; i < language.months.size(); ++i) {
-    const std::string name = lower(normalize(language.months[i]).text);
+    const std::string& name = plain_names.at(language.months[i]);
     const bool is_short = written == name.substr(0, 3) || (written == "sept" && i == 8);
     if (written == name || (is_short && language.months == month_names)) {
       return static_cast<int>(i) + 1;
@@ -149,9 +150,8 @@ std::string shift_plain_date(std::string_view date, int days, bool day_first,
                              const Language& likely) {
   const auto parts = parts_of(date);
   if (parts.size() == 1 && parts[0] == date && date.size() == 8 && is_numeric_date(date)) {
-    const int value = days_of(number_of(date.substr(0, 4)), number_of(date.substr(4, 2)),
-                              number_of(date.substr(6, 2)));
-    const auto [y, m, d] = date_of(value + days);
+    const auto [y, m, d] = date_after(number_of(date.substr(0, 4)), number_of(date.substr(4, 2)),
+                                      number_of(date.substr(6, 2)), days);
     return fmt::format("{:04}{:02}{:02}", y, m, d);
   }
   const Language& language = language_of_month(parts, likely);
@@ -165,7 +165,7 @@ std::string shift_plain_date(std::string_view date, int days, bool day_first,
   const bool short_year = roles.year >= 0 && part(roles.year).size() == 2;
   if (short_year) year += year <= 30 ? 2000 : 1900;
   if (month < 1 || month > 12 || day < 1 || day > 31) return {};
-  const auto [y, m, d] = date_of(days_of(year, month, day) + days);
+  const auto [y, m, d] = date_after(year, month, day, days);
   std::string out;
   auto copied = date.begin();
   for (int i = 0; i < static_cast<int>(parts.size()); ++i) {
