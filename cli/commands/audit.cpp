@@ -7,6 +7,7 @@
 #include "app/audit/run_audit.hpp"
 #include "app/common/interrupt.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/commands/model_flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 
@@ -45,9 +46,7 @@ void add_device_audit_flags(CLI::App& command, DeviceAuditOptions& options) {
   add_repeatable(command, "--model", options.models,
                  "Model to test the device with; repeatable; default: a tiny decoder and encoder")
       ->needs(device);
-  add_choice(command, "--precision", options.precision,
-             "Data type of the frozen weights in PyTorch", {"fp32", "bf16", "fp16", "nf4"});
-  command.get_option("--precision")->needs(device);
+  add_precision(command, options.precision)->needs(device);
 }
 
 Result<bool> audit_passes(const AuditFlags& flags) {

@@ -2,6 +2,7 @@
 
 #include "app/inference/adapter_source.hpp"
 #include "cli/support/flags.hpp"
+#include "federation/common/engine_config.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -10,6 +11,12 @@ constexpr std::uint32_t most_threads = 1024;
 constexpr std::uint32_t most_pad_mib = 1 << 20;
 
 }  // namespace
+
+CLI::Option* add_precision(CLI::App& command, std::string& precision) {
+  add_choice(command, "--precision", precision, "Data type of the frozen weights in PyTorch",
+             {federation::precision_names.begin(), federation::precision_names.end()});
+  return command.get_option("--precision");
+}
 
 void add_model_flags(CLI::App& command, ModelOptions& flags) {
   auto* const model = command.add_option("--model", flags.model, base_model_help);
@@ -32,8 +39,7 @@ void add_model_flags(CLI::App& command, ModelOptions& flags) {
              {"builtin", "torch"});
   add_defaulted(command, "--device", flags.device, "PyTorch device, such as cpu, cuda or cuda:1")
       ->type_name("DEVICE");
-  add_choice(command, "--precision", flags.precision, "Data type of the frozen weights in PyTorch",
-             {"fp32", "bf16", "fp16", "nf4"});
+  add_precision(command, flags.precision);
   add_choice(command, "--params", flags.params, "Parameter set of the encrypted backend",
              {"rlwe2048", "rlwe1024"});
   command.add_flag("--blind-head", flags.blind_head,

@@ -21,6 +21,8 @@ inline constexpr const char* adapter_help =
 /// --threads. None is required: opening the model finds the base model of a run or an adapter.
 void add_model_flags(CLI::App& command, ModelOptions& flags);
 
+CLI::Option* add_precision(CLI::App& command, std::string& precision);
+
 /// Returns the adapter and the base model that a parsed command reads for --run or --adapter.
 std::vector<std::string> implied_model_inputs(const CLI::App& command);
 

@@ -17,8 +17,9 @@ inline const char* to_string(EngineKind kind) {
 enum class Precision : std::uint8_t { fp32, bf16, fp16, nf4 };
 inline constexpr std::array precisions{Precision::fp32, Precision::bf16, Precision::fp16,
                                        Precision::nf4};
+inline constexpr std::array precision_names{"fp32", "bf16", "fp16", "nf4"};
 inline const char* to_string(Precision precision) {
-  return std::array{"fp32", "bf16", "fp16", "nf4"}.at(static_cast<std::size_t>(precision));
+  return precision_names.at(static_cast<std::size_t>(precision));
 }
 
 struct EngineConfig {

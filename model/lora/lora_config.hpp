@@ -47,6 +47,12 @@ struct HeadShape {
   std::size_t layer = 0;  ///< the number of layers that run; 0: there is no head
   Kind kind = Kind::tags;
   std::vector<std::string> outputs = {};  ///< their names, such as "O" and "B-drug"
+
+  /// Returns whether outputs for assertions, such as "absent:after", follow the tags.
+  bool has_assertions() const {
+    return kind == Kind::tags && !outputs.empty() && outputs.back().ends_with(":after") &&
+           !outputs.back().starts_with("I-");
+  }
   friend bool operator==(const HeadShape&, const HeadShape&) = default;
 };
 
