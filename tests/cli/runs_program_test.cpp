@@ -26,6 +26,10 @@ TEST_F(RunsProgramTest, RunsListsWhatIsThereAndWhatIsDamaged) {
   ASSERT_EQ(runs.size(), 4U);
   const json tiny = runs.at(2);  // damaged folders have no time, so that they come first
   EXPECT_EQ(tiny.at("run"), "tiny");
+  EXPECT_EQ(tiny.at("release"), HIPPOCRYPT_VERSION);
+  EXPECT_EQ(lines_with(listed.out, {"tiny ", HIPPOCRYPT_VERSION}), 1U) << listed.out;
+  EXPECT_TRUE(contains(read_bytes(run_folder() / "adapter" / "README.md"),
+                       "made with Hippocrypt " HIPPOCRYPT_VERSION));
   EXPECT_EQ(tiny.at("rounds"), 2);
   EXPECT_EQ(tiny.at("hospitals"), 3);
   EXPECT_GT(tiny.at("worst_account").at("epsilon").get<double>(), 0);
