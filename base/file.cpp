@@ -147,6 +147,13 @@ Status AtomicFile::commit() {
   return {};
 }
 
+Status remove_file(const std::filesystem::path& path) {
+  std::error_code failure;
+  std::filesystem::remove(path, failure);
+  if (failure) return Error{Errc::io, path.string() + ": cannot remove: " + failure.message()};
+  return {};
+}
+
 bool is_there(const std::filesystem::path& path) {
   std::error_code ignored;
   return std::filesystem::exists(path, ignored);

@@ -54,6 +54,9 @@ class AtomicFile {
   int fd_;  ///< -1 once committed or moved from
 };
 
+/// Succeeds too if there is no such file. Errors: io.
+Status remove_file(const std::filesystem::path& path);
+
 /// Whether anything has this name; false also where the system does not say.
 bool is_there(const std::filesystem::path& path);
 

@@ -23,13 +23,6 @@ federation::FederationConfig probe_config(federation::FederationConfig config, d
   return config;
 }
 
-template <class Body>
-void for_each_factors(model::LoraAdapter& adapter, const Body& body) {
-  for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
-    for (std::size_t i = 0; i < adapter.shapes().size(); ++i) body(adapter.at(block, i));
-  }
-}
-
 double norm_of_difference(const StepSum& a, const StepSum& b, const StepSum* c = nullptr) {
   double square = 0;
   for (std::size_t i = 0; i < a.values.size(); ++i) {
@@ -69,7 +62,7 @@ StepProbe::StepProbe(const SiteAuditOptions& options, const LocalSteps& steps,
                                                  machine_threads())} {
   units_.swap(plan_.data.train);
   plan_.data.heldout.clear();
-  for_each_factors(plan_.adapter, [](model::LoraAdapter::Factors& factors) {
+  for_each_adapted(plan_.adapter, [](model::LoraAdapter::Factors& factors) {
     std::ranges::copy(factors.a.row(0), factors.a.row(1).begin());
   });
 }
@@ -125,7 +118,7 @@ Result<std::unique_ptr<federation::LocalSite>> StepProbe::site_of(
 std::vector<float> StepProbe::values_of(const ProbeAdapter& probe) const {
   SeededSequence random{1, "adapters of the audit"};
   model::LoraAdapter adapter = plan_.adapter;
-  for_each_factors(adapter, [&](model::LoraAdapter::Factors& factors) {
+  for_each_adapted(adapter, [&](model::LoraAdapter::Factors& factors) {
     if (probe.size == 0) return;
     Matrix& trained = factors.core.size() > 0 ? factors.core : factors.b;
     for (std::size_t r = 0; r < trained.rows(); ++r) {

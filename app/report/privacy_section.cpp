@@ -65,20 +65,6 @@ const std::vector<HtmlColumn> reported_columns{
     {"hospital", "name"}, {"round", "number"}, {"epsilon", "number"}, {"delta", "number"},
     {"steps", "number"},  {"unit", "text"},    {"mark", "text"}};
 
-std::vector<std::vector<std::string>> reported_rows(
-    const std::vector<federation::ReportedBudget>& statements) {
-  std::vector<std::vector<std::string>> rows;
-  for (const auto& reported : statements) {
-    const auto& said = reported.statement;
-    rows.push_back({said.hospital, std::to_string(said.round),
-                    epsilon_text(said.epsilon) +
-                        privacy::collusion_suffix(federation::collusion_in_unit(said.unit)),
-                    fmt::format("{:g}", said.delta), std::to_string(said.steps),
-                    federation::unit_without_collusion(said.unit), mark_of(reported)});
-  }
-  return rows;
-}
-
 /// Of an aggregator's run: it has no ledgers.
 std::string reported_section(const ReportedView& view) {
   const auto& all = view.budgets.statements;

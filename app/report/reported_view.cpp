@@ -67,6 +67,20 @@ std::string mark_of(const federation::ReportedBudget& reported) {
   return reported.is_signed ? "reported (signed)" : "NOT SIGNED: altered, or not the hospital's";
 }
 
+std::vector<std::vector<std::string>> reported_rows(
+    const std::vector<federation::ReportedBudget>& statements) {
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& reported : statements) {
+    const auto& said = reported.statement;
+    rows.push_back({said.hospital, std::to_string(said.round),
+                    epsilon_text(said.epsilon) +
+                        privacy::collusion_suffix(federation::collusion_in_unit(said.unit)),
+                    fmt::format("{:g}", said.delta), std::to_string(said.steps),
+                    federation::unit_without_collusion(said.unit), mark_of(reported)});
+  }
+  return rows;
+}
+
 std::string reported_text(const ReportedView& view) {
   TextTable table{{{"hospital"},
                    {"round", Align::right},
@@ -75,14 +89,7 @@ std::string reported_text(const ReportedView& view) {
                    {"steps", Align::right},
                    {"unit"},
                    {"mark"}}};
-  for (const auto& reported : view.budgets.statements) {
-    const auto& said = reported.statement;
-    table.add_row({said.hospital, std::to_string(said.round),
-                   epsilon_text(said.epsilon) +
-                       privacy::collusion_suffix(federation::collusion_in_unit(said.unit)),
-                   fmt::format("{:g}", said.delta), std::to_string(said.steps),
-                   federation::unit_without_collusion(said.unit), mark_of(reported)});
-  }
+  for (const auto& row : reported_rows(view.budgets.statements)) table.add_row(row);
   std::string text;
   if (!view.budgets.statements.empty()) {
     text += table.str() +

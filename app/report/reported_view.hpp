@@ -28,6 +28,9 @@ Result<ReportedView> read_reported(const std::filesystem::path& run_folder);
 
 /// "reported (signed)", or what is wrong with it.
 std::string mark_of(const federation::ReportedBudget& reported);
+/// Returns each statement's hospital, round, epsilon, delta, steps, unit and mark.
+std::vector<std::vector<std::string>> reported_rows(
+    const std::vector<federation::ReportedBudget>& statements);
 /// One row a hospital and round, and what that is worth.
 std::string reported_text(const ReportedView& view);
 /// {reported[{hospital, round, epsilon, delta, steps, unit, signed, key, time}], silent[names],

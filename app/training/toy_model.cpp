@@ -7,6 +7,7 @@
 
 #include "app/common/shipped_files.hpp"
 #include "base/file.hpp"
+#include "base/folder_entries.hpp"
 #include "model/files/hospital_part.hpp"
 
 namespace hippocrypt::app {
@@ -37,10 +38,8 @@ bool is_shipped_model(const std::filesystem::path& folder) {
 
 bool is_shipped_note_file(const std::filesystem::path& file) {
   for (const char* folder : shipped_note_folders) {
-    std::error_code failure;
-    for (std::filesystem::directory_iterator entry{shipped_folder() / folder, failure}, end;
-         !failure && entry != end; entry.increment(failure)) {
-      if (is_copy_of(file, entry->path())) return true;
+    for (const auto& shipped : folder_entries(shipped_folder() / folder)) {
+      if (is_copy_of(file, shipped)) return true;
     }
   }
   return false;

@@ -113,15 +113,9 @@ AdapterRecord make_adapter_record(const task::TaskConfig& task, const std::strin
 
 Status write_adapter_record(std::optional<AdapterRecord> record,
                             const std::filesystem::path& folder) {
-  if (record) {
-    if (!record->base_name.empty()) record->base_path.clear();
-    return save_adapter_record(*record, folder);
-  }
-  std::error_code failure;
-  const auto file = folder / adapter_record_file;
-  std::filesystem::remove(file, failure);
-  if (failure) return Error{Errc::io, file.string() + ": cannot remove: " + failure.message()};
-  return {};
+  if (!record) return remove_file(folder / adapter_record_file);
+  if (!record->base_name.empty()) record->base_path.clear();
+  return save_adapter_record(*record, folder);
 }
 
 Status keep_adapter_record(const FederationConfig& config,

@@ -36,13 +36,6 @@ constexpr std::array<BlockVectorKind, block_vectors.size()> block_vector_kinds{{
     {"ffn_norm_bias", &ModelLiteral::norm_bias, &ModelLiteral::hidden},
 }};
 
-template <class T>
-std::vector<T> convert_vector(const std::vector<float>& from) {
-  std::vector<T> to;
-  for (const float value : from) to.push_back(from_float<T>(value));
-  return to;
-}
-
 Status check_matrix(const char* name, const Matrix& matrix, std::size_t rows, std::size_t cols) {
   if (matrix.rows() != rows || matrix.cols() != cols) {
     return Error{Errc::mismatch, fmt::format("{} is {} x {}; the config asks for {} x {}", name,
@@ -160,33 +153,6 @@ ClientWeightsT<T> zero_client_weights(const ModelConfig& config) {
 }
 
 template <class T>
-BaseWeightsT<T> convert_base(const BaseWeights& weights) {
-  BaseWeightsT<T> out;
-  out.head = convert_matrix<T>(weights.head);
-  out.blocks.resize(weights.blocks.size());
-  for (std::size_t b = 0; b < weights.blocks.size(); ++b) {
-    for (std::size_t g = 0; g < linear_group_count; ++g) {
-      out.blocks[b][g] = convert_matrix<T>(weights.blocks[b][g]);
-    }
-  }
-  return out;
-}
-
-template <class T>
-ClientWeightsT<T> convert_client(const ClientWeights& weights) {
-  ClientWeightsT<T> out;
-  out.embedding = convert_matrix<T>(weights.embedding);
-  out.head = convert_matrix<T>(weights.head);
-  for (const ModelVector vector : model_vectors) {
-    out.of(vector) = convert_vector<T>(weights.of(vector));
-  }
-  for (const BlockVector vector : block_vectors) {
-    for (const auto& block : weights.of(vector)) out.of(vector).push_back(convert_vector<T>(block));
-  }
-  return out;
-}
-
-template <class T>
 bool has_all_vectors(const ClientWeightsT<T>& weights, const ModelConfig& config) {
   return std::all_of(block_vectors.begin(), block_vectors.end(), [&](BlockVector vector) {
     const std::size_t blocks = has_vector(vector, config.literal()) ? config->blocks : 0;
@@ -231,8 +197,6 @@ Status check_weights(const Model& model) {
 #define HIPPOCRYPT_INSTANTIATE(T)                                        \
   template BaseWeightsT<T> zero_base_weights<T>(const ModelConfig&);     \
   template ClientWeightsT<T> zero_client_weights<T>(const ModelConfig&); \
-  template BaseWeightsT<T> convert_base<T>(const BaseWeights&);          \
-  template ClientWeightsT<T> convert_client<T>(const ClientWeights&);    \
   template bool has_all_vectors<T>(const ClientWeightsT<T>&, const ModelConfig&);
 HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE

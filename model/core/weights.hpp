@@ -199,12 +199,6 @@ BaseWeightsT<T> zero_base_weights(const ModelConfig& config);
 template <class T>
 ClientWeightsT<T> zero_client_weights(const ModelConfig& config);
 
-/// The same values in another type (double and complex copies serve gradient checks).
-template <class T>
-BaseWeightsT<T> convert_base(const BaseWeights& weights);
-template <class T>
-ClientWeightsT<T> convert_client(const ClientWeights& weights);
-
 /// Whether every vector that the config asks for has a value for each block, and no other has one.
 template <class T>
 bool has_all_vectors(const ClientWeightsT<T>& weights, const ModelConfig& config);

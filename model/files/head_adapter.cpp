@@ -146,12 +146,7 @@ Result<HeadShape> read_head_shape(const std::filesystem::path& folder) {
 
 Status write_head_description(const HeadDescription& head, const std::filesystem::path& folder) {
   const auto path = folder / head_file;
-  if (head.shape.layer == 0) {
-    std::error_code failure;
-    std::filesystem::remove(path, failure);
-    if (failure) return Error{Errc::io, path.string() + ": cannot remove: " + failure.message()};
-    return {};
-  }
+  if (head.shape.layer == 0) return remove_file(path);
   Json options = Json::object();
   for (const auto& [key, value] : head.model_options) options[key] = Json::parse(value);
   const Json file{{"version", head_file_version},

@@ -79,13 +79,6 @@ std::vector<Shard> divide(std::vector<NamedTensor> tensors, const SaveModelOptio
   return shards;
 }
 
-Status remove_file(const std::filesystem::path& path) {
-  std::error_code failure;
-  std::filesystem::remove(path, failure);
-  if (failure) return Error{Errc::io, path.string() + ": cannot remove: " + failure.message()};
-  return {};
-}
-
 }  // namespace
 
 Status HfShards::add_shard(const std::filesystem::path& path, std::uint64_t limit_bytes) {

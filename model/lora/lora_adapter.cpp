@@ -99,14 +99,6 @@ void take_over_factors(const LoraAdapter::Factors& from, double scale, LoraAdapt
   }
 }
 
-/// Calls body(factors) for every adapted matrix in flat order.
-template <class Adapter, class Body>
-void for_each_adapted(Adapter& adapter, const Body& body) {
-  for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
-    for (std::size_t i = 0; i < adapter.shapes().size(); ++i) body(adapter.at(block, i));
-  }
-}
-
 /// Calls body(matrix) for every trained matrix in flat order.
 template <class Adapter, class Body>
 void for_each_trained(Adapter& adapter, Trainable trainable, FlatPart part, const Body& body) {
@@ -167,20 +159,6 @@ void take_over_update(const LoraAdapter& from, LoraAdapter& to) {
   }
 }
 
-template <class T>
-LoraAdapterT<T> convert_adapter(const ModelConfig& model, const LoraAdapter& adapter) {
-  LoraAdapterT<T> out{model, adapter.config()};
-  for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
-    for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
-      const auto& [a, b, basis, core] = adapter.at(block, i);
-      out.at(block, i) = {convert_matrix<T>(a), convert_matrix<T>(b), convert_matrix<T>(basis),
-                          convert_matrix<T>(core)};
-    }
-  }
-  out.head() = convert_matrix<T>(adapter.head());
-  return out;
-}
-
 std::size_t trainable_count(const ModelConfig& model, const LoraConfig& lora, Trainable trainable,
                             FlatPart part) {
   const std::size_t of_head = lora.head().outputs.size() * (model->hidden + 1);
@@ -223,10 +201,9 @@ void scatter(std::span<const T> flat, Trainable trainable, LoraAdapterT<T>& adap
   });
 }
 
-#define HIPPOCRYPT_INSTANTIATE(T)                                                      \
-  template class LoraAdapterT<T>;                                                      \
-  template LoraAdapterT<T> convert_adapter<T>(const ModelConfig&, const LoraAdapter&); \
-  template void gather<T>(const LoraAdapterT<T>&, Trainable, std::span<T>, FlatPart);  \
+#define HIPPOCRYPT_INSTANTIATE(T)                                                     \
+  template class LoraAdapterT<T>;                                                     \
+  template void gather<T>(const LoraAdapterT<T>&, Trainable, std::span<T>, FlatPart); \
   template void scatter<T>(std::span<const T>, Trainable, LoraAdapterT<T>&, FlatPart);
 HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE

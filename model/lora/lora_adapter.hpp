@@ -89,9 +89,13 @@ LoraAdapter initial_adapter(const ModelConfig& model, const LoraConfig& lora, Lo
 /// The head is left as it is.
 void take_over_update(const LoraAdapter& from, LoraAdapter& to);
 
-/// The same values in another type.
-template <class T>
-LoraAdapterT<T> convert_adapter(const ModelConfig& model, const LoraAdapter& adapter);
+/// Calls body(factors) for every adapted matrix in flat order.
+template <class Adapter, class Body>
+void for_each_adapted(Adapter& adapter, const Body& body) {
+  for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
+    for (std::size_t i = 0; i < adapter.shapes().size(); ++i) body(adapter.at(block, i));
+  }
+}
 
 /// Length of the flat form: for block, for target in enum order: [A row-major, if trained], then [B
 /// row-major, if trained]; or the core, row-major. The head follows, row-major.

@@ -11,6 +11,7 @@
 #include <fmt/core.h>
 
 #include "base/file.hpp"
+#include "base/folder_entries.hpp"
 #include "base/format_version.hpp"
 #include "base/hmac.hpp"
 #include "base/key_file.hpp"
@@ -61,9 +62,7 @@ Error io_error(const std::filesystem::path& path) {
 }
 
 bool has_ledgers(const std::filesystem::path& home) {
-  std::error_code failure;
-  std::filesystem::directory_iterator entry{home / "hospitals", failure}, end;
-  return !failure && entry != end;
+  return !folder_entries(home / "hospitals", 1).empty();
 }
 
 Status create(const std::filesystem::path& path, const HomeKey& key) {

@@ -7,6 +7,7 @@
 #include "base/byte_reader.hpp"
 #include "base/file.hpp"
 #include "base/file_lock.hpp"
+#include "base/folder_entries.hpp"
 #include "protocol/client/hint_file.hpp"
 #include "protocol/client/hint_stream.hpp"
 #include "protocol/core/hint_pieces.hpp"
@@ -163,11 +164,10 @@ void HintStore::remove_others(const std::vector<Entry>& entries) const {
     kept.insert(entry.path);
     kept.insert(growing_name(entry.path));
   }
-  std::error_code failure;
-  for (const auto& file : std::filesystem::directory_iterator{options_.folder, failure}) {
-    if (kept.contains(file.path()) || !is_ours(file.path())) continue;
+  for (const auto& file : folder_entries(options_.folder)) {
+    if (kept.contains(file) || !is_ours(file)) continue;
     std::error_code ignored;  // what stays only takes room
-    std::filesystem::remove(file.path(), ignored);
+    std::filesystem::remove(file, ignored);
   }
 }
 

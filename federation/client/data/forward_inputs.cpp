@@ -4,6 +4,7 @@
 
 #include "base/byte_reader.hpp"
 #include "hippocrypt/check.hpp"
+#include "model/transformer/head.hpp"
 #include "privacy/accounting/analytic_gaussian.hpp"
 
 namespace hippocrypt::federation {
@@ -42,14 +43,6 @@ Hash256 embedding_fingerprint(ConstMatrixView embedding) {
   return hash.finish();
 }
 
-Matrix embedding_columns(ConstMatrixView embedding, const std::vector<std::uint32_t>& tokens) {
-  Matrix out{embedding.cols(), tokens.size()};
-  for (std::size_t r = 0; r < out.rows(); ++r) {
-    for (std::size_t t = 0; t < tokens.size(); ++t) out(r, t) = embedding(tokens[t], r);
-  }
-  return out;
-}
-
 void ForwardInputs::fill(model::Batch& batch,
                          const std::vector<const TokenSequence*>& sequences) const {
   batch.inputs = Matrix{release_.params().features, batch.tokens.size()};
@@ -58,7 +51,7 @@ void ForwardInputs::fill(model::Batch& batch,
     const TokenSequence& sequence = *sequences[s];
     const model::SequenceSpan& span = batch.sequences[s];
     HIPPOCRYPT_CHECK(span.count == sequence.size());
-    const Matrix clean = embedding_columns(weights_.embedding_table(), sequence.tokens);
+    const Matrix clean = model::embed<float>(weights_.embedding_table(), sequence.tokens);
     const Matrix noisy = release_.matrix(sequence.identity, clean.view());
     for (std::size_t r = 0; r < noisy.rows(); ++r) {
       for (std::size_t t = 0; t < span.count; ++t) batch.inputs(r, span.begin + t) = noisy(r, t);

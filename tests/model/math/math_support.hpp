@@ -18,6 +18,7 @@
 #include "model/core/batch.hpp"
 #include "model/core/config.hpp"
 #include "model/core/linear_oracle.hpp"
+#include "model/core/numeric.hpp"
 #include "model/core/weights.hpp"
 #include "model/linear/plain_oracle.hpp"
 #include "model/lora/lora_adapter.hpp"
@@ -27,6 +28,54 @@ namespace hippocrypt::model {
 
 using Complex = std::complex<double>;
 inline constexpr double complex_step = 1e-30;
+
+template <class T>
+std::vector<T> convert_vector(const std::vector<float>& from) {
+  std::vector<T> to;
+  for (const float value : from) to.push_back(from_float<T>(value));
+  return to;
+}
+
+template <class T>
+BaseWeightsT<T> convert_base(const BaseWeights& weights) {
+  BaseWeightsT<T> out;
+  out.head = convert_matrix<T>(weights.head);
+  out.blocks.resize(weights.blocks.size());
+  for (std::size_t b = 0; b < weights.blocks.size(); ++b) {
+    for (std::size_t g = 0; g < linear_group_count; ++g) {
+      out.blocks[b][g] = convert_matrix<T>(weights.blocks[b][g]);
+    }
+  }
+  return out;
+}
+
+template <class T>
+ClientWeightsT<T> convert_client(const ClientWeights& weights) {
+  ClientWeightsT<T> out;
+  out.embedding = convert_matrix<T>(weights.embedding);
+  out.head = convert_matrix<T>(weights.head);
+  for (const ModelVector vector : model_vectors) {
+    out.of(vector) = convert_vector<T>(weights.of(vector));
+  }
+  for (const BlockVector vector : block_vectors) {
+    for (const auto& block : weights.of(vector)) out.of(vector).push_back(convert_vector<T>(block));
+  }
+  return out;
+}
+
+template <class T>
+LoraAdapterT<T> convert_adapter(const ModelConfig& model, const LoraAdapter& adapter) {
+  LoraAdapterT<T> out{model, adapter.config()};
+  for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
+    for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
+      const auto& [a, b, basis, core] = adapter.at(block, i);
+      out.at(block, i) = {convert_matrix<T>(a), convert_matrix<T>(b), convert_matrix<T>(basis),
+                          convert_matrix<T>(core)};
+    }
+  }
+  out.head() = convert_matrix<T>(adapter.head());
+  return out;
+}
 
 inline MatrixT<double> random_matrix(std::size_t rows, std::size_t cols, std::string_view purpose,
                                      double scale = 1.0) {
