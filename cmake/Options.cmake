@@ -1,9 +1,7 @@
 # hippocrypt_options: warnings, sanitizers and floating-point rules of every target of ours.
 add_library(hippocrypt_options INTERFACE)
 target_include_directories(hippocrypt_options INTERFACE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/include)
-# Rows carry the second version as nlp_system and model_version. It is raised only when a model gives other rows.
-target_compile_definitions(hippocrypt_options INTERFACE HIPPOCRYPT_VERSION="${PROJECT_VERSION}"
-  HIPPOCRYPT_ROWS_VERSION="0.1.0")
+target_compile_definitions(hippocrypt_options INTERFACE HIPPOCRYPT_VERSION="${PROJECT_VERSION}")
 target_compile_options(hippocrypt_options INTERFACE
   -pthread  # everywhere: all share one precompiled header
   -fPIC -fno-semantic-interposition  # The same objects make up the programs and the shared library.

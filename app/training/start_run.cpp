@@ -25,6 +25,7 @@
 #include "inference/scoring/unit_counts.hpp"
 #include "inference/session/hint_maker.hpp"
 #include "records/result/result_files.hpp"
+#include "records/runs/invocation.hpp"
 #include "records/runs/run_summary.hpp"
 #include "records/runs/trained_notes.hpp"
 #include "records/runs/verdict.hpp"
@@ -53,14 +54,6 @@ Status check_run_options(RunKind kind, const RunOptions& options) {
                  "RunOptions::hospital applies only to train(); leave it empty"};
   }
   return check_metrics(options.metrics);
-}
-
-/// Returns the command that resumes `train`, up to the run's folder.
-std::string train_resume_command(const Invocation& invocation, const std::string& hospital) {
-  std::string command = "hippocrypt train " + shell_word(invocation.config.string());
-  for (const auto& text : invocation.overrides) command += " --set " + shell_word(text);
-  if (!hospital.empty()) command += " --hospital " + shell_word(hospital);
-  return command + " --resume";
 }
 
 /// Takes a request through the steps of start_run.

@@ -63,7 +63,8 @@ Result<std::string> model_version(ModelSession& session) {
   HIPPOCRYPT_TRY(const std::string digest,
                  has_weights ? Result<std::string>{digest_of_local_weights(session)}
                              : digest_of_table_model(session));
-  return "Hippocrypt " HIPPOCRYPT_VERSION " " + digest.substr(0, 12);
+  // Databases and unfinished tables hold this name, so it changes only with a model's rows.
+  return "Hippocrypt 0.1.0 " + digest.substr(0, 12);
 }
 
 }  // namespace hippocrypt::app

@@ -12,8 +12,8 @@ namespace hippocrypt::app {
 /// backend, wherever their files lie. Errors: those of the model.
 Result<std::string> digest_of_table_model(ModelSession& session);
 
-/// Returns "Hippocrypt", its release and twelve digits that change with the adapter, for other
-/// programs to store beside a result. Errors: those of the model.
+/// Returns "Hippocrypt", the version of its rows and twelve digits that change with the adapter,
+/// for other programs to store beside a result. Errors: those of the model.
 Result<std::string> model_version(ModelSession& session);
 
 }  // namespace hippocrypt::app

@@ -264,8 +264,9 @@ Result<TableCounts> write_note_table(const TableOptions& options, notes::NoteFil
   if (!print) {
     HIPPOCRYPT_TRY(const std::string model, digest_of_table_model(session));
     Status opened = table.open_file(model);
+    // An earlier release began its tables of facts without this column.
     if (!opened && opened.error().code == Errc::mismatch && options.state.empty() &&
-        table.lines.print_as_earlier_release()) {
+        table.lines.remove_column("assertion")) {
       opened = table.open_file(model);
     }
     HIPPOCRYPT_TRY_VOID(opened);

@@ -81,13 +81,8 @@ void TableLines::name_columns() {
   }
 }
 
-bool TableLines::print_as_earlier_release() {
-  if (format().layout == "omop") {
-    model_version_ = "Hippocrypt 0.1.0" + model_version_.substr(model_version_.rfind(' '));
-    source_ = nlp_source(pipeline_, model_version_);
-    return true;
-  }
-  if (!format().layout.empty() || !rows_.remove_column("assertion")) return false;
+bool TableLines::remove_column(std::string_view name) {
+  if (!format().layout.empty() || !rows_.remove_column(name)) return false;
   name_columns();
   return true;
 }

@@ -39,9 +39,8 @@ class TableLines {
   /// NOTE_NLP takes its IDs and dates from the counts "first_id", "records" and "time".
   std::string print(const NoteResult& result, TableCounts& counts) const;
 
-  /// Switches to the rows of earlier releases, which may have begun the table, and returns whether
-  /// they differ. Those releases all called themselves 0.1.0, and some lacked the column assertion.
-  bool print_as_earlier_release();
+  /// Removes a column about mentions, and returns whether it was there.
+  bool remove_column(std::string_view name);
 
  private:
   void name_columns();

@@ -6,6 +6,7 @@
 #include "base/sha256.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/common/versioned_json.hpp"
+#include "records/runs/run_summary.hpp"
 #include "settings/load_config.hpp"
 #include "settings/run_lookup.hpp"
 #include "settings/site_config.hpp"
@@ -115,6 +116,13 @@ Result<federation::FederationConfig> config_with_notes_of(const std::filesystem:
   return Error{Errc::invalid_config,
                "this folder has no held-out notes of the run; choose a file of notes with their "
                "answers"};
+}
+
+std::string train_resume_command(const Invocation& invocation, const std::string& hospital) {
+  std::string command = "hippocrypt train " + shell_word(invocation.config.string());
+  for (const auto& text : invocation.overrides) command += " --set " + shell_word(text);
+  if (!hospital.empty()) command += " --hospital " + shell_word(hospital);
+  return command + " --resume";
 }
 
 }  // namespace hippocrypt::app

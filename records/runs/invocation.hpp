@@ -42,4 +42,7 @@ Result<federation::FederationConfig> config_of_run(const std::filesystem::path& 
 /// here).
 Result<federation::FederationConfig> config_with_notes_of(const std::filesystem::path& run_folder);
 
+/// Returns the command that resumes `train`, up to the run's folder.
+std::string train_resume_command(const Invocation& invocation, const std::string& hospital);
+
 }  // namespace hippocrypt::app
