@@ -165,8 +165,8 @@ class ApiTest(unittest.TestCase):
             for path, body in (("/api/notes/preview", notes), ("/api/notes/summary", notes),
                                ("/api/jobs", {"work": "evaluation", "run": "labels", "notes": notes})):
                 self.assertIn(b"is not among the files", console.send("POST", path, body, bearer)[1])
-        asked = {"text": "No fever.", "codes": "../terms.csv"}
-        self.assertIn(b"is not among the files", console.send("POST", "/api/runs/labels/answer", asked, bearer)[1])
+        coded = {"text": "No fever.", "codes": "../terms.csv"}
+        self.assertIn(b"is not among the files", console.send("POST", "/api/runs/labels/answer", coded, bearer)[1])
         self.assertIn(b"--control", console.send("POST", "/api/study/create", {}, bearer)[1])
         other_site = {"Origin": "https://other.example", "Sec-Fetch-Site": "same-site"}
         self.assertEqual(console.send("DELETE", "/api/runs/labels", None, bearer | other_site)[0], 403)
