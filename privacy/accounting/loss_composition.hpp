@@ -49,7 +49,6 @@ class ComposedLoss {
   double epsilon(double delta) const;
   /// The bound at `epsilon` (any; below the window it is 1).
   double delta(double epsilon) const;
-  std::size_t cells() const { return tilted_.size(); }
 
  private:
   struct Parts;

@@ -245,12 +245,6 @@ PldMechanisms PldAccountant::with(const SampledGaussian& event, std::uint64_t co
   return mechanisms;
 }
 
-std::uint64_t PldAccountant::steps() const {
-  std::uint64_t total = 0;
-  for (const auto& [key, steps] : mechanisms_) total += steps;
-  return total;
-}
-
 Result<double> PldAccountant::epsilon(double delta) {
   return workspace_->epsilon(mechanisms_, delta);
 }

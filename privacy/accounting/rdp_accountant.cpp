@@ -81,7 +81,7 @@ void accumulate_rdp(std::vector<double>& total, std::span<const double> rho_at_o
 
 }  // namespace
 
-const std::vector<double>& opacus_orders() {
+const std::vector<double>& shown_orders() {
   static const std::vector<double> orders = order_grid(12, {});
   return orders;
 }
@@ -94,8 +94,6 @@ const std::vector<double>& default_orders() {
   }();
   return orders;
 }
-
-const std::vector<double>& shown_orders() { return opacus_orders(); }
 
 double rdp_epsilon_of_either(std::span<const EitherEvents> choices, double delta) {
   const std::vector<double>& orders = shown_orders();
@@ -245,13 +243,6 @@ EpsilonAtOrder rdp_epsilon(std::span<const SampledGaussian> events, double delta
   RdpAccountant accountant{orders};
   for (const SampledGaussian& event : events) accountant.add(event);
   return accountant.epsilon(delta);
-}
-
-std::uint64_t rounds_that_fit(std::span<const SampledGaussian> events, const SampledGaussian& round,
-                              double delta, double budget, std::span<const double> orders) {
-  RdpAccountant accountant{orders};
-  for (const SampledGaussian& event : events) accountant.add(event);
-  return accountant.rounds_that_fit(round, delta, budget);
 }
 
 }  // namespace hippocrypt::privacy

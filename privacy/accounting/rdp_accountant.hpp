@@ -35,12 +35,11 @@ struct EpsilonAtOrder {
   bool at_grid_edge;  ///< the minimum is at the first or last order: a wider grid may give less
 };
 
-/// 1.1, 1.2 ... 10.9, then 12 ... 63 (151 orders).
-const std::vector<double>& opacus_orders();
+/// The grid of every figure that is shown, charged or refused is that of Opacus: 1.1, 1.2 ... 10.9,
+/// then 12 ... 63 (151 orders).
+const std::vector<double>& shown_orders();
 /// Those, 1.01 ... 1.09, 11, and nine orders from 64 to 1024: the tighter grid.
 const std::vector<double>& default_orders();
-/// The grid of every figure that is shown, charged or refused: opacus_orders().
-const std::vector<double>& shown_orders();
 
 /// Epsilon at `delta` of all `events` together. Conversion: Balle et al. (arXiv:1905.09982, theorem
 /// 21), Canonne, Kamath, Steinke (arXiv:2004.00010, proposition 12); never below 0. No events (or
@@ -67,12 +66,6 @@ double rdp_epsilon_of_either(std::span<const EitherEvents> choices, double delta
 /// More rounds than this are reported as this many.
 inline constexpr std::uint64_t max_counted_rounds = 1'000'000;
 
-/// How many times `round` can be added to `events` before epsilon at `delta` exceeds `budget`; at
-/// most max_counted_rounds, which is also the answer for an infinite budget.
-std::uint64_t rounds_that_fit(std::span<const SampledGaussian> events, const SampledGaussian& round,
-                              double delta, double budget,
-                              std::span<const double> orders = shown_orders());
-
 /// The running account: keeps the number of steps of every (q, sigma) and the curve rho(order) of
 /// each, so that a long run computes every curve once. The result does not depend on how steps were
 /// split into events, nor on their order. Not thread-safe.
@@ -85,7 +78,8 @@ class RdpAccountant {
   EpsilonAtOrder epsilon(double delta) const;
   /// Epsilon if `event` were added `count` more times.
   EpsilonAtOrder epsilon_with(const SampledGaussian& event, std::uint64_t count, double delta);
-  /// See the free function.
+  /// How many times `round` can be added before epsilon at `delta` exceeds `budget`; at most
+  /// max_counted_rounds, which is also the answer for an infinite budget.
   std::uint64_t rounds_that_fit(const SampledGaussian& round, double delta, double budget);
   std::uint64_t steps() const;
 

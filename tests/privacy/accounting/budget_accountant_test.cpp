@@ -55,7 +55,7 @@ TEST(BudgetAccountant, GrantsWhatEitherBoundAllowsAndNotOneStepMore) {
   EXPECT_GT(*account.spent_with(lot, 1, delta).pld, budget);
   EXPECT_GT(account.spent(delta).rdp.epsilon, budget) << "RDP alone would have stopped earlier";
   EXPECT_EQ(BudgetAccountant{}.rounds_that_fit(lot, delta, budget), granted);
-  EXPECT_GT(granted, rounds_that_fit({}, lot, delta, budget));
+  EXPECT_GT(granted, RdpAccountant{}.rounds_that_fit(lot, delta, budget));
 }
 
 TEST(BudgetAccountant, DoesNotGrantByAnOldAnswer) {

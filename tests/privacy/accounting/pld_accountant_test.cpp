@@ -77,7 +77,6 @@ TEST(PldAccountant, PromisesWhatItWillSayAfterwardsAndGrows) {
     EXPECT_GT(promised, last);
     last = promised;
   }
-  EXPECT_EQ(accountant.steps(), 40U + 6U * 25U);
 }
 
 TEST(PldAccountant, HasItsLimits) {

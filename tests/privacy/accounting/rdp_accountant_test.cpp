@@ -13,24 +13,23 @@ namespace rdp_accountant_test {
 
 /// Returns the grid of the dp_accounting library.
 static std::vector<double> dp_accounting_orders() {
-  std::vector<double> orders = opacus_orders();
+  std::vector<double> orders = shown_orders();
   orders.insert(orders.end(), {11, 128, 256, 512, 1024});
   std::ranges::sort(orders);
   return orders;
 }
 
 TEST(RdpOrders, AreTheGridsOfTheReferences) {
-  EXPECT_EQ(opacus_orders().size(), 151U);
-  EXPECT_EQ(opacus_orders().front(), 1.1);
-  EXPECT_EQ(opacus_orders()[98], 10.9);
-  EXPECT_EQ(opacus_orders()[99], 12.0);
-  EXPECT_EQ(opacus_orders().back(), 63.0);
+  EXPECT_EQ(shown_orders().size(), 151U);
+  EXPECT_EQ(shown_orders().front(), 1.1);
+  EXPECT_EQ(shown_orders()[98], 10.9);
+  EXPECT_EQ(shown_orders()[99], 12.0);
+  EXPECT_EQ(shown_orders().back(), 63.0);
   EXPECT_EQ(dp_accounting_orders().size(), 156U);
   EXPECT_EQ(dp_accounting_orders()[99], 11.0);
   EXPECT_EQ(dp_accounting_orders().back(), 1024.0);
   EXPECT_EQ(default_orders().size(), 156U + 9U + 5U);
   EXPECT_EQ(default_orders().front(), 1.01);
-  EXPECT_EQ(&shown_orders(), &opacus_orders());
 }
 
 TEST(RdpAccountant, AgreesWithEveryRowOfTheGaussianTable) {
@@ -117,7 +116,9 @@ TEST(RoundsThatFit, IsTheLastCountUnderTheBudget) {
   const std::vector<SampledGaussian> spent{{0.02, 1.0, 100}};
   const SampledGaussian round{0.02, 1.0, 10};
   for (const double budget : {1.5, 2.0, 3.0, 5.0, 8.0, 20.0}) {
-    const std::uint64_t fit = rounds_that_fit(spent, round, 1e-5, budget);
+    RdpAccountant account;
+    for (const SampledGaussian& event : spent) account.add(event);
+    const std::uint64_t fit = account.rounds_that_fit(round, 1e-5, budget);
     const auto epsilon_after = [&](std::uint64_t count) {
       const std::vector<SampledGaussian> all{{0.02, 1.0, 100 + 10 * count}};
       return rdp_epsilon(all, 1e-5).epsilon;
@@ -131,15 +132,15 @@ TEST(RoundsThatFit, IsTheLastCountUnderTheBudget) {
 
 TEST(RoundsThatFit, IsCappedAndCanBeNone) {
   const SampledGaussian round{0.02, 1.0, 10};
-  EXPECT_EQ(rounds_that_fit({}, round, 1e-5, infinity), max_counted_rounds);
-  EXPECT_EQ(rounds_that_fit({}, {1e-9, 50.0, 1}, 1e-5, 1.0), max_counted_rounds);
-  EXPECT_EQ(rounds_that_fit({}, round, 1e-5, 1e-3), 0U);
-  EXPECT_EQ(rounds_that_fit({}, {0.02, 0.0, 1}, 1e-5, 100.0), 0U);
+  EXPECT_EQ(RdpAccountant{}.rounds_that_fit(round, 1e-5, infinity), max_counted_rounds);
+  EXPECT_EQ(RdpAccountant{}.rounds_that_fit({1e-9, 50.0, 1}, 1e-5, 1.0), max_counted_rounds);
+  EXPECT_EQ(RdpAccountant{}.rounds_that_fit(round, 1e-5, 1e-3), 0U);
+  EXPECT_EQ(RdpAccountant{}.rounds_that_fit({0.02, 0.0, 1}, 1e-5, 100.0), 0U);
 }
 
 TEST(RoundsThatFit, MatchesAPublishedFigure) {
   // jax_privacy's doctest gives 155 steps with PLD; RDP must allow fewer.
-  const std::uint64_t fit = rounds_that_fit({}, {0.1, 3.0, 1}, 1e-6, 2.0);
+  const std::uint64_t fit = RdpAccountant{}.rounds_that_fit({0.1, 3.0, 1}, 1e-6, 2.0);
   EXPECT_LT(fit, 155U);
   EXPECT_GT(fit, 120U);
 }

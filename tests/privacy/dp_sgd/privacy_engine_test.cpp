@@ -137,7 +137,8 @@ TEST_F(PrivacyEngineTest, CountsWhatAnotherProcessSpentInTheMeantime) {
     ++granted;
   }
   EXPECT_EQ(granted, BudgetAccountant{}.rounds_that_fit({0.02, 1.0, 10}, 1e-5, 2.0));
-  EXPECT_GT(granted, rounds_that_fit({}, {0.02, 1.0, 10}, 1e-5, 2.0)) << "RDP would grant fewer";
+  EXPECT_GT(granted, RdpAccountant{}.rounds_that_fit({0.02, 1.0, 10}, 1e-5, 2.0))
+      << "RDP would grant fewer";
 }
 
 TEST_F(PrivacyEngineTest, NeverExceedsTheBudgetThoughTwoRoundsAreUnderWay) {
