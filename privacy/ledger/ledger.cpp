@@ -110,12 +110,12 @@ class RowReader {
   void read(double& field) { take(statement_.real(column_++), field); }
   void read(std::string& field) { take(statement_.text(column_++), field); }
   void read(Hash256& field) { take(statement_.hash(column_++), field); }
-  void read(PrivacyUnit& field) { choose(privacy_unit_from, field); }
-  void read(NeighbouringRelation& field) { choose(neighbouring_relation_from, field); }
-  void read(Mechanism& field) { choose(mechanism_from, field); }
-  void read(Clipping& field) { choose(clipping_from, field); }
-  void read(NoiseKind& field) { choose(noise_kind_from, field); }
-  void read(PatientSplit& field) { choose(patient_split_from, field); }
+  void read(PrivacyUnit& field) { choose(privacy_unit_names, field); }
+  void read(NeighbouringRelation& field) { choose(relation_names, field); }
+  void read(Mechanism& field) { choose(mechanism_names, field); }
+  void read(Clipping& field) { choose(clipping_names, field); }
+  void read(NoiseKind& field) { choose(noise_names, field); }
+  void read(PatientSplit& field) { choose(split_names, field); }
   bool is_complete() const { return is_complete_; }
   bool is_known() const { return is_known_; }
 
@@ -126,12 +126,12 @@ class RowReader {
     if (value) field = static_cast<Field>(std::move(*value));
   }
   template <class Enum>
-  void choose(Result<Enum> (*from)(std::string_view), Enum& field) {
+  void choose(std::span<const char* const> names, Enum& field) {
     std::string name;
     read(name);
-    const Result<Enum> choice = from(name);
-    is_known_ = is_known_ && choice.has_value();
-    if (choice) field = *choice;
+    const auto found = std::find(names.begin(), names.end(), name);
+    is_known_ = is_known_ && found != names.end();
+    if (found != names.end()) field = static_cast<Enum>(found - names.begin());
   }
   const SqliteStatement& statement_;
   int column_ = 0;
@@ -313,14 +313,6 @@ Status Ledger::refresh() {
   Status ended = database_.execute("ROLLBACK");
   HIPPOCRYPT_TRY_VOID(std::move(read));
   return ended;
-}
-
-std::vector<SampledGaussian> Ledger::events(const Hash256& dataset) const {
-  std::vector<SampledGaussian> events;
-  for (const LedgerRow& row : rows_) {
-    if (row.entry.dataset == dataset) events.push_back(row.entry.event());
-  }
-  return events;
 }
 
 }  // namespace hippocrypt::privacy

@@ -66,8 +66,6 @@ class Ledger {
 
   /// All rows as of open, the last charge or refresh.
   std::span<const LedgerRow> rows() const { return rows_; }
-  /// The rows' mechanisms for one data set.
-  std::vector<SampledGaussian> events(const Hash256& dataset) const;
   /// Hash of the last row, zeros for an empty ledger.
   Hash256 head_hash() const { return rows_.empty() ? Hash256{} : rows_.back().hash; }
 

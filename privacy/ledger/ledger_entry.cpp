@@ -1,21 +1,12 @@
 #include "privacy/ledger/ledger_entry.hpp"
 
-#include <algorithm>
-#include <array>
 #include <bit>
 #include <cmath>
-#include <span>
 
 #include <fmt/core.h>
 
 namespace hippocrypt::privacy {
 namespace {
-
-constexpr std::array relation_names{"add_remove", "any_pair", "replace_one"};
-constexpr std::array mechanism_names{"poisson_sampled_gaussian", "matrix_gaussian",
-                                     "evaluation_gaussian"};
-constexpr std::array split_names{"unknown", "of_run", "id_hash"};
-constexpr std::array noise_names{"gaussian_doubles", "discrete_gaussian"};
 
 template <class Value>
 Error not_allowed(const char* field, const Value& value, const char* allowed) {
@@ -28,18 +19,6 @@ Status check_text(const char* field, const std::string& text) {
     return not_allowed(field, fmt::format("{} bytes long", text.size()), "1 to 256 bytes");
   }
   return {};
-}
-
-/// The value with that name. Errors: unsupported.
-template <class Enum>
-Result<Enum> named(const char* what, std::string_view name, std::span<const char* const> names) {
-  const auto found = std::find(names.begin(), names.end(), name);
-  if (found != names.end()) return static_cast<Enum>(found - names.begin());
-  return Error{
-      Errc::unsupported,
-      fmt::format("the ledger names the {} '{}', which this version does not know; use the "
-                  "version that wrote it",
-                  what, name.substr(0, 64))};
 }
 
 /// Whole numbers as they are, doubles by their bits, all else with its length.
@@ -82,37 +61,6 @@ Status check_claim(const LedgerEntry& entry) {
 }
 
 }  // namespace
-
-std::string_view to_string(NeighbouringRelation relation) {
-  return name_among(relation_names, relation);
-}
-std::string_view to_string(Mechanism mechanism) { return name_among(mechanism_names, mechanism); }
-std::string_view to_string(NoiseKind noise) { return name_among(noise_names, noise); }
-std::string_view to_string(PatientSplit split) { return name_among(split_names, split); }
-
-Result<PrivacyUnit> privacy_unit_from(std::string_view name) {
-  return named<PrivacyUnit>("unit", name, privacy_unit_names);
-}
-
-Result<NeighbouringRelation> neighbouring_relation_from(std::string_view name) {
-  return named<NeighbouringRelation>("neighbouring relation", name, relation_names);
-}
-
-Result<Mechanism> mechanism_from(std::string_view name) {
-  return named<Mechanism>("mechanism", name, mechanism_names);
-}
-
-Result<Clipping> clipping_from(std::string_view name) {
-  return named<Clipping>("clipping", name, clipping_names);
-}
-
-Result<NoiseKind> noise_kind_from(std::string_view name) {
-  return named<NoiseKind>("noise", name, noise_names);
-}
-
-Result<PatientSplit> patient_split_from(std::string_view name) {
-  return named<PatientSplit>("split", name, split_names);
-}
 
 Status LedgerEntry::check() const {
   HIPPOCRYPT_TRY_VOID(check_text("run", run));

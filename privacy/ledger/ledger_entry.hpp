@@ -1,6 +1,7 @@
 #pragma once
 // One row of the privacy ledger: everything that the accountant and an auditor need, and its hash.
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -33,17 +34,20 @@ enum class PatientSplit {
 /// numbers.
 enum class NoiseKind { gaussian_doubles, discrete_gaussian };
 
-std::string_view to_string(NeighbouringRelation relation);
-std::string_view to_string(Mechanism mechanism);
-std::string_view to_string(NoiseKind noise);
-std::string_view to_string(PatientSplit split);
-/// Errors of them all: unsupported (a name that this version does not know).
-Result<PrivacyUnit> privacy_unit_from(std::string_view name);
-Result<NeighbouringRelation> neighbouring_relation_from(std::string_view name);
-Result<Mechanism> mechanism_from(std::string_view name);
-Result<Clipping> clipping_from(std::string_view name);
-Result<NoiseKind> noise_kind_from(std::string_view name);
-Result<PatientSplit> patient_split_from(std::string_view name);
+inline constexpr std::array relation_names{"add_remove", "any_pair", "replace_one"};
+inline constexpr std::array mechanism_names{"poisson_sampled_gaussian", "matrix_gaussian",
+                                            "evaluation_gaussian"};
+inline constexpr std::array split_names{"unknown", "of_run", "id_hash"};
+inline constexpr std::array noise_names{"gaussian_doubles", "discrete_gaussian"};
+
+inline std::string_view to_string(NeighbouringRelation relation) {
+  return name_among(relation_names, relation);
+}
+inline std::string_view to_string(Mechanism mechanism) {
+  return name_among(mechanism_names, mechanism);
+}
+inline std::string_view to_string(NoiseKind noise) { return name_among(noise_names, noise); }
+inline std::string_view to_string(PatientSplit split) { return name_among(split_names, split); }
 
 /// What one row pays for: `steps` steps of DP-SGD with the same constants, or `steps` releases of
 /// every sequence with sampling rate 1.

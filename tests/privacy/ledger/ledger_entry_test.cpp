@@ -48,27 +48,6 @@ TEST(LedgerEntry, NamesTheFieldThatIsOutOfRange) {
   }
 }
 
-TEST(LedgerEntry, NamesGoThereAndBack) {
-  EXPECT_EQ(*privacy_unit_from(to_string(PrivacyUnit::patient)), PrivacyUnit::patient);
-  EXPECT_EQ(*privacy_unit_from(to_string(PrivacyUnit::note)), PrivacyUnit::note);
-  EXPECT_EQ(*neighbouring_relation_from("add_remove"), NeighbouringRelation::add_remove);
-  EXPECT_EQ(*mechanism_from("poisson_sampled_gaussian"), Mechanism::poisson_sampled_gaussian);
-  EXPECT_EQ(privacy_unit_from("ward").error().code, Errc::unsupported);
-  EXPECT_EQ(neighbouring_relation_from("replace").error().code, Errc::unsupported);
-  EXPECT_EQ(mechanism_from("laplace").error().code, Errc::unsupported);
-  EXPECT_EQ(*privacy_unit_from("sequence"), PrivacyUnit::sequence);
-  EXPECT_EQ(*neighbouring_relation_from("any_pair"), NeighbouringRelation::any_pair);
-  EXPECT_EQ(*mechanism_from("matrix_gaussian"), Mechanism::matrix_gaussian);
-  for (const Clipping value : {Clipping::flat, Clipping::per_layer, Clipping::adaptive}) {
-    EXPECT_EQ(*clipping_from(to_string(value)), value);
-  }
-  for (const NoiseKind value : {NoiseKind::gaussian_doubles, NoiseKind::discrete_gaussian}) {
-    EXPECT_EQ(*noise_kind_from(to_string(value)), value);
-  }
-  EXPECT_EQ(clipping_from("none").error().code, Errc::unsupported);
-  EXPECT_EQ(noise_kind_from("laplace").error().code, Errc::unsupported);
-}
-
 TEST(LedgerEntry, NeverMixesTheClaimsOfTwoMechanisms) {
   LedgerEntry release = sample_entry(1);
   release.unit = PrivacyUnit::sequence;

@@ -65,20 +65,6 @@ TEST_F(LedgerTest, KeepsValuesBitByBit) {
   EXPECT_EQ(first_fields(ledger.rows()[0].entry), first_fields(std::as_const(entry)));
 }
 
-TEST_F(LedgerTest, SeparatesDataSets) {
-  Ledger ledger = open_or_die();
-  LedgerEntry other = sample_entry(2);
-  other.dataset.fill(8);
-  other.steps = 77;
-  ASSERT_TRUE(ledger.charge(sample_entry(1)).has_value());
-  ASSERT_TRUE(ledger.charge(other).has_value());
-  ASSERT_TRUE(ledger.charge(sample_entry(3)).has_value());
-  EXPECT_EQ(ledger.events(sample_entry(1).dataset).size(), 2U);
-  ASSERT_EQ(ledger.events(other.dataset).size(), 1U);
-  EXPECT_EQ(ledger.events(other.dataset)[0].steps, 77U);
-  EXPECT_TRUE(ledger.events(Hash256{}).empty());
-}
-
 TEST_F(LedgerTest, RefusesImpossibleEntriesAndChargesNothing) {
   Ledger ledger = open_or_die();
   LedgerEntry entry = sample_entry(1);
