@@ -224,10 +224,4 @@ Status Deidentifier::replace_note(const std::string& patient_id, std::span<NoteT
   return {};
 }
 
-Result<Replaced> Deidentifier::replace(const std::string& patient_id, std::string_view text) {
-  NoteText one{std::string{text}};
-  HIPPOCRYPT_TRY_VOID(replace_note(patient_id, {&one, 1}));
-  return Replaced{std::move(one.text), std::move(one.finding)};
-}
-
 }  // namespace hippocrypt::privacy

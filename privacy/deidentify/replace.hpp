@@ -28,11 +28,6 @@ struct ReplaceOptions {
   Finders finders = {};
 };
 
-struct Replaced {
-  std::string text;
-  Finding finding;
-};
-
 /// Holds one of the texts of a note, such as its prompt.
 struct NoteText {
   std::string text;
@@ -50,9 +45,8 @@ class Deidentifier {
   /// Learns the names in `text` without replacing anything: done for all notes of a patient first,
   /// a name that only the last one reveals is masked in the first, too. Errors: limit_exceeded.
   Status learn(const std::string& patient_id, std::string_view text);
-  /// Errors: limit_exceeded (max_deidentify_bytes, max_patients).
-  Result<Replaced> replace(const std::string& patient_id, std::string_view text);
-  /// Replaces what is found in any text of a note in all of them. Errors: the same.
+  /// Replaces what is found in any text of a note in all of them. Errors: limit_exceeded
+  /// (max_deidentify_bytes, max_patients).
   Status replace_note(const std::string& patient_id, std::span<NoteText> texts);
 
  private:

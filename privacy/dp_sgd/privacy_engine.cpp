@@ -25,7 +25,6 @@ struct PrivateRound::State {
   std::shared_ptr<double> clip;
   LotStageHook on_stage;
   std::uint64_t steps_left;
-  std::uint64_t ledger_row = 0;
   std::size_t lot_size = 0;
   bool is_lot_open = false;  // drawn, and its noisy sum not yet released
 
@@ -38,7 +37,7 @@ struct PrivateRound::State {
     HIPPOCRYPT_CHECK(!is_lot_open, "the lot before was not privatized; empty lots are noised too");
     HIPPOCRYPT_CHECK(steps_left > 0, "more lots than the round has");
     reach(LotStage::planned);
-    HIPPOCRYPT_TRY(ledger_row, account->charge_lot(permit, clip_norm(permit.next_step)));
+    HIPPOCRYPT_TRY_VOID(account->charge_lot(permit, clip_norm(permit.next_step)));
     reach(LotStage::charged);
     --steps_left;
     is_lot_open = true;
@@ -141,8 +140,6 @@ double PrivateRound::clip() const { return state().rule().clip; }
 std::uint64_t PrivateRound::steps_left() const {
   return state_ == nullptr ? 0 : state_->steps_left;
 }
-
-std::uint64_t PrivateRound::ledger_row() const { return state().ledger_row; }
 
 PrivacyEngine::PrivacyEngine(std::shared_ptr<DpAccount> account, UniformSource& sampler,
                              RandomSource& noise)

@@ -63,8 +63,6 @@ class PrivateRound {
   /// The step's clip norm: the configured one, or where adaptive clipping has taken it.
   double clip() const;
   std::uint64_t steps_left() const;
-  /// Id of the ledger's row that paid for the last lot; 0 before the first.
-  std::uint64_t ledger_row() const;
 
  private:
   friend class PrivacyEngine;

@@ -10,10 +10,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   auto key = std::make_shared<hippocrypt::SecretBytes>(surrogate_key_bytes);
   for (const Replacement mode : {Replacement::tag, Replacement::surrogate, Replacement::mask}) {
     Deidentifier deidentifier{{.mode = mode, .mask_residuals = true, .key = key}};
-    const auto replaced = deidentifier.replace("p", text);
-    if (!replaced.has_value()) continue;
+    NoteText note{text};
+    if (!deidentifier.replace_note("p", {&note, 1}).has_value()) continue;
     std::size_t at = 0;
-    for (const Span& span : replaced->finding.spans) {
+    for (const Span& span : note.finding.spans) {
       if (span.begin < at || span.end <= span.begin || span.end > text.size()) std::abort();
       at = span.end;
     }

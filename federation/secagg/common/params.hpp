@@ -43,7 +43,6 @@ class Params {
   /// Fewest hospitals that a sum may hold: threshold and min_contributors both hold.
   std::uint32_t smallest_sum() const;
   std::uint32_t colluders() const { return literal_.colluders; }
-  std::uint32_t min_contributors() const { return literal_.min_contributors; }
   const std::vector<std::uint32_t>& weights() const { return literal_.weights; }
   std::uint64_t weight_sum() const { return weight_sum_; }
   std::size_t counts() const { return literal_.counts; }

@@ -28,7 +28,10 @@ Finders scoring(const std::vector<ScoredWord>& words) {
 }
 
 std::string tagged(std::string_view text, const std::vector<ScoredWord>& words = {}) {
-  return Deidentifier{{.finders = scoring(words)}}.replace("p", text).value().text;
+  Deidentifier deidentifier{{.finders = scoring(words)}};
+  NoteText note{std::string{text}};
+  EXPECT_TRUE(deidentifier.replace_note("p", {&note, 1}).has_value());
+  return note.text;
 }
 
 TEST(ModelMaskingTest, JoinsWordsFromTheThresholdOnAndLeavesPunctuation) {
@@ -64,7 +67,9 @@ TEST(ModelMaskingTest, FailsWithItsModel) {
   const auto fail = [](std::string_view) -> Result<std::vector<Span>> {
     return Error{Errc::io, "gone"};
   };
-  EXPECT_FALSE((Deidentifier{{.finders = {.model = fail}}}.replace("p", "Ana")));
+  Deidentifier failing{{.finders = {.model = fail}}};
+  NoteText note{"Ana"};
+  EXPECT_FALSE(failing.replace_note("p", {&note, 1}).has_value());
 }
 
 TEST(ModelMaskingTest, IsScoredByWordsAndByMentions) {

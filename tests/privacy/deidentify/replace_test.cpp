@@ -19,7 +19,9 @@ std::shared_ptr<const SecretBytes> key_of(std::uint8_t byte) {
 
 std::string replaced(Deidentifier& deidentifier, const std::string& patient,
                      const std::string& text) {
-  return deidentifier.replace(patient, text).value().text;
+  NoteText note{text};
+  EXPECT_TRUE(deidentifier.replace_note(patient, {&note, 1}).has_value());
+  return note.text;
 }
 
 TEST(ReplaceTest, TagsKeepTheYearAndTheFirstThreeDigitsOfAZip) {

@@ -29,11 +29,9 @@ TEST_F(PrivacyEngineTest, ChargesEveryLotBeforeItIsDrawn) {
     seen.emplace_back(stage, open_or_die(LedgerMode::must_exist).rows().size());
   });
   PrivateRound round = engine.begin_round(1, 5).value();
-  EXPECT_EQ(round.ledger_row(), 0U);
   EXPECT_TRUE(seen.empty());
   for (std::size_t lot = 0; lot < 2; ++lot) {
     ASSERT_TRUE(idle_step(round, 4).has_value());
-    EXPECT_EQ(round.ledger_row(), lot + 1);
   }
   using Stage = LotStage;
   EXPECT_EQ(seen, (std::vector<std::pair<LotStage, std::size_t>>{{Stage::planned, 0U},
