@@ -13,14 +13,19 @@ constexpr double far_above = 4.0;  // a budget this many times the largest epsil
 
 }  // namespace
 
-AxisScale axis_scale(double value, int ticks) {
-  if (!(value > 0.0) || std::isinf(value)) return {1.0, 1.0 / ticks};
-  const double raw = value / ticks;
+double tick_step(double extent, int ticks) {
+  const double raw = extent / ticks;
   const double power = std::pow(10.0, std::floor(std::log10(raw)));
   double step = 10.0 * power;
   for (const double factor : {5.0, 2.0, 1.0}) {
     if (raw <= factor * power * (1.0 + 1e-9)) step = factor * power;
   }
+  return step;
+}
+
+AxisScale axis_scale(double value, int ticks) {
+  if (!(value > 0.0) || std::isinf(value)) return {1.0, 1.0 / ticks};
+  const double step = tick_step(value, ticks);
   return {step * std::ceil(value / step * (1.0 - 1e-9)), step};
 }
 

@@ -36,7 +36,9 @@ struct AxisScale {
   double step;
 };
 
-/// A scale of steps of 1, 2 or 5 times a power of ten that holds `value` with about `ticks` ticks.
+/// Returns 1, 2 or 5 times a power of ten, so that `extent` has about `ticks` ticks.
+double tick_step(double extent, int ticks);
+/// A scale of such steps that holds `value`.
 AxisScale axis_scale(double value, int ticks);
 /// The scale of epsilons: of all curves, and of the budgets too, unless they are so far above that
 /// the curves would lie on the axis.

@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "records/page/svg_text.hpp"
+#include "records/plot/epsilon_plot.hpp"
 
 namespace hippocrypt::app {
 
@@ -15,12 +16,7 @@ AxisRange axis_range(double low, double high, int ticks) {
     low -= margin;
     high += margin;
   }
-  const double raw = (high - low) / ticks;
-  const double power = std::pow(10.0, std::floor(std::log10(raw)));
-  double step = 10 * power;
-  for (const double factor : {5.0, 2.0, 1.0}) {
-    if (raw <= factor * power * (1 + 1e-9)) step = factor * power;
-  }
+  const double step = tick_step(high - low, ticks);
   return {step * std::floor(low / step + 1e-9), step * std::ceil(high / step - 1e-9), step};
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/folder_entries.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "notes/reading/archive.hpp"
@@ -36,12 +37,9 @@ Result<TermPaths> pick_omop_tables(const std::filesystem::path& place, const Ter
 
 TermPaths sorted_paths_in(const std::filesystem::path& folder) {
   TermPaths paths;
-  std::error_code failure;
-  for (std::filesystem::directory_iterator entry{folder.empty() ? "." : folder, failure}, end;
-       !failure && entry != end; entry.increment(failure)) {
-    paths.push_back(folder / entry->path().filename());
+  for (const auto& entry : folder_entries(folder.empty() ? "." : folder)) {
+    paths.push_back(folder / entry.filename());
   }
-  std::ranges::sort(paths);
   return paths;
 }
 
