@@ -9,6 +9,7 @@
 #include "benchmarks/sections.hpp"
 #include "benchmarks/workload.hpp"
 #include "crypto/core/wire_format.hpp"
+#include "crypto/server/kernel_choice.hpp"
 #include "crypto/server/product.hpp"
 
 namespace hippocrypt::bench {
@@ -25,8 +26,8 @@ struct Kernel {
 
 std::vector<Kernel> pack_all(crypto::Int8MatrixView weights) {
   std::vector<Kernel> kernels;
-  for (const auto& name : crypto::runnable_kernels()) {
-    kernels.push_back({std::string{name}, crypto::pack_weights_for(name, weights).value()});
+  for (const crypto::ProductKernel& kernel : crypto::product_kernels()) {
+    if (kernel.missing() == nullptr) kernels.push_back({kernel.name, kernel.pack(weights)});
   }
   return kernels;
 }

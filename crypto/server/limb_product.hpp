@@ -27,7 +27,7 @@ struct LimbMatrix {
   }
 };
 
-/// answers[i] = matrix times inputs[i], as PackedWeights::multiply_many says; answers have their
+/// answers[i] = matrix times inputs[i], as PackedWeights::multiply_into says; answers have their
 /// sizes, and at least one input has tokens.
 void multiply_limbs(const LimbMatrix& matrix, std::span<const ProductInput> inputs,
                     WireFormat format, std::size_t threads, std::span<const WritableBytes> answers);

@@ -32,27 +32,4 @@ Result<std::unique_ptr<PackedWeights>> pack_weights(Int8MatrixView weights) {
   return chosen_kernel(weights.out, weights.in).pack(weights);
 }
 
-std::vector<std::string> runnable_kernels() {
-  std::vector<std::string> names;
-  for (const ProductKernel& kernel : product_kernels()) {
-    if (kernel.missing() == nullptr) names.emplace_back(kernel.name);
-  }
-  return names;
-}
-
-Result<std::unique_ptr<PackedWeights>> pack_weights_for(std::string_view name,
-                                                        Int8MatrixView weights) {
-  for (const ProductKernel& kernel : product_kernels()) {
-    if (name != kernel.name) continue;
-    if (const char* const missing = kernel.missing()) {
-      return Error{Errc::unsupported,
-                   "the product kernel " + std::string{name} + " needs a machine with " + missing};
-    }
-    HIPPOCRYPT_TRY_VOID(check_weights(weights));
-    return kernel.pack(weights);
-  }
-  return Error{Errc::unsupported, "there is no product kernel called '" + std::string{name} +
-                                      "'; runnable_kernels() lists those of this machine"};
-}
-
 }  // namespace hippocrypt::crypto

@@ -37,24 +37,14 @@ Status PackedWeights::multiply_into(std::span<const ProductInput> inputs, WireFo
   return {};
 }
 
-Result<std::vector<Bytes>> PackedWeights::multiply_many(std::span<const ProductInput> inputs,
-                                                        WireFormat format, int threads) const {
-  HIPPOCRYPT_TRY_VOID(check(inputs, format));  // before anything is allocated
-  std::vector<Bytes> answers;
-  answers.reserve(inputs.size());
-  std::vector<WritableBytes> places;
-  for (const ProductInput& input : inputs) {
-    places.emplace_back(answers.emplace_back(answer_bytes(input.tokens, format)));
-  }
-  HIPPOCRYPT_TRY_VOID(multiply_into(inputs, format, threads, places));
-  return answers;
-}
-
 Result<Bytes> PackedWeights::multiply(ByteView body, std::size_t tokens, int threads,
                                       WireFormat format) const {
   const ProductInput input{body, tokens};
-  HIPPOCRYPT_TRY(std::vector<Bytes> answers, multiply_many({&input, 1}, format, threads));
-  return std::move(answers.front());
+  HIPPOCRYPT_TRY_VOID(check({&input, 1}, format));  // before anything is allocated
+  Bytes answer(answer_bytes(tokens, format));
+  const WritableBytes place{answer};
+  HIPPOCRYPT_TRY_VOID(multiply_into({&input, 1}, format, threads, {&place, 1}));
+  return answer;
 }
 
 }  // namespace hippocrypt::crypto

@@ -45,9 +45,7 @@ class PackedWeights {
                          WireFormat format = {}) const;
   /// The same for several requests in one pass over the weights, in their order. Columns of small
   /// requests share tiles: sixteen requests of one token cost little more than one.
-  Result<std::vector<Bytes>> multiply_many(std::span<const ProductInput> inputs, WireFormat format,
-                                           int threads) const;
-  /// The same into `answers`, each of answer_bytes().
+  /// Each of `answers` has answer_bytes().
   Status multiply_into(std::span<const ProductInput> inputs, WireFormat format, int threads,
                        std::span<const WritableBytes> answers) const;
   /// Σ_j W_ij·b_j mod 2^bits, exactly. Body and result have values of 4 to 16 bits; there is at
@@ -71,13 +69,6 @@ class PackedWeights {
 /// Packs for the fastest kernel for this machine and shape, or the one that HIPPOCRYPT_KERNEL names
 /// (base/cpu.hpp). Errors: out_of_range (a weight of -128, an empty matrix, in > 2^22).
 Result<std::unique_ptr<PackedWeights>> pack_weights(Int8MatrixView weights);
-
-/// The kernels that this machine can run, fastest first, whatever HIPPOCRYPT_KERNEL says.
-std::vector<std::string> runnable_kernels();
-/// Packs for one of them, to compare kernels. Errors: those of pack_weights; unsupported when the
-/// machine lacks it or there is none of this name.
-Result<std::unique_ptr<PackedWeights>> pack_weights_for(std::string_view kernel,
-                                                        Int8MatrixView weights);
 
 /// H_i = Σ_j W_ij·a_j mod q in NTT form (the sum is linear, so no transform is needed). `masks`
 /// holds at least weights.in polynomials. Exact for in ≤ 65,536, blocked beyond.

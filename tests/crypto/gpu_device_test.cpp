@@ -64,8 +64,8 @@ TEST_F(GpuDeviceTest, AnswersManyRequestsOfManyThreadsLikeEachAlone) {
     std::vector<ProductInput> inputs;
     inputs.reserve(cases.size());
     for (const ProductCase& one : cases) inputs.push_back({one.body, one.tokens});
-    const auto answers = packed->multiply_many(inputs, format, 1).value();
-    EXPECT_EQ(answers, on_processor->multiply_many(inputs, format, 1).value());
+    const auto answers = multiply_many(*packed, inputs, format, 1).value();
+    EXPECT_EQ(answers, multiply_many(*on_processor, inputs, format, 1).value());
   };
   std::vector<std::thread> threads;
   for (const WireFormat format : all_formats) threads.emplace_back(ask, format);

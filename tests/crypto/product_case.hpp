@@ -11,6 +11,18 @@ namespace hippocrypt::crypto {
 
 constexpr WireFormat all_formats[] = {{24, 16}, {24, 12}, {20, 16}, {20, 12}};
 
+/// Returns the answers that multiply_into() writes.
+inline Result<std::vector<Bytes>> multiply_many(const PackedWeights& weights,
+                                                std::span<const ProductInput> inputs,
+                                                WireFormat format, int threads) {
+  std::vector<Bytes> answers;
+  for (const ProductInput& input : inputs)
+    answers.emplace_back(weights.answer_bytes(input.tokens, format));
+  const std::vector<WritableBytes> places(answers.begin(), answers.end());
+  HIPPOCRYPT_TRY_VOID(weights.multiply_into(inputs, format, threads, places));
+  return answers;
+}
+
 struct ProductShape {
   std::size_t out, in, tokens;
 };

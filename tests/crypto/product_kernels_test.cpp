@@ -118,7 +118,7 @@ TEST_P(ProductKernelTest, AnswersManyRequestsLikeEachAlone) {
     std::vector<ProductInput> inputs;
     for (const ProductCase& one : cases) inputs.push_back({one.body, one.tokens});
     for (const int threads : {1, 2, 8}) {
-      const auto answers = packed->multiply_many(inputs, format, threads);
+      const auto answers = multiply_many(*packed, inputs, format, threads);
       ASSERT_TRUE(answers);
       ASSERT_EQ(answers.value().size(), inputs.size());
       for (std::size_t i = 0; i < inputs.size(); ++i) {

@@ -17,41 +17,28 @@ TEST(ProductTest, TheLastKernelRunsEverywhere) {
   EXPECT_EQ(chosen_kernel(1, 1).missing(), nullptr);
 }
 
-TEST(ProductTest, EveryRunnableKernelCanBePackedByName) {
+TEST(ProductTest, EveryRunnableKernelReportsItsNameAndShape) {
   const ProductCase test{{5, 6, 2}};
   const Bytes want = test.reference();
-  const std::vector<std::string> names = runnable_kernels();
-  ASSERT_FALSE(names.empty());
-  EXPECT_EQ(names.back(), "exact double portable");
-  for (const std::string& name : names) {
-    const auto packed = pack_weights_for(name, test.view());
-    ASSERT_TRUE(packed);
-    EXPECT_EQ(packed.value()->kernel_name(), name);
-    EXPECT_EQ(packed.value()->out(), 5U);
-    EXPECT_EQ(packed.value()->in(), 6U);
-    EXPECT_EQ(*packed.value()->multiply(test.body, 2, 2), want);
-  }
-}
-
-TEST(ProductTest, RefusesKernelsThatDoNotExistOrNeedAnotherMachine) {
-  const ProductCase test{{5, 6, 2}};
-  EXPECT_EQ(pack_weights_for("abacus", test.view()).error().code, Errc::unsupported);
   for (const ProductKernel& kernel : product_kernels()) {
-    if (kernel.missing() == nullptr) continue;
-    const auto packed = pack_weights_for(kernel.name, test.view());
-    ASSERT_EQ(errc_of(packed), Errc::unsupported);
-    EXPECT_NE(packed.error().detail.find(kernel.missing()), std::string::npos);
+    if (kernel.missing() != nullptr) continue;
+    const auto packed = kernel.pack(test.view());
+    EXPECT_STREQ(packed->kernel_name(), kernel.name);
+    EXPECT_EQ(packed->out(), 5U);
+    EXPECT_EQ(packed->in(), 6U);
+    EXPECT_EQ(*packed->multiply(test.body, 2, 2), want);
   }
 }
 
 TEST(ProductTest, KeepsItsOwnCopyOfTheWeights) {
   ProductCase test{{4, 4, 2}};
   const Bytes want = test.reference();
-  for (const std::string& name : runnable_kernels()) {
+  for (const ProductKernel& kernel : product_kernels()) {
+    if (kernel.missing() != nullptr) continue;
     ProductCase copy = test;
-    const auto packed = pack_weights_for(name, copy.view());
+    const auto packed = kernel.pack(copy.view());
     std::fill(copy.weights.begin(), copy.weights.end(), std::int8_t{0});
-    EXPECT_EQ(*packed.value()->multiply(test.body, 2, 1), want);
+    EXPECT_EQ(*packed->multiply(test.body, 2, 1), want);
   }
 }
 
@@ -59,8 +46,6 @@ TEST(ProductTest, RefusesMinus128) {
   std::vector<std::int8_t> weights(12, 1);
   weights[11] = -128;
   EXPECT_EQ(errc_of(pack_weights({weights, 3, 4})), Errc::out_of_range);
-  EXPECT_EQ(pack_weights_for("exact double portable", {weights, 3, 4}).error().code,
-            Errc::out_of_range);
 }
 
 TEST(ProductTest, RefusesEmptyAndTooWideMatrices) {
@@ -95,8 +80,8 @@ TEST(ProductTest, RefusesAllRequestsWhenOneHasTheWrongLength) {
   const auto packed = pack_weights({weights, 3, 4});
   const Bytes good(24), bad(25);
   const std::vector<ProductInput> inputs{{good, 2}, {bad, 2}, {good, 2}};
-  EXPECT_EQ((*packed)->multiply_many(inputs, {}, 1).error().code, Errc::malformed);
-  EXPECT_TRUE((*packed)->multiply_many({}, {}, 1).value().empty());
+  EXPECT_EQ(multiply_many(**packed, inputs, {}, 1).error().code, Errc::malformed);
+  EXPECT_TRUE(multiply_many(**packed, {}, {}, 1).value().empty());
 }
 
 TEST(ProductDeathTest, AnUnknownFormatIsOurMistake) {
