@@ -4,6 +4,7 @@
 
 #include "crypto/client/one_time_secret.hpp"
 #include "crypto/client/tile_pads.hpp"
+#include "tests/crypto/whole_tiles.hpp"
 
 namespace hippocrypt::bench {
 

@@ -202,14 +202,6 @@ Result<EncryptedTile> encrypt_tile(const Params& params, LanePolysView masks, Ro
   return EncryptedTile{std::move(body), std::move(opener.token_scale), std::move(opener.key)};
 }
 
-Result<EncryptedTile> encrypt_tile(const Params& params, TilePads pads, RowNormBounds bounds,
-                                   ConstMatrixView x) {
-  HIPPOCRYPT_TRY_VOID(check_tokens(x.cols(), params.ring_dim()));
-  Bytes body(tile_body_bytes(params, x.rows(), x.cols()));
-  HIPPOCRYPT_TRY(TileOpener opener, encrypt_tile_into(params, std::move(pads), bounds, x, body, 1));
-  return EncryptedTile{std::move(body), std::move(opener.token_scale), std::move(opener.key)};
-}
-
 Status decrypt_tile_into(const Params& params, LanePolysView hints, ByteView answer,
                          const std::vector<double>& token_scale, const ResponseKey& key,
                          std::span<const float> row_scale, MatrixView y, std::size_t threads,
@@ -245,13 +237,6 @@ Status decrypt_tile_into(const Params& params, LanePolysView hints, ByteView ans
   }
   if (check != nullptr) check->finish_outputs(outputs);
   return {};
-}
-
-Result<Matrix> decrypt_tile(const Params& params, LanePolysView hints, ByteView answer,
-                            const std::vector<double>& token_scale, ResponseKey key) {
-  Matrix y{hints.count(), token_scale.size()};
-  HIPPOCRYPT_TRY_VOID(decrypt_tile_into(params, hints, answer, token_scale, key, {}, y.view(), 1));
-  return y;
 }
 
 }  // namespace hippocrypt::crypto

@@ -46,19 +46,16 @@ std::size_t tile_body_bytes(const Params& params, std::size_t features, std::siz
 Result<EncryptedTile> encrypt_tile(const Params& params, LanePolysView masks, RowNormBounds bounds,
                                    ConstMatrixView x, OneTimeSecret secret, RandomSource& random);
 
-/// The same with pads made ahead for x.rows() features: an addition and a rounding a value. The
-/// pads are gone afterwards, also when x is refused. Errors: as above, and out_of_range when x has
-/// other features, or more tokens, than the pads.
-Result<EncryptedTile> encrypt_tile(const Params& params, TilePads pads, RowNormBounds bounds,
-                                   ConstMatrixView x);
-
-/// Both with the body, of tile_body_bytes(), written where it is wanted, and the features shared by
-/// `threads`; the bytes do not depend on them. A `check`, made for as many threads, gets the
-/// inputs.
+/// The same with the body, of tile_body_bytes(), written where it is wanted, and the features
+/// shared by `threads`; the bytes do not depend on them. A `check`, made for as many threads, gets
+/// the inputs.
 Result<TileOpener> encrypt_tile_into(const Params& params, LanePolysView masks,
                                      RowNormBounds bounds, ConstMatrixView x, OneTimeSecret secret,
                                      RandomSource& random, std::span<std::uint8_t> body,
                                      std::size_t threads, RoughCheck* check = nullptr);
+/// The same with pads made ahead for x.rows() features: an addition and a rounding a value. The
+/// pads are gone afterwards, also when x is refused. Errors: as above, and out_of_range when x has
+/// other features, or more tokens, than the pads.
 Result<TileOpener> encrypt_tile_into(const Params& params, TilePads pads, RowNormBounds bounds,
                                      ConstMatrixView x, std::span<std::uint8_t> body,
                                      std::size_t threads, RoughCheck* check = nullptr);
@@ -67,10 +64,8 @@ Result<TileOpener> encrypt_tile_into(const Params& params, TilePads pads, RowNor
 /// - H_i·s) / D_t. `answer` is out rows of T values of d = params.wire().download_bits bits;
 /// `hints` the out polynomials of W in NTT form (only counted when the key holds pads). Errors:
 /// malformed when `answer` has another length.
-Result<Matrix> decrypt_tile(const Params& params, LanePolysView hints, ByteView answer,
-                            const std::vector<double>& token_scale, ResponseKey key);
-
-/// The same into y, whose rows are multiplied by `row_scale` unless that is empty, with the outputs
+///
+/// The rows of y are multiplied by `row_scale` unless that is empty, with the outputs
 /// shared by `threads`. Hints, answer and y may be those of some outputs only: rows do not depend
 /// on each other (a key that holds pads knows all outputs, and opens nothing less). A `check` gets
 /// the outputs, which must then come in their order.

@@ -40,8 +40,4 @@ TilePads TilePads::make(const Params& params, LanePolysView masks, std::size_t i
   return pads;
 }
 
-std::size_t TilePads::bytes() const {
-  return (encryption_.size() + decryption_.rows.size()) * sizeof(std::uint32_t);
-}
-
 }  // namespace hippocrypt::crypto

@@ -27,8 +27,6 @@ class TilePads {
   std::size_t inputs() const { return inputs_; }
   std::size_t outputs() const { return decryption_.outputs; }
   std::size_t tokens() const { return tokens_; }
-  /// What this holds in memory.
-  std::size_t bytes() const;
 
  private:
   friend class SecretAccess;

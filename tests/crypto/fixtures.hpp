@@ -16,6 +16,7 @@
 #include "crypto/core/masks.hpp"
 #include "crypto/core/modulus.hpp"
 #include "tests/crypto/product_case.hpp"
+#include "tests/crypto/whole_tiles.hpp"
 #include "tests/support/seeded_random.hpp"
 #include "tests/support/values.hpp"
 

@@ -7,6 +7,7 @@
 #include <limits>
 #include <utility>
 
+#include "crypto/client/secret_access.hpp"
 #include "crypto/client/tile_cipher.hpp"
 #include "tests/crypto/fixtures.hpp"
 
@@ -102,11 +103,14 @@ TEST(TilePadsTest, TilesMayHoldFewerTokensThanThePads) {
 }
 
 TEST(TilePadsTest, KnowTheirSize) {
-  const TilePads pads = make_pads(parameters(), 30);
+  TilePads pads = make_pads(parameters(), 30);
   EXPECT_EQ(pads.inputs(), inputs);
   EXPECT_EQ(pads.outputs(), outputs);
   EXPECT_EQ(pads.tokens(), 30U);
-  EXPECT_EQ(pads.bytes(), (48 + 32) * 32 * sizeof(std::uint32_t));  // whole groups, whole blocks
+  // The pads take whole groups and whole blocks.
+  EXPECT_EQ(
+      SecretAccess::encryption_rows(pads).size() + SecretAccess::decryption_pads(pads).rows.size(),
+      (48U + 32U) * 32U);
 }
 
 TEST(TilePadsTest, RefuseOtherShapesAndBadActivations) {

@@ -13,6 +13,7 @@
 #include "crypto/client/secret_access.hpp"
 #include "crypto/client/tile_cipher.hpp"
 #include "crypto/core/modulus.hpp"
+#include "tests/crypto/whole_tiles.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace {
