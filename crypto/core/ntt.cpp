@@ -78,26 +78,4 @@ void NttTables::forward(std::span<std::uint32_t> poly) const {
   for (std::uint32_t& value : poly) value = reduce_once(reduce_twice(value));
 }
 
-void NttTables::inverse(std::span<std::uint32_t> poly) const {
-  HIPPOCRYPT_CHECK(poly.size() == ring_dim_);
-  std::size_t stride = 1;
-  for (std::size_t blocks = ring_dim_ / 2; blocks >= 1; blocks /= 2) {
-    for (std::size_t i = 0; i < blocks; ++i) {
-      std::uint32_t* const low = poly.data() + 2 * i * stride;
-      std::uint32_t* const high = low + stride;
-      const std::uint32_t w = inverse_roots_[blocks + i], quotient = inverse_quotients_[blocks + i];
-      for (std::size_t j = 0; j < stride; ++j) {  // values below 2q in and out
-        const std::uint32_t x = low[j], y = high[j];
-        low[j] = reduce_twice(x + y);
-        high[j] = mul_shoup_lazy(x + two_q - y, w, quotient);
-      }
-    }
-    stride *= 2;
-  }
-  const std::uint32_t quotient = shoup_quotient(inverse_ring_dim_);
-  for (std::uint32_t& value : poly) {
-    value = reduce_once(mul_shoup_lazy(value, inverse_ring_dim_, quotient));
-  }
-}
-
 }  // namespace hippocrypt::crypto

@@ -24,8 +24,6 @@ class NttTables {
   std::size_t ring_dim() const { return ring_dim_; }
   /// Coefficients in [0, q) to NTT form in [0, q), in place.
   void forward(std::span<std::uint32_t> poly) const;
-  /// The inverse of forward, with the factor 1/N.
-  void inverse(std::span<std::uint32_t> poly) const;
 
   /// ψ^brv(i), i < N, and their Shoup quotients.
   const std::uint32_t* roots() const { return roots_.data(); }

@@ -6,6 +6,7 @@
 #include "crypto/core/lane_polys.hpp"
 #include "crypto/core/lane_transform.hpp"
 #include "crypto/core/modulus.hpp"
+#include "tests/crypto/inverse_ntt.hpp"
 
 namespace hippocrypt::crypto {
 namespace ntt_test {
@@ -40,7 +41,7 @@ TEST(NttTest, InverseUndoesForward) {
     Poly copy = poly;
     tables.forward(copy);
     EXPECT_NE(copy, poly);
-    tables.inverse(copy);
+    inverse_ntt(tables, copy);
     EXPECT_EQ(copy, poly);
   }
 }
@@ -54,7 +55,7 @@ TEST(NttTest, PointwiseProductIsTheNegacyclicProduct) {
     tables.forward(a);
     tables.forward(b);
     for (std::size_t k = 0; k < ring_dim; ++k) a[k] = mul_mod(a[k], b[k]);
-    tables.inverse(a);
+    inverse_ntt(tables, a);
     EXPECT_EQ(a, want) << ring_dim;
   }
 }
@@ -65,7 +66,7 @@ TEST(NttTest, ExtremeValuesDoNotOverflowTheLazyButterflies) {
     const Poly poly(ring_dim, modulus_q - 1);
     Poly copy = poly;
     tables.forward(copy);
-    tables.inverse(copy);
+    inverse_ntt(tables, copy);
     EXPECT_EQ(copy, poly);
   }
 }
@@ -101,7 +102,7 @@ TEST(LaneTransformTest, PortableKernelIsTheInverseOfTheProduct) {
       for (std::size_t k = 0; k < ring_dim; ++k) {
         want[k] = mul_mod(test.group[k * lanes + lane], test.ntt_form[k]);
       }
-      test.tables.inverse(want);
+      inverse_ntt(test.tables, want);
       for (std::size_t k = 0; k < ring_dim; ++k) {
         ASSERT_EQ(out[k * lanes + lane], want[k]) << ring_dim << ' ' << lane << ' ' << k;
       }

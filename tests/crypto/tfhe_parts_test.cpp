@@ -11,6 +11,7 @@
 #include "crypto/tfhe/core/noise.hpp"
 #include "crypto/tfhe/server/external_product.hpp"
 #include "crypto/tfhe/server/switching.hpp"
+#include "tests/crypto/inverse_ntt.hpp"
 #include "tests/privacy/golden.hpp"
 #include "tests/support/seeded_random.hpp"
 
@@ -26,14 +27,47 @@ class TfheParts : public testing::Test {
     for (auto& word : plaintext) word = encode(random_.next_u64() % 16, 4);
     return plaintext;
   }
+  /// Adds the plaintext to a row of an encrypted 0, which is an encryption of zero in NTT form.
+  Rlwe encrypt_polynomial(const Polynomial& plaintext) {
+    const Rgsw zero = key_.encrypt_bit(0, random_);
+    Rlwe value;
+    for (std::size_t k = 0; k < ring_dim; ++k) {
+      value.mask[k] = zero.words[Rgsw::place(0, k)];
+      value.body[k] = zero.words[Rgsw::place(0, k) + 1];
+    }
+    inverse_ntt(NttTables::of(ring_dim), value.mask);
+    inverse_ntt(NttTables::of(ring_dim), value.body);
+    for (std::size_t k = 0; k < ring_dim; ++k) value.body[k] = add_mod(value.body[k], plaintext[k]);
+    return value;
+  }
+  /// Returns the ring key in NTT form. The phase of a unit mask is minus a coefficient of the key.
+  Polynomial transformed_key() const {
+    Polynomial key{};
+    for (std::size_t k = 0; k < ring_dim; ++k) {
+      Lwe unit;
+      unit.mask[k] = 1;
+      key[k] = sub_mod(0, key_.phase(unit));
+    }
+    NttTables::of(ring_dim).forward(key);
+    return key;
+  }
+  Polynomial phase_of(const Rlwe& value) const {
+    Polynomial rest = value.mask;
+    NttTables::of(ring_dim).forward(rest);
+    for (std::size_t k = 0; k < ring_dim; ++k) rest[k] = mul_mod(rest[k], transformed_key_[k]);
+    inverse_ntt(NttTables::of(ring_dim), rest);
+    for (std::size_t k = 0; k < ring_dim; ++k) rest[k] = sub_mod(value.body[k], rest[k]);
+    return rest;
+  }
   Polynomial plaintext_of(const Rlwe& value) const {
-    Polynomial phase = key_.phase(value);
+    Polynomial phase = phase_of(value);
     for (auto& word : phase) word = encode(decode(word, 4), 4);
     return phase;
   }
 
   test_support::SeededRandom random_{1};
   ClientKey key_ = ClientKey::sample(random_);
+  Polynomial transformed_key_ = transformed_key();
 };
 
 TEST_F(TfheParts, TheLaneTransformEqualsTheScalarOne) {
@@ -71,7 +105,7 @@ TEST_F(TfheParts, OnlyTheRightKeyDecrypts) {
 
 TEST_F(TfheParts, FreshCiphertextsHaveTheErrorThatSecurityNeeds) {
   double of_ring = 0, of_values = 0, of_short = 0;
-  for (const auto phase : key_.phase(key_.encrypt_polynomial({}, random_))) {
+  for (const auto phase : phase_of(encrypt_polynomial({}))) {
     of_ring += std::pow(centre(phase), 2) / ring_dim;
     of_values += std::pow(centre(key_.phase(key_.encrypt(0, 4, random_))), 2) / ring_dim;
   }
@@ -85,9 +119,9 @@ TEST_F(TfheParts, FreshCiphertextsHaveTheErrorThatSecurityNeeds) {
 }
 
 TEST_F(TfheParts, AnExtractedSampleHasThePhaseOfItsCoefficient) {
-  const Rlwe value = key_.encrypt_polynomial(random_plaintext(), random_);
+  const Rlwe value = encrypt_polynomial(random_plaintext());
   for (const std::size_t k : {0U, 1U, 1000U, 2047U}) {
-    EXPECT_EQ(key_.phase(extract_sample(value, k)), key_.phase(value)[k]);
+    EXPECT_EQ(key_.phase(extract_sample(value, k)), phase_of(value)[k]);
   }
 }
 
@@ -97,7 +131,7 @@ TEST_F(TfheParts, AnEncryptedBitChoosesAndMultipliesInEveryLane) {
     std::vector<Polynomial> plaintexts;
     for (std::size_t i = 0; i < 2 * lanes; ++i) {
       plaintexts.push_back(random_plaintext());
-      batches[i / lanes].set(i % lanes, key_.encrypt_polynomial(plaintexts[i], random_));
+      batches[i / lanes].set(i % lanes, encrypt_polynomial(plaintexts[i]));
     }
     ExternalProduct product;
     product.cmux(key_.encrypt_bit(bit, random_), batches[0], batches[1]);

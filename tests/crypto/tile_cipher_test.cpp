@@ -13,6 +13,7 @@
 #include "crypto/core/noise.hpp"
 #include "crypto/core/ntt.hpp"
 #include "tests/crypto/fixtures.hpp"
+#include "tests/crypto/inverse_ntt.hpp"
 
 namespace hippocrypt::crypto {
 namespace tile_cipher_test {
@@ -54,7 +55,7 @@ TEST(OneTimeSecretTest, HoldsASmallSecretInNttForm) {
     EXPECT_EQ(quotients[k], shoup_quotient(ntt[k]));
     s[k] = mul_mod(ntt[k], 1024);
   }
-  NttTables::of(1024).inverse(s);
+  inverse_ntt(NttTables::of(1024), s);
   for (const std::uint32_t value : s) {
     EXPECT_LE(std::abs(centre(value)), 16);
     has_end |= std::abs(centre(value)) == 16;

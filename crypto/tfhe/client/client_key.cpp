@@ -90,14 +90,6 @@ Rlwe ClientKey::transformed_zero(RandomSource& random) const {
   return zero;
 }
 
-Rlwe ClientKey::encrypt_polynomial(const Polynomial& plaintext, RandomSource& random) const {
-  Rlwe value = transformed_zero(random);
-  NttTables::of(ring_dim).inverse(value.mask);
-  NttTables::of(ring_dim).inverse(value.body);
-  for (std::size_t k = 0; k < ring_dim; ++k) value.body[k] = add_mod(value.body[k], plaintext[k]);
-  return value;
-}
-
 Rgsw ClientKey::encrypt_bit(std::uint32_t bit, RandomSource& random) const {
   Rgsw value;
   for (unsigned row = 0; row < rgsw_rows; ++row) {
@@ -125,15 +117,6 @@ std::uint32_t ClientKey::phase(const Lwe& value) const {
 std::uint32_t ClientKey::phase(const ShortLwe& value) const {
   std::uint32_t rest = value.back();
   for (std::size_t i = 0; i < short_dim; ++i) rest -= value[i] * short_.reveal()[i];
-  return rest;
-}
-
-Polynomial ClientKey::phase(const Rlwe& value) const {
-  Polynomial rest = value.mask;
-  NttTables::of(ring_dim).forward(rest);
-  for (std::size_t k = 0; k < ring_dim; ++k) rest[k] = mul_mod(rest[k], transformed_.reveal()[k]);
-  NttTables::of(ring_dim).inverse(rest);
-  for (std::size_t k = 0; k < ring_dim; ++k) rest[k] = sub_mod(value.body[k], rest[k]);
   return rest;
 }
 

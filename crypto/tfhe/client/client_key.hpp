@@ -24,13 +24,11 @@ class ClientKey {
     return decode(phase(value), bits);
   }
 
-  Rlwe encrypt_polynomial(const Polynomial& plaintext, RandomSource& random) const;
   Rgsw encrypt_bit(std::uint32_t bit, RandomSource& random) const;
 
   /// Plaintexts with their errors. They must stay with the client: phases reveal the key.
   std::uint32_t phase(const Lwe& value) const;
   std::uint32_t phase(const ShortLwe& value) const;
-  Polynomial phase(const Rlwe& value) const;
 
  private:
   ClientKey() = default;
