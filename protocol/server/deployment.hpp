@@ -43,7 +43,7 @@ class Deployment final : public FrameService {
   };
 
   /// `random` (thread-safe, must outlive the object) gives mask nonces. Errors: those of
-  /// ProductService::create, of `weights`, and io (the cache folder cannot be written).
+  /// build_server_parts, of `weights`, and io (the cache folder cannot be written).
   static Result<std::unique_ptr<Deployment>> create(const model::ModelConfig& config,
                                                     WeightSource weights, Options options,
                                                     RandomSource& random);

@@ -48,17 +48,6 @@ struct ProductService::Job {
   ByteView body;
 };
 
-Result<std::unique_ptr<ProductService>> ProductService::create(const model::ModelConfig& config,
-                                                               const model::BaseWeights& base,
-                                                               const Hash256& model_fingerprint,
-                                                               const crypto::Params& params,
-                                                               const crypto::MaskNonce& mask_nonce,
-                                                               int threads) {
-  const SetupSources sources{config, base, model_fingerprint, params, mask_nonce, threads};
-  HIPPOCRYPT_TRY(ServerParts parts, build_server_parts(sources));
-  return std::make_unique<ProductService>(sources, std::move(parts));
-}
-
 ProductService::ProductService(const SetupSources& sources, ServerParts parts)
     : wires_{sources.params.wire(), sources.params.backward().wire()},
       ring_dim_{sources.params.ring_dim()},

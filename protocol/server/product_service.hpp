@@ -16,16 +16,9 @@ namespace hippocrypt::protocol {
 /// Serves one set of masks. Immutable once made: any number of threads may call it at once.
 class ProductService final : public FrameService {
  public:
-  /// Quantises every stacked matrix per row, packs W and Wᵀ and computes both directions' hints;
-  /// the float32 weights are not kept. `model_fingerprint` as model::model_fingerprint gives it;
-  /// `threads` (at least 1) share each product. Errors: those of build_server_parts.
-  static Result<std::unique_ptr<ProductService>> create(const model::ModelConfig& config,
-                                                        const model::BaseWeights& base,
-                                                        const Hash256& model_fingerprint,
-                                                        const crypto::Params& params,
-                                                        const crypto::MaskNonce& mask_nonce,
-                                                        int threads);
-  /// The same from parts that were built from these sources.
+  /// `parts` were built from these sources by build_server_parts, which quantises every stacked
+  /// matrix per row, packs W and Wᵀ and computes both directions' hints. The float32 weights are
+  /// not kept.
   ProductService(const SetupSources& sources, ServerParts parts);
 
   /// The setup reply, built once and shared.

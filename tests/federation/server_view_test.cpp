@@ -15,6 +15,7 @@
 #include "protocol/in_process_transport.hpp"
 #include "protocol/server/product_service.hpp"
 #include "tests/federation/training_fixture.hpp"
+#include "tests/support/blind_service.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -23,7 +24,7 @@ std::shared_ptr<const protocol::ProductService> make_service(const FederationCon
   const auto model = model::load_model_folder(config.model.path).value();
   crypto::MaskNonce nonce;
   SystemRandom{}.fill(nonce);
-  return protocol::ProductService::create(
+  return test_support::blind_service(
              model.config, model.base, model::model_fingerprint(model.config, model.base),
              crypto::Params::named(config.encryption.params).value(), nonce, 1)
       .value();

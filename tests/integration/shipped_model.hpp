@@ -13,6 +13,7 @@
 #include "protocol/client/encrypted_oracle.hpp"
 #include "protocol/in_process_transport.hpp"
 #include "protocol/server/product_service.hpp"
+#include "tests/support/blind_service.hpp"
 
 namespace hippocrypt::test_support {
 
@@ -71,8 +72,7 @@ class BlindProducts {
     crypto::MaskNonce nonce;
     SystemRandom{}.fill(nonce);
     const auto fingerprint = model::model_fingerprint(model.config, model.base);
-    return protocol::ProductService::create(model.config, model.base, fingerprint, params, nonce, 2)
-        .value();
+    return blind_service(model.config, model.base, fingerprint, params, nonce, 2).value();
   }
 
   SystemRandom random_;

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "tests/protocol/small_world.hpp"
+#include "tests/support/blind_service.hpp"
 
 namespace hippocrypt::protocol {
 namespace product_service_test {
@@ -194,8 +195,8 @@ TEST(ProductServiceTest, WeightsTakeLittleMoreThanAByteEach) {
 
 std::optional<Errc> create_failure(const model::ModelConfig& config, const model::BaseWeights& base,
                                    std::string_view params = "rlwe1024") {
-  return errc_of(ProductService::create(config, base, Hash256{},
-                                        crypto::Params::named(params).value(), {}, 1));
+  return errc_of(test_support::blind_service(config, base, Hash256{},
+                                             crypto::Params::named(params).value(), {}, 1));
 }
 
 TEST(ProductServiceCreateTest, RefusesWeightsOfOtherShapes) {

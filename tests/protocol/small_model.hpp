@@ -8,6 +8,7 @@
 #include "model/core/model_fingerprint.hpp"
 #include "model/core/weights.hpp"
 #include "protocol/server/product_service.hpp"
+#include "tests/support/blind_service.hpp"
 
 namespace hippocrypt::protocol::test {
 
@@ -71,7 +72,7 @@ inline SmallModel make_small_model(std::string_view params_name = "rlwe1024",
   const auto params = crypto::Params::named(params_name, wire).value();
   const Hash256 fingerprint = model_fingerprint(config, base);
   auto service =
-      ProductService::create(config, base, fingerprint, params, sample_nonce(), 1).value();
+      test_support::blind_service(config, base, fingerprint, params, sample_nonce(), 1).value();
   return {config, std::move(base), params, fingerprint, std::move(service)};
 }
 
