@@ -80,10 +80,6 @@ void AdamW::step(std::span<float> values, std::span<const float> gradient, doubl
 
 Sgd::Sgd(SgdOptions options, SgdState state) : options_{options}, state_{std::move(state)} {}
 
-Result<Sgd> Sgd::create(SgdOptions options, std::size_t size) {
-  return restore(options, {std::vector<float>(size)});
-}
-
 Result<Sgd> Sgd::restore(SgdOptions options, SgdState state) {
   HIPPOCRYPT_TRY_VOID(check_fraction("momentum", options.momentum));
   HIPPOCRYPT_TRY_VOID(check_decay(options.weight_decay));

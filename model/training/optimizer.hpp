@@ -39,7 +39,6 @@ class AdamW {
   void step(std::span<float> values, std::span<const float> gradient, double learning_rate);
 
   const AdamWState& state() const { return state_; }
-  const AdamWOptions& options() const { return options_; }
 
  private:
   AdamW(AdamWOptions options, AdamWState state);
@@ -59,16 +58,14 @@ struct SgdState {
 /// velocity = momentum·velocity + gradient; values −= learning_rate·velocity.
 class Sgd {
  public:
-  /// Errors: out_of_range (momentum outside [0, 1), a negative decay, or one of them not a number).
-  static Result<Sgd> create(SgdOptions options, std::size_t size);
-  /// Errors: the same; not_finite (velocity).
+  /// Errors: out_of_range (momentum outside [0, 1), a negative decay, or one of them not a number);
+  /// not_finite (velocity).
   static Result<Sgd> restore(SgdOptions options, SgdState state);
 
   /// As AdamW::step.
   void step(std::span<float> values, std::span<const float> gradient, double learning_rate);
 
   const SgdState& state() const { return state_; }
-  const SgdOptions& options() const { return options_; }
 
  private:
   Sgd(SgdOptions options, SgdState state);

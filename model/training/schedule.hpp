@@ -40,7 +40,6 @@ class Schedule {
 
   /// The learning rate of `step`, counted from 0; the last step's for all beyond it.
   double at(std::uint64_t step) const;
-  const ScheduleOptions& options() const { return options_; }
 
  private:
   explicit Schedule(const ScheduleOptions& options) : options_{options} {}

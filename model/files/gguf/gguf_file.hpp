@@ -51,7 +51,6 @@ class GgufFile {
   const GgufMetadata& metadata() const { return metadata_; }
   const GgufTensors& tensors() const { return tensors_; }
   const std::string& source() const { return source_; }
-  std::uint64_t file_bytes() const { return bytes_->size(); }
 
   /// The tensor must be there, have this shape (rows first) and a type that we read. Errors:
   /// not_found, mismatch, unsupported.

@@ -247,7 +247,7 @@ TEST(GgufFile, OpensFilesAndTellsThemApart) {
   EXPECT_FALSE(is_gguf_file(folder / "b.gguf"));
   EXPECT_FALSE(is_gguf_file(folder.path()));
   EXPECT_FALSE(is_gguf_file(folder / "absent"));
-  EXPECT_EQ(GgufFile::open(folder / "a.bin")->file_bytes(), bytes.size());
+  EXPECT_TRUE(GgufFile::open(folder / "a.bin").has_value());
   expect_error(GgufFile::open(folder / "absent"), Errc::not_found, "absent");
   expect_error(GgufFile::open(folder / "a.bin", 16), Errc::limit_exceeded, "16");
   expect_error(GgufFile::open(folder.path()), Errc::io, "");

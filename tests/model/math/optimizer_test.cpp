@@ -8,6 +8,10 @@
 namespace hippocrypt::model {
 namespace {
 
+Result<Sgd> fresh_sgd(SgdOptions options, std::size_t size) {
+  return Sgd::restore(options, {std::vector<float>(size)});
+}
+
 TEST(AdamW, TakesTheStepsComputedByHand) {
   const AdamWOptions options{.beta1 = 0.9, .beta2 = 0.99, .epsilon = 1e-8, .weight_decay = 0.1};
   AdamW adam = AdamW::create(options, 2).value();
@@ -27,7 +31,7 @@ TEST(AdamW, TakesTheStepsComputedByHand) {
 }
 
 TEST(Sgd, TakesTheStepsComputedByHand) {
-  Sgd sgd = Sgd::create({.momentum = 0.5, .weight_decay = 0.1}, 1).value();
+  Sgd sgd = fresh_sgd({.momentum = 0.5, .weight_decay = 0.1}, 1).value();
   std::vector<float> values{1.0F};
   sgd.step(values, std::vector<float>{2.0F}, 0.1);
   EXPECT_NEAR(values[0], 0.99 - 0.2, 1e-6);
@@ -48,9 +52,9 @@ TEST(Optimizers, ContinueFromTheirSavedState) {
   EXPECT_EQ(straight, resumed);
 
   straight = resumed = {1.0F, 2.0F, 3.0F};
-  Sgd sgd = Sgd::create({.momentum = 0.9}, 3).value();
+  Sgd sgd = fresh_sgd({.momentum = 0.9}, 3).value();
   for (int i = 0; i < 2; ++i) sgd.step(straight, g, 0.01);
-  Sgd start = Sgd::create({.momentum = 0.9}, 3).value();
+  Sgd start = fresh_sgd({.momentum = 0.9}, 3).value();
   start.step(resumed, g, 0.01);
   Sgd rest = Sgd::restore({.momentum = 0.9}, start.state()).value();
   rest.step(resumed, g, 0.01);
@@ -62,7 +66,7 @@ TEST(Optimizers, LeaveValuesAloneAtLearningRateZero) {
   const std::vector<float> g{3.0F, std::numeric_limits<float>::infinity(), -2.0F};
   std::vector<float> values = before;
   AdamW::create({.weight_decay = 0.5}, 3).value().step(values, g, 0.0);
-  Sgd::create({.momentum = 0.9, .weight_decay = 0.5}, 3).value().step(values, g, 0.0);
+  fresh_sgd({.momentum = 0.9, .weight_decay = 0.5}, 3).value().step(values, g, 0.0);
   EXPECT_EQ(values, before);
   EXPECT_TRUE(std::signbit(values[1]));
 }
@@ -77,8 +81,8 @@ TEST(Optimizers, RefuseBadOptionsAndStates) {
   EXPECT_EQ(AdamW::create({.weight_decay = -1.0}, 1).error().code, range);
   EXPECT_EQ(AdamW::create({.weight_decay = nan}, 1).error().code, range);
   EXPECT_EQ(AdamW::restore({.beta1 = 2.0}, {}).error().code, range);
-  EXPECT_EQ(Sgd::create({.momentum = 1.0}, 1).error().code, range);
-  EXPECT_EQ(Sgd::create({.weight_decay = nan}, 1).error().code, range);
+  EXPECT_EQ(fresh_sgd({.momentum = 1.0}, 1).error().code, range);
+  EXPECT_EQ(fresh_sgd({.weight_decay = nan}, 1).error().code, range);
   EXPECT_EQ(Sgd::restore({.momentum = nan}, {}).error().code, range);
   EXPECT_EQ(AdamW::restore({}, {1, {1.0F}, {}}).error().code, Errc::mismatch);
   const float bad = std::numeric_limits<float>::quiet_NaN();
