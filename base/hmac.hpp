@@ -6,23 +6,21 @@
 #include "base/secret.hpp"
 #include "base/sha256.hpp"
 
+struct evp_mac_ctx_st;  // NOLINT(readability-identifier-naming): OpenSSL's EVP_MAC_CTX
+
 namespace hippocrypt {
 
 /// Incremental, with the fields of Sha256.
 class HmacSha256 {
  public:
   explicit HmacSha256(const SecretBytes& key);
-  ~HmacSha256();
-  HmacSha256(const HmacSha256&) = delete;
-  HmacSha256& operator=(const HmacSha256&) = delete;
   HmacSha256& add(ByteView bytes);
   HmacSha256& add_field(ByteView bytes);
   HmacSha256& add_field(std::string_view text) { return add_field(as_bytes(text)); }
   Hash256 finish();
 
  private:
-  struct State;
-  std::unique_ptr<State> state_;
+  std::unique_ptr<evp_mac_ctx_st, void (*)(evp_mac_ctx_st*)> context_;  ///< Freeing wipes the key.
 };
 
 }  // namespace hippocrypt

@@ -6,23 +6,12 @@
 
 namespace hippocrypt {
 
-struct Sha256::State {
-  EVP_MD_CTX* context = EVP_MD_CTX_new();
-  State() = default;
-  State(const State&) = delete;
-  State& operator=(const State&) = delete;
-  ~State() { EVP_MD_CTX_free(context); }
-};
-
-Sha256::Sha256() : state_{std::make_unique<State>()} {
-  HIPPOCRYPT_CHECK(EVP_DigestInit_ex(state_->context, EVP_sha256(), nullptr) == 1);
+Sha256::Sha256() : context_{EVP_MD_CTX_new(), EVP_MD_CTX_free} {
+  HIPPOCRYPT_CHECK(EVP_DigestInit_ex(context_.get(), EVP_sha256(), nullptr) == 1);
 }
-Sha256::~Sha256() = default;
-Sha256::Sha256(Sha256&&) noexcept = default;
-Sha256& Sha256::operator=(Sha256&&) noexcept = default;
 
 Sha256& Sha256::add(ByteView bytes) {
-  HIPPOCRYPT_CHECK(EVP_DigestUpdate(state_->context, bytes.data(), bytes.size()) == 1);
+  HIPPOCRYPT_CHECK(EVP_DigestUpdate(context_.get(), bytes.data(), bytes.size()) == 1);
   return *this;
 }
 
@@ -33,7 +22,7 @@ Sha256& Sha256::add_field(ByteView bytes) { return add_u64(bytes.size()).add(byt
 Hash256 Sha256::finish() {
   Hash256 out{};
   unsigned size = 0;
-  HIPPOCRYPT_CHECK(EVP_DigestFinal_ex(state_->context, out.data(), &size) == 1 &&
+  HIPPOCRYPT_CHECK(EVP_DigestFinal_ex(context_.get(), out.data(), &size) == 1 &&
                    size == out.size());
   return out;
 }

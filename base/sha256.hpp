@@ -7,6 +7,8 @@
 
 #include "base/bytes.hpp"
 
+struct evp_md_ctx_st;  // NOLINT(readability-identifier-naming): OpenSSL's EVP_MD_CTX
+
 namespace hippocrypt {
 
 using Hash256 = std::array<std::uint8_t, 32>;
@@ -16,9 +18,6 @@ using Hash256 = std::array<std::uint8_t, 32>;
 class Sha256 {
  public:
   Sha256();
-  ~Sha256();
-  Sha256(Sha256&&) noexcept;
-  Sha256& operator=(Sha256&&) noexcept;
   Sha256& add(ByteView bytes);
   Sha256& add_field(ByteView bytes);
   Sha256& add_field(std::string_view text) { return add_field(as_bytes(text)); }
@@ -26,8 +25,7 @@ class Sha256 {
   Hash256 finish();
 
  private:
-  struct State;
-  std::unique_ptr<State> state_;
+  std::unique_ptr<evp_md_ctx_st, void (*)(evp_md_ctx_st*)> context_;
 };
 
 Hash256 sha256(ByteView bytes);
