@@ -189,23 +189,6 @@ Result<std::shared_ptr<ServerSetup>> ServerSetup::make(std::vector<Part> parts,
   return std::shared_ptr<ServerSetup>{new ServerSetup{std::move(parts), params, config}};
 }
 
-Result<std::shared_ptr<ServerSetup>> ServerSetup::parse(std::vector<SharedBytes> frames,
-                                                        const crypto::Params& expected,
-                                                        const model::ModelConfig& config) {
-  std::vector<Part> parts;
-  for (SharedBytes& frame : frames) {
-    HIPPOCRYPT_TRY(Part part, parse_part(std::move(frame), expected, config, next_block(parts)));
-    parts.push_back(std::move(part));
-  }
-  return make(std::move(parts), expected, config);
-}
-
-Result<std::shared_ptr<ServerSetup>> ServerSetup::parse(SharedBytes frame,
-                                                        const crypto::Params& expected,
-                                                        const model::ModelConfig& config) {
-  return parse(std::vector{std::move(frame)}, expected, config);
-}
-
 Result<std::shared_ptr<ServerSetup>> ServerSetup::fetch(ProductTransport& transport,
                                                         const crypto::Params& expected,
                                                         const model::ModelConfig& config,

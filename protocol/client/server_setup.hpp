@@ -75,23 +75,17 @@ class HintKeeper {
 /// Immutable once it is shared; any number of threads may read it.
 class ServerSetup {
  public:
+  /// Asks the servers for their setups, by the first block that is missing yet: whole, or with a
+  /// keeper for the tables, for which the keeper provides hints. `weights` names the model where a
+  /// server may have several of this shape (zero: it has one); whether it has been found is the
+  /// caller's to see.
+  ///
   /// Checks everything in the frames against the expected parameters and the model's shapes, and
   /// hints against their hashes, and keeps the frames: one of each server, in the order of their
   /// blocks, of which none may be missing or there twice. A frame is a setup reply, or a setup
   /// table, of whose products no hints are at hand. Errors: malformed, unsupported, limit_exceeded
   /// (a frame), out_of_range (shapes or norms that cannot be), mismatch (parameters, sites, hashes,
-  /// weights of different models).
-  static Result<std::shared_ptr<ServerSetup>> parse(std::vector<SharedBytes> frames,
-                                                    const crypto::Params& expected,
-                                                    const model::ModelConfig& config);
-  /// Of one server that holds all blocks.
-  static Result<std::shared_ptr<ServerSetup>> parse(SharedBytes frame,
-                                                    const crypto::Params& expected,
-                                                    const model::ModelConfig& config);
-  /// Asks the servers for their setups, by the first block that is missing yet: whole, or with a
-  /// keeper for the tables, for which the keeper provides hints. `weights` names the model where a
-  /// server may have several of this shape (zero: it has one); whether it has been found is the
-  /// caller's to see. Errors: those of parse, of the transport, of the keeper, and what the server
+  /// weights of different models), those of the transport and of the keeper, and what the server
   /// answers instead.
   static Result<std::shared_ptr<ServerSetup>> fetch(ProductTransport& transport,
                                                     const crypto::Params& expected,

@@ -236,8 +236,7 @@ TEST(BlindHeadTest, OfferingItChangesTheFingerprintAndAddsOneSite) {
 TEST(BlindHeadTest, AHostileTableIsRefused) {
   const SmallModel& w = world();
   const auto refused = [&](const Forgery<SetupReply>& change) {
-    return errc_of(
-        ServerSetup::parse(forged_frame(w.service->setup_frame(), change), w.params, w.config));
+    return errc_of(setup_from(forged_frame(w.service->setup_frame(), change), w.params, w.config));
   };
   using Reply = SetupReply;
   EXPECT_EQ(refused([](Reply&, Bytes&) {}), std::nullopt);  // the true one is not

@@ -176,7 +176,7 @@ TEST(HostileFramesTest, AClientSurvivesEveryMutatedSetup) {
   for (int i = 0; i < 200; ++i) {
     auto frame = std::make_shared<const Bytes>(mutated(original, sequence));
     const std::size_t largest = largest_during(
-        [&] { static_cast<void>(ServerSetup::parse(frame, m.params, m.config).has_value()); });
+        [&] { static_cast<void>(setup_from(frame, m.params, m.config).has_value()); });
     ASSERT_LE(largest, original.size());  // an unharmed table makes the masks, nothing is copied
   }
 }

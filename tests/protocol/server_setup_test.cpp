@@ -12,7 +12,7 @@ namespace hippocrypt::protocol {
 namespace server_setup_test {
 
 Result<std::shared_ptr<ServerSetup>> parse(SharedBytes frame) {
-  return ServerSetup::parse(std::move(frame), world().params, world().config);
+  return setup_from(std::move(frame), world().params, world().config);
 }
 
 std::optional<Errc> failure(Bytes frame) { return errc_of(parse(SharedBytes{std::move(frame)})); }
@@ -39,7 +39,7 @@ std::optional<Errc> failure_with(const Forgery<SetupReply>& change) {
 TEST(ServerSetupTest, ViewsScalesAndHintsInPlace) {
   const SmallModel& m = world();
   const SharedBytes frame = m.service->setup_frame();
-  const auto setup = ServerSetup::parse(frame, m.params, m.config).value();
+  const auto setup = setup_from(frame, m.params, m.config).value();
   const auto inside = [&](const void* from, std::size_t size_bytes) {
     const auto* const first = static_cast<const std::uint8_t*>(from);
     return first >= frame->data() && first + size_bytes <= frame->data() + frame->size();
@@ -73,7 +73,7 @@ TEST(ServerSetupTest, ViewsScalesAndHintsInPlace) {
 
 TEST(ServerSetupTest, MakesTheMasksItselfAndEnoughOfThem) {
   const SmallModel& m = world();
-  const auto setup = ServerSetup::parse(m.service->setup_frame(), m.params, m.config).value();
+  const auto setup = setup_from(m.service->setup_frame(), m.params, m.config).value();
   const auto wanted = crypto::make_masks(m.params, m.fingerprint, test::sample_nonce(), 80);
   EXPECT_EQ(setup->masks({0, LinearGroup::qkv}).count(),
             80U);  // gate and up have 80 rows, which backward reads
@@ -84,7 +84,7 @@ TEST(ServerSetupTest, MakesTheMasksItselfAndEnoughOfThem) {
 TEST(ServerSetupTest, KeepsTheFrameAlive) {
   auto frame = std::make_shared<const Bytes>(world_frame());
   const std::weak_ptr<const Bytes> watch = frame;
-  auto setup = ServerSetup::parse(std::move(frame), world().params, world().config).value();
+  auto setup = setup_from(std::move(frame), world().params, world().config).value();
   EXPECT_FALSE(watch.expired());
   setup.reset();
   EXPECT_TRUE(watch.expired());
@@ -92,7 +92,7 @@ TEST(ServerSetupTest, KeepsTheFrameAlive) {
 
 TEST(ServerSetupTest, BoundsAreTheNormsOfTheInt8Rows) {
   const SmallModel& m = world();
-  const auto setup = ServerSetup::parse(m.service->setup_frame(), m.params, m.config).value();
+  const auto setup = setup_from(m.service->setup_frame(), m.params, m.config).value();
   const LinearSite site{1, LinearGroup::down};
   const auto q = model::quantize_rows(m.base.at(site)).value();
   for (const Direction direction : {Direction::forward, Direction::backward}) {
@@ -111,7 +111,7 @@ TEST(ServerSetupTest, BoundsAreTheNormsOfTheInt8Rows) {
 
 TEST(ServerSetupTest, RefusesOtherParameters) {
   const auto other = crypto::Params::named("rlwe2048").value();
-  EXPECT_EQ(errc_of(ServerSetup::parse(world().service->setup_frame(), other, world().config)),
+  EXPECT_EQ(errc_of(setup_from(world().service->setup_frame(), other, world().config)),
             Errc::mismatch);
   EXPECT_EQ(failure_with([](SetupReply& r, Bytes&) { r.params_fingerprint[0] ^= 1; }),
             Errc::mismatch);
@@ -120,7 +120,7 @@ TEST(ServerSetupTest, RefusesOtherParameters) {
 
 TEST(ServerSetupTest, RefusesAnotherModelsSites) {
   const auto other = model::ModelConfig::create(test::odd_literal()).value();
-  EXPECT_EQ(errc_of(ServerSetup::parse(world().service->setup_frame(), world().params, other)),
+  EXPECT_EQ(errc_of(setup_from(world().service->setup_frame(), world().params, other)),
             Errc::mismatch);
   EXPECT_EQ(failure_with([](SetupReply& r, Bytes&) { r.sites.pop_back(); }), Errc::mismatch);
   EXPECT_EQ(failure_with([](SetupReply& r, Bytes&) { std::swap(r.sites[0], r.sites[1]); }),
@@ -177,7 +177,9 @@ TEST(ServerSetupTest, RefusesTruncatedAndForeignFrames) {
     EXPECT_EQ(failure(Bytes(frame.begin(), frame.begin() + static_cast<std::ptrdiff_t>(size))),
               Errc::malformed);
   }
-  EXPECT_EQ(failure(encode(ErrorReply{1, "x"})), Errc::malformed);
+  EXPECT_EQ(failure(encode(
+                SetupRequest{world().params.fingerprint(), world().config.fingerprint(), {}, 0})),
+            Errc::malformed);
   Bytes changed = frame;
   changed[4] = 9;
   EXPECT_EQ(failure(changed), Errc::unsupported);

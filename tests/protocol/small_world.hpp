@@ -13,6 +13,7 @@
 #include "protocol/core/error_frame.hpp"
 #include "protocol/in_process_transport.hpp"
 #include "protocol/server/deployment.hpp"
+#include "tests/protocol/replayed_setup.hpp"
 #include "tests/protocol/small_model.hpp"
 #include "tests/support/seeded_random.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -76,7 +77,7 @@ inline Result<std::shared_ptr<Deployment>> deploy(const SmallModel& m, std::uint
 
 /// What a hospital knows of the model's server.
 inline std::shared_ptr<const ServerSetup> setup(const SmallModel& m = world()) {
-  return ServerSetup::parse(m.service->setup_frame(), m.params, m.config).value();
+  return setup_from(m.service->setup_frame(), m.params, m.config).value();
 }
 
 /// The same of the servers behind a transport.
