@@ -40,7 +40,7 @@ struct Finding {
   std::string_view key;    ///< in JSON: "rtf"
   std::string_view words;  ///< before the number: "notes converted from RTF"
   bool is_loss = false;    ///< something was left out, so every command warns of it
-  /// Releases up to 0.1 read such notes differently, so that their runs cannot resume.
+  /// Releases up to 522d9b0 read such notes differently, so that their runs cannot resume.
   bool changes_reading = false;
 };
 

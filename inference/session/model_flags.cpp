@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/parallel.hpp"
+#include "base/text_table.hpp"
 #include "federation/common/settings/tables.hpp"
 #include "model/files/open_weights.hpp"
 
@@ -30,8 +31,10 @@ Result<federation::EngineConfig> engine_of(const ModelOptions& flags) {
   if (!take_named(flags.engine, federation::engine_kinds, engine.type))
     return Error{Errc::invalid_config, "the engine must be builtin or torch, not " + flags.engine};
   if (!take_named(flags.precision, federation::precisions, engine.precision)) {
+    const std::vector<std::string> names{federation::precision_names.begin(),
+                                         federation::precision_names.end()};
     return Error{Errc::invalid_config,
-                 "the precision must be fp32, bf16, fp16 or nf4, not " + flags.precision};
+                 "the precision must be " + word_list(names, "or") + ", not " + flags.precision};
   }
   if (!engine.is_external() && (flags.device != "auto" || flags.precision != "fp32")) {
     return Error{Errc::invalid_config,

@@ -16,7 +16,7 @@ namespace {
 
 // All lists have their words as attribute_word leaves them, with a space on either side.
 
-/// Releases up to 0.1 knew only these words, with any attribute.
+/// Releases up to 522d9b0 knew only these words, with any attribute.
 constexpr std::string_view released_absent_words = " neg negated negation negative absent ";
 constexpr std::string_view released_past_words = " past history historical previous ";
 

@@ -20,7 +20,7 @@ struct AttributeMeaning {
   bool drops = false;          ///< the mention is no fact at all
 };
 
-/// Returns the prefix that releases up to 0.1 gave a mention with these attributes.
+/// Returns the prefix that releases up to 522d9b0 gave a mention with these attributes.
 std::string_view released_prefix(std::span<const MentionAttribute> attributes);
 
 /// Returns whether the attribute gives the status of the event whose argument has it, as in SHAC.

@@ -240,7 +240,7 @@ class FileSorter {
     if (contents.kind == FolderContents::Kind::exports) return;
     report.count(exports_among_texts, count_if(is_export_use) + count(FileUse::archive));
     report.count(newly_read_texts, count(FileUse::packed_text) + count(FileUse::web_page));
-    // Release 0.1 took such files for notes, unless they lay beside the patients' folders.
+    // Release 522d9b0 took such files for notes, unless they lay beside the patients' folders.
     const auto is_in_folder = [this](std::size_t i) {
       return tree_.files()[i].path.find('/') != std::string::npos;
     };

@@ -13,7 +13,7 @@
 namespace hippocrypt::notes {
 namespace {
 
-// Release 0.1 took such files in a folder for plain texts.
+// Release 522d9b0 took such files in a folder for plain texts.
 constexpr Finding health_documents{"health_documents", "clinical documents read", false, true};
 constexpr Finding documents_of_no_patient{
     "not_about_one_patient", "left out, as they are about a group, a device or several patients",
