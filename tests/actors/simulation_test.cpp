@@ -15,6 +15,7 @@
 #include "privacy/ledger/ledger.hpp"
 #include "tests/support/event_line.hpp"
 #include "tests/support/tiny_federation.hpp"
+#include "tests/testing_program/step_prf.hpp"
 
 namespace hippocrypt::actors {
 namespace simulation_test {
@@ -36,9 +37,10 @@ SimulationOptions options_of(const TinyFederation& tiny) {
   return options;
 }
 
-SimulationRun run(const TinyFederation& tiny) {
+SimulationRun run(const TinyFederation& tiny, RandomFactory random = {}) {
   SimulationRun out{Error{Errc::unavailable, ""}, {}, {}, {}};
   SimulationOptions options = options_of(tiny);
+  options.random = std::move(random);
   options.on_event = [&out](const Event& event) {
     if (const auto* step = std::get_if<events::Step>(&event)) {
       out.step_losses[step->hospital + ' ' + std::to_string(step->round) + ' ' +
@@ -173,7 +175,7 @@ TEST_F(SimulationTest, FedSbTrainsCoresAndWritesAnOrdinaryAdapter) {
   tiny.config.privacy.expected_lot = 9;
   tiny.config.encryption.train_tiles = 12;
   tiny.config.run.rounds = 6;
-  const SimulationRun done = run(tiny);
+  const SimulationRun done = run(tiny, testing_program::prf_factory(1));
   ASSERT_TRUE(done.result) << to_string(done.result.error());
   const auto [start, trained] = adapters_of(done);
   EXPECT_EQ(trained.config().rank(), tiny.config.adapter.rank);

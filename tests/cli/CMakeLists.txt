@@ -7,6 +7,7 @@ hippocrypt_test(cli_privacy_test ${shared}
   SOURCES account_program_test.cpp audit_program_test.cpp budget_plan_program_test.cpp budget_view_program_test.cpp
           deidentify_program_test.cpp forward_program_test.cpp ledger_program_test.cpp plot_test.cpp
           released_program_test.cpp token_cipher_program_test.cpp
+  RUNS HIPPOCRYPT_SEEDED_ENTROPY=seeded_entropy
   LABELS unit privacy)
 hippocrypt_test(cli_federation_test ${shared}
   SOURCES compare_program_test.cpp placement_program_test.cpp plan_program_test.cpp
@@ -17,4 +18,5 @@ hippocrypt_test(cli_network_test ${shared}
           reported_budgets_program_test.cpp server_page_test.cpp server_program_test.cpp
   LIBS cli_server RUNS HIPPOCRYPT_SERVER_PROGRAM=hippocrypt-server
   LABELS unit network)
-hippocrypt_test(cli_test ${shared} SOURCES . RUNS HIPPOCRYPT_ODD_FILE_SYSTEM=odd_file_system)
+hippocrypt_test(cli_test ${shared} SOURCES . RUNS HIPPOCRYPT_ODD_FILE_SYSTEM=odd_file_system
+  HIPPOCRYPT_SEEDED_ENTROPY=seeded_entropy)

@@ -1,6 +1,7 @@
 // `hippocrypt audit` as its users meet it.
 
 #include "tests/cli/simulate_fixture.hpp"
+#include "tests/testing_program/seeded_entropy.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -15,6 +16,9 @@ class AuditProgramTest : public SimulateProgramTest {
     ADD_FAILURE() << "no check " << name;
     return report;
   }
+
+  // With fresh noise, one in a thousand audits of a right mechanism fails.
+  testing_program::SeededEntropy seeded_;
 };
 
 TEST_F(AuditProgramTest, ARightRunPasses) {

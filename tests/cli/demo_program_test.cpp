@@ -1,5 +1,6 @@
 
 #include "tests/cli/program_runner.hpp"
+#include "tests/testing_program/seeded_entropy.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -7,6 +8,7 @@ namespace {
 using DemoProgramTest = ProgramRunner;
 
 TEST_F(DemoProgramTest, EveryStepShowsWhatItClaimsAndNoFileIsLeft) {
+  const testing_program::SeededEntropy seeded;
   const auto shown = printed_json(run("demo --json"));
   EXPECT_GT(shown["product"]["relative_error"], 0);
   EXPECT_LT(shown["product"]["relative_error"], 0.005);

@@ -4,6 +4,7 @@
 
 #include "notes/note_file.hpp"
 #include "tests/cli/program_runner.hpp"
+#include "tests/testing_program/seeded_entropy.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -42,6 +43,7 @@ TEST_F(TokenCipherProgramTest, RefusesInOneSentence) {
 }
 
 TEST_F(TokenCipherProgramTest, TheAttackPrintsWhatItRecovered) {
+  const testing_program::SeededEntropy seeded;
   const std::string arguments = "attack token-cipher --model '" + root + "/data/model' --notes '" +
                                 notes_file +
                                 "' --reference-patients 800 --iterations 8 --max-notes ";

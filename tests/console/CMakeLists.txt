@@ -8,4 +8,4 @@ if(SYSTEM_PYTHON)
   set_tests_properties(Console.browser Console.api Console.study Console.tasks PROPERTIES LABELS slow TIMEOUT 900
                        ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/terminal)
 endif()
-hippocrypt_tests_run(hippocrypt hippocrypt-server hippocrypt-aggregator)
+hippocrypt_tests_run(hippocrypt hippocrypt-server hippocrypt-aggregator seeded_entropy)

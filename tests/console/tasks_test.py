@@ -14,6 +14,7 @@ from console import PROGRAM, SOURCE, Browser, Console, need_a_browser
 from exports import write_annotated, write_labelled
 from mock_hub import NAME, MockHub
 from screens import check_screen, printed_pages
+from seeded import seeded_entropy
 
 
 class TasksTest(unittest.TestCase):
@@ -24,7 +25,7 @@ class TasksTest(unittest.TestCase):
         self.addCleanup(self.hub.close)
         self.console = Console(PROGRAM, environment={"HF_ENDPOINT": self.hub.url, "no_proxy": "127.0.0.1",
                                                      "HF_HUB_CACHE": str(self.files / "hub"),
-                                                     "HF_HUB_DOWNLOAD_TIMEOUT": "120"})
+                                                     "HF_HUB_DOWNLOAD_TIMEOUT": "120"} | seeded_entropy(PROGRAM))
         self.addCleanup(self.console.close)
         self.browser = Browser()
         self.addCleanup(self.browser.close)

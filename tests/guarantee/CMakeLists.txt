@@ -11,4 +11,4 @@ add_test(NAME Guarantee.histories
                  dp_accounting==0.6.0 ${CMAKE_CURRENT_SOURCE_DIR}/random_histories.py $<TARGET_FILE:hippocrypt>)
 set_tests_properties(Guarantee.histories PROPERTIES LABELS slow+privacy TIMEOUT 900 SKIP_RETURN_CODE 77
                      ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/terminal)
-hippocrypt_tests_run(hippocrypt hippocrypt-server hippocrypt-aggregator)
+hippocrypt_tests_run(hippocrypt hippocrypt-server hippocrypt-aggregator seeded_entropy)

@@ -6,4 +6,4 @@ foreach(script IN LISTS scripts)
   set_tests_properties(Study.${name} PROPERTIES LABELS slow TIMEOUT 900
                        ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/terminal:${PROJECT_SOURCE_DIR}/tests/guarantee)
 endforeach()
-hippocrypt_tests_run(hippocrypt hippocrypt-server hippocrypt-aggregator hippocrypt-testing)
+hippocrypt_tests_run(hippocrypt hippocrypt-server hippocrypt-aggregator hippocrypt-testing seeded_entropy)

@@ -31,6 +31,7 @@ class EncoderTest(StudyTest):
         self.approve(*HOSPITALS)
         for name in ("model.safetensors", "tokenizer.json"):
             (model / name).unlink()
+        self.seed_entropy()
         self.train(self.aggregator())
         adapters = [path.read_bytes() for path in self.folder.rglob("adapter/adapter_model.safetensors")]
         self.assertEqual((len(adapters), len(set(adapters))), (4, 1))

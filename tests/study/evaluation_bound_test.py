@@ -10,8 +10,9 @@ import unittest
 from collections.abc import Iterable
 
 from front_end import FrontEndTest
-from parties import TESTING_PROGRAM, Process
+from parties import Process
 from probe_model import ADAPTER_WORD, MODEL_WORD, write_adapter, write_model
+from program import TESTING_PROGRAM
 
 CLIP, SCALE, ROUNDING = 2, 2.0 ** 40, 1e-4
 WORDS = ("aspirin", ADAPTER_WORD, MODEL_WORD, "water")

@@ -4,8 +4,8 @@ import json
 import re
 import unittest
 
-from parties import HOSPITALS, TESTING_PROGRAM, Process, StudyTest
-from program import PROGRAM
+from parties import HOSPITALS, Process, StudyTest
+from program import PROGRAM, TESTING_PROGRAM
 
 LAST_ROUND = 3
 HOSPITAL_POINTS = ("evaluation scored", "evaluation kept", "masked update kept")

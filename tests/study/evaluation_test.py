@@ -21,6 +21,7 @@ def flags(*settings: str) -> list[str]:
 class EvaluationTest(FrontEndTest):
     def setUp(self) -> None:
         super().setUp()
+        self.seed_entropy()
         self.write_notes("a.csv", patients=50)
         self.write_config("study.toml", {"a": "a.csv"}, "epsilon = 3\nsampling_rate = 0.5", rounds=2)
 

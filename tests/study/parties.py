@@ -10,12 +10,13 @@ from pathlib import Path
 from front_end import PATIENCE_S, FrontEndTest
 from program import MODEL, PROGRAM
 
-TESTING_PROGRAM = PROGRAM.parents[1] / "tests/testing_program/hippocrypt-testing"
 HOSPITALS = ["st-anna", "riverside", "northgate"]
 INVITATION = "../centre/heart.invitation"
 SMALL = ["--model", str(MODEL), "--task", "none", "--epsilon", "3", "--patients", "50", "--rounds", "2",
          "--set", "adapter.blocks=last:1", "--set", "training.max_note_tokens=16",
          "--set", "training.max_patient_tokens=16"]
+# Without sampling, epsilon has a closed form. With it, every command searches for the noise anew.
+EVERY_PATIENT = ("--set", "privacy.sampling_rate=1")
 
 
 def free_address() -> str:
@@ -32,9 +33,10 @@ class Process:
         folder = test.folder / party
         folder.mkdir(exist_ok=True)
         self.log = test.folder / f"{time.monotonic_ns()}.log"
+        own = {"HIPPOCRYPT_HOME": str(folder / "accounts"), "SEEDED_ENTROPY": party}
         with self.log.open("w") as log:
             self.process = subprocess.Popen(command, cwd=folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-                                            env=test.environment | {"HIPPOCRYPT_HOME": str(folder / "accounts")})
+                                            env=test.environment | own)
         test.enterContext(self.process)
         test.addCleanup(self.process.kill)
 
@@ -54,12 +56,14 @@ class Process:
 
 
 class StudyTest(FrontEndTest):
+    sampling: tuple[str, ...] = ()
+
     def at(self, party: str, *arguments: str | Path) -> str:
         return Process(self, party, PROGRAM, *arguments).ends()
 
     def create(self, *flags: str, hospitals: Sequence[str] = HOSPITALS) -> str:
         return self.at("centre", "study", "create", "heart", "--aggregator", free_address(), "--hospital", *hospitals,
-                       *SMALL, *flags)
+                       *SMALL, *self.sampling, *flags)
 
     def acceptance(self, name: str, file: str = INVITATION) -> list[str]:
         """Returns the command with which a hospital reviews an invitation."""

@@ -43,7 +43,8 @@ class MatrixScales(ProgramTest):
         return float(result["loss_after"] / result["loss_before"])
 
     def test_version_2_trains_what_version_1_damages_and_a_run_keeps_its_version(self) -> None:
-        self.assertLess(self.loss_ratio("--set=run.name=second"), 0.97)
+        self.assertLess(self.seeded_loss_ratio("study.toml"), 0.97)
+        self.seed_entropy()
         first = self.loss_ratio("--set=training.recipe=1")
         self.assertGreater(first, 1)
         shutil.rmtree(self.folder / "runs/run/adapter")

@@ -14,15 +14,22 @@ NOTES = sorted((SOURCE / "data/hospitals").glob("*.jsonl"))
 
 
 class Recipe(ProgramTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.plans: dict[tuple[str, ...], dict[str, Any]] = {}
+
     def init(self, *flags: str | Path, notes: list[Path] = NOTES[:1], model: Path = MODEL, patients: int = 800) -> str:
         (self.folder / "study.toml").unlink(missing_ok=True)
+        self.plans.clear()
         return self.succeed("init", "--model", model, "--notes", *notes, "--epsilon", "8", "--patients", str(patients),
                             "--practice", "--backend", "plain-int8", *flags)
 
     def plan(self, *settings: str) -> dict[str, Any]:
-        flags = [f"--set={setting}" for setting in settings]
-        plan: dict[str, Any] = json.loads(self.succeed("plan", "study.toml", "--no-calibration", "--json", *flags))
-        return plan
+        """Each plan derives the noise of three efforts, so it is made only once for a file."""
+        if settings not in self.plans:
+            flags = [f"--set={setting}" for setting in settings]
+            self.plans[settings] = json.loads(self.succeed("plan", "study.toml", "--no-calibration", "--json", *flags))
+        return self.plans[settings]
 
     def derived(self, *settings: str) -> dict[str, str]:
         rows = self.plan(*settings)["derived"]
@@ -118,8 +125,7 @@ class Recipe(ProgramTest):
 
     def test_the_shipped_model_learns_text_with_it(self) -> None:
         self.init("--effort", "quick")
-        hospital = json.loads(self.succeed("train", "study.toml", "--json"))["hospitals"][0]
-        self.assertLess(hospital["loss_after"], 0.97 * hospital["loss_before"])
+        self.assertLess(self.seeded_loss_ratio("study.toml"), 0.97)
 
     def test_facts_that_were_learned_as_lines_are_extracted_as_any_others(self) -> None:
         self.succeed("synth", "--task", "extraction", "--speciality", "urology", "--form", "letter",

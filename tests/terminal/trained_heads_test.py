@@ -18,6 +18,10 @@ def notes_of(hospital: str, count: int) -> Rows:
 
 
 class TrainedHeadsTest(ProgramTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.seed_entropy()
+
     def simulate(self, notes: Rows, *flags: str) -> dict[str, Any]:
         """Trains at two hospitals, and returns the verdict."""
         lines = [json.dumps(note | {"patient_id": str(i), "split": "train" if i % 5 else "heldout"}) + "\n"

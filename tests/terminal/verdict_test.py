@@ -106,6 +106,7 @@ class VerdictTest(ProgramTest):
         self.assertIn("learning rate", self.events("warning")[-1]["text"])
 
     def test_much_noise_is_named(self) -> None:
+        self.seed_entropy()
         self.prepare_text()
         errors = self.run_study("privacy.noise_multiplier=50", "privacy.budget=100", "training.optimizer=sgd",
                                 "training.learning_rate=0.01")[1]
@@ -113,6 +114,7 @@ class VerdictTest(ProgramTest):
         self.assertNotIn("shared noise", errors)
 
     def test_shared_noise_is_named_where_it_would_help(self) -> None:
+        self.seed_entropy()
         self.prepare_text()
         with (self.folder / "study.toml").open("a") as study:
             study.writelines(f'[[hospital]]\nname = "{name}"\nnotes = "notes.jsonl"\n' for name in "bcd")
