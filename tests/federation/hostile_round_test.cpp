@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <cmath>
+#include <thread>
 
 #include "base/notice_texts.hpp"
 #include "tests/federation/training_fixture.hpp"
@@ -104,6 +105,15 @@ TEST_F(HostileRoundTest, WorkThatTakesTooLongEndsAtAMultipleOfItsTimeWithAWarnin
             0.74 * time.step_time());
   EXPECT_THAT(time.take_warning(), HasSubstr("took longer than privacy.constant_time allows"));
   EXPECT_EQ(time.take_warning(), "");
+}
+
+TEST_F(HostileRoundTest, AnInterruptEndsAWaitThatHasBegun) {
+  ConstantTime time{Seconds{3600}, interrupt_};
+  const std::jthread user{[this] {
+    std::this_thread::sleep_for(std::chrono::milliseconds{20});
+    interrupt_ = true;
+  }};
+  EXPECT_TRUE(fails_with(time.wait_after(Seconds{}), Errc::cancelled));
 }
 
 TEST_F(HostileRoundTest, PaddingDoesNotComeFromTheHiddenStatesOfPatients) {

@@ -80,7 +80,8 @@ class Module(ModuleScratch):
         def stop(_: Round) -> None:
             raise KeyboardInterrupt
 
-        settings = {**PLAIN, "run.name": "stopped", "run.rounds": 4}
+        # The latency keeps the run from ending before the interrupt arrives.
+        settings = {**PLAIN, "run.name": "stopped", "run.rounds": 4, "hospital.0.link_ms": 100}
         with self.assertRaises(KeyboardInterrupt):
             hippocrypt.simulate("three_hospitals", settings=settings, on_round=stop)
         self.assertLess(len(Run("stopped").metrics()), 4)

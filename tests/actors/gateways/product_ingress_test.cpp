@@ -228,12 +228,10 @@ TEST(ProductIngressTest, AtTheEndWhatIsBeingComputedIsFinishedAndTheRestLeft) {
   ASSERT_TRUE(eventually([&] { return rig.counters->queued == 2; }));
   caf::scoped_actor self{rig.threads.system};
   bool is_stopped = false;
-  std::jthread opener{[&] {
-    std::this_thread::sleep_for(50ms);
-    rig.service->hold(false);
-  }};
-  self->request(rig.server.ingress, 20s, stop_atom::value)
-      .receive([&](stop_atom) { is_stopped = true; }, [](const caf::error&) {});
+  // The request is in the mailbox before any product is finished.
+  auto stopping = self->request(rig.server.ingress, 20s, stop_atom::value);
+  rig.service->hold(false);
+  stopping.receive([&](stop_atom) { is_stopped = true; }, [](const caf::error&) {});
   EXPECT_TRUE(is_stopped);
   EXPECT_THAT(rig.service->order(), ElementsAre(0, 1));
   anna.replies(2);

@@ -1,8 +1,8 @@
 // The largest ledger, written by raw SQL because 2^20 durable charges would take an hour.
 
 #include <algorithm>
-#include <chrono>
 #include <cstdio>
+#include <ctime>
 #include <functional>
 
 #include <gtest/gtest.h>
@@ -19,6 +19,8 @@ class BulkWriter {
  public:
   explicit BulkWriter(const std::filesystem::path& path) {
     EXPECT_EQ(sqlite3_open(path.c_str(), &database_), SQLITE_OK);
+    // These rows need not survive a crash.
+    sqlite3_exec(database_, "PRAGMA synchronous = OFF", nullptr, nullptr, nullptr);
     const char* insert =
         "INSERT INTO entries VALUES (?,'r','h',0,zeroblob(32),'patient','add_remove',"
         "'poisson_sampled_gaussian','s',0.5,1.0,1.0,1,0.5,0.0,'n',0,'v',?,?,4,'flat',"
@@ -72,10 +74,11 @@ class BulkWriter {
   LedgerRow row_ = first();
 };
 
+/// Returns processor time, which other work on the machine does not lengthen.
 double seconds_of(const std::function<void()>& work) {
-  const auto began = std::chrono::steady_clock::now();
+  const std::clock_t began = std::clock();
   work();
-  return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
+  return static_cast<double>(std::clock() - began) / CLOCKS_PER_SEC;
 }
 
 TEST_F(LedgerTest, VerifiesAHundredThousandRowsInSeconds) {
@@ -99,13 +102,12 @@ TEST_F(LedgerTest, StopsAtItsLargestNumberOfRows) {
   make_ledger(0);
   BulkWriter writer{path_};
   writer.append(max_ledger_rows);
-  {
-    Ledger ledger = open_or_die();
-    ASSERT_EQ(ledger.rows().size(), max_ledger_rows);
-    EXPECT_TRUE(fails_with(ledger.charge(sample_entry(1)), Errc::limit_exceeded));
-  }
+  Ledger ledger = open_or_die();
+  ASSERT_EQ(ledger.rows().size(), max_ledger_rows);
+  EXPECT_TRUE(fails_with(ledger.charge(sample_entry(1)), Errc::limit_exceeded));
+  // A charge reads the rows of other writers as opening does, but not the first million again.
   writer.append(1);
-  EXPECT_TRUE(fails_with(reopen(), Errc::limit_exceeded));
+  EXPECT_TRUE(fails_with(ledger.charge(sample_entry(1)), Errc::limit_exceeded, "holds more than"));
 }
 
 }  // namespace
