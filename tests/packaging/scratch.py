@@ -28,9 +28,11 @@ def output_of(*command: str | Path, folder: Path = SOURCE) -> str:
 
 def temporary_folder() -> tempfile.TemporaryDirectory[str]:
     """Returns a folder in memory where there is room: on a disk, writing and deleting take most of the time."""
-    memory = os.statvfs("/dev/shm") if Path("/dev/shm").is_dir() and "TMPDIR" not in os.environ else None
+    if os.environ.get("TMPDIR", "/dev/shm") != "/dev/shm":
+        return tempfile.TemporaryDirectory()
+    memory = os.statvfs("/dev/shm") if Path("/dev/shm").is_dir() else None
     fits = memory and memory.f_bavail * memory.f_frsize > 4 << 30 and not memory.f_flag & (os.ST_NOEXEC | os.ST_NODEV)
-    return tempfile.TemporaryDirectory(dir="/dev/shm" if fits else None)
+    return tempfile.TemporaryDirectory(dir="/dev/shm" if fits else "/tmp")
 
 
 class Scratch(unittest.TestCase):

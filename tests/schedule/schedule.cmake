@@ -4,6 +4,15 @@ cmake_policy(VERSION 3.25)
 execute_process(COMMAND nproc OUTPUT_VARIABLE processors OUTPUT_STRIP_TRAILING_WHITESPACE)
 set(take_all_processors "^(Real(Training|Lean|Encrypted|Text|Model)|ShippedRunTest|TopGradientTest|TfheBootstrap)")
 
+# Ledgers and journals are synced at every step, so on a disk most tests would mainly wait. They work in memory if there
+# are 4 GiB of room, and programs may be run from there.
+execute_process(COMMAND findmnt --noheadings --bytes --output AVAIL,OPTIONS /dev/shm OUTPUT_VARIABLE memory ERROR_QUIET)
+if(NOT DEFINED ENV{TMPDIR} AND NOT memory MATCHES "noexec" AND memory MATCHES "^ *([0-9]+) +rw")
+  if(CMAKE_MATCH_1 GREATER 4294967296)
+    set(ENV{TMPDIR} /dev/shm)
+  endif()
+endif()
+
 file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/slow_tests.txt rows)
 foreach(row IN LISTS rows)
   string(REGEX MATCH "([^ ]+) ([0-9]+)" row "${row}")
