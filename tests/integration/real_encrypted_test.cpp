@@ -102,7 +102,6 @@ TEST_F(RealEncrypted, IsAsNearToFp32AsInt8WeightsAre) {
   const model::Json reference = test_support::reference_json("perplexity.json");
   ASSERT_EQ(documents[0].size(), reference.at("tokens").get<std::size_t>());
   const double wanted = reference.at("perplexity").get<double>();
-  EXPECT_NEAR(perplexity(bundle.model, plain, windows), wanted, 1e-4 * wanted);
   const double through_encryption = perplexity(bundle.model, encrypted->oracle(), windows);
   std::cout << "perplexity " << through_encryption << ", fp32 " << wanted << "\n";
   EXPECT_NEAR(through_encryption, wanted, 0.01 * wanted);

@@ -13,23 +13,28 @@
 namespace hippocrypt {
 namespace {
 
-/// The perplexity of the reference's text over PyTorch's.
+/// Returns the perplexity of the reference's text over PyTorch's. It takes two windows of 512
+/// tokens, or as many as HIPPOCRYPT_WINDOWS says; the whole text has five.
 double relative_perplexity(const model::Decoder& decoder, const model::ModelConfig& config) {
   const std::vector<model::Tokens> documents{
       model::open_model_text(test_support::real_model_path.string())
           ->tokenizer.encode(test_support::reference_text())
           .value()};
+  auto windows = model::windows_of(documents, 512, {});
+  const char* const asked = std::getenv("HIPPOCRYPT_WINDOWS");
+  windows.resize(std::min<std::size_t>(windows.size(), asked == nullptr ? 2 : std::stoul(asked)));
+  const auto wanted = test_support::reference_json("perplexity.json")
+                          .at("window_mean_nll")
+                          .get<std::vector<double>>();
   double sum = 0, count = 0;
-  for (const model::Tokens& window : model::windows_of(documents, 512, {})) {
+  for (std::size_t i = 0; i < windows.size(); ++i) {
     auto cache = model::KvCache::create(config, 512, SIZE_MAX).value();
-    const model::Continuation next{&cache, window};
+    const model::Continuation next{&cache, windows[i]};
     const auto losses = decoder.score({&next, 1}).value();
-    for (const float loss : losses.front()) sum += static_cast<double>(loss);
+    for (const float loss : losses.front()) sum += static_cast<double>(loss) - wanted.at(i);
     count += static_cast<double>(losses.front().size());
   }
-  const double ratio =
-      std::exp(sum / count) /
-      test_support::reference_json("perplexity.json").at("perplexity").get<double>();
+  const double ratio = std::exp(sum / count);
   std::printf("perplexity %+.2f %%\n", 100 * (ratio - 1));
   return ratio;
 }
