@@ -11,6 +11,8 @@ from pathlib import Path
 from program import MODEL, PROGRAM, ProgramTest
 
 PATIENCE_S = 120
+# Without sampling, epsilon has a closed form. With it, every command takes about a second to derive the noise.
+UNSAMPLED = "epsilon = 8\nsampling_rate = 1"
 
 
 class Terminal:
@@ -63,7 +65,7 @@ class FrontEndTest(ProgramTest):
         rows = "".join(f"{ward}-{i},Patient {i} left the ward {ward} after {i % 7} days.\n" for i in range(patients))
         (self.folder / file).write_text("patient_id,text\n" + rows)
 
-    def write_config(self, file: str, hospitals: dict[str, str | Path], privacy: str = "epsilon = 8", rounds: int = 1,
+    def write_config(self, file: str, hospitals: dict[str, str | Path], privacy: str = UNSAMPLED, rounds: int = 1,
                      encryption: str = 'oracle = "plain-int8"') -> None:
         """Writes a short run of `hospitals`, which maps names to notes."""
         sections = "".join(f'[[hospital]]\nname = "{name}"\nnotes = "{notes}"\n' for name, notes in hospitals.items())

@@ -7,10 +7,10 @@ import re
 import shutil
 import unittest
 
-from front_end import FrontEndTest
+from front_end import UNSAMPLED, FrontEndTest
 
 SECRET = "Miller4711"
-PRACTICE = 'epsilon = 8\nledger = "run"'
+PRACTICE = UNSAMPLED + '\nledger = "run"'
 
 
 def lines(*notes: dict[str, object]) -> str:

@@ -182,7 +182,8 @@ class NeighboursTest(ProgramTest):
 
     def test_float_weights(self) -> None:
         self.prepare("encryption.oracle=plain-fp32")
-        for case in self.in_turn(ADAPTERS):
+        # The backend changes only the frozen products, so each adapter is enough in one mode.
+        for case in zip(ADAPTERS, ("ffa", "rolora", "lora", "fed-sb", "lora"), itertools.cycle(CLIPPING)):
             self.check_local(*case)
 
     def test_other_kernels_and_activations_on_disk(self) -> None:

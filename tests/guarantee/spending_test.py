@@ -11,6 +11,7 @@ from front_end import FrontEndTest, Terminal
 from program import MODEL, SOURCE
 
 TOY_MODEL = "is a toy model"
+SAMPLED = "sampling_rate = 0.3"
 FORECAST = (r"st-anna: this run takes its epsilon from ([\d.]+) to ([\d.]+) at most "
             r"\(([\d.]+) if it goes as planned\), so ([\d.]+) of .* left.*final")
 
@@ -41,7 +42,7 @@ class ForecastTest(SpendingTest):
             self.assertAlmostEqual(left, 8 - worst, delta=0.011)
 
     def test_a_resumed_run_is_not_counted_twice_and_not_asked_again(self) -> None:
-        self.write_config("federation.toml", {"st-anna": "notes.csv"}, rounds=3)
+        self.write_config("federation.toml", {"st-anna": "notes.csv"}, f"epsilon = 8\n{SAMPLED}", rounds=3)
         steps = ("--set", "run.steps_per_round=50", "--set", "training.log_every=1")
         first = self.start("train", "federation.toml", *steps)
         errors = ""
@@ -85,12 +86,13 @@ class ForecastTest(SpendingTest):
 class CapRuleTest(SpendingTest):
     def test_a_hospital_refuses_to_spend_more_than_the_aggregator_states(self) -> None:
         self.write_notes("notes.csv", patients=120)
+        self.write_config("federation.toml", {"st-anna": "notes.csv"}, f"epsilon = 8\n{SAMPLED}")
         noise = re.findall(r"noise_multiplier\D+([\d.]+)", self.succeed("plan", "federation.toml", "--no-calibration"))
         self.provision()
         self.write_site(self.serve("aggregator")[0])
-        self.write_config("federation.toml", {"st-anna": "notes.csv"}, f"noise_multiplier = {noise[0]}")
+        self.write_config("federation.toml", {"st-anna": "notes.csv"}, f"noise_multiplier = {noise[0]}\n{SAMPLED}")
         self.assertIn("more than the aggregator states", self.refusal("join", "site.toml", "--first-use"))
-        self.write_config("federation.toml", {"st-anna": "notes.csv"})
+        self.write_config("federation.toml", {"st-anna": "notes.csv"}, f"epsilon = 8\n{SAMPLED}")
         self.assertIn("its epsilon from 0.0000", self.finish("join", "site.toml", "--first-use"))
 
 

@@ -6,9 +6,9 @@ import shutil
 import unittest
 from typing import Any
 
-from front_end import PATIENCE_S, FrontEndTest
+from front_end import PATIENCE_S, UNSAMPLED, FrontEndTest
 
-PRACTICE = 'epsilon = 8\nledger = "run"'
+PRACTICE = UNSAMPLED + '\nledger = "run"'
 LEARNING = ("--set", "training.learning_rate=0.02")
 
 

@@ -28,7 +28,7 @@ model.path = "{SOURCE}/data/model"
 run = {{rounds = 1, steps_per_round = 1}}
 adapter = {{rank = 2, targets = ["o"]}}
 training = {{max_note_tokens = 32, max_patient_tokens = 32}}
-privacy = {{noise_multiplier = 1.0, sampling_rate = 0.05, expected_lot = 5, delta = 1e-5, budget = 8}}
+privacy = {{noise_multiplier = 2.0, sampling_rate = 0.3, expected_lot = 30, delta = 1e-5, budget = 8}}
 encryption.oracle = "plain-int8"
 secagg.enabled = false
 [[hospital]]
@@ -106,10 +106,10 @@ class Frames(ModuleScratch):
             raise KeyboardInterrupt
 
         with self.assertRaises(KeyboardInterrupt):
-            hippocrypt.train("one.toml", notes=self.notes, settings={"run.name": "a", "run.rounds": 12}, on_round=stop)
-        self.assertLess(len(Run("a").metrics()), 12)
+            hippocrypt.train("one.toml", notes=self.notes, settings={"run.name": "a", "run.rounds": 40}, on_round=stop)
+        self.assertLess(len(Run("a").metrics()), 40)
         run = hippocrypt.train(resume="a", on_round=None)
-        self.assertEqual(list(run.metrics().to_pandas()["round"]), list(range(1, 13)))
+        self.assertEqual(list(run.metrics().to_pandas()["round"]), list(range(1, 41)))
 
     def test_a_column_deals_the_notes_to_hospitals(self) -> None:
         Path("two.toml").write_text(CONFIG + '[[hospital]]\nname = "south"\n', encoding="utf-8")

@@ -30,7 +30,7 @@ model.path = "{SOURCE}/data/model"
 run = {{rounds = 1, steps_per_round = 1}}
 adapter = {{rank = 2, targets = ["o"]}}
 training = {{max_note_tokens = 16, max_patient_tokens = 16}}
-privacy = {{noise_multiplier = 1.0, sampling_rate = 0.05, expected_lot = 5, delta = 1e-5, budget = 8}}
+privacy = {{noise_multiplier = 2.0, sampling_rate = 0.3, expected_lot = 30, delta = 1e-5, budget = 8}}
 encryption.oracle = "plain-int8"
 secagg.enabled = false
 [[hospital]]

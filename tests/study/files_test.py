@@ -9,7 +9,7 @@ import time
 import unittest
 from pathlib import Path
 
-from parties import StudyTest
+from parties import EVERY_PATIENT, StudyTest
 from program import MODEL
 
 SAMPLES = Path(__file__).with_name("samples")
@@ -18,6 +18,8 @@ INVITATION, REQUEST, ANSWER = "centre/heart.invitation", "st-anna/st-anna.reques
 
 
 class FilesTest(StudyTest):
+    sampling = EVERY_PATIENT
+
     def setUp(self) -> None:
         super().setUp()
         self.set_up(hospitals=["st-anna", "riverside"])

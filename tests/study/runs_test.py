@@ -9,12 +9,15 @@ import unittest
 from pathlib import Path
 
 from front_end import Terminal
-from parties import HOSPITALS, INVITATION, Process, StudyTest, free_address
+from parties import EVERY_PATIENT, HOSPITALS, INVITATION, Process, StudyTest, free_address
 from program import MODEL, PROGRAM, SOURCE
 
 
 class RunsTest(StudyTest):
+    sampling = EVERY_PATIENT
+
     def test_nine_commands_give_every_party_the_same_adapter(self) -> None:
+        self.sampling = ()
         self.set_up()
         self.train(self.aggregator())
         adapters = [path.read_bytes() for path in self.folder.rglob("adapter/adapter_model.safetensors")]
