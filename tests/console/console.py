@@ -131,7 +131,7 @@ class Browser:
         self.driver.execute_script("location.hash = arguments[0]", page)
 
     def wait(self, look: Callable[[], Found | None], what: str, seconds: float = 120) -> Found:
-        end = time.monotonic() + seconds
+        end, pause = time.monotonic() + seconds, 0.03
         while time.monotonic() < end:
             try:
                 found = look()
@@ -139,14 +139,15 @@ class Browser:
                 found = None
             if found:
                 return found
-            time.sleep(0.1)
+            time.sleep(pause)
+            pause = min(1.5 * pause, 0.5)  # Each look takes processor time from the work that it waits for.
         raise AssertionError(f"no {what} after {seconds} s; the page says:\n{self.text()[:2000]}")
 
     def text(self) -> str:
         return str(self.driver.find_element(By.TAG_NAME, "html").text)
 
     def see(self, words: str, seconds: float = 120) -> str:
-        return self.wait(lambda: self.text() if words in self.text() else None, f"'{words}'", seconds)
+        return self.wait(lambda: text if words in (text := self.text()) else None, f"'{words}'", seconds)
 
     def click(self, words: str, seconds: float = 120) -> None:
         """A button, link or choice with these words."""

@@ -27,6 +27,9 @@ rounds = {rounds}
 steps_per_round = 1
 [model]
 path = "{source}/data/model"
+[training]
+max_note_tokens = 16
+max_patient_tokens = 16
 [privacy]
 noise_multiplier = 0.7
 sampling_rate = 0.02
@@ -128,7 +131,9 @@ class ConsoleTest(unittest.TestCase):
         self.assertEqual(self.browser.complaints(), [])
 
     def test_3_stops_and_goes_on(self) -> None:
-        run = self.start(500, *(hospital(name) for name in ("st-anna", "riverside", "northgate")))
+        # The latency leaves the processors to the browser, and keeps the run from ending between two clicks.
+        names = ("st-anna", "riverside", "northgate")
+        run = self.start(500, *(hospital(name, more="link_ms = 200\n") for name in names))
         self.browser.see("of 500")
         rounds = 0
         for press in ("Stop after this step", "Resume", "Stop after this step"):
@@ -154,6 +159,7 @@ class ConsoleTest(unittest.TestCase):
 
     def test_6_runs_of_others_are_listed_too(self) -> None:
         subprocess.run([PROGRAM, "simulate", "three_hospitals", "--set=run.rounds=1", "--set=run.steps_per_round=1",
+                        "--set=training.max_note_tokens=16", "--set=training.max_patient_tokens=16",
                         "--oracle=plain-int8"], cwd=self.console.folder, check=True, capture_output=True,
                        env=os.environ | {"OMP_WAIT_POLICY": "passive"})
         self.go("#/")

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """What `cmake --install` copies works in any folder: the programs, and the C++ library with its examples."""
 
+import json
 import os
 import re
 import shutil
@@ -57,6 +58,11 @@ class Library(Scratch):
         super().setUpClass()
         os.environ.pop("HIPPOCRYPT_HOME", None)
         os.environ["XDG_DATA_HOME"] = str(cls.folder / "default")
+        # Most of the examples' time would go to the held-out loss, for which a few notes are enough.
+        for file in (PREFIX / "share/hippocrypt/data/hospitals").glob("*.jsonl"):
+            lines = file.read_bytes().splitlines(keepends=True)
+            surplus = {*[line for line in lines if json.loads(line)["split"] == "heldout"][12:]}
+            file.write_bytes(b"".join(line for line in lines if line not in surplus))
         shutil.copytree(PREFIX / "share/doc/hippocrypt-dev/examples", cls.folder / "examples")
         cache = (BUILD / "CMakeCache.txt").read_text(encoding="utf-8")
         sanitizers = [f"-fsanitize={names}" for names in re.findall(r"^HIPPOCRYPT_SANITIZE:\w+=(.+)", cache, re.M)]

@@ -174,7 +174,8 @@ class Packages(Scratch):
                          "--state", "/var/lib/hippocrypt", "--example", "train_one_hospital",
                          "--server", f"localhost:{one.getsockname()[1]}",
                          "--aggregator", f"localhost:{two.getsockname()[1]}")
-        hospital.run("sh", "-c", r"sed -Ei 's/^(rounds|.*steps.*) = .*/\1 = 1/' /federation/*/federation.toml")
+        shorter = r"s/^(rounds|.*steps.*|.*_tiles) = .*/\1 = 1/; s/^(max_.*_tokens) = .*/\1 = 16/"
+        hospital.run("sh", "-c", f"sed -Ei '{shorter}' /federation/*/federation.toml")
         for party, image in images.items():
             output_of("cp", "--archive", "-T", hospital.root / "federation" / party, image.root / "etc/hippocrypt")
         hospital.entry = ["guard_state", "client", *hospital.entry]

@@ -6,7 +6,7 @@ set -euo pipefail
 python=$1/bin/python
 install() {
   [[ -x $python ]] || python3 -m venv "$1"
-  "$python" -m pip install --quiet --disable-pip-version-check "$2"
+  "$python" -m pip install --quiet --no-compile --disable-pip-version-check "$2"
 }
 if ! "$python" -c "import ${2%%=*}" 2>/dev/null && ! install "$1" "$2"; then
   echo "$2 cannot be installed, so this test cannot run"

@@ -77,7 +77,7 @@ class NamesTest(ProgramTest):
 
     def test_adapters_name_their_base(self) -> None:
         snapshot = fill(self.cache) / "snapshots/9fff"
-        self.write_study(NAME, hospitals=3)
+        self.write_study(NAME, hospitals=3, is_brief=True)
         self.succeed("simulate", "study.toml")
         self.assertEqual(self.base_of("runs/study/adapter"), NAME)
         base_model = json.loads((self.folder / "runs/study/adapter/adapter_record.json").read_text())["base_model"]
@@ -106,7 +106,7 @@ class NamesTest(ProgramTest):
         fill(self.cache)
         (self.cache / "models--clinic--unfinished").mkdir()
         snapshot = fill(self.folder / "other") / "snapshots/9fff"
-        self.write_study(snapshot)
+        self.write_study(snapshot, is_brief=True)
         self.succeed("train", "study.toml")
         console = self.start("console", "--port=0")
         assert console.stdout is not None

@@ -80,7 +80,7 @@ def has_nervaluate() -> bool:
     """Installs the package into a virtual environment of its own, unless it is there."""
     return (succeeds(NERVALUATE_PYTHON, "-c", "import nervaluate.evaluator")
             or (succeeds(sys.executable, "-m", "venv", NERVALUATE_PYTHON.parents[1])
-            and succeeds(NERVALUATE_PYTHON, "-m", "pip", "install", NERVALUATE)))
+            and succeeds(NERVALUATE_PYTHON, "-m", "pip", "install", "--no-compile", NERVALUATE)))
 
 
 class MeasuresTest(ProgramTest):

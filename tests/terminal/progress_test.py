@@ -50,7 +50,7 @@ class ProgressTest(ProgramTest):
         self.assert_shows_training(self.on_terminal("train", "study.toml"), 4)
 
     def test_a_pipe_gets_whole_lines_only(self) -> None:
-        self.write_study(MODEL)
+        self.write_study(MODEL, is_brief=True)
         errors = self.start("train", "study.toml").communicate()[1]
         self.assertIn("step 4/4: loss", errors)
         self.assertNotIn("preparing", errors)
