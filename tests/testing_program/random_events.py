@@ -25,6 +25,7 @@ from collections.abc import Callable
 HOSPITALS = {"north": "cardiology", "south": "neurology", "west": "oncology", "east": "urology"}
 GRACE_S = 5
 STEPS = 2
+PATIENCE_S = 60
 # As the units have it: exit codes after which a service stays down.
 FINAL_CODES = {0, 2, 3, 4, 130}
 EXPLANATIONS = ("waiting for", "absent", "cannot take part", "disconnected", "connection lost",
@@ -176,8 +177,8 @@ class Federation:
     def join_twice(self) -> None:
         name = self.chance.choice(list(HOSPITALS))
         unit = self.units[name]
+        self.await_round(name)  # A process that has only just begun does not hold its folder yet.
         if unit.process and unit.process.poll() is None:
-            time.sleep(0.3)  # it may have begun just now
             done = subprocess.run(unit.command, capture_output=True, check=False, timeout=60,
                                   env=unit.environment)
             if done.returncode != 1:
@@ -216,11 +217,22 @@ class Federation:
 
         self.later.append((time.monotonic() + 4, mend))
 
+    def await_round(self, *names: str) -> None:
+        """Keeps the parties running until these hospitals have contributed to another round, or for a minute."""
+        known, end = len(self.closed_rounds()), time.monotonic() + PATIENCE_S
+        # The round that closes next may hold an update of a process that has ended since.
+        while time.monotonic() < end and not any(all(name in str(event["contributed"]) for name in names)
+                                                 for event in self.closed_rounds()[known + 1:]):
+            for unit in self.units.values():
+                unit.look()
+            time.sleep(0.1)
+
     def play(self, seconds: float) -> None:
         events = [self.crash, self.restart, self.freeze, self.look_with_preflight, self.join_twice,
                   self.renew, self.revoke_and_renew, self.break_notes]
-        end = time.monotonic() + seconds
-        next_event = time.monotonic() + 5
+        self.await_round(*HOSPITALS)
+        next_event = time.monotonic()
+        end = next_event + seconds
         while time.monotonic() < end or self.later:
             for unit in self.units.values():
                 unit.look()
@@ -232,9 +244,9 @@ class Federation:
                 event = self.chance.choice(events)
                 self.happened[event.__name__] += 1
                 event()
-                next_event = time.monotonic() + self.chance.uniform(1, 6)
+                next_event = time.monotonic() + self.chance.uniform(0.5, 2)
             time.sleep(0.1)
-        time.sleep(2 * GRACE_S)  # the last round of all
+        self.await_round()
 
     def stop(self) -> None:
         for unit in self.units.values():
