@@ -6,6 +6,7 @@
 #include <sys/random.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cstdint>
 #include <cstdlib>
 #include <cstring>
@@ -22,34 +23,37 @@ std::uint64_t next_word(std::uint64_t& state) {
   return word ^ (word >> 31);
 }
 
-/// Each thread has its own bytes, which depend on who started it and not on the scheduler.
-struct Streams {
-  std::uint64_t bytes = 0, children = 0;
-};
-thread_local Streams streams;
+std::uint64_t process_seed = 0;
+std::atomic<std::uint64_t> threads_started{0};
+/// Each thread has its own bytes, so it does not matter which of them draws first.
+thread_local std::uint64_t thread_state = 0;
 
-Streams streams_from(std::uint64_t& state) { return {next_word(state), next_word(state)}; }
+/// Returns the state of the next thread, whichever thread of a pool starts it.
+std::uint64_t next_thread_state() {
+  std::uint64_t state = process_seed + threads_started++;
+  return next_word(state);
+}
 
 [[gnu::constructor]] void seed_first_thread() {
   // OpenMP would hand the pieces of a noise vector to whichever thread is free.
   ::setenv("OMP_THREAD_LIMIT", "1", 1);
   const char* const seed = std::getenv("SEEDED_ENTROPY");
-  std::uint64_t state = 0;
   for (const char letter : std::string_view{seed == nullptr ? "" : seed}) {
-    state = next_word(state) + static_cast<unsigned char>(letter);
+    const std::uint64_t word = next_word(process_seed);
+    process_seed = word + static_cast<unsigned char>(letter);
   }
-  streams = streams_from(state);
+  thread_state = next_thread_state();
 }
 
 struct NewThread {
   void* (*work)(void*) = nullptr;
   void* argument = nullptr;
-  Streams streams;
+  std::uint64_t state = 0;
 };
 
 void* run_thread(void* handed) {
   const std::unique_ptr<NewThread> thread{static_cast<NewThread*>(handed)};
-  streams = thread->streams;
+  thread_state = thread->state;
   return thread->work(thread->argument);
 }
 
@@ -57,7 +61,7 @@ void* run_thread(void* handed) {
 
 extern "C" ssize_t getrandom(void* buffer, std::size_t length, unsigned /*flags*/) {
   for (std::size_t done = 0; done < length; done += sizeof(std::uint64_t)) {
-    const std::uint64_t word = next_word(streams.bytes);
+    const std::uint64_t word = next_word(thread_state);
     std::memcpy(static_cast<char*>(buffer) + done, &word, std::min(sizeof word, length - done));
   }
   return static_cast<ssize_t>(length);
@@ -68,8 +72,7 @@ extern "C" int pthread_create(pthread_t* thread, const pthread_attr_t* attribute
   using Create = int (*)(pthread_t*, const pthread_attr_t*, void* (*)(void*), void*);
   static const auto real = reinterpret_cast<Create>(dlsym(RTLD_NEXT, "pthread_create"));
   NewThread* const handed =
-      std::make_unique<NewThread>(NewThread{work, argument, streams_from(streams.children)})
-          .release();
+      std::make_unique<NewThread>(NewThread{work, argument, next_thread_state()}).release();
   const int error = real(thread, attributes, run_thread, handed);
   if (error != 0) delete handed;
   return error;
