@@ -12,6 +12,7 @@ from program import MODEL, SOURCE
 
 TOY_MODEL = "is a toy model"
 SAMPLED = "sampling_rate = 0.3"
+NOISE = f"noise_multiplier = 2\n{SAMPLED}"
 FORECAST = (r"st-anna: this run takes its epsilon from ([\d.]+) to ([\d.]+) at most "
             r"\(([\d.]+) if it goes as planned\), so ([\d.]+) of .* left.*final")
 
@@ -29,7 +30,7 @@ class SpendingTest(FrontEndTest):
 
 class ForecastTest(SpendingTest):
     def test_the_forecast_is_what_the_run_then_spends(self) -> None:
-        self.write_config("federation.toml", {"st-anna": "notes.csv"}, "noise_multiplier = 2\nbudget = 8", rounds=2)
+        self.write_config("federation.toml", {"st-anna": "notes.csv"}, f"{NOISE}\nbudget = 8", rounds=2)
         spent = 0.0
         for command in ("train", "simulate"):
             output, errors = self.start(command, "federation.toml", "--json").communicate()
@@ -59,7 +60,7 @@ class ForecastTest(SpendingTest):
         self.assertEqual(rest[1:], whole[1:])
 
     def test_a_long_run_is_forecast_as_far_as_its_budget_reaches(self) -> None:
-        self.write_config("federation.toml", {"st-anna": "notes.csv"}, "noise_multiplier = 2\nbudget = 3", 100_000)
+        self.write_config("federation.toml", {"st-anna": "notes.csv"}, f"{NOISE}\nbudget = 3", 100_000)
         errors = self.finish("train", "federation.toml", code=3)
         covered = re.findall(r"covers (\d+) of this run's 100000 rounds", errors)
         self.assertEqual(covered, re.findall(r"stopped after step (\d+) of", errors))
@@ -72,7 +73,7 @@ class ForecastTest(SpendingTest):
 
     def test_results_say_when_the_cap_has_left_patients_out(self) -> None:
         self.write_notes("notes.csv", patients=120)
-        self.write_config("federation.toml", {"st-anna": "notes.csv"}, 'noise_multiplier = 2\nledger = "run"')
+        self.write_config("federation.toml", {"st-anna": "notes.csv"}, f'{NOISE}\nledger = "run"')
         for command in (("train",), ("simulate",), ("compare", "--epsilon", "4,inf", "--seeds", "2")):
             result = json.loads(self.succeed(*command, "federation.toml", "--json"))
             self.assertEqual(result["relation"], "replace_one", command)

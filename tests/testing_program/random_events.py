@@ -45,6 +45,7 @@ class Unit:
 
     def start(self) -> None:
         self.again_at = None
+        self.started = time.time()
         with self.log.open("ab") as log:
             self.process = subprocess.Popen(self.command, stdout=log, stderr=log,
                                             env=self.environment)
@@ -177,7 +178,7 @@ class Federation:
     def join_twice(self) -> None:
         name = self.chance.choice(list(HOSPITALS))
         unit = self.units[name]
-        self.await_round(name)  # A process that has only just begun does not hold its folder yet.
+        self.await_rounds(unit.started, name)  # A process that has only just begun does not hold its folder yet.
         if unit.process and unit.process.poll() is None:
             done = subprocess.run(unit.command, capture_output=True, check=False, timeout=60,
                                   env=unit.environment)
@@ -217,12 +218,17 @@ class Federation:
 
         self.later.append((time.monotonic() + 4, mend))
 
-    def await_round(self, *names: str) -> None:
-        """Keeps the parties running until these hospitals have contributed to another round, or for a minute."""
-        known, end = len(self.closed_rounds()), time.monotonic() + PATIENCE_S
-        # The round that closes next may hold an update of a process that has ended since.
-        while time.monotonic() < end and not any(all(name in str(event["contributed"]) for name in names)
-                                                 for event in self.closed_rounds()[known + 1:]):
+    def await_rounds(self, since: float, *names: str) -> None:
+        """Keeps the parties running until two rounds with these hospitals have closed after `since`, or for a minute.
+
+        The first may hold an update of a process that has ended.
+        """
+        def count() -> int:
+            return sum(seconds_of(str(event["time"])) > since for event in self.closed_rounds()
+                       if all(name in str(event["contributed"]) for name in names))
+
+        end = time.monotonic() + PATIENCE_S
+        while time.monotonic() < end and count() < 2:
             for unit in self.units.values():
                 unit.look()
             time.sleep(0.1)
@@ -230,7 +236,7 @@ class Federation:
     def play(self, seconds: float) -> None:
         events = [self.crash, self.restart, self.freeze, self.look_with_preflight, self.join_twice,
                   self.renew, self.revoke_and_renew, self.break_notes]
-        self.await_round(*HOSPITALS)
+        self.await_rounds(0, *HOSPITALS)
         next_event = time.monotonic()
         end = next_event + seconds
         while time.monotonic() < end or self.later:
@@ -243,10 +249,12 @@ class Federation:
             if next_event <= time.monotonic() < end and not self.later:
                 event = self.chance.choice(events)
                 self.happened[event.__name__] += 1
+                began = time.monotonic()
                 event()
+                end += time.monotonic() - began  # A busy machine gets as many events as an idle one.
                 next_event = time.monotonic() + self.chance.uniform(0.5, 2)
             time.sleep(0.1)
-        self.await_round()
+        self.await_rounds(time.time())
 
     def stop(self) -> None:
         for unit in self.units.values():
