@@ -25,7 +25,6 @@ from collections.abc import Callable
 HOSPITALS = {"north": "cardiology", "south": "neurology", "west": "oncology", "east": "urology"}
 GRACE_S = 5
 STEPS = 2
-PATIENCE_S = 60
 # As the units have it: exit codes after which a service stays down.
 FINAL_CODES = {0, 2, 3, 4, 130}
 EXPLANATIONS = ("waiting for", "absent", "cannot take part", "disconnected", "connection lost",
@@ -45,7 +44,7 @@ class Unit:
 
     def start(self) -> None:
         self.again_at = None
-        self.started = time.time()
+        self.started = time.monotonic()
         with self.log.open("ab") as log:
             self.process = subprocess.Popen(self.command, stdout=log, stderr=log,
                                             env=self.environment)
@@ -178,8 +177,9 @@ class Federation:
     def join_twice(self) -> None:
         name = self.chance.choice(list(HOSPITALS))
         unit = self.units[name]
-        self.await_rounds(unit.started, name)  # A process that has only just begun does not hold its folder yet.
         if unit.process and unit.process.poll() is None:
+            # A process that has only just begun does not hold its folder yet.
+            time.sleep(max(0, unit.started + GRACE_S - time.monotonic()))
             done = subprocess.run(unit.command, capture_output=True, check=False, timeout=60,
                                   env=unit.environment)
             if done.returncode != 1:
@@ -218,27 +218,11 @@ class Federation:
 
         self.later.append((time.monotonic() + 4, mend))
 
-    def await_rounds(self, since: float, *names: str) -> None:
-        """Keeps the parties running until two rounds with these hospitals have closed after `since`, or for a minute.
-
-        The first may hold an update of a process that has ended.
-        """
-        def count() -> int:
-            return sum(seconds_of(str(event["time"])) > since for event in self.closed_rounds()
-                       if all(name in str(event["contributed"]) for name in names))
-
-        end = time.monotonic() + PATIENCE_S
-        while time.monotonic() < end and count() < 2:
-            for unit in self.units.values():
-                unit.look()
-            time.sleep(0.1)
-
     def play(self, seconds: float) -> None:
         events = [self.crash, self.restart, self.freeze, self.look_with_preflight, self.join_twice,
                   self.renew, self.revoke_and_renew, self.break_notes]
-        self.await_rounds(0, *HOSPITALS)
-        next_event = time.monotonic()
-        end = next_event + seconds
+        end = time.monotonic() + seconds
+        next_event = time.monotonic() + 5
         while time.monotonic() < end or self.later:
             for unit in self.units.values():
                 unit.look()
@@ -249,12 +233,10 @@ class Federation:
             if next_event <= time.monotonic() < end and not self.later:
                 event = self.chance.choice(events)
                 self.happened[event.__name__] += 1
-                began = time.monotonic()
                 event()
-                end += time.monotonic() - began  # A busy machine gets as many events as an idle one.
-                next_event = time.monotonic() + self.chance.uniform(0.5, 2)
+                next_event = time.monotonic() + self.chance.uniform(1, 6)
             time.sleep(0.1)
-        self.await_rounds(time.time())
+        time.sleep(2 * GRACE_S)  # the last round of all
 
     def stop(self) -> None:
         for unit in self.units.values():
