@@ -31,10 +31,10 @@ path = "{source}/data/model"
 max_note_tokens = 16
 max_patient_tokens = 16
 [privacy]
-noise_multiplier = 0.7
-sampling_rate = 0.02
-patients = 500
-budget = 8.0
+noise_multiplier = 5.0
+sampling_rate = 1.0
+patients = 20
+budget = 100.0
 ledger = "run"
 [secagg]
 enabled = false
