@@ -25,7 +25,6 @@ from collections.abc import Callable
 HOSPITALS = {"north": "cardiology", "south": "neurology", "west": "oncology", "east": "urology"}
 GRACE_S = 5
 STEPS = 2
-PATIENCE_S = 60
 # As the units have it: exit codes after which a service stays down.
 FINAL_CODES = {0, 2, 3, 4, 130}
 EXPLANATIONS = ("waiting for", "absent", "cannot take part", "disconnected", "connection lost",
@@ -45,6 +44,7 @@ class Unit:
 
     def start(self) -> None:
         self.again_at = None
+        self.started = time.monotonic()
         with self.log.open("ab") as log:
             self.process = subprocess.Popen(self.command, stdout=log, stderr=log,
                                             env=self.environment)
@@ -177,8 +177,9 @@ class Federation:
     def join_twice(self) -> None:
         name = self.chance.choice(list(HOSPITALS))
         unit = self.units[name]
-        self.await_round(name)  # A process that has only just begun does not hold its folder yet.
         if unit.process and unit.process.poll() is None:
+            # A process that has only just begun does not hold its folder yet.
+            time.sleep(max(0, unit.started + GRACE_S - time.monotonic()))
             done = subprocess.run(unit.command, capture_output=True, check=False, timeout=60,
                                   env=unit.environment)
             if done.returncode != 1:
@@ -217,22 +218,11 @@ class Federation:
 
         self.later.append((time.monotonic() + 4, mend))
 
-    def await_round(self, *names: str) -> None:
-        """Keeps the parties running until these hospitals have contributed to another round, or for a minute."""
-        known, end = len(self.closed_rounds()), time.monotonic() + PATIENCE_S
-        # The round that closes next may hold an update of a process that has ended since.
-        while time.monotonic() < end and not any(all(name in str(event["contributed"]) for name in names)
-                                                 for event in self.closed_rounds()[known + 1:]):
-            for unit in self.units.values():
-                unit.look()
-            time.sleep(0.1)
-
     def play(self, seconds: float) -> None:
         events = [self.crash, self.restart, self.freeze, self.look_with_preflight, self.join_twice,
                   self.renew, self.revoke_and_renew, self.break_notes]
-        self.await_round(*HOSPITALS)
-        next_event = time.monotonic()
-        end = next_event + seconds
+        end = time.monotonic() + seconds
+        next_event = time.monotonic() + 5
         while time.monotonic() < end or self.later:
             for unit in self.units.values():
                 unit.look()
@@ -244,9 +234,9 @@ class Federation:
                 event = self.chance.choice(events)
                 self.happened[event.__name__] += 1
                 event()
-                next_event = time.monotonic() + self.chance.uniform(0.5, 2)
+                next_event = time.monotonic() + self.chance.uniform(1, 6)
             time.sleep(0.1)
-        self.await_round()
+        time.sleep(2 * GRACE_S)  # the last round of all
 
     def stop(self) -> None:
         for unit in self.units.values():
