@@ -19,6 +19,7 @@
 #include "model/files/open_weights.hpp"
 #include "model/files/safetensors.hpp"
 #include "model/source/open_model.hpp"
+#include "model/transformer/head.hpp"
 #include "notes/report_warnings.hpp"
 #include "privacy/accounting/analytic_gaussian.hpp"
 #include "privacy/dp_forward/embedding_release.hpp"
@@ -179,7 +180,7 @@ Result<std::vector<std::string>> write_release(
     std::vector<std::vector<float>> values;
     std::vector<model::NamedTensor> tensors;
     for (std::size_t s = begin; s < end; ++s) {
-      const Matrix clean = federation::embedding_columns(embedding, sequences[s].tokens);
+      const Matrix clean = model::embed<float>(embedding, sequences[s].tokens);
       values.push_back(tokens_first(release.matrix(sequences[s].identity, clean.view())));
       tensors.push_back({fmt::format("sequence_{:06}", s), {params.tokens, params.features}, {}});
     }

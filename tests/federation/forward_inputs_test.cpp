@@ -8,6 +8,7 @@
 #include <fstream>
 #include <set>
 
+#include "model/transformer/head.hpp"
 #include "privacy/dp_forward/forward_account.hpp"
 #include "tests/federation/training_fixture.hpp"
 #include "tests/support/errors.hpp"
@@ -128,7 +129,7 @@ TEST_F(ForwardInputsTest, FillsEverySequenceAndNothingElse) {
   ASSERT_EQ(batch.inputs.cols(), 1 + heldout[0].size() + heldout[1].size());
   const Matrix noisy = tiny.site->forward()->release().matrix(
       heldout[1].identity,
-      embedding_columns(tiny.bundle.model.client.embedding, heldout[1].tokens).view());
+      model::embed<float>(tiny.bundle.model.client.embedding, heldout[1].tokens).view());
   EXPECT_EQ(noisy.cols(), tiny_.config.training.max_note_tokens);
   for (std::size_t r = 0; r < 32; ++r) {
     EXPECT_EQ(batch.inputs(r, 0), 0.0F);

@@ -14,6 +14,7 @@
 #include "actors/simulation.hpp"
 #include "common/interrupt.hpp"
 #include "federation/server/served_models.hpp"
+#include "inference/scoring/count_details.hpp"
 #include "inference/scoring/unit_counts.hpp"
 #include "inference/session/hint_maker.hpp"
 #include "protocol/core/messages.hpp"
@@ -38,6 +39,10 @@ federation::CrashHook kill_hook(const std::string& who) {
   return [kill_switch, who](std::string_view point, std::uint64_t round) {
     kill_switch->reach(who, point, round);
   };
+}
+
+federation::UnitScorer scorer_of(const federation::FederationConfig& config) {
+  return app::unit_scorer(app::check_count_details(config).value().coder);
 }
 
 /// At once, as tests wait for lines.
@@ -96,7 +101,7 @@ Status join(const std::string& file, const std::vector<std::string>& words) {
   options.reload = &app::install_reload_handler();
   options.lots = federation::LotSource::seeded_by_step;  // as a simulation's
   options.random = prf_factory(options.config.run.seed);
-  options.resources.scorer = app::unit_scorer();
+  options.resources.scorer = scorer_of(options.config);
   options.on_event = tell;
   options.on_point = kill_hook(site.name);
   const auto result = actors::join_federation(options);
@@ -180,7 +185,7 @@ int main(int count, char** arguments) {
     options.runs = words[1];
   }
   options.random = testing_program::prf_factory(options.config.run.seed);
-  options.resources.scorer = app::unit_scorer();
+  options.resources.scorer = testing_program::scorer_of(options.config);
   const char* kill = std::getenv("HIPPOCRYPT_KILL");
   const bool actor = std::getenv("HIPPOCRYPT_KILL_ACTOR") != nullptr;
   if (kill != nullptr) {
