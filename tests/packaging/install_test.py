@@ -133,7 +133,7 @@ class Library(Scratch):
     def test_the_library_exports_the_api_and_nothing_else(self) -> None:
         library = PREFIX / "lib/libhippocrypt.so.0.2"
         text = "".join(header.read_text(encoding="utf-8") for header in (PREFIX / "include/hippocrypt").iterdir())
-        functions = set(re.findall(r"^[\w\[][^(=\n]*[ *&](\w+)\(", text, re.M))
+        functions = set(re.findall(r"^[\w\[][^(=\n]*[ *&](\w+)\(", text, re.M)) - {"get"}  # It is a template.
         classes = set(re.findall(r"^(?:class|struct) (\w+) \{", text, re.M))
         exported = symbols(library, "--dynamic")
         names = {re.sub(r"^hippocrypt::(?:detail::)?(\w+).*", r"\1", symbol) for symbol in exported}
