@@ -40,7 +40,7 @@ def clause_rows(function: str) -> list[str]:
 
 class GuaranteeWordingTest(unittest.TestCase):
     def test_no_other_source_file_words_or_rounds_a_guarantee(self) -> None:
-        folders = {file.parent for file in SOURCE.glob("*/CMakeLists.txt")} | {SOURCE / "python"}
+        folders = {file.parent for file in SOURCE.glob("*/README.md")}
         files = [file for folder in folders if folder.name not in {"tests", "benchmarks"} for file in folder.rglob("*")
                  if file.suffix in {".cpp", ".hpp", ".js", ".html", ".py"} and file.parent != STATEMENT]
         self.assertGreater(len(files), 500)
