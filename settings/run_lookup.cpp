@@ -71,7 +71,7 @@ std::vector<fs::path> run_places(const fs::path& folder) {
   // A coordinator who is also a hospital has each run twice, and the hospital's copy says more.
   add(folder / federation::hospital_runs_folder);
   auto sites = site_runs(folder);
-  std::ranges::stable_partition(sites, &SiteRuns::is_hospital);
+  std::ranges::stable_sort(sites, std::greater{}, &SiteRuns::is_hospital);
   for (const SiteRuns& site : sites) add(site.runs);
   for (const SiteRuns& site : site_runs(folder / "aggregator")) {
     if (!site.is_hospital) add(site.runs);

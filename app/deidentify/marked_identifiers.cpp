@@ -18,7 +18,8 @@ std::vector<notes::Mention> identifier_mentions(const task::NoteFacts& known, st
   std::ranges::stable_sort(mentions, {}, [](const auto& one) {
     return std::pair{one.span().begin, one.span().end};
   });
-  mentions.erase(std::ranges::unique(mentions, {}, &notes::Mention::place).begin(), mentions.end());
+  const auto is_same = [](const auto& one, const auto& other) { return one.place == other.place; };
+  mentions.erase(std::unique(mentions.begin(), mentions.end(), is_same), mentions.end());
   return mentions;
 }
 

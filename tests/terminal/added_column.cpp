@@ -8,9 +8,8 @@
 #include "hippocrypt/model.hpp"
 #include "inference/writers/mention_columns.hpp"
 
+namespace hippocrypt {
 namespace {
-
-using namespace hippocrypt;
 
 app::Cell text_before(const notes::Mention& mention, const app::NoteResult& result) {
   return result.text.substr(0, mention.span().begin);
@@ -31,11 +30,13 @@ int print_through_api(std::span<char*> words) {
 }
 
 }  // namespace
+}  // namespace hippocrypt
 
 int main(int argc, char** argv) {
-  app::mention_columns().push_back({"before", R"({"type": "string"})", text_before});
+  hippocrypt::app::mention_columns().push_back(
+      {"before", R"({"type": "string"})", hippocrypt::text_before});
   const std::span words{argv, static_cast<std::size_t>(argc)};
   if (words.size() == 6 && std::string_view{words[1]} == "api")
-    return print_through_api(words.subspan(2));
-  return cli::run_command(argc, argv);
+    return hippocrypt::print_through_api(words.subspan(2));
+  return hippocrypt::cli::run_command(argc, argv);
 }

@@ -26,9 +26,6 @@ Result<std::optional<ForwardRecord>> forward_record(const FederationConfig& conf
 /// Over all values: which table turns tokens into embeddings.
 Hash256 embedding_fingerprint(ConstMatrixView embedding);
 
-/// (features, tokens.size()): rows of the table (vocab, features) as columns.
-Matrix embedding_columns(ConstMatrixView embedding, const std::vector<std::uint32_t>& tokens);
-
 /// Not thread-safe.
 class ForwardInputs {
  public:

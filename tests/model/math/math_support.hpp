@@ -32,6 +32,7 @@ inline constexpr double complex_step = 1e-30;
 template <class T>
 std::vector<T> convert_vector(const std::vector<float>& from) {
   std::vector<T> to;
+  to.reserve(from.size());
   for (const float value : from) to.push_back(from_float<T>(value));
   return to;
 }
