@@ -1,6 +1,9 @@
+hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/adapter_script.cpp federation/adapter/adapter_record.hpp
+  hippocrypt::federation adapter_script ${PROJECT_SOURCE_DIR}/python/adapter/mentions.py)
 hippocrypt_library(federation_common
   VECTORIZED aggregator/strategies/updates.cpp secagg/common/fixed_point.cpp secagg/common/mask.cpp
   COLD adapter aggregator/strategies common evaluation optimizer report secagg/common
+       ${CMAKE_CURRENT_BINARY_DIR}/adapter_script.cpp
   LIBS protocol_core model_files privacy_accounting task_config PRIVATE PkgConfig::RE2)
 hippocrypt_library(federation_journal COLD journal LIBS base_sqlite federation_common)
 hippocrypt_library(federation_aggregator

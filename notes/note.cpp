@@ -34,6 +34,12 @@ void Note::annotate(Annotations all) {
       all == Annotations{} ? nullptr : std::make_shared<const Annotations>(std::move(all));
 }
 
+void declare_annotated(std::span<Note> notes, std::vector<std::string> values) {
+  if (values.empty()) return;
+  const auto shared = std::make_shared<const std::vector<std::string>>(std::move(values));
+  for (Note& note : notes) note.annotated_values = shared;
+}
+
 std::string whole_text(const Note& note) {
   if (note.turns.empty()) {
     PromptPair pair = prompt_pair(note);

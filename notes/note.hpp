@@ -54,14 +54,20 @@ struct Note {
   std::shared_ptr<const Annotations> annotations = {};  ///< null: none
   /// The values of ReadOptions::kept_fields; null: none were asked for.
   std::shared_ptr<const std::vector<std::string>> kept = {};
+  /// Holds ReadOptions::annotated; null: that is empty.
+  std::shared_ptr<const std::vector<std::string>> annotated_values = {};
 
-  /// Compares all but the line and the kept values.
+  /// Compares all but the line and the two lists that reading options give.
   bool operator==(const Note& other) const;
 
   /// Returns the annotations, which are empty if there are none.
   const Annotations& known() const;
   /// Replaces the annotations; empty ones take no memory.
   void annotate(Annotations all);
+  /// Returns what the note is annotated for (task/config/annotated.hpp).
+  std::span<const std::string> annotated() const {
+    return annotated_values ? *annotated_values : std::span<const std::string>{};
+  }
   bool has_facts() const { return annotations && annotations->has_facts; }
   /// Returns whether the note is a document without facts.
   bool is_plain() const { return prompt.empty() && turns.empty() && !has_facts(); }
@@ -75,6 +81,9 @@ struct Patient {
 
 /// All that a note says: the turns, one a line, or both parts of its prompt_pair.
 std::string whole_text(const Note& note);
+
+/// Records what the notes are annotated for.
+void declare_annotated(std::span<Note> notes, std::vector<std::string> values);
 
 /// The patients of `split`, in the order of their first notes.
 std::vector<Patient> group_by_patient(std::span<const Note> notes, Split split);

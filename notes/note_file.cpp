@@ -94,6 +94,7 @@ Result<NoteFile> gather_notes(const std::filesystem::path& name, const ReadOptio
     }
     if (!note.known().labels.empty()) file.report.count(labelled_notes);
   }
+  declare_annotated(file.notes, options.annotated);
   return file;
 }
 

@@ -23,7 +23,7 @@ struct OptionRow {
   /// Returns the flag without its dashes: "similar-ids", and "kind" for the list "kinds".
   std::string flag() const {
     std::string name{key};
-    if (list != nullptr) name.pop_back();
+    if (list != nullptr && name.ends_with('s')) name.pop_back();
     std::replace(name.begin(), name.end(), '_', '-');
     return name;
   }
@@ -105,6 +105,12 @@ inline const std::vector<OptionRow>& option_rows() {
        nullptr,
        {},
        &Options::label_names},
+      {"annotated",
+       "NAME",
+       "Kind, assertion or label that the notes are annotated for; others are not taught or scored",
+       nullptr,
+       {},
+       &Options::annotated},
   };
   return rows;
 }

@@ -34,6 +34,8 @@ struct ReadOptions {
   std::vector<std::string> attributes = {};
   /// The names of numbered tags or classes, from 0, or the columns of multi-hot labels.
   std::vector<std::string> label_names = {};
+  /// The kinds, assertions or labels that the notes are annotated for. Empty: all.
+  std::vector<std::string> annotated = {};
 
   /// False where no guarantee rests on the patient: doubts about it are then remarks, not errors.
   /// The caller sets it, never the user.

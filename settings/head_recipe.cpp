@@ -16,9 +16,11 @@ using federation::Effort;
 
 struct HeadEffort {
   double head_steps;        ///< with noise, where no LoRA follows
+  double mention_steps;     ///< the same for a head that scores whole mentions
   double noiseless_epochs;  ///< of LoRA
 };
-constexpr std::array head_efforts{HeadEffort{30, 1}, HeadEffort{60, 3}, HeadEffort{100, 6}};
+constexpr std::array head_efforts{HeadEffort{30, 30, 1}, HeadEffort{60, 48, 3},
+                                  HeadEffort{100, 100, 6}};
 
 /// With noise, LoRA follows the head from these values of patients times epsilon.
 constexpr double thorough_lora_from = 4000;
@@ -36,6 +38,8 @@ constexpr double noiseless_label_lora_from = 5000;  ///< patients
 constexpr double longest_path = 4800, shortest_label_path = 200, label_path_factor = 0.003;
 constexpr double path_times_remaining_noise = 0.38;
 constexpr double largest_head_step = 80, largest_step_per_patient = 0.4;
+/// A head for whole mentions needs a shorter path, and oscillates with larger steps.
+constexpr double longest_mention_path = 1600, largest_mention_step = 36;
 
 /// A head's biases make up for the mean of the hidden states, so they far exceed LoRA's values.
 constexpr double head_value_range = 1024;
@@ -48,6 +52,7 @@ class HeadRecipe : OpenSettings {
 
   void apply(const model::ModelConfig& encoder) {
     choose_layer(encoder);
+    choose_tagging();
     if (config_.training.recipe == 0) {
       set("head.rounds", config_.head.rounds, config_.run.rounds, "all, without a recipe");
     } else {
@@ -76,14 +81,32 @@ class HeadRecipe : OpenSettings {
                    : "the last that a head can read, where documents are labelled best");
   }
 
-  /// Returns 0 if the file gives the noise instead of epsilon.
-  double signal() const { return patients() * config_.privacy.epsilon; }
+  void choose_tagging() {
+    const bool is_of_start =
+        std::ranges::count(config_.derived, "task.tagging", &federation::DerivedSetting::key) > 0;
+    if (config_.training.recipe < 3 || config_.task.kinds.empty() || is_of_start) return;
+    set("task.tagging", config_.task.tagging, task::Tagging::mentions,
+        "whole mentions are learned better than the tags of single words");
+  }
+
+  /// Returns patients times epsilon for one hospital that has as little noise as the whole study,
+  /// or 0 if the file gives the noise instead of epsilon. Version 2 looks at one hospital only.
+  double signal() const {
+    const auto hospitals =
+        static_cast<double>(config_.training.recipe < 3 ? 1 : config_.hospitals.size());
+    return patients() * config_.privacy.epsilon *
+           (config_.shares_noise() ? hospitals : std::sqrt(hospitals));
+  }
   bool has_many_patients() const {
     return signal() >= (has_tags() ? standard_tag_lora_from : standard_label_lora_from);
   }
 
   bool lora_pays() const {
     const Effort chosen = config_.training.effort;
+    // LoRA would change the features under outputs that nobody trains.
+    if (!task::unannotated_values(config_.annotated_anywhere(), config_.task).empty() &&
+        !config_.adapter.start.empty())
+      return false;
     if (!federation::is_private(config_.privacy))
       return has_tags() || chosen == Effort::thorough || patients() >= noiseless_label_lora_from;
     if (chosen == Effort::thorough) return signal() == 0 || signal() >= thorough_lora_from;
@@ -99,8 +122,9 @@ class HeadRecipe : OpenSettings {
   void with_noise() {
     set("run.steps_per_round", config_.run.steps_per_round, 1U,
         "the hospitals' noise is averaged after every step");
+    const bool has_mentions = config_.task.tagging == task::Tagging::mentions;
     lora_pays() ? divide_rounds(steps_before_lora, lora_steps_with_noise())
-                : divide_rounds(effort().head_steps, 0);
+                : divide_rounds(has_mentions ? effort().mention_steps : effort().head_steps, 0);
     sample(std::min(patients(), config_.trains_lora() ? largest_lora_batch : largest_head_batch),
            "few large batches need the least noise");
     if (config_.trains_lora() && config_.adapter.start.empty()) {
@@ -162,8 +186,9 @@ double head_step_size(const federation::FederationConfig& config, std::size_t ho
   const double patients = privacy.expected_lot / privacy.sampling_rate;
   const double label_path =
       label_path_factor * patients * static_cast<double>(hospitals * layout.values * layout.values);
+  const double tag_path = layout.scores_mentions() ? longest_mention_path : longest_path;
   const double longest =
-      layout.has_tags() ? longest_path : std::clamp(label_path, shortest_label_path, longest_path);
+      layout.has_tags() ? tag_path : std::clamp(label_path, shortest_label_path, longest_path);
   // A run of fewer steps would overshoot if it tried to cover the whole path.
   const double steps =
       std::max(head_efforts.front().head_steps, static_cast<double>(config.head_steps()));
@@ -171,7 +196,8 @@ double head_step_size(const federation::FederationConfig& config, std::size_t ho
   const double path = 1 / std::hypot(1 / longest, remaining_noise / path_times_remaining_noise);
   const double batch =
       privacy.expected_lot * (config.shares_noise() ? static_cast<double>(hospitals) : 1);
-  return std::min({largest_head_step, largest_step_per_patient * batch, path / steps});
+  const double largest = layout.scores_mentions() ? largest_mention_step : largest_head_step;
+  return std::min({largest, largest_step_per_patient * batch, path / steps});
 }
 
 LoraRules encoder_lora_rules(const task::TaskConfig& task) {

@@ -1,5 +1,5 @@
 #pragma once
-// Version 2 of the recipe for an encoder: a head on stored features, then LoRA where it pays.
+// The recipe for an encoder: a head on stored features, then LoRA where it pays.
 
 #include "federation/common/federation_config.hpp"
 #include "model/core/config.hpp"

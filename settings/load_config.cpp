@@ -60,6 +60,7 @@ Result<federation::FederationConfig> read_config(const Document& document,
   HIPPOCRYPT_TRY(config.hospitals, read_hospitals(document, elsewhere));
   HIPPOCRYPT_TRY_VOID(add_groups(document, config.hospitals));
   derive_from_public_notes(config);
+  if (!elsewhere.start_adapter) continue_task_of_start(document, config);
   HIPPOCRYPT_TRY_VOID(apply_recipe(document, config));
   HIPPOCRYPT_TRY_VOID(derive_shared_noise(document, config));
   if (!elsewhere.start_adapter) HIPPOCRYPT_TRY_VOID(derive_from_start(document, config));

@@ -26,6 +26,9 @@ Result<federation::ModelSource> read_model(const Document& document);
 Result<task::TaskConfig> read_task(const Document& document);
 /// Derives the loss, the window and the length of a sequence from a declared task.
 Status derive_from_task(const Document& document, federation::FederationConfig& config);
+/// Returns what is wrong with the option `annotated` of a hospital's notes, if anything.
+std::string annotated_fault(const federation::FederationConfig& config,
+                            const federation::HospitalConfig& hospital);
 /// Takes the model and the task from `config`.
 Result<federation::HeadConfig> read_head(const Document& document,
                                          const federation::FederationConfig& config);
@@ -34,6 +37,8 @@ Status check_head(const Document& document, const federation::FederationConfig& 
 Result<federation::AdapterConfig> read_adapter(const Document& document,
                                                const federation::ModelSource& source);
 Result<federation::EngineConfig> read_engine(const Document& document);
+/// From recipe 3 on, gives the task the tagging and the further kinds of adapter.start.
+void continue_task_of_start(const Document& document, federation::FederationConfig& config);
 /// Finds and reads adapter.start, and fits the rank and the answer format to it.
 Status derive_from_start(const Document& document, federation::FederationConfig& config);
 Result<federation::TrainingConfig> read_training(const Document& document);

@@ -147,7 +147,11 @@ Result<federation::FederationConfig> with_own_hospital(federation::FederationCon
   }
   auto& own = config.hospitals[hospital_index(config, site)];
   own.notes = site.hospital.notes;
+  std::vector<std::string> annotated = std::move(own.note_fields.annotated);
   own.note_fields = site.hospital.note_fields;
+  if (own.note_fields.annotated.empty()) own.note_fields.annotated = std::move(annotated);
+  if (const std::string fault = annotated_fault(config, own); !fault.empty())
+    return Error{Errc::invalid_config, "hospital.notes: " + fault};
   if (!std::isnan(site.hospital.budget)) own.budget = site.hospital.budget;
   if (!std::isnan(site.hospital.collusion_budget))
     own.collusion_budget = site.hospital.collusion_budget;

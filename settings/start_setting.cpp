@@ -11,6 +11,7 @@
 #include "model/files/open_weights.hpp"
 #include "settings/run_lookup.hpp"
 #include "settings/sections.hpp"
+#include "task/config/annotated.hpp"
 #include "task/config/assertions.hpp"
 
 namespace hippocrypt::app {
@@ -99,6 +100,33 @@ Status check_start_assertions(const Document& document, const task::TaskConfig& 
 
 }  // namespace
 
+void continue_task_of_start(const Document& document, FederationConfig& config) {
+  task::TaskConfig& task = config.task;
+  if (config.adapter.start.empty() || task.kinds.empty()) return;
+  // derive_from_start says what is wrong with the start.
+  const auto record = federation::read_adapter_record(start_folder_of(config.adapter.start));
+  if (!record || !*record || (*record)->task.kinds.empty()) return;
+  if (!model::is_encoder(config.model.path.string())) return;
+  const task::TaskConfig& learned = (*record)->task;
+  const bool is_third = config.training.recipe >= 3;
+  if (document.find("task.tagging") == nullptr && (is_third || learned.tagging != task.tagging)) {
+    task.tagging = learned.tagging;
+    config.derived.push_back({"task.tagging", to_string(task.tagging), "that of adapter.start"});
+  }
+  if (!is_third || config.evaluation.only || config.evaluation.counts_patients()) return;
+  const std::vector<std::string> listed = task::task_values(task);
+  for (const std::string& kind : learned.kinds) {
+    const bool fits = task.assertions.empty() || task::assertions_of_kind(kind) == 0;
+    if (fits && !task::has_kind(task, kind)) task.kinds.push_back(kind);
+  }
+  if (task::task_values(task) == listed) return;
+  config.derived.push_back({"task.kinds", fmt::format("{}", task.kinds),
+                            "with those of adapter.start, which are kept and not trained"});
+  for (federation::HospitalConfig& hospital : config.hospitals) {
+    if (hospital.note_fields.annotated.empty()) hospital.note_fields.annotated = listed;
+  }
+}
+
 Status derive_from_start(const Document& document, FederationConfig& config) {
   federation::AdapterConfig& adapter = config.adapter;
   if (adapter.start.empty()) return {};
@@ -120,6 +148,12 @@ Status derive_from_start(const Document& document, FederationConfig& config) {
       learned.answer != config.task.answer && document.find("task.answer") == nullptr) {
     config.task.answer = learned.answer;
     replace_derived(config, {"task.answer", to_string(learned.answer), "that of adapter.start"});
+  }
+  if (config.has_head() && !learned.kinds.empty() && !config.task.kinds.empty() &&
+      learned.tagging != config.task.tagging) {
+    return document.problem(
+        "task.tagging",
+        "differs from that of adapter.start, whose head would be lost; leave it out");
   }
   HIPPOCRYPT_TRY_VOID(check_start_assertions(document, learned, config));
   HIPPOCRYPT_TRY_VOID(fit_head_layer(document, start->config().head(), config));

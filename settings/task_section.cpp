@@ -12,6 +12,7 @@
 #include "model/files/open_weights.hpp"
 #include "settings/head_recipe.hpp"
 #include "settings/sections.hpp"
+#include "task/config/annotated.hpp"
 #include "task/config/assertions.hpp"
 
 namespace hippocrypt::app {
@@ -158,6 +159,25 @@ Result<task::TaskConfig> read_task(const Document& document) {
   return task;
 }
 
+std::string annotated_fault(const federation::FederationConfig& config,
+                            const federation::HospitalConfig& hospital) {
+  const task::TaskConfig& task = config.task;
+  const std::vector<std::string>& annotated = hospital.note_fields.annotated;
+  if (task::unannotated_values(annotated, task).empty()) return {};
+  const auto is_listed = [&](const std::string& value) {
+    return is_annotated(annotated, task, value);
+  };
+  const std::vector<std::string>& own = task.*type_of(task).list.values;
+  if (std::ranges::none_of(own, is_listed)) {
+    return fmt::format(
+        "`annotated` lists none of the task's {} ({}); give each name as an entry of its own",
+        type_of(task).list.key, shown(word_list(own, "and"), 400));
+  }
+  if (config.has_head() || config.evaluation.only) return {};
+  return "`annotated` needs an encoder as model.path, because a decoder learns its whole answer; "
+         "choose an encoder, or annotate everything that the task lists";
+}
+
 Status derive_from_task(const Document& document, federation::FederationConfig& config) {
   const task::TaskConfig& task = config.task;
   federation::TrainingConfig& training = config.training;
@@ -170,6 +190,8 @@ Status derive_from_task(const Document& document, federation::FederationConfig& 
                             "needs an encoder as model.path; a decoder learns assertions in an "
                             "extraction task, as kinds such as \"absent_finding\"");
   }
+  if (generates && task.tagging != task::Tagging::words)
+    return document.problem("task.tagging", "needs an encoder as model.path; leave it out");
   if (generates && type_of(task).has_answers && document.find("training.loss") == nullptr) {
     training.loss = federation::LossTokens::completion;
     config.derived.push_back(

@@ -95,6 +95,11 @@ Status check_secagg(const Document& document, const federation::FederationConfig
 Status check_together(const Document& document, const federation::FederationConfig& config) {
   HIPPOCRYPT_TRY_VOID(check_groups(document, config));
   HIPPOCRYPT_TRY_VOID(check_head(document, config));
+  for (std::size_t i = 0; i < config.hospitals.size(); ++i) {
+    const std::string fault = annotated_fault(config, config.hospitals[i]);
+    if (!fault.empty())
+      return document.problem(hospital_section(document, config, i) + ".notes", fault);
+  }
   HIPPOCRYPT_TRY_VOID(check_noise(document, config));
   HIPPOCRYPT_TRY_VOID(check_warmup(document, config));
   HIPPOCRYPT_TRY_VOID(check_backprop(document, config));

@@ -8,6 +8,7 @@
 
 #include "base/trim.hpp"
 #include "notes/prompt_pair.hpp"
+#include "task/config/annotated.hpp"
 #include "task/config/assertions.hpp"
 #include "task/config/task_type.hpp"
 
@@ -73,6 +74,7 @@ NoteLabels labels_of(const notes::Note& note, const TaskConfig& task) {
         std::find_if(task.labels.begin(), task.labels.end(),
                      [&key](const std::string& one) { return label_key(one) == key; });
     if (found == task.labels.end()) return key.empty();
+    if (!is_annotated(note.annotated(), task, *found)) return false;
     labels.known.push_back(static_cast<std::size_t>(found - task.labels.begin()));
     return true;
   };
@@ -90,6 +92,14 @@ NoteLabels labels_of(const notes::Note& note, const TaskConfig& task) {
   return labels;
 }
 
+void keep_annotated(const notes::Note& note, std::vector<notes::Mention>& mentions) {
+  if (note.annotated().empty()) return;
+  for (notes::Mention& one : std::exchange(mentions, {})) {
+    auto kind = annotated_kind(note.annotated(), one.kind);
+    if (kind) mentions.emplace_back(std::move(one)).kind = std::move(*kind);
+  }
+}
+
 std::optional<NoteFacts> facts_of(const notes::Note& note, const TaskConfig& task) {
   NoteFacts found{note.known().facts, {}, 0};
   if (!note.has_facts()) {
@@ -99,6 +109,7 @@ std::optional<NoteFacts> facts_of(const notes::Note& note, const TaskConfig& tas
   }
   const auto is_outside = [&task](const notes::Mention& one) { return !has_kind(task, one.kind); };
   found.outside = std::erase_if(found.facts, is_outside);
+  keep_annotated(note, found.facts);
   if (!note.turns.empty()) return found;
   const std::string_view document = document_of(note, task);
   const std::string& marked = note.has_facts() ? note.text : note.prompt;
@@ -108,6 +119,7 @@ std::optional<NoteFacts> facts_of(const notes::Note& note, const TaskConfig& tas
     if (is_outside(mention) || begin < offset || end > offset + document.size()) continue;
     found.spans.emplace_back(mention).place = notes::TextPlace{begin - offset, end - offset};
   }
+  keep_annotated(note, found.spans);
   return found;
 }
 

@@ -40,6 +40,9 @@ struct NoteLabels {
 /// Returns the note's labels. Without any, its completion is taken as its label.
 NoteLabels labels_of(const notes::Note& note, const TaskConfig& task);
 
+/// Leaves the mentions that the note is annotated for, without their other assertions.
+void keep_annotated(const notes::Note& note, std::vector<notes::Mention>& mentions);
+
 struct NoteFacts {
   std::vector<notes::Mention> facts;  ///< of the task's kinds; all, if it lists none
   /// The marked mentions of these kinds, in bytes of document_of(); empty if there are only facts.
@@ -48,7 +51,7 @@ struct NoteFacts {
 };
 
 /// Returns the facts of a document, or those that a free prompt or a conversation has as its answer
-/// in JSON; otherwise nothing.
+/// in JSON; otherwise nothing. Like labels_of(), it leaves out what the note is not annotated for.
 std::optional<NoteFacts> facts_of(const notes::Note& note, const TaskConfig& task);
 
 }  // namespace hippocrypt::task

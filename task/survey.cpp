@@ -82,6 +82,7 @@ void TaskSurvey::add(const notes::NoteFile& file) {
       ++patients_;
     }
   }
+  first_patients_.push_back(patients_);
   has_categories_ |= lower(file.report.fields.label) == "category";
   for (const std::string& column : file.report.ignored) {
     if (lower(column).find("label") != std::string::npos) label_column_ = column;

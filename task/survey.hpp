@@ -9,9 +9,10 @@
 #include <string_view>
 #include <vector>
 
+#include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 #include "notes/note_file.hpp"
-#include "task/config/task_config.hpp"
+#include "task/config/annotated.hpp"
 
 namespace hippocrypt::task {
 
@@ -55,6 +56,12 @@ class TaskSurvey {
   /// Describes what the notes hold of a declared task.
   TaskSummary summary(const TaskConfig& task) const;
 
+  /// Warns of the task's kinds, assertions or independent labels that a file is said to be
+  /// `annotated` for but never marks, and names those that it is not annotated for. Files are
+  /// numbered as they were added.
+  std::vector<Notice> annotation_warnings(std::size_t file, const TaskConfig& task,
+                                          AnnotatedValues annotated, bool has_head) const;
+
   /// Returns whether there are notes, and none has a span, a label or an answer.
   bool lacks_annotations() const {
     return notes_ > 0 && fact_notes_ == 0 && cells().empty() && prompts_.notes == 0;
@@ -85,10 +92,13 @@ class TaskSurvey {
   std::string shared_template() const;
   /// Maps the key of each label that is not rare to a spelling that is not rare either.
   std::map<std::string, std::string> common_labels() const;
+  /// Returns the task's values that a file never marks.
+  std::vector<std::string> unmarked_values(std::size_t file, const TaskConfig& task) const;
   /// Counts the notes that have several of the task's labels.
   ValueTally with_several(const TaskConfig& task) const;
 
   std::size_t notes_ = 0, patients_ = 0, labelled_notes_ = 0;
+  std::vector<std::size_t> first_patients_{0};  ///< of each file, and then their number
   std::size_t fact_notes_ = 0, facts_ = 0, quoted_facts_ = 0;
   std::map<std::string, ValueTally> kinds_, bare_kinds_, assertions_;
   Cells labels_, answers_;

@@ -46,11 +46,13 @@ Result<ResolvedRun> with_note_sources(ResolvedRun run, const NoteSources& source
     const auto found = sources.find(hospital.name);
     if (found == sources.end()) continue;
     hospital.notes.clear();
-    hospital.note_fields = {};
+    hospital.note_fields = {.annotated = hospital.note_fields.annotated};
     const std::string name = hospital.notes_name();
     HIPPOCRYPT_TRY(auto supplied, guarded_call(name, [&] { return found->second->read(); }));
     HIPPOCRYPT_TRY(run.notes.by_hospital[hospital.name],
                    notes::read_supplied_notes(std::move(supplied), name));
+    notes::declare_annotated(run.notes.by_hospital[hospital.name].notes,
+                             hospital.note_fields.annotated);
   }
   return run;
 }

@@ -53,6 +53,19 @@ Status shorten_to_budget(federation::FederationConfig& config,
   return {};
 }
 
+/// Returns a reader that gives each pooled note what its hospital is annotated for.
+federation::ExportReader pool_reader(const std::vector<federation::HospitalConfig>& hospitals) {
+  return [hospitals](const std::filesystem::path& path,
+                     const notes::ReadOptions& options) -> Result<notes::NoteFile> {
+    HIPPOCRYPT_TRY(auto file, notes::read_notes(path, options));
+    for (notes::Note& note : file.notes) {
+      const std::size_t from = hospitals.size() > 1 ? std::stoul(note.patient_id) : 0;
+      notes::declare_annotated({&note, 1}, hospitals.at(from).note_fields.annotated);
+    }
+    return file;
+  };
+}
+
 Status pool_hospitals(federation::FederationConfig& config, federation::RunNotes& notes,
                       const std::filesystem::path& file) {
   const std::size_t count = config.hospitals.size();
@@ -116,7 +129,7 @@ Result<actors::RunResult> train_alone(RunRequest request, std::size_t hospital,
 Result<actors::RunResult> train_pooled(RunRequest request, federation::RunNotes& notes,
                                        const RunOptions& options) {
   const auto file = options.runs / ".notes.jsonl";
-  request.notes = {};  // No other run reads this file.
+  request.notes = {.read = pool_reader(request.config.hospitals)};  // No other run reads this file.
   auto result = finished_run(std::move(request), "pooled", options, [&](RunRequest& pooled) {
     return pool_hospitals(pooled.config, notes, file);
   });

@@ -204,6 +204,14 @@ void report_task(const federation::FederationConfig& config, const task::TaskSur
     print_task_summary(summary.text);
     if (!summary.warning.empty()) print_notice(Notice::warning("rare_values", summary.warning));
   }
+  for (std::size_t i = 0; i < config.hospitals.size(); ++i) {
+    const federation::HospitalConfig& hospital = config.hospitals[i];
+    for (Notice& notice : survey.annotation_warnings(i, config.task, hospital.note_fields.annotated,
+                                                     config.has_head())) {
+      notice.text = hospital.name + ": " + notice.text;
+      print_notice(notice);
+    }
+  }
   if (!remark.empty()) print_task_summary(remark + '\n');
   if (config.privacy.unit == federation::PrivacyUnit::note) {
     print_notice(Notice::warning("unit_is_note", privacy::clause("unit_is_note").text));

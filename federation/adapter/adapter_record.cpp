@@ -18,7 +18,8 @@ namespace {
 using AdapterRecordJson = nlohmann::ordered_json;
 
 constexpr JsonFormat adapter_record_format{
-    1, 8U << 20, 8, ": this record of the task and the base model is damaged; copy it again"};
+    1,     8U << 20, 8, ": this record of the task and the base model is damaged; copy it again",
+    false, 2};
 constexpr std::uint64_t most_recorded_window = 1'000'000;
 
 /// Spells the template out, so that a later default cannot change what this adapter is asked.
@@ -33,6 +34,7 @@ AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
                           {"window", task.window},
                           {"answer", to_string(task.answer)}};
   if (!task.assertions.empty()) value["assertions"] = task.assertions;
+  if (task.tagging != task::Tagging::words) value["tagging"] = to_string(task.tagging);
   return value;
 }
 
@@ -52,6 +54,10 @@ task::TaskConfig recorded_task_in(const nlohmann::json& value) {
   if (prompt != task::template_of(task)) task.prompt_template = prompt;
   const auto answer = value.value("answer", std::string{to_string(task.answer)});
   if (answer == to_string(task::AnswerFormat::lines)) task.answer = task::AnswerFormat::lines;
+  if (value.contains("tagging")) {
+    task.tagging = task::Tagging::mentions;
+    require_json(value.at("tagging") == to_string(task.tagging) && !task.kinds.empty());
+  }
   const auto window = value.at("window").get<double>();
   const bool is_valid =
       answer == to_string(task.answer) && window >= 1 && window <= most_recorded_window &&
@@ -86,8 +92,10 @@ Status save_adapter_record(const AdapterRecord& record, const std::filesystem::p
     weights[key] = {{"bfloat16", to_hex(raw_bytes(values.bfloat16))},
                     {"quantised", values.is_quantised}};
   }
+  // Earlier releases still read every record that has nothing new.
+  const bool is_new = record.task.tagging != task::Tagging::words;
   const AdapterRecordJson value{
-      {"version", adapter_record_format.version},
+      {"version", is_new ? adapter_record_format.newest_version : adapter_record_format.version},
       {"task", recorded_task_json(record.task)},
       {"base_model",
        {{"name", record.base_name},
@@ -115,6 +123,9 @@ Status write_adapter_record(std::optional<AdapterRecord> record,
                             const std::filesystem::path& folder) {
   if (!record) return remove_file(folder / adapter_record_file);
   if (!record->base_name.empty()) record->base_path.clear();
+  if (record->task.tagging == task::Tagging::mentions)
+    HIPPOCRYPT_TRY_VOID(
+        write_file_atomically(folder / "mentions.py", as_bytes(adapter_script("mentions"))));
   return save_adapter_record(*record, folder);
 }
 

@@ -41,4 +41,7 @@ Result<std::optional<AdapterRecord>> read_adapter_record(const std::filesystem::
 /// Errors: those of locate_model, read_adapter_record and write_adapter_record.
 Status copy_head_record(const std::string& spec, const std::filesystem::path& part);
 
+/// Returns the text of python/adapter/NAME.py, which the build embeds.
+std::string_view adapter_script(std::string_view name);
+
 }  // namespace hippocrypt::federation

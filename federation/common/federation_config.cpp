@@ -67,4 +67,14 @@ Result<crypto::Params> params_of(const EncryptionConfig& encryption) {
                                encryption.backward_wire());
 }
 
+std::vector<std::string> FederationConfig::annotated_anywhere() const {
+  std::vector<std::string> values;
+  for (const HospitalConfig& hospital : hospitals) {
+    const std::vector<std::string>& own = hospital.note_fields.annotated;
+    if (own.empty()) return {};
+    values.insert(values.end(), own.begin(), own.end());
+  }
+  return values;
+}
+
 }  // namespace hippocrypt::federation

@@ -321,6 +321,8 @@ struct FederationConfig {
     for (const auto& hospital : hospitals) names.push_back(hospital.name);
     return names;
   }
+  /// Returns what the notes of any hospital are annotated for; empty: everything.
+  std::vector<std::string> annotated_anywhere() const;
   /// Returns the index of every hospital.
   std::vector<std::size_t> all_hospitals() const {
     std::vector<std::size_t> all(hospitals.size());

@@ -41,6 +41,7 @@ TrainingPhases TrainingPhases::of(const FederationConfig& config) {
                         config.adapter.mode == AdapterMode::rolora ? round : 0};
   if (!config.has_head()) return phases;
   phases.layout = task::head_layout(config.task);
+  phases.taught_rows = task::taught_outputs(config.task, config.annotated_anywhere());
   phases.head_steps = std::min(config.head.rounds, config.run.rounds) * round;
   phases.lora_steps -= phases.head_steps;
   phases.head_rate = config.head.learning_rate;
@@ -56,10 +57,13 @@ Phase TrainingPhases::at(std::uint64_t step) const {
   return {odd ? model::Trainable::a_only : model::Trainable::b_only, later};
 }
 
-void TrainingPhases::clear_fixed_row(std::uint64_t step, const Matrix& head,
-                                     std::span<float> gradient) const {
-  if (at(step).part != model::FlatPart::lora && layout && layout->has_tags())
-    std::ranges::fill(gradient.last(head.size()).first(head.cols()), 0.0F);
+void TrainingPhases::clear_fixed_rows(std::uint64_t step, const Matrix& head,
+                                      std::span<float> gradient) const {
+  if (at(step).part == model::FlatPart::lora) return;
+  for (std::size_t row = 0; row < taught_rows.size(); ++row) {
+    if (taught_rows[row]) continue;
+    std::ranges::fill(gradient.last(head.size()).subspan(row * head.cols(), head.cols()), 0.0F);
+  }
 }
 
 }  // namespace hippocrypt::federation

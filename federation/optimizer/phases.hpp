@@ -43,13 +43,16 @@ struct TrainingPhases {
   std::uint64_t head_steps = 0;
   double head_rate = 0;
   model::FlatPart later = model::FlatPart::lora;  ///< The steps of LoRA train this.
+  /// Says which rows of the head any hospital teaches. A hospital narrows it to its own.
+  std::vector<bool> taught_rows = {};
 
   static TrainingPhases of(const FederationConfig& config);
   Phase at(std::uint64_t step) const;
   /// Returns a phase that trains all values at once, and so costs at least as much as any other.
   Phase whole() const { return {trainable, model::FlatPart::all}; }
-  /// The logit of the tag O is fixed, so its row of a gradient that ends with `head` is only noise.
-  void clear_fixed_row(std::uint64_t step, const Matrix& head, std::span<float> gradient) const;
+  /// Takes a gradient that ends with `head`, and clears the rows that are not taught and so hold
+  /// only noise.
+  void clear_fixed_rows(std::uint64_t step, const Matrix& head, std::span<float> gradient) const;
 };
 
 }  // namespace hippocrypt::federation

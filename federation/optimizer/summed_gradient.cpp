@@ -38,7 +38,7 @@ class SummedGradient final : public Strategy {
     std::vector<float> gradient(optimizer_.gradient_size(step));
     for (std::size_t i = 0; i < gradient.size(); ++i)
       gradient[i] = static_cast<float>(double{mean[i]} * to_gradient_);
-    optimizer_.phases().clear_fixed_row(step, adapter_->head(), gradient);
+    optimizer_.phases().clear_fixed_rows(step, adapter_->head(), gradient);
     std::vector<float> next(global.begin(), global.end());
     optimizer_.step(step, std::move(gradient), next, whitening_);
     last_step_ = step;

@@ -94,6 +94,20 @@ answer = ask(NOTE, {}))",
                               has_tags ? "token" : "text", options)};
 }
 
+Passage script_lines() {
+  return {.heading = "With transformers",
+          .paragraphs = {"The file mentions.py in this folder gives the mentions and assertions of "
+                         "hippocrypt extract, for a text NOTE of any length. It needs only "
+                         "transformers and PEFT. A pipeline of transformers finds fewer mentions, "
+                         "because it reads each word's tag by itself."},
+          .code = R"(import sys
+
+sys.path.insert(0, ADAPTER)
+from mentions import MentionFinder
+
+answer = MentionFinder(ADAPTER, BASE).find(NOTE))"};
+}
+
 constexpr const char* card_decoder_lines = R"(import torch
 from peft import PeftModel
 from transformers import {0}, AutoTokenizer
@@ -210,6 +224,8 @@ std::vector<Passage> usage_passages(const task::TaskConfig& task,
        .code = fmt::format("hippocrypt {} --model BASE --adapter ADAPTER {}",
                            type.has_answers ? type.command : "generate",
                            type.has_answers ? "notes.csv" : "--prompt 'The patient'")}};
+  if (task.tagging == task::Tagging::mentions)
+    return {passages.front(), peft_lines(head), script_lines()};
   if (!task.assertions.empty()) {
     passages.front().paragraphs.push_back(fmt::format(
         "Outputs such as {}:before are no tags. Hippocrypt pools them into the assertions of a "

@@ -6,16 +6,29 @@
 
 #include "hippocrypt/check.hpp"
 #include "task/config/assertion_outputs.hpp"
+#include "task/config/mention_outputs.hpp"
 #include "task/config/task_type.hpp"
 
 namespace hippocrypt::task {
+namespace {
+
+std::size_t outputs_of_value(const HeadLayout& layout) {
+  if (!layout.has_tags()) return 1;
+  return layout.scores_mentions() ? outputs_of_kind : 2;
+}
+
+}  // namespace
+
+std::size_t HeadLayout::first_assertion_output() const {
+  return (has_tags() ? 1 : 0) + values * outputs_of_value(*this);
+}
 
 std::size_t HeadLayout::outputs() const {
   return first_assertion_output() + assertions * assertion_zones.size();
 }
 
 std::size_t HeadLayout::targets() const {
-  return values + (assertions > 0 ? assertion_targets : 0);
+  return values + (assertions > 0 ? assertion_targets : 0) + (scores_mentions() ? 1 : 0);
 }
 
 bool takes_head(const TaskConfig& task) {
@@ -26,7 +39,7 @@ bool takes_head(const TaskConfig& task) {
 HeadLayout head_layout(const TaskConfig& task) {
   HIPPOCRYPT_CHECK(takes_head(task));
   if (task.type != classification_type().name)
-    return {HeadKind::tags, task.kinds.size(), task.assertions.size()};
+    return {HeadKind::tags, task.kinds.size(), task.assertions.size(), task.tagging};
   return {task.multi_label ? HeadKind::several_labels : HeadKind::one_label, task.labels.size()};
 }
 
@@ -34,13 +47,27 @@ std::vector<std::string> head_output_names(const TaskConfig& task) {
   if (!head_layout(task).has_tags()) return task.labels;
   std::vector<std::string> names{"O"};
   for (const std::string& kind : task.kinds) {
-    names.push_back("B-" + kind);
+    if (task.tagging == Tagging::words) names.push_back("B-" + kind);
     names.push_back("I-" + kind);
+    if (task.tagging == Tagging::words) continue;
+    for (const char* edge : mention_edges) names.push_back(kind + ':' + edge);
   }
   for (const std::string& assertion : task.assertions) {
     for (const char* zone : assertion_zones) names.push_back(assertion + ':' + zone);
   }
   return names;
+}
+
+std::vector<bool> taught_outputs(const TaskConfig& task, AnnotatedValues annotated) {
+  const HeadLayout layout = head_layout(task);
+  const std::vector<std::string> values = task_values(task);
+  std::vector<bool> taught(layout.has_tags() ? 1 : 0, false);
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    taught.insert(taught.end(),
+                  i < layout.values ? outputs_of_value(layout) : assertion_zones.size(),
+                  is_annotated(annotated, task, values[i]));
+  }
+  return taught;
 }
 
 std::vector<float> initial_head_biases(const TaskConfig& task) {
@@ -52,6 +79,9 @@ std::vector<float> initial_head_biases(const TaskConfig& task) {
   std::vector<float> biases(layout.outputs(),
                             has_sigmoids ? -std::log(static_cast<float>(layout.values)) : 0.0F);
   if (layout.has_tags()) biases.front() = outside_bias;
+  for (std::size_t kind = 0; layout.scores_mentions() && kind < layout.values; ++kind)
+    std::ranges::fill(std::span{biases}.subspan(2 + kind * outputs_of_kind, mention_edges.size()),
+                      edge_offset);
   std::ranges::fill(std::span{biases}.subspan(layout.first_assertion_output()), assertion_offset);
   return biases;
 }

@@ -2,14 +2,14 @@
 // The outputs of the linear head that an encoder learns for a task. They are derived from [task]
 // alone, so that every party builds the same head.
 
-#include "task/config/task_config.hpp"
+#include "task/config/annotated.hpp"
 
 namespace hippocrypt::task {
 
 enum class HeadKind : std::uint8_t {
-  /// A row is a word. The outputs are O, and then B and I of each kind. Each kind has its own
-  /// softmax over O, its B and its I, so that mentions of different kinds may overlap. The
-  /// outputs for assertions follow (task/heads/assertion_head.hpp).
+  /// A row is a word. The outputs are O, and then those of each kind: B and I, which share a
+  /// softmax with O, or those for whole mentions (task/config/mention_outputs.hpp). The outputs for
+  /// assertions follow (task/heads/assertion_head.hpp).
   tags,
   one_label,      ///< a row is a document, and the labels share a softmax
   several_labels  ///< a row is a document, and each label has a sigmoid
@@ -19,9 +19,11 @@ struct HeadLayout {
   HeadKind kind = HeadKind::tags;
   std::size_t values = 0;  ///< kinds or labels; a row has one target for each
   std::size_t assertions = 0;
+  Tagging tagging = Tagging::words;
 
   bool has_tags() const { return kind == HeadKind::tags; }
-  std::size_t first_assertion_output() const { return has_tags() ? 1 + 2 * values : values; }
+  bool scores_mentions() const { return tagging == Tagging::mentions; }
+  std::size_t first_assertion_output() const;
   std::size_t outputs() const;
   /// Returns the number of a row's targets.
   std::size_t targets() const;
@@ -35,6 +37,9 @@ HeadLayout head_layout(const TaskConfig& task);
 
 /// Returns "O", "B-KIND", "I-KIND" and so on, or the labels.
 std::vector<std::string> head_output_names(const TaskConfig& task);
+
+/// Returns, for each output, whether notes with these annotations teach it. None teach O.
+std::vector<bool> taught_outputs(const TaskConfig& task, AnnotatedValues annotated);
 
 /// Returns the biases of an untrained head, whose weights are 0.
 std::vector<float> initial_head_biases(const TaskConfig& task);

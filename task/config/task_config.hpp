@@ -17,6 +17,14 @@ inline const char* to_string(AnswerFormat format) {
   return format == AnswerFormat::json ? "json" : "lines";
 }
 
+/// What an encoder's head for extraction scores: each word's tag by itself, or whole mentions.
+enum class Tagging : std::uint8_t { words, mentions };
+inline constexpr std::array taggings{Tagging::words, Tagging::mentions};
+
+inline const char* to_string(Tagging tagging) {
+  return tagging == Tagging::words ? "words" : "mentions";
+}
+
 /// Marks the place of the document in a template.
 inline constexpr std::string_view text_placeholder = "{text}";
 
@@ -33,6 +41,7 @@ struct TaskConfig {
   /// What a second head learns about each mention (task/config/assertions.hpp); empty: no such
   /// head.
   std::vector<std::string> assertions = {};
+  Tagging tagging = Tagging::words;  ///< of extraction
 
   bool is_declared() const { return !type.empty(); }
   bool operator==(const TaskConfig&) const = default;

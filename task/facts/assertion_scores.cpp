@@ -49,8 +49,9 @@ Report assertion_report(const ScoredModel& model) {
   std::map<std::string_view, AssertionCounts> by_patient;
   for (std::size_t i = 0; i < model.documents.size(); ++i) {
     const notes::Note& note = *model.documents[i].note;
-    by_patient[note.patient_id].add(marked_mentions(note, model.request.task),
-                                    model.predictions[i].mentions,
+    std::vector<notes::Mention> found = model.predictions[i].mentions;
+    keep_annotated(note, found);
+    by_patient[note.patient_id].add(marked_mentions(note, model.request.task), found,
                                     model.request.threshold.value_or(0));
   }
   AssertionCounts all;

@@ -11,12 +11,14 @@
 namespace hippocrypt::task {
 namespace {
 
-std::vector<notes::Mention> facts_in(const Prediction& prediction, const Request& request) {
+std::vector<notes::Mention> scored_facts(const Document& document, const Prediction& prediction,
+                                         const Request& request) {
   std::vector<notes::Mention> facts;
   facts.reserve(prediction.mentions.size());
   for (const notes::Mention& one : prediction.mentions) {
     if (one.confidence >= request.threshold.value_or(0)) facts.push_back(one);
   }
+  keep_annotated(*document.note, facts);
   return facts;
 }
 
@@ -103,8 +105,9 @@ Result<std::unique_ptr<Predictor>> FactTask::predictor(TaskModel& model,
 
 void FactTask::count(const Request& request, const Document& document, const Prediction& prediction,
                      std::span<double> counts) const {
-  const notes::FactCounts all = notes::sum_of(notes::compare_facts(
-      document.text, facts_in(document, request.task), facts_in(prediction, request)));
+  const notes::FactCounts all =
+      notes::sum_of(notes::compare_facts(document.text, facts_in(document, request.task),
+                                         scored_facts(document, prediction, request)));
   counts[0] += static_cast<double>(all.strict);
   counts[1] += static_cast<double>(all.found - all.strict);
   counts[2] += static_cast<double>(all.there - all.strict);
@@ -227,7 +230,8 @@ Result<Report> FactTask::report(const ReportInput& input) const {
 
 std::vector<Mistake> FactTask::mistakes(const Request& request, const Document& document,
                                         const Prediction& prediction) const {
-  const auto known = facts_in(document, request.task), found = facts_in(prediction, request);
+  const auto known = facts_in(document, request.task),
+             found = scored_facts(document, prediction, request);
   std::vector<Mistake> all;
   add_facts_beyond("missed", known, found, all);
   add_facts_beyond("wrong", found, known, all);

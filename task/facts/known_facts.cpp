@@ -101,7 +101,7 @@ Result<KnownFacts> known_facts(std::span<const notes::Note> notes, const TaskCon
     const bool is_joined = notes[i].kept && reference->spans.empty();
     const std::string_view document =
         is_joined ? notes::own_text_of(notes[i], 0) : document_of(notes[i], task);
-    known.notes.push_back({i, 0, document, std::move(*reference)});
+    known.notes.push_back({i, 0, document, std::move(*reference), &notes[i]});
   }
   known.unusable = notes.size() - known.notes.size();
   known.patients = number_patients(known.notes, notes);
@@ -166,6 +166,7 @@ FactOutcome score_facts(const KnownFacts& known, const Predictions& answers, dou
         return false;
       return !known.scored_kinds.empty() && !known.scored_kinds.contains(one.kind);
     });
+    keep_annotated(*note.source, found);
     add_threshold_counts(note.reference.facts, found, outcome);
     std::erase_if(found,
                   [threshold](const notes::Mention& one) { return one.confidence < threshold; });

@@ -17,6 +17,7 @@ struct KnownNote {
   std::size_t note = 0, patient = 0;
   std::string_view document;  ///< points into the note
   NoteFacts reference;
+  const notes::Note* source = nullptr;
 };
 
 struct KnownFacts {

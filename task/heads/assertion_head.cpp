@@ -13,7 +13,8 @@ namespace hippocrypt::task {
 namespace {
 
 // A word's targets say whether it continues a sentence, how many words the mention has that begins
-// with it, and, by bit i, whether that mention has task.assertions[i].
+// with it, and, by bit i, whether that mention has task.assertions[i]. The higher bits of the first
+// target name the assertions that the notes are not annotated for.
 constexpr std::size_t continues_target = 0, length_target = 1, asserted_target = 2;
 constexpr std::size_t most_asserted_words = 255;
 
@@ -34,13 +35,8 @@ struct ZoneWord {
 /// Says of each word whether it shares its sentence and its window with the word before it.
 std::vector<bool> continued_words(std::string_view document, const WordWindows& cut,
                                   std::span<const Word> words) {
-  std::vector<bool> continues;
-  for (std::size_t w = 0; w < cut.windows.size(); ++w) {
-    const std::size_t first = continues.size();
-    for (const Word& word : cut.words_of(w)) {
-      if (!word.is_blank()) continues.push_back(continues.size() > first);
-    }
-  }
+  std::vector<bool> continues = cut.window_openings();
+  continues.flip();
   HIPPOCRYPT_CHECK(continues.size() == words.size());
   for (const notes::TextPlace sentence : notes::find_sentences(document)) {
     const std::size_t first = touched_words(words, sentence).begin;
@@ -99,17 +95,9 @@ void join_equal_mentions(std::vector<notes::Mention>& facts) {
 
 }  // namespace
 
-WordRange touched_words(std::span<const Word> words, notes::TextPlace place) {
-  const auto first = std::ranges::partition_point(
-      words, [&place](const Word& one) { return one.place.end <= place.begin; });
-  const auto begin = static_cast<std::size_t>(first - words.begin());
-  std::size_t end = begin;
-  while (end < words.size() && words[end].place.begin < place.end) ++end;
-  return {begin, end};
-}
-
-void set_assertion_targets(const TaskConfig& task, std::string_view document,
-                           const WordWindows& cut, std::span<const notes::Mention> mentions,
+void set_assertion_targets(const TaskConfig& task, AnnotatedValues annotated,
+                           std::string_view document, const WordWindows& cut,
+                           std::span<const notes::Mention> mentions,
                            std::span<std::uint8_t> targets) {
   if (task.assertions.empty()) return;
   const HeadLayout layout = head_layout(task);
@@ -118,8 +106,11 @@ void set_assertion_targets(const TaskConfig& task, std::string_view document,
   };
   const std::vector<Word> words = cut.visible_words();
   const std::vector<bool> continues = continued_words(document, cut, words);
+  unsigned unannotated = 0;
+  for (std::size_t i = 0; i < layout.assertions; ++i)
+    unannotated |= is_annotated(annotated, task, task.assertions[i]) ? 0 : 2U << i;
   for (std::size_t w = 0; w < words.size(); ++w)
-    of_word(w)[continues_target] = continues[w] ? 1 : 0;
+    of_word(w)[continues_target] = static_cast<std::uint8_t>(unannotated | (continues[w] ? 1 : 0));
   for (const notes::Mention& mention : mentions) {
     const auto [begin, end] = touched_words(words, mention.span());
     if (begin == end || of_word(begin)[length_target] != 0) continue;
@@ -141,13 +132,14 @@ double assertion_loss(HeadLayout layout, std::span<const std::uint8_t> targets, 
   };
   std::vector<bool> continues(logits.rows());
   for (std::size_t row = 0; row < logits.rows(); ++row)
-    continues[row] = target(row, continues_target) != 0;
+    continues[row] = (target(row, continues_target) & 1U) != 0;
   Matrix gradient{logits.rows(), logits.cols() - first};
   double loss = 0;
   for (std::size_t row = 0; row < logits.rows(); ++row) {
     if (target(row, length_target) == 0) continue;
     const std::vector<ZoneWord> words = zone_words(continues, row, target(row, length_target));
     for (std::size_t i = 0; i < layout.assertions; ++i) {
+      if ((target(row, continues_target) & 2U << i) != 0) continue;
       const float sign = (target(row, asserted_target) >> i & 1U) != 0 ? -1 : 1;
       // The bound keeps subnormal numbers, which are slow, out of the gradients.
       const float wrong = std::max(sign * assertion_logit(layout, i, words, logits), -30.0F);

@@ -14,18 +14,13 @@
 
 namespace hippocrypt::task {
 
-struct WordRange {
-  std::size_t begin = 0, end = 0;
-};
-
-WordRange touched_words(std::span<const Word> words, notes::TextPlace place);
-
 // The functions below take a row for each visible word, and do nothing without assertions.
 
 /// Fills in the targets behind the tags. Of mentions that begin with one word, the first is
 /// learned.
-void set_assertion_targets(const TaskConfig& task, std::string_view document,
-                           const WordWindows& cut, std::span<const notes::Mention> mentions,
+void set_assertion_targets(const TaskConfig& task, AnnotatedValues annotated,
+                           std::string_view document, const WordWindows& cut,
+                           std::span<const notes::Mention> mentions,
                            std::span<std::uint8_t> targets);
 
 /// Returns the cross-entropy of all mentions, and replaces the assertions' logits by its gradient.

@@ -1,9 +1,11 @@
 #include "task/heads/head_loss.hpp"
 
 #include <cmath>
+#include <limits>
 
 #include "base/gemm/gemm.hpp"
 #include "task/heads/assertion_head.hpp"
+#include "task/heads/mention_loss.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -28,6 +30,10 @@ float tags_loss(std::span<const std::uint8_t> targets, std::span<float> logits) 
   float loss = 0;
   for (std::size_t kind = 0; kind < targets.size(); ++kind) {
     const std::uint8_t target = targets[kind];
+    if (target == unannotated_target) {
+      logits[2 * kind + begin_tag] = logits[2 * kind + inside_tag] = 0;
+      continue;
+    }
     HIPPOCRYPT_CHECK(target <= inside_tag);
     const float weight = target == outside_tag ? 1 : mention_weight;
     TagProbabilities own = logits_of_kind(logits, kind);
@@ -41,7 +47,11 @@ float tags_loss(std::span<const std::uint8_t> targets, std::span<float> logits) 
 }
 
 float one_label_loss(std::span<const std::uint8_t> targets, std::span<float> logits) {
-  const auto target = static_cast<std::size_t>(std::ranges::max_element(targets) - targets.begin());
+  std::size_t target = 0;
+  for (std::size_t label = 0; label < targets.size(); ++label) {
+    target = targets[label] == 1 ? label : target;
+    if (targets[label] == unannotated_target) logits[label] = std::numeric_limits<float>::lowest();
+  }
   const float loss = softmax_with_loss(logits, target);
   logits[target] -= 1;
   return loss;
@@ -50,6 +60,10 @@ float one_label_loss(std::span<const std::uint8_t> targets, std::span<float> log
 float several_labels_loss(std::span<const std::uint8_t> targets, std::span<float> logits) {
   float loss = 0;
   for (std::size_t label = 0; label < targets.size(); ++label) {
+    if (targets[label] == unannotated_target) {
+      logits[label] = 0;
+      continue;
+    }
     HIPPOCRYPT_CHECK(targets[label] <= 1);
     std::array own{0.0F, logits[label]};
     loss += softmax_with_loss<float>(own, targets[label]);
@@ -95,6 +109,7 @@ double head_loss(HeadLayout layout, std::span<const std::uint8_t> targets, Matri
   const auto label_loss = layout.kind == HeadKind::one_label ? one_label_loss : several_labels_loss;
   const auto row_loss = layout.has_tags() ? tags_loss : label_loss;
   double loss = assertion_loss(layout, targets, logits);
+  if (layout.scores_mentions()) return loss + mention_loss(layout, targets, logits);
   for (std::size_t row = 0; row < logits.rows(); ++row) {
     const auto own = targets.subspan(row * layout.targets(), layout.values);
     loss += static_cast<double>(row_loss(own, logits.row(row)));

@@ -11,6 +11,8 @@ namespace hippocrypt::task {
 
 /// A word's target for one kind. A document's target for one label is 0 or 1.
 inline constexpr std::uint8_t outside_tag = 0, begin_tag = 1, inside_tag = 2;
+/// This target takes a kind or a label out of the loss, because the notes are not annotated for it.
+inline constexpr std::uint8_t unannotated_target = 3;
 
 /// Holds a word's probabilities for one kind, by tag.
 using TagProbabilities = std::array<float, 3>;
@@ -27,8 +29,9 @@ TagProbabilities tag_probabilities(std::span<const float> logits, std::size_t ki
 std::vector<double> label_probabilities(HeadLayout layout, std::span<const float> logits);
 
 /// Returns the cross-entropy in nats, summed over all rows and their kinds or labels, and replaces
-/// `logits` (rows, outputs) by its gradient. A word weighs more for the kinds that mark it. A row's
-/// gradient depends on no other window, and may be NaN if a logit of its own is not finite.
+/// `logits` (rows, outputs) by its gradient. A word weighs more for the kinds that mark it, and a
+/// head for whole mentions has mention_loss() instead. A row's gradient depends on no other window,
+/// and may be NaN if a logit of its own is not finite.
 /// O is not trained and gets no gradient: it adds nothing, but would take up the clipping norm.
 double head_loss(HeadLayout layout, std::span<const std::uint8_t> targets, MatrixView logits);
 

@@ -1,5 +1,7 @@
 #include "task/heads/head_mentions.hpp"
 
+#include <utf8proc.h>
+
 #include <algorithm>
 #include <cmath>
 #include <map>
@@ -7,7 +9,7 @@
 
 #include "base/text.hpp"
 #include "task/config/assertions.hpp"
-#include "task/heads/tag_paths.hpp"
+#include "task/heads/mention_loss.hpp"
 #include "task/heads/tags.hpp"
 
 namespace hippocrypt::task {
@@ -24,6 +26,30 @@ TagProbabilities decoding_weights(std::span<const float> logits, std::size_t kin
   scores[inside_tag] += marked_word_gain;
   for (float& score : scores) score /= confidence_temperature;
   return tag_probabilities(scores, 0);
+}
+
+/// Takes a head that tags each word by itself.
+std::vector<TaggedRun> runs_of_tags(ConstMatrixView logits, std::size_t kind) {
+  std::vector<TagProbabilities> tags(logits.rows());
+  for (std::size_t w = 0; w < tags.size(); ++w) tags[w] = decoding_weights(logits.row(w), kind);
+  return likeliest_mentions(
+      tags, static_cast<double>(std::exp(-adjacent_mention_cost / confidence_temperature)));
+}
+
+/// A head for whole mentions reports none of a lower probability.
+constexpr double least_mention_probability = 0.05;
+
+/// The percent sign is a unit, although Unicode counts it as punctuation.
+bool is_only_punctuation(std::string_view text) {
+  while (!text.empty()) {
+    utf8proc_int32_t code = 0;
+    const auto size = utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(text.data()),
+                                       std::ssize(text), &code);
+    if (size <= 0 || code == '%' || (code != ' ' && *utf8proc_category_string(code) != 'P'))
+      return false;
+    text.remove_prefix(static_cast<std::size_t>(size));
+  }
+  return true;
 }
 
 // Under noise, a head's false alarms are single ordinary words. Its misses lie inside mentions,
@@ -80,24 +106,29 @@ std::vector<double> odds_between(const KindTags& left, const KindTags& word,
   return odds;
 }
 
+double odds_of(double probability) { return probability / std::max(1 - probability, 1e-12); }
+
 }  // namespace
 
-std::vector<notes::Mention> head_mentions(std::string_view document, std::span<const Word> words,
-                                          std::span<const std::string> kinds,
-                                          ConstMatrixView logits) {
+std::vector<notes::Mention> head_mentions(const TaskConfig& task, std::string_view document,
+                                          const WordWindows& cut, ConstMatrixView logits) {
+  const std::vector<Word> words = cut.visible_words();
   HIPPOCRYPT_CHECK(logits.rows() == words.size());
-  const auto adjacent =
-      static_cast<double>(std::exp(-adjacent_mention_cost / confidence_temperature));
+  const bool is_whole = task.tagging == Tagging::mentions;
+  const std::vector<bool> openings = cut.window_openings();
   std::vector<notes::Mention> candidates, mentions;
-  std::vector<TagProbabilities> tags(words.size());
-  for (std::size_t kind = 0; kind < kinds.size(); ++kind) {
-    for (std::size_t w = 0; w < tags.size(); ++w) tags[w] = decoding_weights(logits.row(w), kind);
-    for (const TaggedRun& run : likeliest_mentions(tags, adjacent)) {
+  for (std::size_t kind = 0; kind < task.kinds.size(); ++kind) {
+    const std::vector<TaggedRun> runs =
+        is_whole
+            ? predicted_chain(logits, kind, openings).likely_mentions(least_mention_probability)
+            : runs_of_tags(logits, kind);
+    for (const TaggedRun& run : runs) {
       const notes::TextPlace place{words[run.begin].place.begin, words[run.end - 1].place.end};
-      candidates.push_back(mention_at(document, kinds[kind], place, run.probability));
+      candidates.push_back(mention_at(document, task.kinds[kind], place, run.probability));
+      if (is_whole && is_only_punctuation(candidates.back().value)) candidates.pop_back();
     }
   }
-  // A finding cannot be both present and absent, so the more confident mention stays.
+  // Of mentions that overlap, the more confident stays. A finding is not both present and absent.
   std::ranges::stable_sort(candidates, std::greater{}, &notes::Mention::confidence);
   std::map<std::string_view, std::map<std::size_t, std::size_t>> begins_by_end;
   for (const notes::Mention& candidate : candidates) {
@@ -114,12 +145,18 @@ std::vector<notes::Mention> head_mentions(std::string_view document, std::span<c
   return mentions;
 }
 
-std::vector<notes::Mention> head_words(std::string_view document, std::span<const Word> words,
-                                       std::span<const std::string> kinds,
-                                       std::span<const std::string> asked, ConstMatrixView logits) {
+std::vector<notes::Mention> head_words(const TaskConfig& task, std::string_view document,
+                                       const WordWindows& cut, std::span<const std::string> asked,
+                                       ConstMatrixView logits) {
+  const std::vector<Word> words = cut.visible_words();
+  const std::vector<std::string>& kinds = task.kinds;
   std::vector<std::size_t> chosen;
+  std::vector<MentionChain> chains;
   for (std::size_t kind = 0; kind < kinds.size(); ++kind) {
-    if (std::ranges::count(asked, kinds[kind]) > 0) chosen.push_back(kind);
+    if (std::ranges::count(asked, kinds[kind]) == 0) continue;
+    chosen.push_back(kind);
+    if (task.tagging == Tagging::mentions)
+      chains.push_back(predicted_chain(logits, kind, cut.window_openings()));
   }
   const auto tags_at = [&](std::size_t w) { return kind_tags(logits.row(w), chosen); };
   const auto continues_line = [&](std::size_t w) {
@@ -127,12 +164,21 @@ std::vector<notes::Mention> head_words(std::string_view document, std::span<cons
     const auto since = text_at(document, {words[w - 1].place.begin, words[w].place.begin});
     return since.find_first_of("\r\n") == since.npos;
   };
+  const auto odds_at = [&](std::size_t w) {
+    if (chains.empty()) {
+      return odds_between(continues_line(w) ? tags_at(w - 1) : KindTags{}, tags_at(w),
+                          continues_line(w + 1) ? tags_at(w + 1) : KindTags{});
+    }
+    std::vector<double> odds(chains.size());
+    for (std::size_t k = 0; k < odds.size(); ++k) odds[k] = odds_of(chains[k][w].inside);
+    return odds;
+  };
+  const double cost = chains.empty() ? word_cost : 0;
   std::vector<notes::Mention> marked;
   for (std::size_t w = 0; w < words.size() && !chosen.empty(); ++w) {
-    const auto odds = odds_between(continues_line(w) ? tags_at(w - 1) : KindTags{}, tags_at(w),
-                                   continues_line(w + 1) ? tags_at(w + 1) : KindTags{});
+    const std::vector<double> odds = odds_at(w);
     const double gain = continues_line(w) ? written_gain(document, words, w) : 0;
-    const double any = std::reduce(odds.begin(), odds.end()) * std::exp(gain - word_cost);
+    const double any = std::reduce(odds.begin(), odds.end()) * std::exp(gain - cost);
     const auto best = static_cast<std::size_t>(std::ranges::max_element(odds) - odds.begin());
     marked.push_back(mention_at(document, kinds[chosen[best]], words[w].place, any / (1 + any)));
   }

@@ -6,15 +6,16 @@
 
 namespace hippocrypt::task {
 
-/// Takes a row of finite logits for each word, and returns the mentions in order. They may overlap
-/// if their kinds differ in more than an assertion prefix such as "absent_".
-std::vector<notes::Mention> head_mentions(std::string_view document, std::span<const Word> words,
-                                          std::span<const std::string> kinds,
-                                          ConstMatrixView logits);
+// Both take the head's task, and a row of finite logits for each visible word.
+
+/// Returns the mentions in order. They may overlap if their kinds differ in more than an assertion
+/// prefix such as "absent_".
+std::vector<notes::Mention> head_mentions(const TaskConfig& task, std::string_view document,
+                                          const WordWindows& cut, ConstMatrixView logits);
 
 /// Returns each word with the likeliest of the `asked` kinds, and the probability that it has any.
-std::vector<notes::Mention> head_words(std::string_view document, std::span<const Word> words,
-                                       std::span<const std::string> kinds,
-                                       std::span<const std::string> asked, ConstMatrixView logits);
+std::vector<notes::Mention> head_words(const TaskConfig& task, std::string_view document,
+                                       const WordWindows& cut, std::span<const std::string> asked,
+                                       ConstMatrixView logits);
 
 }  // namespace hippocrypt::task

@@ -40,13 +40,26 @@ RowTargets tags_of_words(std::span<const notes::Mention> spans, bool has_offsets
       for (std::uint8_t* tag : own) *tag = inside_tag;
       *own.front() = begin_tag;
       ++report.marked_facts;
+      const bool is_widened = words[range.begin].place.begin < mention.span().begin ||
+                              words[range.end - 1].place.end > mention.span().end;
+      report.widened_facts += is_widened ? 1U : 0U;
     }
   }
   return tags;
 }
 
-Result<WordWindows> cut_for_head(std::string_view document, const SequenceBuilder& builder,
-                                 bool has_tags) {
+/// Takes the kinds or labels that the note is not annotated for out of the targets of all rows.
+void mask_unannotated(const notes::Note& note, const TaskConfig& config, RowTargets& targets) {
+  const HeadLayout layout = head_layout(config);
+  const std::vector<std::string>& values = layout.has_tags() ? config.kinds : config.labels;
+  for (std::size_t v = 0; v < values.size(); ++v) {
+    if (is_annotated(note.annotated(), config, values[v])) continue;
+    for (std::size_t at = v; at < targets.size(); at += layout.targets())
+      targets[at] = unannotated_target;
+  }
+}
+
+Result<WordWindows> cut_for_head(std::string_view document, const SequenceBuilder& builder) {
   const model::Tokenizer& tokenizer = builder.codec.tokenizer;
   const std::size_t frame = tokenizer.parts().prefix.size() + tokenizer.parts().suffix.size();
   if (builder.max_tokens <= frame) {
@@ -55,7 +68,7 @@ Result<WordWindows> cut_for_head(std::string_view document, const SequenceBuilde
   }
   const std::size_t room = builder.max_tokens - frame, window = builder.codec.task.window;
   return cut_word_windows(tokenizer, document, window == 0 ? room : std::min(window, room),
-                          trained_window_cut(has_tags));
+                          trained_window_cut(head_layout(builder.codec.task)));
 }
 
 Sequences head_windows(const notes::Note& note, const WordWindows& cut,
@@ -103,19 +116,21 @@ Result<Sequences> tagged_sequences(const notes::Note& note, const SequenceBuilde
   if (!known || width == 0) return builder.unannotated();
   builder.report.outside_values += known->outside;
   const std::string_view document = document_of(note, config);
-  HIPPOCRYPT_TRY(const WordWindows cut, cut_for_head(document, builder, true));
+  HIPPOCRYPT_TRY(const WordWindows cut, cut_for_head(document, builder));
   auto spans = mentions_of(*known, document, builder.report.unquoted_facts);
   // A mention in pieces also covers the words between them, so it gives way to all others.
   std::ranges::stable_sort(spans, std::greater{}, [document](const notes::Mention& one) {
     return std::pair{one.quotes(document), one.span().end - one.span().begin};
   });
   RowTargets tags = tags_of_words(spans, !known->spans.empty(), cut.visible_words(), builder);
-  set_assertion_targets(config, document, cut, spans, tags);
+  mask_unannotated(note, config, tags);
+  set_assertion_targets(config, note.annotated(), document, cut, spans, tags);
   Sequences sequences = head_windows(note, cut, builder, true);
   std::span rest{tags};
   for (TokenSequence& window : sequences) {
     const auto own = rest.first(window.rows.size() * width);
     window.row_targets.assign(own.begin(), own.end());
+    if (config.tagging == Tagging::mentions) window.row_targets.at(width - 1) = 1;
     rest = rest.subspan(own.size());
   }
   HIPPOCRYPT_CHECK(rest.empty(), "a word in no window");
@@ -127,9 +142,10 @@ Result<Sequences> labelled_sequences(const notes::Note& note, const SequenceBuil
   const NoteLabels labels = labels_of(note, config);
   builder.report.outside_values += labels.outside;
   if (!labels.is_usable(config)) return builder.unannotated();
-  HIPPOCRYPT_TRY(const WordWindows cut, cut_for_head(document_of(note, config), builder, false));
+  HIPPOCRYPT_TRY(const WordWindows cut, cut_for_head(document_of(note, config), builder));
   RowTargets targets(config.labels.size());
   for (const std::size_t label : labels.known) targets[label] = 1;
+  mask_unannotated(note, config, targets);
   Sequences sequences = head_windows(note, cut, builder, false);
   for (TokenSequence& window : sequences) window.row_targets = targets;
   return sequences;

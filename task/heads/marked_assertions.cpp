@@ -80,7 +80,9 @@ class MarkedAssertions final : public FactTask {
   void count(const Request& request, const Document& document, const Prediction& prediction,
              std::span<double> counts) const override {
     AssertionCounts compared;
-    compared.add(marked_mentions(*document.note, request.task), prediction.mentions, 0);
+    std::vector<notes::Mention> found = prediction.mentions;
+    keep_annotated(*document.note, found);
+    compared.add(marked_mentions(*document.note, request.task), found, 0);
     for (const std::string& name : request.task.assertions) {
       const notes::FactCounts& own = compared.by_assertion[name];
       counts[0] += static_cast<double>(own.strict);

@@ -84,7 +84,7 @@ class HeadPredictor final : public Predictor {
       return {};
     };
     return pack_windows(model_, request_, documents, read, progress, stop,
-                        trained_window_cut(layout_.has_tags()));
+                        trained_window_cut(layout_));
   }
 
  private:
@@ -124,11 +124,10 @@ class HeadPredictor final : public Predictor {
 
   Prediction facts(std::string_view text, const WordWindows& cut, ConstMatrixView logits) const {
     if (request_.by_word) {
-      return {.mentions = head_words(text, cut.visible_words(), model_.task().kinds,
-                                     request_.task.kinds, logits),
+      return {.mentions = head_words(model_.task(), text, cut, request_.task.kinds, logits),
               .windows = cut.windows.size()};
     }
-    auto found = head_mentions(text, cut.visible_words(), model_.task().kinds, logits);
+    auto found = head_mentions(model_.task(), text, cut, logits);
     decide_assertions(model_.task(), text, cut, logits, found);
     std::erase_if(found,
                   [this](const notes::Mention& one) { return !has_kind(request_.task, one.kind); });

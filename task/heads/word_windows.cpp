@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/characters.hpp"
+#include "base/text.hpp"
 #include "model/tokenizer/white_space.hpp"
 #include "notes/windows.hpp"
 
@@ -31,19 +32,23 @@ notes::TextPlace visible_place(std::string_view document, const model::LocatedTo
   return {begin, begin + own.size()};
 }
 
-/// A Unigram tokenizer splits at white space only, so a mention would take the comma behind it.
+/// Says where a word ends, besides where the tokenizer ends it.
+enum class WordEnd : std::uint8_t { nowhere, at_punctuation, also_after_digits };
+
 std::vector<Word> words_in(std::string_view document, std::span<const model::LocatedToken> tokens,
-                           bool splits_further, std::size_t limit) {
+                           WordEnd ends, std::size_t limit) {
   std::vector<Word> words;
   for (std::size_t t = 0; t < tokens.size(); ++t) {
     const Word piece{visible_place(document, tokens[t]), t, t + 1};
     const auto is_parted_from = [&](const Word& word) {
-      return !word.is_blank() && !piece.is_blank() && piece.place.begin >= word.place.end &&
-             (is_word_of_its_own(document, piece.place.begin - 1) ||
-              is_word_of_its_own(document, piece.place.begin));
+      const std::size_t at = piece.place.begin;
+      if (word.is_blank() || piece.is_blank() || at < word.place.end) return false;
+      return is_word_of_its_own(document, at - 1) || is_word_of_its_own(document, at) ||
+             (ends == WordEnd::also_after_digits && is_digit(document[at - 1]) &&
+              !is_digit(document[at]));
     };
     if (t == 0 || tokens[t].word != tokens[t - 1].word || t - words.back().token == limit ||
-        (splits_further && is_parted_from(words.back()))) {
+        (ends != WordEnd::nowhere && is_parted_from(words.back()))) {
       words.push_back(piece);
       continue;
     }
@@ -78,7 +83,62 @@ Result<std::vector<std::size_t>> sentence_window_starts(const model::Tokenizer& 
   return starts;
 }
 
+/// Ranks the break before each word: from inside a run of characters, over a space, a clause, a
+/// sentence and a line, to a paragraph.
+std::vector<int> break_ranks(std::string_view document, const WordWindows& cut) {
+  const std::vector<notes::TextPlace> sentences = notes::find_sentences(document);
+  auto sentence = sentences.begin();
+  std::vector<int> ranks(cut.words.size());
+  std::size_t end = 0;  // of the last visible word
+  for (std::size_t w = 0; w < ranks.size(); ++w) {
+    const Word& word = cut.words[w];
+    if (word.is_blank()) continue;
+    const auto gap = text_at(document, {end, std::max(end, word.place.begin)});
+    if (end > 0 && !gap.empty())
+      ranks[w] = std::string_view{",;:"}.find(document[end - 1]) == gap.npos ? 1 : 2;
+    for (; sentence != sentences.end() && sentence->begin < word.place.end; ++sentence) {
+      const auto lines = std::max(std::ranges::count(gap, '\n'), std::ranges::count(gap, '\r'));
+      ranks[w] = 3 + static_cast<int>(std::min<std::ptrdiff_t>(lines, 2));
+    }
+    end = word.place.end;
+  }
+  return ranks;
+}
+
+/// Divides each run of words that is too long at the highest break, the nearest to its middle.
+void add_halved_windows(std::string_view document, std::size_t limit, WordWindows& cut) {
+  const std::vector<Word>& words = cut.words;
+  const auto ranks = cut.tokens.size() > limit ? break_ranks(document, cut) : std::vector<int>{};
+  std::vector<WordRange> open{{0, words.size()}};
+  while (!open.empty()) {
+    const auto [begin, end] = open.back();
+    open.pop_back();
+    if (std::ranges::all_of(std::span{words}.subspan(begin, end - begin), &Word::is_blank))
+      continue;
+    const std::size_t from = words[begin].token, to = words[end - 1].token_end;
+    if (to - from <= limit) {
+      cut.windows.emplace_back(begin, end);
+      continue;
+    }
+    const auto merit = [&](std::size_t w) {
+      return std::pair{ranks[w], std::min(words[w].token - from, to - words[w].token)};
+    };
+    std::size_t middle = begin + 1;
+    for (std::size_t w = middle; w < end; ++w) middle = merit(w) > merit(middle) ? w : middle;
+    open.insert(open.end(), {{middle, end}, {begin, middle}});
+  }
+}
+
 }  // namespace
+
+WordRange touched_words(std::span<const Word> words, notes::TextPlace place) {
+  const auto first = std::ranges::partition_point(
+      words, [&place](const Word& one) { return one.place.end <= place.begin; });
+  const auto begin = static_cast<std::size_t>(first - words.begin());
+  std::size_t end = begin;
+  while (end < words.size() && words[end].place.begin < place.end) ++end;
+  return {begin, end};
+}
 
 TokenIds WordWindows::framed_tokens(const model::Tokenizer& tokenizer, std::size_t window) const {
   const TokenIds &prefix = tokenizer.parts().prefix, &suffix = tokenizer.parts().suffix;
@@ -96,6 +156,17 @@ std::vector<Word> WordWindows::visible_words() const {
   return visible;
 }
 
+std::vector<bool> WordWindows::window_openings() const {
+  std::vector<bool> opens;
+  for (std::size_t w = 0; w < windows.size(); ++w) {
+    const std::size_t first = opens.size();
+    for (const Word& word : words_of(w)) {
+      if (!word.is_blank()) opens.push_back(opens.size() == first);
+    }
+  }
+  return opens;
+}
+
 Result<WordWindows> cut_word_windows(const model::Tokenizer& tokenizer, std::string_view document,
                                      std::size_t limit, WindowCut how) {
   HIPPOCRYPT_CHECK(limit > 0);
@@ -103,8 +174,15 @@ Result<WordWindows> cut_word_windows(const model::Tokenizer& tokenizer, std::str
   HIPPOCRYPT_TRY(const auto located, tokenizer.locate(document));
   WordWindows cut;
   for (const model::LocatedToken& token : located) cut.tokens.push_back(token.id);
+  if (how == WindowCut::halves) {
+    cut.words = words_in(document, located, WordEnd::also_after_digits, limit);
+    add_halved_windows(document, limit, cut);
+    return cut;
+  }
+  // A Unigram tokenizer splits at white space only, so a mention would take the comma behind it.
   const bool is_unigram = tokenizer.parts().kind == model::TokenizerKind::unigram;
-  const std::vector<Word>& words = cut.words = words_in(document, located, is_unigram, limit);
+  const std::vector<Word>& words = cut.words =
+      words_in(document, located, is_unigram ? WordEnd::at_punctuation : WordEnd::nowhere, limit);
   std::vector<std::size_t> starts;
   if (how == WindowCut::sentences && cut.tokens.size() > limit) {
     HIPPOCRYPT_TRY(starts, sentence_window_starts(tokenizer, document, located, limit));

@@ -2,6 +2,7 @@
 // Cuts a document into words, and these into the windows that an encoder reads.
 
 #include <span>
+#include "task/config/head_outputs.hpp"
 #include "task/sequences/text_codec.hpp"
 
 namespace hippocrypt::task {
@@ -12,6 +13,12 @@ struct Word {
 
   bool is_blank() const { return place.begin == place.end; }
 };
+
+struct WordRange {
+  std::size_t begin = 0, end = 0;
+};
+
+WordRange touched_words(std::span<const Word> words, notes::TextPlace place);
 
 struct WordWindows {
   TokenIds tokens;  ///< of the whole document, without the tokenizer's prefix and suffix
@@ -31,17 +38,23 @@ struct WordWindows {
   TokenIds framed_tokens(const model::Tokenizer& tokenizer, std::size_t window) const;
   /// Returns the words that are not blank.
   std::vector<Word> visible_words() const;
+  /// Says of each visible word whether it is the first of its window. Windows must not overlap.
+  std::vector<bool> window_openings() const;
 };
 
 enum class WindowCut : std::uint8_t {
   overlapping,  ///< neighbours share up to a quarter of the limit
   full,         ///< each window takes as many further words as fit
-  sentences     ///< windows end with paragraphs, lines or sentences, so they read like short notes
+  sentences,    ///< windows end with paragraphs, lines or sentences, so they read like short notes
+  /// What is too long is halved at its clearest break, and a number and its unit are two words.
+  /// python/adapter/mentions.py cuts alike.
+  halves
 };
 
 /// Returns how documents are cut for the heads that we train.
-inline WindowCut trained_window_cut(bool has_tags) {
-  return has_tags ? WindowCut::sentences : WindowCut::full;
+inline WindowCut trained_window_cut(HeadLayout layout) {
+  if (layout.scores_mentions()) return WindowCut::halves;
+  return layout.has_tags() ? WindowCut::sentences : WindowCut::full;
 }
 
 /// Returns windows of whole words with at most `limit` tokens. A word of more tokens counts as

@@ -154,7 +154,8 @@ Result<KnownLabels> known_labels(std::span<const notes::Note> notes, const TaskC
     known.outside += labels.outside;
     if (!labels.is_usable(task) || after_spaces(document_of(notes[i], task)).empty()) continue;
     has_any = has_any || !labels.known.empty();
-    known.cases.push_back({i, 0, std::move(labels.known)});
+    known.cases.push_back(
+        {i, 0, std::move(labels.known), {}, {}, unannotated_labels(notes[i], task)});
   }
   known.notes = known.cases.size();
   known.unusable = notes.size() - known.notes;
@@ -195,6 +196,7 @@ Result<KnownLabels> labels_in_table(const PredictionTable& table,
     if (row) {
       one.probabilities = std::move(row->probabilities);
       one.chosen = has_labels ? std::move(row->chosen) : chosen_labels(one.probabilities, is_multi);
+      one.leave_out_unannotated(is_multi);
     }
     if (!row || (one.chosen.empty() && !is_multi)) ++missing;
   }

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <limits>
+#include <numeric>
 #include <utility>
 
+#include "task/config/annotated.hpp"
 #include "task/labels/label_task.hpp"
 
 namespace hippocrypt::task {
@@ -74,8 +76,10 @@ class LabelTally {
   void add_probabilities(const LabelCase& one) {
     constexpr double least = std::numeric_limits<double>::epsilon();
     Losses& losses = losses_[one.patient];
-    const double share = is_multi_ || labels_ == 2 ? 1 / static_cast<double>(labels_) : 1;
+    const auto annotated = static_cast<double>(labels_ - one.unannotated.size());
+    const double share = is_multi_ || labels_ == 2 ? 1 / annotated : 1;
     for (std::size_t label = 0; label < labels_; ++label) {
+      if (has_label(one.unannotated, label)) continue;
       const double p = one.probabilities[label];
       const bool is_true = has_label(one.truth, label);
       const double of_truth = is_true ? p : 1 - p;
@@ -160,6 +164,25 @@ class LabelTally {
 
 }  // namespace
 
+void LabelCase::leave_out_unannotated(bool multi_label) {
+  std::erase_if(chosen,
+                [&](std::size_t label) { return multi_label && has_label(unannotated, label); });
+  if (unannotated.empty() || probabilities.empty() || multi_label) return;
+  for (double& one : probabilities) one = std::max(one, std::numeric_limits<double>::min());
+  for (const std::size_t label : unannotated) probabilities[label] = 0;
+  const double sum = std::reduce(probabilities.begin(), probabilities.end());
+  for (double& one : probabilities) one /= sum;
+  chosen = chosen_labels(probabilities, false);
+}
+
+std::vector<std::size_t> unannotated_labels(const notes::Note& note, const TaskConfig& task) {
+  std::vector<std::size_t> labels;
+  for (std::size_t label = 0; label < task.labels.size(); ++label) {
+    if (!is_annotated(note.annotated(), task, task.labels[label])) labels.push_back(label);
+  }
+  return labels;
+}
+
 notes::ScoreInterval LabelScores::interval(
     const std::function<double(const LabelFigures&)>& figure) const {
   std::vector<double> figures;
@@ -188,6 +211,7 @@ std::vector<LabelCase> majority_cases(std::vector<LabelCase> cases, const TaskCo
   for (LabelCase& one : cases) {
     one.probabilities = shares;
     one.chosen = chosen_labels(shares, task.multi_label);
+    one.leave_out_unannotated(task.multi_label);
   }
   return cases;
 }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "notes/bootstrap.hpp"
+#include "notes/note.hpp"
 #include "task/config/task_config.hpp"
 
 namespace hippocrypt::task {
@@ -18,7 +19,15 @@ struct LabelCase {
   std::size_t note = 0, patient = 0;
   std::vector<std::size_t> truth = {}, chosen = {};  ///< places in task.labels, ascending
   std::vector<double> probabilities = {};            ///< empty for all cases or for none
+  std::vector<std::size_t> unannotated = {};         ///< labels that the note says nothing about
+
+  /// Takes the unannotated labels out of the prediction. Without multi_label, the others share
+  /// their probability, and the likeliest of them is chosen.
+  void leave_out_unannotated(bool multi_label);
 };
+
+/// Returns LabelCase::unannotated for a note.
+std::vector<std::size_t> unannotated_labels(const notes::Note& note, const TaskConfig& task);
 
 inline constexpr double undefined_figure = std::numeric_limits<double>::quiet_NaN();
 

@@ -19,8 +19,12 @@ void add_label_counts(const CountLayout& layout, const LabelCase& note, std::spa
 
 LabelCase label_case(const TaskConfig& config, const Document& document,
                      const Prediction& prediction) {
-  return {.truth = labels_of(*document.note, config).known,
-          .chosen = chosen_labels(prediction.probabilities, config.multi_label)};
+  LabelCase one{.truth = labels_of(*document.note, config).known,
+                .chosen = chosen_labels(prediction.probabilities, config.multi_label),
+                .probabilities = prediction.probabilities,
+                .unannotated = unannotated_labels(*document.note, config)};
+  one.leave_out_unannotated(config.multi_label);
+  return one;
 }
 
 }  // namespace
@@ -83,6 +87,7 @@ Result<Report> LabelTask::report(const ReportInput& input) const {
       LabelCase& one = known.cases[i];
       one.probabilities = model.predictions[i].probabilities;
       one.chosen = chosen_labels(one.probabilities, known.task.multi_label);
+      one.leave_out_unannotated(known.task.multi_label);
     }
     outcomes.push_back({model.name, std::move(known)});
   }

@@ -25,6 +25,7 @@ struct SequenceReport {
   std::size_t unfit_windows = 0;      ///< too long with their answer, however they were cut
   std::size_t marked_facts = 0;       ///< mentions that a head learns
   std::size_t nested_facts = 0;       ///< mentions that overlap a longer one of their kind
+  std::size_t widened_facts = 0;      ///< mentions that begin or end inside a word
   /// Holds, by kind, the facts that a head cannot learn, because they are no quotations.
   std::map<std::string, std::size_t> unquoted_facts = {};
 };

@@ -201,6 +201,13 @@ std::vector<Notice> training_warnings(const FederationConfig& config, const Data
             report.outside_values)));
   }
   add_quotation_warning(warnings, report);
+  if (10 * report.widened_facts > report.marked_facts) {
+    warnings.push_back(Notice::warning(
+        "facts_widened",
+        fmt::format("{} of {} mentions begin or end inside a word, and a head learns them with the "
+                    "whole word; check their offsets, or put spaces into such words",
+                    report.widened_facts, report.marked_facts)));
+  }
   if (10 * report.unplaced_facts > report.windows) {
     warnings.push_back(Notice::warning(
         "facts_left_out",

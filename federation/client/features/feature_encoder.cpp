@@ -18,8 +18,10 @@ Result<std::shared_ptr<const Whitening>> fit_whitening(const FeatureSource& sour
   FeatureWindows windows;
   add_windows(windows, source.public_text);
   HIPPOCRYPT_TRY(Matrix rows, encode_windows(source, windows, whitening_tokens(source.shape)));
+  const task::HeadLayout layout = task::head_layout(source.config.task);
+  const double of_words = layout.scores_mentions() ? 0.3 : 0.1;
   // The passages for labels overlap, so they show only the strongest directions of the covariance.
-  const double ridge_share = task::head_layout(source.config.task).has_tags() ? 0.1 : 5;
+  const double ridge_share = layout.has_tags() ? of_words : 5;
   HIPPOCRYPT_TRY(Whitening fitted, Whitening::fit(std::move(rows), ridge_share));
   return std::make_shared<const Whitening>(std::move(fitted));
 }
@@ -86,7 +88,8 @@ Hash256 feature_origin(const FeatureSource& source) {
   Sha256 hash;
   hash.add_field("hippocrypt features 1").add_field(source.shape.fingerprint());
   hash.add_u64(source.config.head.layer).add_field(lora_update_hash(source.adapter));
-  hash.add_u64(task::head_layout(source.config.task).has_tags());
+  const task::HeadLayout layout = task::head_layout(source.config.task);
+  hash.add_u64(layout.scores_mentions() ? 2 : std::uint64_t{layout.has_tags()});
   for (const TokenSequence& sequence : source.public_text)
     hash.add_field(raw_bytes(sequence.tokens));
   source.oracle.identify(hash);

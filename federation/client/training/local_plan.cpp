@@ -13,6 +13,7 @@
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/common/shared_noise.hpp"
 #include "privacy/accounting/overflow.hpp"
+#include "task/survey.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -59,6 +60,14 @@ Result<privacy::DpSgdParams> dp_params(const FederationConfig& config, std::size
                  privacy::overflow_probability(tokens, params.sampling_rate, limits));
   HIPPOCRYPT_TRY(params.overflow_probability, overflow_of(params, bound.probability, steps));
   return params;
+}
+
+std::vector<Notice> annotation_notices(const FederationConfig& config, const HospitalNotes& own) {
+  if (!type_of(config.task).has_answers) return {};
+  task::TaskSurvey survey;
+  survey.add(own.file);
+  return survey.annotation_warnings(
+      0, config.task, config.hospitals[own.index].note_fields.annotated, config.has_head());
 }
 
 void add_hospital_warnings(const FederationConfig& config, const HospitalNotes& own,
@@ -141,6 +150,7 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
   codec.is_encoder = model_config->is_encoder();
   const privacy::PatientSplit split = patient_split_of(notes.file.report);
   Participants& chosen = notes.participants;
+  std::vector<Notice> of_annotations = annotation_notices(config, notes);
   HIPPOCRYPT_TRY(auto data,
                  make_hospital_data(std::move(notes.file), config.hospitals[index].notes_name(),
                                     codec, config.training, config.privacy.unit,
@@ -158,6 +168,7 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
   std::ranges::move(
       training_warnings(config, data.report, data.train.size(), model_config->max_context),
       std::back_inserter(data.report.warnings));
+  std::ranges::move(of_annotations, std::back_inserter(data.report.warnings));
   if (auto padded = padding_warning(config, data.train))
     data.report.warnings.push_back(std::move(*padded));
   add_hospital_warnings(config, notes, data.report.warnings);

@@ -74,7 +74,7 @@ Result<StepReport> LocalTrainer::step(privacy::PrivateRound& round, std::uint64_
   } else {
     round.privatize(std::move(sum), gradient, local_.threads);
   }
-  local_.phases.clear_fixed_row(index, local_.adapter.head(), gradient);
+  local_.phases.clear_fixed_rows(index, local_.adapter.head(), gradient);
   if (local_.phases.at(index).is_head_alone()) {
     // The head's step is measured in clipping norms, also where the norm changes.
     for (float& value : gradient) value *= static_cast<float>(engine_.params().clip / report.clip);

@@ -49,7 +49,7 @@ SettingRows settings_of(ModelSource& config) {
        "learning rate. `init` writes it, so that a party without the weights derives the same rate",
        "measured"},
       {"matrix_scales", Values{&config.matrix_scales}, Use::result_if_set,
-       "recipe 2 only: the matrices whose size is [far "
+       "from recipe 2 on: the matrices whose size is [far "
        "from](explanation/recipe.md#the-scale-of-each-matrix) `weight_scale`, such as "
        "`\"0.v_proj=0.25\"`. `init` writes them for the same reason",
        "measured"},
@@ -96,6 +96,10 @@ SettingRows settings_of(task::TaskConfig& config) {
        "`extraction` only: the model writes its facts as a `json` object, or as `lines` such as "
        "`drug: aspirin`, which it [learns faster](explanation/recipe.md). The notes and the output "
        "of `extract` are the same for both"},
+      {"tagging", choice(config.tagging, task::taggings), Use::result_if_set,
+       "`extraction` with an encoder only: the head scores [whole "
+       "`mentions`](explanation/recipe.md#whole-mentions), or the tags of single `words`",
+       "`words`; `mentions` with recipe 3"},
   };
 }
 
@@ -143,9 +147,9 @@ SettingRows settings_of(AdapterConfig& config) {
 
 SettingRows settings_of(TrainingConfig& config) {
   return {
-      {"recipe", whole(config.recipe, {0, 2}), Use::other,
+      {"recipe", whole(config.recipe, {0, 3}), Use::other,
        "version of the [recipe](explanation/recipe.md), which derives the steps, the batch size "
-       "and the learning rate and then replaces the defaults of these tables. `init` writes 2; 0 "
+       "and the learning rate and then replaces the defaults of these tables. `init` writes 3; 0 "
        "is none",
        "0; with `effort`, [1 or 2](explanation/recipe.md#versions)"},
       {"effort", choice(config.effort, efforts), Use::other,

@@ -1,0 +1,125 @@
+#include "task/heads/mention_loss.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "task/config/mention_outputs.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+// These were chosen on development splits. Stored heads and python/adapter/mentions.py depend on
+// them, so they never change. The priors say that mentions are rare, which then costs no budget.
+constexpr float own_weight = 0.5F, neighbour_word_weight = 0.4F;
+constexpr float inside_prior = -1.2F, first_prior = -2.8F;
+/// Clipped gradients and the margin make a head overconfident, which these two undo.
+constexpr float mention_temperature = 1.5F, predicted_word_cost = 0.3F;
+
+/// In training, each word of a marked mention must win by this much.
+constexpr float marked_word_margin = 0.7F;
+/// With this factor, all gradients but those of nearly right answers reach the clipping norm.
+constexpr float mention_loss_weight = 4;
+
+enum MentionOutput : std::uint8_t { of_inside, of_first, of_last, of_previous, of_next };
+
+std::size_t first_output_of(std::size_t kind) { return 1 + kind * outputs_of_kind; }
+
+float bounded_score(float score) {
+  return std::clamp(score, -MentionChain::largest_score, MentionChain::largest_score);
+}
+
+/// Fills in the scores of `words`, which say where windows open.
+void score_words(ConstMatrixView logits, std::size_t kind, std::span<ChainWord> words) {
+  const std::size_t own = first_output_of(kind);
+  const auto edge = [&](std::size_t w, MentionOutput at) {
+    return logits(w, own + at) - edge_offset;
+  };
+  for (std::size_t w = 0; w < words.size(); ++w) {
+    words[w].inside = own_weight * logits(w, own + of_inside) + inside_prior;
+    words[w].first = own_weight * edge(w, of_first) + first_prior;
+    words[w].last = own_weight * edge(w, of_last);
+    if (w == 0 || words[w].opens_window) continue;
+    words[w].first += neighbour_word_weight * edge(w - 1, of_previous);
+    words[w - 1].last += neighbour_word_weight * edge(w, of_next);
+  }
+}
+
+/// Returns the loss of one kind, and replaces its logits by the gradient. A mention that a window
+/// divides counts as two.
+double chain_loss(std::span<const std::uint8_t> tags, std::size_t kind, std::span<ChainWord> words,
+                  MatrixView logits) {
+  score_words(logits, kind, words);
+  const auto continues = [&](std::size_t w) {
+    return w > 0 && w < words.size() && tags[w] == inside_tag && !words[w].opens_window;
+  };
+  for (std::size_t w = 0; w < words.size(); ++w) {
+    ChainWord& word = words[w];
+    word.inside = bounded_score(word.inside - (tags[w] == outside_tag ? 0 : marked_word_margin));
+    word.first = bounded_score(word.first);
+    word.last = bounded_score(word.last);
+  }
+  const MentionChain chain{words};
+  // Errors below 1e-12 become zero, since subnormal numbers would slow the products down.
+  const auto error = [](double probability, bool is_marked) {
+    const double wrong = probability - (is_marked ? 1 : 0);
+    return std::abs(wrong) < 1e-12 ? 0 : mention_loss_weight * static_cast<float>(wrong);
+  };
+  const std::size_t own = first_output_of(kind);
+  double loss = chain.log_partition();
+  float last_before = 0;
+  for (std::size_t w = 0; w < words.size(); ++w) {
+    const bool is_inside = tags[w] != outside_tag, is_first = is_inside && !continues(w),
+               is_last = is_inside && !continues(w + 1);
+    loss -= static_cast<double>((is_inside ? words[w].inside : 0) +
+                                (is_first ? words[w].first : 0) + (is_last ? words[w].last : 0));
+    const float first = error(chain[w].first, is_first), last = error(chain[w].last, is_last);
+    const float neighbour = w == 0 || words[w].opens_window ? 0 : neighbour_word_weight;
+    logits(w, own + of_inside) = own_weight * error(chain[w].inside, is_inside);
+    logits(w, own + of_first) = own_weight * first;
+    logits(w, own + of_last) = own_weight * last;
+    logits(w, own + of_previous) = 0;
+    logits(w, own + of_next) = neighbour * last_before;
+    if (w > 0) logits(w - 1, own + of_previous) = neighbour * first;
+    last_before = last;
+  }
+  return static_cast<double>(mention_loss_weight) * loss;
+}
+
+}  // namespace
+
+MentionChain predicted_chain(ConstMatrixView logits, std::size_t kind,
+                             const std::vector<bool>& opens_window) {
+  HIPPOCRYPT_CHECK(opens_window.size() == logits.rows());
+  std::vector<ChainWord> words(logits.rows());
+  for (std::size_t w = 0; w < words.size(); ++w) words[w].opens_window = opens_window[w];
+  score_words(logits, kind, words);
+  for (ChainWord& word : words) {
+    word.inside -= predicted_word_cost;
+    for (float* score : {&word.inside, &word.first, &word.last})
+      *score = bounded_score(*score / mention_temperature);
+  }
+  return MentionChain{words};
+}
+
+double mention_loss(HeadLayout layout, std::span<const std::uint8_t> targets, MatrixView logits) {
+  const std::size_t width = layout.targets();
+  std::vector<ChainWord> words(logits.rows());
+  for (std::size_t w = 0; w < words.size(); ++w) {
+    words[w].opens_window = targets[(w + 1) * width - 1] != 0;
+    logits(w, 0) = 0;
+  }
+  std::vector<std::uint8_t> tags(words.size());
+  double loss = 0;
+  for (std::size_t kind = 0; kind < layout.values; ++kind) {
+    for (std::size_t w = 0; w < tags.size(); ++w) tags[w] = targets[w * width + kind];
+    if (std::ranges::count(tags, unannotated_target) == 0) {
+      loss += chain_loss(tags, kind, words, logits);
+      continue;
+    }
+    for (std::size_t w = 0; w < tags.size(); ++w)
+      std::ranges::fill(logits.row(w).subspan(first_output_of(kind), outputs_of_kind), 0.0F);
+  }
+  return loss;
+}
+
+}  // namespace hippocrypt::task

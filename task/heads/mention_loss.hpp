@@ -1,0 +1,19 @@
+#pragma once
+// Turns the logits of a head for whole mentions into the scores of a MentionChain, and back.
+//
+// The head is linear, so adding a neighbour's output is the same as reading its features. Each kind
+// has a chain of its own, so mentions of different kinds may overlap.
+
+#include "task/heads/mention_chain.hpp"
+
+namespace hippocrypt::task {
+
+/// Returns the calibrated probabilities of one kind. `opens_window` has an entry for each row.
+MentionChain predicted_chain(ConstMatrixView logits, std::size_t kind,
+                             const std::vector<bool>& opens_window);
+
+/// Returns the weighted negative log-likelihood of the marked mentions, and replaces the logits of
+/// O and of the kinds by its gradient. A row's last target is 1 if it opens a window.
+double mention_loss(HeadLayout layout, std::span<const std::uint8_t> targets, MatrixView logits);
+
+}  // namespace hippocrypt::task
