@@ -35,14 +35,19 @@ def small_hospitals(corpus: str, title: str, patients: int) -> list[Row]:
 
 # Each heading of the page has its columns and rows.
 TABLES: dict[str, tuple[tuple[str, ...], list[Row]]] = {
-    "Drugs and their effects: PHEE": (FACTS, [
+    "Drugs and their effects: PHEE": ((*FACTS, "calibration error"), [
         QUICK,
-        Row("phee-standard", "MiniLM", hospitals=3),
+        Row("phee-standard", "MiniLM", hospitals=3, calibration=True),
+        Row("phee-ten", "… ten hospitals of 290, shared noise", hospitals=10, patients=290, settings=SHARED,
+            calibration=True),
         Row("phee-bert", "**BERT-base**", model=BERT, hospitals=3),
         Row("phee-bert-thorough", "… `thorough`", model=BERT, hospitals=3, effort="thorough"),
         Row("phee-bert-epsilon-3", "… epsilon 3", model=BERT, hospitals=3, epsilon="3"),
         *(Row(f"phee-bert-alone-{i + 1}", f"… hospital {i + 1} alone", model=BERT, hospitals=3,
               alone=i) for i in range(3))]),
+    "A kind that one hospital annotates": (("F1 of effect", "strict F1"), [
+        Row("effect-alone", "that hospital alone", hospitals=3, alone=0),
+        Row("effect-together", "all three", hospitals=3, own_kind="effect")]),
     "Twenty small hospitals": (FACTS[:4], small_hospitals("phee", "PHEE", 50)),
     "Twenty small hospitals that classify": (("macro F1", "accuracy", "minutes"), [
         *small_hospitals("abstracts", "abstracts", 50),

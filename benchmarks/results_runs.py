@@ -1,6 +1,7 @@
 """Trains and scores one row of the results page with one seed."""
 
 import dataclasses
+import json
 import os
 import resource
 import sys
@@ -12,7 +13,7 @@ from local_parties import Parties
 from local_runs import Program, write_notes
 from measured_run import MeasuredRun, measure
 from results_clinical import cantemist_folders, coded_mentions, write_training_terms
-from results_corpora import PHRASE_CORPORA, deal, largest_sites, part, read_corpus, read_lines
+from results_corpora import PHRASE_CORPORA, deal, largest_sites, part, read_corpus, read_lines, text_of
 
 MINILM, BERT = "sentence-transformers/all-MiniLM-L6-v2", "google-bert/bert-base-uncased"
 MULTILINGUAL = "sentence-transformers/paraphrase-multilingual-MiniLM-L12-v2"
@@ -37,6 +38,8 @@ class Row:
     peer: str | None = None
     blind: bool = False
     settings: tuple[str, ...] = ()
+    own_kind: str | None = None  # only the first hospital annotates this kind
+    calibration: bool = False
 
 
 def cost_of(process: MeasuredRun) -> Figures:
@@ -56,6 +59,8 @@ class Trial:
             return self.run_peer()
         files = self.hospital_files()
         self.init(files)
+        if self.row.own_kind:
+            self.declare_annotated(files[1:])
         if self.row.blind:
             return self.run_blind(files)
         run = self.program.train("simulate" if len(files) > 1 else "train", self.config)
@@ -96,6 +101,13 @@ class Trial:
             "--backend", "encrypted" if row.blind else "auto",
             *(f"--set={setting}" for setting in (f"run.seed={self.seed}", *row.settings)))
 
+    def declare_annotated(self, files: list[Path]) -> None:
+        kinds = sorted({span["kind"] for note in self.notes for span in note.get("spans", [])} - {self.row.own_kind})
+        text = self.config.read_text()
+        for file in files:
+            text = text.replace(f'notes = "{file}"', f'notes = {{path = "{file}", annotated = {json.dumps(kinds)}}}')
+        self.config.write_text(text)
+
     def reading(self) -> list[str]:
         return [] if "patient_id" in self.notes[0] else ["--patient", "none"]
 
@@ -103,7 +115,23 @@ class Trial:
         if self.row.corpus in PHRASE_CORPORA:
             return self.score_assertion(run)
         figures = self.score("--no-base", "--adapter", run / "adapter")
+        if self.row.calibration:
+            figures |= self.score_confidences(run)
         return figures | self.score_codes(run) if self.row.corpus == "cantemist" else figures
+
+    def score_confidences(self, run: Path) -> Figures:
+        """Returns the expected calibration error in ten bins. A mention is right if its kind and offsets are."""
+        notes, table = part(self.notes, "heldout"), self.program.folder / "found.jsonl"
+        texts = write_notes(self.program.folder / "texts.jsonl",
+                            ({"note_id": str(i), "text": text_of(note)} for i, note in enumerate(notes)))
+        self.program.run("extract", "--run", run, texts, "--output", table)
+        marked = {(str(i), span["kind"], span["start"], span["end"])
+                  for i, note in enumerate(notes) for span in note.get("spans", [])}
+        found, gaps = [row for row in read_lines(table) if row["kind"]], [0.0] * 10
+        for row in found:
+            is_right = (row["note"], row["kind"], row["begin"], row["end"]) in marked
+            gaps[min(int(10 * row["confidence"]), 9)] += row["confidence"] - is_right
+        return {"calibration error": 100 * sum(map(abs, gaps)) / len(found)}
 
     def score_assertion(self, run: Path) -> Figures:
         scored = self.program.run("eval", "assertion", "--run", run, "--data", self.data, "--json")
@@ -131,7 +159,8 @@ class Trial:
         if task == "extraction":
             strict = model["all"]["strict"]
             return {"strict F1": 100 * strict["f1"], "precision": 100 * strict["precision"],
-                    "recall": 100 * strict["recall"]}
+                    "recall": 100 * strict["recall"]} | {
+                        f"F1 of {kind}": 100 * own["strict"]["f1"] for kind, own in model["kinds"].items()}
         keys = {"macro F1": "macro_f1", "accuracy": "accuracy", "calibration error": "calibration_error"}
         return {name: 100 * model[key]["value"] for name, key in keys.items() if model.get(key)}
 

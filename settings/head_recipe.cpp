@@ -14,21 +14,25 @@ namespace {
 
 using federation::Effort;
 
-struct HeadEffort {
-  double head_steps;        ///< with noise, where no LoRA follows
-  double mention_steps;     ///< the same for a head that scores whole mentions
-  double noiseless_epochs;  ///< of LoRA
+/// Holds how a run with noise is divided between the head and LoRA.
+struct PhaseRules {
+  std::array<double, 3> head_steps;  ///< by effort, where no LoRA follows
+  /// LoRA follows the head from these values of the signal.
+  double thorough_lora_from, standard_lora_from;
+  double steps_before_lora, standard_lora_steps;
 };
-constexpr std::array head_efforts{HeadEffort{30, 30, 1}, HeadEffort{60, 48, 3},
-                                  HeadEffort{100, 100, 6}};
-
-/// With noise, LoRA follows the head from these values of patients times epsilon.
-constexpr double thorough_lora_from = 4000;
-constexpr double standard_tag_lora_from = 40'000, standard_label_lora_from = 160'000;
-constexpr double steps_before_lora = 48, noisy_lora_steps = 24;
+constexpr PhaseRules label_phases{{30, 60, 100}, 4000, 160'000, 48, 24};
+constexpr PhaseRules word_phases{{30, 60, 100}, 4000, 40'000, 48, 48};
+constexpr PhaseRules mention_phases{{30, 48, 100}, 20'000, 160'000, 72, 24};
+constexpr double noisy_lora_steps = 24;
+/// From this signal on, a head for whole mentions gains from twice the standard steps.
+constexpr double more_mention_steps_from = 40'000;
 /// These bound the patients in a step, without and with a LoRA phase.
 constexpr double largest_head_batch = 4000, largest_lora_batch = 250;
+/// With smaller batches in the whole study, such a head loses more than LoRA gains.
+constexpr double mention_lora_batch = 1000;
 
+constexpr std::array noiseless_epochs{1.0, 3.0, 6.0};  ///< of LoRA, by effort
 constexpr std::uint32_t noiseless_rounds = 20, noiseless_head_steps = 200;
 constexpr double noiseless_lora_batch = 16, most_noiseless_patients = 10'000;
 constexpr double least_noiseless_steps = 100;       ///< of each phase, however few the patients are
@@ -39,7 +43,7 @@ constexpr double longest_path = 4800, shortest_label_path = 200, label_path_fact
 constexpr double path_times_remaining_noise = 0.38;
 constexpr double largest_head_step = 80, largest_step_per_patient = 0.4;
 /// A head for whole mentions needs a shorter path, and oscillates with larger steps.
-constexpr double longest_mention_path = 1600, largest_mention_step = 36;
+constexpr double longest_mention_path = 2400, largest_mention_step = 42;
 
 /// A head's biases make up for the mean of the hidden states, so they far exceed LoRA's values.
 constexpr double head_value_range = 1024;
@@ -65,12 +69,15 @@ class HeadRecipe : OpenSettings {
   }
 
  private:
-  const HeadEffort& effort() const {
-    return head_efforts.at(static_cast<std::size_t>(config_.training.effort));
-  }
+  std::size_t effort() const { return static_cast<std::size_t>(config_.training.effort); }
   double patients() const { return static_cast<double>(config_.privacy.patients); }
 
   bool has_tags() const { return task::head_layout(config_.task).has_tags(); }
+  bool scores_mentions() const { return config_.task.tagging == task::Tagging::mentions; }
+  const PhaseRules& phases() const {
+    if (scores_mentions()) return mention_phases;
+    return has_tags() ? word_phases : label_phases;
+  }
 
   void choose_layer(const model::ModelConfig& encoder) {
     const auto layer = has_tags() ? static_cast<std::uint32_t>(3 * encoder->blocks / 4)
@@ -89,17 +96,16 @@ class HeadRecipe : OpenSettings {
         "whole mentions are learned better than the tags of single words");
   }
 
-  /// Returns patients times epsilon for one hospital that has as little noise as the whole study,
-  /// or 0 if the file gives the noise instead of epsilon. Version 2 looks at one hospital only.
-  double signal() const {
-    const auto hospitals =
-        static_cast<double>(config_.training.recipe < 3 ? 1 : config_.hospitals.size());
-    return patients() * config_.privacy.epsilon *
-           (config_.shares_noise() ? hospitals : std::sqrt(hospitals));
+  /// Returns by which factor the whole study has less noise than one hospital. Version 2 ignores
+  /// it.
+  double study_gain() const {
+    if (config_.training.recipe < 3) return 1;
+    const auto hospitals = static_cast<double>(config_.hospitals.size());
+    return config_.shares_noise() ? hospitals : std::sqrt(hospitals);
   }
-  bool has_many_patients() const {
-    return signal() >= (has_tags() ? standard_tag_lora_from : standard_label_lora_from);
-  }
+  /// Returns 0 if the file gives the noise instead of epsilon.
+  double signal() const { return patients() * config_.privacy.epsilon * study_gain(); }
+  bool has_many_patients() const { return signal() >= phases().standard_lora_from; }
 
   bool lora_pays() const {
     const Effort chosen = config_.training.effort;
@@ -109,24 +115,33 @@ class HeadRecipe : OpenSettings {
       return false;
     if (!federation::is_private(config_.privacy))
       return has_tags() || chosen == Effort::thorough || patients() >= noiseless_label_lora_from;
-    if (chosen == Effort::thorough) return signal() == 0 || signal() >= thorough_lora_from;
+    if (chosen == Effort::thorough) return signal() == 0 || signal() >= phases().thorough_lora_from;
     return chosen == Effort::standard && has_many_patients();
   }
 
   double lora_steps_with_noise() const {
     if (!has_many_patients()) return noisy_lora_steps;
     if (config_.training.effort == Effort::thorough) return 3 * noisy_lora_steps;
-    return (has_tags() ? 2 : 1) * noisy_lora_steps;
+    return phases().standard_lora_steps;
+  }
+
+  double head_steps_with_noise() const {
+    const bool takes_more = scores_mentions() && config_.training.effort == Effort::standard &&
+                            signal() >= more_mention_steps_from;
+    return (takes_more ? 2 : 1) * phases().head_steps.at(effort());
+  }
+
+  double largest_batch() const {
+    if (!config_.trains_lora()) return largest_head_batch;
+    return std::max(largest_lora_batch, scores_mentions() ? mention_lora_batch / study_gain() : 0);
   }
 
   void with_noise() {
     set("run.steps_per_round", config_.run.steps_per_round, 1U,
         "the hospitals' noise is averaged after every step");
-    const bool has_mentions = config_.task.tagging == task::Tagging::mentions;
-    lora_pays() ? divide_rounds(steps_before_lora, lora_steps_with_noise())
-                : divide_rounds(has_mentions ? effort().mention_steps : effort().head_steps, 0);
-    sample(std::min(patients(), config_.trains_lora() ? largest_lora_batch : largest_head_batch),
-           "few large batches need the least noise");
+    lora_pays() ? divide_rounds(phases().steps_before_lora, lora_steps_with_noise())
+                : divide_rounds(head_steps_with_noise(), 0);
+    sample(std::min(patients(), largest_batch()), "few large batches need the least noise");
     if (config_.trains_lora() && config_.adapter.start.empty()) {
       set("adapter.blocks", config_.adapter.blocks,
           fmt::format("last:{}", std::max(1U, config_.head.layer / 2)),
@@ -137,7 +152,7 @@ class HeadRecipe : OpenSettings {
   void without_noise() {
     const double batch = std::min(noiseless_lora_batch, patients());
     const double steps =
-        effort().noiseless_epochs * std::min(patients(), most_noiseless_patients) / batch;
+        noiseless_epochs.at(effort()) * std::min(patients(), most_noiseless_patients) / batch;
     const std::uint32_t per_round =
         whole_above((lora_pays() ? std::max(steps, least_noiseless_steps) : noiseless_head_steps) /
                     noiseless_rounds);
@@ -191,7 +206,7 @@ double head_step_size(const federation::FederationConfig& config, std::size_t ho
       layout.has_tags() ? tag_path : std::clamp(label_path, shortest_label_path, longest_path);
   // A run of fewer steps would overshoot if it tried to cover the whole path.
   const double steps =
-      std::max(head_efforts.front().head_steps, static_cast<double>(config.head_steps()));
+      std::max(label_phases.head_steps.front(), static_cast<double>(config.head_steps()));
   const double remaining_noise = step_noise(config, hospitals) / std::sqrt(steps);
   const double path = 1 / std::hypot(1 / longest, remaining_noise / path_times_remaining_noise);
   const double batch =

@@ -169,9 +169,8 @@ std::string annotated_fault(const federation::FederationConfig& config,
   };
   const std::vector<std::string>& own = task.*type_of(task).list.values;
   if (std::ranges::none_of(own, is_listed)) {
-    return fmt::format(
-        "`annotated` lists none of the task's {} ({}); give each name as an entry of its own",
-        type_of(task).list.key, shown(word_list(own, "and"), 400));
+    return fmt::format("`annotated` lists none of the task's {} ({}); correct its names",
+                       type_of(task).list.key, shown(word_list(own, "and"), 400));
   }
   if (config.has_head() || config.evaluation.only) return {};
   return "`annotated` needs an encoder as model.path, because a decoder learns its whole answer; "

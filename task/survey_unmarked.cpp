@@ -64,7 +64,7 @@ std::vector<Notice> TaskSurvey::annotation_warnings(std::size_t file, const Task
       "never_marked",
       fmt::format("the notes never mark {}, so they teach the model not to find that; if they are "
                   "not annotated for it, {}list what they are annotated for, as in "
-                  "notes = {{path = \"...\", annotated = {}}}",
+                  "notes = {{path = \"...\", annotated = {}}}, which the flag --annotated writes",
                   quoted_values(unmarked), has_head ? "" : "train an encoder and ", marked)));
   return warnings;
 }

@@ -142,8 +142,8 @@ Result<std::optional<AdapterRecord>> read_adapter_record(const std::filesystem::
 Status copy_head_record(const std::string& spec, const std::filesystem::path& part) {
   if (!model::is_encoder(spec)) return write_adapter_record({}, part);
   HIPPOCRYPT_TRY(const auto folder, model::locate_model(spec));
-  HIPPOCRYPT_TRY(auto record, read_adapter_record(folder));
-  return write_adapter_record(std::move(record), part);
+  HIPPOCRYPT_TRY(const auto record, read_adapter_record(folder));
+  return record ? save_adapter_record(*record, part) : write_adapter_record({}, part);
 }
 
 }  // namespace hippocrypt::federation

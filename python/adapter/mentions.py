@@ -140,7 +140,7 @@ class MentionFinder:
         self.model = AutoModelForTokenClassification.from_pretrained(
             source, id2label=dict(enumerate(head["outputs"])), ignore_mismatched_sizes=True, dtype="float32",
             **head["model_options"])
-        if is_adapter:
+        if is_adapter:  # transformers has reported the classifier as missing, and PEFT now loads it.
             from peft import PeftModel  # noqa: PLC0415
             self.model = PeftModel.from_pretrained(self.model, folder)
         self.model.eval()
@@ -173,9 +173,9 @@ class MentionFinder:
             start, stop = words[begin].begin, words[end - 1].end
             while "\u0300" <= text[stop:stop + 1] < "\u0370":
                 stop += 1
-            value = " ".join(text[start:stop].split())
+            value = text[start:stop]
             covered = {(PREFIXES.sub("", kind, 1), w) for w in range(begin, end)}
-            if covered & taken or all(c == " " or (unicodedata.category(c)[0] == "P" and c != "%") for c in value):
+            if covered & taken or all(c.isspace() or (unicodedata.category(c)[0] == "P" and c != "%") for c in value):
                 continue
             taken |= covered
             sentence = range(max(w for w in starts if w <= begin), min([len(words), *(w for w in starts if w > begin)]))

@@ -22,6 +22,9 @@ constexpr std::size_t most_asserted_words = 255;
 constexpr std::size_t inside_zone = 0, before_zone = 1, after_zone = 2, zone_reach = 32;
 constexpr float inside_weight = 0.5F, neighbour_weight = 0.25F;
 constexpr float decay_before = 0.88F, decay_after = 0.7F, assertion_prior = -1;
+/// Beside the larger loss of whole mentions, assertions need this weight to share the clipping
+/// norm.
+constexpr float weight_beside_mentions = 4;
 
 struct ZoneWord {
   std::size_t row = 0, zone = 0;
@@ -134,6 +137,7 @@ double assertion_loss(HeadLayout layout, std::span<const std::uint8_t> targets, 
   for (std::size_t row = 0; row < logits.rows(); ++row)
     continues[row] = (target(row, continues_target) & 1U) != 0;
   Matrix gradient{logits.rows(), logits.cols() - first};
+  const float weight = layout.scores_mentions() ? weight_beside_mentions : 1;
   double loss = 0;
   for (std::size_t row = 0; row < logits.rows(); ++row) {
     if (target(row, length_target) == 0) continue;
@@ -144,14 +148,14 @@ double assertion_loss(HeadLayout layout, std::span<const std::uint8_t> targets, 
       // The bound keeps subnormal numbers, which are slow, out of the gradients.
       const float wrong = std::max(sign * assertion_logit(layout, i, words, logits), -30.0F);
       loss += static_cast<double>(std::max(wrong, 0.0F) + std::log1p(std::exp(-std::abs(wrong))));
-      const float slope = sign / (1 + std::exp(-wrong));
+      const float slope = weight * sign / (1 + std::exp(-wrong));
       for (const ZoneWord& word : words)
         gradient(word.row, word.output(layout, i) - first) += slope * word.weight;
     }
   }
   for (std::size_t row = 0; row < logits.rows(); ++row)
     std::ranges::copy(gradient.row(row), logits.row(row).subspan(first).begin());
-  return loss;
+  return static_cast<double>(weight) * loss;
 }
 
 void decide_assertions(const TaskConfig& task, std::string_view document, const WordWindows& cut,
