@@ -37,7 +37,7 @@ TEST_F(AssertionHeadTest, GradientMatchesFiniteDifferences) {
   std::vector<std::uint8_t> targets(7 * layout.targets());
   const std::vector<notes::Mention> marked{
       {"absent_a", "", {{3, 13}}}, {"b", "", {{15, 20}}}, {"past_a", "", {{25, 33}}}};
-  set_assertion_targets(task, text, cut, marked, targets);
+  set_assertion_targets(task, {}, text, cut, marked, targets);
   for (std::size_t i = 0; i < logits.size(); ++i)
     logits.values()[i] += std::sin(static_cast<float>(i));
   Matrix gradient = logits;

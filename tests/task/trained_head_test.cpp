@@ -104,12 +104,12 @@ TEST(TagPathsTest, AgreesWithAllPathsEnumerated) {
 }
 
 TEST(HeadMentionsTest, KindsOverlapUnlessTheyContradictEachOther) {
-  const std::vector<std::string> kinds{"absent_finding", "finding", "organ"};
-  const std::vector<Word> words{{{0, 5}}, {{6, 10}}, {{11, 16}}};
+  const TaskConfig task{.kinds = {"absent_finding", "finding", "organ"}};
+  const WordWindows cut{.tokens = {}, .words = {{{0, 5}}, {{6, 10}}, {{11, 16}}}, .windows = {}};
   const float logits[] = {0, 9,  -9, 4, -9, 9,  -9, 0,  -9, 9, -9,
                           4, -9, -9, 0, -9, -9, 9,  -9, -9, -9};
   std::string found;
-  for (const auto& one : head_mentions("chest pain fever", words, kinds, {logits, 3, 7}))
+  for (const auto& one : head_mentions(task, "chest pain fever", cut, {logits, 3, 7}))
     found += one.kind + ": " + one.value + "; ";
   EXPECT_EQ(found, "absent_finding: chest pain; organ: chest; finding: fever; ");
 }
@@ -180,9 +180,9 @@ class TrainedHeadTest : public testing::Test {
 };
 
 TEST(HeadMentionsTest, OnlyAClearBeginningDividesAMention) {
-  const std::vector<Word> words{{{0, 1}}, {{2, 3}}, {{4, 5}}};
+  const WordWindows cut{.tokens = {}, .words = {{{0, 1}}, {{2, 3}}, {{4, 5}}}, .windows = {}};
   const float logits[] = {0, 9, 0, 0, 9, 6, 0, 9, 0};
-  const auto found = head_mentions("a b c", words, std::vector<std::string>{"k"}, {logits, 3, 3});
+  const auto found = head_mentions({.kinds = {"k"}}, "a b c", cut, {logits, 3, 3});
   ASSERT_EQ(found.size(), 2U);
   EXPECT_EQ(found.front().value, "a b");
 }
@@ -219,6 +219,25 @@ TEST_F(TrainedHeadTest, TheLinesOfALongNoteAreReadLikeShortNotes) {
   ASSERT_EQ(windows.size(), 3U);
   for (const TokenSequence& window : windows)
     EXPECT_EQ(window.tokens, unit_of({note(line, "{}")}).sequences.front().tokens);
+}
+
+TEST_F(TrainedHeadTest, WholeMentionsAreReadInHalvesThatEndAtTheClearestBreak) {
+  const model::Tokenizer& tokenizer = session->bundle().tokenizer;
+  const auto windows_of = [&](std::string_view text, std::string_view longest) {
+    const WordWindows cut =
+        cut_word_windows(tokenizer, text, tokenizer.encode(longest)->size(), WindowCut::halves)
+            .value();
+    std::string all;
+    for (std::size_t w = 0; w < cut.windows.size(); ++w) {
+      for (const Word& word : cut.words_of(w)) all += std::string{text_at(text, word.place)} + ' ';
+      all += '|';
+    }
+    return all;
+  };
+  EXPECT_EQ(windows_of("A b\n\nA b c. A b", "A b c. A b"), "A b |A b c . A b |");
+  EXPECT_EQ(windows_of("A b c a b c. A b", "A b c a b c."), "A b c a b c . |A b |");
+  EXPECT_EQ(windows_of("a, b c a b c a", "a b c a"), "a , |b c a |b c a |");
+  EXPECT_EQ(windows_of(" \n", "a"), "");
 }
 
 TEST_F(TrainedHeadTest, SpansKeepTheirWordsWhenIdentifiersAreMasked) {

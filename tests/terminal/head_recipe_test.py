@@ -28,13 +28,21 @@ class HeadRecipe(ProgramTest):
         return {row["key"]: row["value"] for row in self.plan(*settings)["derived"]}
 
     def test_version_2_gives_these_values_for_good(self) -> None:
-        self.assertIn("trains a head on its layer 2.", self.init())
+        self.assertIn("trains a head on its layer 2.", self.init("--set=training.recipe=2"))
         keys = ("head.rounds", "run.rounds", "privacy.sampling_rate", "head.learning_rate", "training.learning_rate")
         for setting, expected in (("training.effort=standard", ["60", "60", "1", "18", None]),
                                   ("training.effort=thorough", ["48", "72", "0.25", "15", "0.038"]),
                                   ("privacy.patients=1000000", ["48", "96", "0.00025", "56", "0.018"])):
             with self.subTest(setting):
                 self.assertEqual(list(map(self.derived(setting).get, keys)), expected)
+
+    def test_version_3_scores_whole_mentions_and_adds_lora_by_the_noise_of_the_study(self) -> None:
+        self.init()
+        keys = ("task.tagging", "head.rounds", "run.rounds")
+        self.assertEqual(list(map(self.derived().get, keys)), ["mentions", "48", "48"])
+        for noise, has_lora in (("own", False), ("shared", True)):
+            derived = self.derived(f"privacy.noise={noise}", "privacy.patients=8000")
+            self.assertEqual(derived["head.rounds"] != derived["run.rounds"], has_lora)
 
     def test_without_noise_the_learning_rate_is_not_fitted_to_it(self) -> None:
         self.succeed("init", "--model", ENCODER, "--notes", NOTES[0], "--epsilon=inf", *ANSWERS[1:])
@@ -43,7 +51,7 @@ class HeadRecipe(ProgramTest):
 
     def test_the_advice_has_the_limits_of_a_head(self) -> None:
         self.init()
-        outlooks = [self.plan(f"privacy.patients={count}")["advice"]["outlook"] for count in (45, 300, 400)]
+        outlooks = [self.plan(f"privacy.patients={count}")["advice"]["outlook"] for count in (25, 100, 200)]
         self.assertEqual(outlooks, ["poor", "partial", "good"])
 
     def test_a_setting_of_the_file_wins_and_the_others_follow_it(self) -> None:

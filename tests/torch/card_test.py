@@ -37,7 +37,7 @@ class CardTest(TorchTest):
         self.write_config("study.toml", {"a": "a.csv"}, 'ledger = "run"\nnoise_multiplier = 0\nsampling_rate = 1')
         cases = [self.train(name) for name in TASKS]
         page = (SOURCE / "docs/how-to/other-software.md").read_text()
-        encoder, decoder = re.findall(r"^```python\n(.*?)^```", page, re.M | re.S)
+        _, encoder, decoder = re.findall(r"^```python\n(.*?)^```", page, re.M | re.S)
         self.assertEqual(decoder, cases[0]["lines"])
         card = (self.folder / "runs/text/adapter/README.md").read_text()
         for lines in re.findall(r"^```sh\n(.*?)^```", page, re.M | re.S):

@@ -59,7 +59,8 @@ class WorkerEncodersTest(TorchTest):
                 for key, entry in json.loads(data[8:end]).items() if "shape" in entry}
 
     def test_a_run_equals_that_of_the_builtin_engine_and_shares_no_pass(self) -> None:
-        model, both_factors = SOURCE / "data/encoder", flags("adapter.mode=lora", "run.rounds=3")
+        model = SOURCE / "data/encoder"
+        both_factors = flags("adapter.mode=lora", "run.rounds=3", "task.tagging=mentions")
         self.succeed("train", self.study("builtin", model, "extract"), *both_factors, "--backend", "plain-fp32")
         self.succeed("train", self.study("worker", model, "extract"), *both_factors, *TORCH, **self.recording("worker"))
         found = self.tensors_of("worker")
