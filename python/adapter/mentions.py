@@ -149,7 +149,8 @@ class MentionFinder:
         """Returns the mentions in order. Assertions are prefixes of the kind, as in absent_finding."""
         encoding = self.tokenizer(text, add_special_tokens=False, return_offsets_mapping=True, verbose=False)
         words = words_of(text, encoding, self.task["window"])
-        ranks, found = break_ranks(text, words), []
+        ranks = break_ranks(text, words)
+        found: list[dict[str, Any]] = []
         frame = self.tokenizer("")["input_ids"]
         for window in windows(words, ranks, 0, len(words), self.task["window"]):
             first, last = words[window[0]].token, words[window[-1]].token_end

@@ -64,6 +64,19 @@ class HeadFilesTest(ProgramTest):
         self.assertIn("is a decoder", self.refusal("merge", "--adapter=runs/run", "--model", MODEL, "-o", "other"))
         self.assertIn("write to another", self.refusal("merge", "--adapter=runs/run", "--model=merged", "-o", "merged"))
 
+    def test_a_stored_head_for_whole_mentions_keeps_its_results(self) -> None:
+        (self.folder / "note.csv").write_text('text\n"Takes apixaban 5 mg twice daily. Complains of palpitations."\n')
+        sample = ("--model", ENCODER, "--adapter", SOURCE / "tests/terminal/adapter_2")
+        self.succeed("merge", *sample, "--dtype=bf16", "-o", "merged")
+        for source, margin in ((sample, 1e-3), (("--model=merged",), 0.05)):
+            table = self.succeed("extract", "note.csv", "--format=jsonl", "--backend=plain-fp32", *source)
+            found = {(row["kind"], row["value"]): row["confidence"] for row in map(json.loads, table.splitlines())}
+            self.assertAlmostEqual(found.pop(("drug", "apixaban 5 mg twice")), 0.900, delta=margin)
+            self.assertAlmostEqual(found.pop(("finding", "palpitations")), 0.394, delta=margin)
+            self.assertFalse(found)
+        self.assertEqual((self.folder / "merged/mentions.py").read_text(),
+                         (SOURCE / "python/adapter/mentions.py").read_text())
+
     def test_labels_of_a_federation_with_a_head_alone(self) -> None:
         self.write_config(SOURCE / "tests/terminal/encoders/modernbert-tags", LABELS, 2)
         self.succeed("simulate", "run.toml")

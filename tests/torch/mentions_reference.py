@@ -45,10 +45,12 @@ def check_gradient() -> None:
     logits = finder.model(input_ids=torch.tensor([encoding["input_ids"]])).logits[0].double()
     words = torch.stack([logits[slice(*encoding.word_to_tokens(w))].mean(0) for w in range(6)])
     kinds = finder.task["kinds"]
-    sum(chain_loss(words[:, 1 + 5 * k:6 + 5 * k], [(1, 3)] * (kind == "drug")) for k, kind in enumerate(kinds)).backward()
+    for k, kind in enumerate(kinds):
+        chain_loss(words[:, 1 + 5 * k:6 + 5 * k], [(1, 3)] * (kind == "drug")).backward(retain_graph=True)
     before, after = (load_file(f"runs/{name}/adapter/adapter_model.safetensors")["base_model.model.classifier.weight"]
                      for name in ("study", "step"))
-    ours, theirs = (values[:1 + 5 * len(kinds)] for values in ((before - after) / 0.001, finder.model.classifier.weight.grad))
+    rows = slice(1 + 5 * len(kinds))
+    ours, theirs = (before - after)[rows] / 0.001, finder.model.classifier.weight.grad[rows]
     assert theirs.norm() > 1 and (ours - theirs).norm() < 0.005 * theirs.norm(), ((ours - theirs).norm(), theirs.norm())
 
 
