@@ -75,21 +75,24 @@ def break_ranks(text: str, words: list[Word]) -> list[int]:
     for w, word in enumerate(words):
         if word.begin == word.end:
             continue
-        if 0 < end < word.begin:
-            ranks[w] = 2 if text[end - 1] in ",;:" else 1
+        last = text[end - 1] if end else " "
+        if end < word.begin:
+            ranks[w] = 2 if last in ",;:" else 1
         while starts and starts[-1] < word.end:
             starts.pop()
-            ranks[w] = 3 + min(line_breaks(text[end:word.begin]), 2)
+            if last not in ":,":  # A line that ends like "Denies:" also speaks of the next.
+                ranks[w] = 3 + min(line_breaks(text[end:word.begin]), 2)
         end = word.end
     return ranks
 
 
 def windows(words: list[Word], ranks: list[int], begin: int, end: int, limit: int) -> Iterator[range]:
-    """Halves what is too long at its highest break."""
+    """Halves what is too long at its highest break. In a long note, several lines share only half a window."""
     if all(word.begin == word.end for word in words[begin:end]):
         return
     first, last = words[begin].token, words[end - 1].token_end
-    if last - first <= limit:
+    has_lines = words[-1].token_end > limit and max(ranks[begin + 1:end], default=0) >= 4
+    if last - first <= (limit // 2 if has_lines else limit):
         yield range(begin, end)
         return
     middle = max(range(begin + 1, end), key=lambda w: (ranks[w], min(words[w].token - first, last - words[w].token)))
@@ -167,8 +170,7 @@ class MentionFinder:
         kinds, assertions = self.task["kinds"], self.task.get("assertions", [])
         runs = [(*run, kind) for k, kind in enumerate(kinds)
                 for run in likely_runs(outputs[:, 1 + 5 * k:6 + 5 * k], max(threshold, 0.05))]
-        # A line that ends like "Denies:" also speaks of the next.
-        starts = [0, *(w for w in range(1, len(words)) if ranks[w] >= 3 and text[words[w - 1].end - 1] not in ":,")]
+        starts = [0, *(w for w in range(1, len(words)) if ranks[w] >= 3)]
         taken: set[tuple[str, int]] = set()
         for confidence, begin, end, kind in sorted(runs, reverse=True):
             start, stop = words[begin].begin, words[end - 1].end

@@ -83,49 +83,63 @@ Result<std::vector<std::size_t>> sentence_window_starts(const model::Tokenizer& 
   return starts;
 }
 
-/// Ranks the break before each word: from inside a run of characters, over a space, a clause, a
-/// sentence and a line, to a paragraph.
+enum BreakRank : std::uint8_t {
+  at_no_space,
+  at_space,
+  at_clause,
+  at_sentence,
+  at_line,
+  at_paragraph
+};
+
+/// Ranks the break before each word. A line that ends like "Denies:" also speaks of the next.
 std::vector<int> break_ranks(std::string_view document, const WordWindows& cut) {
   const std::vector<notes::TextPlace> sentences = notes::find_sentences(document);
   auto sentence = sentences.begin();
-  std::vector<int> ranks(cut.words.size());
+  std::vector<int> ranks(cut.words.size(), at_no_space);
   std::size_t end = 0;  // of the last visible word
   for (std::size_t w = 0; w < ranks.size(); ++w) {
     const Word& word = cut.words[w];
     if (word.is_blank()) continue;
     const auto gap = text_at(document, {end, std::max(end, word.place.begin)});
-    if (end > 0 && !gap.empty())
-      ranks[w] = std::string_view{",;:"}.find(document[end - 1]) == gap.npos ? 1 : 2;
+    const char last = end > 0 ? document[end - 1] : ' ';
+    const bool leads_on = last == ':' || last == ',';
+    if (!gap.empty()) ranks[w] = leads_on || last == ';' ? at_clause : at_space;
     for (; sentence != sentences.end() && sentence->begin < word.place.end; ++sentence) {
       const auto lines = std::max(std::ranges::count(gap, '\n'), std::ranges::count(gap, '\r'));
-      ranks[w] = 3 + static_cast<int>(std::min<std::ptrdiff_t>(lines, 2));
+      if (!leads_on) ranks[w] = at_sentence + static_cast<int>(std::min<std::ptrdiff_t>(lines, 2));
     }
     end = word.place.end;
   }
   return ranks;
 }
 
-/// Divides each run of words that is too long at the highest break, the nearest to its middle.
+/// Divides each run of words that is too long at the highest break, the nearest to its middle. In a
+/// long note, several lines share only half a window: a head does worse on more text than it was
+/// trained with.
 void add_halved_windows(std::string_view document, std::size_t limit, WordWindows& cut) {
   const std::vector<Word>& words = cut.words;
-  const auto ranks = cut.tokens.size() > limit ? break_ranks(document, cut) : std::vector<int>{};
+  const auto ranks =
+      cut.tokens.size() > limit ? break_ranks(document, cut) : std::vector<int>(words.size());
   std::vector<WordRange> open{{0, words.size()}};
   while (!open.empty()) {
-    const auto [begin, end] = open.back();
+    const WordRange run = open.back();
     open.pop_back();
-    if (std::ranges::all_of(std::span{words}.subspan(begin, end - begin), &Word::is_blank))
+    if (std::ranges::all_of(std::span{words}.subspan(run.begin, run.end - run.begin),
+                            &Word::is_blank))
       continue;
-    const std::size_t from = words[begin].token, to = words[end - 1].token_end;
-    if (to - from <= limit) {
-      cut.windows.emplace_back(begin, end);
-      continue;
-    }
+    const std::size_t from = words[run.begin].token, to = words[run.end - 1].token_end;
     const auto merit = [&](std::size_t w) {
       return std::pair{ranks[w], std::min(words[w].token - from, to - words[w].token)};
     };
-    std::size_t middle = begin + 1;
-    for (std::size_t w = middle; w < end; ++w) middle = merit(w) > merit(middle) ? w : middle;
-    open.insert(open.end(), {{middle, end}, {begin, middle}});
+    std::size_t middle = run.begin + 1;
+    for (std::size_t w = middle; w < run.end; ++w) middle = merit(w) > merit(middle) ? w : middle;
+    const bool has_lines = middle < run.end && ranks[middle] >= at_line;
+    if (to - from <= (has_lines ? limit / 2 : limit)) {
+      cut.windows.emplace_back(run.begin, run.end);
+    } else {
+      open.insert(open.end(), {{middle, run.end}, {run.begin, middle}});
+    }
   }
 }
 

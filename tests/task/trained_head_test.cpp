@@ -237,6 +237,7 @@ TEST_F(TrainedHeadTest, WholeMentionsAreReadInHalvesThatEndAtTheClearestBreak) {
   EXPECT_EQ(windows_of("A b\n\nA b c. A b", "A b c. A b"), "A b |A b c . A b |");
   EXPECT_EQ(windows_of("A b c a b c. A b", "A b c a b c."), "A b c a b c . |A b |");
   EXPECT_EQ(windows_of("a, b c a b c a", "a b c a"), "a , |b c a |b c a |");
+  EXPECT_EQ(windows_of("A b\nA b\nA:\nA b\nA", "A b A b A b"), "A b |A b |A : A b |A |");
   EXPECT_EQ(windows_of(" \n", "a"), "");
 }
 

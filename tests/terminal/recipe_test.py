@@ -36,15 +36,16 @@ class Recipe(ProgramTest):
         self.assertTrue(all(row["reason"] for row in rows), rows)
         return {row["key"]: row["value"] for row in rows}
 
-    def test_both_versions_give_a_decoder_these_values_for_good(self) -> None:
+    def test_all_versions_give_a_decoder_these_values_for_good(self) -> None:
         self.init(notes=NOTES[:3], patients=1000)
-        self.assertIn("recipe = 2", (self.folder / "study.toml").read_text())
+        self.assertIn("recipe = 3", (self.folder / "study.toml").read_text())
         expected = {"run.rounds": "24", "run.steps_per_round": "1", "privacy.sampling_rate": "0.125",
                     "privacy.clip": "0.1", "adapter.mode": "ffa", "adapter.rank": "8", "training.beta1": "0.6",
                     "training.warmup_steps": "3", "training.learning_rate": "0.009", "training.schedule": "linear"}
         derived = self.derived()
         self.assertEqual({key: derived[key] for key in expected}, expected)
-        self.assertEqual(self.derived("training.recipe=1"), derived)
+        for version in (1, 2):
+            self.assertEqual(self.derived(f"training.recipe={version}"), derived)
 
     def test_extraction_at_a_large_hospital_takes_twice_the_steps_in_the_same_time(self) -> None:
         self.init(notes=[SOURCE / "data/extraction/st-anna.jsonl"], patients=2000)
