@@ -62,10 +62,11 @@ std::vector<Notice> TaskSurvey::annotation_warnings(std::size_t file, const Task
   if (unmarked.empty() || marked.empty()) return warnings;
   warnings.push_back(Notice::warning(
       "never_marked",
-      fmt::format("the notes never mark {}, so they teach the model not to find that; if they are "
-                  "not annotated for it, {}list what they are annotated for, as in "
-                  "notes = {{path = \"...\", annotated = {}}}, which the flag --annotated writes",
-                  quoted_values(unmarked), has_head ? "" : "train an encoder and ", marked)));
+      fmt::format(
+          "the notes never mark {}, so they teach the model not to find that; if they are "
+          "not annotated for it, {}list what they are annotated for, as in notes = "
+          "{{path = \"...\", annotated = {}}} (in `study accept`: --notes with --annotated)",
+          quoted_values(unmarked), has_head ? "" : "train an encoder and ", marked)));
   return warnings;
 }
 
