@@ -6,6 +6,7 @@
 #include "base/file.hpp"
 #include "base/resident_memory.hpp"
 #include "federation/adapter/adapter_output.hpp"
+#include "federation/adapter/study_origin.hpp"
 #include "federation/evaluation/evaluation_file.hpp"
 #include "federation/report/round_event.hpp"
 
@@ -53,8 +54,11 @@ Status RunObserver::keep_evaluation(const federation::FederationConfig& config) 
 }
 
 void RunObserver::take(const federation::RunOrigin& origin) {
-  const Status kept = federation::keep_received_origin(run_folder_, origin.document);
+  const auto received = federation::ReceivedOrigin::decode(origin.document);
+  const Status kept = received ? received->keep(run_folder_) : Status{received.error()};
   if (kept) return;
+  // An earlier, shorter origin must not stand for this one.
+  static_cast<void>(remove_file(run_folder_ / "origin.json").has_value());
   const std::string text = "the adapter's origin stays unknown: " + to_string(kept.error());
   tell(metrics::event_of(Notice::info("not_saved", text), "aggregator"));
 }

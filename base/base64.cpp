@@ -48,4 +48,18 @@ std::optional<std::string> decode_base64(std::string_view text) {
   return bytes;
 }
 
+std::string encode_base64_url(std::string_view bytes) {
+  constexpr std::string_view digits =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+  std::string text;
+  std::uint32_t bits = 0;
+  unsigned count = 0;  // of the bits that wait
+  for (const char c : bytes) {
+    bits = bits << 8U | static_cast<unsigned char>(c);
+    for (count += 8; count >= 6; count -= 6) text += digits[bits >> (count - 6) & 63U];
+  }
+  if (count > 0) text += digits[bits << (6 - count) & 63U];
+  return text;
+}
+
 }  // namespace hippocrypt

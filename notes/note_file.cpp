@@ -63,6 +63,7 @@ Result<LabelFile> read_label_file(const ReadOptions& options, NoteSource& notes)
                     &labels};
   HIPPOCRYPT_TRY_VOID(read_path_records(source));
   for (const auto& [finding, count] : source.report.findings) notes.report.count(finding, count);
+  notes.report.origins.merge(source.report.origins);
   return labels;
 }
 

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/file.hpp"
 #include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 #include "notes/limits.hpp"
@@ -65,7 +66,8 @@ bool is_own_format(const std::filesystem::path& path);
 /// Writes JSON Lines that read_notes reads back as the same notes, atomically. Where no note has a
 /// patient_id, the file has none either. Errors: io; limit_exceeded; malformed (no notes; an empty
 /// or overlong field; text that is not UTF-8; a repeated note_id); mismatch (a patient in both
-/// splits).
-Status write_notes(const std::filesystem::path& path, std::span<const Note> notes);
+/// splits). Every line carries `origins`.
+Status write_notes(const std::filesystem::path& path, std::span<const Note> notes,
+                   const OriginMarks& origins = {}, Readers readers = Readers::owner);
 
 }  // namespace hippocrypt::notes

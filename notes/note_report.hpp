@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "notes/origin_marks.hpp"
 #include "notes/reading/encoding.hpp"
 
 namespace hippocrypt::notes {
@@ -84,6 +85,7 @@ struct NoteFileReport {
   std::vector<std::string> named_remarks;
   /// Doubts about the patient; with ReadOptions::needs_patients the first is an error instead.
   std::vector<std::string> doubts;
+  OriginMarks origins;  ///< that stand anywhere in the notes or their label file
 
   /// Counts a finding, whose texts must be literals.
   void count(const Finding& finding, std::size_t times = 1);

@@ -36,9 +36,11 @@ class Registry {
 };
 
 /// Errors: malformed, mismatch, limit_exceeded, io.
-Status append_note(const Note& note, Registry& registry, std::size_t& bytes, AtomicFile& file) {
+Status append_note(const Note& note, const OriginMarks& origins, Registry& registry,
+                   std::size_t& bytes, AtomicFile& file) {
   if (!note.patient_id.empty()) HIPPOCRYPT_TRY_VOID(registry.add(note));
   HIPPOCRYPT_TRY(std::string line, print_note_line(note));
+  line = with_origin_marks(std::move(line), origins);
   bytes += line.size() + 1;
   if (line.size() > max_note_line_bytes || bytes > max_note_file_bytes) {
     return Error{Errc::limit_exceeded,
@@ -51,7 +53,8 @@ Status append_note(const Note& note, Registry& registry, std::size_t& bytes, Ato
 
 }  // namespace
 
-Status write_notes(const std::filesystem::path& path, std::span<const Note> notes) {
+Status write_notes(const std::filesystem::path& path, std::span<const Note> notes,
+                   const OriginMarks& origins, Readers readers) {
   if (notes.empty()) return Error{Errc::malformed, path.string() + ": no notes to write"};
   const auto is_nameless = [](const Note& note) { return note.patient_id.empty(); };
   const auto nameless = std::count_if(notes.begin(), notes.end(), is_nameless);
@@ -59,11 +62,11 @@ Status write_notes(const std::filesystem::path& path, std::span<const Note> note
     return Error{Errc::malformed, fmt::format("{}: {} notes have no patient, and others have",
                                               path.string(), nameless)};
   }
-  HIPPOCRYPT_TRY(AtomicFile file, AtomicFile::create(path));
+  HIPPOCRYPT_TRY(AtomicFile file, AtomicFile::create(path, readers));
   Registry registry;
   std::size_t bytes = 0;
   for (std::size_t i = 0; i < notes.size(); ++i) {
-    const Status status = append_note(notes[i], registry, bytes, file);
+    const Status status = append_note(notes[i], origins, registry, bytes, file);
     if (status) continue;
     if (status.error().code == Errc::io) return status;
     return Error{status.error().code,

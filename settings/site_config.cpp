@@ -157,6 +157,7 @@ Result<federation::FederationConfig> with_own_hospital(federation::FederationCon
     own.collusion_budget = site.hospital.collusion_budget;
   if (!std::isnan(site.hospital.share)) own.share = site.hospital.share;
   if (site.hospital.constant_time) config.privacy.constant_time = true;
+  config.privacy.allows_not_private = site.hospital.allow_not_private;
   config.encryption.engine = site.hospital.engine;
   if (config.encryption.is_undecided() && site.hospital.servers.empty()) {
     config.encryption.server_blocks = 0;

@@ -18,10 +18,10 @@ Status check_noise(const Document& document, const federation::FederationConfig&
   }
   if (keys.size() == 1) return {};
   return document.problem_at_first(
-      keys,
-      "without noise the privacy loss is infinite, so no finite budget (here " + keys.back() +
-          ") allows even one step; raise privacy.noise_multiplier above 0, or set every budget to "
-          "inf");
+      keys, "without noise the privacy loss is infinite, so no finite budget (here " + keys.back() +
+                ") allows even one step; raise privacy.noise_multiplier above 0, or use `train "
+                "--internal` for "
+                "a model that stays in the hospital");
 }
 
 /// Checks that so many `tiles` of [encryption] hold so many `tokens` of [training].

@@ -19,6 +19,8 @@ struct AggregatorGatewayState {
   bool keeps_witnesses = false;  ///< the aggregator does
   HospitalActor hospital;        ///< that has joined
   std::optional<Frame> join;     ///< said again in every session
+  std::optional<Frame> report;   ///< of the used models, until it is sent
+  bool has_origin = false;       ///< in this session
   std::string last_refusal;      ///< told already
   Reminder<std::chrono::steady_clock> reminder;
 
@@ -36,6 +38,29 @@ void send(GatewaySelf self, net::Lane lane, LinkMessageType type, const Frame& f
 void send_join(GatewaySelf self) {
   const auto& state = self->state;
   if (state.join) send(self, net::Lane::control, LinkMessageType::join, *state.join);
+}
+
+/// It takes the lane of updates, so the aggregator has it before the first of them.
+void send_report(GatewaySelf self) {
+  auto& state = self->state;
+  if (!state.join || !state.report) return;
+  send(self, net::Lane::data, LinkMessageType::used_models, *state.report);
+  state.report.reset();
+}
+
+void on_origin(GatewaySelf self, const federation::RunOrigin& origin) {
+  auto& state = self->state;
+  if (state.spec.check_origin) {
+    const auto report = state.spec.check_origin(origin.document);
+    if (!report) {
+      state.link->close("it refuses a model that the run depends on");
+      state.link = nullptr;
+      return;
+    }
+    if (!std::exchange(state.has_origin, true)) state.report = *report;
+    send_report(self);
+  }
+  tell(state.spec.observer, origin);
 }
 
 void on_witness(GatewaySelf self, const federation::LedgerWitness& witness) {
@@ -62,7 +87,7 @@ void on_inbound(GatewaySelf self, const LinkEvent& message) {
       return on_witness(self, *witness);
     }
     if (const auto origin = federation::decode<federation::RunOrigin>(*frame.bytes)) {
-      return tell(state.spec.observer, *origin);
+      return on_origin(self, *origin);
     }
     if (const auto notice = federation::decode<federation::SiteNotice>(*frame.bytes)) {
       return tell_note(state.spec.observer, "aggregator", Notice::info("waiting", notice->text));
@@ -107,7 +132,7 @@ void on_event(GatewaySelf self, const LinkEvent& event) {
                               "connected to the aggregator at " + event.link->peer().address));
       *state.spec.is_up = true;
       state.link = event.link;
-      state.is_welcome = state.keeps_witnesses = false;
+      state.is_welcome = state.keeps_witnesses = state.has_origin = false;
       return state.last_refusal.clear();
     case LinkEvent::Kind::message:
       return on_inbound(self, event);
@@ -148,6 +173,7 @@ AggregatorGatewayActor::behavior_type aggregator_gateway(GatewaySelf self,
         self->state.hospital = hospital;
         self->state.join = frame;
         send_join(self);
+        send_report(self);
       },
       [self](deliver_atom, const Frame& frame) {
         send(self, lane_of(frame), LinkMessageType::deliver, frame);

@@ -40,6 +40,10 @@ struct AggregatorGatewaySpec {
   /// Another process has taken this one's place, or the certificate is revoked: there will be no
   /// other session. It is set before the observer hears the error.
   std::shared_ptr<std::atomic<bool>> is_shut_out = std::make_shared<std::atomic<bool>>(false);
+  /// Judges the models that the run depends on before the hospital hears of any round, with the
+  /// same consequences as check_witness. It returns what to report once the hospital has joined, if
+  /// any.
+  std::function<Result<std::optional<Frame>>(ByteView document)> check_origin = {};
 };
 
 /// Returns why a revoked hospital ends. Its exit code keeps a service from starting again.

@@ -85,6 +85,11 @@ void keep_witness(const Peer& peer, const Frame& frame) {
 /// A message that has come; its credit goes with the copy that waits for the answer.
 void on_inbound(Self self, const Peer& peer, const LinkEvent& message) {
   const Frame frame = message.frame();
+  if (message.type() == LinkMessageType::used_models && peer.parts.origin) {
+    const Status kept = peer.parts.origin->add_report(*frame.bytes);
+    if (!kept) refuse(peer, kept.error().detail);
+    return;
+  }
   const bool is_budget = message.type() == LinkMessageType::budget_report;
   auto status = check_sender(peer, *frame.bytes);
   if (status && is_budget) status = pass_on_budget(peer, *frame.bytes);
@@ -122,9 +127,18 @@ HospitalGatewayActor::behavior_type hospital_gateway(Self self, const Peer& peer
   };
   send(LinkMessageType::welcome, peer.parts.welcome);
   if (const auto witness = kept_witness(peer)) send(LinkMessageType::deliver, *witness);
-  if (peer.parts.origin) send(LinkMessageType::deliver, *peer.parts.origin);
+  const auto send_origin = [send, origin = peer.parts.origin,
+                            sent = std::make_shared<std::shared_ptr<const Bytes>>()] {
+    const auto document = origin ? origin->document() : nullptr;
+    if (std::exchange(*sent, document) != document)
+      send(LinkMessageType::deliver, frame_of(federation::RunOrigin{*document}));
+  };
+  send_origin();
   return {
-      [send](deliver_atom, const Frame& frame) { send(LinkMessageType::deliver, frame); },
+      [send, send_origin](deliver_atom, const Frame& frame) {
+        send_origin();
+        send(LinkMessageType::deliver, frame);
+      },
       [](join_atom) {},
       [self, peer](const LinkEvent& event) {
         if (event.kind == LinkEvent::Kind::down) return on_end(self, peer, event.reason);

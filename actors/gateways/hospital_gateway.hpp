@@ -14,6 +14,7 @@
 #include "actors/gateways/link_messages.hpp"
 #include "actors/gateways/sparse_log.hpp"
 #include "actors/interfaces.hpp"
+#include "federation/adapter/study_origin.hpp"
 #include "federation/aggregator/ledger_witnesses.hpp"
 #include "hippocrypt/notice.hpp"
 
@@ -53,7 +54,8 @@ class HospitalIngress final : public net::LinkEvents {
     caf::actor observer;  ///< hears notes, and what hospitals report of their budgets
     /// Of all hospitals; null: none are kept.
     std::shared_ptr<federation::LedgerWitnesses> witnesses = nullptr;
-    std::optional<Frame> origin = {};  ///< follows the welcome
+    /// It follows the welcome, and precedes the next message whenever it has changed.
+    std::shared_ptr<federation::StudyOrigin> origin = nullptr;
   };
   explicit HospitalIngress(Parts parts) : parts_{std::move(parts)} {}
   /// Ends all sessions and their gateways.

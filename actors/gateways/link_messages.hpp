@@ -28,7 +28,10 @@ enum class LinkMessageType : std::uint16_t {
   /// witnesses passes over.
   ledger_witness = 9,
   status_request = 10,  ///< hospital → aggregator, without a body and beside a run only
-  status = 11           ///< and back: JSON of a StudyStatus, not a frame
+  status = 11,          ///< and back: JSON of a StudyStatus, not a frame
+  /// hospital → aggregator: JSON of the history of the models that it uses, not a frame. It is sent
+  /// only to an aggregator whose RunOrigin asks for it.
+  used_models = 12
 };
 
 inline net::Message link_message(LinkMessageType type, const Frame& frame, std::uint64_t id = 0) {

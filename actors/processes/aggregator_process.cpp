@@ -18,9 +18,9 @@
 #include "base/phase_timer.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_record.hpp"
-#include "federation/adapter/cap_rule.hpp"
 #include "federation/adapter/reported_run.hpp"
 #include "federation/adapter/start_adapter.hpp"
+#include "federation/adapter/study_origin.hpp"
 #include "federation/common/run_name.hpp"
 #include "federation/common/site_messages.hpp"
 #include "federation/report/budget_keeper.hpp"
@@ -95,11 +95,12 @@ class Aggregation {
                                       start.members.certificates};
     HIPPOCRYPT_TRY(std::shared_ptr<federation::LedgerWitnesses> witnesses,
                    federation::LedgerWitnesses::open(options.runs));
-    HIPPOCRYPT_TRY(const Bytes origin, federation::origin_document(result.run_folder));
+    HIPPOCRYPT_TRY(origin_, federation::StudyOrigin::open(config, result.run_folder));
+    HIPPOCRYPT_TRY_VOID(tell_origin(options));
     ingress_ = std::make_shared<HospitalIngress>(HospitalIngress::Parts{
-        system_, aggregator_, frame_of(welcome), observer_, std::move(witnesses),
-        frame_of(federation::RunOrigin{federation::with_cap_rule(origin, options.config)})});
+        system_, aggregator_, frame_of(welcome), observer_, std::move(witnesses), origin_});
     status_.emplace(result, options.offered_settings);
+    refresh_status();
     publish_status();
     files_changed_ = certificate_times(options);
     auto listen = options.listen;
@@ -132,8 +133,7 @@ class Aggregation {
   }
 
   void update_status() {
-    if (status_->update(ingress_->connected(), ingress_->done(), allowed_->shut_out()))
-      publish_status();
+    if (refresh_status()) publish_status();
   }
   /// Returns `names` and the hospitals for which nobody should wait.
   std::set<std::string> with_shut_out(std::set<std::string> names) const {
@@ -148,6 +148,22 @@ class Aggregation {
   void tell(const Notice& notice) { tell_note(observer_, "aggregator", notice); }
 
  private:
+  /// The aggregator charges nothing, so it leaves a refusal to the hospitals.
+  Status tell_origin(const AggregatorProcessOptions& options) {
+    HIPPOCRYPT_TRY(const auto models,
+                   federation::initial_dependencies(options.config, options.continues));
+    HIPPOCRYPT_TRY(const auto notices,
+                   privacy::admit_dependencies(models, privacy::NotPrivate::accepted));
+    for (const Notice& notice : notices) tell(notice);
+    return {};
+  }
+
+  bool refresh_status() {
+    const auto origin = origin_->document();
+    return status_->update(ingress_->connected(), ingress_->done(), allowed_->shut_out(),
+                           {origin->begin(), origin->end()});
+  }
+
   void publish_status() {
     ingress_->publish_status(encode_study_status(status_->status()));
     const Status saved = status_->save();
@@ -161,6 +177,7 @@ class Aggregation {
   AggregatorActor aggregator_;
   std::shared_ptr<HospitalIngress> ingress_;
   std::shared_ptr<AllowList> allowed_;
+  std::shared_ptr<federation::StudyOrigin> origin_;
   std::optional<StatusKeeper> status_;
   CertificateTimes files_changed_;
   std::unique_ptr<net::Listener> listener_;

@@ -16,6 +16,7 @@
 #include "base/plain_name.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/cap_rule.hpp"
+#include "federation/adapter/study_origin.hpp"
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/client/state/own_account.hpp"
 #include "federation/common/collusion_fields.hpp"
@@ -156,7 +157,7 @@ Result<Welcome> wait_for_welcome(const Own& own, Participation& participation) {
 /// check_welcome and ledger_status, mismatch (the aggregator holds another run by now), and why the
 /// hospital could not begin or go on.
 Status take_part(const Own& own, const Welcome& first, Participation& participation,
-                 RunObserver& observer, const std::function<Status()>& check_origin) {
+                 RunObserver& observer, const std::function<Status(ByteView)>& check_origin) {
   Status outcome;
   std::optional<Error> cause;
   bool is_spent = false;
@@ -183,7 +184,7 @@ Status take_part(const Own& own, const Welcome& first, Participation& participat
           outcome = federation::check_cap_rule(origin->document, own.options.config);
         is_spent = is_spent_after(heard, is_spent);
         observer.hear(heard);
-        if (origin != nullptr && outcome) outcome = check_origin();
+        if (origin != nullptr && outcome) outcome = check_origin(origin->document);
       }
     });
   }
@@ -271,7 +272,11 @@ Status hold_run(const Own& own, const Welcome& welcome, Participation& participa
       HIPPOCRYPT_TRY(public_runs, federation::public_runs_on_notes(notes->config(), **read));
     }
   }
-  const auto check_origin = [&] {
+  privacy::ModelHistory told = own.options.inherited;
+  const auto check_origin = [&](ByteView document) -> Status {
+    HIPPOCRYPT_TRY(const auto origin, federation::ReceivedOrigin::decode(document));
+    for (const Notice& notice : origin.news(own.options.config, told))
+      observer.take(federation::metrics::event_of(notice));
     return federation::check_received_origin(public_runs, result.run_folder);
   };
   HIPPOCRYPT_TRY_VOID(participation.start_hospital(result, secure));

@@ -7,6 +7,7 @@
 #include "actors/gateways/server_connections.hpp"
 #include "actors/run_folder.hpp"
 #include "actors/run_setup.hpp"
+#include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/common/crash_point.hpp"
 #include "net/link/endpoints.hpp"
@@ -33,6 +34,7 @@ struct HospitalProcessOptions : RunSetup {
   /// True while there is a session with the aggregator.
   std::shared_ptr<std::atomic<bool>> connected = std::make_shared<std::atomic<bool>>(false);
   federation::CrashHook on_point;
+  privacy::ModelHistory inherited;  ///< from the models that this hospital uses
 };
 
 /// Takes part until the run is over. The folder of the run, folder/RUN, is laid out as a

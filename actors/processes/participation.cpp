@@ -5,6 +5,8 @@
 
 #include "actors/actor_threads.hpp"
 #include "base/parallel.hpp"
+#include "federation/adapter/start_adapter.hpp"
+#include "federation/adapter/study_origin.hpp"
 #include "federation/client/state/own_account.hpp"
 
 namespace hippocrypt::actors {
@@ -18,6 +20,18 @@ Notice lost_account_warning(const std::string& hospital) {
           hospital +
           "; if these patients were trained on before, the new account leaves that out of its "
           "epsilon, so stop now and restore the ledger home");
+}
+
+/// Returns this hospital's report, if there is any and the aggregator takes it. Errors: those of
+/// ReceivedOrigin::decode and admit_dependencies.
+Result<std::optional<Frame>> answer_origin(const HospitalProcessOptions& options,
+                                           ByteView document) {
+  HIPPOCRYPT_TRY(const auto origin, federation::ReceivedOrigin::decode(document));
+  HIPPOCRYPT_TRY_VOID(privacy::admit_dependencies(
+      origin.dependencies(), federation::decision_on_privacy(options.config, true)));
+  if (!origin.takes_reports || options.inherited.empty()) return std::optional<Frame>{};
+  const std::string text = federation::history_text(options.inherited.without_ledgers());
+  return std::optional{Frame{SharedBytes{Bytes(text.begin(), text.end())}}};
 }
 
 }  // namespace
@@ -34,8 +48,12 @@ Participation::Participation(caf::actor_system& system, const Own& own)
     return refusal->keep(
         federation::check_ledger_witness(own.options.config, own.options.index, sealed));
   };
-  gateway_ = spawn_aggregator_gateway(
-      system_, {observer_, own.hospital.name, check, own.options.connected, is_shut_out_});
+  const auto check_origin = [&own, refusal = refusal_](ByteView document) {
+    auto report = answer_origin(own.options, document);
+    return report ? report : refusal->keep(report.error()).error();
+  };
+  gateway_ = spawn_aggregator_gateway(system_, {observer_, own.hospital.name, check,
+                                                own.options.connected, is_shut_out_, check_origin});
 }
 
 Participation::~Participation() {

@@ -30,7 +30,8 @@ struct Own {
   bool begins_account = false;
 };
 
-/// Why the hospital's own ledger forbids it to take part; told by the gateway's thread.
+/// Why the hospital's ledger or the run's origin forbids it to take part; told by the gateway's
+/// thread.
 class LedgerRefusal {
  public:
   Status keep(Status status) {
@@ -67,7 +68,8 @@ class Participation {
   const std::optional<std::string>& hospital_end() const { return end_; }
   /// Another process has taken this one's place at the aggregator, or the certificate is revoked.
   bool is_shut_out() const { return *is_shut_out_; }
-  /// Errors: tampered (the ledger is older than what the aggregator has kept).
+  /// Errors: tampered (the ledger is older than what the aggregator has kept), those of
+  /// admit_dependencies.
   Status ledger_status() const { return refusal_->status(); }
 
   void report_budget(const federation::BudgetStatement& statement);

@@ -24,8 +24,10 @@ StatusKeeper::StatusKeeper(const RunResult& run, std::string settings)
 }
 
 bool StatusKeeper::update(const std::set<std::string>& connected, const std::set<std::string>& done,
-                          const ShutOut& shut_out) {
+                          const ShutOut& shut_out, std::string origin) {
   bool has_changed = std::exchange(status_.rounds, run_.record.rounds) != run_.record.rounds;
+  has_changed |= origin != status_.origin;
+  status_.origin = std::move(origin);
   for (MemberStatus& hospital : status_.hospitals) {
     auto state = connected.contains(hospital.name) ? MemberState::connected : MemberState::awaited;
     if (const auto cause = shut_out.find(hospital.name); cause != shut_out.end()) {

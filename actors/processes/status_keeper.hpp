@@ -16,7 +16,7 @@ class StatusKeeper {
 
   /// Returns whether the status has changed.
   bool update(const std::set<std::string>& connected, const std::set<std::string>& done,
-              const ShutOut& shut_out);
+              const ShutOut& shut_out, std::string origin);
   const StudyStatus& status() const { return status_; }
   /// Errors: io.
   Status save() const;

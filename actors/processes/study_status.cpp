@@ -26,6 +26,7 @@ StudyStatus status_of(const nlohmann::json& json) {
                      static_cast<std::uint32_t>(count_at(json, "rounds_planned"))};
   federation::require_json(is_plain_name(status.run));
   json.at("settings").get_to(status.settings);
+  status.origin = json.value("origin", "");
   for (const auto& entry : json.at("hospitals")) {
     const auto name = entry.at("name").get<std::string>();
     const auto* state = std::ranges::find(member_states, entry.at("state").get<std::string>());
@@ -53,7 +54,8 @@ std::string encode_study_status(const StudyStatus& status) {
                             {"rounds", status.rounds},
                             {"rounds_planned", status.rounds_planned},
                             {"hospitals", hospitals},
-                            {"settings", status.settings}};
+                            {"settings", status.settings},
+                            {"origin", status.origin}};
   return json.dump(1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n';
 }
 

@@ -29,6 +29,7 @@ struct StudyStatus {
   std::uint32_t rounds = 0, rounds_planned = 0;
   std::vector<MemberStatus> hospitals = {};
   std::string settings = {};  ///< the TOML that the aggregator offers to the hospitals
+  std::string origin = {};    ///< the document of its StudyOrigin; an earlier release has none
 };
 
 std::string encode_study_status(const StudyStatus& status);

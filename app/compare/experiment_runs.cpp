@@ -70,8 +70,10 @@ Status pool_hospitals(federation::FederationConfig& config, federation::RunNotes
                       const std::filesystem::path& file) {
   const std::size_t count = config.hospitals.size();
   std::vector<notes::Note> all;
+  notes::OriginMarks origins;
   for (std::size_t i = 0; i < count; ++i) {
     HIPPOCRYPT_TRY(notes::NoteFile own, notes.read(i));
+    origins.merge(own.report.origins);
     federation::keep_share(own, config.hospitals[i].share);
     for (notes::Note& note : own.notes) {
       // Different hospitals may number their patients alike.
@@ -87,7 +89,7 @@ Status pool_hospitals(federation::FederationConfig& config, federation::RunNotes
   config.privacy.patients *= count;
   config.privacy.expected_lot *= static_cast<double>(count);
   config.training.accumulate *= static_cast<std::uint32_t>(count);
-  return notes::write_notes(file, all);
+  return notes::write_notes(file, all, origins);
 }
 
 }  // namespace

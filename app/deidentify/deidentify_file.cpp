@@ -9,6 +9,8 @@
 #include <sstream>
 
 #include "base/text.hpp"
+#include "federation/client/state/account_check.hpp"
+#include "federation/common/ledger_place.hpp"
 #include "notes/note_file.hpp"
 #include "notes/note_line.hpp"
 #include "notes/reading/field_names.hpp"
@@ -16,6 +18,7 @@
 #include "notes/reading/markup.hpp"
 #include "notes/reading/readers.hpp"
 #include "notes/reading/text_file.hpp"
+#include "privacy/registry/account_list.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -85,6 +88,7 @@ struct NoteLines {
   std::unique_ptr<std::istream> in;
   bool is_lasting = true;             ///< can be read again; a pipe cannot
   notes::NoteFileReport report = {};  ///< counts the markup that was converted
+  std::string first_piece = {};       ///< of a pipe
 };
 
 /// Notes as the lines that write_notes would write.
@@ -132,7 +136,8 @@ bool begins_own_lines(std::string_view first_piece) {
 Result<NoteLines> open_pipe(const DeidentifyJob& job, std::unique_ptr<PeekedPipe> pipe,
                             ProgressListener& progress) {
   if (!has_reading_options(job.reading) && begins_own_lines(pipe->first_piece())) {
-    return NoteLines{std::move(pipe), false};
+    std::string first{pipe->first_piece()};
+    return NoteLines{std::move(pipe), false, {}, std::move(first)};
   }
   HIPPOCRYPT_TRY(notes::NoteFile read, notes::read_notes(*pipe, job.input, job.reading));
   return as_lines(job, std::move(read), progress);
@@ -182,6 +187,36 @@ Result<std::uint64_t> preview_lines(const DeidentifyJob& job, std::istream& in,
   return count;
 }
 
+using KnownAccount = std::optional<privacy::NotesMarker>;
+
+/// Lines that training could not read belong to no account.
+Result<KnownAccount> account_of_piece(const std::string& lines) {
+  std::istringstream in{lines.substr(0, lines.rfind('\n'))};
+  const auto file = notes::read_notes(in, "notes", {.needs_patients = false});
+  return file ? federation::account_of_notes(file->notes) : KnownAccount{};
+}
+
+/// Finds the account by the marker beside the input, or else by the texts, and rewinds the input.
+Result<KnownAccount> account_of_input(const DeidentifyJob& job, NoteLines& lines,
+                                      const std::atomic<bool>& stop) {
+  HIPPOCRYPT_TRY(KnownAccount account, privacy::NotesMarker::read(job.input));
+  const auto home = federation::ledger_home({});
+  if (account || !home || privacy::account_names(*home).empty()) return account;
+  if (!lines.is_lasting) return account_of_piece(lines.first_piece);
+  constexpr std::size_t piece_bytes = std::size_t{16} << 20;
+  std::string piece;
+  const auto gather = [&](std::string_view line, std::uint64_t) -> Result<bool> {
+    piece.append(line).push_back('\n');
+    if (piece.size() < piece_bytes) return true;
+    HIPPOCRYPT_TRY(account, account_of_piece(std::exchange(piece, {})));
+    return !account;
+  };
+  HIPPOCRYPT_TRY_VOID(for_each_note_line(*lines.in, job.input, stop, gather));
+  lines.in->clear();
+  lines.in->seekg(0);
+  return account ? account : account_of_piece(piece);
+}
+
 bool is_id_field(std::string_view name) {
   return notes::rank_id_name(name).kind != notes::IdName::none ||
          notes::rank_plain_id_name(name) > 0;
@@ -205,6 +240,12 @@ Result<DeidentifyTotals> deidentify_file(const DeidentifyJob& job, ProgressListe
                  "converted before masking; leave the flag out"};
   }
   HIPPOCRYPT_TRY(NoteLines lines, open_notes(job, progress));
+  DeidentifyTotals totals;
+  HIPPOCRYPT_TRY(totals.account, account_of_input(job, lines, stop));
+  notes::OriginMarks origins = job.origins;
+  origins.merge(lines.report.origins);
+  if (totals.account)
+    origins.insert(std::string{notes::account_mark_start} + totals.account->digest());
   std::uint64_t expected = 0;  // notes of the first reading; 0: unknown
   const privacy::TextTraversal learn = [&](const privacy::TextVisitor& visitor) -> Status {
     ProgressListener silent;
@@ -219,12 +260,12 @@ Result<DeidentifyTotals> deidentify_file(const DeidentifyJob& job, ProgressListe
     if (expected > 0) progress.begin("replacing", expected);
     return {};
   };
-  DeidentifyTotals totals;
   const privacy::TextTraversal replace = [&](const privacy::TextVisitor& visitor) {
     const auto replace_one = [&](std::string_view line, std::uint64_t number) -> Result<bool> {
-      HIPPOCRYPT_TRY(const auto result,
+      HIPPOCRYPT_TRY(auto result,
                      privacy::deidentify_line(line, number, visitor, job.fields,
                                               markup_converter(lines.report), is_id_field));
+      result.line = notes::with_origin_marks(std::move(result.line), origins);
       add_line(result, totals);
       if (expected > 0) progress.advance();
       return job.write(result);

@@ -11,8 +11,10 @@
 #include <vector>
 
 #include "base/progress_listener.hpp"
+#include "notes/origin_marks.hpp"
 #include "notes/read_options.hpp"
 #include "privacy/deidentify/jsonl.hpp"
+#include "privacy/registry/registry_file.hpp"
 
 namespace hippocrypt::app {
 
@@ -25,6 +27,7 @@ struct DeidentifyJob {
   std::function<bool(const privacy::LineResult&)> write;
   /// With any of these set, JSON Lines too are read as notes, and lose their other fields.
   notes::ReadOptions reading = {};
+  notes::OriginMarks origins = {};  ///< Every note gets these, and the mark of its account.
 };
 
 struct DeidentifyTotals {
@@ -35,6 +38,7 @@ struct DeidentifyTotals {
   std::uint64_t from_rtf = 0, from_html = 0;  ///< texts that were converted
   std::set<std::string> removed;              ///< fields with offsets, where the text has changed
   std::uint64_t without_offsets = 0;          ///< notes that lost such a field
+  std::optional<privacy::NotesMarker> account = {};  ///< that the notes belong to
 };
 
 /// A regular file is read twice, first for the names of each patient; a pipe of JSON Lines once.

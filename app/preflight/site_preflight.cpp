@@ -8,18 +8,20 @@
 #include "actors/processes/members.hpp"
 #include "actors/processes/roster_consent.hpp"
 #include "app/planning/head_plan.hpp"
+#include "app/planning/placement/server_probe.hpp"
+#include "app/planning/run_dependencies.hpp"
 #include "app/preflight/budget_checks.hpp"
 #include "app/preflight/certificate_checks.hpp"
 #include "app/preflight/check.hpp"
 #include "app/preflight/forecast.hpp"
 #include "app/preflight/line_checks.hpp"
 #include "app/preflight/machine_checks.hpp"
-#include "app/planning/placement/server_probe.hpp"
 #include "app/preflight/model_checks.hpp"
 #include "base/file_lock.hpp"
 #include "base/machine_limits.hpp"
 #include "base/notice_texts.hpp"
 #include "base/shared_bytes.hpp"
+#include "federation/adapter/start_adapter.hpp"
 #include "federation/client/backend/own_check_key.hpp"
 #include "federation/client/backend/run_engine.hpp"
 #include "federation/client/state/own_account.hpp"
@@ -296,6 +298,18 @@ class Preflight {
 
 }  // namespace
 
+std::vector<Check> check_models(const federation::FederationConfig& config,
+                                std::span<const privacy::Dependency> models) {
+  constexpr const char* name = "models";
+  const auto notices = admit_dependencies(models, federation::decision_on_privacy(config, true));
+  if (!notices) return {failed(name, notices.error().detail)};
+  std::vector<Check> checks;
+  for (const Notice& notice : *notices)
+    checks.push_back(notice.code == "composed" ? passed(name, notice.text)
+                                               : warning(name, notice.text));
+  return checks;
+}
+
 std::vector<Check> check_hospital_data(const federation::SiteFile& site,
                                        const federation::FederationConfig& config,
                                        std::uint64_t* feature_rows) {
@@ -310,6 +324,10 @@ std::vector<Check> check_hospital_data(const federation::SiteFile& site,
           ? check_spending(notes, index, site.hospital.folder)
           : std::vector{skipped("privacy budget", "it needs the notes and the account")};
   checks.insert(checks.end(), spending.begin(), spending.end());
+  const auto models = find_dependencies(notes, {&index, 1});
+  std::ranges::move(models ? check_models(config, models->all)
+                           : std::vector{failed("models", models.error().detail)},
+                    std::back_inserter(checks));
   // It only warns, since a hospital names its terminology after accepting the study.
   if (const auto count = check_count_details(config); !count)
     checks.push_back(warning("count", count.error().detail));

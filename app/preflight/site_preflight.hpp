@@ -8,6 +8,7 @@
 #include "federation/common/federation_config.hpp"
 #include "federation/common/site_config.hpp"
 #include "net/probe/line_probe.hpp"
+#include "privacy/statement/dependencies.hpp"
 
 namespace hippocrypt::app {
 
@@ -18,7 +19,11 @@ struct PreflightOptions {
   bool reach_out = true;  ///< false: nothing is sent
 };
 
-/// Checks the notes, the privacy account and the budget, for which no certificate is needed.
+/// Applies the rule for the models that a joining hospital's result depends on.
+std::vector<Check> check_models(const federation::FederationConfig& config,
+                                std::span<const privacy::Dependency> models);
+
+/// Checks the notes, their models, the privacy account and the budget; it needs no certificate.
 std::vector<Check> check_hospital_data(const federation::SiteFile& site,
                                        const federation::FederationConfig& config,
                                        std::uint64_t* feature_rows = nullptr);

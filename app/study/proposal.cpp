@@ -10,6 +10,7 @@
 #include "app/provision/site_text.hpp"
 #include "app/study/invite.hpp"
 #include "base/file.hpp"
+#include "federation/adapter/study_origin.hpp"
 #include "federation/client/state/own_account.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "net/provision/authority.hpp"
@@ -159,6 +160,8 @@ Status review_hospital(Proposal& proposal) {
   proposal.reports_budget = site.hospital.report_budget;
   auto& checks = proposal.checks;
   std::ranges::move(check_hospital_data(site, proposal.config), std::back_inserter(checks));
+  std::ranges::move(check_models(proposal.config, proposal.offer.models),
+                    std::back_inserter(checks));
   for (const Notice& notice : federation::setting_warnings(proposal.config))
     checks.push_back(warning("protection", notice.text));
   if (proposal.config.shares_noise() ||
@@ -203,8 +206,16 @@ Result<StudyOffer> StudyOffer::fetch(const std::filesystem::path& folder) {
   HIPPOCRYPT_TRY(const auto authority, net::TrustAnchor::load(site.tls.authority, {}));
   HIPPOCRYPT_TRY(const auto status, request_status(site));
   HIPPOCRYPT_TRY(auto settings, parse_shared_settings(status.settings));
-  return StudyOffer{authority.authority().federation,
-                    net::spoken_fingerprint(as_bytes(status.settings)), std::move(settings)};
+  StudyOffer offer{authority.authority().federation, {}, std::move(settings)};
+  if (!status.origin.empty()) {
+    HIPPOCRYPT_TRY(const auto origin, federation::ReceivedOrigin::decode(as_bytes(status.origin)));
+    offer.models = origin.dependencies();
+  }
+  // A consent by fingerprint also holds for these models only.
+  const bool is_fresh = inherited_history(offer.models).empty();
+  offer.fingerprint =
+      net::spoken_fingerprint(as_bytes(status.settings + (is_fresh ? "" : status.origin)));
+  return offer;
 }
 
 bool StudyOffer::has_global_model_name() const { return is_global_model_name(model()); }

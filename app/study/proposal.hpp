@@ -6,6 +6,7 @@
 #include "app/preflight/check.hpp"
 #include "app/study/party.hpp"
 #include "federation/common/federation_config.hpp"
+#include "privacy/statement/dependencies.hpp"
 #include "settings/shared_settings.hpp"
 
 namespace hippocrypt::app {
@@ -17,6 +18,7 @@ struct StudyOffer {
   toml::table settings;
   std::optional<Invitation> invitation = {};
   Bytes invitation_bytes = {};
+  std::vector<privacy::Dependency> models = {};  ///< that the aggregator's run depends on
 
   /// Errors: those of read_study_file and parse_shared_settings, stale (it has expired), mismatch
   /// (`folder` has another study).

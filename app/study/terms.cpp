@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "app/planning/run_dependencies.hpp"
 #include "common/json_output.hpp"
 #include "common/quantities.hpp"
 #include "common/text_wrap.hpp"
@@ -33,14 +34,6 @@ std::string collusion_words(const federation::BudgetForecast& forecast) {
                          : fmt::format("The limit on the second is {:g}.", second->budget));
 }
 
-Result<federation::BudgetForecast> own_forecast(const federation::FederationConfig& config,
-                                                const std::string& name) {
-  const auto own = std::ranges::find(config.hospitals, name, &federation::HospitalConfig::name);
-  federation::RunNotes notes{config};
-  return federation::forecast_account(notes,
-                                      static_cast<std::size_t>(own - config.hospitals.begin()));
-}
-
 /// Takes epsilon from the accountant, because a given noise_multiplier wins over privacy.epsilon.
 std::string spending_words(const federation::FederationConfig& config,
                            const Result<federation::BudgetForecast>& forecast) {
@@ -64,20 +57,28 @@ std::string spending_words(const federation::FederationConfig& config,
       collusion_words(*forecast));
 }
 
-/// States the model that the run will make of the start that the settings name.
-std::string model_terms(const federation::FederationConfig& config) {
-  auto history = federation::read_model_statement(config.model.path);
-  auto own = config.adapter.start.empty() ? Result<privacy::ModelHistory>{privacy::ModelHistory{}}
-                                          : federation::read_statement(config.adapter.start);
-  if (!history || !own) return term("The model:", privacy::clause("unknown_origin").sentence());
-  own->add(federation::concluded_run(federation::planned_run(config, config.run.name, {})));
-  history->append(*own);
-  const privacy::Statement statement = state_model(*history);
-  std::string text = term("The model:",
-                          "If the aggregator continues an earlier adapter, its runs count too. "
-                          "Otherwise the statement will read: " +
-                              headline(statement));
+/// States the model that will result, with all that this hospital and the aggregator depend on.
+std::string model_terms(const StudyOffer& offer, federation::RunNotes& notes,
+                        std::size_t hospital) {
+  const auto own = find_dependencies(notes, {&hospital, 1});
+  if (!own) return term("The model:", privacy::clause("unknown_origin").sentence());
+  privacy::ModelHistory inherited = inherited_history(own->all);
+  inherited.depend_on(inherited_history(offer.models));
+  std::vector<std::string> earlier = inherited.public_runs;
+  for (const auto* run : inherited.charged()) earlier.push_back(run->run);
+  const auto statement = state_model(federation::planned_history(notes.config(), inherited));
+  std::string words =
+      earlier.empty() ? ""
+                      : fmt::format("It descends from these runs: {}. ", fmt::join(earlier, ", "));
+  words += "Its statement will read: " + headline(statement);
+  if (offer.models.empty()) {
+    words +=
+        " If the aggregator continues an earlier adapter, or other hospitals use earlier "
+        "models, those count too; `join` then says so.";
+  }
+  std::string text = term("The model:", words);
   for (const auto& one : statement.reservations) text += term("", one.sentence());
+  for (const auto& one : statement.further_assumptions) text += term("", one.sentence());
   return text;
 }
 
@@ -150,9 +151,14 @@ std::string terms_text(const Proposal& proposal) {
                        "This machine multiplies the hospitals' encrypted activations by the "
                        "model's weights. It gets no notes, keys or adapters.");
   }
-  const auto forecast = own_forecast(config, proposal.party.name);
+  federation::RunNotes notes{config};
+  const auto own = static_cast<std::size_t>(
+      std::ranges::find(config.hospitals, proposal.party.name, &federation::HospitalConfig::name) -
+      config.hospitals.begin());
+  const std::string of_model = model_terms(proposal.offer, notes, own);
+  const auto forecast = federation::forecast_account(notes, own);
   text += term("You spend:", spending_words(config, forecast));
-  text += model_terms(config);
+  text += of_model;
   text += term("What leaves:", aggregator_words(proposal));
   if (config.shares_noise()) {
     text += term("", fmt::format("Your update has only a SHARE of the noise, so no sum of fewer "

@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <set>
 #include <string>
 
 #include "app/planning/remaining_run.hpp"
 #include "app/planning/toy_model.hpp"
 #include "app/training/peft_notice.hpp"
+#include "federation/adapter/adapter_statement.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/config_warnings.hpp"
@@ -39,6 +41,12 @@ void say_spending(const IntendedRun& run, RunChannel& channel) {
                     forecast->short_collusion_budget ? "collusion_budget" : "budget", name,
                     forecast->rounds, forecast->rounds_wanted)));
   }
+}
+
+bool began_not_private(const std::filesystem::path& run) {
+  const auto origin = federation::read_origin(run);
+  const auto plan = federation::read_run_plan(run);
+  return (origin && origin->lacks_noise()) || (plan && plan->lacks_noise());
 }
 
 Error cannot_resume(const std::filesystem::path& run, const Error& error) {
@@ -127,6 +135,34 @@ Status check_notes(const IntendedRun& run, RunChannel& channel) {
     }
   }
   return check_overlap(run, readable, channel);
+}
+
+Result<RunDependencies> check_dependencies(const IntendedRun& run, RunChannel& channel) {
+  HIPPOCRYPT_TRY(auto models, find_dependencies(run.notes, run.hospitals, run.first_adapter));
+  const bool is_settled = run.resumed && !run.is_joining && began_not_private(*run.resumed);
+  HIPPOCRYPT_TRY(const auto notices,
+                 admit_dependencies(models.all, is_settled ? privacy::NotPrivate::accepted
+                                                           : federation::decision_on_privacy(
+                                                                 run.config, run.is_joining)));
+  for (const Notice& notice : notices) channel.note(notice);
+  return models;
+}
+
+Status check_accounts_stay_finite(const IntendedRun& run) {
+  const federation::FederationConfig& config = run.config;
+  if (config.privacy.ledger == federation::LedgerPlace::run || config.evaluation.only ||
+      is_private(config.privacy))
+    return {};
+  for (const std::size_t hospital : run.hospitals) {
+    const auto forecast = forecast_rest(run.notes, hospital, run.resumed);
+    if (forecast && std::isinf(forecast->before.epsilon)) continue;
+    return Error{Errc::invalid_config,
+                 fmt::format("this run has no noise, so it would make the epsilon of the privacy "
+                             "account '{}' infinite for good; give privacy.epsilon, or use `train "
+                             "--internal` for a model that stays in the hospital",
+                             config.hospitals[hospital].name)};
+  }
+  return {};
 }
 
 Status announce_run(const IntendedRun& run, std::span<const Notice> of_count, RunChannel& channel) {

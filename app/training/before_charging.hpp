@@ -8,6 +8,7 @@
 #include <span>
 #include <vector>
 
+#include "app/planning/run_dependencies.hpp"
 #include "app/training/run_channel.hpp"
 #include "federation/client/data/run_notes.hpp"
 #include "hippocrypt/result.hpp"
@@ -30,6 +31,14 @@ struct IntendedRun {
 /// ledgers that cannot be read are left to the run, where they fail only their own hospital.
 /// Errors: invalid_config, mismatch; with is_training, those of RunNotes::of.
 Status check_notes(const IntendedRun& run, RunChannel& channel);
+
+/// Applies the rule for the models that the result depends on, and tells its notices. A
+/// resumed run that is already not private continues. Errors: those of find_dependencies and
+/// admit_dependencies.
+Result<RunDependencies> check_dependencies(const IntendedRun& run, RunChannel& channel);
+
+/// Refuses a run that would make the epsilon of a privacy account infinite. Errors: invalid_config.
+Status check_accounts_stay_finite(const IntendedRun& run);
 
 /// Tells the warnings of the configuration and of a count, and what the run leaves of each budget.
 /// A new run that would spend it on a toy model must be confirmed. An overridden overlap is then

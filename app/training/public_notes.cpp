@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
 #include "federation/client/state/ledger_statement.hpp"
@@ -16,22 +15,15 @@
 namespace hippocrypt::app {
 namespace {
 
-/// A statement that cannot be read is left to the run, which reports it.
-Ancestors ancestors_of(const IntendedRun& run) {
+Ancestors ancestors_of(const IntendedRun& run, const privacy::ModelHistory& inherited) {
   Ancestors ancestors;
-  const auto add = [&ancestors](const auto& statement) {
-    if (!statement) return;
-    ancestors.public_runs.insert(statement->public_runs.begin(), statement->public_runs.end());
-    for (const auto& earlier : statement->runs) {
-      if (federation::is_private(earlier) && earlier.ledger == "dataset")
-        ancestors.charged_runs.insert(earlier.run);
-    }
-  };
-  add(federation::read_model_statement(run.config.model.path));
+  ancestors.public_runs.insert(inherited.public_runs.begin(), inherited.public_runs.end());
+  for (const auto& earlier : inherited.runs) {
+    if (federation::is_private(earlier) && earlier.ledger == "dataset")
+      ancestors.charged_runs.insert(earlier.run);
+  }
   for (const auto& adapter : {run.config.adapter.start, run.first_adapter}) {
-    if (adapter.empty()) continue;
-    add(federation::read_statement(adapter));
-    ancestors.folders.push_back(adapter / ".." / "..");
+    if (!adapter.empty()) ancestors.folders.push_back(adapter / ".." / "..");
   }
   return ancestors;
 }
@@ -85,8 +77,9 @@ Status store_public_tags(const IntendedRun& run, const std::string& name) {
 
 }  // namespace
 
-Status PublicNotes::check(const IntendedRun& run, RunChannel& channel) {
-  const Ancestors ancestors = run.resumed ? Ancestors{} : ancestors_of(run);
+Status PublicNotes::check(const IntendedRun& run, const privacy::ModelHistory& inherited,
+                          RunChannel& channel) {
+  const Ancestors ancestors = run.resumed ? Ancestors{} : ancestors_of(run, inherited);
   for (const std::size_t hospital : run.hospitals) {
     if (channel.stop()) break;
     const auto own = run.notes.of(hospital);
@@ -114,10 +107,9 @@ Status PublicNotes::check_start(const IntendedRun& run, const Ancestors& ancesto
   };
   const auto inherited = std::ranges::find_first_of(found, ancestors.public_runs);
   if (inherited != found.end()) {
-    Error error =
-        refusal(*inherited,
-                "this run starts from its weights, which no later noise protects; train a "
-                "start on public or synthetic notes under a new run name, or use none");
+    Error error = refusal(*inherited,
+                          "this run depends on its weights, which no later noise protects; train a "
+                          "start on public or synthetic notes under a new run name, or use none");
     if (has_account) return error;
     channel.note(Notice::warning("notes_declared_public", error.detail));
     public_starts_[run.config.hospitals[own.index].name].push_back(*inherited);

@@ -11,7 +11,7 @@
 
 namespace hippocrypt::app {
 
-/// Names the runs that the initial weights descend from.
+/// Names the runs that the result depends on.
 struct Ancestors {
   std::set<std::string> public_runs, charged_runs;
   std::vector<std::filesystem::path> folders;  ///< in which those runs may still be
@@ -22,7 +22,7 @@ class PublicNotes {
   /// Refuses public notes that an account or an earlier run of the model knows, and a new run whose
   /// start or base model has learned its notes as public. That is only a warning if the run charges
   /// no account. Errors: mismatch, those of TagStore::sharing and check_has_no_account.
-  Status check(const IntendedRun& run, RunChannel& channel);
+  Status check(const IntendedRun& run, const privacy::ModelHistory& inherited, RunChannel& channel);
 
   /// Records what check() has warned of, for the run's statement. A public run leaves the tags of
   /// its notes in the ledger home, or warns that it cannot. Errors: io.

@@ -12,6 +12,7 @@
 #include "app/training/evaluate_metrics.hpp"
 #include "app/training/judge_run.hpp"
 #include "app/training/public_notes.hpp"
+#include "app/training/run_options.hpp"
 #include "app/training/train_checkpoints.hpp"
 #include "app/training/train_run.hpp"
 #include "federation/adapter/adapter_record.hpp"
@@ -42,20 +43,6 @@ namespace {
 
 constexpr const char* preparing_activity = "preparing the model and the notes";
 
-/// Refuses what the kind of run would otherwise ignore.
-Status check_run_options(RunKind kind, const RunOptions& options) {
-  if (!options.from_adapter.empty() && (kind != RunKind::simulate || !options.resume.empty())) {
-    return Error{
-        Errc::invalid_config,
-        "RunOptions::from_adapter applies only to a new run of simulate(); leave it empty"};
-  }
-  if (!options.hospital.empty() && kind != RunKind::train) {
-    return Error{Errc::invalid_config,
-                 "RunOptions::hospital applies only to train(); leave it empty"};
-  }
-  return check_metrics(options.metrics);
-}
-
 /// Takes a request through the steps of start_run.
 class RunStarter {
  public:
@@ -63,6 +50,7 @@ class RunStarter {
       : request_{std::move(request)}, options_{options}, channel_{options} {
     request_.config.privacy.is_first_use = options.first_use;
     request_.config.privacy.allows_overlap = options.allow_overlap;
+    request_.config.privacy.allows_not_private |= options.allow_not_private;
     if (!options.engine) return;
     request_.config.encryption.engine = {.type = federation::EngineKind::supplied};
     resources_.engine = federation::guarded_engine(options.engine);
@@ -106,7 +94,11 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(channel_.monitor().prepare(config()));
     resources_.notes = std::make_shared<federation::RunNotes>(config(), std::move(request_.notes));
     HIPPOCRYPT_TRY_VOID(check_notes(intended(), channel_));
-    HIPPOCRYPT_TRY_VOID(public_notes_.check(intended(), channel_));
+    if (!options_.allow_infinite_account)
+      HIPPOCRYPT_TRY_VOID(check_accounts_stay_finite(intended()));
+    HIPPOCRYPT_TRY(dependencies_, check_dependencies(intended(), channel_));
+    HIPPOCRYPT_TRY_VOID(
+        public_notes_.check(intended(), inherited_history(dependencies_.all), channel_));
     if (request_.kind == RunKind::join) HIPPOCRYPT_TRY_VOID(check_joining_account());
     HIPPOCRYPT_TRY(CountDetails count, check_count_details(config()));
     resources_.scorer = unit_scorer(std::move(count.coder));
@@ -259,6 +251,7 @@ class RunStarter {
 
   Status take_folder(const std::filesystem::path& folder) {
     HIPPOCRYPT_TRY_VOID(federation::keep_adapter_record(config(), folder));
+    HIPPOCRYPT_TRY_VOID(federation::keep_used_models(folder, dependencies_.used));
     HIPPOCRYPT_TRY_VOID(federation::keep_start(config(), folder));
     if (!resumed_) HIPPOCRYPT_TRY_VOID(mark_reading_rules(folder));
     HIPPOCRYPT_TRY_VOID(keep_placement(config().encryption, folder));
@@ -324,6 +317,7 @@ class RunStarter {
     engine.signing_key = site.hospital.signing_key;
     engine.shared_noise = site.hospital.shared_noise;
     engine.report_budget = site.hospital.report_budget;
+    engine.inherited = inherited_history(dependencies_.all);
     engine.run = options_.resume;
     engine.reload = channel_.monitor().reload;
     engine.connected = channel_.monitor().connected;
@@ -350,7 +344,7 @@ class RunStarter {
     channel_.attach(result.run_folder);
     channel_.monitor().show("evaluating metrics");
     // A resumed run of an earlier release has not kept the adapter that it started from.
-    const auto origin = federation::read_origin(result.run_folder);
+    const auto origin = federation::read_kept_origin(result.run_folder);
     const auto first = first_adapter_of(result);
     const bool knows_start = !first.empty() || (origin && origin->runs.empty());
     for (const std::size_t hospital : hospitals_) {
@@ -377,6 +371,7 @@ class RunStarter {
   RunRequest request_;
   const RunOptions& options_;
   RunChannel channel_;
+  RunDependencies dependencies_;
   PublicNotes public_notes_;
   federation::HospitalResources resources_{.tokens = request_.tokens};
   std::vector<std::size_t> hospitals_;  ///< that this process trains for

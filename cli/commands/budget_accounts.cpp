@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <map>
 #include <nlohmann/json.hpp>
 
 #include "base/file.hpp"
@@ -38,44 +39,68 @@ struct Account {
   std::string hospital;
   privacy::BudgetReport report;
   privacy::KnownOverlaps overlaps;
+  std::vector<AccountRun> runs;  ///< in the order of their last charges
 };
 
-/// Returns the runs in the order of their first charges.
-std::vector<AccountRun> runs_of(const privacy::BudgetReport& report) {
-  std::vector<AccountRun> runs;
-  for (const auto& row : report.rows) {
-    auto run = std::find_if(runs.begin(), runs.end(),
-                            [&](const AccountRun& each) { return each.run == row.run; });
-    if (run == runs.end()) run = runs.insert(run, AccountRun{row.run});
-    run->rounds = std::max(run->rounds, row.round);
-    run->steps += row.steps;
-    run->epsilon = row.epsilon;
-    if (report.collusion) run->collusion_epsilon = row.collusion_epsilon;
-    run->last_charge = row.unix_time_s;
+Result<privacy::BudgetReport> unlimited_report(std::span<const privacy::LedgerRow> rows,
+                                               privacy::PrivacyUnit unit, double delta,
+                                               const privacy::BudgetReportOptions& options) {
+  return privacy::budget_report(rows, unit, delta, std::numeric_limits<double>::infinity(),
+                                options);
+}
+
+/// Gives each run what the whole ledger held after its last step, evaluation or count.
+Status add_account_runs(std::span<const privacy::LedgerRow> rows,
+                        const privacy::BudgetReportOptions& options, Account& account) {
+  const privacy::BudgetReport& whole = account.report;
+  std::map<std::string, AccountRun> by_name;
+  std::map<std::string, std::size_t> ends;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const privacy::LedgerEntry& entry = rows[i].entry;
+    if (!privacy::spends_budget(entry) || entry.unit != whole.unit) continue;
+    AccountRun& run = by_name.try_emplace(entry.run, AccountRun{entry.run}).first->second;
+    if (privacy::is_dp_sgd(entry)) {
+      run.rounds = std::max<std::uint64_t>(run.rounds, entry.round);
+      run.steps += entry.steps;
+    }
+    run.last_charge = entry.unix_time_s;
+    ends[entry.run] = i + 1;
   }
-  return runs;
+  for (std::size_t end = 1; end <= rows.size(); ++end) {
+    const std::string& name = rows[end - 1].entry.run;
+    if (ends[name] != end) continue;
+    HIPPOCRYPT_TRY(const auto after,
+                   unlimited_report(rows.first(end), whole.unit, whole.delta, options));
+    AccountRun& run = account.runs.emplace_back(by_name.at(name));
+    run.epsilon = after.spent.epsilon;
+    if (whole.collusion)
+      run.collusion_epsilon = after.collusion ? after.collusion->epsilon : run.epsilon;
+  }
+  return {};
 }
 
 Result<std::vector<Account>> read_accounts(const std::filesystem::path& home, double delta) {
   std::vector<Account> accounts;
   if (!is_there(home / "hospitals")) return accounts;
   HIPPOCRYPT_TRY(const auto files, ledgers_of(home.string(), home));
-  const privacy::BudgetReportOptions options;
+  const privacy::BudgetReportOptions options{.most_pld_rows = 1};
   for (const auto& file : files) {
     HIPPOCRYPT_TRY(const auto ledger, privacy::Ledger::open_to_read(file));
     const auto rows = ledger.rows();
     const auto unit = rows.empty() ? privacy::PrivacyUnit::patient : rows.back().entry.unit;
-    constexpr double no_budget = std::numeric_limits<double>::infinity();
-    HIPPOCRYPT_TRY(auto report, privacy::budget_report(rows, unit, delta, no_budget, options));
-    accounts.push_back({file.parent_path().filename().string(), std::move(report),
-                        privacy::known_overlaps_of_ledger(file)});
+    HIPPOCRYPT_TRY(auto report, unlimited_report(rows, unit, delta, options));
+    accounts.push_back({file.parent_path().filename().string(),
+                        std::move(report),
+                        privacy::known_overlaps_of_ledger(file),
+                        {}});
+    HIPPOCRYPT_TRY_VOID(add_account_runs(rows, options, accounts.back()));
   }
   return accounts;
 }
 
 ordered_json account_json(const Account& account) {
   ordered_json runs = ordered_json::array();
-  for (const AccountRun& run : runs_of(account.report)) {
+  for (const AccountRun& run : account.runs) {
     runs.push_back({{"run", run.run},
                     {"rounds", run.rounds},
                     {"steps", run.steps},
@@ -122,7 +147,7 @@ std::string accounts_text(const std::filesystem::path& home, const std::vector<A
     if (account.report.collusion)
       remarks +=
           fmt::format("{}: {}\n", account.hospital, collusion_remark(*account.report.collusion));
-    for (const AccountRun& run : runs_of(account.report)) {
+    for (const AccountRun& run : account.runs) {
       table.add_row(
           {account.hospital, run.run, std::to_string(run.rounds), std::to_string(run.steps),
            app::epsilon_text(run.epsilon) + privacy::collusion_suffix(run.collusion_epsilon),

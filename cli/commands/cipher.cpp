@@ -100,7 +100,7 @@ Status encode(const CipherFlags& flags) {
                                       {"tokens", ciphered}};
     lines += line.dump() + '\n';
   }
-  HIPPOCRYPT_TRY_VOID(write_file_atomically(flags.out, as_bytes(lines)));
+  HIPPOCRYPT_TRY_VOID(write_file_atomically(flags.out, as_bytes(lines), Readers::owner));
   std::cout << fmt::format("{}: {} notes as substituted ids\n", flags.out, file.notes.size());
   std::cerr << honest << '\n';
   return {};

@@ -60,13 +60,17 @@ Status run_deidentify(const DeidentifyFlags& flags) {
 }  // namespace
 
 Result<privacy::Finders> open_finders(const DeidentifyFlags& flags, Progress& progress,
-                                      std::set<std::string> kinds) {
+                                      std::set<std::string> kinds, notes::OriginMarks* origins) {
   HIPPOCRYPT_TRY(const auto categories, privacy::KindCategories::parse(flags.categories));
   privacy::Finders finders;
   if (names_model(flags)) {
     HIPPOCRYPT_TRY(const auto models, open_models(flags.model, progress));
     HIPPOCRYPT_TRY(finders,
                    model_finders(models, categories, flags.threshold, progress, interrupt_flag()));
+    if (origins != nullptr) {
+      HIPPOCRYPT_TRY(std::string mark, models.origin_mark());
+      origins->insert(std::move(mark));
+    }
     kinds.insert(models.session->task().kinds.begin(), models.session->task().kinds.end());
   }
   HIPPOCRYPT_TRY_VOID(categories.check_choices(kinds));

@@ -10,6 +10,7 @@
 #include "cli/support/progress.hpp"
 #include "hippocrypt/model.hpp"
 #include "hippocrypt/result.hpp"
+#include "notes/origin_marks.hpp"
 #include "notes/read_options.hpp"
 
 namespace hippocrypt::cli {
@@ -42,7 +43,8 @@ struct DeidentifyFlags {
 /// Opens the model, if the flags name one; `progress` must outlive it. `kinds` are those of the
 /// annotated notes. Errors: invalid_config, and those of the model.
 Result<privacy::Finders> open_finders(const DeidentifyFlags& flags, Progress& progress,
-                                      std::set<std::string> kinds = {});
+                                      std::set<std::string> kinds = {},
+                                      notes::OriginMarks* origins = nullptr);
 
 /// Lists the values of --rule-set in the order of RuleChoice.
 inline constexpr std::array<std::string_view, 3> rule_set_names{"english", "neutral", "none"};

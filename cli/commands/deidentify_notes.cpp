@@ -152,8 +152,8 @@ Status deidentify_notes(const DeidentifyFlags& flags) {
   install_interrupt_handler();
   HIPPOCRYPT_TRY(privacy::ReplaceOptions options, options_of(flags));
   Progress opening{std::cerr, Progress::for_stderr()};
-  HIPPOCRYPT_TRY(const privacy::Finders finders, open_finders(flags, opening));
-  options.finders = finders;
+  notes::OriginMarks origins;
+  HIPPOCRYPT_TRY(options.finders, open_finders(flags, opening, {}, &origins));
   HIPPOCRYPT_TRY(TextOutput out, TextOutput::create(flags.out));
   std::optional<TextOutput> report;
   if (!flags.report.empty()) {
@@ -164,13 +164,19 @@ Status deidentify_notes(const DeidentifyFlags& flags) {
   };
   const DeidentifyJob job{flags.input, flags.input == "-" ? &std::cin : nullptr,
                           options,     flags.fields,
-                          write,       flags.reading};
+                          write,       flags.reading,
+                          origins};
   HIPPOCRYPT_TRY(const DeidentifyTotals totals, deidentify_shown(job));
   if (!out.status()) return out.status();
   if (report && !report->status()) return report->status();
   if (!out.is_unread()) {
     HIPPOCRYPT_TRY_VOID(check_fields(flags, totals));
     HIPPOCRYPT_TRY_VOID(out.commit());
+    std::error_code ignored;
+    const bool is_file =
+        flags.out != "-" &&
+        std::filesystem::is_regular_file(std::filesystem::symlink_status(flags.out, ignored));
+    if (totals.account && is_file) HIPPOCRYPT_TRY_VOID(totals.account->write(flags.out));
     if (report) HIPPOCRYPT_TRY_VOID(report->commit());
   }
   warn_of_language(options, totals.identifiers.languages);

@@ -37,7 +37,7 @@ Status evaluate_task(const TaskEvalFlags& flags) {
   if (plan.results_file.empty() || !options.model.assertion.empty()) return {};
   std::ostringstream stored;
   print_json(stored, result.json);
-  return write_file_atomically(plan.results_file, as_bytes(stored.str()));
+  return write_file_atomically(plan.results_file, as_bytes(stored.str()), Readers::owner);
 }
 
 }  // namespace

@@ -128,7 +128,7 @@ Status convert_notes(const NotesFlags& flags) {
     // With the ids that stand in for them, the new file would seem to name its patients.
     for (notes::Note& note : file.notes) note.patient_id.clear();
   }
-  HIPPOCRYPT_TRY_VOID(notes::write_notes(flags.out, file.notes));
+  HIPPOCRYPT_TRY_VOID(notes::write_notes(flags.out, file.notes, file.report.origins));
   print_notes_summary(flags, file);
   if (!flags.json) std::cout << "written: " << flags.out << '\n';
   return {};

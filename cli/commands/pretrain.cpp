@@ -9,6 +9,9 @@
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
+#include "federation/adapter/adapter_statement.hpp"
+#include "federation/client/state/account_check.hpp"
+#include "inference/session/model_origin.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/linear/plain_oracle.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
@@ -42,7 +45,24 @@ struct PretrainFlags {
 struct Corpus {
   std::vector<model::PretrainSequence> train, heldout;
   std::size_t train_tokens = 0;
+  privacy::ModelHistory history;  ///< is empty for public notes that no model has touched
 };
+
+/// Notes that a privacy account knows make the model one without noise.
+Status add_origins(const std::string& path, const notes::NoteFile& file,
+                   privacy::ModelHistory& history) {
+  history.depend_on(inherited_history(app::models_of_marks(file.report.origins, path)));
+  HIPPOCRYPT_TRY(const auto marker, privacy::NotesMarker::read(path));
+  HIPPOCRYPT_TRY(const auto account, federation::account_of_notes(file.notes));
+  const auto names_account = [](const std::string& mark) {
+    return mark.starts_with(notes::account_mark_start);
+  };
+  if (!marker && !account && std::ranges::none_of(file.report.origins, names_account)) return {};
+  print_notice(Notice::warning(
+      "no_noise", privacy::clause("no_noise", path + " belongs to a privacy account").text));
+  history.add({"pretrain", "patient", "run"});
+  return {};
+}
 
 /// A prompt and its completion are tokenised apart, as hospitals do when they go on from here.
 Result<model::PretrainSequence> sequence_of(const notes::Note& note, const PretrainFlags& flags,
@@ -68,6 +88,7 @@ Result<Corpus> read_corpus(const PretrainFlags& flags, const model::Tokenizer& t
   Corpus corpus;
   for (const auto& path : flags.notes) {
     HIPPOCRYPT_TRY(const auto file, read_input_notes(path, flags.reading));
+    HIPPOCRYPT_TRY_VOID(add_origins(path, file, corpus.history));
     for (const auto& note : file.notes) {
       HIPPOCRYPT_TRY(auto sequence, sequence_of(note, flags, tokenizer, bos, eos));
       if (sequence.given >= sequence.tokens.size()) continue;  // the prompt alone is too long
@@ -144,6 +165,8 @@ Status pretrain(const PretrainFlags& flags) {
   HIPPOCRYPT_TRY(const auto final_tokenizer, beginning_with(tokenizer, *bos));
   HIPPOCRYPT_TRY_VOID(model::write_tokenizer_json(
       final_tokenizer, std::filesystem::path{flags.out} / "tokenizer.json"));
+  if (!corpus.history.empty())
+    HIPPOCRYPT_TRY_VOID(federation::write_statement(corpus.history, flags.out));
   print_either(flags.json,
                {{"path", flags.out},
                 {"sequences", corpus.train.size()},

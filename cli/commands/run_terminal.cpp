@@ -22,6 +22,14 @@ void add_run_flags(CLI::App& command, RunFlags& flags) {
   command.add_flag("--allow-overlap", flags.allow_overlap,
                    "Open a new privacy account although its notes overlap those of another; later "
                    "statements of both accounts warn of it");
+  if (command.get_name() != "join") {
+    command.add_flag("--allow-not-private", flags.allow_not_private,
+                     "Run although the base, the start or a model that touched the notes was "
+                     "trained without noise; the result is then not private");
+  }
+  command.add_flag("--allow-infinite-account", flags.allow_infinite_account,
+                   "Charge a run without noise to the privacy account, whose epsilon is then "
+                   "infinite for good");
   command.add_flag(
       "--yes", flags.yes,
       "Do not ask before a privacy account is charged for training a shipped toy model");
@@ -47,6 +55,8 @@ RunOptions RunTerminal::options() {
   options.resume = flags_.resume;
   options.first_use = flags_.first_use;
   options.allow_overlap = flags_.allow_overlap;
+  options.allow_not_private = flags_.allow_not_private;
+  options.allow_infinite_account = flags_.allow_infinite_account;
   options.stop = interrupt_.token();
   options.monitor = this;
   options.on_event = [this](const Event& event) {

@@ -30,12 +30,12 @@ struct RunFlags {
   std::optional<std::string> events;
   std::optional<std::uint16_t> metrics_port;
   bool first_use = false;
-  bool allow_overlap = false;
+  bool allow_overlap = false, allow_not_private = false, allow_infinite_account = false;
   bool yes = false;
   bool json = false;
 };
 
-/// Adds --events, --first-use, --allow-overlap, --yes and --json.
+/// Adds --events, --first-use, the flags --allow-*, --yes and --json.
 void add_run_flags(CLI::App& command, RunFlags& flags);
 
 /// Returns the file that the flags name, or else that of the run which they resume, with their

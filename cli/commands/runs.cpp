@@ -81,8 +81,8 @@ std::string time_text(std::int64_t unix_time_s) {
   return fmt::format("{:%Y-%m-%dT%H:%M:%S}.000Z", fmt::gmtime(unix_time_s));
 }
 
-/// What its ledgers say of a run whose metrics say nothing of epsilon: a training by one hospital,
-/// or a run in its first round.
+/// What its ledgers say of a run whose metrics lack charges: one that was stopped within a round,
+/// or is in its first.
 void follow_ledgers(RunSummary& run, const std::filesystem::path& folder) {
   const auto budgets = read_budgets(folder, run.record, {.most_pld_rows = 1});
   if (!budgets) return;  // `budget` says what is wrong
@@ -124,7 +124,8 @@ RunSummary read_run(const std::filesystem::path& folder) {
       status == federation::RunStatus::finished || status == federation::RunStatus::failed;
   if (!has_ended) follow(run, metrics);
   const auto* worst = worst_of(run.record);
-  if (!has_ended && worst && worst->epsilon == 0) follow_ledgers(run, folder);
+  if (!has_ended && worst && (worst->epsilon == 0 || !federation::is_claimed(folder)))
+    follow_ledgers(run, folder);
   return run;
 }
 

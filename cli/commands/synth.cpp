@@ -28,7 +28,7 @@ Status synth(const SynthFlags& flags) {
   Result<std::vector<notes::Note>> notes = notes::synthesize(options);
   // Whatever it refuses stems from the command line.
   if (!notes.has_value()) return Error{Errc::invalid_config, notes.error().detail};
-  HIPPOCRYPT_TRY_VOID(notes::write_notes(flags.out, notes.value()));
+  HIPPOCRYPT_TRY_VOID(notes::write_notes(flags.out, notes.value(), {}, Readers::usual));
   const std::size_t train = group_by_patient(*notes, notes::Split::train).size();
   const std::size_t heldout = group_by_patient(*notes, notes::Split::heldout).size();
   print_either(flags.json,

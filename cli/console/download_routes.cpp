@@ -52,7 +52,8 @@ void send_zip(net::HttpExchange& exchange, const std::string& name,
   }
 }
 
-/// Packs only files that may leave the hospital, whatever else lies in the adapter's folder.
+/// Packs only the adapter and what its statement covers, whatever else lies in the adapter's
+/// folder.
 Status send_adapter(net::HttpCall& call, const Workplace& workplace) {
   const std::string &run = call.names[0], &format = call.names[1];
   if (format != "peft" && format != "gguf") {
@@ -69,8 +70,9 @@ Status send_adapter(net::HttpCall& call, const Workplace& workplace) {
     files.push_back(adapter / name);
   }
   if (format == "peft") {
-    files.insert(files.end(), {adapter / "adapter_config.json",
-                               adapter / "adapter_model.safetensors", adapter / "head.json"});
+    files.insert(files.end(),
+                 {adapter / "adapter_config.json", adapter / "adapter_model.safetensors",
+                  adapter / "head.json", adapter / "mentions.py"});
   } else {
     files.push_back(made / "adapter.gguf");
     HIPPOCRYPT_TRY_VOID(output_of(

@@ -133,7 +133,8 @@ Json LiveRun::hospitals(const federation::RunRecord& record) const {
   for (const auto& entry : record.hospitals) {
     const auto found = hospitals_.find(entry.name);
     const Hospital known = found == hospitals_.end() ? Hospital{} : found->second;
-    const bool has_said = std::isfinite(known.last.epsilon);
+    // The last evaluation is charged after the last round's event.
+    const bool has_said = known.last.epsilon > entry.epsilon;
     list.push_back(
         {{"name", entry.name},
          {"title", entry.title},
@@ -152,10 +153,27 @@ Json LiveRun::hospitals(const federation::RunRecord& record) const {
   return list;
 }
 
+/// Only the ledgers know what a run had charged when it was stopped within a round.
+void LiveRun::add_stopped_charges(federation::RunRecord& record) {
+  if (record.status == federation::RunStatus::finished || federation::is_claimed(folder_))
+    return stopped_budgets_.reset();
+  if (!stopped_budgets_) {
+    auto budgets = app::read_budgets(folder_, record, {.most_pld_rows = 1});
+    stopped_budgets_ = budgets ? std::move(*budgets) : std::vector<app::HospitalBudget>{};
+  }
+  for (federation::HospitalRecord& entry : record.hospitals) {
+    const auto own = std::ranges::find(*stopped_budgets_, entry.name, &app::HospitalBudget::name);
+    if (own == stopped_budgets_->end()) continue;
+    entry.epsilon = own->report.spent.epsilon;
+    entry.collusion = own->report.collusion;
+  }
+}
+
 Result<Json> LiveRun::look() {
   const std::lock_guard lock{mutex_};
   // The record first: what it says has ended has written its last line.
-  HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder_));
+  HIPPOCRYPT_TRY(auto record, federation::load_run_record(folder_));
+  add_stopped_charges(record);
   metrics_.news([this](const metrics::Event& news) {
     std::visit([this](const auto& event) { take(event); }, news);
   });

@@ -10,6 +10,7 @@
 #include <set>
 #include "federation/common/run_record.hpp"
 #include "federation/report/metrics_reader.hpp"
+#include "records/runs/run_budgets.hpp"
 
 namespace hippocrypt::cli {
 
@@ -40,6 +41,7 @@ class LiveRun {
   void take(const federation::metrics::RunEnd& event);
   template <class Other>
   void take(const Other& /*event*/) {}
+  void add_stopped_charges(federation::RunRecord& record);
   double progress() const;
   double seconds_left(const federation::RunRecord& record) const;
   nlohmann::ordered_json hospitals(const federation::RunRecord& record) const;
@@ -59,6 +61,7 @@ class LiveRun {
   std::vector<std::string> notes_;     ///< the latest
   std::vector<std::string> warnings_;  ///< the first ones, each once
   std::string cause_;                  ///< of the end
+  std::optional<std::vector<app::HospitalBudget>> stopped_budgets_;
 };
 
 }  // namespace hippocrypt::cli

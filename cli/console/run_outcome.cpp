@@ -2,6 +2,7 @@
 
 #include "base/file.hpp"
 #include "cli/console/files.hpp"
+#include "federation/adapter/weights_hash.hpp"
 #include "records/runs/verdict.hpp"
 
 namespace hippocrypt::cli {
@@ -15,6 +16,14 @@ Json study_result_in(const std::filesystem::path& adapter) {
           {"epsilon", field_in(evaluation, "epsilon")},
           {"before", field_in(field_in(evaluation, "before"), "value")},
           {"after", field_in(field_in(evaluation, "after"), "value")}};
+}
+
+/// Returns null for a statement that was written for other weights.
+Json bound_statement(const std::filesystem::path& adapter) {
+  Json statement = stored_json(adapter / "privacy_statement.json");
+  if (statement.is_null()) return statement;
+  const auto hash = federation::hash_of_adapter(adapter);
+  return hash && *hash == text_in(statement, "adapter_sha256") ? statement : Json{};
 }
 
 Json own_stated_run(const Json& statement, const std::string& name) {
@@ -50,7 +59,7 @@ bool run_has_head(const std::filesystem::path& folder) {
 
 Json run_outcome(const std::filesystem::path& folder) {
   const auto verdict = app::load_verdict(folder);
-  const Json statement = stored_json(folder / "adapter/privacy_statement.json");
+  const Json statement = bound_statement(folder / "adapter");
 
   const Json own = own_stated_run(statement, folder.filename().string());
   Json outcome{

@@ -10,7 +10,7 @@ namespace hippocrypt::cli {
 Result<TextOutput> TextOutput::create(const std::string& path) {
   TextOutput output;
   if (path == "-") return output;
-  HIPPOCRYPT_TRY(AtomicFile file, AtomicFile::create(path));
+  HIPPOCRYPT_TRY(AtomicFile file, AtomicFile::create(path, Readers::owner));
   output.file_ = std::make_unique<AtomicFile>(std::move(file));
   return output;
 }

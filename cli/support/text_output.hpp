@@ -9,7 +9,7 @@
 
 namespace hippocrypt::cli {
 
-/// Standard output, or a file that is there when all went well.
+/// Standard output, or a file that is there when all went well and that only its owner can read.
 class TextOutput {
  public:
   /// "-" is standard output. Errors: io.

@@ -61,6 +61,11 @@ StatedRun concluded_run(StatedRun run) {
   return run;
 }
 
+AdapterStatement planned_history(const FederationConfig& config, AdapterStatement inherited) {
+  inherited.add(concluded_run(planned_run(config, config.run.name, {})));
+  return inherited;
+}
+
 Status write_adapter(const FederationConfig& config, const model::LoraAdapter& adapter,
                      const AdapterStatement& statement, const std::filesystem::path& folder) {
   const std::string base = config.model.path.string();

@@ -22,6 +22,9 @@ StatedRun planned_run(const FederationConfig& config, const std::string& run,
 /// Fits the run's bound to what is known of its hospitals, and derives its planned epsilon.
 StatedRun concluded_run(StatedRun run);
 
+/// Returns the history that a new run will give its model, as far as the settings tell.
+AdapterStatement planned_history(const FederationConfig& config, AdapterStatement inherited);
+
 /// Writes an adapter in PEFT's layout, with the runs of its base model and then those of
 /// `statement` as its statement. Errors: those of save_lora_adapter, read_model_statement and
 /// write_statement.

@@ -20,21 +20,30 @@ using privacy::StatedRun;
 /// Only the history is read from a file; the statement is derived from it again.
 using AdapterStatement = privacy::ModelHistory;
 
-/// The statement as the file holds it. `weights_hash` binds it to one adapter; it may be empty.
+/// Returns a history as JSON, without the statement that is derived from it.
+std::string history_text(const AdapterStatement& history);
+/// Returns the statement as the file holds it. The hashes bind it to weights; they may be empty.
 std::string statement_file_text(const AdapterStatement& statement,
-                                const std::string& weights_hash = {});
+                                const std::string& adapter_hash = {},
+                                const std::string& model_hash = {});
 
-/// Writes the statement into a folder, and binds it to the adapter that is already there, if there
-/// is one. Errors: io.
+/// Writes the statement into a folder, and binds it to the adapter or model that is already there.
+/// Errors: io.
 Status write_statement(const AdapterStatement& statement, const std::filesystem::path& folder);
 
 /// Returns the statement of an adapter. The origin is unknown if the folder has none, or one that
 /// was written for other weights. Errors: io, malformed, unsupported (a newer version).
 Result<AdapterStatement> read_statement(const std::filesystem::path& adapter);
 
-/// Returns the statement that `merge` has left in a model's folder. Any other model is taken to be
-/// public. Errors: those of read_statement.
-Result<AdapterStatement> read_model_statement(const std::filesystem::path& model);
+bool has_statement(const std::filesystem::path& model);
+
+/// Checking reads all of a model's weights, which a mere warning is not worth.
+enum class Binding : std::uint8_t { checked, unchecked };
+/// Returns the statement that `merge` has left in a model's folder. The origin is unknown if that
+/// was written for other weights. Any other model is taken to be public. Errors: those of
+/// read_statement.
+Result<AdapterStatement> read_model_statement(const std::filesystem::path& model,
+                                              Binding binding = Binding::checked);
 
 /// Gives a model that is derived from another the same statement, if that has one. Errors: those
 /// of read_statement and write_statement.
@@ -43,20 +52,18 @@ Status copy_model_statement(const std::filesystem::path& from, const std::filesy
 /// A run keeps the statement of the adapter that it begins from, which may be gone when the run
 /// ends. `adapter` is empty for a fresh one. Errors: those of read_statement.
 Status keep_origin(const std::filesystem::path& run_folder, const std::filesystem::path& adapter);
-/// Returns the statement of the run's adapter.start, which is empty without one. Errors: those of
+Status keep_origin_history(const std::filesystem::path& run_folder, const AdapterStatement& origin);
+/// Returns what those two have kept. Errors: those of read_statement.
+Result<AdapterStatement> read_kept_origin(const std::filesystem::path& run_folder);
+
+/// Keeps the history of other models whose outputs the run uses. One that a resumed run no longer
+/// names stays in its history. Errors: io.
+Status keep_used_models(const std::filesystem::path& run_folder, const AdapterStatement& used);
+/// Returns the history of the run's adapter.start and of the used models. Errors: those of
 /// read_statement.
 Result<AdapterStatement> read_start_statement(const std::filesystem::path& run_folder);
-/// Keeps the statement of another adapter or model whose outputs the run uses. One that a resumed
-/// run no longer names stays in its history. Errors: io, those of read_statement.
-Status keep_used_model(const std::filesystem::path& run_folder, const std::filesystem::path& model);
-/// Includes adapter.start and the used models. The origin is unknown if the run has kept none.
-/// Errors: those of read_statement.
+/// Adds the kept origin to that, which is unknown if the run has kept none. Errors: the same.
 Result<AdapterStatement> read_origin(const std::filesystem::path& run_folder);
-
-/// Returns what keep_origin has kept, for the hospitals. Errors: those of read_statement.
-Result<Bytes> origin_document(const std::filesystem::path& run_folder);
-/// Keeps the aggregator's origin_document. Errors: io, malformed, unsupported.
-Status keep_received_origin(const std::filesystem::path& run_folder, ByteView document);
 
 /// Keeps the history of the base model with the planned run as the last of its `runs`, from which
 /// an unfinished run is stated. Errors: io.

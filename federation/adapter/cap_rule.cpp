@@ -24,7 +24,7 @@ Status check_cap_rule(ByteView origin, const FederationConfig& own) {
     return rule.at("has_cap").get<bool>() &&
            (stated == 0 || (bound.capped_epsilon > 0 && bound.capped_epsilon <= stated));
   };
-  constexpr JsonFormat format{1,     64U << 20, 8, " is damaged; ask the coordinator to restart it",
+  constexpr JsonFormat format{1,     64U << 20, 9, " is damaged; ask the coordinator to restart it",
                               false, 2};
   HIPPOCRYPT_TRY(const bool is_covered,
                  decode_json(std::string(origin.begin(), origin.end()),

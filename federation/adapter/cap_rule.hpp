@@ -7,7 +7,7 @@
 
 namespace hippocrypt::federation {
 
-/// Adds the aggregator's rule to the result of origin_document().
+/// Adds the aggregator's rule to the history_text() of its first adapter.
 Bytes with_cap_rule(ByteView origin, const FederationConfig& config);
 
 /// Checks that the rule covers a hospital that is above its own cap. Errors: mismatch, malformed.

@@ -69,11 +69,6 @@ Status begin_with_start(const AdapterConfig& config, const model::ModelConfig& m
 
 Status keep_start(const FederationConfig& config, const std::filesystem::path& run_folder) {
   HIPPOCRYPT_TRY_VOID(keep_run_plan(config, run_folder));
-  const PatientCountConfig& counting = config.evaluation.counting;
-  const bool finds_facts =
-      counting.source == CountSource::predictions && !config.task.kinds.empty();
-  if (finds_facts && !counting.assertion.empty())
-    HIPPOCRYPT_TRY_VOID(keep_used_model(run_folder, counting.assertion));
   const auto folder = run_folder / start_folder;
   if (config.adapter.start.empty())
     return keep_scaled_start(config, run_folder / scaled_start_folder);
@@ -85,6 +80,27 @@ Status keep_start(const FederationConfig& config, const std::filesystem::path& r
   HIPPOCRYPT_TRY_VOID(write_adapter_record(make_adapter_record(config.task, base), folder));
   HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(adapter, base, folder));
   return write_statement(statement, folder);
+}
+
+Result<std::vector<privacy::Dependency>> initial_dependencies(
+    const FederationConfig& config, const std::filesystem::path& first_adapter) {
+  std::vector<privacy::Dependency> found;
+  HIPPOCRYPT_TRY(auto base, read_model_statement(config.model.path));
+  found.push_back(
+      {fmt::format("the base model ({})", config.model.path.string()), std::move(base)});
+  for (const auto& [name, folder] : {std::pair{"adapter.start", config.adapter.start},
+                                     std::pair{"the starting adapter", first_adapter}}) {
+    if (folder.empty()) continue;
+    HIPPOCRYPT_TRY(auto history, read_statement(folder));
+    found.push_back({fmt::format("{} ({})", name, folder.string()), std::move(history)});
+  }
+  return found;
+}
+
+privacy::NotPrivate decision_on_privacy(const FederationConfig& config, bool is_joining) {
+  const bool claims_privacy = is_private(config.privacy) || config.evaluation.only;
+  if (!claims_privacy || config.privacy.allows_not_private) return privacy::NotPrivate::accepted;
+  return is_joining ? privacy::NotPrivate::needs_setting : privacy::NotPrivate::needs_flag;
 }
 
 Result<std::vector<Notice>> start_adapter_warnings(const FederationConfig& config) {
@@ -102,12 +118,6 @@ Result<std::vector<Notice>> start_adapter_warnings(const FederationConfig& confi
                                         "differs from model.path in its {}, so "
                                         "it may do harm; start from an adapter of this model",
                                         name, difference)));
-  }
-  HIPPOCRYPT_TRY(const auto statement, read_statement(config.adapter.start));
-  for (const std::string& warning : clause_texts(reservations_of(statement))) {
-    warnings.push_back(Notice::warning(
-        "inherited_weakness",
-        fmt::format("the new adapter inherits this from adapter.start ({}): {}", name, warning)));
   }
   return warnings;
 }

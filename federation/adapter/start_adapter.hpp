@@ -8,6 +8,7 @@
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/notice.hpp"
 #include "model/lora/lora_adapter.hpp"
+#include "privacy/statement/dependencies.hpp"
 
 namespace hippocrypt::federation {
 
@@ -24,14 +25,20 @@ std::string start_hash_of(const model::LoraAdapter& start);
 Status begin_with_start(const AdapterConfig& config, const model::ModelConfig& model_config,
                         model::LoraAdapter& adapter);
 
-/// Keeps the run's plan in its folder, and the statement of a count's second model. With
-/// adapter.start, it also keeps the first adapter once, with the run's task and the start's
-/// statement, as checkpoints do not hold its frozen factors.
+/// Keeps the run's plan in its folder. With adapter.start, it also keeps the first adapter once,
+/// with the run's task and the start's statement, as checkpoints do not hold its frozen factors.
 /// Errors: io, those of make_initial_adapter and read_statement.
 Status keep_start(const FederationConfig& config, const std::filesystem::path& run_folder);
 
-/// Returns what a user should know before budget is spent on this start: another base model, or
-/// weights that no epsilon covers. Errors: those of read_statement and read_adapter_record.
+/// Returns the base model, adapter.start and `first_adapter`, which may be empty. Errors: those of
+/// read_statement.
+Result<std::vector<privacy::Dependency>> initial_dependencies(
+    const FederationConfig& config, const std::filesystem::path& first_adapter);
+
+/// A run without noise of its own claims no privacy, so it accepts every model.
+privacy::NotPrivate decision_on_privacy(const FederationConfig& config, bool is_joining);
+
+/// Warns if the start was trained on another base model. Errors: those of read_adapter_record.
 Result<std::vector<Notice>> start_adapter_warnings(const FederationConfig& config);
 
 }  // namespace hippocrypt::federation

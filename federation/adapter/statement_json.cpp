@@ -55,6 +55,7 @@ nlohmann::ordered_json stated_runs_json(const std::vector<privacy::StatedRun>& r
   for (const privacy::StatedRun& run : runs) {
     auto& entry = list.emplace_back();
     stated_run_fields(JsonFieldWriter{entry}, run);
+    if (!run.id.empty()) entry["id"] = run.id;
     write_collusion(entry, run.collusion);
     if (run.bound) {
       run_bound_fields(JsonFieldWriter{entry["bound"]}, *run.bound);
@@ -78,6 +79,7 @@ std::vector<privacy::StatedRun> stated_runs_in(const nlohmann::json& list) {
   for (const nlohmann::json& entry : list) {
     privacy::StatedRun& run = runs.emplace_back();
     stated_run_fields(JsonFieldReader{entry}, run);
+    run.id = entry.value("id", "");
     run.collusion = read_collusion(entry);
     require_json(run.delta >= 0 && run.planned_epsilon.value_or(0) >= 0);
     if (entry.contains("bound")) {
@@ -118,7 +120,10 @@ nlohmann::ordered_json statement_json(const privacy::Statement& statement) {
   write("reservations", clauses_json(statement.reservations));
   write("covered", clauses_json(privacy::covered()));
   write("not_covered", clauses_json(privacy::not_covered()));
-  write("assumptions", clauses_json(privacy::assumptions(statement.has_shared_noise)));
+  privacy::Clauses assumed = privacy::assumptions(statement.has_shared_noise);
+  assumed.insert(assumed.end(), statement.further_assumptions.begin(),
+                 statement.further_assumptions.end());
+  write("assumptions", clauses_json(assumed));
   return value;
 }
 
@@ -126,6 +131,7 @@ nlohmann::ordered_json history_json(const privacy::ModelHistory& history) {
   nlohmann::ordered_json value;
   value["unknown_origin"] = history.has_unknown_origin;
   if (!history.public_runs.empty()) value["public_runs"] = history.public_runs;
+  if (!history.unknown_models.empty()) value["unknown_models"] = history.unknown_models;
   value["runs"] = stated_runs_json(history.runs);
   if (!history.evaluations.empty()) value["evaluations"] = stated_runs_json(history.evaluations);
   return value;
@@ -135,6 +141,7 @@ privacy::ModelHistory history_in(const nlohmann::json& value) {
   privacy::ModelHistory history{stated_runs_in(value.at("runs"))};
   history.has_unknown_origin = value.at("unknown_origin").get<bool>();
   history.public_runs = value.value("public_runs", history.public_runs);
+  history.unknown_models = value.value("unknown_models", history.unknown_models);
   if (value.contains("evaluations")) history.evaluations = stated_runs_in(value.at("evaluations"));
   return history;
 }

@@ -1,11 +1,13 @@
 #pragma once
 // Encodes a privacy statement and a model's history as JSON.
 
-#include <nlohmann/json_fwd.hpp>
-
+#include "federation/common/versioned_json.hpp"
 #include "privacy/statement/statement.hpp"
 
 namespace hippocrypt::federation {
+
+inline constexpr JsonFormat statement_format{
+    1, 64U << 20, 8, ": this privacy statement is damaged; copy it again", false, 2};
 
 nlohmann::ordered_json clauses_json(const privacy::Clauses& clauses);
 nlohmann::ordered_json statement_json(const privacy::Statement& statement);

@@ -178,6 +178,9 @@ struct PrivacyConfig {
   bool is_first_use = false;
   /// Set by --allow-overlap, never by a file: a new account may have notes that were used before.
   bool allows_overlap = false;
+  /// Set by --allow-not-private or by a hospital's site file, never by the shared settings.
+  bool allows_not_private = false;
+  bool is_internal = false;  ///< the model stays in the hospital, so nothing is noised or charged
   NoiseMode noise = NoiseMode::own;
   /// It limits the epsilon that holds if all other hospitals collude; a hospital may set its own.
   double collusion_budget = std::numeric_limits<double>::infinity();

@@ -65,6 +65,7 @@ struct HospitalSite {
   double collusion_budget = std::numeric_limits<double>::quiet_NaN();  ///< NaN: the federation's
   /// The hospital consents to shared noise under the roster and settings with this fingerprint.
   std::string shared_noise = {};
+  bool allow_not_private = false;  ///< The run may depend on a model that had no noise.
 };
 
 struct ListenConfig {

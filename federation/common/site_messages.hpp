@@ -94,11 +94,11 @@ struct SiteNotice {
   }
 };
 
-/// aggregator → hospital, after the welcome: the history of the adapter that the run begins from.
-/// Hospitals of earlier releases pass over it.
+/// aggregator → hospital, after the welcome: the history of the models that the run depends on. It
+/// comes again whenever that grows. Hospitals of earlier releases pass over it.
 struct RunOrigin {
   static constexpr MessageType message_type = MessageType::run_origin;
-  Bytes document;  ///< of origin_document
+  Bytes document;  ///< of StudyOrigin
 
   template <class Codec, class Self>
   static void code(Codec& codec, Self& self) {

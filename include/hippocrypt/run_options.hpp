@@ -61,6 +61,12 @@ struct RunOptions {
   /// Opens a new privacy account even if its notes overlap those of another. The overlap is
   /// recorded with both accounts, and their later privacy statements warn of it.
   bool allow_overlap = false;
+
+  /// Runs although the base, the start or a model that touched the notes had no noise. The result
+  /// is then not private. For join(), only the site file can allow that.
+  bool allow_not_private = false;
+  /// Charges steps without noise to a privacy account, after which no epsilon ever bounds it again.
+  bool allow_infinite_account = false;
 };
 
 }  // namespace hippocrypt

@@ -8,6 +8,7 @@
 #include "base/byte_reader.hpp"
 #include "base/sha256.hpp"
 #include "model/core/model_fingerprint.hpp"
+#include "notes/origin_marks.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -64,7 +65,7 @@ Result<std::string> model_version(ModelSession& session) {
                  has_weights ? Result<std::string>{digest_of_local_weights(session)}
                              : digest_of_table_model(session));
   // Databases and unfinished tables hold this name, so it changes only with a model's rows.
-  return "Hippocrypt 0.1.0 " + digest.substr(0, 12);
+  return std::string{notes::model_version_start} + digest.substr(0, 12);
 }
 
 }  // namespace hippocrypt::app

@@ -4,6 +4,7 @@
 #include "base/file.hpp"
 #include "base/sha256.hpp"
 #include "inference/session/adapter_source.hpp"
+#include "inference/session/model_origin.hpp"
 
 namespace hippocrypt::app {
 
@@ -52,6 +53,12 @@ Status PipelineModels::open_details(const ModelOptions& options, const task::Tas
     HIPPOCRYPT_TRY(coder, MentionCoder::open(options, learned.kinds));
   }
   return {};
+}
+
+Result<std::string> PipelineModels::origin_mark(const std::string& version) const {
+  std::vector<ModelOptions> sources{session->source()};
+  if (judge) sources.push_back(judge->source());
+  return mark_of_models(sources, version);
 }
 
 std::string PipelineModels::details_digest() const {

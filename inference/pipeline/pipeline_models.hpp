@@ -30,6 +30,8 @@ struct PipelineModels {
   bool has_concept_ids() const { return coder && coder->terminology().has_concept_ids(); }
   /// Identifies the judge and the coder in the same way on every machine; empty without them.
   std::string details_digest() const;
+  /// Returns the mark for their outputs. Errors: those of mark_of_models.
+  Result<std::string> origin_mark(const std::string& version = {}) const;
 };
 
 }  // namespace hippocrypt::app

@@ -106,15 +106,6 @@ Result<CountDetails> check_count_details(const federation::FederationConfig& con
   if (!counting.assertion.empty()) {
     HIPPOCRYPT_TRY(const auto model, assertion_model_options(counting_options(config)));
     HIPPOCRYPT_TRY(second, recorded_task(model));
-    HIPPOCRYPT_TRY(const auto history, model.adapter.empty()
-                                           ? federation::read_model_statement(model.model)
-                                           : statement_of_adapter(model));
-    for (const std::string& weakness : clause_texts(reservations_of(history))) {
-      warnings.push_back(Notice::warning(
-          "inherited_weakness",
-          "if evaluation.assertion has learned from these patients, the count inherits this: " +
-              weakness));
-    }
   }
   const auto missed = undetected_mentions(config, task::assertion_set(second.assertions));
   if (missed.empty()) return details;

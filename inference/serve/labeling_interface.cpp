@@ -8,6 +8,7 @@
 
 #include "base/text.hpp"
 #include "inference/writers/suggested_spans.hpp"
+#include "notes/origin_marks.hpp"
 #include "notes/reading/xml_reader.hpp"
 #include "task/facts/assertion.hpp"
 
@@ -100,7 +101,7 @@ Result<LabelingInterface> read_labeling_interface(const nlohmann::json& xml,
 
 Result<NoteRequest> read_prediction_request(const nlohmann::json& body,
                                             const task::TaskConfig& task,
-                                            const std::string& version) {
+                                            const std::string& version, const std::string& origin) {
   const nlohmann::json& tasks = request_field(body, "tasks");
   const auto has_data = [](const auto& one) { return request_field(one, "data").is_object(); };
   if (!tasks.is_array() || !std::all_of(tasks.begin(), tasks.end(), has_data))
@@ -120,10 +121,15 @@ Result<NoteRequest> read_prediction_request(const nlohmann::json& body,
     }
     HIPPOCRYPT_TRY_VOID(request.add(text.get_ref<const std::string&>()));
   }
-  request.reply = [project, version](const std::vector<NoteResult>& answers) {
+  request.reply = [project, version, origin](const std::vector<NoteResult>& answers) {
     auto results = nlohmann::ordered_json::array();
-    for (const NoteResult& answer : answers)
-      results.push_back(label_studio_prediction(answer, version, project));
+    for (const NoteResult& answer : answers) {
+      auto& regions =
+          results.emplace_back(label_studio_prediction(answer, version, project))["result"];
+      // Label Studio stores no other field of a prediction than its regions and its version.
+      if (!regions.empty() && !origin.empty())
+        regions.front()["meta"][notes::origin_field] = origin;
+    }
     return nlohmann::ordered_json{{"results", std::move(results)}};
   };
   return request;

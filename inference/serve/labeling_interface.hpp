@@ -19,6 +19,7 @@ Result<LabelingInterface> read_labeling_interface(const nlohmann::json& xml,
 /// Reads the body of /predict. Errors: also those of NoteRequest::add.
 Result<NoteRequest> read_prediction_request(const nlohmann::json& body,
                                             const task::TaskConfig& task,
-                                            const std::string& version);
+                                            const std::string& version,
+                                            const std::string& origin = {});
 
 }  // namespace hippocrypt::app

@@ -18,6 +18,7 @@
 #include "inference/serve/request_gate.hpp"
 #include "inference/serve/service_metrics.hpp"
 #include "inference/serve/service_token.hpp"
+#include "inference/session/model_origin.hpp"
 #include "net/http/http_server.hpp"
 #include "net/http/router.hpp"
 #include "net/link/place.hpp"
@@ -77,7 +78,7 @@ class RunningService final : public ModelService {
   std::optional<ServiceToken> token_;
   task::TaskConfig task_;
   std::optional<ResultRows> table_;
-  std::string version_, last_warning_;
+  std::string version_, origin_, last_warning_;
   std::unique_ptr<NoteQueue> queue_;
   std::mutex parsing_, warning_;
   RequestGate gate_;
@@ -111,6 +112,12 @@ Status RunningService::load() {
   HIPPOCRYPT_TRY(version_, model_version(*models.session));
   if (const std::string digest = models.details_digest(); !digest.empty())
     version_ += '-' + digest.substr(0, 8);
+  HIPPOCRYPT_TRY(origin_, models.origin_mark(version_));
+  if (const Status kept = remember_model_mark(version_, origin_); !kept) {
+    warn(Notice::warning("not_saved",
+                         "training may not recognise this model's suggestions by their version: " +
+                             kept.error().detail));
+  }
   queue_ = std::make_unique<NoteQueue>(std::move(workers));
   return {};
 }
@@ -139,7 +146,7 @@ void RunningService::add_routes() {
   });
   post("/setup", [this](const nlohmann::json& body) { return set_up(body); });
   post("/predict", [this](const nlohmann::json& body) {
-    return read_prediction_request(body, task_, version_);
+    return read_prediction_request(body, task_, version_, origin_);
   });
 }
 

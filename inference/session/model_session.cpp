@@ -41,7 +41,9 @@ void warn_of_missing_noise(const ModelOptions& flags, const OnNotice& note) {
     if (!said || !said->lacks_noise()) return;
     note(Notice::warning("no_noise", privacy::clause("no_noise", name).text));
   };
-  if (!flags.model.empty()) warn(flags.model, federation::read_model_statement(flags.model));
+  if (!flags.model.empty())
+    warn(flags.model,
+         federation::read_model_statement(flags.model, federation::Binding::unchecked));
   if (!flags.adapter.empty()) warn(flags.adapter, statement_of_adapter(flags));
 }
 
@@ -158,6 +160,8 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelOptions& fla
   HIPPOCRYPT_TRY(auto session, engine.is_external() ? open_in_engine(settled, engine, say, stop)
                                : flags.site.empty() ? open_locally(settled, say, stop)
                                                     : open_at_site(settled, say, stop, use));
+  session->source_.model = settled.site.empty() ? settled.model : session->bundle_.name;
+  session->source_.adapter = settled.adapter;
   session->pads_windows_ = engine.is_external() && session->config()->is_encoder();
   HIPPOCRYPT_TRY_VOID(session->open_head(say));
   return session;

@@ -55,6 +55,8 @@ class ModelSession final : public task::TaskModel {
   const model::LoraAdapter* adapter() const { return adapter_ ? &*adapter_ : nullptr; }
   bool has_server() const override { return oracle_ && oracle_->has_server(); }
   const task::TaskConfig& task() const override { return task_; }
+  /// Names the base and the adapter that open() has found.
+  const ModelOptions& source() const { return source_; }
   const OracleSession& oracle() const { return *oracle_; }
   OracleSession& oracle() { return *oracle_; }
   /// Replaces the adapter by one that is in no file. No view may exist yet.
@@ -108,6 +110,7 @@ class ModelSession final : public task::TaskModel {
   model::TransformerOptions options_;
   std::optional<model::LoraAdapter> adapter_;
   task::TaskConfig task_;
+  ModelOptions source_;
   std::unique_ptr<OracleSession> oracle_;
   std::size_t two_trip_tokens_ = 0;
   bool pads_windows_ = false;  ///< in an engine; never for a run, whose scores are released

@@ -22,6 +22,7 @@
 #include "inference/writers/label_studio.hpp"
 #include "inference/writers/note_nlp.hpp"
 #include "inference/writers/suggested_spans.hpp"
+#include "privacy/registry/registry_file.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -209,7 +210,7 @@ struct NoteTableWriter {
   Status finish_file(std::uint64_t records) {
     if (format().layout == "brat") {
       HIPPOCRYPT_TRY_VOID(write_brat_folder(out->partial_path(), options.out,
-                                            task_for_annotators(pipeline.task())));
+                                            task_for_annotators(pipeline.task()), lines.origins()));
       out->discard();
       return {};
     }
@@ -242,6 +243,19 @@ Status check_table_input(const TableOptions& options, const TableFormat& format,
                "--assertion"};
 }
 
+/// Suggestions and chosen notes may be trained on, so they name their models and keep their marks.
+Result<std::string> table_origins(const TableOptions& options, const TableFormat& format,
+                                  const notes::NoteFile& file, const Pipeline& pipeline,
+                                  const std::string& version) {
+  if (!format.is_for_annotators() && !options.min_uncertainty) return std::string{};
+  HIPPOCRYPT_TRY(std::string mark, pipeline.models().origin_mark(version));
+  notes::OriginMarks marks = file.report.origins;
+  marks.insert(std::move(mark));
+  HIPPOCRYPT_TRY(const auto account, privacy::NotesMarker::read(options.input));
+  if (account) marks.insert(std::string{notes::account_mark_start} + account->digest());
+  return notes::joined_marks(marks);
+}
+
 }  // namespace
 
 Result<TableCounts> write_note_table(const TableOptions& options, notes::NoteFile& file,
@@ -254,20 +268,22 @@ Result<TableCounts> write_note_table(const TableOptions& options, notes::NoteFil
   if (!format.layout.empty()) {
     HIPPOCRYPT_TRY(version, model_version(session));
   }
+  HIPPOCRYPT_TRY(const auto origins, table_origins(options, format, file, pipeline, version));
   NoteTableWriter table{
       options,
       file,
       pipeline,
       progress,
-      {options, format, pipeline, version},
+      {options, format, pipeline, version, origins},
       options.per == "patient" ? notes_of_named_patients(file.notes) : std::vector<NoteList>{}};
   if (!print) {
     HIPPOCRYPT_TRY(const std::string model, digest_of_table_model(session));
     Status opened = table.open_file(model);
-    // An earlier release began its tables of facts without this column.
-    if (!opened && opened.error().code == Errc::mismatch && options.state.empty() &&
-        table.lines.remove_column("assertion")) {
-      opened = table.open_file(model);
+    // Earlier releases began their tables without these columns.
+    for (const char* column : {notes::origin_field, "assertion"}) {
+      if (!opened && opened.error().code == Errc::mismatch && options.state.empty() &&
+          table.lines.remove_column(column))
+        opened = table.open_file(model);
     }
     HIPPOCRYPT_TRY_VOID(opened);
   }

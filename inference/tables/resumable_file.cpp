@@ -96,12 +96,12 @@ Result<std::unique_ptr<ResumableFile>> ResumableFile::open(const Options& option
   return file;
 }
 
-/// Whoever may not read an earlier output may not read its successor either.
+/// A table quotes notes, so only its owner can read it, unless an earlier one has a group that can.
 Status ResumableFile::open_side_file(const std::filesystem::path& path,
                                      std::optional<Descriptor>& file) const {
   struct stat earlier {};
   const bool has_earlier = ::stat(path_.c_str(), &earlier) == 0;
-  const mode_t mode = has_earlier ? (earlier.st_mode & 0666U) | 0600U : 0644U;
+  const mode_t mode = has_earlier ? (earlier.st_mode & 0660U) | 0600U : 0600U;
   file.emplace(::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW | O_CLOEXEC, mode));
   return file->get() >= 0 ? Status{} : table_file_error(path, "create");
 }

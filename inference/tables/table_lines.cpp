@@ -56,11 +56,12 @@ std::string RecordPrinter::line_of_object(const nlohmann::ordered_json& object,
 }
 
 TableLines::TableLines(const TableOptions& options, TableFormat format, const Pipeline& pipeline,
-                       std::string model_version)
+                       std::string model_version, std::string origins)
     : options_{options},
       pipeline_{pipeline},
       printer_{std::move(format)},
-      model_version_{std::move(model_version)} {
+      model_version_{std::move(model_version)},
+      origins_{std::move(origins)} {
   name_columns();
 }
 
@@ -79,10 +80,14 @@ void TableLines::name_columns() {
     while (std::ranges::count(columns, name) > 0) name.insert(0, "input_");
     columns.push_back(std::move(name));
   }
+  if (format().layout.empty() && !origins_.empty()) columns.emplace_back(notes::origin_field);
 }
 
 bool TableLines::remove_column(std::string_view name) {
-  if (!format().layout.empty() || !rows_.remove_column(name)) return false;
+  if (!format().layout.empty()) return false;
+  if (name == notes::origin_field ? std::exchange(origins_, {}).empty()
+                                  : !rows_.remove_column(name))
+    return false;
   name_columns();
   return true;
 }
@@ -102,6 +107,7 @@ std::string TableLines::plain_rows(const NoteResult& result, TableCounts& counts
     if (options_.per != "patient") row.emplace(row.begin(), result.note->note_id);
     row.emplace(row.begin(), result.note->patient_id);
     for (std::size_t i = 0; i < kept_; ++i) row.emplace_back(result.note->kept->at(i));
+    if (!origins_.empty()) row.emplace_back(origins_);
     text += printer_.line(row, counts);
   }
   return text;
@@ -123,6 +129,7 @@ std::string TableLines::suggestions(const NoteResult& result, TableCounts& count
       {"patient_id", note.patient_id}, {"note_id", note.note_id}, {"text", result.text}};
   for (std::size_t i = 0; i < kept_; ++i)
     record[printer_.columns[printer_.columns.size() - kept_ + i]] = note.kept->at(i);
+  if (format().layout != "brat") record[notes::origin_field] = origins_;
   if (format().layout == "brat") {
     record["label"] = brat_annotations(result, !pipeline_.task().assertions.empty());
   } else if (format().layout == "doccano") {

@@ -29,17 +29,19 @@ struct RecordPrinter {
 /// The options and the pipeline must outlive it.
 class TableLines {
  public:
+  /// Unless `origins` is empty, every row or suggestion carries it.
   TableLines(const TableOptions& options, TableFormat format, const Pipeline& pipeline,
-             std::string model_version);
+             std::string model_version, std::string origins = {});
 
   const RecordPrinter& printer() const { return printer_; }
   const TableFormat& format() const { return printer_.format; }
   const std::string& model_version() const { return model_version_; }
+  const std::string& origins() const { return origins_; }
 
   /// NOTE_NLP takes its IDs and dates from the counts "first_id", "records" and "time".
   std::string print(const NoteResult& result, TableCounts& counts) const;
 
-  /// Removes a column about mentions, and returns whether it was there.
+  /// Removes a column about mentions or that of the origins, and returns whether it was there.
   bool remove_column(std::string_view name);
 
  private:
@@ -51,7 +53,7 @@ class TableLines {
   const TableOptions& options_;
   const Pipeline& pipeline_;
   RecordPrinter printer_;
-  std::string model_version_;
+  std::string model_version_, origins_;
   ResultRows rows_{pipeline_, options_.per == "window"};
   NlpSource source_ = nlp_source(pipeline_, model_version_);
   LabelingInterface project_ = LabelingInterface::of_task(pipeline_.task());

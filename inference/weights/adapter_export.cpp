@@ -1,12 +1,16 @@
 #include "inference/weights/adapter_export.hpp"
 
+#include "base/file.hpp"
+#include "federation/evaluation/evaluation_file.hpp"
 #include "inference/session/adapter_source.hpp"
+#include "inference/session/run_checkpoint.hpp"
 #include "model/files/adapter_fold.hpp"
 #include "model/files/adapter_gguf.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/model_family.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/source/write_model.hpp"
+#include "records/result/result_files.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -34,6 +38,37 @@ Result<MergedModel> merge_into_encoder(const ModelOptions& found, const std::str
                      std::move(text_files), adapter.blocks()};
 }
 
+/// Writes the model card of weights that are derived from an adapter.
+Status write_card(const ModelOptions& found, const federation::AdapterStatement& history,
+                  const std::filesystem::path& card, bool is_peft_folder) {
+  const bool is_checkpoint = is_run_checkpoint(found.adapter);
+  const auto source =
+      is_checkpoint ? run_of_checkpoint(found.adapter) : std::filesystem::path{found.adapter};
+  HIPPOCRYPT_TRY(auto record, federation::read_adapter_record(source));
+  SharedResult result{
+      history.runs.empty() ? "Model" : history.runs.back().run,
+      record ? std::move(*record) : federation::make_adapter_record({}, found.model), history,
+      state_model(history), std::nullopt};
+  result.is_peft_folder = is_peft_folder;
+  if (!is_checkpoint) {
+    HIPPOCRYPT_TRY(result.evaluation, federation::load_evaluation(source));
+  }
+  if (is_there(card.parent_path() / "head.json")) {
+    HIPPOCRYPT_TRY(result.head, model::read_head_description(card.parent_path()));
+  }
+  return write_file_atomically(card, as_bytes(model_card(result)));
+}
+
+/// Returns the history of the adapter on this base, and warns if either had no noise.
+Result<federation::AdapterStatement> history_with_base(const ModelOptions& found) {
+  HIPPOCRYPT_TRY(auto history, federation::read_model_statement(found.model));
+  HIPPOCRYPT_TRY(const auto own, statement_of_adapter(found));
+  history.append(own);
+  if (history.lacks_noise() && found.on_notice)
+    found.on_notice(Notice::warning("no_noise", privacy::clause("no_noise", found.adapter).text));
+  return history;
+}
+
 }  // namespace
 
 Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportTargets& to,
@@ -55,7 +90,7 @@ Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportT
   }
   HIPPOCRYPT_TRY(const auto files, open_adapter(found));
   HIPPOCRYPT_TRY(const auto adapter, model::expect_lora_adapter(files, found.adapter, config));
-  HIPPOCRYPT_TRY(const auto statement, statement_of_adapter(found));
+  HIPPOCRYPT_TRY(const auto statement, history_with_base(found));
   const std::string family = config->is_encoder() ? "encoder" : to_string(model::family_of(config));
   ExportedAdapter exported{{},
                            to.architecture.empty() ? family : to.architecture,
@@ -72,12 +107,16 @@ Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportT
                                    .dtype = dtype,
                                    .privacy_statement = federation::statement_file_text(statement)},
                                   to.gguf));
+    if (std::filesystem::is_regular_file(to.gguf))
+      HIPPOCRYPT_TRY_VOID(write_card(found, statement, to.gguf + ".md", false));
     exported.paths.push_back(to.gguf);
   }
   if (!to.peft.empty()) {
     HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(adapter, found.model, to.peft));
     HIPPOCRYPT_TRY_VOID(copy_adapter_record(found, to.peft));
     HIPPOCRYPT_TRY_VOID(federation::write_statement(statement, to.peft));
+    HIPPOCRYPT_TRY_VOID(
+        write_card(found, statement, std::filesystem::path{to.peft} / "README.md", true));
     exported.paths.push_back(to.peft);
   }
   return exported;
@@ -91,13 +130,13 @@ Result<MergedModel> merge_adapter(const ModelOptions& source, const std::string&
                  "only the architectures of the built-in engine can be merged here; use PEFT's "
                  "merge_and_unload"};
   }
-  HIPPOCRYPT_TRY(auto statement, federation::read_model_statement(found.model));
-  HIPPOCRYPT_TRY(const auto of_adapter, statement_of_adapter(found));
-  statement.append(of_adapter);
+  HIPPOCRYPT_TRY(const auto statement, history_with_base(found));
   const auto merge = model::is_encoder(found.model) ? merge_into_encoder : merge_into_decoder;
   HIPPOCRYPT_TRY(MergedModel merged, merge(found, out, dtype));
   HIPPOCRYPT_TRY_VOID(copy_adapter_record(found, out));
   HIPPOCRYPT_TRY_VOID(federation::write_statement(statement, out));
+  HIPPOCRYPT_TRY_VOID(
+      write_card(found, statement, std::filesystem::path{out} / "README.md", false));
   return merged;
 }
 

@@ -19,7 +19,8 @@ bool can_name_brat_folder(const std::string& patient) {
          patient.size() <= most_brat_name_bytes;
 }
 
-Status write_brat_document(const nlohmann::json& record, const std::filesystem::path& folder) {
+Status write_brat_document(const nlohmann::json& record, const std::filesystem::path& folder,
+                           const std::string& origins) {
   const auto field = [&record](const char* name) {
     return record.contains(name) && record[name].is_string() ? record[name].get<std::string>() : "";
   };
@@ -31,8 +32,11 @@ Status write_brat_document(const nlohmann::json& record, const std::filesystem::
       (folder / field("patient_id") / brat_name(id.substr(0, most_brat_name_bytes))).string();
   std::string name = stem;
   for (int copy = 2; is_there(name + ".txt"); ++copy) name = fmt::format("{}-{}", stem, copy);
-  HIPPOCRYPT_TRY_VOID(write_file_atomically(name + ".txt", as_bytes(field("text"))));
-  return write_file_atomically(name + ".ann", as_bytes(field("label")));
+  if (const auto marks = folder / field("patient_id") / notes::origin_file_name; !is_there(marks))
+    HIPPOCRYPT_TRY_VOID(write_file_atomically(marks, as_bytes(origins + '\n'), Readers::owner));
+  HIPPOCRYPT_TRY_VOID(
+      write_file_atomically(name + ".txt", as_bytes(field("text")), Readers::owner));
+  return write_file_atomically(name + ".ann", as_bytes(field("label")), Readers::owner);
 }
 
 }  // namespace
@@ -56,10 +60,11 @@ Status prepare_brat_folder(const std::filesystem::path& folder,
 }
 
 Status write_brat_folder(const std::filesystem::path& records, const std::filesystem::path& folder,
-                         const task::TaskConfig& task) {
+                         const task::TaskConfig& task, const std::string& origins) {
   const std::filesystem::path unfinished = records.string() + ".brat";
   std::error_code failure;
   std::filesystem::remove_all(unfinished, failure);
+  HIPPOCRYPT_TRY_VOID(create_private_folder(unfinished));
   std::string types = fmt::format("[entities]\n{}\n", notes::unreviewed_mark);
   for (const std::string& kind : task.kinds) types.append(brat_name(kind)).push_back('\n');
   types +=
@@ -70,7 +75,7 @@ Status write_brat_folder(const std::filesystem::path& records, const std::filesy
   std::ifstream lines{records, std::ios::binary};
   for (std::string line; std::getline(lines, line);)
     HIPPOCRYPT_TRY_VOID(
-        write_brat_document(nlohmann::json::parse(line, nullptr, false), unfinished));
+        write_brat_document(nlohmann::json::parse(line, nullptr, false), unfinished, origins));
   if (!lines.eof()) return Error{Errc::io, records.string() + ": cannot be read"};
   std::filesystem::rename(unfinished, folder, failure);
   if (!failure) return {};

@@ -15,9 +15,9 @@ namespace hippocrypt::app {
 /// cannot name a folder).
 Status prepare_brat_folder(const std::filesystem::path& folder, std::span<const notes::Note> notes);
 
-/// Turns the JSON Lines of TableLines into `folder`, which appears only when it is whole. Errors:
-/// io.
+/// Turns the JSON Lines of TableLines into `folder`, which appears only when it is whole and which
+/// only its owner can enter. Each patient's folder gets `origins`. Errors: io.
 Status write_brat_folder(const std::filesystem::path& records, const std::filesystem::path& folder,
-                         const task::TaskConfig& task);
+                         const task::TaskConfig& task, const std::string& origins);
 
 }  // namespace hippocrypt::app

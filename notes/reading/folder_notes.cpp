@@ -67,12 +67,27 @@ Status take_folder_item(const TreeFile& item, std::size_t number, const FilePlac
   return take_folder_text(input, std::move(note), source);
 }
 
+Status read_origin_files(const FileTree& tree, NoteSource& source) {
+  for (const TreeFile& item : tree.files()) {
+    if (file_name_of(item.path) != origin_file_name) continue;
+    HIPPOCRYPT_TRY(const InputFile file, tree.open(item, source.path / origin_file_name));
+    NoteFileReport unused;
+    HIPPOCRYPT_TRY(const std::string text,
+                   read_single_text(file, max_note_line_bytes, false, unused));
+    find_origin_marks(text, source.report.origins);
+  }
+  std::erase_if(source.report.ignored_files,
+                [](const std::string& path) { return file_name_of(path) == origin_file_name; });
+  return {};
+}
+
 }  // namespace
 
 Status read_folder_notes(FileTree tree, NoteSource& source) {
   using Kind = FolderContents::Kind;
   source.report.format = NoteFormat::folder;
   HIPPOCRYPT_TRY(const FolderContents contents, find_contents(tree, source));
+  HIPPOCRYPT_TRY_VOID(read_origin_files(tree, source));
   std::vector<std::string_view> paths;
   bool is_packed = true;
   for (const std::size_t index : contents.files) {

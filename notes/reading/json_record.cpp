@@ -323,6 +323,7 @@ Status FieldRecords::add_object(std::string_view json, std::size_t line) {
   if (after_spaces(json).starts_with('[')) {
     return Error{Errc::malformed, "an array, not a JSON object"};
   }
+  find_origin_marks(json, source.report.origins);
   if (source.label_rows != nullptr) return take_label_object(json, source);
   ++source.row;
   FieldCatalogue& catalogue = source.catalogue;

@@ -12,7 +12,8 @@ std::uint64_t IdentifierCounts::sum() const {
 TextVisitor name_learner(Deidentifier& deidentifier) {
   return [&deidentifier](const std::string& patient_id, std::span<NoteText> texts) -> Status {
     for (const NoteText& one : texts) {
-      if (one.is_searched) HIPPOCRYPT_TRY_VOID(deidentifier.learn(patient_id, one.text));
+      if (one.is_searched && !one.is_quotation)
+        HIPPOCRYPT_TRY_VOID(deidentifier.learn(patient_id, one.text));
     }
     return {};
   };

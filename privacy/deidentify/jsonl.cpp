@@ -66,6 +66,7 @@ Status visit_text(const std::string& name, Json& value, const Visit& visit) {
   return Error{Errc::malformed, fmt::format("field '{}' must be a string", name)};
 }
 
+constexpr std::string_view origin_marks_field = "hippocrypt_origin";
 constexpr std::string_view text_fields[] = {"text", "prompt", "completion"};
 /// These are searched too, but make no note by themselves.
 constexpr std::string_view chat_fields[] = {"system",      "system_prompt", "history",
@@ -142,7 +143,8 @@ std::string patient_of(const Json& note) {
 std::vector<std::string> fields_with_names(Json& note, std::span<const std::string> more_fields) {
   std::vector<std::string> found;
   for (auto& [name, value] : note.items()) {
-    if (is_among(more_fields, name) || repeats_completion(note, name)) continue;
+    if (is_among(more_fields, name) || repeats_completion(note, name) || name == origin_marks_field)
+      continue;
     bool has_name = false;
     const Status ignored = visit_other_strings(
         name, value, [&](const std::string&, Json& text, std::string_view) -> Status {
@@ -236,10 +238,37 @@ struct LineTexts {
   }
 };
 
+/// Returns whether the completion only lists facts that quote the prompt, as in {"drug":["ASA"]}.
+bool has_quoted_facts(const Json& note) {
+  const auto prompt = note.find("prompt"), completion = note.find("completion");
+  if (prompt == note.end() || completion == note.end() || !prompt->is_string() ||
+      !completion->is_string() || is_nested_deeper(completion->get_ref<const std::string&>(), 2))
+    return false;
+  const Json facts = Json::parse(completion->get_ref<const std::string&>(), nullptr, false);
+  const auto is_quoted = [text = lower(prompt->get_ref<const std::string&>())](const Json& value) {
+    return value.is_string() &&
+           text.find(lower(value.get_ref<const std::string&>())) != std::string::npos;
+  };
+  constexpr std::size_t most_looked_up = 1000;
+  std::size_t values = 0;
+  return facts.is_object() && std::all_of(facts.begin(), facts.end(), [&](const Json& list) {
+           values += list.size();
+           return list.is_array() && values <= most_looked_up &&
+                  std::all_of(list.begin(), list.end(), is_quoted);
+         });
+}
+
+void mark_quoted_facts(const Json& note, LineTexts& all) {
+  const auto place = std::ranges::find(all.places, "completion", &LineTexts::Place::name);
+  if (place != all.places.end() && has_quoted_facts(note))
+    all.texts[static_cast<std::size_t>(place - all.places.begin())].is_quotation = true;
+}
+
 /// Visits the values that for_each_text leaves out, but for those that place the note.
 Status for_each_other_value(Json& note, const LineTexts& searched, const IdFieldTest& is_id,
                             const Visit& visit) {
-  static constexpr std::string_view placing_fields[] = {"patient_id", "note_id", "split"};
+  static constexpr std::string_view placing_fields[] = {"patient_id", "note_id", "split",
+                                                        origin_marks_field};
   std::set<const Json*> visited;
   for (const LineTexts::Place& place : searched.places) visited.insert(place.value);
   const Visit once = [&](const std::string& name, Json& value, std::string_view cue) {
@@ -284,6 +313,7 @@ Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
   LineTexts all;
   HIPPOCRYPT_TRY_VOID(for_each_text(note, more_fields, all.collector(true, prepare)));
   HIPPOCRYPT_TRY_VOID(for_each_other_value(note, all, is_id, all.collector(false, {})));
+  mark_quoted_facts(note, all);
   HIPPOCRYPT_TRY_VOID(replace(patient_of(note), all.texts));
   LineResult result;
   const std::vector<std::string> with_offsets = fields_with_offsets(note);
@@ -313,6 +343,7 @@ Status learn_line(std::string_view line, const TextVisitor& learn,
   HIPPOCRYPT_TRY(Json note, parse(line));
   LineTexts all;
   HIPPOCRYPT_TRY_VOID(for_each_text(note, more_fields, all.collector(true, prepare)));
+  mark_quoted_facts(note, all);
   return learn(patient_of(note), all.texts);
 }
 

@@ -210,8 +210,11 @@ Status Deidentifier::replace_note(const std::string& patient_id, std::span<NoteT
   int latest = 0;
   for (NoteText& one : texts) {
     if (!one.is_searched) continue;
-    HIPPOCRYPT_TRY(one.finding, find_identifiers(one.text, &known->names,
-                                                 {options_.mask_residuals, options_.finders}));
+    const Finders rules_alone{options_.finders.rules};
+    HIPPOCRYPT_TRY(one.finding,
+                   find_identifiers(one.text, &known->names,
+                                    {options_.mask_residuals,
+                                     one.is_quotation ? rules_alone : options_.finders}));
     latest = std::max(latest, latest_year(one.text, one.finding.spans));
   }
   if (known->surrogates && !texts.empty()) known->language = &date_language_of(texts.front().text);

@@ -34,6 +34,8 @@ struct NoteText {
   /// If this is false, the text only loses what is found in the note's other texts.
   bool is_searched = true;
   Finding finding = {};  ///< what was replaced
+  /// A model misreads words without their sentence, so only rules search such a text.
+  bool is_quotation = false;
 };
 
 /// Keeps what is known of every patient: names, surrogates. Not safe to share between threads.

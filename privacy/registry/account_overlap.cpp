@@ -38,14 +38,17 @@ std::filesystem::path tags_file(const std::filesystem::path& home, const std::st
 }
 
 AccountStanding standing_in(const std::filesystem::path& home, const std::string& hospital,
-                            const NotesIdentity& keyed) {
+                            const NotesIdentity& keyed, const std::string& registry) {
   std::set<std::string> names = all_accounts(home);
   AccountStanding standing;
   standing.is_new = names.erase(hospital) == 0;
   standing.others.assign(names.begin(), names.end());
+  std::set<std::string> named{keyed.accounts.begin(), keyed.accounts.end()};
+  named.erase(NotesMarker{registry, hospital}.digest());
   for (const std::string& name : standing.others) {
     const auto tags = read_tags(tags_file(home, name));
     const bool overlaps =
+        named.erase(NotesMarker{registry, name}.digest()) > 0 ||
         (tags && common_notes(keyed.tags, *tags) > 0) ||
         (standing.is_new &&
          has_charged_for(HospitalAccount::ledger_file(home, name), keyed.fingerprints));
@@ -55,6 +58,7 @@ AccountStanding standing_in(const std::filesystem::path& home, const std::string
       standing.untagged.push_back(name);
     }
   }
+  if (!named.empty()) standing.overlapping.emplace_back("an account in another ledger home");
   return standing;
 }
 

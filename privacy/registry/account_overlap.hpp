@@ -20,6 +20,8 @@ struct NotesIdentity {
   /// The values that earlier releases, which kept no tags, would have put into a ledger's rows.
   std::vector<Hash256> fingerprints;
   std::optional<SplitTags> split = {};  ///< nothing if the notes name their own split
+  /// Holds the NotesMarker::digest() of each account that the notes themselves name.
+  std::vector<std::string> accounts = {};
 };
 
 struct AccountStanding {
@@ -34,7 +36,7 @@ std::filesystem::path tags_file(const std::filesystem::path& home, const std::st
 /// Compares notes, whose tags have the key of the home, with the other accounts. An account that
 /// cannot be read counts as untagged, so that its damage stops no other hospital.
 AccountStanding standing_in(const std::filesystem::path& home, const std::string& hospital,
-                            const NotesIdentity& keyed);
+                            const NotesIdentity& keyed, const std::string& registry = {});
 
 /// Adds keyed tags to those of the account. Errors: those of read_tags and write_tags.
 Status remember_notes(const std::filesystem::path& home, const std::string& hospital,

@@ -61,7 +61,7 @@ Status check_marker(const std::optional<NotesMarker>& marker, const std::string&
 SecretBytes tag_key(const HomeKey& key) { return key.derive("note tags"); }
 
 NotesIdentity keyed_identity(const NotesIdentity& identity, const HomeKey& key) {
-  return {identity.tags.keyed(tag_key(key)), identity.fingerprints};
+  return {identity.tags.keyed(tag_key(key)), identity.fingerprints, {}, identity.accounts};
 }
 
 /// Says only what the home knows: other homes, and other exports of the same patients, may exist.
@@ -101,7 +101,7 @@ Status HospitalAccount::enrol(bool is_marked) {
                  TagStore::of_public_runs(place_.home).sharing(place_.identity.tags));
   place_.identity = {};
   return file_.database.in_transaction([&]() -> Status {
-    standing_ = standing_in(place_.home, place_.hospital, keyed);
+    standing_ = standing_in(place_.home, place_.hospital, keyed, file_.id);
     if (standing_.is_new && !standing_.overlapping.empty() && !place_.allows_overlap) {
       return overlap_refusal(place_.hospital, standing_.overlapping);
     }
@@ -118,9 +118,11 @@ Status HospitalAccount::enrol(bool is_marked) {
 }
 
 Result<AccountStanding> HospitalAccount::standing(const AccountPlace& place) {
-  if (!is_there(place.home / "registry.sqlite")) return standing_in(place.home, place.hospital, {});
+  if (!is_there(place.home / "registry.sqlite"))
+    return standing_in(place.home, place.hospital,
+                       {.tags = {}, .fingerprints = {}, .accounts = place.identity.accounts});
   HIPPOCRYPT_TRY(const auto file, RegistryFile::open(place.home));
-  return standing_in(place.home, place.hospital, keyed_identity(place.identity, file.key));
+  return standing_in(place.home, place.hospital, keyed_identity(place.identity, file.key), file.id);
 }
 
 bool HospitalAccount::would_move_split(const AccountPlace& place, const SplitTags& split) {

@@ -1,5 +1,7 @@
 #include "privacy/registry/overlap_record.hpp"
 
+#include <set>
+
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "privacy/registry/account_list.hpp"
@@ -25,23 +27,29 @@ Status record_names(const std::filesystem::path& folder, const std::vector<std::
 Status record_overlaps(const std::filesystem::path& home, const std::string& hospital,
                        const KnownOverlaps& overlaps) {
   HIPPOCRYPT_TRY_VOID(record_names(overlap_folder(home, hospital, "accounts"), overlaps.accounts));
+  HIPPOCRYPT_TRY_VOID(
+      record_names(overlap_folder(home, hospital, "internal"), overlaps.internal_runs));
   return record_names(overlap_folder(home, hospital, "public"), overlaps.public_runs);
 }
 
 KnownOverlaps known_overlaps(const std::filesystem::path& home, const std::string& hospital) {
   const auto own = read_tags(tags_file(home, hospital));
   const auto overlaps = [&](const std::string& other) {
-    if (is_there(overlap_folder(home, hospital, "accounts") / other)) return true;
     if (is_there(overlap_folder(home, other, "accounts") / hospital)) return true;
     const auto tags = read_tags(tags_file(home, other));
     return own && tags && common_notes(*own, *tags) > 0;
   };
-  KnownOverlaps known;
+  std::set<std::string> accounts;
+  for (const auto& file : folder_entries(overlap_folder(home, hospital, "accounts")))
+    accounts.insert(file.filename().string());
   for (const std::string& other : account_names(home)) {
-    if (other != hospital && overlaps(other)) known.accounts.push_back(other);
+    if (other != hospital && overlaps(other)) accounts.insert(other);
   }
+  KnownOverlaps known{{accounts.begin(), accounts.end()}};
   for (const auto& file : folder_entries(overlap_folder(home, hospital, "public")))
     known.public_runs.push_back(file.filename().string());
+  for (const auto& file : folder_entries(overlap_folder(home, hospital, "internal")))
+    known.internal_runs.push_back(file.filename().string());
   return known;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 // The uses of an account's notes that its ledger does not count. Each is an empty file in the
-// ledger home, overlaps/NAME/accounts/OTHER or overlaps/NAME/public/RUN, which is never removed.
+// ledger home, overlaps/NAME/accounts/OTHER, overlaps/NAME/public/RUN or
+// overlaps/NAME/internal/RUN, which is never removed.
 
 #include <filesystem>
 #include <string>
@@ -13,6 +14,8 @@ namespace hippocrypt::privacy {
 struct KnownOverlaps {
   std::vector<std::string> accounts = {};     ///< that have some of the same notes
   std::vector<std::string> public_runs = {};  ///< that learned some of them without noise
+  /// These learned them for use inside the hospital, which weakens no statement.
+  std::vector<std::string> internal_runs = {};
 
   bool empty() const { return accounts.empty() && public_runs.empty(); }
 };

@@ -192,6 +192,11 @@ std::filesystem::path NotesMarker::file_of(const std::filesystem::path& notes) {
   return notes.string() + ".account";
 }
 
+std::string NotesMarker::digest() const {
+  constexpr std::size_t digits = 24;
+  return to_hex(Sha256{}.add_field(registry).add_field(hospital).finish()).substr(0, digits);
+}
+
 Result<std::optional<NotesMarker>> NotesMarker::read(const std::filesystem::path& notes) {
   const auto path = file_of(notes);
   if (notes.empty() || !is_there(path)) return std::optional<NotesMarker>{};

@@ -63,6 +63,8 @@ struct NotesMarker {
   /// Errors: io, as in a folder that is read-only.
   Status write(const std::filesystem::path& notes) const;
   static std::filesystem::path file_of(const std::filesystem::path& notes);
+  /// Stands for the account inside masked notes, and does not show the hospital's name.
+  std::string digest() const;
 };
 
 }  // namespace hippocrypt::privacy

@@ -35,6 +35,9 @@ const Clauses& not_covered() {
       {"patient_cap",
        "a hospital's noise, skipped rounds or spent budget can show that it has more patients than "
        "it declared"},
+      {"used_models",
+       "the statement lists the models that suggested, chose or masked notes, which shows that "
+       "some patient's notes went through them"},
       {"general_findings", "the model can reveal what is true of patients in general"}};
   return all;
 }
@@ -52,7 +55,8 @@ const Clauses& shared_noise_assumptions() {
        "refused, which the other parties can see"},
       {"few_colluders",
        "for the first epsilon, no more than the stated number of hospitals reveal their noise to "
-       "the aggregator or leave it out, during a run or at any later time"},
+       "the aggregator or leave it out, during a run or at any later time; a hospital that runs "
+       "the aggregator is one of these colluders"},
       {"true_roster",
        "for the first epsilon, each key in a run's roster belongs to a different, real hospital, "
        "and the hospitals have compared its fingerprint with each other"},
@@ -71,10 +75,16 @@ const Clauses& own_noise_assumptions() {
       {"public_start",
        "the base model and any notes that were declared public hold nothing about these patients, "
        "apart from the training that is stated"},
+      {"unmarked_models",
+       "no other model that learned from these patients suggested, chose or masked their notes or "
+       "annotations than those that are stated, which are known by the marks in their outputs"},
       {"fixed_settings",
        "no settings or checkpoints were chosen by trying them on these patients without a charge, "
        "or by looking at the results of an earlier run; if a private count guided them, its "
        "privacy cost adds to the model's"},
+      {"public_count_values",
+       "the values and codes that a count asks for, and its terminology, are public and were not "
+       "taken from these patients' notes"},
       {"secret_randomness",
        "the training machine is protected, so that its batches and noise stay secret"},
       {"honest_records",
@@ -98,6 +108,14 @@ const Clauses& own_noise_assumptions() {
        "and no release that lacked replace_one charged it above privacy.patients",
        true},
       {"small_delta", "delta is below 1 / number of privacy units", true}};
+  return all;
+}
+
+const Clauses& assumptions_with_subject() {
+  static const Clauses all{
+      {"unknown_model",
+       "its outputs were used and it has no privacy statement, so it is assumed to hold nothing "
+       "about these patients"}};
   return all;
 }
 
@@ -154,8 +172,8 @@ const Clauses& possible_reservations() {
 
 Clause clause(std::string_view code, std::string_view subject) {
   Clause found;
-  for (const Clauses* list :
-       {&covered(), &not_covered(), &assumptions(), &assumptions(true), &possible_reservations()}) {
+  for (const Clauses* list : {&covered(), &not_covered(), &assumptions(), &assumptions(true),
+                              &assumptions_with_subject(), &possible_reservations()}) {
     const auto place = std::ranges::find(*list, code, &Clause::code);
     if (place != list->end()) found = *place;
   }

@@ -46,6 +46,8 @@ struct StatedRun {
   std::vector<StatedHospital> hospitals = {};
   std::optional<RunBound> bound = {};       ///< earlier releases recorded none
   std::optional<Collusion> collusion = {};  ///< It accompanies `planned_epsilon`.
+  /// It is derived from the weights that the run made, once another model depends on those.
+  std::string id = {};
 
   bool operator==(const StatedRun&) const = default;
 };
@@ -59,6 +61,11 @@ struct ModelHistory {
   std::vector<std::string> public_runs = {};
   /// Holds the runs that trained nothing, whose scores are published with the model.
   std::vector<StatedRun> evaluations = {};
+  /// Names the models without a statement whose outputs were used.
+  std::vector<std::string> unknown_models = {};
+
+  bool operator==(const ModelHistory&) const = default;
+  bool empty() const { return *this == ModelHistory{}; }
 
   /// Appends the run to `runs` or to `evaluations`.
   void add(StatedRun run);
@@ -66,8 +73,10 @@ struct ModelHistory {
   /// adapter repeats the runs of its base model, which then count once.
   void append(const ModelHistory& later);
   /// Adds the runs of another model whose outputs the result depends on. A run that both histories
-  /// list counts twice, since two runs can look the same.
+  /// list counts once if it has an ID, and otherwise twice, since two runs can look the same.
   void depend_on(const ModelHistory& other);
+  /// Returns a copy without the ledgers' figures, wherever a bound takes their place.
+  ModelHistory without_ledgers() const;
   /// Returns the runs, followed by the evaluations.
   std::vector<const StatedRun*> charged() const;
   bool lacks_noise() const;

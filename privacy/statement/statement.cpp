@@ -154,6 +154,19 @@ Clauses reservations_of(const ModelHistory& history) {
   return found;
 }
 
+StatementStatus status_of(const ModelHistory& history) {
+  if (history.lacks_noise()) return StatementStatus::not_private;
+  return reservations_of(history).empty() ? StatementStatus::confirmed
+                                          : StatementStatus::unconfirmed;
+}
+
+Clauses named_assumptions(const ModelHistory& history) {
+  Clauses found;
+  for (const std::string& name : history.unknown_models)
+    found.push_back(clause("unknown_model", "the model " + name));
+  return found;
+}
+
 Statement state_model(const ModelHistory& history) {
   const StatedRuns runs = history.charged();
   const std::string unit = common_unit(runs);
@@ -163,6 +176,7 @@ Statement state_model(const ModelHistory& history) {
   statement.unit = unit;
   statement.has_shared_noise = history.has_shared_noise();
   statement.reservations = reservations_of(history);
+  statement.further_assumptions = named_assumptions(history);
   if (!runs.empty() && !statement.epsilon && statement.reservations.empty())
     statement.reservations.push_back(clause("unknown_epsilon"));
   if (!statement.reservations.empty()) statement.status = StatementStatus::unconfirmed;

@@ -27,13 +27,18 @@ struct Statement : PrivacyLoss {
   /// Is "replace_one" if a ledger was charged so, which also bounds "add_remove".
   std::string relation = "add_remove";
   Clauses reservations = {};
-  bool has_shared_noise = false;  ///< It selects the assumptions.
+  bool has_shared_noise = false;     ///< It selects the assumptions.
+  Clauses further_assumptions = {};  ///< of named_assumptions
 };
 
 Statement state_model(const ModelHistory& history);
 
 /// Returns the statement's reservations without composing its figure, which is slow.
 Clauses reservations_of(const ModelHistory& history);
+/// Returns its status in the same way.
+StatementStatus status_of(const ModelHistory& history);
+/// Returns an assumption for each model of which nothing is known.
+Clauses named_assumptions(const ModelHistory& history);
 
 /// Returns the loss of the runs that name each hospital. `whole` is the history's statement.
 std::map<std::string, PrivacyLoss> losses_by_hospital(const ModelHistory& history,

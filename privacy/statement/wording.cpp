@@ -78,6 +78,7 @@ Passage model_passage(const Statement& statement, const ModelHistory& history) {
                     fmt::join(history.public_runs, ", ")));
   }
   if (statement.status != StatementStatus::not_private) passage.table = figures_behind(history);
+  for (const Clause& one : statement.further_assumptions) passage.items.push_back(one.sentence());
   if (statement.unit == "note") passage.items.push_back(clause("unit_is_note").sentence());
   return passage;
 }
@@ -93,11 +94,23 @@ Passage technical_assumptions() {
 }
 
 std::string sharing_sentence(const Statement& statement) {
-  const std::string page =
-      "This page may leave the hospital: it holds only settings and figures with noise. ";
-  if (statement.status == StatementStatus::not_private)
-    return "Treat the model and its scores like the notes themselves.";
-  return page + "Check first that no label, kind of fact or template identifies a patient.";
+  if (statement.status == StatementStatus::not_private) {
+    return "The model descends from training without noise, so it and its scores are as "
+           "confidential as the notes themselves.";
+  }
+  return std::string{statement.status == StatementStatus::confirmed
+                         ? "This page may leave the hospital: it holds only settings and figures "
+                           "with noise. "
+                         : "Read the reservations below before this page leaves the hospital. "} +
+         "Check first that no label, kind of fact or template identifies a patient.";
+}
+
+std::string sharing_line(StatementStatus status, std::string_view page) {
+  const char* words = "This may be shared";
+  if (status == StatementStatus::unconfirmed) words = "Read its reservations before you share this";
+  if (status == StatementStatus::not_private)
+    words = "This is NOT private, and is as confidential as the notes";
+  return fmt::format("{}: {}\n", words, page);
 }
 
 Passage lay_passage(const PrivacyLoss& model, const PrivacyLoss& account, std::string_view budget,

@@ -24,6 +24,8 @@ std::vector<Passage> scope_passages(bool with_technical = true, bool has_shared_
 Passage technical_assumptions();
 /// Says whether a page about the model may be shared.
 std::string sharing_sentence(const Statement& statement);
+/// Says the same in a line that ends with the page's path.
+std::string sharing_line(StatementStatus status, std::string_view page);
 
 /// Explains a model's loss and that of a hospital's account to lay readers.
 Passage lay_passage(const PrivacyLoss& model, const PrivacyLoss& account, std::string_view budget,

@@ -77,7 +77,8 @@ def simulate(config: str | Path | None = None, *, notes: HospitalNotes | None = 
              settings: Settings | None = None, resume: str | Path | Run | None = None,
              from_adapter: str | Path | Run | None = None, runs: str | Path = "runs",
              on_round: Callable[[Round], None] | None = print_round, first_use: bool = False,
-             read_options: ReadOptions | None = None, allow_overlap: bool = False, **study: object) -> Run:
+             read_options: ReadOptions | None = None, allow_overlap: bool = False, allow_not_private: bool = False,
+             allow_infinite_account: bool = False, **study: object) -> Run:
     """Runs a whole federation on this machine, or resumes one that was stopped.
 
     `config` is a TOML file or the name of an example; `settings` replace those in it, as {"run.rounds": 2} does.
@@ -88,9 +89,11 @@ def simulate(config: str | Path | None = None, *, notes: HospitalNotes | None = 
     `read_options` say how `notes` are read, as {"patient": "PATNR", "similar_ids": "same"} does.
     `from_adapter` starts from the adapter of an earlier run.
     `allow_overlap` opens a new account although its notes overlap another's, and records that with both.
+    `allow_not_private` accepts a result that depends on a model without noise, and so is not private.
+    `allow_infinite_account` charges a run without noise to the privacy account, which no epsilon then bounds.
     `first_use` is accepted, but does not override an overlap.
     """
-    flags = run_flags(resume, runs, study)
+    flags = run_flags(resume, runs, study) + consent_flags(allow_not_private, allow_infinite_account)
     if from_adapter is not None:
         flags += ["--from-adapter", from_adapter.adapter if isinstance(from_adapter, Run) else from_adapter]
     with NoteFiles(runs, allow_overlap=allow_overlap) as files:
@@ -102,13 +105,13 @@ def train(config: str | Path | None = None, *, notes: HospitalNotes | None = Non
           hospital: str | None = None, settings: Settings | None = None, resume: str | Path | Run | None = None,
           runs: str | Path = "runs", on_round: Callable[[Round], None] | None = print_round,
           first_use: bool = False, read_options: ReadOptions | None = None, allow_overlap: bool = False,
-          **study: object) -> Run:
+          allow_not_private: bool = False, allow_infinite_account: bool = False, **study: object) -> Run:
     """Fine-tunes an adapter at one hospital, without a federation, or resumes a run that was stopped.
 
     `notes` is a DataFrame or a path. `hospital` chooses one if `config` names several; without `config`, it names
     the privacy account. The rest is as for simulate().
     """
-    flags = run_flags(resume, runs, study)
+    flags = run_flags(resume, runs, study) + consent_flags(allow_not_private, allow_infinite_account)
     if hospital is not None and not study:
         flags += ["--hospital", hospital]
     with NoteFiles(runs, allow_overlap=allow_overlap) as files:
@@ -125,6 +128,11 @@ def run_flags(resume: str | Path | Run | None, runs: str | Path, study: Settings
     if study:
         raise TypeError(f"a resumed run keeps its settings; leave out {next(iter(study))}=")
     return ["--resume", resume.folder if isinstance(resume, Run) else Run(resume, runs).folder, "--runs", runs]
+
+
+def consent_flags(not_private: bool, infinite_account: bool) -> list[object]:
+    wanted = {"--allow-not-private": not_private, "--allow-infinite-account": infinite_account}
+    return [flag for flag, is_set in wanted.items() if is_set]
 
 
 def start(arguments: list[object], files: NoteFiles, on_round: Callable[[Round], None] | None, *,

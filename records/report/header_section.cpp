@@ -19,7 +19,7 @@ using federation::RunStatus;
 constexpr const char* internal_notice =
     "<p class=\"notice bad\"><strong>Internal: this report must stay in the hospital.</strong> It "
     "holds exact losses, counts, times and error messages. "
-    "<code>hippocrypt report RUN --shareable</code> writes a page that may be shared.</p>\n";
+    "<code>hippocrypt report RUN --shareable</code> writes a page without these.</p>\n";
 
 const char* css_of(RunStatus status) {
   if (status == RunStatus::finished) return "good";

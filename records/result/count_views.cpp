@@ -83,7 +83,7 @@ std::string count_chart(const federation::EvaluationResult& result) {
   return html_section(count_title(result), chart + "</svg>\n" + html_paragraph(caption));
 }
 
-std::string count_lines(const federation::EvaluationResult& result, const std::string& page) {
+std::string count_lines(const federation::EvaluationResult& result, const std::string& sharing) {
   const Passage passage = count_passage(result);
   const auto& header = passage.table.front();
   TextTable table{{{header[0]}, {header[1], Align::right}, {header[2], Align::right}}};
@@ -91,8 +91,7 @@ std::string count_lines(const federation::EvaluationResult& result, const std::s
   std::string text = fmt::format("\n{}, at epsilon {:g}:\n{}\n", count_title(result),
                                  result.settings.epsilon, table.str());
   for (const std::string& paragraph : passage.paragraphs) text += wrap_text(paragraph);
-  return fmt::format("{}This may be shared: {}\n\n{}", text, page,
-                     wrap_text(without_controls(result.verdict())));
+  return fmt::format("{}{}\n{}", text, sharing, wrap_text(without_controls(result.verdict())));
 }
 
 }  // namespace hippocrypt::app

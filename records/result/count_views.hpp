@@ -13,7 +13,7 @@ Passage count_passage(const federation::EvaluationResult& result);
 /// Returns an HTML section with a bar and an interval for each count.
 std::string count_chart(const federation::EvaluationResult& result);
 
-/// Returns the table, the `page` that may be shared, and last the verdict.
-std::string count_lines(const federation::EvaluationResult& result, const std::string& page);
+/// Returns the table, the statement's `sharing` line, and last the verdict.
+std::string count_lines(const federation::EvaluationResult& result, const std::string& sharing);
 
 }  // namespace hippocrypt::app

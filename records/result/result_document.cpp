@@ -29,11 +29,11 @@ Passage model_section(const SharedResult& result) {
     return names.empty() ? "none on record" : fmt::format("{}", fmt::join(names, ", "));
   };
   const std::size_t layer = result.head.shape.layer;
+  std::string kind =
+      layer > 0 ? fmt::format("Adapter with a head on layer {} of: ", layer) : "LoRA adapter for: ";
+  if (!result.is_peft_folder) kind = "Base model: ";
   return {.heading = "Model",
-          .items = {"Task: " + type_of(record.task).description(record.task),
-                    (layer > 0 ? fmt::format("Adapter with a head on layer {} of: ", layer)
-                               : "LoRA adapter for: ") +
-                        base,
+          .items = {"Task: " + type_of(record.task).description(record.task), kind + base,
                     "Hospitals in training: " + listed(trained),
                     "Hospitals in evaluation: " + listed(evaluated)}};
 }
@@ -92,7 +92,7 @@ std::vector<Passage> result_sections(const SharedResult& result) {
   const bool is_count = result.evaluation && result.evaluation->settings.counts_patients();
   const std::string& base =
       result.record.base_path.empty() ? result.record.base_name : result.record.base_path;
-  if (!is_count)
+  if (!is_count && result.is_peft_folder)
     std::ranges::move(usage_passages(task, result.head, base), std::back_inserter(sections));
   if (result.evaluation && is_count) {
     sections.insert(sections.begin(), count_passage(*result.evaluation));

@@ -20,7 +20,8 @@ struct SharedResult {
   privacy::Statement statement;
   std::optional<federation::EvaluationResult> evaluation;
   model::HeadDescription head = {};
-  std::string release = {};  ///< empty: unknown
+  std::string release = {};    ///< empty: unknown
+  bool is_peft_folder = true;  ///< A merged model and a GGUF file need no lines for PEFT.
 };
 
 std::vector<Passage> result_sections(const SharedResult& result);

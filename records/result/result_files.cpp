@@ -58,7 +58,7 @@ std::string result_page(const SharedResult& result) {
 }
 
 std::string model_card(const SharedResult& result) {
-  std::string text = "---\nlibrary_name: peft\n";
+  std::string text = result.is_peft_folder ? "---\nlibrary_name: peft\n" : "---\n";
   if (model::is_hub_name(result.record.base_name))
     text += "base_model: " + nlohmann::json(result.record.base_name).dump() + '\n';
   if (const model::HeadShape& head = result.head.shape; head.layer > 0) {
@@ -84,12 +84,15 @@ Status write_result_files(const std::filesystem::path& run_folder) {
 
 std::string result_lines(const federation::EvaluationResult& evaluation,
                          const std::filesystem::path& run_folder) {
-  const std::string page = (run_folder / "adapter" / result_page_file).string();
-  if (evaluation.settings.counts_patients()) return count_lines(evaluation, page);
+  const auto adapter = run_folder / "adapter";
+  const auto history = federation::read_statement(adapter);
+  const std::string sharing =
+      privacy::sharing_line(history ? status_of(*history) : privacy::StatementStatus::unconfirmed,
+                            (adapter / result_page_file).string());
+  if (evaluation.settings.counts_patients()) return count_lines(evaluation, sharing);
   return fmt::format(
-      "\nPrivate evaluation at epsilon {:g}, with 95 % intervals for its noise:\n{}\n"
-      "This may be shared: {}\n",
-      evaluation.settings.epsilon, evaluation.verdict(), page);
+      "\nPrivate evaluation at epsilon {:g}, with 95 % intervals for its noise:\n{}\n{}",
+      evaluation.settings.epsilon, evaluation.verdict(), sharing);
 }
 
 }  // namespace hippocrypt::app

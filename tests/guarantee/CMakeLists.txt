@@ -6,9 +6,12 @@ foreach(script IN LISTS scripts)
   set_tests_properties(Guarantee.${name} PROPERTIES LABELS slow+privacy TIMEOUT 900 SKIP_REGULAR_EXPRESSION "skipped="
                        ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/terminal)
 endforeach()
-add_test(NAME Guarantee.histories
-         COMMAND ${PROJECT_SOURCE_DIR}/tests/support/with_package.sh ${CMAKE_CURRENT_BINARY_DIR}/dp_accounting
-                 dp_accounting==0.6.0 ${CMAKE_CURRENT_SOURCE_DIR}/random_histories.py $<TARGET_FILE:hippocrypt>)
-set_tests_properties(Guarantee.histories PROPERTIES LABELS slow+privacy TIMEOUT 900 SKIP_RETURN_CODE 77
-                     ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/terminal)
+foreach(pair IN ITEMS histories:random origins:origin)
+  string(REGEX MATCH "(.*):(.*)" pair ${pair})
+  add_test(NAME Guarantee.${CMAKE_MATCH_1}
+           COMMAND ${PROJECT_SOURCE_DIR}/tests/support/with_package.sh ${CMAKE_CURRENT_BINARY_DIR}/dp_accounting
+                   dp_accounting==0.6.0 ${CMAKE_CURRENT_SOURCE_DIR}/${CMAKE_MATCH_2}_histories.py $<TARGET_FILE:hippocrypt>)
+  set_tests_properties(Guarantee.${CMAKE_MATCH_1} PROPERTIES LABELS slow+privacy TIMEOUT 900 SKIP_RETURN_CODE 77
+                       RESOURCE_LOCK dp_accounting ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/terminal)
+endforeach()
 hippocrypt_tests_run(hippocrypt hippocrypt-server hippocrypt-aggregator seeded_entropy)

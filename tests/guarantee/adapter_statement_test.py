@@ -74,12 +74,12 @@ class AdapterStatementTest(FrontEndTest):
 
     def test_nothing_that_descends_from_a_run_without_noise_is_private(self) -> None:
         self.run_study("train", "plain", NO_NOISE)
-        self.run_study("simulate", "continued", NOISE, "--continue", "plain")
+        self.run_study("simulate", "continued", NOISE, "--continue", "plain", "--allow-not-private")
         base = ("--model", MODEL, "--adapter", "runs/plain/adapter")
         self.succeed("adapter", "export", *base, "--peft", "exported", "--gguf", "exported.gguf")
         self.succeed("merge", *base, "--out", "merged")
         self.succeed("model", "smooth", "merged", "--out", "smoothed")
-        self.run_study("train", "on-merged", NOISE, "--set", "model.path=smoothed")
+        self.run_study("train", "on-merged", NOISE, "--set", "model.path=smoothed", "--allow-not-private")
         self.succeed("merge", "--model", "merged", "--adapter", "runs/on-merged/adapter", "--out", "twice")
         for folder in ("runs/plain/adapter", "runs/continued/adapter", "exported", "merged", "runs/on-merged/adapter"):
             statement = self.statement(folder)
@@ -106,7 +106,8 @@ class AdapterStatementTest(FrontEndTest):
         shutil.copytree(MODEL, self.folder / "base")
         shutil.copy(SOURCE / "tests/guarantee/privacy_statement_1.json", self.folder / "base" / FILE)
         self.succeed("merge", "--model", "base", "--adapter", "runs/study/adapter", "--out", "merged")
-        self.assertEqual(self.statement("merged")["runs"][0], self.statement("base")["runs"][0])
+        inherited = self.statement("merged")["runs"][0]
+        self.assertEqual(inherited, self.statement("base")["runs"][0] | {"id": inherited["id"]})
         stated = self.statement("runs/study/adapter")
         self.assertAlmostEqual(self.statement("merged")["epsilon"],
                                self.statement("base")["epsilon"] + stated["epsilon"])

@@ -9,7 +9,8 @@ SOURCE = Path(__file__).resolve().parents[2]
 STATEMENT = SOURCE / "privacy/statement"
 PAGE = SOURCE / "docs/reference/guarantee.md"
 LISTS = {"covered": "Covered", "not_covered": "Not covered", "own_noise_assumptions": "Assumed",
-         "shared_noise_assumptions": "Assumed with shared noise", "possible_reservations": "Reservations"}
+         "shared_noise_assumptions": "Assumed with shared noise", "possible_reservations": "Reservations",
+         "assumptions_with_subject": "Assumed of a named model"}
 # These phrases define a guarantee or its scope. Naming the guarantee, or linking to it, is allowed.
 WORDING = re.compile(
     r"e\^epsilon|times as likely|except with probability|\(epsilon, delta\)-(locally )?differentially"

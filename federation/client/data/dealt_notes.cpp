@@ -32,6 +32,7 @@ void add_report(notes::NoteFileReport& all, const notes::NoteFileReport& one) {
   all.without_patient += one.without_patient;
   all.repeated += one.repeated;
   for (const auto& [finding, count] : one.findings) all.count(finding, count);
+  all.origins.insert(one.origins.begin(), one.origins.end());
   all.doubts.insert(all.doubts.end(), one.doubts.begin(), one.doubts.end());
 }
 

@@ -143,6 +143,10 @@ Result<Participants> choose_participants(const FederationConfig& config, std::si
   Participants chosen;
   if (has_account || config.privacy.is_public)
     chosen.identity = {charged_tags(config, file.notes), {notes::dataset_fingerprint(file.notes)}};
+  for (const std::string& mark : file.report.origins) {
+    if (mark.starts_with(notes::account_mark_start))
+      chosen.identity.accounts.push_back(mark.substr(notes::account_mark_start.size()));
+  }
   if (has_account && !file.report.has_split)
     chosen.identity.split = split_tags(file, hospital.note_fields);
   const std::set<Hash256> places = places_of(file);

@@ -7,6 +7,8 @@
 #include "federation/client/data/note_tagging.hpp"
 #include "federation/client/data/other_readings.hpp"
 #include "federation/client/state/own_account.hpp"
+#include "federation/common/ledger_place.hpp"
+#include "privacy/registry/account_list.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -124,6 +126,17 @@ Status check_has_no_account(const FederationConfig& config, const HospitalNotes&
                            config.hospitals[read.index].notes_name(), known)};
 }
 
+Result<std::optional<privacy::NotesMarker>> account_of_notes(std::span<const notes::Note> notes) {
+  const auto home = ledger_home({});
+  if (!home || privacy::account_names(*home).empty()) return std::optional<privacy::NotesMarker>{};
+  privacy::AccountPlace place{*home, {}, {}};
+  place.identity.tags = tags_of(notes).joined(tags_of(notes, notes::Split::heldout));
+  HIPPOCRYPT_TRY(const auto standing, privacy::HospitalAccount::standing(place));
+  if (standing.overlapping.empty()) return std::optional<privacy::NotesMarker>{};
+  HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(*home));
+  return std::optional{privacy::NotesMarker{registry.id, standing.overlapping.front()}};
+}
+
 std::optional<std::string> bypassed_account(const FederationConfig& config, std::size_t hospital) {
   if (config.privacy.ledger != LedgerPlace::run) return std::nullopt;
   std::vector<std::filesystem::path> files = config.hospitals[hospital].deal.pool;
@@ -142,10 +155,12 @@ std::string bypassed_account_warning(const FederationConfig& config, std::size_t
   if (!account) return {};
   return fmt::format(
       "the notes of {} carry the mark of {}, but with privacy.ledger = \"run\" this run is not "
-      "charged to it, so neither epsilon counts all that these patients have spent; set "
-      "privacy.ledger = \"dataset\"",
+      "charged to it, so neither epsilon counts all that these patients have spent; {}",
       config.hospitals[hospital].name,
-      account->empty() ? "a privacy account" : "the privacy account '" + *account + "'");
+      account->empty() ? "a privacy account" : "the privacy account '" + *account + "'",
+      is_private(config.privacy)
+          ? "set privacy.ledger = \"dataset\""
+          : "for a model that stays in the hospital, use `train --internal`");
 }
 
 }  // namespace hippocrypt::federation

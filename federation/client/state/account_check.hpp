@@ -11,6 +11,7 @@
 #include "federation/client/data/run_notes.hpp"
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/result.hpp"
+#include "privacy/registry/registry_file.hpp"
 
 namespace hippocrypt::federation {
 
@@ -43,6 +44,10 @@ privacy::PatientSplit charged_split(const FederationConfig& config, const Hospit
 /// Refuses notes that are declared public although a privacy account knows them: by a mark beside
 /// them, or by their texts. Errors: mismatch, those of HospitalAccount::standing.
 Status check_has_no_account(const FederationConfig& config, const HospitalNotes& read);
+
+/// Returns an account of the default ledger home that knows some of these notes by their texts.
+/// Errors: those of HospitalAccount::standing.
+Result<std::optional<privacy::NotesMarker>> account_of_notes(std::span<const notes::Note> notes);
 
 /// Returns the name of the account that the hospital's notes are marked with, if the run would
 /// bypass it with ledger = "run". The name is empty where the mark cannot be read.

@@ -143,6 +143,10 @@ SettingRows settings_of(HospitalSite& config) {
        "consent to [shared noise](how-to/study.md#shared-noise): the roster fingerprint that every "
        "other hospital has confirmed",
        "(no consent)"},
+      {"allow_not_private", flag(config.allow_not_private), Use::other,
+       "take part although the run [depends on a model without noise]"
+       "(reference/guarantee.md#models-that-a-result-depends-on), so that its result is not "
+       "private"},
       {"share", real(config.share, rate), Use::other,
        "fraction of the hospital's patients that are used "
        "([privacy.md](explanation/privacy.md#patient-subsampling))",

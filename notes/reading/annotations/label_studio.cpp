@@ -15,6 +15,7 @@
 #include "notes/reading/annotations/label_fields.hpp"
 #include "notes/reading/option_help.hpp"
 #include "notes/reading/sources.hpp"
+#include "notes/suggestions.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -159,6 +160,15 @@ Status read_task_results(const TaskJson& results, const NoteSource& source, bool
   return {};
 }
 
+/// An annotation that somebody has submitted or updated has a lead time or a last editor.
+void note_predictions(const TaskJson& annotation, NoteFileReport& report) {
+  if (task_member(annotation, "parent_prediction").is_null()) return;
+  report.origins.emplace(predictions_mark);
+  if (annotation.contains("lead_time") && task_member(annotation, "lead_time").is_null() &&
+      task_member(annotation, "updated_by").is_null())
+    report.count(bulk_accepted_predictions);
+}
+
 /// Returns what an annotation says, whatever its order and its IDs.
 std::set<std::string> statements_of(const Marks& marks) {
   std::set<std::string> all{marks.labels.begin(), marks.labels.end()};
@@ -200,6 +210,7 @@ Result<bool> read_task_annotations(std::string_view list, bool& is_control_found
   });
   const TaskJson& used = truth == finished.end() ? *finished.front() : **truth;
   report.count(further_annotators, finished.size() - 1);
+  note_predictions(used, report);
   marks.is_done = true;
   HIPPOCRYPT_TRY_VOID(
       read_task_results(task_member(used, "result"), source, is_control_found, marks, report));

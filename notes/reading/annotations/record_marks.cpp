@@ -353,6 +353,7 @@ Result<bool> RecordMarks::read(std::vector<JsonField>& fields, bool is_task, Mar
   HIPPOCRYPT_TRY_VOID(read_tokens(fields, marks));
   const bool is_predicted = is_task && !value_named(fields, "annotations").empty() &&
                             value_named(fields, "predictions").size() > 2;
+  if (is_predicted) source_->report.origins.emplace(predictions_mark);
   HIPPOCRYPT_TRY(const bool is_kept, read_lists(fields, is_task, marks));
   // Labels from a named column or file do not wait for an annotator.
   const auto is_label = [this](const JsonField& f) { return role_of(f) == FieldRole::label; };

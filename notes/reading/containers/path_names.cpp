@@ -7,6 +7,7 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "notes/origin_marks.hpp"
 #include "notes/reading/sources.hpp"
 #include "notes/words.hpp"
 
@@ -80,7 +81,8 @@ bool is_auxiliary_file(std::string_view file_name) {
   const std::string_view view = name;
   const std::size_t dot = view.rfind('.');
   return view.starts_with("~$") ||  // Excel's and Word's lock files
-         view.starts_with("readme") || has_word(auxiliary_names, view) ||
+         view == origin_file_name || view.starts_with("readme") ||
+         has_word(auxiliary_names, view) ||
          has_word(auxiliary_stems, view.substr(0, view.find('.'))) ||
          (dot != std::string_view::npos && has_word(auxiliary_endings, view.substr(dot + 1)));
 }

@@ -133,6 +133,7 @@ Status TableRecords::add(std::vector<std::string>& cells, std::size_t line,
                          const FieldChoice& choice) {
   NoteSource& source = *source_;
   const std::vector<std::string>& names = columns_;
+  for (const std::string& cell : cells) find_origin_marks(cell, source.report.origins);
   if (source.label_rows != nullptr) return source.label_rows->add(names, cells, source.report);
   Record record;
   record.side = source.side_fields.read(names, cells, source.file().path);

@@ -1,0 +1,109 @@
+#include "federation/adapter/study_origin.hpp"
+
+#include "federation/adapter/adapter_output.hpp"
+#include "federation/adapter/cap_rule.hpp"
+#include "federation/adapter/statement_json.hpp"
+#include "privacy/statement/wording.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+/// These limit the accounting and the storage that one party can make another do.
+constexpr std::size_t most_received_runs = 256, most_reported_bytes = std::size_t{2} << 20;
+
+constexpr JsonFormat study_origin_format{1,     64U << 20, 9, " is damaged; restart the aggregator",
+                                         false, 2};
+
+AdapterStatement within_run_limit(const AdapterStatement& history) {
+  return history.charged().size() > most_received_runs ? AdapterStatement{{}, true} : history;
+}
+
+}  // namespace
+
+Result<std::shared_ptr<StudyOrigin>> StudyOrigin::open(const FederationConfig& config,
+                                                       const std::filesystem::path& run_folder) {
+  auto origin = std::make_shared<StudyOrigin>();
+  origin->run_folder_ = run_folder;
+  HIPPOCRYPT_TRY(const auto first, read_kept_origin(run_folder));
+  origin->first_part_ = with_cap_rule(as_bytes(history_text(first)), config);
+  HIPPOCRYPT_TRY(origin->used_, read_model_statement(config.model.path));
+  HIPPOCRYPT_TRY(const auto start, read_start_statement(run_folder));
+  origin->used_.append(start);
+  origin->used_ = origin->used_.without_ledgers();
+  origin->set_document();
+  return origin;
+}
+
+void StudyOrigin::set_document() {
+  auto document = nlohmann::ordered_json::parse(first_part_.begin(), first_part_.end());
+  document["used"] = history_json(used_);
+  const std::string text = document.dump();
+  document_ = std::make_shared<const Bytes>(text.begin(), text.end());
+}
+
+std::shared_ptr<const Bytes> StudyOrigin::document() const {
+  const std::lock_guard lock{mutex_};
+  return document_;
+}
+
+Status StudyOrigin::add_report(ByteView report) {
+  const Error too_many{Errc::limit_exceeded, "the study would depend on too many earlier runs"};
+  if (report.size() > most_reported_bytes) return too_many;
+  HIPPOCRYPT_TRY(const auto reported,
+                 decode_json(std::string(report.begin(), report.end()), "its list of models",
+                             statement_format, &history_in));
+  const std::lock_guard lock{mutex_};
+  AdapterStatement all = used_;
+  all.depend_on(reported);
+  if (all == used_) return {};
+  if (all.charged().size() > most_received_runs || history_text(all).size() > most_reported_bytes)
+    return too_many;
+  HIPPOCRYPT_TRY_VOID(keep_used_models(run_folder_, reported));
+  used_ = std::move(all);
+  set_document();
+  return {};
+}
+
+Result<ReceivedOrigin> ReceivedOrigin::decode(ByteView document) {
+  const auto read = [](const nlohmann::json& value) {
+    ReceivedOrigin origin{.first_adapter = history_in(value),
+                          .takes_reports = value.contains("used")};
+    if (origin.takes_reports) origin.used = history_in(value.at("used"));
+    return origin;
+  };
+  return decode_json(std::string(document.begin(), document.end()), "the aggregator's origin.json",
+                     study_origin_format, read);
+}
+
+std::vector<privacy::Dependency> ReceivedOrigin::dependencies() const {
+  return {{"the aggregator's starting adapter", first_adapter},
+          {"a base, start or other model that the study's parties use", used}};
+}
+
+std::vector<Notice> ReceivedOrigin::news(const FederationConfig& config,
+                                         AdapterStatement& told) const {
+  std::vector<Notice> notices;
+  if (!takes_reports && !told.empty()) {
+    notices.push_back(Notice::warning(
+        "origin_unreported",
+        "the aggregator's release cannot be told which models this hospital uses, so only this "
+        "hospital's statement is sure to count them; ask the coordinator to update it"));
+  }
+  const AdapterStatement before = told;
+  told.depend_on(within_run_limit(first_adapter));
+  told.depend_on(within_run_limit(used));
+  if (told == before) return notices;
+  const auto admitted = admit_dependencies(dependencies(), privacy::NotPrivate::accepted);
+  notices.insert(notices.end(), admitted->begin(), admitted->end());
+  notices.push_back(Notice::info(
+      "composed",
+      "the statement will read: " + headline(state_model(planned_history(config, told)))));
+  return notices;
+}
+
+Status ReceivedOrigin::keep(const std::filesystem::path& run_folder) const {
+  HIPPOCRYPT_TRY_VOID(keep_used_models(run_folder, within_run_limit(used)));
+  return keep_origin_history(run_folder, within_run_limit(first_adapter));
+}
+
+}  // namespace hippocrypt::federation

@@ -1,0 +1,50 @@
+#pragma once
+// The models that the result of a real federation depends on. Each hospital reports its own to the
+// aggregator, which tells all of them to everybody, so that all parties' statements agree.
+
+#include <memory>
+#include <mutex>
+
+#include "federation/adapter/adapter_statement.hpp"
+#include "federation/common/federation_config.hpp"
+#include "privacy/statement/dependencies.hpp"
+
+namespace hippocrypt::federation {
+
+/// Holds the document that the aggregator sends. Any number of threads may use it.
+class StudyOrigin {
+ public:
+  /// Reads what the run's folder has kept. Errors: those of read_origin and read_model_statement.
+  static Result<std::shared_ptr<StudyOrigin>> open(const FederationConfig& config,
+                                                   const std::filesystem::path& run_folder);
+
+  /// Returns another pointer whenever the document has changed.
+  std::shared_ptr<const Bytes> document() const;
+  /// Takes a hospital's history_text(), and keeps it in the run's folder. Errors: malformed,
+  /// unsupported, limit_exceeded, io.
+  Status add_report(ByteView report);
+
+ private:
+  void set_document();
+
+  mutable std::mutex mutex_;
+  std::filesystem::path run_folder_;
+  Bytes first_part_;  ///< that earlier releases read
+  AdapterStatement used_;
+  std::shared_ptr<const Bytes> document_;
+};
+
+struct ReceivedOrigin {
+  AdapterStatement first_adapter = {}, used = {};
+  bool takes_reports = false;  ///< An aggregator of an earlier release does not.
+
+  /// Errors: malformed, unsupported.
+  static Result<ReceivedOrigin> decode(ByteView document);
+  std::vector<privacy::Dependency> dependencies() const;
+  /// Says what the model will descend from, where that is more than a hospital was `told` so far.
+  std::vector<Notice> news(const FederationConfig& config, AdapterStatement& told) const;
+  /// Errors: io.
+  Status keep(const std::filesystem::path& run_folder) const;
+};
+
+}  // namespace hippocrypt::federation
