@@ -46,8 +46,9 @@ void RunObserver::begin(const metrics::RunStart& start) { tell(start); }
 Status RunObserver::keep_evaluation(const federation::FederationConfig& config) {
   record_.rounds = record_.rounds_planned;  // An earlier process may have held some.
   if (!config.evaluation.is_enabled()) return {};
-  HIPPOCRYPT_TRY(const auto result,
-                 with_history(federation::EvaluationResult::of(config), evaluation_));
+  HIPPOCRYPT_TRY(auto result, with_history(federation::EvaluationResult::of(config), evaluation_));
+  if (const auto origin = federation::read_kept_origin(run_folder_); origin && !origin->empty())
+    result.starts_untrained = false;
   record_.rounds = result.history.rounds_trained;
   return write_file_atomically(run_folder_ / "adapter" / federation::evaluation_file,
                                encode_evaluation(result));

@@ -27,7 +27,7 @@ def small_hospitals(corpus: str, title: str, patients: int) -> list[Row]:
     def row(name: str, text: str) -> Row:
         return Row(f"small-{corpus}-{name}", text, corpus, hospitals=20, patients=patients)
 
-    return [dataclasses.replace(row("alone", f"{title}: one alone"), alone=0),
+    return [dataclasses.replace(row("alone", f"{title}: one alone, with noise"), alone=0),
             row("own", "… own noise"),
             dataclasses.replace(row("shared", "… **shared noise**"), settings=SHARED),
             dataclasses.replace(row("pooled", "… all notes in one place"), pooled=True)]
@@ -43,10 +43,10 @@ TABLES: dict[str, tuple[tuple[str, ...], list[Row]]] = {
         Row("phee-bert", "**BERT-base**", model=BERT, hospitals=3),
         Row("phee-bert-thorough", "… `thorough`", model=BERT, hospitals=3, effort="thorough"),
         Row("phee-bert-epsilon-3", "… epsilon 3", model=BERT, hospitals=3, epsilon="3"),
-        *(Row(f"phee-bert-alone-{i + 1}", f"… hospital {i + 1} alone", model=BERT, hospitals=3,
+        *(Row(f"phee-bert-alone-{i + 1}", f"… hospital {i + 1} alone, with noise", model=BERT, hospitals=3,
               alone=i) for i in range(3))]),
     "A kind that one hospital annotates": (("F1 of effect", "strict F1"), [
-        Row("effect-alone", "that hospital alone", hospitals=3, alone=0),
+        Row("effect-alone", "that hospital alone, with noise", hospitals=3, alone=0),
         Row("effect-together", "all three", hospitals=3, own_kind="effect")]),
     "Twenty small hospitals": (FACTS[:4], small_hospitals("phee", "PHEE", 50)),
     "Twenty small hospitals that classify": (("macro F1", "accuracy", "minutes"), [

@@ -135,6 +135,8 @@ int run(int argc, const char* const* argv) {
   app.add_option("--from-adapter,--continue", flags.options.from_adapter,
                  "Adapter that a new run starts from: a run's name or an adapter's folder")
       ->excludes(resume);
+  app.add_flag("--allow-not-private", flags.options.allow_not_private,
+               "Admit a hospital that uses a model without noise; the result is then not private");
   add_defaulted(app, "--farewell", flags.farewell_s,
                 "Time that hospitals have to fetch the final adapter, in seconds");
   add_metrics_port(app, flags.metrics_port);

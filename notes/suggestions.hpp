@@ -22,13 +22,6 @@ inline constexpr Finding unreviewed_suggestions{
     "mark UNREVIEWED_SUGGESTIONS; see docs/how-to/annotation.md)",
     true};
 
-/// These stay, so that a run that began with them can resume.
-inline constexpr Finding bulk_accepted_predictions{
-    "bulk_accepted",
-    "predictions that became annotations in bulk, and are taught although nobody has reviewed them "
-    "(update or delete each in Label Studio)",
-    true};
-
 /// An export may join several labels in one cell.
 inline bool has_unreviewed_label(std::span<const std::string> labels) {
   return std::ranges::any_of(labels, [](const std::string& label) {

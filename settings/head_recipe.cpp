@@ -4,6 +4,7 @@
 #include <array>
 #include <cmath>
 
+#include "federation/common/kept_start.hpp"
 #include "model/lora/lora_config.hpp"
 #include "settings/open_settings.hpp"
 #include "settings/recipe.hpp"
@@ -44,6 +45,9 @@ constexpr double path_times_remaining_noise = 0.38;
 constexpr double largest_head_step = 80, largest_step_per_patient = 0.4;
 /// A head for whole mentions needs a shorter path, and oscillates with larger steps.
 constexpr double longest_mention_path = 2400, largest_mention_step = 42;
+
+/// A head that a study has trained is forgotten on a longer path.
+constexpr double path_share_from_study = 1.0 / 15;
 
 /// A head's biases make up for the mean of the hidden states, so they far exceed LoRA's values.
 constexpr double head_value_range = 1024;
@@ -212,7 +216,8 @@ double head_step_size(const federation::FederationConfig& config, std::size_t ho
   const double batch =
       privacy.expected_lot * (config.shares_noise() ? static_cast<double>(hospitals) : 1);
   const double largest = layout.scores_mentions() ? largest_mention_step : largest_head_step;
-  return std::min({largest, largest_step_per_patient * batch, path / steps});
+  const double share = keeps_start(config) ? path_share_from_study : 1;
+  return std::min({largest, largest_step_per_patient * batch, share * path / steps});
 }
 
 LoraRules encoder_lora_rules(const task::TaskConfig& task) {

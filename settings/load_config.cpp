@@ -59,7 +59,7 @@ Result<federation::FederationConfig> read_config(const Document& document,
   HIPPOCRYPT_TRY_VOID(read_section(document, "simulation", settings_of(config.simulation)));
   HIPPOCRYPT_TRY(config.hospitals, read_hospitals(document, elsewhere));
   HIPPOCRYPT_TRY_VOID(add_groups(document, config.hospitals));
-  derive_from_public_notes(config);
+  derive_run_without_noise(config);
   if (!elsewhere.start_adapter) continue_task_of_start(document, config);
   HIPPOCRYPT_TRY_VOID(apply_recipe(document, config));
   HIPPOCRYPT_TRY_VOID(derive_shared_noise(document, config));

@@ -75,15 +75,20 @@ Result<federation::PrivacyConfig> read_privacy(const Document& document) {
   if (std::signbit(config.noise_multiplier)) {  // -0.0, which the rule takes for 0
     reader.complain("noise_multiplier", "must be a number from 0 to 1e9");
   }
+  if (config.is_public && config.is_internal) {
+    reader.complain(
+        "internal",
+        "notes are either public or for internal use; leave out --public or --internal");
+  }
   check_schedules(reader, config);
   check_clipping(reader, config);
   HIPPOCRYPT_TRY_VOID(reader.finish());
   return config;
 }
 
-void derive_from_public_notes(federation::FederationConfig& config) {
+void derive_run_without_noise(federation::FederationConfig& config) {
   federation::PrivacyConfig& privacy = config.privacy;
-  if (!privacy.is_public) return;
+  if (!privacy.is_public && !privacy.is_internal) return;
   privacy.epsilon = privacy.noise_multiplier = privacy.final_noise_multiplier = 0;
   privacy.noise_schedule = StepScheduleKind::constant;
   privacy.noise = federation::NoiseMode::own;
@@ -91,7 +96,13 @@ void derive_from_public_notes(federation::FederationConfig& config) {
   privacy.budget = federation::PrivacyConfig{}.budget;
   for (auto& hospital : config.hospitals) hospital.budget = federation::HospitalConfig{}.budget;
   config.dp_forward.reset();
-  config.derived.push_back({"privacy.noise_multiplier", "0", "the notes are declared public"});
+  config.derived.push_back(
+      {"privacy.noise_multiplier", "0",
+       privacy.is_public ? "the notes are declared public" : "the model stays in the hospital"});
+  if (privacy.is_public) return;
+  // Nobody else sees this run's times or scores, so neither needs protection.
+  privacy.constant_time = false;
+  if (!config.evaluation.only && !config.evaluation.counts_patients()) config.evaluation = {};
 }
 
 Result<std::optional<federation::DpForwardConfig>> read_dp_forward(const Document& document) {

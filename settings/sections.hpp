@@ -43,8 +43,8 @@ void continue_task_of_start(const Document& document, federation::FederationConf
 Status derive_from_start(const Document& document, federation::FederationConfig& config);
 Result<federation::TrainingConfig> read_training(const Document& document);
 Result<federation::PrivacyConfig> read_privacy(const Document& document);
-/// With privacy.public, takes the noise, the budgets and the privacy account out of the run.
-void derive_from_public_notes(federation::FederationConfig& config);
+/// Takes the noise, the budgets and the privacy account out of a public or internal run.
+void derive_run_without_noise(federation::FederationConfig& config);
 /// [privacy.dp_forward]; nothing where the file has none.
 Result<std::optional<federation::DpForwardConfig>> read_dp_forward(const Document& document);
 /// tile_tokens is N of `params` where the file does not give it.

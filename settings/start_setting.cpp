@@ -7,6 +7,7 @@
 #include "base/file.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/start_adapter.hpp"
+#include "federation/common/kept_start.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/open_weights.hpp"
 #include "settings/run_lookup.hpp"
@@ -98,9 +99,28 @@ Status check_start_assertions(const Document& document, const task::TaskConfig& 
                   learned.assertions));
 }
 
+/// An internal run keeps a start whose head has learned its whole task.
+void keep_start_of_internal_run(FederationConfig& config) {
+  if (!config.privacy.is_internal || config.adapter.start.empty() || config.training.recipe == 0 ||
+      !model::is_encoder(config.model.path.string()))
+    return;
+  const auto record = federation::read_adapter_record(start_folder_of(config.adapter.start));
+  if (!record || !*record || (*record)->task.type != config.task.type) return;
+  const std::vector<std::string> learned = task::task_values((*record)->task);
+  for (const std::string& value : task::task_values(config.task)) {
+    if (std::ranges::count(learned, value) == 0) return;
+  }
+  config.derived.push_back(
+      {"privacy.internal", "true",
+       fmt::format("the result goes {:.0f} % of the way from adapter.start to what these notes "
+                   "teach",
+                   100 * federation::own_share(config))});
+}
+
 }  // namespace
 
 void continue_task_of_start(const Document& document, FederationConfig& config) {
+  keep_start_of_internal_run(config);
   task::TaskConfig& task = config.task;
   if (config.adapter.start.empty() || task.kinds.empty()) return;
   // derive_from_start says what is wrong with the start.

@@ -30,6 +30,7 @@ Result<std::optional<Frame>> answer_origin(const HospitalProcessOptions& options
   HIPPOCRYPT_TRY_VOID(privacy::admit_dependencies(
       origin.dependencies(), federation::decision_on_privacy(options.config, true)));
   if (!origin.takes_reports || options.inherited.empty()) return std::optional<Frame>{};
+  HIPPOCRYPT_TRY_VOID(federation::check_report(options.inherited, origin.takes_not_private));
   const std::string text = federation::history_text(options.inherited.without_ledgers());
   return std::optional{Frame{SharedBytes{Bytes(text.begin(), text.end())}}};
 }

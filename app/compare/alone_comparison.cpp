@@ -5,10 +5,12 @@
 #include <atomic>
 
 #include "app/compare/experiment_runs.hpp"
+#include "app/compare/own_model.hpp"
 #include "app/compare/yardstick.hpp"
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "common/quantities.hpp"
+#include "common/text_wrap.hpp"
 #include "federation/client/backend/hidden_states.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "records/report/report_data.hpp"
@@ -26,7 +28,7 @@ Error alone_stopped() {
 /// Returns each hospital's adapter; a path is empty where the budget covers no round.
 Result<AdapterFolders> train_each_alone(const federation::FederationConfig& config,
                                         const federation::ExportReader& read,
-                                        const std::filesystem::path& run_folder,
+                                        const std::filesystem::path& run_folder, const char* stage,
                                         const RunOptions& options, ProgressListener& progress) {
   RunRequest request{.config = config, .notes = {.read = read}};
   request.config.encryption.oracle = federation::OracleKind::plain_int8;
@@ -39,12 +41,15 @@ Result<AdapterFolders> train_each_alone(const federation::FederationConfig& conf
   HIPPOCRYPT_TRY(const auto metrics, read_run_metrics(run_folder));
   for (const auto& line : metrics.lines) warnings.skip(line.event);
   RunOptions each;
-  each.runs = run_folder / "alone";
+  each.runs = run_folder / stage;
   each.stop = options.stop;
-  each.on_event = [&warnings](const Event& event) { warnings.hear(event); };
+  each.allow_not_private = options.allow_not_private;
+  // That the models of staying at home have no noise is their purpose.
+  if (is_private(config.privacy))
+    each.on_event = [&warnings](const Event& event) { warnings.hear(event); };
   federation::RunNotes notes{config, request.notes};
   AdapterFolders adapters(config.hospitals.size());
-  progress.begin("alone", adapters.size());
+  progress.begin(stage, adapters.size());
   for (std::size_t i = 0; i < adapters.size(); ++i) {
     const std::string& name = config.hospitals[i].name;
     const auto run = train_alone(request, i, notes, each);
@@ -91,6 +96,67 @@ Result<AloneComparison> evaluate_adapters(const federation::FederationConfig& co
   return out;
 }
 
+/// Returns the run's settings as the recipe derives them without noise.
+Result<federation::FederationConfig> home_config(const federation::FederationConfig& run,
+                                                 const std::filesystem::path& run_folder) {
+  HIPPOCRYPT_TRY(WrittenSettings written, written_settings_of(run_folder));
+  written.federation.overrides.emplace_back("privacy.internal=true");
+  HIPPOCRYPT_TRY(auto config, written.config());
+  config.privacy.is_internal = false;  // These runs are simulations on synthetic notes.
+  config.hospitals = run.hospitals;
+  for (auto& hospital : config.hospitals) hospital.budget = federation::HospitalConfig{}.budget;
+  return config;
+}
+
+/// Returns the task's measure, or else the loss that the run has recorded.
+Result<double> own_note_score(federation::RunNotes& notes, std::size_t hospital,
+                              const std::filesystem::path& adapter, const std::atomic<bool>& stop) {
+  if (adapter.empty()) return events::unknown;
+  const federation::FederationConfig& config = notes.config();
+  if (task_measure_name(config.task) == nullptr) {
+    HIPPOCRYPT_TRY(const auto record, federation::load_run_record(adapter.parent_path()));
+    const auto own = std::ranges::find(record.hospitals, config.hospitals[hospital].name,
+                                       &federation::HospitalRecord::name);
+    return own == record.hospitals.end() ? events::unknown : own->loss_after;
+  }
+  HIPPOCRYPT_TRY(const auto heldout, notes.heldout(hospital));
+  ProgressListener silent;
+  const auto score = measure_adapter(config, adapter, heldout, silent, stop);
+  if (stop) return alone_stopped();
+  return score ? score->value : events::unknown;  // A hospital may have no note with an answer.
+}
+
+/// Returns a row for each hospital and one for their mean, after the header.
+std::vector<std::vector<std::string>> own_note_table(const AloneComparison& comparison) {
+  const bool is_loss = comparison.measure == "held-out loss";
+  const auto cell = [is_loss](double value) {
+    return is_loss ? figure_text(value, 4) : figure_text(100 * value, 1);
+  };
+  std::vector<std::vector<std::string>> rows{
+      {"hospital", "federated", "alone, with noise", "alone, without noise"}};
+  OwnNoteScores mean{"mean"};
+  const auto count = static_cast<double>(comparison.own_notes.size());
+  for (const OwnNoteScores& one : comparison.own_notes) {
+    rows.push_back({one.hospital, cell(one.federated), cell(one.alone), cell(one.without_noise)});
+    mean.federated += one.federated / count;
+    mean.alone += one.alone / count;
+    mean.without_noise += one.without_noise / count;
+  }
+  rows.push_back({mean.hospital, cell(mean.federated), cell(mean.alone), cell(mean.without_noise)});
+  return rows;
+}
+
+std::string own_note_sentence(const AloneComparison& comparison) {
+  const double sign = comparison.measure == "held-out loss" ? -1 : 1;
+  const auto wins = std::ranges::count_if(comparison.own_notes, [sign](const OwnNoteScores& one) {
+    return sign * (one.federated - one.without_noise) > 0;
+  });
+  return fmt::format(
+      "By the {} on each hospital's own held-out notes, the federated model beats staying at home "
+      "without noise at {} of {} hospitals.",
+      comparison.measure, wins, comparison.own_notes.size());
+}
+
 }  // namespace
 
 Status check_may_train_alone(const federation::FederationConfig& config) {
@@ -107,11 +173,25 @@ Result<AloneComparison> compare_with_alone(const federation::FederationConfig& c
   HIPPOCRYPT_TRY_VOID(check_may_train_alone(config));
   const auto read = caching_reader();
   HIPPOCRYPT_TRY(const auto adapters,
-                 train_each_alone(config, read, run_folder, options, progress));
+                 train_each_alone(config, read, run_folder, "alone", options, progress));
+  AdapterFolders at_home = adapters;
+  if (is_private(config.privacy)) {
+    HIPPOCRYPT_TRY(const auto open, home_config(config, run_folder));
+    HIPPOCRYPT_TRY(at_home, train_each_alone(open, read, run_folder, "home", options, progress));
+  }
   std::atomic<bool> stop{false};
   const std::stop_callback on_stop{options.stop, [&stop] { stop = true; }};
   HIPPOCRYPT_TRY(auto comparison,
                  evaluate_adapters(config, read, run_folder / "adapter", adapters, stop));
+  const char* measure = task_measure_name(config.task);
+  comparison.measure = measure != nullptr ? measure : "held-out loss";
+  federation::RunNotes notes{config, {.read = read}};
+  for (std::size_t i = 0; i < adapters.size(); ++i) {
+    OwnNoteScores& own = comparison.own_notes.emplace_back(OwnNoteScores{config.hospitals[i].name});
+    HIPPOCRYPT_TRY(own.federated, own_note_score(notes, i, run_folder / "adapter", stop));
+    HIPPOCRYPT_TRY(own.alone, own_note_score(notes, i, adapters[i], stop));
+    HIPPOCRYPT_TRY(own.without_noise, own_note_score(notes, i, at_home[i], stop));
+  }
   HIPPOCRYPT_TRY_VOID(write_file_atomically(run_folder / "alone.json",
                                             as_bytes(alone_json(comparison).dump(2) + "\n")));
   return comparison;
@@ -120,11 +200,17 @@ Result<AloneComparison> compare_with_alone(const federation::FederationConfig& c
 nlohmann::ordered_json alone_json(const AloneComparison& comparison) {
   nlohmann::ordered_json alone = nlohmann::ordered_json::object();
   for (const auto& [name, loss] : comparison.alone) alone[name] = loss;
-  return {{"version", comparison_version},
-          {"pooled_tokens", comparison.pooled_tokens},
-          {"start", comparison.start},
-          {"federated", comparison.federated},
-          {"alone", std::move(alone)}};
+  nlohmann::ordered_json own{{"measure", comparison.measure},
+                             {"sentence", own_note_sentence(comparison)},
+                             {"table", own_note_table(comparison)}};
+  for (const OwnNoteScores& one : comparison.own_notes) {
+    own["hospitals"][one.hospital] = {{"federated", one.federated},
+                                      {"alone", one.alone},
+                                      {"alone_without_noise", one.without_noise}};
+  }
+  return {{"version", comparison_version}, {"pooled_tokens", comparison.pooled_tokens},
+          {"start", comparison.start},     {"federated", comparison.federated},
+          {"alone", std::move(alone)},     {"own_notes", std::move(own)}};
 }
 
 std::string alone_text(const AloneComparison& comparison) {
@@ -135,9 +221,15 @@ std::string alone_text(const AloneComparison& comparison) {
   add("at the start", comparison.start);
   add("federated", comparison.federated);
   for (const auto& [name, loss] : comparison.alone) add(name + " alone", loss);
+  const auto rows = own_note_table(comparison);
+  TextTable own{{{rows[0][0]},
+                 {rows[0][1], Align::right},
+                 {rows[0][2], Align::right},
+                 {rows[0][3], Align::right}}};
+  for (const auto& row : std::span{rows}.subspan(1)) own.add_row(row);
   return fmt::format("all hospitals' held-out notes together, {} tokens\n",
                      comparison.pooled_tokens) +
-         table.str();
+         table.str() + '\n' + own.str() + wrap_text(own_note_sentence(comparison));
 }
 
 }  // namespace hippocrypt::app::compare

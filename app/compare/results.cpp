@@ -145,6 +145,7 @@ class Runner {
     RunOptions options;
     options.runs = results_.folders[index] / fmt::format("seed-{}", seed);
     options.stop = token_;
+    options.allow_not_private = true;  // A comparison promises no privacy.
     options.on_event = [this](const Event& event) { warnings_.hear(event); };
     HIPPOCRYPT_TRY(const Runs runs,
                    run_arm(arm, seed, folder_, tokens_[arm.config.model.path], read_, options));

@@ -11,6 +11,7 @@
 #include "base/file.hpp"
 #include "base/matrix.hpp"
 #include "common/quantities.hpp"
+#include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/data/forward_inputs.hpp"
 #include "federation/client/data/hospital_data.hpp"
 #include "federation/client/data/note_tagging.hpp"
@@ -24,6 +25,7 @@
 #include "privacy/accounting/analytic_gaussian.hpp"
 #include "privacy/dp_forward/embedding_release.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "privacy/statement/dependencies.hpp"
 #include "privacy/statement/wording.hpp"
 #include "records/runs/forward_accounts.hpp"
 
@@ -246,6 +248,11 @@ std::string release_text(const EmbedOptions& flags, const privacy::EmbeddingRele
 Result<EmbeddingFiles> release_embeddings(const EmbedOptions& flags, const OnNotice& tell) {
   HIPPOCRYPT_TRY_VOID(model::expect_decoder(flags.model, "be trained on noisy embeddings"));
   HIPPOCRYPT_TRY(const auto bundle, model::open_model(flags.model));
+  HIPPOCRYPT_TRY(const auto base, federation::read_model_statement(flags.model));
+  HIPPOCRYPT_TRY(const auto inherited,
+                 privacy::admit_dependencies(std::vector<privacy::Dependency>{{"the model", base}},
+                                             privacy::NotPrivate::accepted));
+  for (const Notice& notice : inherited) tell(notice);
   const Matrix& embedding = bundle.model.client.embedding;
   HIPPOCRYPT_TRY(const auto params, mechanism_of(flags, embedding.cols()));
   notes::ReadOptions reading = flags.reading;

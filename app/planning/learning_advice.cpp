@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <cmath>
 
@@ -42,6 +43,41 @@ std::string remedies(const FederationConfig& config) {
   return text;
 }
 
+/// Holds fits to docs/reference/results.md: a study scores `best` / (1 + noise / `halving_noise`),
+/// and a hospital with n patients alone `best_at_home` - `deficit` / n^`power`.
+struct MeasuredTask {
+  const char* words;
+  double best, halving_noise, best_at_home, deficit, power;
+};
+constexpr MeasuredTask measured_extraction{"strict F1 on PHEE", 73.8, 10, 78, 65, 0.39};
+constexpr MeasuredTask measured_labels{"macro F1 on medical abstracts", 61, 9.5, 62, 210, 0.59};
+/// A smaller gain is within the noise of a hospital's own evaluation.
+constexpr double least_gain_of_joining = 2;
+
+std::string home_advice(const FederationConfig& config) {
+  constexpr const char* shareable =
+      "For such a hospital, this run adds little: its gain is a model that may be shared, for "
+      "hospitals without annotations.";
+  std::string text = "\nStaying at home needs no noise (`train --internal`). ";
+  const bool scores_mentions = config.task.tagging == task::Tagging::mentions;
+  if (!config.has_head() || (!scores_mentions && config.task.labels.empty())) {
+    return text + "With hundreds of annotated patients, that usually beats a model with noise. " +
+           shareable;
+  }
+  const MeasuredTask& task = scores_mentions ? measured_extraction : measured_labels;
+  const double patients = std::max(20.0, static_cast<double>(config.privacy.patients));
+  const double home = task.best_at_home - task.deficit / std::pow(patients, task.power);
+  const double study = task.best / (1 + run_noise(config) / task.halving_noise);
+  return text +
+         fmt::format(
+             "With MiniLM and {} patients, that gives about {:.0f} % {}, and this much noise "
+             "about {:.0f} %. {}",
+             patients, home, task.words, study,
+             study - home < least_gain_of_joining
+                 ? shareable
+                 : "A hospital whose notes are unlike the others' gains less.");
+}
+
 std::string advice_summary(const FederationConfig& config, LearningOutlook outlook) {
   const std::uint64_t steps = std::uint64_t{config.run.rounds} * config.run.steps_per_round;
   if (steps < least_steps_to_learn) {
@@ -57,6 +93,7 @@ std::string advice_summary(const FederationConfig& config, LearningOutlook outlo
         "\nIt is based on {}; other tasks can need more patients or effort.",
         noise_limits(config).basis);
   }
+  text += home_advice(config);
   if (outlook != LearningOutlook::good) text += remedies(config);
   return text;
 }

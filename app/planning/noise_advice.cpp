@@ -84,7 +84,7 @@ std::string objection_to_sharing(const FederationConfig& config, const NoiseOpti
 }
 
 std::string option_title(const NoiseOption& option) {
-  return fmt::format("{}{}{}", option.name, option.name == "alone" ? "" : " noise",
+  return fmt::format("{}{}{}", option.name, option.name == "alone" ? ", with noise" : " noise",
                      option.is_chosen ? " (chosen)" : "");
 }
 

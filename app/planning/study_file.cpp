@@ -67,6 +67,8 @@ void add_setting(std::string& text, const std::string& setting) {
 }
 
 std::string epsilon_line(const StudyAnswers& answers) {
+  if (answers.is_internal)
+    return "internal = true  # no noise and no charge, so the model must stay in the hospital";
   if (answers.is_without_noise())
     return "noise_multiplier = 0  # a baseline without any privacy guarantee";
   return fmt::format(

@@ -31,7 +31,7 @@ struct StudyAnswers {
   std::string effort = "standard";
   std::string start;  ///< an adapter or a run; empty: none
   std::string oracle = "auto";
-  bool is_practice = false;
+  bool is_practice = false, is_internal = false;
   std::vector<std::string> settings;  ///< KEY=VALUE
   task::TaskConfig task;
 

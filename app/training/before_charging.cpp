@@ -150,17 +150,23 @@ Result<RunDependencies> check_dependencies(const IntendedRun& run, RunChannel& c
 
 Status check_accounts_stay_finite(const IntendedRun& run) {
   const federation::FederationConfig& config = run.config;
-  if (config.privacy.ledger == federation::LedgerPlace::run || config.evaluation.only ||
-      is_private(config.privacy))
+  if (config.privacy.ledger == federation::LedgerPlace::run || config.evaluation.only) return {};
+  // A forecast takes time, and only a far smaller noise multiplier than this overflows it.
+  constexpr double surely_finite = 0.01;
+  const bool has_noise = is_private(config.privacy);
+  const double last = config.privacy.final_noise_multiplier;
+  if (has_noise && config.privacy.noise_multiplier >= surely_finite &&
+      (last == 0 || last >= surely_finite))
     return {};
   for (const std::size_t hospital : run.hospitals) {
     const auto forecast = forecast_rest(run.notes, hospital, run.resumed);
     if (forecast && std::isinf(forecast->before.epsilon)) continue;
+    if (has_noise && (!forecast || !std::isinf(forecast->at_most))) continue;
     return Error{Errc::invalid_config,
-                 fmt::format("this run has no noise, so it would make the epsilon of the privacy "
+                 fmt::format("this run has {} noise, so it would make the epsilon of the privacy "
                              "account '{}' infinite for good; give privacy.epsilon, or use `train "
                              "--internal` for a model that stays in the hospital",
-                             config.hospitals[hospital].name)};
+                             has_noise ? "almost no" : "no", config.hospitals[hospital].name)};
   }
   return {};
 }

@@ -20,6 +20,8 @@ constexpr std::size_t least_judged_patients = 6;
 /// A run keeps no loss of single notes, so this is assumed for the change of one token's loss.
 constexpr double token_change_variance = 1.5 * 1.5;
 
+constexpr std::string_view score_opening = "The model's ";
+
 /// Holds a verdict whose sentence is still only the clause with the figures.
 using Finding = Verdict;
 
@@ -103,6 +105,17 @@ Result<task::TaskMeasure> measure_locally(const FinishedRun& run,
   return measure;
 }
 
+/// Beating an untrained head proves nothing, so a new head only gets its score.
+std::string score_clause(const federation::FederationConfig& config,
+                         const task::TaskMeasure& score) {
+  return fmt::format("{}{} is {:.1f} % ({:.1f} to {:.1f}) on {}{}", score_opening,
+                     task_measure_name(config.task), 100 * score.value, 100 * score.low,
+                     100 * score.high, heldout_count(score.notes),
+                     config.task.labels.empty()
+                         ? ""
+                         : fmt::format(", where guessing gives {:.1f} %", 100 * score.chance));
+}
+
 Result<Finding> compare_task_measures(const FinishedRun& run, RunChannel& channel) {
   std::vector<notes::Note> sample;
   // An untrained head finds no fact, and its one constant label would lose even to guessing.
@@ -122,14 +135,16 @@ Result<Finding> compare_task_measures(const FinishedRun& run, RunChannel& channe
   const task::TaskMeasure& lower = after.value > before.value ? before : after;
   const task::TaskMeasure& higher = after.value > before.value ? after : before;
   const double margin = std::hypot(lower.high - lower.value, higher.value - higher.low);
-  if (after.patients >= least_judged_patients) {
-    finding.outcome = outcome_of_gain(after.value - before.value, margin);
+  if (has_new_head) {
+    finding.sentence = score_clause(run.config, after);
+  } else {
+    if (after.patients >= least_judged_patients)
+      finding.outcome = outcome_of_gain(after.value - before.value, margin);
+    const char* start = run.first_adapter.empty() ? "base model" : "starting adapter";
+    finding.sentence =
+        change_clause(finding, fmt::format("{:.1f} % ({})", 100 * before.value, start),
+                      fmt::format("{:.1f} %", 100 * after.value), heldout_count(after.notes));
   }
-  const char* start = run.first_adapter.empty() ? "base model" : "starting adapter";
-  if (has_new_head) start = run.config.task.labels.empty() ? "untrained head" : "guessing";
-  finding.sentence =
-      change_clause(finding, fmt::format("{:.1f} % ({})", 100 * before.value, start),
-                    fmt::format("{:.1f} %", 100 * after.value), heldout_count(after.notes));
   const auto& record = run.result.record;
   const std::string hospital = record.hospitals.size() == 1 ? record.hospitals.front().name : "";
   channel.tell(events::MetricValue{hospital, 0, finding.measure, before.value});
@@ -146,7 +161,8 @@ std::string keep_finding(const FinishedRun& run, Finding finding, const Finding&
     opening = "Training made the model worse";
     finding.likely_cause = likely_cause(run.config, run.result, loss.before, loss.after);
   }
-  finding.sentence = opening + ": " + finding.sentence + ".";
+  if (!finding.sentence.starts_with(score_opening)) finding.sentence.insert(0, opening + ": ");
+  finding.sentence += '.';
   if (task_measure_name(run.config.task)) finding.evaluation = run.config.task.type;
   const Status saved = save_verdict(run.result.run_folder, finding);
   if (!saved)

@@ -8,6 +8,7 @@
 #include "federation/client/state/checkpoint_store.hpp"
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/common/ledger_place.hpp"
+#include "notes/origin_marks.hpp"
 #include "privacy/registry/overlap_record.hpp"
 #include "privacy/registry/tag_store.hpp"
 #include "records/runs/trained_notes.hpp"
@@ -75,6 +76,24 @@ Status store_public_tags(const IntendedRun& run, const std::string& name) {
   return store.add(name, own->participants.identity.tags);
 }
 
+/// A run with its own ledger does not count what the account that the notes name has spent.
+Status record_marked_accounts(const IntendedRun& run, const std::filesystem::path& run_folder) {
+  if (run.config.privacy.ledger != federation::LedgerPlace::run || !is_private(run.config.privacy))
+    return {};
+  const auto names_account = [](const std::string& mark) {
+    return mark.starts_with(notes::account_mark_start);
+  };
+  for (const std::size_t hospital : run.hospitals) {
+    const auto own = run.notes.of(hospital);
+    if (!own || std::ranges::none_of((*own)->file.report.origins, names_account) ||
+        federation::bypassed_account(run.config, hospital))
+      continue;
+    HIPPOCRYPT_TRY_VOID(privacy::record_overlaps(run_folder, run.config.hospitals[hospital].name,
+                                                 {.accounts = {"marked-account"}}));
+  }
+  return {};
+}
+
 }  // namespace
 
 Status PublicNotes::check(const IntendedRun& run, const privacy::ModelHistory& inherited,
@@ -124,6 +143,7 @@ Status PublicNotes::record(const IntendedRun& run, const std::filesystem::path& 
                            RunChannel& channel) const {
   for (const auto& [hospital, starts] : public_starts_)
     HIPPOCRYPT_TRY_VOID(privacy::record_overlaps(run_folder, hospital, {{}, starts}));
+  HIPPOCRYPT_TRY_VOID(record_marked_accounts(run, run_folder));
   if (!run.config.privacy.is_public) return {};
   const Status stored = store_public_tags(run, run_name_of(run_folder));
   if (stored) return {};

@@ -4,7 +4,19 @@
 
 namespace hippocrypt::app {
 
-Status check_run_options(RunKind kind, const RunOptions& options) {
+Status check_run_options(const RunRequest& request, const RunOptions& options) {
+  const RunKind kind = request.kind;
+  const federation::PrivacyConfig& privacy = request.config.privacy;
+  if (privacy.is_public && kind != RunKind::train) {
+    return Error{Errc::invalid_config,
+                 "privacy.public is for `train` only; for a federation on such notes, give "
+                 "`init --practice --epsilon inf`"};
+  }
+  if (privacy.is_internal && kind != RunKind::train) {
+    return Error{Errc::invalid_config,
+                 "privacy.internal is for `train` only, because an update without noise must not "
+                 "leave its hospital; use `train`, with --hospital NAME if there are several"};
+  }
   if (!options.from_adapter.empty() && (kind != RunKind::simulate || !options.resume.empty())) {
     return Error{
         Errc::invalid_config,

@@ -6,6 +6,6 @@
 namespace hippocrypt::app {
 
 /// Refuses what the kind of run would otherwise ignore. Errors: invalid_config.
-Status check_run_options(RunKind kind, const RunOptions& options);
+Status check_run_options(const RunRequest& request, const RunOptions& options);
 
 }  // namespace hippocrypt::app

@@ -10,6 +10,7 @@
 #include "app/planning/remaining_run.hpp"
 #include "app/training/before_charging.hpp"
 #include "app/training/evaluate_metrics.hpp"
+#include "app/training/internal_run.hpp"
 #include "app/training/judge_run.hpp"
 #include "app/training/public_notes.hpp"
 #include "app/training/run_options.hpp"
@@ -57,7 +58,7 @@ class RunStarter {
   }
 
   Result<actors::RunResult> run() {
-    HIPPOCRYPT_TRY_VOID(check_run_options(request_.kind, options_));
+    HIPPOCRYPT_TRY_VOID(check_run_options(request_, options_));
     auto result = prepare_and_train();
     if (!result) result = with_written_changes(result.error());
     const Status shared = result ? write_result_files(result->run_folder) : Status{};
@@ -80,11 +81,6 @@ class RunStarter {
 
  private:
   Result<actors::RunResult> prepare_and_train() {
-    if (config().privacy.is_public && request_.kind != RunKind::train) {
-      return Error{Errc::invalid_config,
-                   "privacy.public is for `train` only; for a federation without noise, set "
-                   "privacy.noise_multiplier = 0"};
-    }
     HIPPOCRYPT_TRY_VOID(federation::check_ledger_place(config().privacy));
     HIPPOCRYPT_TRY_VOID(federation::check_engine(config()));
     HIPPOCRYPT_TRY_VOID(find_earlier_runs());
@@ -259,6 +255,7 @@ class RunStarter {
       HIPPOCRYPT_TRY_VOID(federation::copy_first_adapter(config(), first_adapter_, folder));
     channel_.attach(folder);
     HIPPOCRYPT_TRY_VOID(public_notes_.record(intended(), folder, channel_));
+    list_internal_run(intended(), folder, channel_);
     std::error_code ignored;  // A run that trains again replaces its verdict.
     std::filesystem::remove(folder / verdict_file, ignored);
     // A simulation resumes with its saved overrides, so those of one resumption must not stay.

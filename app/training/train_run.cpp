@@ -9,6 +9,8 @@
 
 #include "actors/in_process_model.hpp"
 #include "actors/run_observer.hpp"
+#include "app/training/internal_run.hpp"
+#include "app/training/logged_steps.hpp"
 #include "app/training/train_checkpoints.hpp"
 #include "app/training/train_evaluation.hpp"
 #include "base/parallel.hpp"
@@ -17,6 +19,7 @@
 #include "federation/client/state/durable_steps.hpp"
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/common/collusion_fields.hpp"
+#include "federation/common/kept_start.hpp"
 #include "federation/report/run_start.hpp"
 
 namespace hippocrypt::app {
@@ -40,32 +43,6 @@ void note_training_data(const TrainOptions& options, const federation::LocalSite
   for (const Notice& warning : report.warnings) options.note(warning);
   if (!site.account_note().empty()) options.note(Notice::info("account", site.account_note()));
 }
-
-/// Sums the steps between two lines of the log.
-struct LoggedSteps {
-  events::LogInterval event;
-  actors::MeanLoss loss;
-  std::size_t tokens = 0;
-  std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
-
-  void add(const federation::StepReport& report) {
-    event.step = report.step;
-    event.learning_rate = report.learning_rate;
-    event.clip = report.clip;
-    event.clipped_units += report.clipped;
-    event.rejected_units += report.rejected;
-    tokens += report.tokens;
-    loss.add(report.loss);
-  }
-  /// Returns their event, and starts anew.
-  events::LogInterval take(privacy::PrivacyEngine& engine) {
-    event.loss = loss.mean();
-    event.epsilon = engine.spent().epsilon;
-    event.collusion_epsilon = federation::collusion_epsilon_of(engine.collusion());
-    event.tokens_per_second = static_cast<double>(tokens) / seconds_since(began);
-    return std::exchange(*this, {}).event;
-  }
-};
 
 /// Keeps the checkpoints, events and record of a hospital that trains by itself.
 class SoloRun {
@@ -297,6 +274,7 @@ class SoloRun {
   }
 
   Status finish() {
+    if (keeps_start(config_)) shrink_to_start(config_, site_, state_.values);
     HIPPOCRYPT_TRY(entry().loss_after, heldout_loss(federation::WorkKind::loss_after));
     tell(events::Evaluation{site_.trainer().steps_done(), entry().loss_after});
     const auto folder = folder_ / "adapter";

@@ -116,6 +116,7 @@ ordered_json account_json(const Account& account) {
                     {"evaluation", app::to_json(account.report.evaluation)},
                     {"overlaps", account.overlaps.accounts},
                     {"public_runs", account.overlaps.public_runs},
+                    {"internal_runs", account.overlaps.internal_runs},
                     {"runs", std::move(runs)}};
   federation::write_collusion(json, account.report.collusion);
   return json;
@@ -139,6 +140,8 @@ std::string accounts_text(const std::filesystem::path& home, const std::vector<A
     };
     name_all("some of its notes are also charged to", account.overlaps.accounts);
     name_all("some of its notes were learned with --public by", account.overlaps.public_runs);
+    name_all("these internal models are as confidential as its notes:",
+             account.overlaps.internal_runs);
     if (!account.report.evaluation.rows.empty()) {
       remarks += fmt::format("{}: epsilon is {} in all; {}\n", account.hospital,
                              app::epsilon_text(account.report.spent.epsilon),

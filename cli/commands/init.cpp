@@ -44,7 +44,9 @@ struct InitFlags : StudyAnswers {
   bool accepts_found = false;
   PartyFlags party;
 
-  bool charges_account() const { return !is_practice && setting("privacy.ledger") != "run"; }
+  bool charges_account() const {
+    return !is_practice && !is_internal && setting("privacy.ledger") != "run";
+  }
 };
 
 constexpr Question notes_question{
@@ -251,7 +253,7 @@ Status init(InitFlags flags) {
   if (!config) return config.error();
   report_accounts(*config);
   report_task(*config, survey, proposal.remark);
-  const char* command = config->hospitals.size() == 1 ? "train" : "simulate";
+  const char* command = config->hospitals.size() == 1 || flags.is_internal ? "train" : "simulate";
   std::cout << "wrote " << flags.output << '\n';
   if (const auto advice = learning_advice(*config)) std::cout << advice->text << '\n';
   print_task_summary(model_advice(*config, survey.quoted_share()));
@@ -330,6 +332,9 @@ void add_init(CLI::App& app, int& exit_code) {
       "Name of the hospital and of its privacy account; once for each source of notes, "
       "in their order");
   add_run_answer_flags(command, *flags);
+  command.add_flag("--internal", flags->is_internal,
+                   "Train without noise and charge nothing; the model is then as confidential as "
+                   "the notes");
   add_party_flags(command, flags->party);
   add_task_answer_flags(command, *flags, flags->task_type, true);
   command.add_flag("--accept-found", flags->accepts_found,

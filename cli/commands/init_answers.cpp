@@ -91,17 +91,22 @@ Result<std::string> ask_for_model() {
 }
 
 Status ask_for_privacy(StudyAnswers& flags) {
-  if (flags.epsilon.empty()) {
+  if (flags.is_internal && !flags.epsilon.empty() && !flags.is_without_noise()) {
+    return Error{Errc::invalid_config, "--internal trains without noise; leave out --epsilon"};
+  }
+  if (flags.epsilon.empty() && !flags.is_internal) {
     HIPPOCRYPT_TRY(flags.epsilon, ask(epsilon_question));
   }
   if (flags.patients.empty()) {
     HIPPOCRYPT_TRY(flags.patients, ask(patients_question));
   }
-  if (flags.is_without_noise() && !flags.is_practice && flags.setting("privacy.ledger") != "run") {
+  if (flags.is_without_noise() && !flags.is_practice && !flags.is_internal &&
+      flags.setting("privacy.ledger") != "run") {
     return Error{Errc::invalid_config,
                  "epsilon inf trains without noise (privacy.noise_multiplier = 0), which would "
                  "exhaust the patients' privacy account for good; give a finite epsilon, or add "
-                 "--practice if the notes are synthetic"};
+                 "--internal for a model that stays in the hospital, or --practice if the notes "
+                 "are synthetic"};
   }
   return {};
 }

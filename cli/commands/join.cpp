@@ -37,6 +37,11 @@ void print_participation(const StoredResult& result) {
             << end_summary(record, budgets)
             << fmt::format("adapter: {}\nrun:     {}\n", record.adapter, result.folder.string())
             << verdict_lines(result);
+  if (record.rounds_planned == 0) return;
+  std::cout << fmt::format(
+      "next: hippocrypt train --internal {}\n      trains this hospital's own model from the "
+      "study's, and shows whether joining has paid\n",
+      shell_word(result.folder.string()));
 }
 
 /// Returns the site file. Given an answer instead, it installs that and checks the hospital first.

@@ -93,15 +93,20 @@ Status smooth(const SmoothFlags& flags) {
   HIPPOCRYPT_TRY(auto bundle, model::open_model(flags.model));
   HIPPOCRYPT_TRY(const auto before, report_matrices(bundle.model));
   std::optional<model::ChannelMagnitudes> magnitudes;
+  HIPPOCRYPT_TRY(auto history, federation::read_model_statement(flags.model));
   if (!flags.text.empty()) {
     HIPPOCRYPT_TRY(const auto texts, read_input_texts(flags.text, flags.reading));
+    notes::ReadOptions reading = flags.reading;
+    reading.needs_patients = false;
+    if (const auto file = notes::read_notes(flags.text, reading))
+      HIPPOCRYPT_TRY_VOID(add_origins("smooth", flags.text, *file, history));
     HIPPOCRYPT_TRY(magnitudes, measure_activations(bundle, texts, flags.text, flags.window));
   }
   HIPPOCRYPT_TRY_VOID(
       model::smooth_model(bundle.model, flags.strength, magnitudes ? &*magnitudes : nullptr));
   HIPPOCRYPT_TRY(const auto after, report_matrices(bundle.model));
   HIPPOCRYPT_TRY_VOID(model::write_model(bundle, flags.out, {.dtype = dtype}));
-  HIPPOCRYPT_TRY_VOID(federation::copy_model_statement(flags.model, flags.out));
+  if (!history.empty()) HIPPOCRYPT_TRY_VOID(federation::write_statement(history, flags.out));
   const double error_before = summarise(before).relative_frobenius;
   const double error_after = summarise(after).relative_frobenius;
   print_either(

@@ -10,8 +10,6 @@
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 #include "federation/adapter/adapter_statement.hpp"
-#include "federation/client/state/account_check.hpp"
-#include "inference/session/model_origin.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/linear/plain_oracle.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
@@ -48,22 +46,6 @@ struct Corpus {
   privacy::ModelHistory history;  ///< is empty for public notes that no model has touched
 };
 
-/// Notes that a privacy account knows make the model one without noise.
-Status add_origins(const std::string& path, const notes::NoteFile& file,
-                   privacy::ModelHistory& history) {
-  history.depend_on(inherited_history(app::models_of_marks(file.report.origins, path)));
-  HIPPOCRYPT_TRY(const auto marker, privacy::NotesMarker::read(path));
-  HIPPOCRYPT_TRY(const auto account, federation::account_of_notes(file.notes));
-  const auto names_account = [](const std::string& mark) {
-    return mark.starts_with(notes::account_mark_start);
-  };
-  if (!marker && !account && std::ranges::none_of(file.report.origins, names_account)) return {};
-  print_notice(Notice::warning(
-      "no_noise", privacy::clause("no_noise", path + " belongs to a privacy account").text));
-  history.add({"pretrain", "patient", "run"});
-  return {};
-}
-
 /// A prompt and its completion are tokenised apart, as hospitals do when they go on from here.
 Result<model::PretrainSequence> sequence_of(const notes::Note& note, const PretrainFlags& flags,
                                             const model::Tokenizer& tokenizer, model::TokenId bos,
@@ -88,7 +70,7 @@ Result<Corpus> read_corpus(const PretrainFlags& flags, const model::Tokenizer& t
   Corpus corpus;
   for (const auto& path : flags.notes) {
     HIPPOCRYPT_TRY(const auto file, read_input_notes(path, flags.reading));
-    HIPPOCRYPT_TRY_VOID(add_origins(path, file, corpus.history));
+    HIPPOCRYPT_TRY_VOID(add_origins("pretrain", path, file, corpus.history));
     for (const auto& note : file.notes) {
       HIPPOCRYPT_TRY(auto sequence, sequence_of(note, flags, tokenizer, bos, eos));
       if (sequence.given >= sequence.tokens.size()) continue;  // the prompt alone is too long

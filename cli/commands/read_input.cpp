@@ -2,6 +2,8 @@
 
 #include "cli/support/note_flags.hpp"
 #include "cli/support/notices.hpp"
+#include "federation/client/state/account_check.hpp"
+#include "inference/session/model_origin.hpp"
 #include "notes/report_warnings.hpp"
 
 namespace hippocrypt::cli {
@@ -21,6 +23,21 @@ Result<std::vector<std::string>> read_input_texts(const std::string& path,
   if (!texts) return with_renamed_flag(texts.error(), "text");
   print_notices(warnings);
   return texts;
+}
+
+Status add_origins(const char* command, const std::string& path, const notes::NoteFile& file,
+                   privacy::ModelHistory& history) {
+  history.depend_on(inherited_history(app::models_of_marks(file.report.origins, path)));
+  HIPPOCRYPT_TRY(const auto marker, privacy::NotesMarker::read(path));
+  HIPPOCRYPT_TRY(const auto account, federation::account_of_notes(file.notes));
+  const auto names_account = [](const std::string& mark) {
+    return mark.starts_with(notes::account_mark_start);
+  };
+  if (!marker && !account && std::ranges::none_of(file.report.origins, names_account)) return {};
+  print_notice(Notice::warning(
+      "no_noise", privacy::clause("no_noise", path + " belongs to a privacy account").text));
+  history.add({command, "patient", "run"});
+  return {};
 }
 
 }  // namespace hippocrypt::cli

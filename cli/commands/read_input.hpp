@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "notes/note_file.hpp"
+#include "privacy/statement/model_history.hpp"
 
 namespace hippocrypt::cli {
 
@@ -14,5 +15,10 @@ Result<notes::NoteFile> read_input_notes(const std::string& path, notes::ReadOpt
 /// Reads what a command's own --text names. Errors: those of read_texts.
 Result<std::vector<std::string>> read_input_texts(const std::string& path,
                                                   notes::ReadOptions options);
+
+/// Adds what a model inherits from notes that `command` learns without noise. Notes that a privacy
+/// account knows make it not private. Errors: io, malformed.
+Status add_origins(const char* command, const std::string& path, const notes::NoteFile& file,
+                   privacy::ModelHistory& history);
 
 }  // namespace hippocrypt::cli

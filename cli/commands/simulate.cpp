@@ -131,10 +131,9 @@ void add_simulate(CLI::App& app, int& exit_code) {
   add_oracle(command, flags.run.oracle);
   add_engine(command, flags.run.overrides);
   add_defaulted(command, "--runs", flags.run.runs, "Folder in which run folders are created");
-  auto* const alone =
-      command.add_flag("--compare-alone", flags.compare_alone,
-                       "Also train each hospital without the others, for as many steps, and "
-                       "compare all adapters on all held-out notes");
+  auto* const alone = command.add_flag("--compare-alone", flags.compare_alone,
+                                       "Also train each hospital alone, with and without noise, "
+                                       "and compare the adapters on held-out notes");
   auto* const resume = command.add_option(
       "--resume", flags.run.resume, "Resume this stopped run (name or folder); takes no config");
   command

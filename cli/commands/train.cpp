@@ -4,13 +4,17 @@
 
 #include <iostream>
 
+#include "app/compare/own_model.hpp"
+#include "base/text_table.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/run_terminal.hpp"
 #include "cli/support/output.hpp"
+#include "common/interrupt.hpp"
 #include "common/quantities.hpp"
 #include "privacy/statement/collusion_wording.hpp"
 #include "records/runs/run_result.hpp"
 #include "records/runs/run_summary.hpp"
+#include "settings/run_lookup.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -18,7 +22,7 @@ namespace {
 struct TrainFlags {
   RunFlags run;
   std::string hospital;
-  bool is_public = false;
+  bool is_public = false, is_internal = false;
 };
 
 /// Prints a line for each log interval in place of those for rounds.
@@ -83,18 +87,63 @@ void print_training(const StoredResult& result) {
   std::cout << verdict_lines(result);
 }
 
-Status run_train(const TrainFlags& flags) {
-  if (flags.run.config.empty() && flags.run.resume.empty()) {
-    throw CLI::ValidationError("train", "a config is required, unless --resume RUN is given");
-  }
+Result<StoredResult> train_with(const TrainFlags& flags) {
   HIPPOCRYPT_TRY(Config config, config_of(flags.run));
   if (flags.is_public) HIPPOCRYPT_TRY_VOID(config.set("privacy.public", true));
+  if (flags.is_internal) HIPPOCRYPT_TRY_VOID(config.set("privacy.internal", true));
   TrainTerminal terminal{flags.run};
   RunOptions options = terminal.options();
   options.hospital = flags.hospital;
   HIPPOCRYPT_TRY(const Run run, hippocrypt::train(config, options));
   terminal.finish();
-  HIPPOCRYPT_TRY(const StoredResult result, read_result(run.folder()));
+  return read_result(run.folder());
+}
+
+void print_own_model(const OwnModelComparison& comparison) {
+  const privacy::Passage passage = comparison.passage();
+  const auto& header = passage.table.front();
+  TextTable table{{{header[0]}, {header[1], Align::right}, {header[2], Align::right}}};
+  for (const auto& row : std::span{passage.table}.subspan(1)) table.add_row(row);
+  std::cout << fmt::format("\n{}:\n{}\n", passage.heading, table.str());
+  for (const std::string& paragraph : passage.paragraphs) std::cout << paragraph << '\n';
+  std::cout << "Our own models and this table must stay in the hospital, as the notes do.\n";
+}
+
+/// Trains the hospital's own model from a study's run, and for comparison without it.
+Status train_on_study(TrainFlags flags, const std::filesystem::path& study) {
+  HIPPOCRYPT_TRY(const auto files, compare::write_own_model_files(study, flags.hospital));
+  flags.run.config = files.own.string();
+  HIPPOCRYPT_TRY(const StoredResult own, train_with(flags));
+  auto document = result_json(own);
+  if (files.alone.empty()) {
+    flags.run.json ? print_result(document) : print_training(own);
+    return {};
+  }
+  flags.run.config = files.alone.string();
+  std::erase_if(flags.run.overrides,
+                [](const std::string& one) { return one.starts_with("run.name="); });
+  flags.run.events.reset();
+  HIPPOCRYPT_TRY(const StoredResult alone, train_with(flags));
+  Progress progress{std::cerr, Progress::for_stderr()};
+  HIPPOCRYPT_TRY(const auto comparison,
+                 compare::compare_own_model(study, alone.folder, own.folder, progress,
+                                            install_interrupt_handler()));
+  document["own_model"] = comparison.json();
+  flags.run.json ? print_result(document) : print_own_model(comparison);
+  return {};
+}
+
+Status run_train(const TrainFlags& flags) {
+  if (flags.run.config.empty() && flags.run.resume.empty()) {
+    throw CLI::ValidationError("train", "a config is required, unless --resume RUN is given");
+  }
+  std::error_code ignored;
+  if (flags.is_internal && flags.run.resume.empty() &&
+      !std::filesystem::is_regular_file(flags.run.config, ignored)) {
+    if (const auto study = find_run_in(flags.run.runs, flags.run.config))
+      return train_on_study(flags, *study);
+  }
+  HIPPOCRYPT_TRY(const StoredResult result, train_with(flags));
   flags.run.json ? print_result(result_json(result)) : print_training(result);
   return {};
 }
@@ -106,7 +155,8 @@ void add_train(CLI::App& app, int& exit_code) {
       "train", "Fine-tune a LoRA adapter at one hospital, without a federation");
   auto& flags = set_work<TrainFlags>(command, run_train, exit_code);
   command.add_option("config", flags.run.config,
-                     "TOML file of the run, or a shipped example such as train_one_hospital");
+                     "TOML file of the run, or a shipped example such as train_one_hospital; with "
+                     "--internal, also a study's finished run");
   add_repeatable(command, "--set", flags.run.overrides,
                  "Override a setting of the file, such as run.rounds=3 or "
                  "training.learning_rate=1e-4; repeatable");
@@ -117,6 +167,9 @@ void add_train(CLI::App& app, int& exit_code) {
   command.add_flag("--public", flags.is_public,
                    "Declare the notes public or synthetic, and train without noise: an adapter for "
                    "adapter.start that costs no epsilon");
+  command.add_flag("--internal", flags.is_internal,
+                   "Train on real notes without noise, for use inside the hospital only; from a "
+                   "study's run, also compare with its model and with training alone");
   command.add_option("--resume", flags.run.resume,
                      "Resume this stopped run (name or folder) from its newest checkpoint; the "
                      "config may then be left out");
@@ -124,6 +177,7 @@ void add_train(CLI::App& app, int& exit_code) {
   add_run_flags(command, flags.run);
   command.footer(
       "Examples:\n  hippocrypt train configs/train_one_hospital.toml\n"
+      "  hippocrypt train --internal STUDY_RUN\n"
       "  hippocrypt train --resume train_one_hospital");
 }
 

@@ -3,6 +3,7 @@
 #include "base/file.hpp"
 #include "cli/console/files.hpp"
 #include "federation/adapter/weights_hash.hpp"
+#include "records/runs/own_model.hpp"
 #include "records/runs/verdict.hpp"
 
 namespace hippocrypt::cli {
@@ -67,6 +68,8 @@ Json run_outcome(const std::filesystem::path& folder) {
       {"has_head", run_has_head(folder)},
       {"result", verdict && *verdict ? app::verdict_json(**verdict) : Json{}},
       {"study_result", study_result_in(folder / "adapter")},
+      {"own_model", stored_json(folder / app::own_model_file)},
+      {"is_private", text_in(statement, "status") != "not_private"},
       {"has_result_page", is_there(folder / "adapter/result.html")},
       {"planned_epsilon", epsilon_of_own_run(own)},
       {"model_epsilon", statement.contains("headline") ? field_in(statement, "epsilon") : Json{}},

@@ -2,6 +2,7 @@
 
 #include <thread>
 
+#include "base/plain_name.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/privacy_texts.hpp"
 #include "cli/console/routes.hpp"
@@ -102,6 +103,16 @@ Result<Json> statement(const net::HttpCall& call, const Workplace& workplace) {
   return Json{{"statement", text}};
 }
 
+Result<Json> own_model(const net::HttpCall& call, const Json& body, Workplace& workplace) {
+  HIPPOCRYPT_TRY(const auto adapter, workplace.adapter_of(call.names.front()));
+  const std::string hospital = text_in(body, "hospital");
+  if (!is_plain_name(hospital))
+    return Error{Errc::invalid_config, "'hospital' must name one of the run's hospitals"};
+  HIPPOCRYPT_TRY(const std::string run,
+                 workplace.trainings().start_own_model(adapter.parent_path(), hospital));
+  return Json{{"run", run}};
+}
+
 }  // namespace
 
 void add_run_routes(net::HttpRouter& router, Workplace& workplace) {
@@ -127,6 +138,8 @@ void add_run_routes(net::HttpRouter& router, Workplace& workplace) {
     HIPPOCRYPT_TRY(const auto folder, workplace.folder_of(call.names.front()));
     return done(app::request_stop(folder));
   });
+  add_json(router, "POST", "/api/runs/*/own",
+           [&](const auto& call, const Json& body) { return own_model(call, body, workplace); });
   add_json(router, "POST", "/api/runs/*/resume",
            [&](const auto& call, const Json&) -> Result<Json> {
              HIPPOCRYPT_TRY_VOID(workplace.folder_of(call.names.front()));

@@ -72,6 +72,7 @@ class Drafts {
       HIPPOCRYPT_TRY(const auto adapter, workplace.adapter_of(text_in(body, "start")));
       add_flag(arguments, "--start", adapter.string());
     }
+    if (is_set(body, "internal")) arguments.emplace_back("--internal");
     if (is_set(body, "accept_found")) arguments.emplace_back("--accept-found");
     const std::string file = reserve(text_in(body, "name"), text_in(body, "replaces"));
     arguments.insert(arguments.begin(), {"init", "--output=" + file});

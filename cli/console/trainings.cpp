@@ -13,15 +13,30 @@ Result<std::string> Trainings::start(const std::filesystem::path& config,
                                      const federation::FederationConfig& loaded) {
   const std::lock_guard lock{mutex_};
   const std::string& wanted = loaded.run.name;
-  std::string run = wanted;
-  for (int i = 2; is_there(runs_ / run) || started_.count(run) != 0; ++i) {
-    run = wanted + '-' + std::to_string(i);
-  }
+  const std::string run = free_name(wanted);
   const char* command = loaded.hospitals.size() == 1 ? "train" : "simulate";
   std::vector<std::string> arguments{command, config.string(), "--runs=" + runs_.string()};
   if (loaded.privacy.allows_overlap) arguments.emplace_back("--allow-overlap");
   if (run != wanted) arguments.push_back("--set=run.name=" + run);
   HIPPOCRYPT_TRY_VOID(launch(run, arguments));
+  return run;
+}
+
+Result<std::string> Trainings::start_own_model(const std::filesystem::path& study,
+                                               const std::string& hospital) {
+  const std::lock_guard lock{mutex_};
+  const std::string run = free_name(hospital + "-own");
+  HIPPOCRYPT_TRY_VOID(
+      launch(run, {"train", "--internal", "--hospital=" + hospital, "--runs=" + runs_.string(),
+                   "--set=run.name=" + run, "--", study.string()}));
+  return run;
+}
+
+/// The caller holds the lock.
+std::string Trainings::free_name(const std::string& wanted) const {
+  std::string run = wanted;
+  for (int i = 2; is_there(runs_ / run) || started_.contains(run); ++i)
+    run = wanted + '-' + std::to_string(i);
   return run;
 }
 

@@ -22,6 +22,10 @@ class Trainings {
   /// once the model is open. Errors: io.
   Result<std::string> start(const std::filesystem::path& config,
                             const federation::FederationConfig& loaded);
+  /// Starts `train --internal` on a study's run, and returns the name of the own model's run.
+  /// Errors: io.
+  Result<std::string> start_own_model(const std::filesystem::path& study,
+                                      const std::string& hospital);
   /// Errors: unavailable (it is being run), those of invocation_of_run and AllowedPaths::load, io.
   Status resume(const std::string& run, const AllowedPaths& paths);
   /// Removes what is kept beside the folder of a deleted run.
@@ -33,6 +37,7 @@ class Trainings {
 
  private:
   std::filesystem::path log_of(const std::string& run) const { return runs_ / (run + ".log"); }
+  std::string free_name(const std::string& wanted) const;
   Status launch(const std::string& run, const std::vector<std::string>& arguments);
 
   const std::filesystem::path runs_;

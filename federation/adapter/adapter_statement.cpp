@@ -53,7 +53,10 @@ Result<AdapterStatement> read_statement_file(const std::filesystem::path& file,
   const auto read = [&](const nlohmann::json& value) {
     const bool fits = value.value("adapter_sha256", "") == adapter_hash &&
                       (model_hash.empty() || value.value("model_sha256", model_hash) == model_hash);
-    return fits ? identified(history_in(value), adapter_hash + model_hash) : unknown;
+    AdapterStatement history = identified(history_in(value), adapter_hash + model_hash);
+    // Changed weights lose a guarantee, but never the warning that they had no noise.
+    history.has_unknown_origin |= !fits;
+    return fits || history.lacks_noise() ? history : unknown;
   };
   HIPPOCRYPT_TRY(const auto statement, load_json(file, statement_format, read));
   return statement.value_or(unknown);

@@ -2,6 +2,7 @@
 
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/adapter/cap_rule.hpp"
+#include "federation/adapter/start_adapter.hpp"
 #include "federation/adapter/statement_json.hpp"
 #include "privacy/statement/wording.hpp"
 
@@ -30,6 +31,9 @@ Result<std::shared_ptr<StudyOrigin>> StudyOrigin::open(const FederationConfig& c
   HIPPOCRYPT_TRY(const auto start, read_start_statement(run_folder));
   origin->used_.append(start);
   origin->used_ = origin->used_.without_ledgers();
+  origin->takes_not_private_ =
+      decision_on_privacy(config, false) == privacy::NotPrivate::accepted ||
+      config.hospitals.size() == 1 || first.lacks_noise() || origin->used_.lacks_noise();
   origin->set_document();
   return origin;
 }
@@ -37,6 +41,7 @@ Result<std::shared_ptr<StudyOrigin>> StudyOrigin::open(const FederationConfig& c
 void StudyOrigin::set_document() {
   auto document = nlohmann::ordered_json::parse(first_part_.begin(), first_part_.end());
   document["used"] = history_json(used_);
+  document["takes_not_private"] = takes_not_private_;
   const std::string text = document.dump();
   document_ = std::make_shared<const Bytes>(text.begin(), text.end());
 }
@@ -52,6 +57,7 @@ Status StudyOrigin::add_report(ByteView report) {
   HIPPOCRYPT_TRY(const auto reported,
                  decode_json(std::string(report.begin(), report.end()), "its list of models",
                              statement_format, &history_in));
+  HIPPOCRYPT_TRY_VOID(check_report(reported, takes_not_private_));
   const std::lock_guard lock{mutex_};
   AdapterStatement all = used_;
   all.depend_on(reported);
@@ -64,10 +70,19 @@ Status StudyOrigin::add_report(ByteView report) {
   return {};
 }
 
+Status check_report(const AdapterStatement& report, bool takes_not_private) {
+  if (takes_not_private || !report.lacks_noise()) return {};
+  return Error{Errc::invalid_config,
+               "this hospital uses a model without noise, so the study would not be private for "
+               "any hospital; leave that model out, or ask the coordinator to start the aggregator "
+               "with --allow-not-private"};
+}
+
 Result<ReceivedOrigin> ReceivedOrigin::decode(ByteView document) {
   const auto read = [](const nlohmann::json& value) {
     ReceivedOrigin origin{.first_adapter = history_in(value),
-                          .takes_reports = value.contains("used")};
+                          .takes_reports = value.contains("used"),
+                          .takes_not_private = value.value("takes_not_private", true)};
     if (origin.takes_reports) origin.used = history_in(value.at("used"));
     return origin;
   };

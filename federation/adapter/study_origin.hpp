@@ -21,7 +21,7 @@ class StudyOrigin {
   /// Returns another pointer whenever the document has changed.
   std::shared_ptr<const Bytes> document() const;
   /// Takes a hospital's history_text(), and keeps it in the run's folder. Errors: malformed,
-  /// unsupported, limit_exceeded, io.
+  /// unsupported, limit_exceeded, io, those of check_report.
   Status add_report(ByteView report);
 
  private:
@@ -31,12 +31,18 @@ class StudyOrigin {
   std::filesystem::path run_folder_;
   Bytes first_part_;  ///< that earlier releases read
   AdapterStatement used_;
+  bool takes_not_private_ = false;
   std::shared_ptr<const Bytes> document_;
 };
+
+/// One hospital must not take the guarantee from all others unless the coordinator allows it.
+/// Errors: invalid_config.
+Status check_report(const AdapterStatement& report, bool takes_not_private);
 
 struct ReceivedOrigin {
   AdapterStatement first_adapter = {}, used = {};
   bool takes_reports = false;  ///< An aggregator of an earlier release does not.
+  bool takes_not_private = true;
 
   /// Errors: malformed, unsupported.
   static Result<ReceivedOrigin> decode(ByteView document);

@@ -37,7 +37,10 @@ std::vector<Notice> setting_warnings(const FederationConfig& config) {
     warnings.insert(
         warnings.begin(),
         Notice::warning("no_noise",
-                        privacy::clause("no_noise", "privacy.noise_multiplier is 0").text));
+                        privacy::clause("no_noise", config.privacy.is_internal
+                                                        ? "this model is internal"
+                                                        : "privacy.noise_multiplier is 0")
+                            .text));
   }
   if (const auto keys = unused_lora_settings(config); !keys.empty()) {
     warnings.push_back(Notice::warning(

@@ -85,6 +85,7 @@ EvaluationResult evaluation_settings_in(const nlohmann::json& document) {
   evaluation_setting_fields(JsonFieldReader{document}, result);
   if (document.at("version") == patient_count_format.version)
     read_count_settings(document.at("count"), result);
+  result.starts_untrained = document.value("starts_untrained", false);
   if (document.at("split") == "all") result.settings.split = ScoredSplit::all;
   for (std::size_t i = 0; i < count_kind_names.size(); ++i) {
     if (document.at("layout") == count_kind_names[i])
@@ -146,6 +147,7 @@ EvaluationJson evaluation_json(const EvaluationResult& result) {
       {"layout",
        is_count ? "patients" : count_kind_names.at(static_cast<std::size_t>(result.layout.kind))}};
   evaluation_setting_fields(JsonFieldWriter{document}, result);
+  if (result.starts_untrained && !result.settings.only) document["starts_untrained"] = true;
   if (is_count) document["count"] = patient_count_json(result);
   EvaluationJson& rounds = document["evaluations"] = EvaluationJson::array();
   for (const EvaluatedRound& evaluated : result.history.rounds) {

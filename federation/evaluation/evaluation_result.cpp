@@ -39,7 +39,8 @@ EvaluationResult EvaluationResult::of(const FederationConfig& config) {
           config.privacy.delta,
           config.training_rounds(),
           {},
-          config.hospitals.size()};
+          config.hospitals.size(),
+          config.has_head() && config.adapter.start.empty()};
 }
 
 task::NoisyCounts EvaluationResult::counts_of(const EvaluatedRound& evaluated) const {
@@ -74,7 +75,7 @@ std::string EvaluationResult::verdict() const {
   const EvaluatedRound *first = before(), *last = after();
   if (last == nullptr) return "The final adapter has no score; the hospitals' logs say why.";
   std::string text =
-      first != nullptr
+      first != nullptr && !starts_untrained
           ? comparison_sentence(*this, *first, *last)
           : fmt::format("The adapter's {} is {} at {}.", measure_name(layout.kind),
                         estimate_text(layout.kind, measure_of(*last)), scoring_hospitals(*last));

@@ -37,6 +37,7 @@ struct EvaluationResult {
   std::uint32_t rounds_planned = 0;
   EvaluationHistory history = {};
   std::size_t hospitals_planned = 0;  ///< stored only with a count of patients
+  bool starts_untrained = false;      ///< Beating such a head does not show that training helped.
 
   /// Returns the result of a run that has not begun.
   static EvaluationResult of(const FederationConfig& config);

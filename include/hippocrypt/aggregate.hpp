@@ -31,6 +31,8 @@ struct AggregateOptions {
   std::function<void(std::uint16_t port)> on_listening = {};
   /// Tells the hospitals and ends the call with Errc::cancelled. The run can be resumed.
   std::stop_token stop = {};
+  /// Admits a hospital that uses a model without noise, which makes the result not private.
+  bool allow_not_private = false;
 };
 
 /// Does what hippocrypt-aggregator does, and returns when the run has ended. `site` is the

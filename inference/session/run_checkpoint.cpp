@@ -193,6 +193,11 @@ Result<federation::AdapterStatement> checkpoint_statement(const std::filesystem:
   }
   if (!has_no_ledgers(record)) HIPPOCRYPT_TRY_VOID(read_budgets(folder, record));
   HIPPOCRYPT_TRY(auto statement, federation::read_model_statement(base_model));
+  // The plan has the base that the run was trained on, whichever one is given now.
+  if (auto plan = federation::read_run_plan(folder); plan && statement.empty()) {
+    plan->runs.pop_back();
+    statement = std::move(*plan);
+  }
   HIPPOCRYPT_TRY(const auto origin, round_in_name(file) ? federation::read_origin(folder)
                                                         : federation::read_start_statement(folder));
   statement.append(origin);

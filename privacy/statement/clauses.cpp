@@ -136,7 +136,7 @@ const Clauses& possible_reservations() {
   static const Clauses all{
       {"no_noise",
        "the weights are trained without noise, and so without differential privacy, and may repeat "
-       "what patients' notes say"},
+       "what patients' notes say; they are as confidential as the notes"},
       {"account_without_noise", "the account holds steps without noise, so no epsilon bounds it"},
       {"unknown_origin",
        "the origin of these weights is unknown: they may have started from an adapter without a "

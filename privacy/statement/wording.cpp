@@ -53,7 +53,8 @@ std::vector<std::vector<std::string>> figures_behind(const ModelHistory& history
 }  // namespace
 
 std::string headline(const Statement& statement) {
-  if (statement.status == StatementStatus::not_private) return "The model is not private.";
+  if (statement.status == StatementStatus::not_private)
+    return "The model is not private. It is as confidential as the notes.";
   const bool is_confirmed = statement.status == StatementStatus::confirmed;
   if (!statement.epsilon) {
     return is_confirmed

@@ -178,8 +178,14 @@ class Run:
 
     @property
     def evaluation(self) -> dict[str, Any] | None:
-        """The result of the private evaluation, which may be shared; None if the run has none."""
+        """The result of the private evaluation; None if the run has none."""
         file = self.adapter / "evaluation.json"
+        return dict(json.loads(file.read_text(encoding="utf-8"))) if file.is_file() else None
+
+    @property
+    def own_model(self) -> dict[str, Any] | None:
+        """How an internal model from a study compares with the study's and with one alone; None for other runs."""
+        file = self.folder / "own_model.json"
         return dict(json.loads(file.read_text(encoding="utf-8"))) if file.is_file() else None
 
     def hospitals(self) -> Table[HospitalResult]:

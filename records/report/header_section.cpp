@@ -10,6 +10,7 @@
 #include "privacy/statement/collusion_wording.hpp"
 #include "records/page/svg_text.hpp"
 #include "records/report/html_parts.hpp"
+#include "records/result/passage_formats.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -136,6 +137,7 @@ std::string header_section(const ReportData& data) {
 }
 
 std::string comparison_section(const ReportData& data) {
+  if (data.own_model) return passages_html({data.own_model->passage()});
   if (!data.comparison) return {};
   const Comparison& comparison = *data.comparison;
   const auto change = [&](double loss) { return change_text(comparison.start, loss); };
@@ -167,14 +169,19 @@ std::string comparison_section(const ReportData& data) {
       {"adapter", "name"}, {"loss", "number"}, {"change", "number"}, {"than federated"}};
   std::string body = html_paragraph(
       fmt::format("Held-out loss on the patients of all hospitals together, {} tokens. The "
-                  "federated adapter beats {} of the {} that hospitals trained alone.",
+                  "federated adapter beats {} of the {} that hospitals trained alone with noise.",
                   comparison.pooled_tokens, beaten, comparison.alone.size()));
   body += html_table(columns, top);
   if (!rows.empty()) {
     body +=
         html_details(fmt::format("All {} hospitals alone", rows.size()), html_table(columns, rows));
   }
-  return html_section("Federated compared with training alone", body);
+  const std::string pooled = html_section("Federated compared with training alone", body);
+  if (comparison.own_notes.empty()) return pooled;
+  return passages_html({{"Joining compared with staying at home",
+                         {comparison.own_notes_sentence},
+                         comparison.own_notes}}) +
+         pooled;
 }
 
 }  // namespace hippocrypt::app

@@ -26,6 +26,10 @@ Comparison comparison_in(const nlohmann::json& value) {
   for (const auto& [name, loss] : value.at("alone").items()) {
     comparison.alone[name] = loss_from(loss);
   }
+  if (value.contains("own_notes")) {
+    value.at("own_notes").at("table").get_to(comparison.own_notes);
+    value.at("own_notes").at("sentence").get_to(comparison.own_notes_sentence);
+  }
   return comparison;
 }
 

@@ -14,6 +14,7 @@
 #include "privacy/statement/wording.hpp"
 #include "records/plot/epsilon_plot.hpp"
 #include "records/report/reported_view.hpp"
+#include "records/runs/own_model.hpp"
 #include "records/runs/verdict.hpp"
 
 namespace hippocrypt::app {
@@ -36,6 +37,9 @@ struct Comparison {
   std::uint64_t pooled_tokens = 0;
   double start = 0, federated = 0;
   std::map<std::string, double> alone;  ///< by hospital
+  /// Holds a table of each hospital's scores on its own notes, with its header; it may be empty.
+  std::vector<std::vector<std::string>> own_notes = {};
+  std::string own_notes_sentence = {};
 };
 
 /// F1 on held-out patients, from 0 to 1, with 95 % intervals.
@@ -74,6 +78,7 @@ struct ReportData {
   std::string unit = "patient";
   std::optional<ReportedView> reported;  ///< in place of the accounts, of an aggregator's run
   std::optional<Comparison> comparison;
+  std::optional<OwnModelComparison> own_model;
   std::optional<FactResults> facts;
   std::optional<LabelResults> labels;
   std::optional<Verdict> verdict;

@@ -26,7 +26,8 @@ Passage stated_runs_passage(const privacy::ModelHistory& history) {
 std::string shareable_report(const std::string& run, const privacy::ModelHistory& history,
                              const std::string& software) {
   const privacy::Statement statement = state_model(history);
-  const std::string title = "Shareable report of run " + run;
+  const std::string title =
+      (history.lacks_noise() ? "Confidential report of run " : "Shareable report of run ") + run;
   std::string body = "<header>\n<h1>" + markup_text(title) + "</h1>\n" +
                      html_paragraph(sharing_sentence(statement)) + "</header>\n" +
                      passages_html({model_passage(statement, history)});

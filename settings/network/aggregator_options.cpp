@@ -56,6 +56,7 @@ Result<actors::AggregatorProcessOptions> aggregator_options(const std::filesyste
   actors::AggregatorProcessOptions process;
   HIPPOCRYPT_TRY(const Document settings, Document::load(site.federation, {}));
   HIPPOCRYPT_TRY(process.config, read_federation(settings, site.role));
+  process.config.privacy.allows_not_private = options.allow_not_private;
   process.offered_settings = toml_file_text(shared_settings(settings.root()));
   process.listen = listener_options(site.tls, site.aggregator.listen);
   process.certificates = site.aggregator.certificates;

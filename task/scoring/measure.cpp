@@ -39,10 +39,13 @@ TaskMeasure measure_of(const Task& task, const ScoredModel& answered) {
     for (const std::size_t patient : drawn) ++weights[patient];
     draws.push_back(weighted(weights));
   });
-  const auto [low, high] = notes::interval_of(std::move(draws));
+  const auto [low, high] = notes::interval_of(draws);
   const double value = weighted(std::vector<double>(patients.size(), 1));
-  return {
-      {measure_name(layout.kind), value, low, high}, answered.documents.size(), patients.size()};
+  return {{measure_name(layout.kind), value, low, high},
+          answered.documents.size(),
+          patients.size(),
+          0,
+          std::move(draws)};
 }
 
 }  // namespace hippocrypt::task

@@ -20,6 +20,8 @@ inline TaskConfig measured_task(const TaskConfig& task) {
 struct TaskMeasure : Estimate {
   std::size_t notes = 0, patients = 0;  ///< that were scored
   double chance = 0;  ///< what guessing the same labels would score; set by task_measure
+  /// Holds the measure on each draw of patients, which are the same for every model.
+  std::vector<double> draws = {};
 };
 
 TaskMeasure measure_of(const Task& task, const ScoredModel& answered);

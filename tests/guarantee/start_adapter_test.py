@@ -73,7 +73,7 @@ class StartAdapter(FrontEndTest):
                         ignore=shutil.ignore_patterns("privacy_statement.json", "adapter_record.json"))
         for start, status in (("open", "not_private"), ("peft", "unconfirmed")):
             said = self.finish("simulate", "study.toml", "--set", f"run.name=of-{start}",
-                               "--set", f"adapter.start={start}")
+                               "--set", f"adapter.start={start}", "--allow-not-private")
             self.assertIn("inherits this from adapter.start", said)
             statement = self.statement(f"runs/of-{start}")
             self.assertEqual((statement["status"], statement["epsilon"]), (status, None))

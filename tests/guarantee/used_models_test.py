@@ -1,8 +1,10 @@
 """What origin_histories.py does not play: unknown models, changed weights, accounts, consent and permissions."""
 
+import base64
 import json
 import shutil
 import unittest
+import zlib
 from typing import Any
 
 from front_end import PATIENCE_S, FrontEndTest
@@ -26,8 +28,11 @@ class UsedModelsTest(FrontEndTest):
         (self.folder / file).write_text(json.dumps(tasks))
 
     def test_predictions_of_an_unknown_model_are_a_named_assumption(self) -> None:
-        self.write_tasks("a.json", {}, parent_prediction=1, lead_time=None)
-        self.assertIn("nobody has reviewed", self.train("foreign", "a.json"))
+        self.write_tasks("a.json", {}, parent_prediction=1, lead_time=2)
+        tasks = json.loads((self.folder / "a.json").read_text())
+        tasks[0]["annotations"][0]["lead_time"] = None  # Label Studio's bulk action leaves it so.
+        (self.folder / "a.json").write_text(json.dumps(tasks))
+        self.assertRegex(self.train("foreign", "a.json"), "nobody has reviewed.*: 1")
         self.write_tasks("b.json", {"hippocrypt_model": "Hippocrypt 0.1.0 0123456789ab"}, lead_time=3)
         self.assertNotIn("nobody has reviewed", self.train("earlier", "b.json"))
         for run, name in (("foreign", "annotation tool"), ("earlier", "0123456789ab")):
@@ -70,6 +75,10 @@ class UsedModelsTest(FrontEndTest):
         self.write_config("again.toml", {"anna": "piped.jsonl"}, NOISE)
         self.finish("train", "again.toml")
         self.assertEqual(self.statement("again")["status"], "private")
+        self.train("practice", "piped.jsonl", NOISE + 'ledger = "run"')
+        self.assertEqual(self.statement("practice")["status"], "unconfirmed")
+        self.succeed("model", "smooth", MODEL, "--text", "piped.jsonl", "-o", "smoothed")
+        self.assertIn("without noise", self.refusal("train", "again.toml", "--set", "model.path=smoothed"))
         self.succeed("pretrain", "--notes", "piped.jsonl", "--tokenizer", MODEL / "tokenizer.json", "--steps", "1",
                      "--layers", "1", "-o", "pretrained")
         self.assertIn("without noise", self.refusal("train", "again.toml", "--set", "model.path=pretrained"))
@@ -84,6 +93,7 @@ class UsedModelsTest(FrontEndTest):
         self.write_config("anna.toml", {"anna": "a.csv"}, NO_NOISE)
         refusal = self.refusal("train", "anna.toml", "--yes", "--allow-not-private", "--first-use")
         self.assertIn("infinite for good", refusal)
+        self.assertIn("infinite for good", self.refusal("train", "anna.toml", "--set", "privacy.noise_multiplier=1e-200"))
         self.assertNotIn("infinite", self.succeed("budget", "--accounts"))
         self.finish("train", "anna.toml", "--allow-infinite-account")
         self.assertIn("infinite", self.succeed("budget", "--accounts"))
@@ -111,6 +121,27 @@ class UsedModelsTest(FrontEndTest):
         for text in (said, log.read_text()):
             self.assertIn("NOT private", text)
             self.assertNotIn("may be shared", text)
+
+    def test_one_hospital_cannot_end_the_guarantee_of_a_study(self) -> None:
+        self.write_notes("a.csv")
+        self.write_notes("b.csv")
+        self.train("open", "a.csv", NOISE, "--internal")
+        self.succeed("merge", "--adapter", "open", "-o", "merged")
+        shutil.copy(MODEL / "model.safetensors", self.folder / "merged")
+        self.write_config("federation.toml", {"st-anna": "a.csv", "riverside": "b.csv"}, NOISE)
+        self.assertIn("without noise", self.refusal("simulate", "federation.toml", "--set", "model.path=merged"))
+        self.provision()
+        self.succeed("provision", "request", "--federation", "study", "--role", "hospital", "--name", "riverside", ".")
+        self.succeed("provision", "sign", "--authority", "ca", "riverside.csr")
+        shutil.copy(self.folder / "riverside.crt", self.folder / "hospitals")
+        port, log = self.serve("aggregator")
+        model = self.statement("open") | {"name": "open", "model_version": "Hippocrypt 0.1.0 0123456789ab"}
+        mark = base64.urlsafe_b64encode(zlib.compress(json.dumps(model).encode())).decode()
+        self.write_tasks("suggested.json", {"hippocrypt_origin": "hippocrypt-model:" + mark.rstrip("=")})
+        self.write_site(port, notes="suggested.json")
+        refusal = self.refusal("join", "site.toml", "--first-use", "--set", "hospital.allow_not_private=true")
+        self.assertIn("ask the coordinator", refusal)
+        self.assertNotIn("without noise", log.read_text())
 
 
 if __name__ == "__main__":

@@ -17,7 +17,8 @@ TASK = ("task.type=classification", f"task.labels={json.dumps(LABELS)}", f"model
 
 class CountsTest(StudyTest):
     def simulate(self, *settings: str) -> dict:
-        return json.loads(self.succeed("simulate", "study.toml", "--json", *(f"--set={one}" for one in settings)))
+        flags = [f"--set={one}" for one in settings]
+        return json.loads(self.succeed("simulate", "study.toml", "--json", "--allow-not-private", *flags))
 
     def test_annotations_and_then_predictions_on_plain_notes(self) -> None:
         texts = [f"{'Stable angina' if i % 4 else 'No fever'} on day {i}." for i in range(20)]

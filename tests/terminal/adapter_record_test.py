@@ -201,8 +201,10 @@ class CheckpointTest(AdapterTest):
             (self.folder / "study.toml").unlink()
             self.succeed("adapter", "export", "--adapter", f"runs/study/{state}", "--peft", "out")
             self.assertEqual(self.weights("out"), self.weights(ADAPTER), settings)
-            for file in ("privacy_statement.json", RECORD):
-                self.assertEqual(self.read(f"out/{file}"), self.read(f"{ADAPTER}/{file}"))
+            self.assertEqual(self.read(f"out/{RECORD}"), self.read(f"{ADAPTER}/{RECORD}"))
+            exported = self.read("out/privacy_statement.json")
+            exported["runs"][0].pop("id", None)
+            self.assertEqual(exported, self.read(f"{ADAPTER}/privacy_statement.json"))
             self.assertEqual(self.read("out/adapter_config.json")["lora_alpha"],
                              self.read(f"{ADAPTER}/adapter_config.json")["lora_alpha"])
             shutil.rmtree(self.folder / "runs")

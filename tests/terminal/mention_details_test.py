@@ -165,7 +165,7 @@ class MentionDetailsTest(ProgramTest):
 
     def check_counts(self) -> None:
         count = ["simulate", "run.toml", "--json", "--from-adapter=finder", "--set=evaluation.count_epsilon=5000",
-                 "--set=evaluation.count=predictions", "--set=evaluation.codes=['F', 'F or P']"]
+                 "--set=evaluation.count=predictions", "--set=evaluation.codes=['F', 'F or P']", "--allow-not-private"]
         self.assertIn("set evaluation.terminology", self.refusal(*count))
         count.append("--set=evaluation.terminology=athena")
         for setting, cause in (("codes=['F or X']", "has no code 'X'"), ("codes=['G']", "'F' instead of 'G'"),

@@ -67,7 +67,9 @@ class SuggestionsTest(ProgramTest):
         rows = self.records(*CLASSIFY, "--format=jsonl")[:2]
         doubts = [min(row["p_heart"], row["p_brain"]) for row in rows]
         choice = (*CLASSIFY, "--format=jsonl", f"--min-uncertainty={sum(doubts) / 2}")
-        self.assertEqual(self.records(*choice), [rows[doubts.index(max(doubts))]])
+        chosen, = self.records(*choice)
+        self.assertIn("hippocrypt-model:", chosen.pop("hippocrypt_origin"))
+        self.assertEqual(chosen, rows[doubts.index(max(doubts))])
         self.write("notes.jsonl", [NOTES[doubts.index(min(doubts))]])
         self.assertEqual(self.records(*choice), [])
 

@@ -45,7 +45,10 @@ class TrainedHeadsTest(ProgramTest):
 
     def test_extraction(self) -> None:
         verdict = self.simulate(notes_of("st-anna", 200), "--compare-alone")
-        self.assertEqual(verdict["outcome"], "helped")
+        self.assertEqual(verdict["outcome"], "unclear", "beating an untrained head proves nothing")
+        own = self.stored("alone")["own_notes"]
+        self.assertEqual(own["measure"], "strict F1")
+        self.assertGreater(min(scores["alone_without_noise"] for scores in own["hospitals"].values()), 0.3)
         self.assertLess(self.stored("alone")["federated"], self.stored("alone")["start"])
         scores = json.loads(self.succeed("eval", "extraction", "--run=run", "--json"))
         base, trained, _, _ = scores["models"]
@@ -88,7 +91,7 @@ class TrainedHeadsTest(ProgramTest):
         verdict = self.simulate([{"text": notes[i % 50]["prompt"].replace(" ", " " * (1 + i // 50), 1),
                                   "label": "abcd"[i // 50]} for i in range(200)])
         self.assertNotEqual(verdict["outcome"], "helped")
-        self.assertIn("(guessing)", verdict["sentence"])
+        self.assertIn("where guessing gives", verdict["sentence"])
 
 
 if __name__ == "__main__":

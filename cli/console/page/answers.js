@@ -1,6 +1,6 @@
 // The three answers at the top of a run's page: whether it helped, what it cost, and what comes next.
 
-import { action, duration, element, hint, ifAllCollude, link, named, newTab, number, pageOf, paragraph, percent, row } from "./elements.js";
+import { action, duration, element, hint, ifAllCollude, link, named, newTab, number, pageOf, paragraph, percent, row, select, table } from "./elements.js";
 import { download, post, runPath } from "./server.js";
 import { hasTask } from "./tasks.js";
 
@@ -32,7 +32,7 @@ export function benefitAnswer(state) {
     figure(changeText(result), { helped: "good", unclear: "warn", worse: "bad" }[result.outcome]),
     paragraph(result.sentence.replaceAll(" %", "\u00a0%"), result.likely_cause ? ` Why: ${result.likely_cause}.` : ""),
     state.study_result && state.result && hint(`On this machine's notes, the ${state.result.measure} is ${changeText(state.result)}.`),
-    state.has_result_page && paragraph(newTab("The study's shareable result", runPath(state.run, "/result")))];
+    state.has_result_page && paragraph(newTab("The study's result", runPath(state.run, "/result")))];
 }
 
 function outlook(state) {
@@ -71,6 +71,24 @@ export function costAnswer(state) {
     epsilon > 0 && paragraph(element("a", { href: pageOf("budget", state.run) }, "The statement to sign"))];
 }
 
+/** Offers `train --internal` for each hospital whose notes are on this machine. */
+function ownModelAction(state, failures) {
+  const names = state.hospitals.filter((one) => one.epsilon !== null).map((one) => one.name);
+  if (!state.is_private || !hasTask(state) || names.length === 0) return null;
+  const hospital = select("hospital", names, names[0]);
+  hospital.setAttribute("aria-label", "Hospital whose own model is trained");
+  const start = async () => {
+    location.hash = pageOf("runs", (await post(runPath(state.run, "/own"), { hospital: hospital.value })).run);
+  };
+  return row(action("Train our own model", start, failures), names.length > 1 && hospital);
+}
+
+export function ownModelView({ heading: title, table: [header, ...rows], sentences }) {
+  const columns = header.map((name, at) => ({ name, css: at === 0 ? "name" : "number" }));
+  return [heading("Was it worth joining?"), hint(title), table(columns, rows, { class: "hospitals", "aria-label": title }),
+    sentences.map((sentence) => element("p", { class: "user-text" }, sentence))];
+}
+
 function adapterActions(state, failures) {
   const { run } = state;
   const save = (format) => action(`Download ${format.toUpperCase()}`,
@@ -79,7 +97,7 @@ function adapterActions(state, failures) {
   return [
     hasTask(state) ? row(link("Use the model", pageOf("use", run), main), link("Evaluate", pageOf("use", run, "evaluation")))
       : !state.has_head && row(link("Try the model", pageOf("try", run), main)),
-    row(save("peft"), !state.has_head && save("gguf")), row(link("Train further", pageOf("new", run)))];
+    row(save("peft"), !state.has_head && save("gguf")), row(link("Train further", pageOf("new", run))), ownModelAction(state, failures)];
 }
 
 function nextActions(state, failures) {

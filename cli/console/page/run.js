@@ -1,7 +1,7 @@
 // One run, live. What changes every second comes as events; the charts are the report's, drawn again when a round has
 // ended.
 
-import { benefitAnswer, costAnswer, nextAnswer, progressAnswer } from "./answers.js";
+import { benefitAnswer, costAnswer, nextAnswer, ownModelView, progressAnswer } from "./answers.js";
 import { action, badge, busy, confirmed, duration, element, fold, hint, ifAllCollude, moment, named, newTab, number, part, problem, row, table, warning } from "./elements.js";
 import { Report } from "./run_report.js";
 import { get, remove, runPath } from "./server.js";
@@ -69,17 +69,17 @@ async function deleteRun(run) {
 const footer = (state, failures) => [
   hint("This page and the internal report must stay in the hospital: they hold exact losses, counts and times."),
   row(newTab("Internal report", runPath(state.run, "/report"), { class: "button" }),
-    newTab("Shareable report", runPath(state.run, "/report?shareable"), { class: "button" }),
+    newTab(state.is_private ? "Shareable report" : "Privacy statement", runPath(state.run, "/report?shareable"), { class: "button" }),
     isOver(state) && state.control && action("Delete the run", () => deleteRun(state.run), failures, { class: "danger" }))];
 
 export function showRun(content, run) {
-  const [status, failure, hospitals, messages, warnings, end] = Array.from({ length: 6 }, () => part());
+  const [status, failure, hospitals, messages, warnings, own, end] = Array.from({ length: 7 }, () => part());
   const [benefit, cost, next] = Array.from({ length: 3 }, () => part({ class: "card" }));
   const failures = element("div");
   const report = new Report(run);
   content.append(element("div", { class: "title" }, element("h1", { class: "user-text" }, run), status.place), failure.place, failures,
     element("div", { class: "answers" }, benefit.place, cost.place, next.place),
-    warnings.place, hospitals.place, report.place, messages.place, end.place);
+    own.place, warnings.place, hospitals.place, report.place, messages.place, end.place);
   const fail = (error) => failures.replaceChildren(problem(error));
 
   const show = (state) => {
@@ -91,6 +91,7 @@ export function showRun(content, run) {
     benefit.draw(state, state.status === "finished" ? benefitAnswer : progressAnswer);
     cost.draw([state.hospitals, state.planned_epsilon, state.study_result, state.status], () => costAnswer(state));
     next.draw([state.status, state.adapter, state.task], () => nextAnswer(state, failures));
+    own.draw(state.own_model, (comparison) => comparison && ownModelView(comparison));
     hospitals.draw(state.hospitals, (all) => (all.length > 1 || state.federated) && hospitalTable(all));
     messages.draw(state.notes, (all) => all.length > 0 && fold("Messages", all.map((text) => element("p", { class: "note user-text" }, text))));
     end.draw(state.status, () => footer(state, failures));

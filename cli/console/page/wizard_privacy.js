@@ -1,6 +1,6 @@
 // The wizard's third step: epsilon and effort, and the configuration that is derived from all answers.
 
-import { busy, button, choice, element, facts, field, fields, fill, fold, hint, number, paragraph, problem, select, table, textBox, warning } from "./elements.js";
+import { busy, button, checkbox, choice, element, facts, field, fields, fill, fold, hint, number, paragraph, problem, select, table, textBox, warning } from "./elements.js";
 import { isInvented } from "./note_source.js";
 import { picture } from "./picture.js";
 import { post } from "./server.js";
@@ -12,10 +12,12 @@ const foundFrom = (answers) => JSON.stringify([answers.notes.map(({ path }) => p
 
 const mayShareNoise = (answers) => answers.notes.length >= 3;
 
+const isInternal = (answers) => Boolean(answers.internal) && answers.notes.length === 1;
+
 const request = (answers) => ({
   ...answers.reading, name: answers.name || "training", replaces: answers.draft?.file ?? "", model: answers.model, start: answers.start,
   notes: answers.notes.map((source) => source.path), hospitals: answers.notes.map((source) => source.hospital), task: answers.task,
-  epsilon: answers.epsilon, patients: answers.patients, effort: answers.effort, rounds: answers.rounds, oracle: answers.oracle,
+  internal: isInternal(answers), epsilon: isInternal(answers) ? "" : answers.epsilon, patients: answers.patients, effort: answers.effort, rounds: answers.rounds, oracle: answers.oracle,
   noise: mayShareNoise(answers) ? answers.noise : "", practice: answers.notes.every(isInvented), accept_found: answers.accepted === foundFrom(answers),
   settings: Object.entries({ ...answers.settings, "privacy.budget": answers.budget }).filter(([, value]) => value !== "").map(([key, value]) => `${key}=${value}`),
 });
@@ -54,6 +56,14 @@ export function noiseChoice(answers, changed = () => {}) {
     option("shared", "Shared noise: each hospital adds a share, and relies on the others for the rest"));
 }
 
+function internalChoice(answers, changed) {
+  const box = checkbox({ name: "internal", checked: isInternal(answers), onchange: () => {
+    answers.internal = box.checked;
+    changed();
+  } });
+  return choice(box, "Internal: train without noise and charge nothing. The model is then as confidential as the notes.");
+}
+
 export function privacyStep(answers, allow) {
   const result = element("div", { "aria-live": "polite" });
   let latest = 0;
@@ -77,14 +87,15 @@ export function privacyStep(answers, allow) {
     changed();
   };
   const changed = () => {
-    const isComplete = Boolean(answers.epsilon && answers.patients);
+    const isComplete = Boolean((answers.epsilon || isInternal(answers)) && answers.patients);
     allow(isComplete ? null : false);
     fill(result, isComplete && busy("Computing the noise ..."));
     ++latest;
     if (isComplete) setTimeout(draft, 400, latest);
   };
   changed();
-  return [element("h2", {}, "How much privacy?"), privacyFields(answers, changed), mayShareNoise(answers) && noiseChoice(answers, changed),
+  return [element("h2", {}, "How much privacy?"), privacyFields(answers, changed), answers.notes.length === 1 && internalChoice(answers, changed),
+    mayShareNoise(answers) && noiseChoice(answers, changed),
     settingsForm(answers.settings, changed, ["privacy.noise"]), result];
 }
 

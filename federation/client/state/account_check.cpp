@@ -138,7 +138,7 @@ Result<std::optional<privacy::NotesMarker>> account_of_notes(std::span<const not
 }
 
 std::optional<std::string> bypassed_account(const FederationConfig& config, std::size_t hospital) {
-  if (config.privacy.ledger != LedgerPlace::run) return std::nullopt;
+  if (config.privacy.ledger != LedgerPlace::run || config.privacy.is_internal) return std::nullopt;
   std::vector<std::filesystem::path> files = config.hospitals[hospital].deal.pool;
   if (files.empty()) files.push_back(config.hospitals[hospital].notes);
   for (const auto& file : files) {

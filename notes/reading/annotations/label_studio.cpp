@@ -161,12 +161,10 @@ Status read_task_results(const TaskJson& results, const NoteSource& source, bool
 }
 
 /// An annotation that somebody has submitted or updated has a lead time or a last editor.
-void note_predictions(const TaskJson& annotation, NoteFileReport& report) {
-  if (task_member(annotation, "parent_prediction").is_null()) return;
-  report.origins.emplace(predictions_mark);
-  if (annotation.contains("lead_time") && task_member(annotation, "lead_time").is_null() &&
-      task_member(annotation, "updated_by").is_null())
-    report.count(bulk_accepted_predictions);
+bool is_accepted_in_bulk(const TaskJson& annotation) {
+  return !task_member(annotation, "parent_prediction").is_null() &&
+         annotation.contains("lead_time") && task_member(annotation, "lead_time").is_null() &&
+         task_member(annotation, "updated_by").is_null();
 }
 
 /// Returns what an annotation says, whatever its order and its IDs.
@@ -190,10 +188,15 @@ Result<bool> read_task_annotations(std::string_view list, bool& is_control_found
   if (annotations.empty()) return true;
   const bool is_first = source.options().has_first_rules();
   std::vector<const TaskJson*> finished;
+  bool has_unreviewed = false;
   for (const TaskJson& annotation : annotations) {
     if (task_member(annotation, "was_cancelled") == true) continue;
     if (task_member(annotation, "skipped") == true) continue;
     if (task_member(annotation, "last_action") == "rejected" && !is_first) continue;
+    if (is_accepted_in_bulk(annotation) && !is_first && !source.options().is_verbatim) {
+      has_unreviewed = true;
+      continue;
+    }
     if (!task_member(annotation, "result").is_array()) {
       return Error{
           Errc::malformed,
@@ -203,14 +206,17 @@ Result<bool> read_task_annotations(std::string_view list, bool& is_control_found
     }
     finished.push_back(&annotation);
   }
-  if (finished.empty()) return false;
+  if (finished.empty()) {
+    report.count(has_unreviewed ? unreviewed_suggestions : skipped_tasks);
+    return false;
+  }
   const auto truth = std::ranges::find_if(finished, [&](const TaskJson* annotation) {
     return task_member(*annotation, "ground_truth") == true ||
            (task_member(*annotation, "honeypot") == true && !is_first);
   });
   const TaskJson& used = truth == finished.end() ? *finished.front() : **truth;
   report.count(further_annotators, finished.size() - 1);
-  note_predictions(used, report);
+  if (!task_member(used, "parent_prediction").is_null()) report.origins.emplace(predictions_mark);
   marks.is_done = true;
   HIPPOCRYPT_TRY_VOID(
       read_task_results(task_member(used, "result"), source, is_control_found, marks, report));

@@ -273,7 +273,6 @@ Result<bool> RecordMarks::read_task(std::vector<JsonField>& fields, Marks& marks
   bool is_control_found = false;
   HIPPOCRYPT_TRY(const bool is_kept,
                  read_task_annotations(list, is_control_found, marks, *source_));
-  if (!is_kept) source_->report.count(skipped_tasks);
   if (control.empty() || is_control_found) {
     source_->name_fields({.label = control.empty() ? "annotations" : control});
   }

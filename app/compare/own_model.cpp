@@ -1,0 +1,155 @@
+#include "app/compare/own_model.hpp"
+
+#include <fmt/format.h>
+
+#include "app/planning/study_file.hpp"
+#include "base/file.hpp"
+#include "base/text_table.hpp"
+#include "federation/client/data/run_notes.hpp"
+#include "federation/common/settings/tables.hpp"
+#include "inference/scoring/evaluation.hpp"
+#include "model/files/hub_cache.hpp"
+#include "notes/bootstrap.hpp"
+#include "records/runs/invocation.hpp"
+#include "records/runs/trained_notes.hpp"
+#include "settings/recipe.hpp"
+#include "settings/run_lookup.hpp"
+#include "settings/shared_settings.hpp"
+
+namespace hippocrypt::app::compare {
+namespace {
+
+using federation::FederationConfig;
+using federation::HospitalConfig;
+
+Result<HospitalConfig> hospital_with_notes(const FederationConfig& study, const std::string& name) {
+  std::vector<HospitalConfig> here = study.hospitals;
+  std::erase_if(
+      here, [](const HospitalConfig& one) { return one.notes.empty() || !one.deal.pool.empty(); });
+  std::vector<std::string> names;
+  for (const HospitalConfig& one : here) {
+    if (one.name == name || (name.empty() && here.size() == 1)) return one;
+    names.push_back(one.name);
+  }
+  return Error{Errc::invalid_config,
+               names.empty() ? "no hospital of this run has a file of notes here; run the command "
+                               "in the hospital's folder"
+                             : "choose the hospital with --hospital: " + word_list(names, "or")};
+}
+
+/// Returns the study's model, task and ways of reading notes, and leaves all else to the recipe.
+Result<toml::table> internal_settings(const std::filesystem::path& study_run,
+                                      const FederationConfig& study,
+                                      const HospitalConfig& hospital) {
+  HIPPOCRYPT_TRY(const WrittenSettings written, written_settings_of(study_run));
+  const WrittenFile& file = written.federation;
+  HIPPOCRYPT_TRY(const Document shared, Document::parse(file.text, file.path, file.overrides));
+  notes::ReadOptions reading = hospital.note_fields;
+  reading.needs_patients = study.privacy.unit == privacy::PrivacyUnit::patient;
+  HIPPOCRYPT_TRY(const notes::NoteFile notes, notes::read_notes(hospital.notes, reading));
+  const auto absolute = [](const std::filesystem::path& path) {
+    return is_there(path) ? std::filesystem::absolute(path).string() : path.string();
+  };
+  NotesSource source{absolute(hospital.notes), hospital.note_fields};
+  source.fields.label_file = absolute(source.fields.label_file);
+  std::vector<std::string> given{
+      "model.path=" + toml_string(absolute(study.model.path)),
+      fmt::format("training.recipe={}", newest_recipe), "privacy.internal=true",
+      fmt::format("privacy.patients={}", std::max<std::size_t>(notes.report.train_patients, 1)),
+      "encryption.oracle=plain-int8"};
+  if (!study.privacy.ledger_home.empty())
+    given.push_back("privacy.ledger_home=" + toml_string(absolute(study.privacy.ledger_home)));
+  HIPPOCRYPT_TRY(const Document own,
+                 Document::parse(fmt::format("[[hospital]]\nname = {}\nnotes = {}\n",
+                                             toml_string(hospital.name), notes_value(source)),
+                                 study_run / "own.toml", given));
+  toml::table settings = own.root();
+  if (const toml::node* task = shared.find("task")) settings.insert("task", *task);
+  if (const toml::node* engine = shared.find("engine")) settings.insert("engine", *engine);
+  if (written.site) {
+    HIPPOCRYPT_TRY(const Document site, Document::parse(written.site->text, written.site->path,
+                                                        written.site->overrides));
+    if (const toml::node* engine = site.find("engine")) settings.insert("engine", *engine);
+  }
+  for (const auto& [section, key] : {std::pair{"privacy", "unit"},
+                                     {"privacy", "deidentify"},
+                                     {"training", "max_note_tokens"},
+                                     {"training", "max_patient_tokens"}}) {
+    if (const toml::node* value = shared.root()[section][key].node())
+      settings[section].as_table()->insert(key, *value);
+  }
+  return settings;
+}
+
+ComparedModel compared_with(const char* name, const std::filesystem::path& run,
+                            const task::TaskMeasure& score, const task::TaskMeasure& own) {
+  std::vector<double> gains = own.draws;
+  for (std::size_t i = 0; i < gains.size(); ++i) gains[i] -= score.draws.at(i);
+  const auto [low, high] = notes::interval_of(std::move(gains));
+  return {name,       run_name_of(run),        score.value, score.low,
+          score.high, own.value - score.value, low,         high};
+}
+
+}  // namespace
+
+Result<OwnModelFiles> write_own_model_files(const std::filesystem::path& study_run,
+                                            const std::string& hospital) {
+  HIPPOCRYPT_TRY(const auto adapter, find_adapter({}, study_run.string()));
+  HIPPOCRYPT_TRY(const FederationConfig study, config_with_notes_of(study_run));
+  HIPPOCRYPT_TRY(const HospitalConfig own, hospital_with_notes(study, hospital));
+  HIPPOCRYPT_TRY(toml::table settings, internal_settings(study_run, study, own));
+  const auto write = [&](const char* role) -> Result<std::filesystem::path> {
+    const bool is_named = !hospital.empty();
+    const std::string name =
+        fmt::format("{}-{}{}", study.run.name, is_named ? own.name + '-' : "", role);
+    settings.insert_or_assign("run", toml::table{{"name", name}});
+    auto file = study_run / "internal" / (name + ".toml");
+    HIPPOCRYPT_TRY_VOID(write_file_atomically(file, as_bytes(toml_file_text(settings))));
+    return file;
+  };
+  OwnModelFiles files;
+  if (task_measure_name(study.task) != nullptr) {
+    HIPPOCRYPT_TRY(files.alone, write("alone"));
+  }
+  settings.insert("adapter", toml::table{{"start", std::filesystem::absolute(adapter).string()}});
+  HIPPOCRYPT_TRY(files.own, write("own"));
+  return files;
+}
+
+Result<task::TaskMeasure> measure_adapter(const FederationConfig& config,
+                                          const std::filesystem::path& adapter,
+                                          std::span<const notes::Note> notes,
+                                          ProgressListener& progress,
+                                          const std::atomic<bool>& stop) {
+  HIPPOCRYPT_TRY(const std::shared_ptr<ModelSession> session,
+                 ModelSession::of_run(config, adapter, stop));
+  return task_measure(session, config.task, notes, progress, stop);
+}
+
+Result<OwnModelComparison> compare_own_model(const std::filesystem::path& study_run,
+                                             const std::filesystem::path& alone_run,
+                                             const std::filesystem::path& own_run,
+                                             ProgressListener& progress,
+                                             const std::atomic<bool>& stop) {
+  // The task of the run without a start has only what this hospital's file lists.
+  HIPPOCRYPT_TRY(const FederationConfig config, config_of_run(alone_run, {}));
+  HIPPOCRYPT_TRY(const auto heldout, federation::RunNotes{config}.heldout(0));
+  std::vector<task::TaskMeasure> scores;
+  progress.begin("comparing three models", 3 * heldout.size());
+  for (const auto& run : {study_run, alone_run, own_run}) {
+    HIPPOCRYPT_TRY(scores.emplace_back(),
+                   measure_adapter(config, run / "adapter", heldout, progress, stop));
+  }
+  const task::TaskMeasure& own = scores.back();
+  progress.end(fmt::format("{} held-out notes", own.notes));
+  const OwnModelComparison result{
+      own.name,
+      own.notes,
+      own.patients,
+      {compared_with("study", study_run, scores[0], own),
+       compared_with("alone", alone_run, scores[1], own), compared_with("own", own_run, own, own)}};
+  HIPPOCRYPT_TRY_VOID(save_own_model(own_run, result));
+  return result;
+}
+
+}  // namespace hippocrypt::app::compare
