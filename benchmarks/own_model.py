@@ -139,7 +139,7 @@ def measure(arguments: argparse.Namespace, name: str) -> None:
         if not measurement.is_trained("study"):
             measurement.write_notes(arguments.corpora, arguments.sources)
             measurement.train_study()
-        hospitals += [measurement.hospital(index) for index in range(len(SOURCES) if study.corpus == "sources" else count)]
+        hospitals += map(measurement.hospital, range(len(SOURCES) if study.corpus == "sources" else count))
         if seed == 1:
             pooled = measurement.pooled()
     print(table_row(study.title, hospitals, pooled), flush=True)

@@ -142,7 +142,7 @@ Result<OwnModelComparison> compare_own_model(const std::filesystem::path& study_
   }
   const task::TaskMeasure& own = scores.back();
   progress.end(fmt::format("{} held-out notes", own.notes));
-  const OwnModelComparison result{
+  OwnModelComparison result{
       own.name,
       own.notes,
       own.patients,

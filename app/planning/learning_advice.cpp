@@ -50,7 +50,7 @@ struct MeasuredTask {
   double best, halving_noise, best_at_home, deficit, power;
 };
 constexpr MeasuredTask measured_extraction{"strict F1 on PHEE", 73.8, 10, 78, 65, 0.39};
-constexpr MeasuredTask measured_labels{"macro F1 on medical abstracts", 61, 9.5, 62, 210, 0.59};
+constexpr MeasuredTask measured_labels{"macro F1 on medical abstracts", 61, 9.5, 58.5, 170, 0.59};
 /// A smaller gain is within the noise of a hospital's own evaluation.
 constexpr double least_gain_of_joining = 2;
 

@@ -25,7 +25,7 @@ Result<std::string> Trainings::start(const std::filesystem::path& config,
 Result<std::string> Trainings::start_own_model(const std::filesystem::path& study,
                                                const std::string& hospital) {
   const std::lock_guard lock{mutex_};
-  const std::string run = free_name(hospital + "-own");
+  std::string run = free_name(hospital + "-own");
   HIPPOCRYPT_TRY_VOID(
       launch(run, {"train", "--internal", "--hospital=" + hospital, "--runs=" + runs_.string(),
                    "--set=run.name=" + run, "--", study.string()}));

@@ -52,7 +52,7 @@ std::shared_ptr<const Bytes> StudyOrigin::document() const {
 }
 
 Status StudyOrigin::add_report(ByteView report) {
-  const Error too_many{Errc::limit_exceeded, "the study would depend on too many earlier runs"};
+  Error too_many{Errc::limit_exceeded, "the study would depend on too many earlier runs"};
   if (report.size() > most_reported_bytes) return too_many;
   HIPPOCRYPT_TRY(const auto reported,
                  decode_json(std::string(report.begin(), report.end()), "its list of models",

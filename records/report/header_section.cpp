@@ -176,7 +176,7 @@ std::string comparison_section(const ReportData& data) {
     body +=
         html_details(fmt::format("All {} hospitals alone", rows.size()), html_table(columns, rows));
   }
-  const std::string pooled = html_section("Federated compared with training alone", body);
+  std::string pooled = html_section("Federated compared with training alone", body);
   if (comparison.own_notes.empty()) return pooled;
   return passages_html({{"Joining compared with staying at home",
                          {comparison.own_notes_sentence},

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Plays random histories in which models touch later runs in every known way.
 
-Each run has new notes and an account of its own, so only its statement can know of the earlier ones. The epsilon that it
-renders may not be below dp-accounting's for all runs that it depends on, and a model without noise must stop it.
+Each run has new notes and an account of its own, so only its statement can know of the earlier ones. Its epsilon
+may not be below dp-accounting's for all runs that it depends on, and a model without noise must stop it.
 HIPPOCRYPT_SEEDS=0-20 plays other histories, and HIPPOCRYPT_WAYS=brat,masked only these ways.
 """
 
@@ -24,8 +24,8 @@ from program import SOURCE
 from reference_accountant import GRID, Row, epsilon_of
 
 ENCODER = SOURCE / "data/encoder"
-WAYS = ("started", "from_adapter", "merged", "second_model", "label_studio", "doccano", "brat", "served", "served_version",
-        "chosen", "masked", "converted", "federated")
+WAYS = ("started", "from_adapter", "merged", "second_model", "label_studio", "doccano", "brat", "served",
+        "served_version", "chosen", "masked", "converted", "federated")
 MODEL_FIGURE = r"Epsilon (\d+\.\d+)"
 SPAN = (8, 13)
 
@@ -62,7 +62,8 @@ class History(FrontEndTest):
     def play(self) -> None:
         self.environment["OMP_NUM_THREADS"] = "1"
         self.configure("teacher", Use(self.notes("teacher")))
-        self.succeed("train", "federation.toml", "--public", "--set=run.steps_per_round=40", "--set=head.learning_rate=10")
+        self.succeed("train", "federation.toml", "--public", "--set=run.steps_per_round=40",
+                     "--set=head.learning_rate=10")
         self.configure("open", Use(self.notes("open")), 'noise_multiplier = 0\nledger = "run"')
         self.succeed("train", "federation.toml")
         noiseless = Model("open", frozenset({"open"}), True)
@@ -83,7 +84,8 @@ class History(FrontEndTest):
         with (self.folder / f"{name}.jsonl").open("w") as file:
             for i in range(12):
                 text = f"Reports {('fever', 'cough')[i % 2]} on day {i} in the ward {name}."
-                print(json.dumps({"patient_id": f"p{i + 1000 * len(self.rows)}", "text": text, "label": [[*SPAN, "finding"]]}), file=file)
+                print(json.dumps({"patient_id": f"p{i + 1000 * len(self.rows)}", "text": text,
+                                  "label": [[*SPAN, "finding"]]}), file=file)
         return f"{name}.jsonl"
 
     def configure(self, name: str, use: Use, privacy: str = "") -> None:
@@ -181,8 +183,8 @@ class History(FrontEndTest):
     def export_tasks(self, name: str, tasks: list[dict[str, Any]], **fields: object) -> Use:
         region = {"id": "own", "from_name": "label", "to_name": "text", "type": "labels",
                   "value": {"start": SPAN[0], "end": SPAN[1], "labels": ["finding"]}}
-        exported = [{"data": task["data"], "predictions": [1], "annotations": [{"result": [region | task.get("region", {})],
-                                                                                **fields}]} for task in tasks]
+        exported = [{"data": task["data"], "predictions": [1],
+                     "annotations": [{"result": [region | task.get("region", {})], **fields}]} for task in tasks]
         (self.folder / f"{name}.json").write_text(json.dumps(exported))
         return Use(f"{name}.json")
 
@@ -225,8 +227,8 @@ class History(FrontEndTest):
         return self.export_tasks(name, tasks, prediction={"model_version": prediction["model_version"]})
 
     def chosen(self, model: Model, name: str) -> Use:
-        self.succeed("extract", self.notes(name), "--adapter", model.adapter, "--min-uncertainty", "0", "--keep", "text",
-                     "-o", f"{name}.csv")
+        self.succeed("extract", self.notes(name), "--adapter", model.adapter, "--min-uncertainty", "0",
+                     "--keep", "text", "-o", f"{name}.csv")
         with (self.folder / f"{name}.csv").open() as table:
             rows = {row["patient"]: row for row in csv.DictReader(table)}.values()
         with (self.folder / f"{name}.csv").open("w") as table:
@@ -236,8 +238,8 @@ class History(FrontEndTest):
         return Use(f"{name}.csv")
 
     def masked(self, model: Model, name: str) -> Use:
-        self.succeed("deidentify", self.notes(name), "--adapter", model.adapter, "--threshold", "1", "--rule-set", "none",
-                     "-o", f"{name}-masked.jsonl")
+        self.succeed("deidentify", self.notes(name), "--adapter", model.adapter, "--threshold", "1",
+                     "--rule-set", "none", "-o", f"{name}-masked.jsonl")
         return Use(f"{name}-masked.jsonl")
 
     def converted(self, model: Model, name: str) -> Use:

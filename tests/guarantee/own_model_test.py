@@ -28,7 +28,8 @@ class OwnModelTest(FrontEndTest):
         (self.folder / "federation.toml").write_text(
             f'[run]\nname = "study"\nrounds = 2\nsteps_per_round = 2\n[model]\npath = "{SOURCE / "data/encoder"}"\n'
             '[task]\ntype = "extraction"\nkinds = ["diagnosis", "drug"]\n[training]\nrecipe = 3\neffort = "quick"\n'
-            f'[privacy]\nepsilon = 8\npatients = 60\n[encryption]\noracle = "plain-int8"\n[secagg]\nenabled = false\n{sections}')
+            '[privacy]\nepsilon = 8\npatients = 60\n[encryption]\noracle = "plain-int8"\n'
+            f'[secagg]\nenabled = false\n{sections}')
 
     def test_an_internal_run_charges_nothing_and_enters_no_private_run(self) -> None:
         self.write_notes("a.csv")
@@ -38,7 +39,8 @@ class OwnModelTest(FrontEndTest):
         self.finish("train", "anna.toml", "--internal", "--set", "run.name=inside")
         self.assertEqual(self.accounts(), [before | {"internal_runs": ["inside"]}])
         self.assertEqual(self.read("runs/inside/adapter/privacy_statement.json")["status"], "not_private")
-        self.assertIn("as confidential as the notes", " ".join((self.folder / "runs/inside/adapter/README.md").read_text().split()))
+        card = (self.folder / "runs/inside/adapter/README.md").read_text()
+        self.assertIn("as confidential as the notes", " ".join(card.split()))
         self.assertIn("without noise", self.refusal("train", "anna.toml", "--set", "adapter.start=runs/inside"))
         self.assertIn("either public or", self.refusal("train", "anna.toml", "--internal", "--public"))
         self.assertIn("internal", self.refusal("simulate", "anna.toml", "--set", "privacy.internal=true"))

@@ -93,7 +93,7 @@ class UsedModelsTest(FrontEndTest):
         self.write_config("anna.toml", {"anna": "a.csv"}, NO_NOISE)
         refusal = self.refusal("train", "anna.toml", "--yes", "--allow-not-private", "--first-use")
         self.assertIn("infinite for good", refusal)
-        self.assertIn("infinite for good", self.refusal("train", "anna.toml", "--set", "privacy.noise_multiplier=1e-200"))
+        self.assertIn("infinite for good", self.refusal("train", "anna.toml", "--set=privacy.noise_multiplier=1e-200"))
         self.assertNotIn("infinite", self.succeed("budget", "--accounts"))
         self.finish("train", "anna.toml", "--allow-infinite-account")
         self.assertIn("infinite", self.succeed("budget", "--accounts"))

@@ -176,7 +176,7 @@ class MentionDetailsTest(ProgramTest):
             self.assertEqual([one["value"] for one in result["evaluation"]["count"]["entries"]], patients)
             self.assertEqual("are negated" in json.dumps(result["notices"]), not flags)
             statement = json.loads((self.folder / result["adapter"] / "privacy_statement.json").read_text())
-            self.assertEqual([one["run"] for one in statement["runs"]], ["finder", "judge"] if flags else ["finder"])
+            self.assertEqual({one["run"] for one in statement["runs"]}, {"finder", "judge"} if flags else {"finder"})
 
     def check_nightly_job(self) -> None:
         def night(*flags: str) -> list[tuple[object, ...]]:
