@@ -71,7 +71,9 @@ class ProgressTest(ProgramTest):
         others = [self.start("join", f"{name}/site.toml", "--first-use") for name in ("riverside", "northgate")]
         shown = self.on_terminal("join", "st-anna/site.toml", "--first-use")
         self.assert_shows_training(shown, 8)
-        self.assertRegex(shown.splitlines()[-1], r"^(Training|It is unclear).* on \d+ held-out notes")
+        verdict, next_step = shown.splitlines()[-3:-1]
+        self.assertRegex(verdict, r"^(Training|It is unclear).* on \d+ held-out notes")
+        self.assertIn("train --internal", next_step)
         for process in others:
             process.communicate()
         self.assertNotIn("tokens", aggregator.communicate()[0])
