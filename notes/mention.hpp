@@ -20,6 +20,10 @@ struct Mention {
   TextPlace characters = {};            ///< the place in characters; only a pipeline fills it
   std::shared_ptr<const CodeMatch> code = {};  ///< null: none, or none was looked up
 
+  /// The probability that all assertions that a head has decided are right.
+  std::optional<double> assertion_confidence = {};
+  std::string section = {};  ///< the title of its section; only a pipeline fills it
+
   bool operator==(const Mention&) const = default;
 
   /// Returns the place, or an empty one if it is unknown.

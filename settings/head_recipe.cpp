@@ -95,7 +95,7 @@ class HeadRecipe : OpenSettings {
   void choose_tagging() {
     const bool is_of_start =
         std::ranges::count(config_.derived, "task.tagging", &federation::DerivedSetting::key) > 0;
-    if (config_.training.recipe < 3 || config_.task.kinds.empty() || is_of_start) return;
+    if (config_.training.recipe < 3 || !has_tags() || is_of_start) return;
     set("task.tagging", config_.task.tagging, task::Tagging::mentions,
         "whole mentions are learned better than the tags of single words");
   }

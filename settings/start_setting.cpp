@@ -122,10 +122,10 @@ void keep_start_of_internal_run(FederationConfig& config) {
 void continue_task_of_start(const Document& document, FederationConfig& config) {
   keep_start_of_internal_run(config);
   task::TaskConfig& task = config.task;
-  if (config.adapter.start.empty() || task.kinds.empty()) return;
+  if (config.adapter.start.empty() || !type_of(task).has_key("tagging")) return;
   // derive_from_start says what is wrong with the start.
   const auto record = federation::read_adapter_record(start_folder_of(config.adapter.start));
-  if (!record || !*record || (*record)->task.kinds.empty()) return;
+  if (!record || !*record || !type_of((*record)->task).has_key("tagging")) return;
   if (!model::is_encoder(config.model.path.string())) return;
   const task::TaskConfig& learned = (*record)->task;
   const bool is_third = config.training.recipe >= 3;
@@ -133,6 +133,7 @@ void continue_task_of_start(const Document& document, FederationConfig& config) 
     task.tagging = learned.tagging;
     config.derived.push_back({"task.tagging", to_string(task.tagging), "that of adapter.start"});
   }
+  if (task.kinds.empty()) return;
   if (!is_third || config.evaluation.only || config.evaluation.counts_patients()) return;
   const std::vector<std::string> listed = task::task_values(task);
   for (const std::string& kind : learned.kinds) {
@@ -169,8 +170,8 @@ Status derive_from_start(const Document& document, FederationConfig& config) {
     config.task.answer = learned.answer;
     replace_derived(config, {"task.answer", to_string(learned.answer), "that of adapter.start"});
   }
-  if (config.has_head() && !learned.kinds.empty() && !config.task.kinds.empty() &&
-      learned.tagging != config.task.tagging) {
+  if (config.has_head() && type_of(learned).has_key("tagging") &&
+      type_of(config.task).has_key("tagging") && learned.tagging != config.task.tagging) {
     return document.problem(
         "task.tagging",
         "differs from that of adapter.start, whose head would be lost; leave it out");

@@ -105,6 +105,7 @@ Result<std::unique_ptr<federation::LocalSite>> StepProbe::site_of(
     std::vector<federation::DataUnit> units) {
   federation::LocalPlan plan = plan_;
   plan.data.train = std::move(units);
+  plan.synthetic.clear();  // Their gradient is the same with and without any patient.
   federation::LocalSiteOptions site;
   site.config = config_;
   site.index = options_.hospital;

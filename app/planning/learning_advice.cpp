@@ -59,7 +59,8 @@ std::string home_advice(const FederationConfig& config) {
       "For such a hospital, this run adds little: its gain is a model that may be shared, for "
       "hospitals without annotations.";
   std::string text = "\nStaying at home needs no noise (`train --internal`). ";
-  const bool scores_mentions = config.task.tagging == task::Tagging::mentions;
+  const bool scores_mentions =
+      config.task.tagging == task::Tagging::mentions && !config.task.kinds.empty();
   if (!config.has_head() || (!scores_mentions && config.task.labels.empty())) {
     return text + "With hundreds of annotated patients, that usually beats a model with noise. " +
            shareable;

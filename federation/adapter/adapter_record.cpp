@@ -56,7 +56,8 @@ task::TaskConfig recorded_task_in(const nlohmann::json& value) {
   if (answer == to_string(task::AnswerFormat::lines)) task.answer = task::AnswerFormat::lines;
   if (value.contains("tagging")) {
     task.tagging = task::Tagging::mentions;
-    require_json(value.at("tagging") == to_string(task.tagging) && !task.kinds.empty());
+    require_json(value.at("tagging") == to_string(task.tagging) &&
+                 type_of(task).has_key("tagging"));
   }
   const auto window = value.at("window").get<double>();
   const bool is_valid =
@@ -123,9 +124,11 @@ Status write_adapter_record(std::optional<AdapterRecord> record,
                             const std::filesystem::path& folder) {
   if (!record) return remove_file(folder / adapter_record_file);
   if (!record->base_name.empty()) record->base_path.clear();
-  if (record->task.tagging == task::Tagging::mentions)
+  for (const std::string script : {"mentions", "note_structure"}) {
+    if (record->task.tagging != task::Tagging::mentions || record->task.kinds.empty()) break;
     HIPPOCRYPT_TRY_VOID(
-        write_file_atomically(folder / "mentions.py", as_bytes(adapter_script("mentions"))));
+        write_file_atomically(folder / (script + ".py"), as_bytes(adapter_script(script))));
+  }
   return save_adapter_record(*record, folder);
 }
 

@@ -74,6 +74,7 @@ LocalSite::LocalSite(LocalSiteOptions options, const model::ModelConfig& model_c
       data_report_{plan.data.report},
       heldout_{plan.data.heldout},
       public_text_{plan.public_text},
+      synthetic_{plan.synthetic},
       train_units_{plan.data.train.size()},
       ledger_{std::move(ledger)},
       random_{options_.random ? options_.random : std::make_shared<SystemRandom>()},

@@ -120,7 +120,7 @@ class LocalSite {
   std::vector<float> start_values_;
   Hash256 adapter_hash_, data_fingerprint_;
   DataReport data_report_;
-  std::vector<TokenSequence> heldout_, public_text_;
+  std::vector<TokenSequence> heldout_, public_text_, synthetic_;
   std::size_t train_units_;
   privacy::Ledger ledger_;
   privacy::DatasetId dataset_;

@@ -106,7 +106,7 @@ Status LocalSite::prepare_features(HospitalOracle& oracle, const model::LoraAdap
   HIPPOCRYPT_TRY(
       model_->features,
       FeatureStore::open({config(), model_config_, *weights_, oracle, first, trainer_->units(),
-                          heldout_, public_text_, features_folder(), options_.threads},
+                          heldout_, public_text_, features_folder(), options_.threads, synthetic_},
                          watcher));
   return {};
 }

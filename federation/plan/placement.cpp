@@ -80,7 +80,8 @@ class SimulatedClock {
 
   /// The head's own steps take the same time with every backend, and are left out.
   double features() const {
-    const double whitening = forward(0, layers(), static_cast<double>(whitening_tokens(shape_)));
+    const double whitening = static_cast<double>(public_feature_passes(config_)) *
+                             forward(0, layers(), static_cast<double>(whitening_tokens(shape_)));
     if (config_.encryption.uses_server()) {
       if (feature_token_bound(config_) == 0) return HUGE_VAL;
       return whitening +

@@ -262,7 +262,8 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
   }
   if (config.head.rounds > 0) {
     out.preparation =
-        counter.count({0, blocks, whitening_tokens(model_config)}).both() +
+        counter.count({0, blocks, whitening_tokens(model_config)}).both() *
+            public_feature_passes(config) +
         counter.count({0, blocks, feature_pass_tokens(config)}).both() * feature_passes(config);
     out.silent_steps = config.head_steps();
     out.silent_evaluations = 1;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "notes/structure.hpp"
 #include "notes/verbatim.hpp"
 #include "task/config/assertions.hpp"
 #include "task/labels/label_task.hpp"
@@ -135,7 +136,10 @@ void Pipeline::finish_mentions(NoteResult& result) const {
         return as_in_table(mention.confidence) < least;
       });
   CharacterCounter counter{result.text};
+  const auto sentences = notes::find_structure(result.mentions.empty() ? "" : result.document);
   for (notes::Mention& mention : result.mentions) {
+    if (mention.place)
+      mention.section = notes::section_at(result.document, sentences, mention.place->begin);
     place_in_text(mention, result, counter);
     result.confidence = std::min(result.confidence, as_in_table(mention.confidence));
     if (!models_.coder) continue;

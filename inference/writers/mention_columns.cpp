@@ -27,6 +27,20 @@ Cell vocabulary_cell(const notes::Mention& mention, const NoteResult& /*result*/
                                                            : Cell{};
 }
 
+Cell assertion_confidence_cell(const notes::Mention& mention, const NoteResult& /*result*/) {
+  return mention.assertion_confidence ? Cell(*mention.assertion_confidence) : Cell{};
+}
+
+Cell section_cell(const notes::Mention& mention, const NoteResult& /*result*/) {
+  return mention.section.empty() ? Cell{} : Cell(mention.section);
+}
+
+/// The tables of earlier models keep their columns, since scripts load them by position.
+bool reads_structure(const PipelineModels& models) {
+  return models.session->task().tagging == task::Tagging::mentions ||
+         (models.judge && models.judge->task().tagging == task::Tagging::mentions);
+}
+
 bool gives_codes(const PipelineModels& models) { return models.coder.has_value(); }
 bool gives_concepts(const PipelineModels& models) { return models.has_concept_ids(); }
 
@@ -59,7 +73,13 @@ std::vector<MentionColumn>& mention_columns() {
       {"concept_id", R"({"type": "integer", "format": "int64", "nullable": true})",
        code_cell<&CodeMatch::concept_id>, gives_concepts},
       {"is_standard", R"({"type": "boolean", "nullable": true})", code_cell<&CodeMatch::standard>,
-       gives_concepts}};
+       gives_concepts},
+      {"assertion_confidence", R"({"type": "number", "nullable": true, "minimum": 0, "maximum": 1,
+           "description": "Null if no head has decided the assertion."})",
+       assertion_confidence_cell, reads_structure},
+      {"section", R"({"type": "string", "nullable": true,
+           "description": "The title of the note's section that holds the mention."})",
+       section_cell, reads_structure}};
   return columns;
 }
 

@@ -61,6 +61,10 @@ TermStatus asserted_status(const notes::Mention& mention, const task::TaskConfig
       nlp_modifier_value(task::bare_kind(mention.kind)), answer("absent"), subject,
       answer("conditional"), answer("hypothetical"), answer("possible"), answer("past"),
       as_in_table(mention.confidence));
+  if (const auto& confidence = mention.assertion_confidence)
+    status.modifiers += fmt::format(";assertion_confidence={}", as_in_table(*confidence));
+  if (!mention.section.empty())
+    status.modifiers += ";section=" + nlp_modifier_value(mention.section);
   return status;
 }
 

@@ -89,6 +89,14 @@ void LotAccumulator::add(std::span<const float> gradient) {
   add_units({1, layers_.size(), squares, layer}, 1);
 }
 
+void LotAccumulator::add_public(const LotAccumulator& other, double factor) {
+  HIPPOCRYPT_CHECK(other.layers_ == layers_ && other.rule_ == rule_, "a sum of another kind");
+  const std::span<std::int64_t> sum = sum_.reveal();
+  const auto added = other.sum_.reveal();
+  for (std::size_t i = 0; i < sum.size(); ++i)
+    sum[i] += std::llround(factor * static_cast<double>(added[i]));
+}
+
 void LotAccumulator::merge(LotAccumulator other) {
   HIPPOCRYPT_CHECK(other.layers_ == layers_ && other.rule_ == rule_, "a sum of another kind");
   const std::span<std::int64_t> sum = sum_.reveal(), added = other.sum_.reveal();

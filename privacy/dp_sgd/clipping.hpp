@@ -76,6 +76,10 @@ class LotAccumulator {
   /// Takes over the units of a sum with the same layers and rule, such as another thread's.
   void merge(LotAccumulator other);
 
+  /// Adds `factor` times a sum that no patient has influenced. It is the same in neighbouring
+  /// datasets, so it changes neither the sensitivity nor any counter.
+  void add_public(const LotAccumulator& other, double factor);
+
   std::size_t size() const { return sum_.size(); }
   const std::vector<std::size_t>& layers() const { return layers_; }
   const ClipRule& rule() const { return rule_; }

@@ -1,6 +1,7 @@
 """Finds the mentions and assertions that `hippocrypt extract` finds, with transformers alone.
 
-The model is the adapter or the merged model in this file's folder. An adapter also needs PEFT.
+It reads each sentence or list item behind its heading. The model is the adapter or the merged model
+in this file's folder. An adapter also needs PEFT.
 
     python mentions.py NOTE.txt [BASE_MODEL]
 
@@ -19,11 +20,11 @@ from pathlib import Path
 from typing import Any, Iterator, NamedTuple
 
 import torch
+from note_structure import SPACE, Sentence, find_sentences
 from transformers import AutoModelForTokenClassification, AutoTokenizer
 
 ASSERTIONS = ("absent", "possible", "conditional", "hypothetical", "family", "nonpatient", "past")
 PREFIXES = re.compile("".join(f"(?:{name}_(?=.))?" for name in ASSERTIONS))
-ABBREVIATION = re.compile(r"([A-Z]|(?i:dr|mr|mrs|ms|prof|st|vs|fig|e\.g|i\.e|al))\.")
 # A word ends at punctuation, after digits, and at each token of a script that has no spaces.
 SEPARATE = r"[\t-/:-@\[-`{-\xa9\xab-\xb1\xbb-\xbf\u0e00-\u109f\u2010-\u205f\u2e80-\u9fff\uff00-\uff0f\uff1a-\uff20]"
 WORD_END = re.compile(f"{SEPARATE}.|.{SEPARATE}|[0-9][^0-9]", re.S)
@@ -54,58 +55,53 @@ def words_of(text: str, encoding: Any, limit: int) -> list[Word]:  # noqa: ANN40
     return words
 
 
-def line_breaks(gap: str) -> int:
-    return max(gap.count("\n"), gap.count("\r"))
+def flowed(note: str, sentence: Sentence) -> tuple[str, int, list[int]]:
+    """Returns the line that the encoder reads, where the sentence begins in it, and the origins of its characters."""
+    heading = " ".join(sentence.heading.split()[-24:])
+    text = heading + (" " if heading.endswith(":") else ": ") if heading else ""
+    begin, origins = len(text), []
+    for part in re.finditer(f"[{SPACE}]+|.", note[sentence.begin:sentence.end], re.S):
+        if not (re.search("[\r\n]", part[0]) and re.search("[A-Za-z0-9]-$", text[-2:])):
+            text += " " if part[0][0] in SPACE else part[0]
+            origins.append(sentence.begin + part.start())
+    return text + ("." if re.match("[A-Za-z0-9)]", text[-1]) else ""), begin, origins
 
 
-def sentence_starts(text: str) -> Iterator[int]:
-    is_first = True
-    for match in re.finditer(r"(\S+)(\s+|$)(?=(.?))", text, re.A | re.S):
-        if is_first:
-            yield match.start()
-        word, lines, is_lower = match[1].rstrip(")]\"'"), line_breaks(match[2]), "a" <= match[3] <= "z"
-        is_short = ABBREVIATION.fullmatch(word) or (is_first and re.fullmatch(r"[0-9]{0,4}\.", word))
-        has_stop = word.endswith((".", "!", "?"))
-        is_first = lines > 1 or (has_stop or not is_lower if lines else has_stop and not is_lower and not is_short)
+def tokens_in(words: list[Word]) -> int:
+    return words[-1].token_end - words[0].token if words else 0
 
 
-def break_ranks(text: str, words: list[Word]) -> list[int]:
-    """Ranks the break before each word: none, space, clause, sentence, line, paragraph."""
-    ranks, end, starts = [0] * len(words), 0, list(sentence_starts(text))[::-1]
-    for w, word in enumerate(words):
-        if word.begin == word.end:
-            continue
-        last = text[end - 1] if end else " "
-        if end < word.begin:
-            ranks[w] = 2 if last in ",;:" else 1
-        while starts and starts[-1] < word.end:
-            starts.pop()
-            if last not in ":,":  # A line that ends like "Denies:" also speaks of the next.
-                ranks[w] = 3 + min(line_breaks(text[end:word.begin]), 2)
-        end = word.end
-    return ranks
+def halves(text: str, words: list[Word], limit: int) -> list[list[Word]]:
+    """Divides what is too long at the break nearest to its middle: behind a clause, else at a space."""
+    def merit(w: int) -> tuple[bool, bool, int]:
+        shorter = min(words[w - 1].token_end - words[0].token, words[-1].token_end - words[w].token)
+        is_space = words[w - 1].end < words[w].begin and 8 * shorter >= tokens_in(words)
+        return is_space and text[words[w - 1].end - 1] in ",;", is_space, shorter
+
+    if tokens_in(words) <= limit:
+        return [words]
+    middle = max(range(1, len(words)), key=merit)
+    return halves(text, words[:middle], limit) + halves(text, words[middle:], limit)
 
 
-def windows(words: list[Word], ranks: list[int], begin: int, end: int, limit: int) -> Iterator[range]:
-    """Halves what is too long at its highest break. In a long note, several lines share only half a window."""
-    if all(word.begin == word.end for word in words[begin:end]):
-        return
-    first, last = words[begin].token, words[end - 1].token_end
-    has_lines = words[-1].token_end > limit and max(ranks[begin + 1:end], default=0) >= 4
-    if last - first <= (limit // 2 if has_lines else limit):
-        yield range(begin, end)
-        return
-    middle = max(range(begin + 1, end), key=lambda w: (ranks[w], min(words[w].token - first, last - words[w].token)))
-    yield from windows(words, ranks, begin, middle, limit)
-    yield from windows(words, ranks, middle, end, limit)
+def windows(text: str, words: list[Word], begin: int, limit: int) -> Iterator[tuple[list[Word], list[Word]]]:
+    """Yields the context and the own words of each window. Later windows repeat the sentence's first words."""
+    context, own = [word for word in words if word.begin < begin], [word for word in words if word.begin >= begin]
+    while tokens_in(context) > limit // 4:
+        context = context[1:]
+    fits, lead = tokens_in(context) + tokens_in(own) <= limit, context + own
+    for run in [own] if fits else halves(text, own, limit - limit // 4):
+        yield context, run
+        context = [word for word in lead if word.token_end <= min(run[-1].token_end, lead[0].token + limit // 4)] if run else []
 
 
-def likely_runs(outputs: torch.Tensor, least: float) -> Iterator[tuple[float, int, int]]:
+def likely_runs(outputs: torch.Tensor, skipped: int, least: float) -> Iterator[tuple[float, int, int]]:
     """Takes one kind's outputs (words, 5), and yields the probability, first word and end of mentions."""
     edges = outputs[:, 1:] + 48
     inside, first, last = 0.5 * outputs[:, 0] - 1.5, 0.5 * edges[:, 0] - 2.8, 0.5 * edges[:, 1]
     first[1:] += 0.4 * edges[:-1, 2]
     last[:-1] += 0.4 * edges[1:, 3]
+    inside, first, last = inside[skipped:], first[skipped:], last[skipped:]
     begins, ends, carried = [], [], 0.0
     for stay, enter, leave in (torch.stack([inside, first, last], 1) / 1.5).clamp(-30, 30).exp().tolist():
         weight = (carried + enter) * stay
@@ -118,18 +114,32 @@ def likely_runs(outputs: torch.Tensor, least: float) -> Iterator[tuple[float, in
         continued = (rest + continued) * (1 - begins[end - 1])
         for begin in range(end - 1, -1, -1):
             if rest * begins[begin] >= least:
-                yield rest * begins[begin], begin, end
+                yield rest * begins[begin], skipped + begin, skipped + end
             rest *= 1 - begins[begin]
 
 
-def is_asserted(outputs: torch.Tensor, sentence: range, begin: int, end: int) -> bool:
+def open_scope(outputs: list[float]) -> float:
+    """Returns the probability that a cue's scope is open behind words with these outputs."""
+    is_open = 0.0
+    for opens, stays in torch.sigmoid((torch.tensor(outputs)[:, None] - torch.tensor([6, -11])) / 1.2).tolist():
+        is_open = opens + (1 - opens) * stays * is_open
+    return is_open
+
+
+def is_asserted(outputs: torch.Tensor, begin: int, end: int) -> bool:
     """Pools one assertion's outputs (words, 3) for the words inside, before and after a mention."""
     inside, before, after = (outputs + 200).T.tolist()
-    end = min(end, sentence.stop, begin + 255)
-    score: float = 0.5 * math.fsum(inside[begin:end]) / (end - begin) - 1
-    score += sum(0.25 * 0.88 ** (begin - w) * before[w] for w in range(max(sentence.start, begin - 32), begin + 1))
-    score += sum(0.25 * 0.7 ** (w - end) * after[w] for w in range(end, min(sentence.stop, end + 32)))
-    return score > 0
+    end = min(end, begin + 255)
+    score: float = 0.35 * math.fsum(inside[begin:end]) / (end - begin) - 3
+    score += sum(0.075 * 0.88 ** k * output for k, output in enumerate(before[begin::-1][:33]))
+    score += sum(0.25 * 0.7 ** k * output for k, output in enumerate(after[end:end + 32]))
+    return score + 8 * open_scope(before[:begin + 1]) + 6 * open_scope(after[end:end + 12][::-1]) > 0
+
+
+def begins_cell(note: str, before: Word, word: Word) -> bool:
+    gap = note[before.end:word.begin]
+    is_wide = (len(gap.encode()) >= 4 or "\t" in gap) and not re.search("[\r\n]", gap)
+    return is_wide or "|" in (note[before.begin:before.end], note[word.begin:word.end])
 
 
 class MentionFinder:
@@ -150,27 +160,37 @@ class MentionFinder:
 
     def find(self, text: str, threshold: float = 0.3) -> list[dict[str, Any]]:
         """Returns the mentions in order. Assertions are prefixes of the kind, as in absent_finding."""
-        encoding = self.tokenizer(text, add_special_tokens=False, return_offsets_mapping=True, verbose=False)
-        words = words_of(text, encoding, self.task["window"])
-        ranks = break_ranks(text, words)
-        found: list[dict[str, Any]] = []
-        frame = self.tokenizer("")["input_ids"]
-        for window in windows(words, ranks, 0, len(words), self.task["window"]):
-            first, last = words[window[0]].token, words[window[-1]].token_end
-            with torch.no_grad():
-                ids = torch.tensor([frame[:1] + encoding["input_ids"][first:last] + frame[1:]])
-                logits = self.model(input_ids=ids.to(self.model.device)).logits[0, 1:].cpu().double()
-            visible = [w for w in window if words[w].begin < words[w].end]
-            outputs = torch.stack([logits[words[w].token - first:words[w].token_end - first].mean(0) for w in visible])
-            found += self.decode(text, [words[w] for w in visible], [ranks[w] for w in visible], outputs, threshold)
+        found = [mention for sentence in find_sentences(text) for words, outputs in self.read(text, sentence)
+                 for mention in self.decode(text, words, outputs, threshold)]
         return sorted(found, key=lambda one: (one["begin"], one["kind"]))
 
-    def decode(self, text: str, words: list[Word], ranks: list[int], outputs: torch.Tensor,
-               threshold: float) -> Iterator[dict[str, Any]]:
+    def read(self, note: str, sentence: Sentence) -> Iterator[tuple[list[Word], torch.Tensor]]:
+        """Yields each window's words with their places in the note, and their outputs. Its context has no place."""
+        text, begin, origins = flowed(note, sentence)
+        encoding = self.tokenizer(text, add_special_tokens=False, return_offsets_mapping=True, verbose=False)
+        limit, frame, end = self.task["window"], self.tokenizer("")["input_ids"], begin + len(origins)
+        for context, own in windows(text, words_of(text, encoding, limit - limit // 4), begin, limit):
+            ids, words = frame[:1], []
+            for i, word in enumerate(context + own):
+                if word.begin < min(word.end, end):
+                    first, last = word.begin - begin, min(word.end, end) - begin - 1
+                    place = (0, 0) if i < len(context) else (origins[first], origins[last] + 1)
+                    words.append(Word(*place, len(ids), len(ids) + word.token_end - word.token))
+                ids = ids + encoding["input_ids"][word.token:word.token_end]
+            if any(word.end for word in words):
+                with torch.no_grad():
+                    tensor = torch.tensor([ids + frame[1:]]).to(self.model.device)
+                    logits = self.model(input_ids=tensor).logits[0].cpu().double()
+                yield words, torch.stack([logits[word.token:word.token_end].mean(0) for word in words])
+
+    def decode(self, text: str, words: list[Word], outputs: torch.Tensor, threshold: float) -> Iterator[dict[str, Any]]:
         kinds, assertions = self.task["kinds"], self.task.get("assertions", [])
-        runs = [(*run, kind) for k, kind in enumerate(kinds)
-                for run in likely_runs(outputs[:, 1 + 5 * k:6 + 5 * k], max(threshold, 0.05))]
-        starts = [0, *(w for w in range(1, len(words)) if ranks[w] >= 3)]
+        context = sum(word.end == 0 for word in words)
+        cells = [w for w in range(context + 1, len(words)) if begins_cell(text, words[w - 1], words[w])]
+        runs = [(probability, at + begin, at + end, kind)
+                for k, kind in enumerate(kinds) for at, stop in zip([0, *cells], [*cells, len(words)])
+                for probability, begin, end
+                in likely_runs(outputs[at:stop, 1 + 5 * k:6 + 5 * k], 0 if at else context, max(threshold, 0.05))]
         taken: set[tuple[str, int]] = set()
         for confidence, begin, end, kind in sorted(runs, reverse=True):
             start, stop = words[begin].begin, words[end - 1].end
@@ -181,9 +201,8 @@ class MentionFinder:
             if covered & taken or all(c.isspace() or (unicodedata.category(c)[0] == "P" and c != "%") for c in value):
                 continue
             taken |= covered
-            sentence = range(max(w for w in starts if w <= begin), min([len(words), *(w for w in starts if w > begin)]))
             held = {name for i, name in enumerate(assertions)
-                    if is_asserted(outputs[:, 1 + 5 * len(kinds) + 3 * i:][:, :3], sentence, begin, end)}
+                    if is_asserted(outputs[:, 1 + 5 * len(kinds) + 3 * i:][:, :3], begin, end)}
             yield {"kind": "".join(f"{name}_" for name in ASSERTIONS if name in held) + kind, "value": value,
                    "begin": start, "end": stop, "confidence": confidence}
 

@@ -224,7 +224,7 @@ std::vector<Passage> usage_passages(const task::TaskConfig& task,
        .code = fmt::format("hippocrypt {} --model BASE --adapter ADAPTER {}",
                            type.has_answers ? type.command : "generate",
                            type.has_answers ? "notes.csv" : "--prompt 'The patient'")}};
-  if (task.tagging == task::Tagging::mentions)
+  if (task.tagging == task::Tagging::mentions && !task.kinds.empty())
     return {passages.front(), peft_lines(head), script_lines()};
   if (!task.assertions.empty()) {
     passages.front().paragraphs.push_back(fmt::format(

@@ -17,7 +17,8 @@ inline const char* to_string(AnswerFormat format) {
   return format == AnswerFormat::json ? "json" : "lines";
 }
 
-/// What an encoder's head for extraction scores: each word's tag by itself, or whole mentions.
+/// What an encoder's head scores: each word's tag by itself, or whole mentions within the structure
+/// of their note.
 enum class Tagging : std::uint8_t { words, mentions };
 inline constexpr std::array taggings{Tagging::words, Tagging::mentions};
 
@@ -41,7 +42,7 @@ struct TaskConfig {
   /// What a second head learns about each mention (task/config/assertions.hpp); empty: no such
   /// head.
   std::vector<std::string> assertions = {};
-  Tagging tagging = Tagging::words;  ///< of extraction
+  Tagging tagging = Tagging::words;  ///< of extraction and assertion
 
   bool is_declared() const { return !type.empty(); }
   bool operator==(const TaskConfig&) const = default;

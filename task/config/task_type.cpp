@@ -85,7 +85,7 @@ const TaskType& assertion_type() {
           [](auto& task) { return "assertion of mentions as " + word_list(task.assertions, "or"); },
       .counts = extraction_type().counts,
       .default_template = extraction_type().default_template,
-      .keys = {"assertions"},
+      .keys = {"assertions", "tagging"},
       .list = {"assertions", &TaskConfig::assertions, "Assertions to learn",
                R"(what a mention can be, for example ["absent", "past"])"},
       .lengths = extraction_type().lengths,

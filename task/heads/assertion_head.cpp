@@ -8,6 +8,7 @@
 
 #include "notes/windows.hpp"
 #include "task/config/assertion_outputs.hpp"
+#include "task/heads/assertion_pooling.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -18,29 +19,18 @@ namespace {
 constexpr std::size_t continues_target = 0, length_target = 1, asserted_target = 2;
 constexpr std::size_t most_asserted_words = 255;
 
-// These were chosen on development splits. Stored heads depend on them, so they never change.
-constexpr std::size_t inside_zone = 0, before_zone = 1, after_zone = 2, zone_reach = 32;
-constexpr float inside_weight = 0.5F, neighbour_weight = 0.25F;
-constexpr float decay_before = 0.88F, decay_after = 0.7F, assertion_prior = -1;
 /// Beside the larger loss of whole mentions, assertions need this weight to share the clipping
 /// norm.
 constexpr float weight_beside_mentions = 4;
 
-struct ZoneWord {
-  std::size_t row = 0, zone = 0;
-  float weight = 0;
-
-  std::size_t output(HeadLayout layout, std::size_t assertion) const {
-    return layout.first_assertion_output() + assertion * assertion_zones.size() + zone;
-  }
-};
-
 /// Says of each word whether it shares its sentence and its window with the word before it.
-std::vector<bool> continued_words(std::string_view document, const WordWindows& cut,
-                                  std::span<const Word> words) {
-  std::vector<bool> continues = cut.window_openings();
-  continues.flip();
+std::vector<bool> continued_words(HeadLayout layout, std::string_view document,
+                                  const WordWindows& cut, std::span<const Word> words) {
+  std::vector<bool> continues;
+  for (const std::uint8_t marks : cut.row_marks())
+    continues.push_back((marks & opens_window_mark) == 0);
   HIPPOCRYPT_CHECK(continues.size() == words.size());
+  if (layout.scores_mentions()) return continues;
   for (const notes::TextPlace sentence : notes::find_sentences(document)) {
     const std::size_t first = touched_words(words, sentence).begin;
     if (first == 0 || first == words.size()) continue;
@@ -51,31 +41,21 @@ std::vector<bool> continued_words(std::string_view document, const WordWindows& 
   return continues;
 }
 
-/// Returns the words that decide about a mention. All are in the sentence of its first word.
-std::vector<ZoneWord> zone_words(const std::vector<bool>& continues, std::size_t begin,
-                                 std::size_t length) {
-  const auto follows = [&](std::size_t row) { return row < continues.size() && continues[row]; };
-  std::size_t end = begin + 1;
-  while (end - begin < std::min(length, most_asserted_words) && follows(end)) ++end;
-  std::vector<ZoneWord> words;
-  for (std::size_t row = begin; row < end; ++row)
-    words.push_back({row, inside_zone, inside_weight / static_cast<float>(end - begin)});
-  // The first word also counts as one before, since annotators may mark "no" with the mention.
-  words.push_back({begin, before_zone, neighbour_weight});
-  for (std::size_t row = begin; row > 0 && begin - row < zone_reach && follows(row); --row)
-    words.push_back({row - 1, before_zone, words.back().weight * decay_before});
-  for (std::size_t row = end; row - end < zone_reach && follows(row); ++row)
-    words.push_back(
-        {row, after_zone, row == end ? neighbour_weight : words.back().weight * decay_after});
-  return words;
+/// Only the sentence of a mention's first word decides about it.
+MentionRows rows_of_mention(const std::vector<bool>& continues, std::size_t begin,
+                            std::size_t length) {
+  MentionRows rows{begin, begin, begin + 1, begin + 1};
+  while (rows.sentence_begin > 0 && continues[rows.sentence_begin]) --rows.sentence_begin;
+  while (rows.sentence_end < continues.size() && continues[rows.sentence_end]) ++rows.sentence_end;
+  rows.end = std::clamp(begin + std::min(length, most_asserted_words), rows.end, rows.sentence_end);
+  return rows;
 }
 
-float assertion_logit(HeadLayout layout, std::size_t assertion, std::span<const ZoneWord> words,
-                      ConstMatrixView logits) {
-  float sum = assertion_prior;
-  for (const ZoneWord& word : words)
-    sum += word.weight * (logits(word.row, word.output(layout, assertion)) - assertion_offset);
-  return sum;
+PooledLogit assertion_logit(HeadLayout layout, std::size_t assertion, MentionRows rows,
+                            ConstMatrixView logits) {
+  const std::size_t zones = assertion_zones.size();
+  const auto outputs = logits.columns(layout.first_assertion_output() + assertion * zones, zones);
+  return layout.scores_mentions() ? pool_by_scope(outputs, rows) : pool_by_distance(outputs, rows);
 }
 
 AssertionSet listed_assertion(const TaskConfig& task, std::size_t index) {
@@ -108,7 +88,7 @@ void set_assertion_targets(const TaskConfig& task, AnnotatedValues annotated,
     return targets.subspan(w * layout.targets() + layout.values);
   };
   const std::vector<Word> words = cut.visible_words();
-  const std::vector<bool> continues = continued_words(document, cut, words);
+  const std::vector<bool> continues = continued_words(layout, document, cut, words);
   unsigned unannotated = 0;
   for (std::size_t i = 0; i < layout.assertions; ++i)
     unannotated |= is_annotated(annotated, task, task.assertions[i]) ? 0 : 2U << i;
@@ -136,21 +116,22 @@ double assertion_loss(HeadLayout layout, std::span<const std::uint8_t> targets, 
   std::vector<bool> continues(logits.rows());
   for (std::size_t row = 0; row < logits.rows(); ++row)
     continues[row] = (target(row, continues_target) & 1U) != 0;
-  Matrix gradient{logits.rows(), logits.cols() - first};
+  Matrix gradient{logits.rows(), layout.assertions * assertion_zones.size()};
   const float weight = layout.scores_mentions() ? weight_beside_mentions : 1;
   double loss = 0;
   for (std::size_t row = 0; row < logits.rows(); ++row) {
     if (target(row, length_target) == 0) continue;
-    const std::vector<ZoneWord> words = zone_words(continues, row, target(row, length_target));
+    const MentionRows rows = rows_of_mention(continues, row, target(row, length_target));
     for (std::size_t i = 0; i < layout.assertions; ++i) {
       if ((target(row, continues_target) & 2U << i) != 0) continue;
       const float sign = (target(row, asserted_target) >> i & 1U) != 0 ? -1 : 1;
+      const PooledLogit pooled = assertion_logit(layout, i, rows, logits);
       // The bound keeps subnormal numbers, which are slow, out of the gradients.
-      const float wrong = std::max(sign * assertion_logit(layout, i, words, logits), -30.0F);
+      const float wrong = std::max(sign * pooled.logit, -30.0F);
       loss += static_cast<double>(std::max(wrong, 0.0F) + std::log1p(std::exp(-std::abs(wrong))));
       const float slope = weight * sign / (1 + std::exp(-wrong));
-      for (const ZoneWord& word : words)
-        gradient(word.row, word.output(layout, i) - first) += slope * word.weight;
+      for (const OutputSlope& word : pooled.slopes)
+        gradient(word.row, i * assertion_zones.size() + word.zone) += slope * word.slope;
     }
   }
   for (std::size_t row = 0; row < logits.rows(); ++row)
@@ -163,16 +144,21 @@ void decide_assertions(const TaskConfig& task, std::string_view document, const 
   if (task.assertions.empty()) return;
   const HeadLayout layout = head_layout(task);
   const std::vector<Word> words = cut.visible_words();
-  const std::vector<bool> continues = continued_words(document, cut, words);
+  const std::vector<bool> continues = continued_words(layout, document, cut, words);
   for (notes::Mention& one : facts) {
     if (!one.place) continue;
     const auto [begin, end] = touched_words(words, *one.place);
     // A mention that this tokenizer drops is judged by the word beside it.
-    const auto zones = zone_words(continues, std::min(begin, words.size() - 1), end - begin);
+    const MentionRows rows =
+        rows_of_mention(continues, std::min(begin, words.size() - 1), end - begin);
     AssertionSet decided = assertions_of_kind(one.kind) & ~assertion_set(task.assertions);
+    double confidence = 1;
     for (std::size_t i = 0; i < layout.assertions; ++i) {
-      if (assertion_logit(layout, i, zones, logits) > 0) decided |= listed_assertion(task, i);
+      const float logit = assertion_logit(layout, i, rows, logits).logit;
+      if (logit > 0) decided |= listed_assertion(task, i);
+      confidence /= 1 + std::exp(-std::abs(static_cast<double>(logit)));
     }
+    one.assertion_confidence = confidence;
     one.kind = asserted_kind(one.kind, decided);
   }
   join_equal_mentions(facts);

@@ -1,10 +1,9 @@
 #pragma once
 // Decides the assertions of a mention, whatever its kind, with a sigmoid for each.
 //
-// The head is linear in three pooled features: the mention's words, and the words before and after
-// it in its sentence, whose weights fall with their distance. Pooling outputs is therefore the same
-// as pooling features, so this head is only further outputs for each word, and it is trained,
-// clipped and stored as one matrix with the tags.
+// The logit is pooled from three outputs of each word in the mention's sentence and heading
+// (assertion_pooling.hpp). This head is therefore only further outputs for each word, and it is
+// trained, clipped and stored as one matrix with the tags.
 
 #include "base/matrix.hpp"
 #include "task/config/assertions.hpp"

@@ -115,19 +115,19 @@ std::vector<notes::Mention> head_mentions(const TaskConfig& task, std::string_vi
   const std::vector<Word> words = cut.visible_words();
   HIPPOCRYPT_CHECK(logits.rows() == words.size());
   const bool is_whole = task.tagging == Tagging::mentions;
-  const std::vector<bool> openings = cut.window_openings();
+  const std::vector<std::uint8_t> marks = cut.row_marks();
   std::vector<notes::Mention> candidates, mentions;
   for (std::size_t kind = 0; kind < task.kinds.size(); ++kind) {
     const std::vector<TaggedRun> runs =
-        is_whole
-            ? predicted_chain(logits, kind, openings).likely_mentions(least_mention_probability)
-            : runs_of_tags(logits, kind);
+        is_whole ? predicted_chain(logits, kind, marks).likely_mentions(least_mention_probability)
+                 : runs_of_tags(logits, kind);
     for (const TaggedRun& run : runs) {
       const notes::TextPlace place{words[run.begin].place.begin, words[run.end - 1].place.end};
       candidates.push_back(mention_at(document, task.kinds[kind], place, run.probability));
       if (is_whole && is_only_punctuation(candidates.back().value)) candidates.pop_back();
     }
   }
+  if (!is_whole) divide_mentions(document, notes::Opening::paragraph, candidates);
   // Of mentions that overlap, the more confident stays. A finding is not both present and absent.
   std::ranges::stable_sort(candidates, std::greater{}, &notes::Mention::confidence);
   std::map<std::string_view, std::map<std::size_t, std::size_t>> begins_by_end;
@@ -150,17 +150,18 @@ std::vector<notes::Mention> head_words(const TaskConfig& task, std::string_view 
                                        ConstMatrixView logits) {
   const std::vector<Word> words = cut.visible_words();
   const std::vector<std::string>& kinds = task.kinds;
+  const std::vector<std::uint8_t> marks = cut.row_marks();
   std::vector<std::size_t> chosen;
   std::vector<MentionChain> chains;
   for (std::size_t kind = 0; kind < kinds.size(); ++kind) {
     if (std::ranges::count(asked, kinds[kind]) == 0) continue;
     chosen.push_back(kind);
-    if (task.tagging == Tagging::mentions)
-      chains.push_back(predicted_chain(logits, kind, cut.window_openings()));
+    if (task.tagging == Tagging::mentions) chains.push_back(predicted_chain(logits, kind, marks));
   }
   const auto tags_at = [&](std::size_t w) { return kind_tags(logits.row(w), chosen); };
   const auto continues_line = [&](std::size_t w) {
     if (w == 0 || w == words.size()) return false;
+    if (!chains.empty()) return (marks[w] & opens_window_mark) == 0 && marks[w - 1] < context_mark;
     const auto since = text_at(document, {words[w - 1].place.begin, words[w].place.begin});
     return since.find_first_of("\r\n") == since.npos;
   };
@@ -176,6 +177,7 @@ std::vector<notes::Mention> head_words(const TaskConfig& task, std::string_view 
   const double cost = chains.empty() ? word_cost : 0;
   std::vector<notes::Mention> marked;
   for (std::size_t w = 0; w < words.size() && !chosen.empty(); ++w) {
+    if (words[w].role == WordRole::context) continue;
     const std::vector<double> odds = odds_at(w);
     const double gain = continues_line(w) ? written_gain(document, words, w) : 0;
     const double any = std::reduce(odds.begin(), odds.end()) * std::exp(gain - cost);

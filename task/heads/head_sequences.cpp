@@ -31,7 +31,9 @@ RowTargets tags_of_words(std::span<const notes::Mention> spans, bool has_offsets
     const auto kind = static_cast<std::size_t>(std::ranges::find(kinds, name) - kinds.begin());
     const WordRange range = touched_words(words, mention.span());
     std::vector<std::uint8_t*> own;
-    for (std::size_t w = range.begin; w < range.end; ++w) own.push_back(&tags.at(w * width + kind));
+    for (std::size_t w = range.begin; w < range.end; ++w) {
+      if (words[w].role != WordRole::context) own.push_back(&tags.at(w * width + kind));
+    }
     if (own.empty()) {
       ++report.unquoted_facts[mention.kind];
     } else if (std::ranges::any_of(own, [](const auto* tag) { return *tag != outside_tag; })) {
@@ -49,11 +51,11 @@ RowTargets tags_of_words(std::span<const notes::Mention> spans, bool has_offsets
 }
 
 /// Takes the kinds or labels that the note is not annotated for out of the targets of all rows.
-void mask_unannotated(const notes::Note& note, const TaskConfig& config, RowTargets& targets) {
+void mask_unannotated(AnnotatedValues annotated, const TaskConfig& config, RowTargets& targets) {
   const HeadLayout layout = head_layout(config);
   const std::vector<std::string>& values = layout.has_tags() ? config.kinds : config.labels;
   for (std::size_t v = 0; v < values.size(); ++v) {
-    if (is_annotated(note.annotated(), config, values[v])) continue;
+    if (is_annotated(annotated, config, values[v])) continue;
     for (std::size_t at = v; at < targets.size(); at += layout.targets())
       targets[at] = unannotated_target;
   }
@@ -85,6 +87,25 @@ Sequences head_windows(const notes::Note& note, const WordWindows& cut,
   ++builder.report.notes;
   builder.report.windows += sequences.size();
   builder.report.empty_notes += sequences.empty() ? 1U : 0U;
+  return sequences;
+}
+
+Sequences windows_with_tags(const notes::Note& note, const WordWindows& cut,
+                            const SequenceBuilder& builder, RowTargets tags) {
+  const HeadLayout layout = head_layout(builder.codec.task);
+  const std::size_t width = layout.targets();
+  if (layout.scores_mentions()) {
+    const std::vector<std::uint8_t> marks = cut.row_marks();
+    for (std::size_t w = 0; w < marks.size(); ++w) tags.at((w + 1) * width - 1) = marks[w];
+  }
+  Sequences sequences = head_windows(note, cut, builder, true);
+  std::span rest{tags};
+  for (TokenSequence& window : sequences) {
+    const auto own = rest.first(window.rows.size() * width);
+    window.row_targets.assign(own.begin(), own.end());
+    rest = rest.subspan(own.size());
+  }
+  HIPPOCRYPT_CHECK(rest.empty(), "a word in no window");
   return sequences;
 }
 
@@ -123,18 +144,19 @@ Result<Sequences> tagged_sequences(const notes::Note& note, const SequenceBuilde
     return std::pair{one.quotes(document), one.span().end - one.span().begin};
   });
   RowTargets tags = tags_of_words(spans, !known->spans.empty(), cut.visible_words(), builder);
-  mask_unannotated(note, config, tags);
+  mask_unannotated(note.annotated(), config, tags);
   set_assertion_targets(config, note.annotated(), document, cut, spans, tags);
-  Sequences sequences = head_windows(note, cut, builder, true);
-  std::span rest{tags};
-  for (TokenSequence& window : sequences) {
-    const auto own = rest.first(window.rows.size() * width);
-    window.row_targets.assign(own.begin(), own.end());
-    if (config.tagging == Tagging::mentions) window.row_targets.at(width - 1) = 1;
-    rest = rest.subspan(own.size());
-  }
-  HIPPOCRYPT_CHECK(rest.empty(), "a word in no window");
-  return sequences;
+  return windows_with_tags(note, cut, builder, std::move(tags));
+}
+
+Result<Sequences> assertion_sequences(const notes::Note& note, AnnotatedValues assertions,
+                                      const SequenceBuilder& builder) {
+  const TaskConfig& config = builder.codec.task;
+  HIPPOCRYPT_TRY(const WordWindows cut, cut_for_head(note.text, builder));
+  RowTargets tags(cut.visible_words().size() * head_layout(config).targets());
+  mask_unannotated(assertions, config, tags);
+  set_assertion_targets(config, assertions, note.text, cut, note.known().mentions, tags);
+  return windows_with_tags(note, cut, builder, std::move(tags));
 }
 
 Result<Sequences> labelled_sequences(const notes::Note& note, const SequenceBuilder& builder) {
@@ -145,7 +167,7 @@ Result<Sequences> labelled_sequences(const notes::Note& note, const SequenceBuil
   HIPPOCRYPT_TRY(const WordWindows cut, cut_for_head(document_of(note, config), builder));
   RowTargets targets(config.labels.size());
   for (const std::size_t label : labels.known) targets[label] = 1;
-  mask_unannotated(note, config, targets);
+  mask_unannotated(note.annotated(), config, targets);
   Sequences sequences = head_windows(note, cut, builder, false);
   for (TokenSequence& window : sequences) window.row_targets = targets;
   return sequences;

@@ -14,6 +14,10 @@ TokenSequence head_window(const model::Tokenizer& tokenizer, const WordWindows& 
 /// mention. Of overlapping mentions of one kind, the longest is learned.
 Result<Sequences> tagged_sequences(const notes::Note& note, const SequenceBuilder& builder);
 
+/// Teaches only these assertions of the note's marked mentions, and no kind.
+Result<Sequences> assertion_sequences(const notes::Note& note, AnnotatedValues assertions,
+                                      const SequenceBuilder& builder);
+
 Result<Sequences> labelled_sequences(const notes::Note& note, const SequenceBuilder& builder);
 
 }  // namespace hippocrypt::task

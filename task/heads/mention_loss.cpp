@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "task/config/mention_outputs.hpp"
+#include "task/heads/word_windows.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -28,8 +29,10 @@ float bounded_score(float score) {
   return std::clamp(score, -MentionChain::largest_score, MentionChain::largest_score);
 }
 
-/// Fills in the scores of `words`, which say where windows open.
-void score_words(ConstMatrixView logits, std::size_t kind, std::span<ChainWord> words) {
+std::vector<ChainWord> scored_words(ConstMatrixView logits, std::size_t kind,
+                                    std::span<const std::uint8_t> marks) {
+  HIPPOCRYPT_CHECK(marks.size() == logits.rows());
+  std::vector<ChainWord> words(marks.size());
   const std::size_t own = first_output_of(kind);
   const auto edge = [&](std::size_t w, MentionOutput at) {
     return logits(w, own + at) - edge_offset;
@@ -38,17 +41,23 @@ void score_words(ConstMatrixView logits, std::size_t kind, std::span<ChainWord> 
     words[w].inside = own_weight * logits(w, own + of_inside) + inside_prior;
     words[w].first = own_weight * edge(w, of_first) + first_prior;
     words[w].last = own_weight * edge(w, of_last);
+    words[w].opens_window = (marks[w] & (opens_window_mark | begins_cell_mark)) != 0;
     if (w == 0 || words[w].opens_window) continue;
     words[w].first += neighbour_word_weight * edge(w - 1, of_previous);
     words[w - 1].last += neighbour_word_weight * edge(w, of_next);
   }
+  constexpr float never = -2 * MentionChain::largest_score;
+  for (std::size_t w = 0; w < words.size(); ++w) {
+    if ((marks[w] & context_mark) != 0) words[w] = {never, never, never, words[w].opens_window};
+  }
+  return words;
 }
 
 /// Returns the loss of one kind, and replaces its logits by the gradient. A mention that a window
 /// divides counts as two.
-double chain_loss(std::span<const std::uint8_t> tags, std::size_t kind, std::span<ChainWord> words,
-                  MatrixView logits) {
-  score_words(logits, kind, words);
+double chain_loss(std::span<const std::uint8_t> tags, std::size_t kind,
+                  std::span<const std::uint8_t> marks, MatrixView logits) {
+  std::vector<ChainWord> words = scored_words(logits, kind, marks);
   const auto continues = [&](std::size_t w) {
     return w > 0 && w < words.size() && tags[w] == inside_tag && !words[w].opens_window;
   };
@@ -88,11 +97,8 @@ double chain_loss(std::span<const std::uint8_t> tags, std::size_t kind, std::spa
 }  // namespace
 
 MentionChain predicted_chain(ConstMatrixView logits, std::size_t kind,
-                             const std::vector<bool>& opens_window) {
-  HIPPOCRYPT_CHECK(opens_window.size() == logits.rows());
-  std::vector<ChainWord> words(logits.rows());
-  for (std::size_t w = 0; w < words.size(); ++w) words[w].opens_window = opens_window[w];
-  score_words(logits, kind, words);
+                             std::span<const std::uint8_t> marks) {
+  std::vector<ChainWord> words = scored_words(logits, kind, marks);
   for (ChainWord& word : words) {
     word.inside -= predicted_word_cost;
     for (float* score : {&word.inside, &word.first, &word.last})
@@ -103,17 +109,16 @@ MentionChain predicted_chain(ConstMatrixView logits, std::size_t kind,
 
 double mention_loss(HeadLayout layout, std::span<const std::uint8_t> targets, MatrixView logits) {
   const std::size_t width = layout.targets();
-  std::vector<ChainWord> words(logits.rows());
-  for (std::size_t w = 0; w < words.size(); ++w) {
-    words[w].opens_window = targets[(w + 1) * width - 1] != 0;
+  std::vector<std::uint8_t> marks(logits.rows()), tags(marks.size());
+  for (std::size_t w = 0; w < marks.size(); ++w) {
+    marks[w] = targets[(w + 1) * width - 1];
     logits(w, 0) = 0;
   }
-  std::vector<std::uint8_t> tags(words.size());
   double loss = 0;
   for (std::size_t kind = 0; kind < layout.values; ++kind) {
     for (std::size_t w = 0; w < tags.size(); ++w) tags[w] = targets[w * width + kind];
     if (std::ranges::count(tags, unannotated_target) == 0) {
-      loss += chain_loss(tags, kind, words, logits);
+      loss += chain_loss(tags, kind, marks, logits);
       continue;
     }
     for (std::size_t w = 0; w < tags.size(); ++w)

@@ -8,12 +8,12 @@
 
 namespace hippocrypt::task {
 
-/// Returns the calibrated probabilities of one kind. `opens_window` has an entry for each row.
+/// Returns the calibrated probabilities of one kind. Takes WordWindows::row_marks().
 MentionChain predicted_chain(ConstMatrixView logits, std::size_t kind,
-                             const std::vector<bool>& opens_window);
+                             std::span<const std::uint8_t> marks);
 
 /// Returns the weighted negative log-likelihood of the marked mentions, and replaces the logits of
-/// O and of the kinds by its gradient. A row's last target is 1 if it opens a window.
+/// O and of the kinds by its gradient. A row's last target holds its marks.
 double mention_loss(HeadLayout layout, std::span<const std::uint8_t> targets, MatrixView logits);
 
 }  // namespace hippocrypt::task

@@ -1,6 +1,7 @@
 #include "task/heads/tags.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/text.hpp"
 #include "model/inference/quotable_text.hpp"
@@ -83,6 +84,24 @@ notes::Mention mention_at(std::string_view document, const std::string& kind,
   return {kind, model::with_single_spaces(text_at(document, place)), place, confidence};
 }
 
+void divide_mentions(std::string_view document, notes::Opening at,
+                     std::vector<notes::Mention>& mentions) {
+  const auto has_lines = [document](const notes::Mention& one) {
+    return text_at(document, one.span()).find_first_of("\r\n") != document.npos;
+  };
+  if (std::ranges::none_of(mentions, has_lines)) return;
+  const std::vector<notes::Sentence> sentences = notes::find_structure(document);
+  for (notes::Mention& one : std::exchange(mentions, {})) {
+    const auto parts = notes::divide_place(sentences, one.span(), at);
+    if (!has_lines(one) || parts.size() < 2) {
+      mentions.push_back(std::move(one));
+      continue;
+    }
+    for (const notes::TextPlace part : parts)
+      mentions.push_back(mention_at(document, one.kind, part, one.confidence));
+  }
+}
+
 std::vector<notes::Mention> tagged_mentions(std::string_view document,
                                             std::span<const TaggedWord> words) {
   std::vector<notes::Mention> mentions;
@@ -94,6 +113,7 @@ std::vector<notes::Mention> tagged_mentions(std::string_view document,
     const notes::TextPlace place{words[begin].place.begin, words[end - 1].place.end};
     mentions.push_back(mention_at(document, kind, place, sum / static_cast<double>(end - begin)));
   }
+  divide_mentions(document, notes::Opening::item, mentions);
   return mentions;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 // Turns the tags of words into mentions, in the schemes IO, BIO, BIOES and BILOU.
 
+#include "notes/structure.hpp"
 #include "task/prediction.hpp"
 
 namespace hippocrypt::task {
@@ -32,7 +33,12 @@ void join_tagged_window(std::vector<TaggedWord>& words, std::span<const TaggedWo
 notes::Mention mention_at(std::string_view document, const std::string& kind,
                           notes::TextPlace place, double confidence);
 
-/// Returns the mentions in order. A mention's confidence is the mean probability of its tags.
+/// Divides the mentions that cross the beginning of an item, or of a paragraph.
+void divide_mentions(std::string_view document, notes::Opening at,
+                     std::vector<notes::Mention>& mentions);
+
+/// Returns the mentions in order, none of which crosses the end of an item. A mention's confidence
+/// is the mean probability of its tags.
 std::vector<notes::Mention> tagged_mentions(std::string_view document,
                                             std::span<const TaggedWord> words);
 

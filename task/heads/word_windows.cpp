@@ -6,6 +6,7 @@
 #include "base/text.hpp"
 #include "model/tokenizer/white_space.hpp"
 #include "notes/windows.hpp"
+#include "task/heads/structured_windows.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -32,8 +33,30 @@ notes::TextPlace visible_place(std::string_view document, const model::LocatedTo
   return {begin, begin + own.size()};
 }
 
-/// Says where a word ends, besides where the tokenizer ends it.
-enum class WordEnd : std::uint8_t { nowhere, at_punctuation, also_after_digits };
+/// Returns the bytes at which windows begin. Short lines, such as a heading and its list, share a
+/// window, but a line of prose ends one: a head does worse on more text than it was trained with.
+Result<std::vector<std::size_t>> sentence_window_starts(const model::Tokenizer& tokenizer,
+                                                        std::string_view document,
+                                                        std::span<const model::LocatedToken> tokens,
+                                                        std::size_t limit) {
+  HIPPOCRYPT_TRY(const auto parts, (TextCodec{tokenizer, {}}.windows(document, limit)));
+  std::vector<std::size_t> starts(parts.size());
+  std::ranges::transform(parts, starts.begin(), &notes::TextPlace::begin);
+  std::size_t end = 0;
+  auto line = tokens.begin();
+  for (const notes::TextPlace sentence : notes::find_sentences(document)) {
+    const std::string_view gap = document.substr(end, sentence.begin - end);
+    end = sentence.end;
+    if (gap.find_first_of("\r\n") == gap.npos) continue;
+    std::size_t length = 0;
+    for (; line != tokens.end() && line->begin < sentence.begin; ++line) ++length;
+    if (4 * length >= limit) starts.push_back(sentence.begin);
+  }
+  std::ranges::sort(starts);
+  return starts;
+}
+
+}  // namespace
 
 std::vector<Word> words_in(std::string_view document, std::span<const model::LocatedToken> tokens,
                            WordEnd ends, std::size_t limit) {
@@ -60,95 +83,11 @@ std::vector<Word> words_in(std::string_view document, std::span<const model::Loc
   return words;
 }
 
-/// Returns the bytes at which windows begin. Short lines, such as a heading and its list, share a
-/// window, but a line of prose ends one: a head does worse on more text than it was trained with.
-Result<std::vector<std::size_t>> sentence_window_starts(const model::Tokenizer& tokenizer,
-                                                        std::string_view document,
-                                                        std::span<const model::LocatedToken> tokens,
-                                                        std::size_t limit) {
-  HIPPOCRYPT_TRY(const auto parts, (TextCodec{tokenizer, {}}.windows(document, limit)));
-  std::vector<std::size_t> starts(parts.size());
-  std::ranges::transform(parts, starts.begin(), &notes::TextPlace::begin);
-  std::size_t end = 0;
-  auto line = tokens.begin();
-  for (const notes::TextPlace sentence : notes::find_sentences(document)) {
-    const std::string_view gap = document.substr(end, sentence.begin - end);
-    end = sentence.end;
-    if (gap.find_first_of("\r\n") == gap.npos) continue;
-    std::size_t length = 0;
-    for (; line != tokens.end() && line->begin < sentence.begin; ++line) ++length;
-    if (4 * length >= limit) starts.push_back(sentence.begin);
-  }
-  std::ranges::sort(starts);
-  return starts;
-}
-
-enum BreakRank : std::uint8_t {
-  at_no_space,
-  at_space,
-  at_clause,
-  at_sentence,
-  at_line,
-  at_paragraph
-};
-
-/// Ranks the break before each word. A line that ends like "Denies:" also speaks of the next.
-std::vector<int> break_ranks(std::string_view document, const WordWindows& cut) {
-  const std::vector<notes::TextPlace> sentences = notes::find_sentences(document);
-  auto sentence = sentences.begin();
-  std::vector<int> ranks(cut.words.size(), at_no_space);
-  std::size_t end = 0;  // of the last visible word
-  for (std::size_t w = 0; w < ranks.size(); ++w) {
-    const Word& word = cut.words[w];
-    if (word.is_blank()) continue;
-    const auto gap = text_at(document, {end, std::max(end, word.place.begin)});
-    const char last = end > 0 ? document[end - 1] : ' ';
-    const bool leads_on = last == ':' || last == ',';
-    if (!gap.empty()) ranks[w] = leads_on || last == ';' ? at_clause : at_space;
-    for (; sentence != sentences.end() && sentence->begin < word.place.end; ++sentence) {
-      const auto lines = std::max(std::ranges::count(gap, '\n'), std::ranges::count(gap, '\r'));
-      if (!leads_on) ranks[w] = at_sentence + static_cast<int>(std::min<std::ptrdiff_t>(lines, 2));
-    }
-    end = word.place.end;
-  }
-  return ranks;
-}
-
-/// Divides each run of words that is too long at the highest break, the nearest to its middle. In a
-/// long note, several lines share only half a window: a head does worse on more text than it was
-/// trained with.
-void add_halved_windows(std::string_view document, std::size_t limit, WordWindows& cut) {
-  const std::vector<Word>& words = cut.words;
-  const auto ranks =
-      cut.tokens.size() > limit ? break_ranks(document, cut) : std::vector<int>(words.size());
-  std::vector<WordRange> open{{0, words.size()}};
-  while (!open.empty()) {
-    const WordRange run = open.back();
-    open.pop_back();
-    if (std::ranges::all_of(std::span{words}.subspan(run.begin, run.end - run.begin),
-                            &Word::is_blank))
-      continue;
-    const std::size_t from = words[run.begin].token, to = words[run.end - 1].token_end;
-    const auto merit = [&](std::size_t w) {
-      return std::pair{ranks[w], std::min(words[w].token - from, to - words[w].token)};
-    };
-    std::size_t middle = run.begin + 1;
-    for (std::size_t w = middle; w < run.end; ++w) middle = merit(w) > merit(middle) ? w : middle;
-    const bool has_lines = middle < run.end && ranks[middle] >= at_line;
-    if (to - from <= (has_lines ? limit / 2 : limit)) {
-      cut.windows.emplace_back(run.begin, run.end);
-    } else {
-      open.insert(open.end(), {{middle, run.end}, {run.begin, middle}});
-    }
-  }
-}
-
-}  // namespace
-
 WordRange touched_words(std::span<const Word> words, notes::TextPlace place) {
   const auto first = std::ranges::partition_point(
       words, [&place](const Word& one) { return one.place.end <= place.begin; });
-  const auto begin = static_cast<std::size_t>(first - words.begin());
+  auto begin = static_cast<std::size_t>(first - words.begin());
+  while (begin < words.size() && words[begin].role == WordRole::context) ++begin;
   std::size_t end = begin;
   while (end < words.size() && words[end].place.begin < place.end) ++end;
   return {begin, end};
@@ -170,29 +109,28 @@ std::vector<Word> WordWindows::visible_words() const {
   return visible;
 }
 
-std::vector<bool> WordWindows::window_openings() const {
-  std::vector<bool> opens;
+std::vector<std::uint8_t> WordWindows::row_marks() const {
+  std::vector<std::uint8_t> marks;
   for (std::size_t w = 0; w < windows.size(); ++w) {
-    const std::size_t first = opens.size();
+    const std::size_t first = marks.size();
     for (const Word& word : words_of(w)) {
-      if (!word.is_blank()) opens.push_back(opens.size() == first);
+      if (word.is_blank()) continue;
+      const std::uint8_t cell = word.role == WordRole::begins_cell ? begins_cell_mark : 0;
+      marks.push_back(word.role == WordRole::context ? context_mark : cell);
     }
+    marks.at(first) |= opens_window_mark;
   }
-  return opens;
+  return marks;
 }
 
 Result<WordWindows> cut_word_windows(const model::Tokenizer& tokenizer, std::string_view document,
                                      std::size_t limit, WindowCut how) {
   HIPPOCRYPT_CHECK(limit > 0);
+  if (how == WindowCut::structured) return cut_structured_windows(tokenizer, document, limit);
   const std::size_t shared = how == WindowCut::overlapping ? limit / 4 : 0;
   HIPPOCRYPT_TRY(const auto located, tokenizer.locate(document));
   WordWindows cut;
   for (const model::LocatedToken& token : located) cut.tokens.push_back(token.id);
-  if (how == WindowCut::halves) {
-    cut.words = words_in(document, located, WordEnd::also_after_digits, limit);
-    add_halved_windows(document, limit, cut);
-    return cut;
-  }
   // A Unigram tokenizer splits at white space only, so a mention would take the comma behind it.
   const bool is_unigram = tokenizer.parts().kind == model::TokenizerKind::unigram;
   const std::vector<Word>& words = cut.words =

@@ -7,12 +7,30 @@
 
 namespace hippocrypt::task {
 
+enum class WordRole : std::uint8_t {
+  plain,
+  begins_cell,  ///< No mention has both this word and the one before it.
+  /// The word is repeated from a heading. It has a row and an empty place, and is in no mention.
+  context
+};
+
 struct Word {
   notes::TextPlace place;  ///< without outer white space; empty for a word of white space alone
   std::size_t token = 0, token_end = 0;
+  WordRole role = WordRole::plain;
 
-  bool is_blank() const { return place.begin == place.end; }
+  bool is_blank() const { return place.begin == place.end && role != WordRole::context; }
 };
+
+/// Says where a word ends, besides where the tokenizer ends it.
+enum class WordEnd : std::uint8_t { nowhere, at_punctuation, also_after_digits };
+
+/// Joins the tokens of a text into words of at most `limit` tokens.
+std::vector<Word> words_in(std::string_view text, std::span<const model::LocatedToken> tokens,
+                           WordEnd ends, std::size_t limit);
+
+/// A row's marks have these bits.
+inline constexpr std::uint8_t opens_window_mark = 1, begins_cell_mark = 2, context_mark = 4;
 
 struct WordRange {
   std::size_t begin = 0, end = 0;
@@ -21,7 +39,7 @@ struct WordRange {
 WordRange touched_words(std::span<const Word> words, notes::TextPlace place);
 
 struct WordWindows {
-  TokenIds tokens;  ///< of the whole document, without the tokenizer's prefix and suffix
+  TokenIds tokens;  ///< of all words, without the tokenizer's prefix and suffix
   std::vector<Word> words;
   /// Each is a range of words, of which at least one is not blank.
   std::vector<std::pair<std::size_t, std::size_t>> windows;
@@ -38,22 +56,20 @@ struct WordWindows {
   TokenIds framed_tokens(const model::Tokenizer& tokenizer, std::size_t window) const;
   /// Returns the words that are not blank.
   std::vector<Word> visible_words() const;
-  /// Says of each visible word whether it is the first of its window. Windows must not overlap.
-  std::vector<bool> window_openings() const;
+  /// Returns the marks of each visible word. Windows must not overlap.
+  std::vector<std::uint8_t> row_marks() const;
 };
 
 enum class WindowCut : std::uint8_t {
   overlapping,  ///< neighbours share up to a quarter of the limit
   full,         ///< each window takes as many further words as fit
   sentences,    ///< windows end with paragraphs, lines or sentences, so they read like short notes
-  /// What is too long is halved at its clearest break, and a number and its unit are two words.
-  /// python/adapter/mentions.py cuts alike.
-  halves
+  structured    ///< as task/heads/structured_windows.hpp says; a number and its unit are two words
 };
 
 /// Returns how documents are cut for the heads that we train.
 inline WindowCut trained_window_cut(HeadLayout layout) {
-  if (layout.scores_mentions()) return WindowCut::halves;
+  if (layout.scores_mentions()) return WindowCut::structured;
   return layout.has_tags() ? WindowCut::sentences : WindowCut::full;
 }
 

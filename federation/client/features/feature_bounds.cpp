@@ -6,6 +6,7 @@
 
 #include "federation/client/data/window_draw.hpp"
 #include "federation/client/features/feature_store.hpp"
+#include "federation/client/features/synthetic_units.hpp"
 #include "federation/client/training/local_plan.hpp"
 
 namespace hippocrypt::federation {
@@ -59,8 +60,13 @@ std::size_t whitening_tokens(const model::ModelConfig& shape) {
   return std::clamp<std::size_t>(16 * shape->hidden, 512, 4096);
 }
 
+std::size_t public_feature_passes(const FederationConfig& config) {
+  return synthetic_assertions_of(config).empty() ? 1 : 2;
+}
+
 std::uint64_t sent_feature_tokens(const FederationConfig& config, const model::ModelConfig& shape) {
-  return whitening_tokens(shape) + feature_passes(config) * feature_pass_tokens(config);
+  return public_feature_passes(config) * whitening_tokens(shape) +
+         feature_passes(config) * feature_pass_tokens(config);
 }
 
 std::uint64_t stored_tokens(std::span<const DataUnit> units) {

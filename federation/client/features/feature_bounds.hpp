@@ -20,6 +20,9 @@ std::size_t feature_passes(const FederationConfig& config);
 /// Returns the most tokens of the public text for the whitening.
 std::size_t whitening_tokens(const model::ModelConfig& shape);
 
+/// Returns the micro-batches of that size: one for the whitening, and one for synthetic units.
+std::size_t public_feature_passes(const FederationConfig& config);
+
 /// Returns all tokens that a blind server gets for the whitening and the features.
 std::uint64_t sent_feature_tokens(const FederationConfig& config, const model::ModelConfig& shape);
 

@@ -86,6 +86,23 @@ class SealedFeatures final : public FeatureStore {
     return lora_update_hash(adapter) == lora_;
   }
 
+  std::span<const task::HeadRows> synthetic_rows() const override { return synthetic_; }
+
+  /// Follows start(). These rows are public and few, so they are not stored.
+  Status compute_synthetic() {
+    if (source_.synthetic.empty()) return {};
+    FeatureWindows windows;
+    add_windows(windows, source_.synthetic);
+    HIPPOCRYPT_TRY(const Matrix raw,
+                   encode_windows(source_, windows, whitening_tokens(source_.shape)));
+    for (std::size_t row = 0; const TokenSequence& unit : source_.synthetic) {
+      synthetic_.push_back(
+          {whitening_->apply(raw.view().row_block(row, unit.rows.size())), unit.row_targets});
+      row += unit.rows.size();
+    }
+    return {};
+  }
+
   Status fetch(std::span<const std::size_t> units) override {
     HIPPOCRYPT_TRY_VOID(failure_);
     std::vector<std::size_t> group;
@@ -288,6 +305,7 @@ class SealedFeatures final : public FeatureStore {
   std::uint64_t end_, computed_bytes_ = 0;
   std::vector<Entry> entries_;  ///< The held-out notes follow the units.
   std::shared_ptr<const Whitening> whitening_;
+  std::vector<task::HeadRows> synthetic_;
   std::unique_ptr<SealedFile> file_;
   SeededSequence padding_choice_{1, "padding of the features"};
   Status failure_;  ///< After a failed write, nothing more can be appended.
@@ -298,7 +316,8 @@ class SealedFeatures final : public FeatureStore {
 Result<std::unique_ptr<FeatureStore>> FeatureStore::open(FeatureSource source,
                                                          const Watcher& watcher) {
   auto store = std::make_unique<SealedFeatures>(std::move(source));
-  const Status started = store->start(watcher);
+  Status started = store->start(watcher);
+  if (started) started = store->compute_synthetic();
   if (started) return std::unique_ptr<FeatureStore>{std::move(store)};
   if (started.error().code != Errc::io) return started.error();
   return Error{Errc::io, started.error().detail +

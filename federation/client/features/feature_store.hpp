@@ -27,6 +27,7 @@ struct FeatureSource {
   /// The hospital's private folder in the run. If it is empty, nothing is kept for a restart.
   std::filesystem::path folder = {};
   std::size_t threads = 1;
+  std::span<const TokenSequence> synthetic = {};  ///< from synthetic_units()
 };
 
 class FeatureStore {
@@ -49,6 +50,9 @@ class FeatureStore {
   virtual Result<task::HeadRows> rows_of(std::size_t unit) const = 0;
   /// Returns the same for all held-out sequences.
   virtual Result<task::HeadRows> heldout_rows() const = 0;
+
+  /// Returns the same for each synthetic unit.
+  virtual std::span<const task::HeadRows> synthetic_rows() const = 0;
 };
 
 /// Returns the public sequences that the whitening is fitted to. Errors: the tokenizer's.

@@ -2,6 +2,7 @@
 
 #include "base/flush_denormals.hpp"
 #include "base/parallel.hpp"
+#include "federation/client/features/synthetic_units.hpp"
 #include "federation/client/training/gradient_source.hpp"
 #include "federation/client/training/lot_gradients.hpp"
 
@@ -16,6 +17,7 @@ class StoredFeatureSource final : public GradientSource {
   Result<UnitLosses> add(const SampledBatch& batch, ClippedSum& sum) override {
     HIPPOCRYPT_TRY_VOID(local().features->fetch(batch.indices));
     const auto read = [&](std::size_t i) { return local().features->rows_of(batch.indices[i]); };
+    HIPPOCRYPT_TRY_VOID(add_synthetic(sum));
     return add_rows(batch.indices.size(), read, sum);
   }
 
@@ -27,11 +29,23 @@ class StoredFeatureSource final : public GradientSource {
                          std::vector<std::uint8_t>(rows * local().phases.layout->targets())};
     const auto read = [&](std::size_t) -> Result<task::HeadRows> { return dummy; };
     const auto began = std::chrono::steady_clock::now();
+    HIPPOCRYPT_TRY_VOID(add_synthetic(sum));
     HIPPOCRYPT_TRY_VOID(add_rows(dummies.indices.size(), read, sum));
     return with_reading * Seconds{std::chrono::steady_clock::now() - began};
   }
 
  private:
+  /// Adds the gradient of the synthetic notes, which depends only on the model and the settings.
+  Status add_synthetic(ClippedSum& sum) const {
+    const std::span<const task::HeadRows> units = local().features->synthetic_rows();
+    if (units.empty()) return {};
+    ClippedSum own{sum.layers(), sum.rule()};
+    const auto read = [&](std::size_t i) -> Result<task::HeadRows> { return units[i]; };
+    HIPPOCRYPT_TRY_VOID(add_rows(units.size(), read, own));
+    sum.add_public(own, synthetic_weight(local().config) / static_cast<double>(units.size()));
+    return {};
+  }
+
   /// The threads' sums are integers, so their number changes no result.
   Result<UnitLosses> add_rows(std::size_t count,
                               const std::function<Result<task::HeadRows>(std::size_t)>& read,

@@ -8,6 +8,7 @@
 #include "federation/client/data/window_draw.hpp"
 #include "federation/client/evaluation/counting_plan.hpp"
 #include "federation/client/features/feature_store.hpp"
+#include "federation/client/features/synthetic_units.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/client/training/capped_noise.hpp"
 #include "federation/client/training/lot_packing.hpp"
@@ -155,10 +156,11 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
                  make_hospital_data(std::move(notes.file), config.hospitals[index].notes_name(),
                                     codec, config.training, config.privacy.unit,
                                     model_config->max_context, eval_capacity(config.encryption)));
-  std::vector<TokenSequence> public_text;
+  std::vector<TokenSequence> public_text, synthetic;
   if (config.has_head()) {
     HIPPOCRYPT_TRY_VOID(bound_feature_units(config, data.train));
     HIPPOCRYPT_TRY(public_text, whitening_text(config, codec, model_config));
+    HIPPOCRYPT_TRY(synthetic, synthetic_units(config, codec, model_config));
   } else if (config.dp_forward || config.training.hidden_states == StateKeeping::keep) {
     // Both prepare every sequence in advance, within a public bound for each patient.
     for (DataUnit& unit : data.train) unit = draw_windows(unit, config.run.seed, 0);
@@ -177,7 +179,8 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
   HIPPOCRYPT_TRY(auto adapter, make_initial_adapter(config, model_config));
   return LocalPlan{std::move(data),         params,
                    std::move(adapter),      std::move(chosen.identity),
-                   std::move(notes.scored), std::move(public_text)};
+                   std::move(notes.scored), std::move(public_text),
+                   std::move(synthetic)};
 }
 
 }  // namespace hippocrypt::federation

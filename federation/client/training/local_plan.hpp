@@ -20,6 +20,7 @@ struct LocalPlan {
   privacy::NotesIdentity identity = {};         ///< for the account; empty with a ledger of the run
   ScoredUnits scored = {};                      ///< of [evaluation]
   std::vector<TokenSequence> public_text = {};  ///< A head's whitening is fitted to it.
+  std::vector<TokenSequence> synthetic = {};    ///< These units teach its assertions.
 };
 
 /// How the opened model turns notes into ids; the bundle must outlive it.

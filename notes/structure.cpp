@@ -1,0 +1,161 @@
+#include "notes/structure.hpp"
+
+#include <algorithm>
+
+#include "base/trim.hpp"
+#include "notes/note_lines.hpp"
+#include "notes/sentence_marks.hpp"
+#include "notes/words.hpp"
+
+namespace hippocrypt::notes {
+namespace {
+
+constexpr std::size_t most_title_words = 6;
+
+bool is_usual_title(std::string_view text) {
+  constexpr std::string_view titles =
+      "|allergies|assessment|assessment and plan|chief complaint|current medications|denies"
+      "|diagnoses|family history|findings|history of present illness|impression|medications"
+      "|past medical history|physical examination|plan|review of systems|social history|";
+  return titles.find('|' + lower(without_outer_spaces(text, "*:")) + '|') != titles.npos;
+}
+
+/// Returns whether an item of one line is a heading, although it has no colon.
+bool is_title(const NoteLine& line, const NoteLine* next, bool opens_paragraph) {
+  const std::string_view text = line.body;
+  if (count_words(text) > most_title_words || has_stop(text) || text.find(':') != text.npos)
+    return false;
+  if (line.is_underlined || (line.has_marker() && line.text.starts_with("##"))) return true;
+  if (line.has_marker() || next == nullptr) return false;
+  const bool stands_out = next->has_marker() || (is_in_capitals(text) && has_lower(next->text));
+  return is_usual_title(text) || (opens_paragraph && stands_out);
+}
+
+/// Takes the items of a note in order, and follows their headings and sections.
+class Outline {
+ public:
+  explicit Outline(std::string_view note) : note_{note} {}
+
+  void add_item(const NoteLine& line, std::string_view text, Opening opens, bool is_heading) {
+    if (ends_heading(line, opens)) heading_ = {};
+    const bool follows_heading = !heading_.empty() && governed_ == nullptr;
+    if (governed_ == nullptr) governed_ = &line;
+    for (std::string_view label; !text.empty(); opens = Opening::sentence) {
+      const std::string_view own = first_sentence(text), own_label = leading_label(own);
+      text.remove_prefix(own.size());
+      text.remove_prefix(leading_spaces(text));
+      if (is_heading || own.ends_with(':')) {
+        begin_heading(line, own, follows_heading);
+        add(own, opens, {});
+        continue;
+      }
+      if (!own_label.empty()) take_label(own_label, opens);
+      add(own, opens, own_label.empty() && !label.empty() ? label : heading_);
+      if (!own_label.empty()) label = own_label;
+    }
+  }
+
+  std::vector<Sentence> take() { return std::move(sentences_); }
+
+ private:
+  /// A heading reaches to the end of the list or the paragraph under it.
+  bool ends_heading(const NoteLine& line, Opening opens) const {
+    if (heading_.empty()) return false;
+    const bool is_beside = line.indent <= heading_line_->indent;
+    if (is_beside && heading_line_->has_marker() && line.has_marker() &&
+        !heading_line_->text.starts_with('#'))
+      return true;
+    if (governed_ == nullptr) return false;
+    if (is_beside && governed_->indent > heading_line_->indent) return true;
+    if (governed_->has_marker()) return !line.has_marker() && line.indent <= governed_->indent;
+    return opens == Opening::paragraph ||
+           (!leading_label(line.body).empty() && leading_label(governed_->body).empty());
+  }
+
+  void begin_heading(const NoteLine& line, std::string_view text, bool follows_heading) {
+    const bool is_nested = follows_heading || (has_title_line_ && line.indent > title_indent_);
+    if (count_words(text) <= most_title_words && (!is_nested || is_named(text))) {
+      section_ = text;
+      has_title_line_ = true;
+      title_indent_ = line.indent;
+    }
+    heading_ = text;
+    heading_line_ = &line;
+    governed_ = nullptr;
+  }
+
+  /// A label such as "Fever:" begins a section only where it is no detail under a heading.
+  void take_label(std::string_view label, Opening opens) {
+    const bool is_detail = has_title_line_ && (opens != Opening::paragraph || !heading_.empty());
+    if (is_detail && !is_named(label)) return;
+    section_ = label;
+    has_title_line_ = false;
+  }
+
+  static bool is_named(std::string_view title) {
+    return is_usual_title(title) && !lower(title).starts_with("denies");
+  }
+
+  TextPlace place_of(std::string_view part) const {
+    const auto begin = part.empty() ? 0 : static_cast<std::size_t>(part.data() - note_.data());
+    return {begin, begin + part.size()};
+  }
+
+  void add(std::string_view text, Opening opens, std::string_view heading) {
+    sentences_.push_back({place_of(text), opens, place_of(heading), place_of(section_)});
+  }
+
+  std::string_view note_, heading_, section_;
+  const NoteLine* heading_line_ = nullptr;
+  const NoteLine* governed_ = nullptr;  // the first line under the heading
+  bool has_title_line_ = false;         // The section began with a heading, and not a label.
+  std::size_t title_indent_ = 0;
+  std::vector<Sentence> sentences_;
+};
+
+}  // namespace
+
+std::vector<Sentence> find_structure(std::string_view note) {
+  const std::vector<NoteLine> lines = note_lines(note);
+  Outline outline{note};
+  for (std::size_t begin = 0, end = 1; begin < lines.size(); begin = end++) {
+    while (end < lines.size() && lines[end].continues) ++end;
+    const NoteLine &first = lines[begin], *next = end < lines.size() ? &lines[end] : nullptr;
+    const bool opens_paragraph = begin == 0 || lines[begin - 1].paragraph != first.paragraph;
+    outline.add_item(first, {first.body.begin(), lines[end - 1].text.end()},
+                     opens_paragraph ? Opening::paragraph : Opening::item,
+                     end == begin + 1 && is_title(first, next, opens_paragraph));
+  }
+  return outline.take();
+}
+
+bool begins_cell(std::string_view note, TextPlace before, TextPlace word) {
+  constexpr std::size_t least_gap = 4;
+  if (text_at(note, before) == "|" || text_at(note, word) == "|") return true;
+  const std::string_view gap = text_at(note, {before.end, std::max(before.end, word.begin)});
+  return gap.find_first_of("\r\n") == gap.npos &&
+         (gap.size() >= least_gap || gap.find('\t') != gap.npos);
+}
+
+std::string section_at(std::string_view note, const std::vector<Sentence>& sentences,
+                       std::size_t byte) {
+  const auto own = std::ranges::partition_point(
+      sentences, [byte](const Sentence& one) { return one.place.end <= byte; });
+  if (own == sentences.end()) return {};
+  return single_spaced(without_outer_spaces(text_at(note, own->section), "*:"));
+}
+
+std::vector<TextPlace> divide_place(const std::vector<Sentence>& sentences, TextPlace place,
+                                    Opening at) {
+  std::vector<TextPlace> parts;
+  auto own = std::ranges::partition_point(
+      sentences, [&place](const Sentence& one) { return one.place.end <= place.begin; });
+  for (; own != sentences.end() && own->place.begin < place.end; ++own) {
+    if (parts.empty() || own->opens >= at)
+      parts.push_back({std::max(own->place.begin, place.begin)});
+    parts.back().end = std::min(own->place.end, place.end);
+  }
+  return parts;
+}
+
+}  // namespace hippocrypt::notes
