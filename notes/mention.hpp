@@ -5,11 +5,27 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "hippocrypt/code_match.hpp"
 #include "notes/fact_place.hpp"
 
 namespace hippocrypt::notes {
+
+/// Joins a mention to another one of its document. Annotations have only the first two members.
+struct Link {
+  std::string name;
+  TextPlace other;  ///< the other mention's place; in annotations, its anchor
+  std::string kind = {};
+  double confidence = 1;
+  bool is_rule = false;  ///< the nearest mention was taken, and no head has decided
+  // Only a pipeline fills these.
+  bool is_incoming = false;  ///< the other mention belongs to this one
+  std::string value = {};
+  TextPlace characters = {};
+
+  bool operator==(const Link&) const = default;
+};
 
 struct Mention {
   std::string kind;   ///< with the prefixes of its assertions: "drug", "absent_finding"
@@ -23,6 +39,10 @@ struct Mention {
   /// The probability that all assertions that a head has decided are right.
   std::optional<double> assertion_confidence = {};
   std::string section = {};  ///< the title of its section; only a pipeline fills it
+  std::vector<Link> links = {};
+  /// An annotated mention with links keeps the place at which it was read, even if its text
+  /// changes.
+  TextPlace anchor = {};
 
   bool operator==(const Mention&) const = default;
 

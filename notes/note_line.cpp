@@ -57,8 +57,25 @@ Json spans_to_json(const Note& note) {
     spans.push_back(
         {{"start", characters[begin]}, {"end", characters[end]}, {"kind", mention.kind}});
     if (!mention.quotes(note.text)) spans.back()["value"] = mention.value;
+    if (mention.anchor.end > 0) spans.back()["id"] = spans.size();
   }
   return spans;
+}
+
+/// A span's ID is its number, counted from 1.
+Json links_to_json(const std::vector<Mention>& mentions) {
+  std::map<std::pair<std::size_t, std::size_t>, std::size_t> ids;
+  for (std::size_t m = 0; m < mentions.size(); ++m)
+    ids.try_emplace({mentions[m].anchor.begin, mentions[m].anchor.end}, m + 1);
+  Json links = Json::array();
+  for (std::size_t m = 0; m < mentions.size(); ++m) {
+    for (const Link& link : mentions[m].links) {
+      const auto other = ids.find({link.other.begin, link.other.end});
+      if (other != ids.end())
+        links.push_back({{"name", link.name}, {"from", m + 1}, {"to", other->second}});
+    }
+  }
+  return links;
 }
 
 Status check_utf8(const Note& note) {
@@ -121,7 +138,11 @@ Result<std::string> print_note_line(const Note& note) {
     object["prompt"] = std::move(pair.prompt);
     object["completion"] = std::move(pair.completion);
   }
-  if (note.known().has_valid_mentions(note.text)) object["spans"] = spans_to_json(note);
+  if (note.known().has_valid_mentions(note.text)) {
+    object["spans"] = spans_to_json(note);
+    if (Json links = links_to_json(note.known().mentions); !links.empty())
+      object["links"] = std::move(links);
+  }
   if (!note.known().labels.empty()) object["labels"] = note.known().labels;
   return object.dump();
 }

@@ -46,11 +46,11 @@ class Outline {
       text.remove_prefix(leading_spaces(text));
       if (is_heading || own.ends_with(':')) {
         begin_heading(line, own, follows_heading);
-        add(own, opens, {});
+        add(line, own, opens, {});
         continue;
       }
       if (!own_label.empty()) take_label(own_label, opens);
-      add(own, opens, own_label.empty() && !label.empty() ? label : heading_);
+      add(line, own, opens, own_label.empty() && !label.empty() ? label : heading_);
       if (!own_label.empty()) label = own_label;
     }
   }
@@ -101,8 +101,9 @@ class Outline {
     return {begin, begin + part.size()};
   }
 
-  void add(std::string_view text, Opening opens, std::string_view heading) {
-    sentences_.push_back({place_of(text), opens, place_of(heading), place_of(section_)});
+  void add(const NoteLine& line, std::string_view text, Opening opens, std::string_view heading) {
+    sentences_.push_back(
+        {place_of(text), opens, place_of(heading), place_of(section_), line.has_marker()});
   }
 
   std::string_view note_, heading_, section_;

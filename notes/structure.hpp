@@ -22,6 +22,7 @@ struct Sentence {
   TextPlace heading =
       {};  ///< It governs the sentence, as "Denies:" does its list; it may be empty.
   TextPlace section = {};  ///< the title of the sentence's section; it may be empty
+  bool is_listed = false;  ///< Its item has a bullet or a number.
 };
 
 /// Returns the sentences in order. They hold all of the note but white space, list markers and

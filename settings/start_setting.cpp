@@ -140,6 +140,8 @@ void continue_task_of_start(const Document& document, FederationConfig& config) 
     const bool fits = task.assertions.empty() || task::assertions_of_kind(kind) == 0;
     if (fits && !task::has_kind(task, kind)) task.kinds.push_back(kind);
   }
+  if (document.find("task.links") == nullptr && task.tagging == learned.tagging)
+    task.links = learned.links;
   if (task::task_values(task) == listed) return;
   config.derived.push_back({"task.kinds", fmt::format("{}", task.kinds),
                             "with those of adapter.start, which are kept and not trained"});

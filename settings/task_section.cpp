@@ -14,6 +14,7 @@
 #include "settings/sections.hpp"
 #include "task/config/annotated.hpp"
 #include "task/config/assertions.hpp"
+#include "task/config/links.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -153,6 +154,11 @@ Result<task::TaskConfig> read_task(const Document& document) {
                                               "lists the kinds without these prefixes",
                                               word_list(task::names_of_assertions(~0U), "and")));
   }
+  if (const std::string fault = task::link_fault(task.links, task.kinds); !fault.empty())
+    reader.complain("links", fault);
+  if (!task.links.empty() && task.kinds.size() > task::most_linked_kinds)
+    reader.complain("links",
+                    fmt::format("needs a task with at most {} kinds", task::most_linked_kinds));
   if (type.has_key("labels")) check_task_labels(reader, task);
   if (reader.has("template")) check_task_template(reader, task.prompt_template);
   HIPPOCRYPT_TRY_VOID(reader.finish());
@@ -188,6 +194,11 @@ Status derive_from_task(const Document& document, federation::FederationConfig& 
     return document.problem("task.assertions",
                             "needs an encoder as model.path; a decoder learns assertions in an "
                             "extraction task, as kinds such as \"absent_finding\"");
+  }
+  if (!task.links.empty() && task.tagging != task::Tagging::mentions) {
+    return document.problem("task.links",
+                            "needs an encoder as model.path, with training.recipe = 3; with other "
+                            "models, `hippocrypt extract --link` takes the nearest mention");
   }
   if (generates && task.tagging != task::Tagging::words)
     return document.problem("task.tagging", "needs an encoder as model.path; leave it out");

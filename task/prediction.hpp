@@ -61,6 +61,8 @@ struct Prediction {
   /// multi_label.
   std::vector<double> probabilities = {};
   std::vector<WindowLabels> by_window = {};
+  /// A model with links also gives the marked mentions of an annotated note its own links.
+  std::vector<notes::Mention> linked_marks = {};
   double loss = 0;  ///< the mean of the learned tokens; NaN if it could not be computed
 };
 using Predictions = std::vector<Prediction>;

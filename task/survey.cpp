@@ -107,6 +107,7 @@ void TaskSurvey::add_note(const notes::Note& note, std::size_t patient) {
     return;
   }
   ++fact_notes_;
+  add_links(found->spans, once);
   const std::string_view document = document_of(note, {});
   std::set<std::string> kinds;
   for (const notes::Mention& fact : found->facts) {
@@ -267,6 +268,7 @@ Result<TaskProposal> TaskSurvey::propose(TaskConfig given, bool prefers_labels,
 
 TaskSummary TaskSurvey::summary(const TaskConfig& task) const {
   TaskSummary out = value_summary(task);
+  out.text += link_summary(task);
   if (task.assertions.empty()) return out;
   std::vector<ValueTally> tallies;
   for (const std::string& name : task.assertions)

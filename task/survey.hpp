@@ -79,6 +79,9 @@ class TaskSurvey {
   using Cells = std::map<std::vector<std::string>, ValueTally>;
 
   void add_note(const notes::Note& note, std::size_t patient);
+  void add_links(std::span<const notes::Mention> mentions, const ValueTally& once);
+  /// Names the task's links, or else shows how to list those of the notes.
+  std::string link_summary(const TaskConfig& task) const;
   void add_prompt(const notes::Note& note);
   const Cells& cells() const { return labels_.empty() ? answers_ : labels_; }
   TaskProposal recognise(TaskConfig task, bool prefers_labels) const;
@@ -101,6 +104,9 @@ class TaskSurvey {
   std::vector<std::size_t> first_patients_{0};  ///< of each file, and then their number
   std::size_t fact_notes_ = 0, facts_ = 0, quoted_facts_ = 0;
   std::map<std::string, ValueTally> kinds_, bare_kinds_, assertions_;
+  /// Counts each link by its name, and by the kinds at its ends.
+  std::map<std::string, std::map<std::pair<std::string, std::string>, ValueTally>> links_;
+  std::map<std::string, std::size_t> mention_counts_;
   Cells labels_, answers_;
   ValueTally prompts_;
   /// What all prompts begin and end with; nothing before the first prompt.

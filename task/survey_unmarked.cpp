@@ -32,6 +32,11 @@ std::vector<std::string> TaskSurvey::unmarked_values(std::size_t file,
       if (is_in_file(tally)) marked.insert(value);
     }
   }
+  for (const auto& [name, pairs] : links_) {
+    for (const auto& [kinds, tally] : pairs) {
+      if (is_in_file(tally)) marked.insert(name);
+    }
+  }
   notes::Note note;
   for (const auto& [cell, tally] : cells()) {
     if (!is_in_file(tally)) continue;

@@ -123,6 +123,11 @@ Result<std::vector<FactMention>> Model::extract(std::string_view note) {
     mentions.push_back({found.kind, found.value, found.place->begin, found.place->end,
                         found.confidence, found.assertion});
     if (found.code) mentions.back().code = *found.code;
+    for (const notes::Link& link : found.links) {
+      mentions.back().links.push_back(
+          {link.name, link.is_incoming, link.kind, link.value, link.other.begin, link.other.end,
+           link.is_rule ? std::nullopt : std::optional{link.confidence}});
+    }
     for (std::size_t column = 0; column < rows[i].size(); ++column)
       mentions.back().columns[table.columns()[column]] = app::cell_text(rows[i][column]);
   }

@@ -199,8 +199,11 @@ std::string plan_task_text(const task::TaskConfig& task) {
   const std::string list =
       fmt::format(" (public {}: {})", task.kinds.empty() ? "labels" : "kinds", values);
   const std::string assertions = fmt::format(" (public assertions: {})", task.assertions.size());
-  return fmt::format("task: {}{}{}, in windows of {} tokens\n\n", task.type, values > 0 ? list : "",
-                     task.assertions.empty() ? "" : assertions, task.window);
+  return fmt::format(
+      "task: {}{}{}, in windows of {} tokens\n\n", task.type, values > 0 ? list : "",
+      (task.assertions.empty() ? "" : assertions) +
+          (task.links.empty() ? "" : fmt::format(" (public links: {})", task.links.size())),
+      task.window);
 }
 
 std::string warnings_text(const RunPlan& plan) {

@@ -174,6 +174,7 @@ task::TaskConfig StudyAnswers::given_task(std::string_view type) const {
     given.type = named->name;
   complete_list(given.kinds, setting("task.kinds"));
   complete_list(given.assertions, setting("task.assertions"));
+  complete_list(given.links, setting("task.links"));
   complete_list(given.labels, setting("task.labels"));
   complete_list(given.label_names, setting("task.label_names"));
   given.multi_label |= setting("task.multi_label") == "true";

@@ -237,6 +237,9 @@ Status init(InitFlags flags) {
   const task::TaskConfig of_start = task_of_start(flags);
   if (given.assertions.empty() && (!given.is_declared() || type_of(given).has_key("assertions")))
     given.assertions = of_start.assertions;
+  if (given.links.empty() && given.kinds.empty() &&
+      (!given.is_declared() || type_of(given).has_key("links")))
+    given.links = of_start.links;
   HIPPOCRYPT_TRY(task::TaskProposal proposal, propose_task(flags, given, of_start, survey));
   flags.task = proposal.task;
   HIPPOCRYPT_TRY_VOID(check_model_for_task(flags.model, flags.task, survey.quoted_share()));

@@ -60,6 +60,10 @@ void add_task_answer_flags(CLI::App& command, StudyAnswers& flags, std::string& 
                   "What an encoder learns about mentions, such as absent" + from_notes)
       ->type_name("NAME");
   command
+      .add_option("--link", flags.task.links,
+                  "Link between kinds that an encoder learns, which becomes public; repeatable")
+      ->type_name("NAME=FROM:TO");
+  command
       .add_option("--labels", flags.task.labels,
                   "Labels to learn, which become public" + from_notes)
       ->type_name("LABEL");

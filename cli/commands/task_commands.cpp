@@ -93,6 +93,10 @@ void add_assertion_flag(CLI::App& command, std::string& run) {
 
 void add_mention_flags(CLI::App& command, ModelOptions& options) {
   add_assertion_flag(command, options.assertion);
+  add_repeatable(command, "--link", options.links,
+                 "Link each mention of the kind FROM to the nearest of TO, as in dose:drug; "
+                 "repeatable")
+      ->type_name("FROM:TO");
   auto* const codes = command
                           .add_option("--codes", options.codes,
                                       "Terminology that gives each mention a code: a table of "
@@ -148,6 +152,7 @@ void add_extract(CLI::App& app, int& exit_code) {
       "Examples:\n"
       "  hippocrypt extract notes.csv --run extraction --keep ward -o facts.csv\n"
       "  hippocrypt extract notes.csv --run extraction --assertion negation --codes terms.csv\n"
+      "  hippocrypt extract notes.csv --run extraction --kind drug --link dose:drug\n"
       "  hippocrypt extract note.csv --run extraction --format omop --state job.state -o rows.csv\n"
       "  hippocrypt extract notes.csv --run extraction --format label-studio -o tasks.json\n"
       "  hippocrypt extract notes.csv --model dslim/bert-base-NER");

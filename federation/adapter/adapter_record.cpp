@@ -11,6 +11,7 @@
 #include "model/files/ollama_store.hpp"
 #include "model/files/open_weights.hpp"
 #include "task/config/assertions.hpp"
+#include "task/config/links.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -35,6 +36,7 @@ AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
                           {"answer", to_string(task.answer)}};
   if (!task.assertions.empty()) value["assertions"] = task.assertions;
   if (task.tagging != task::Tagging::words) value["tagging"] = to_string(task.tagging);
+  if (!task.links.empty()) value["links"] = task.links;
   return value;
 }
 
@@ -59,6 +61,10 @@ task::TaskConfig recorded_task_in(const nlohmann::json& value) {
     require_json(value.at("tagging") == to_string(task.tagging) &&
                  type_of(task).has_key("tagging"));
   }
+  task.links = value.value("links", task.links);
+  require_json(task::link_fault(task.links, task.kinds).empty() &&
+               (task.links.empty() || (task.tagging == task::Tagging::mentions &&
+                                       task.kinds.size() <= task::most_linked_kinds)));
   const auto window = value.at("window").get<double>();
   const bool is_valid =
       answer == to_string(task.answer) && window >= 1 && window <= most_recorded_window &&

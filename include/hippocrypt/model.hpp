@@ -76,6 +76,9 @@ struct ModelOptions {
   std::vector<std::string> code_limits = {};
   /// The lowest score of a term that gives its code; by default that of `hippocrypt extract`.
   std::optional<double> code_threshold = {};
+  /// Each is "FROM:TO" or "NAME=FROM:TO" with kinds, as in "dose:drug", and links every mention of
+  /// FROM to the nearest one of TO. The links that the model has learned need no entry.
+  std::vector<std::string> links = {};
 };
 
 /// How text is generated. The defaults decode greedily.
@@ -153,6 +156,16 @@ struct Score {
   double perplexity() const;
 };
 
+/// Joins a mention to another one of its note.
+struct FactLink {
+  std::string name;
+  bool is_incoming = false;  ///< the other mention belongs to this one, as a dose does to its drug
+  std::string kind, value;   ///< of the other mention
+  std::size_t begin = 0, end = 0;  ///< its bytes
+  std::optional<double>
+      confidence;  ///< nothing if the link was not learned, but came from the rule
+};
+
 /// One mention of a fact in a note.
 struct FactMention {
   std::string kind;
@@ -164,6 +177,7 @@ struct FactMention {
   std::optional<CodeMatch> code = {};  ///< nothing without a terminology or a fitting term
   /// The mention's row of `hippocrypt extract` by column, where begin and end count characters.
   std::map<std::string, std::string> columns = {};
+  std::vector<FactLink> links = {};
 };
 
 /// Lets a structured binding name the first five members, however many follow them.

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "notes/structure.hpp"
 #include "notes/verbatim.hpp"
 #include "task/config/assertions.hpp"
+#include "task/facts/mention_links.hpp"
 #include "task/labels/label_task.hpp"
 
 namespace hippocrypt::app {
@@ -18,8 +18,9 @@ Status check_request(const PipelineModels& models, const task::TaskConfig& flags
     conflict =
         "this model was trained for neither extraction nor classification; use a run of one of "
         "these tasks, or name the kinds of fact or the labels";
-  } else if ((models.judge || models.coder) && type_of(flags).has_key("labels")) {
-    conflict = "this model classifies; leave out --codes and --assertion";
+  } else if ((models.judge || models.coder || !models.rule_links.empty()) &&
+             type_of(flags).has_key("labels")) {
+    conflict = "this model classifies; leave out --codes and --assertion, and any --link";
   } else if (models.judge && std::ranges::any_of(flags.kinds, task::assertions_of_kind)) {
     conflict =
         "--kind chooses mentions before --assertion judges them; name kinds without prefixes, and "
@@ -40,12 +41,48 @@ void place_in_text(notes::Mention& mention, const NoteResult& result, CharacterC
   mention.characters = counter.characters_of(*mention.place);
 }
 
+/// Gives each link the other mention's final kind, value and place, and repeats it at that mention.
+/// The anchors hold the places that the links name.
+void complete_links(std::vector<notes::Mention>& mentions) {
+  std::map<std::tuple<std::size_t, std::size_t, std::string_view>, notes::Mention*> by_anchor;
+  std::vector<std::pair<notes::Mention*, notes::Link>> links;
+  for (notes::Mention& one : mentions) {
+    if (one.place) by_anchor[{one.anchor.begin, one.anchor.end, task::bare_kind(one.kind)}] = &one;
+    for (notes::Link& link : std::exchange(one.links, {}))
+      links.emplace_back(&one, std::move(link));
+  }
+  for (const auto& [from, link] : links) {
+    const auto to = by_anchor.find({link.other.begin, link.other.end, task::bare_kind(link.kind)});
+    if (to == by_anchor.end() || !from->place) continue;
+    for (const auto& [own, other] : {std::pair{from, to->second}, std::pair{to->second, from}}) {
+      own->links.push_back({link.name, other->span(), other->kind, link.confidence, link.is_rule,
+                            own != from, other->value, other->characters});
+    }
+  }
+}
+
 }  // namespace
 
 Pipeline::Pipeline(PipelineModels models, task::Request request, const std::atomic<bool>& stop)
     : models_{std::move(models)}, request_{std::move(request)}, task_{request_.task}, stop_{&stop} {
   request_.assertion_model = models_.judge;
   if (models_.judge) task_.assertions = learned().assertions;
+  for (const std::string& rule : models_.rule_links) {
+    const auto name_of = [](const std::string& link) {
+      return task::parse_link(link).value_or(task::LinkType{}).name;
+    };
+    std::erase_if(task_.links, [&](const auto& link) { return name_of(link) == name_of(rule); });
+    task_.links.push_back(rule);
+  }
+  // A drug's row shows its dose, also where only drugs are asked for.
+  const std::vector<task::LinkType> links = task::link_types(task_.links);
+  for (const std::string& kind : models_.session->task().kinds) {
+    const auto has_it = [&](const task::LinkType& link) {
+      return link.leads_from(kind) || link.leads_to(kind);
+    };
+    if (std::ranges::any_of(links, has_it) && !task::has_kind(request_.task, kind))
+      request_.task.kinds.push_back(kind);
+  }
 }
 
 Result<Pipeline> Pipeline::open(const ModelOptions& options, const task::Request& request,
@@ -65,6 +102,9 @@ Result<Pipeline> Pipeline::create(PipelineModels models, task::Request request,
   HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(session, flags));
   HIPPOCRYPT_TRY_VOID(answering->check_input(session, input));
   HIPPOCRYPT_TRY(request.task, answering->settled(session, flags));
+  const auto& kinds = session.task().kinds.empty() ? request.task.kinds : session.task().kinds;
+  if (std::string fault = task::link_fault(models.rule_links, kinds); !fault.empty())
+    return Error{Errc::invalid_config, "--link: " + fault};
   const bool guesses_kinds = models.has_adapter && !session.has_head() && flags.kinds.empty() &&
                              session.task().kinds.empty() && !request.task.kinds.empty();
   HIPPOCRYPT_TRY(Pipeline pipeline, for_task(std::move(models), std::move(request), stop));
@@ -94,6 +134,7 @@ double Pipeline::threshold() const {
 
 task::TaskConfig Pipeline::learned() const {
   task::TaskConfig all = models_.session->task();
+  all.links = task_.links;
   if (!models_.judge) return all;
   all.assertions = task::names_of_assertions(task::assertion_set(all.assertions) |
                                              task::assertion_set(models_.judge->task().assertions));
@@ -135,12 +176,20 @@ void Pipeline::finish_mentions(NoteResult& result) const {
       std::erase_if(result.mentions, [least = threshold()](const notes::Mention& mention) {
         return as_in_table(mention.confidence) < least;
       });
-  CharacterCounter counter{result.text};
   const auto sentences = notes::find_structure(result.mentions.empty() ? "" : result.document);
+  for (const task::LinkType& rule : task::link_types(models_.rule_links))
+    task::link_to_nearest(rule, result.document, sentences, result.mentions);
+  CharacterCounter counter{result.text};
   for (notes::Mention& mention : result.mentions) {
     if (mention.place)
       mention.section = notes::section_at(result.document, sentences, mention.place->begin);
+    mention.anchor = mention.span();
     place_in_text(mention, result, counter);
+  }
+  if (!task_.links.empty()) complete_links(result.mentions);
+  if (request_.task.kinds != task_.kinds)
+    std::erase_if(result.mentions, [this](const auto& one) { return !has_kind(task_, one.kind); });
+  for (notes::Mention& mention : result.mentions) {
     result.confidence = std::min(result.confidence, as_in_table(mention.confidence));
     if (!models_.coder) continue;
     if (auto code = models_.coder->match(mention.kind, mention.value))

@@ -45,6 +45,7 @@ Result<PipelineModels> PipelineModels::open(const ModelOptions& options,
 
 Status PipelineModels::open_details(const ModelOptions& options, const task::TaskConfig& learned,
                                     const std::atomic<bool>& stop) {
+  rule_links = options.links;
   if (!options.assertion.empty()) {
     HIPPOCRYPT_TRY(const ModelOptions second, assertion_model_options(options));
     HIPPOCRYPT_TRY(judge, ModelSession::open(second, stop, ModelUse::task));
@@ -62,8 +63,9 @@ Result<std::string> PipelineModels::origin_mark(const std::string& version) cons
 }
 
 std::string PipelineModels::details_digest() const {
-  if (!judge && !coder) return {};
+  if (!judge && !coder && rule_links.empty()) return {};
   Sha256 hash;
+  for (const std::string& link : rule_links) hash.add_field(link);
   if (coder) hash.add_field(coder->identity());
   // Training never changes the encoder without the head, so the head stands for the adapter.
   if (judge && judge->trained_head() != nullptr)

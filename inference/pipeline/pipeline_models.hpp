@@ -16,7 +16,8 @@ struct PipelineModels {
   std::shared_ptr<ModelSession> session = {};
   std::shared_ptr<ModelSession> judge = {};  ///< decides assertions; null: the first model does
   std::optional<MentionCoder> coder = {};
-  bool has_adapter = false;  ///< the user has named one
+  bool has_adapter = false;                  ///< the user has named one
+  std::vector<std::string> rule_links = {};  ///< They lead to the nearest mention.
 
   /// `stop` must outlive the result. Errors: those of ModelSession::open and of open_details.
   static Result<PipelineModels> open(const ModelOptions& options, const std::atomic<bool>& stop,
@@ -28,7 +29,8 @@ struct PipelineModels {
                       const std::atomic<bool>& stop);
 
   bool has_concept_ids() const { return coder && coder->terminology().has_concept_ids(); }
-  /// Identifies the judge and the coder in the same way on every machine; empty without them.
+  /// Identifies the judge, the coder and the rules in the same way on every machine; empty without
+  /// them.
   std::string details_digest() const;
   /// Returns the mark for their outputs. Errors: those of mark_of_models.
   Result<std::string> origin_mark(const std::string& version = {}) const;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/link_name.hpp"
 #include "base/text.hpp"
 #include "inference/writers/suggested_spans.hpp"
 #include "notes/origin_marks.hpp"
@@ -29,6 +30,7 @@ class InterfaceControls final : public notes::XmlHandler {
     const auto get = [&attributes](const char* key) { return std::string{attributes.get(key)}; };
     if (name == "Text" && get("value").starts_with('$') && get("valueType") != "url")
       fields_[get("name")] = get("value").substr(1);
+    if (name == "Relation") links_.emplace(link_name(get("value")), get("value"));
     if (name == "Choices")
       is_in_assertions_ = get("name") == label_studio_assertion && get("perRegion") == "true";
     if (name == "Choice" && is_in_assertions_)
@@ -56,8 +58,12 @@ class InterfaceControls final : public notes::XmlHandler {
     for (const LabelingInterface& control : controls_) {
       const auto field = fields_.find(control.to_name);
       if (field == fields_.end() || control.values.size() <= found.values.size()) continue;
-      found = {control.from_name, control.to_name, field->second, control.values,
-               task::assertion_set(assertions_)};
+      found = {control.from_name,
+               control.to_name,
+               field->second,
+               control.values,
+               task::assertion_set(assertions_),
+               links_};
     }
     if (!found.values.empty()) return found;
     return Error{Errc::mismatch,
@@ -76,6 +82,7 @@ class InterfaceControls final : public notes::XmlHandler {
   std::string entry_;
   std::vector<std::string> values_;
   std::map<std::string, std::string> by_key_, fields_;
+  std::map<std::string, std::string, std::less<>> links_;
   std::vector<LabelingInterface> controls_;
   std::vector<std::string> assertions_;
   bool is_in_control_ = false, is_in_assertions_ = false;

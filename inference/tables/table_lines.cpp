@@ -132,6 +132,8 @@ std::string TableLines::suggestions(const NoteResult& result, TableCounts& count
   if (format().layout != "brat") record[notes::origin_field] = origins_;
   if (format().layout == "brat") {
     record["label"] = brat_annotations(result, !pipeline_.task().assertions.empty());
+  } else if (format().layout == "doccano" && !pipeline_.task().links.empty()) {
+    record.update(doccano_relations(result));
   } else if (format().layout == "doccano") {
     record["label"] = doccano_labels(result, !pipeline_.classifies());
   } else {

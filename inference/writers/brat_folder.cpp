@@ -8,6 +8,7 @@
 #include "base/file.hpp"
 #include "inference/writers/suggested_spans.hpp"
 #include "notes/suggestions.hpp"
+#include "task/config/links.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -67,9 +68,10 @@ Status write_brat_folder(const std::filesystem::path& records, const std::filesy
   HIPPOCRYPT_TRY_VOID(create_private_folder(unfinished));
   std::string types = fmt::format("[entities]\n{}\n", notes::unreviewed_mark);
   for (const std::string& kind : task.kinds) types.append(brat_name(kind)).push_back('\n');
-  types +=
-      "[relations]\n<OVERLAP>\tArg1:<ENTITY>, Arg2:<ENTITY>, "
-      "<OVL-TYPE>:<ANY>\n[events]\n[attributes]\n";
+  types += "[relations]\n<OVERLAP>\tArg1:<ENTITY>, Arg2:<ENTITY>, <OVL-TYPE>:<ANY>\n";
+  for (const task::LinkType& link : task::link_types(task.links))
+    types += brat_name(link.name) + "\tArg1:<ENTITY>, Arg2:<ENTITY>\n";
+  types += "[events]\n[attributes]\n";
   for (const std::string& name : task.assertions) types += name + "\tArg:<ENTITY>\n";
   HIPPOCRYPT_TRY_VOID(write_file_atomically(unfinished / "annotation.conf", as_bytes(types)));
   std::ifstream lines{records, std::ios::binary};

@@ -6,7 +6,9 @@
 #include <string_view>
 #include <utility>
 
+#include "inference/writers/link_columns.hpp"
 #include "inference/writers/suggested_spans.hpp"
+#include "task/config/links.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -30,6 +32,13 @@ std::string assertion_control(const std::vector<std::string>& assertions) {
   return xml + "\n  </Choices>\n";
 }
 
+std::string relation_control(const task::TaskConfig& task) {
+  std::string xml;
+  for (const task::LinkType& link : task::link_types(task.links))
+    xml += fmt::format("    <Relation value=\"{}\"/>\n", link.name);
+  return xml.empty() ? xml : "  <Relations>\n" + xml + "  </Relations>\n";
+}
+
 }  // namespace
 
 LabelingInterface LabelingInterface::of_task(const task::TaskConfig& task) {
@@ -37,6 +46,8 @@ LabelingInterface LabelingInterface::of_task(const task::TaskConfig& task) {
   LabelingInterface project{.attributes = ~0U};
   for (const std::string& value : task.labels.empty() ? offered.kinds : task.labels)
     project.values.emplace(value, value);
+  for (const task::LinkType& link : task::link_types(task.links))
+    project.links.emplace(link.name, link.name);
   return project;
 }
 
@@ -57,7 +68,9 @@ nlohmann::ordered_json label_studio_prediction(const NoteResult& note,
                        {"value", std::move(value)},
                        {"score", score}});
   };
+  std::vector<nlohmann::ordered_json> ids;  // of each mention's region; null: it has none
   for (const notes::Mention& mention : note.mentions) {
+    ids.emplace_back();
     const auto [begin, end] = mention.characters;
     if (begin == end || !project.offers(mention.kind)) continue;
     const bool has_attributes = !project.values.contains(mention.kind);
@@ -68,7 +81,17 @@ nlohmann::ordered_json label_studio_prediction(const NoteResult& note,
          {"text", mention.value},
          {"labels", nlohmann::ordered_json::array({project.values.at(kind)})}},
         as_in_table(mention.confidence));
+    ids.back() = results.back()["id"];
     if (has_attributes) results.push_back(choices_of_region(results.back(), mention.kind));
+  }
+  for (const auto& [name, from, to] : numbered_links(note.mentions)) {
+    const auto offered = project.links.find(name);
+    if (offered == project.links.end() || ids[from].is_null() || ids[to].is_null()) continue;
+    results.push_back({{"type", "relation"},
+                       {"from_id", ids[from]},
+                       {"to_id", ids[to]},
+                       {"direction", "right"},
+                       {"labels", nlohmann::ordered_json::array({offered->second})}});
   }
   auto choices = nlohmann::ordered_json::array();
   for (const LabelProbability& label : note.labels) {
@@ -101,7 +124,7 @@ std::string label_studio_interface(const task::TaskConfig& task) {
       "<View>\n  <{0}s name=\"label\" toName=\"text\"{1}>\n{2}  </{0}s>\n"
       "  <Text name=\"text\" value=\"$text\"/>\n{3}</View>\n",
       tag, task.multi_label ? " choice=\"multiple\"" : "", entries,
-      assertion_control(offered.assertions));
+      assertion_control(offered.assertions) + relation_control(task));
 }
 
 }  // namespace hippocrypt::app

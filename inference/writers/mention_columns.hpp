@@ -14,7 +14,7 @@ using Cell = nlohmann::ordered_json;
 struct MentionColumn {
   std::string name;
   const char* schema;  ///< in OpenAPI 3.0
-  Cell (*cell)(const notes::Mention&, const NoteResult&);
+  std::function<Cell(const notes::Mention&, const NoteResult&)> cell;
   /// Returns whether a table has the column; null: all have it.
   bool (*is_shown)(const PipelineModels&) = nullptr;
 };

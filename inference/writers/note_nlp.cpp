@@ -8,6 +8,7 @@
 
 #include "base/sha256.hpp"
 #include "inference/writers/character_index.hpp"
+#include "inference/writers/link_columns.hpp"
 #include "task/config/counted_value.hpp"
 #include "task/facts/assertion.hpp"
 
@@ -110,8 +111,13 @@ std::vector<NoteNlpRow> note_nlp_rows(const NoteResult& note, std::int64_t note_
                     status.modifiers});
   };
   const CharacterIndex characters{note.text};
+  const std::vector<MentionColumn> links = link_columns(source.learned);
   for (const notes::Mention& mention : note.mentions) {
-    const TermStatus status = term_status(mention, source);
+    TermStatus status = term_status(mention, source);
+    for (const MentionColumn& column : links) {
+      if (const Cell cell = column.cell(mention, note); cell.is_string())
+        status.modifiers += ';' + column.name + '=' + nlp_modifier_value(cell.get<std::string>());
+    }
     const auto [begin, end] = mention.characters;
     if (begin == end) {
       add(nullptr, nullptr, mention.value, status);

@@ -2,6 +2,7 @@
 
 #include <fmt/ranges.h>
 
+#include "inference/writers/link_columns.hpp"
 #include "task/labels/label_task.hpp"
 
 namespace hippocrypt::app {
@@ -17,8 +18,9 @@ ResultRows::ResultRows(const Pipeline& pipeline, bool per_window)
   for (const MentionColumn& column : mention_columns()) {
     if (column.is_shown != nullptr && !column.is_shown(pipeline.models())) continue;
     of_mentions_.push_back(column);
-    names_.push_back(column.name);
   }
+  std::ranges::move(link_columns(task_), std::back_inserter(of_mentions_));
+  for (const MentionColumn& column : of_mentions_) names_.push_back(column.name);
 }
 
 bool ResultRows::remove_column(std::string_view name) {
@@ -73,6 +75,8 @@ std::string cell_text(const Cell& cell) {
   if (cell.is_boolean()) return cell.get<bool>() ? "yes" : "no";
   if (cell.is_number()) return cell.dump();
   if (cell.is_string()) return cell.get<std::string>();
+  if (!cell.empty() && cell.front().is_object())
+    return cell.dump(-1, ' ', false, Cell::error_handler_t::replace);
   return fmt::to_string(fmt::join(cell.get<std::vector<std::string>>(), "; "));
 }
 

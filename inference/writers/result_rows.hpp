@@ -33,7 +33,8 @@ class ResultRows {
   std::vector<std::string> names_;
 };
 
-/// Returns null as nothing, a truth value as yes or no, and a list of texts joined by "; ".
+/// Returns null as nothing, a truth value as yes or no, a list of texts joined by "; ", and a list
+/// of objects as JSON.
 std::string cell_text(const Cell& cell);
 
 }  // namespace hippocrypt::app

@@ -9,6 +9,7 @@
 
 #include "base/text.hpp"
 #include "inference/writers/character_index.hpp"
+#include "inference/writers/link_columns.hpp"
 #include "notes/suggestions.hpp"
 #include "task/facts/assertion.hpp"
 
@@ -79,11 +80,29 @@ nlohmann::ordered_json doccano_labels(const NoteResult& note, bool has_spans) {
   return labels;
 }
 
+nlohmann::ordered_json doccano_relations(const NoteResult& note) {
+  auto entities = nlohmann::ordered_json::array(), relations = entities;
+  for (const auto& span : doccano_labels(note, true)) {
+    entities.push_back({{"id", entities.size()},
+                        {"label", span[2]},
+                        {"start_offset", span[0]},
+                        {"end_offset", span[1]}});
+  }
+  const std::vector<notes::Mention> spans = spans_to_review(note, CharacterIndex{note.text});
+  for (const auto& [name, from, to] : numbered_links(spans))
+    relations.push_back(
+        {{"id", relations.size()}, {"from_id", from}, {"to_id", to}, {"type", name}});
+  return {{"entities", std::move(entities)}, {"relations", std::move(relations)}};
+}
+
 std::string brat_annotations(const NoteResult& note, bool has_attributes) {
   const CharacterIndex characters{note.text};
   std::string lines;
   std::size_t number = 0, attributes = 0;
-  for (const notes::Mention& span : spans_to_review(note, characters)) {
+  const std::vector<notes::Mention> spans = spans_to_review(note, characters);
+  std::vector<std::size_t> numbers;  // of each span; 0: it was left out
+  for (const notes::Mention& span : spans) {
+    numbers.push_back(0);
     std::vector<std::string> places;
     std::vector<std::string_view> pieces;
     for (std::size_t begin = span.characters.begin, end = begin; end <= span.characters.end;
@@ -100,10 +119,16 @@ std::string brat_annotations(const NoteResult& note, bool has_attributes) {
     const task::AssertionSet prefixes = has_attributes ? task::assertions_of_kind(span.kind) : 0;
     lines += fmt::format("T{}\t{} {}\t{}\n", ++number, brat_name(kind), fmt::join(places, ";"),
                          fmt::join(pieces, " "));
+    numbers.back() = number;
     for (const std::string& name : task::names_of_assertions(prefixes))
       lines += fmt::format("A{}\t{} T{}\n", ++attributes, name, number);
     if (span.code)
       lines += fmt::format("#{0}\tAnnotatorNotes T{0}\t{1}\n", number, brat_line(span.code->code));
+  }
+  for (std::size_t relations = 0; const auto& [name, from, to] : numbered_links(spans)) {
+    if (numbers[from] == 0 || numbers[to] == 0) continue;
+    lines += fmt::format("R{}\t{} Arg1:T{} Arg2:T{}\n", ++relations, brat_name(std::string{name}),
+                         numbers[from], numbers[to]);
   }
   return lines;
 }

@@ -16,6 +16,9 @@ task::TaskConfig task_for_annotators(task::TaskConfig task);
 /// Returns doccano's list "label" for a text that is not blank. Its spans count UTF-16 units.
 nlohmann::ordered_json doccano_labels(const NoteResult& note, bool has_spans);
 
+/// Returns the fields "entities" and "relations", which a project with relations imports instead.
+nlohmann::ordered_json doccano_relations(const NoteResult& note);
+
 /// Returns the .ann file for a text that is not blank. `has_attributes` turns the prefixes of kinds
 /// into attributes.
 std::string brat_annotations(const NoteResult& note, bool has_attributes);

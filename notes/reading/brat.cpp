@@ -75,12 +75,14 @@ class BratFile {
   bool read_event(std::string_view id, std::string_view rest);
   bool read_attribute(std::string_view rest);
   void add_attributes_of(const Event& event, Mark& mention) const;
+  std::vector<MarkLink> links() const;
 
   NoteFileReport* report_;
   std::map<std::string_view, Mark> mentions_;
   std::map<std::string_view, std::vector<Event>> events_;  // by their trigger
   std::map<std::string_view, Attributes> attributes_;      // by what they belong to
-  Mark* open_ = nullptr;                                   // of the line before
+  std::vector<std::array<std::string_view, 3>> relations_;
+  Mark* open_ = nullptr;  // of the line before
 };
 
 /// Reads "Tobacco:T1 Status:T2".
@@ -131,7 +133,9 @@ const char* BratFile::read_line(std::string_view line) {
   } else if (id.starts_with('A') || id.starts_with('M')) {
     if (!read_attribute(rest)) return "look like 'A1<tab>Negation T1', with at most 64 for one id";
   } else if (id.starts_with('R')) {
-    report_->count(unused_relations);
+    report_->count(marked_relations);
+    const std::vector<std::string_view> parts = brat_words(rest);  // Has_value Arg1:T1 Arg2:T2
+    if (parts.size() == 3) relations_.push_back({parts[0], parts[1], parts[2]});
   }
   return nullptr;
 }
@@ -164,11 +168,29 @@ void BratFile::add_attributes_of(const Event& event, Mark& mention) const {
   for (const std::string_view argument : event.arguments) add(argument, true);
 }
 
+/// A relation of an event is one of its trigger.
+std::vector<MarkLink> BratFile::links() const {
+  std::map<std::string_view, std::string_view> triggers;
+  for (const auto& [trigger, events] : events_) {
+    for (const Event& event : events) triggers[event.id] = trigger;
+  }
+  const auto mention_in = [&triggers](std::string_view argument) {
+    const std::string_view id = argument.substr(argument.rfind(':') + 1);
+    return std::string{triggers.contains(id) ? triggers.at(id) : id};
+  };
+  std::vector<MarkLink> all(relations_.size());
+  std::ranges::transform(relations_, all.begin(), [&](const auto& parts) {
+    return MarkLink{std::string{parts[0]}, mention_in(parts[1]), mention_in(parts[2])};
+  });
+  return all;
+}
+
 Result<Marks> BratFile::marks() {
   Marks all;
   std::vector<std::string_view> owners;  // of attributes
   for (auto& [id, mention] : mentions_) {
     mention.value = mention.quote;
+    mention.id = id;
     owners.push_back(id);
     if (const auto own = attributes_.find(id); own != attributes_.end()) {
       mention.attributes = own->second;
@@ -185,6 +207,7 @@ Result<Marks> BratFile::marks() {
       owners.push_back(event.id);
     }
   }
+  all.links = links();
   for (const std::string_view id : owners) attributes_.erase(id);
   for (const auto& [id, attributes] : attributes_) {
     if (!id.starts_with('R')) report_->count(orphan_attributes, attributes.size());

@@ -20,9 +20,10 @@ from hippocrypt._worker import Worker
 POSITION = "input_row"
 #: These flags open the model, and decide which columns its table has.
 COLUMN_FLAGS = ("model", "run", "adapter", "site", "engine", "device", "precision", "labels", "multi_label", "per",
-                "keep", "kind", "kinds", "label_names", "template", "window", "threads", "hint_cache", "codes")
+                "keep", "kind", "kinds", "label_names", "template", "window", "threads", "hint_cache", "codes",
+                "link", "links")
 #: These lists of a configuration are flags that take one value at a time.
-SINGULAR = {"kinds": "kind", "attributes": "attribute", "code_limits": "code_limit"}
+SINGULAR = {"kinds": "kind", "attributes": "attribute", "code_limits": "code_limit", "links": "link"}
 
 
 def classify(notes: Notes | Iterable[str], *, adapter: str | Path | Run | None = None,  # noqa: PLR0913
@@ -45,8 +46,8 @@ def extract(notes: Notes | Iterable[str], *, adapter: str | Path | Run | None = 
             **flags: object) -> Table[dict[str, Any]]:
     """Returns the facts of notes, each with its place and its confidence.
 
-    The arguments are those of classify(). Flags of the command are, for example, threshold=0.5, codes="terms.csv"
-    and assertion= with a second run.
+    The arguments are those of classify(). Flags of the command are, for example, threshold=0.5, codes="terms.csv",
+    links=["dose:drug"] and assertion= with a second run.
     """
     flags = with_assertion_folder(flags, runs)
     return rows_of("extract", notes, output, {**model_flags(adapter, model, runs), **(read_options or {}), **flags})

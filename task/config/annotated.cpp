@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "task/config/assertions.hpp"
+#include "task/config/links.hpp"
 
 namespace hippocrypt::task {
 
@@ -20,6 +21,7 @@ bool is_annotated(AnnotatedValues annotated, const TaskConfig& task, const std::
 std::vector<std::string> task_values(const TaskConfig& task) {
   std::vector<std::string> values = task.labels.empty() ? task.kinds : task.labels;
   values.insert(values.end(), task.assertions.begin(), task.assertions.end());
+  for (const LinkType& link : link_types(task.links)) values.push_back(link.name);
   return values;
 }
 

@@ -18,7 +18,7 @@ std::optional<std::string> annotated_kind(AnnotatedValues annotated, std::string
 /// Takes a kind, an assertion or a label of the task.
 bool is_annotated(AnnotatedValues annotated, const TaskConfig& task, const std::string& value);
 
-/// Returns the task's kinds or labels, and then its assertions.
+/// Returns the task's kinds or labels, then its assertions, and then the names of its links.
 std::vector<std::string> task_values(const TaskConfig& task);
 
 /// Returns those of task_values() that are not annotated.

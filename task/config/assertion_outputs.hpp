@@ -1,5 +1,6 @@
 #pragma once
-// The part of a head of tags that decides assertions (task/heads/assertion_head.hpp).
+// The part of a head of tags that decides assertions and links (task/heads/assertion_head.hpp,
+// task/heads/link_head.hpp).
 
 #include <array>
 #include <cstddef>
@@ -8,6 +9,10 @@ namespace hippocrypt::task {
 
 /// Each assertion has an output for each place that a word can have beside a mention.
 inline constexpr std::array assertion_zones{"inside", "before", "after"};
+
+/// Each link has one for each place that a word can have in a pair of mentions.
+inline constexpr std::array link_zones{
+    "from", "to", "between_later", "between_earlier", "before_pair", "behind_pair"};
 
 /// These outputs are stored with this offset, so that other software, which takes a word's largest
 /// output for its tag, passes over them.

@@ -17,18 +17,33 @@ std::size_t outputs_of_value(const HeadLayout& layout) {
   return layout.scores_mentions() ? outputs_of_kind : 2;
 }
 
+HeadLayout layout_of_tags(const TaskConfig& task) {
+  HeadLayout layout{HeadKind::tags, task.kinds.size(), task.assertions.size(), task.tagging};
+  for (const LinkType& type : link_types(task.links)) {
+    if (!layout.scores_mentions() || layout.values > most_linked_kinds) break;
+    LinkedKinds& kinds = layout.link_kinds.at(layout.links++);
+    for (std::size_t k = 0; k < layout.values; ++k) {
+      kinds.from |= std::uint64_t{type.leads_from(task.kinds[k])} << k;
+      kinds.to |= std::uint64_t{type.leads_to(task.kinds[k])} << k;
+    }
+  }
+  return layout;
+}
+
 }  // namespace
 
 std::size_t HeadLayout::first_assertion_output() const {
   return (has_tags() ? 1 : 0) + values * outputs_of_value(*this);
 }
 
-std::size_t HeadLayout::outputs() const {
+std::size_t HeadLayout::outputs() const { return first_link_output() + links * link_zones.size(); }
+
+std::size_t HeadLayout::first_link_output() const {
   return first_assertion_output() + assertions * assertion_zones.size();
 }
 
 std::size_t HeadLayout::targets() const {
-  return values + (assertions > 0 ? assertion_targets : 0) + (scores_mentions() ? 1 : 0);
+  return values + (assertions > 0 ? assertion_targets : 0) + links + (scores_mentions() ? 1 : 0);
 }
 
 bool takes_head(const TaskConfig& task) {
@@ -38,8 +53,7 @@ bool takes_head(const TaskConfig& task) {
 
 HeadLayout head_layout(const TaskConfig& task) {
   HIPPOCRYPT_CHECK(takes_head(task));
-  if (task.type != classification_type().name)
-    return {HeadKind::tags, task.kinds.size(), task.assertions.size(), task.tagging};
+  if (task.type != classification_type().name) return layout_of_tags(task);
   return {task.multi_label ? HeadKind::several_labels : HeadKind::one_label, task.labels.size()};
 }
 
@@ -55,6 +69,9 @@ std::vector<std::string> head_output_names(const TaskConfig& task) {
   for (const std::string& assertion : task.assertions) {
     for (const char* zone : assertion_zones) names.push_back(assertion + ':' + zone);
   }
+  for (const LinkType& link : link_types(task.links)) {
+    for (const char* zone : link_zones) names.push_back(link.name + ':' + zone);
+  }
   return names;
 }
 
@@ -63,8 +80,9 @@ std::vector<bool> taught_outputs(const TaskConfig& task, AnnotatedValues annotat
   const std::vector<std::string> values = task_values(task);
   std::vector<bool> taught(layout.has_tags() ? 1 : 0, false);
   for (std::size_t i = 0; i < values.size(); ++i) {
-    taught.insert(taught.end(),
-                  i < layout.values ? outputs_of_value(layout) : assertion_zones.size(),
+    const std::size_t zones =
+        i < layout.values + layout.assertions ? assertion_zones.size() : link_zones.size();
+    taught.insert(taught.end(), i < layout.values ? outputs_of_value(layout) : zones,
                   is_annotated(annotated, task, values[i]));
   }
   return taught;

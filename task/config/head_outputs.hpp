@@ -2,17 +2,26 @@
 // The outputs of the linear head that an encoder learns for a task. They are derived from [task]
 // alone, so that every party builds the same head.
 
+#include <array>
 #include "task/config/annotated.hpp"
+#include "task/config/links.hpp"
 
 namespace hippocrypt::task {
 
 enum class HeadKind : std::uint8_t {
   /// A row is a word. The outputs are O, and then those of each kind: B and I, which share a
   /// softmax with O, or those for whole mentions (task/config/mention_outputs.hpp). The outputs for
-  /// assertions follow (task/heads/assertion_head.hpp).
+  /// assertions and links follow (task/config/assertion_outputs.hpp).
   tags,
   one_label,      ///< a row is a document, and the labels share a softmax
   several_labels  ///< a row is a document, and each label has a sigmoid
+};
+
+/// Has a bit for each kind at either end of a link.
+struct LinkedKinds {
+  std::uint64_t from = 0, to = 0;
+
+  bool operator==(const LinkedKinds&) const = default;
 };
 
 struct HeadLayout {
@@ -20,10 +29,13 @@ struct HeadLayout {
   std::size_t values = 0;  ///< kinds or labels; a row has one target for each
   std::size_t assertions = 0;
   Tagging tagging = Tagging::words;
+  std::size_t links = 0;
+  std::array<LinkedKinds, most_links> link_kinds = {};
 
   bool has_tags() const { return kind == HeadKind::tags; }
   bool scores_mentions() const { return tagging == Tagging::mentions; }
   std::size_t first_assertion_output() const;
+  std::size_t first_link_output() const;
   std::size_t outputs() const;
   /// Returns the number of a row's targets.
   std::size_t targets() const;

@@ -43,6 +43,8 @@ struct TaskConfig {
   /// head.
   std::vector<std::string> assertions = {};
   Tagging tagging = Tagging::words;  ///< of extraction and assertion
+  /// What a head on pairs of mentions learns (task/config/links.hpp); empty: no such head.
+  std::vector<std::string> links = {};
 
   bool is_declared() const { return !type.empty(); }
   bool operator==(const TaskConfig&) const = default;

@@ -33,7 +33,7 @@ const TaskType& extraction_type() {
           [](auto& task) { return "information extraction of " + word_list(task.kinds, "and"); },
       .counts = [](auto&) { return CountLayout{CountKind::facts}; },
       .default_template = "{text}\nFacts:",
-      .keys = {"kinds", "answer", "assertions", "tagging"},
+      .keys = {"kinds", "answer", "assertions", "tagging", "links"},
       .list = {"kinds", &TaskConfig::kinds, "Kinds of facts to extract",
                R"(the kinds of facts, for example ["diagnosis", "drug"])"},
       // The bundled model misses facts in longer windows, and invents some in shorter ones.

@@ -6,6 +6,7 @@
 #include "task/facts/assertion.hpp"
 #include "task/facts/assertion_scores.hpp"
 #include "task/facts/known_facts.hpp"
+#include "task/facts/link_scores.hpp"
 #include "task/heads/trained_head.hpp"
 
 namespace hippocrypt::task {
@@ -84,12 +85,15 @@ Result<KnownFacts> reported_facts(const ReportInput& input) {
   return known;
 }
 
-void add_assertion_scores(const ReportInput& input, Report& out) {
+void add_detail_scores(const ReportInput& input, Report& out) {
   for (std::size_t i = 0; i < input.models.size(); ++i) {
-    if (taught_assertions(input.models[i].request).empty()) continue;
-    const Report own = assertion_report(input.models[i]);
-    out.json["models"][i].update(own.json);
-    if (i == input.detailed) out.text += own.text;
+    const auto add = [&](const Report& own) {
+      out.json["models"][i].update(own.json);
+      if (i == input.detailed) out.text += own.text;
+    };
+    const ScoredModel& model = input.models[i];
+    if (!taught_assertions(model.request).empty()) add(assertion_report(model));
+    if (!model.request.task.links.empty()) add(link_report(model));
   }
 }
 
@@ -212,7 +216,7 @@ Result<Report> FactTask::report(const ReportInput& input) const {
     outcomes.emplace_back(score_facts(known, model.predictions, own)).name = model.name;
   }
   Report out{outcomes_json(outcomes, known.notes.size()), outcomes_text(outcomes, input.detailed)};
-  add_assertion_scores(input, out);
+  add_detail_scores(input, out);
   out.text += input.scope(known.notes.size(), known.patients) + "; F1 in percent";
   if (threshold > 0) out.text += fmt::format(", at threshold {}", threshold);
   out.text += '\n';

@@ -5,6 +5,7 @@
 
 #include "base/gemm/gemm.hpp"
 #include "task/heads/assertion_head.hpp"
+#include "task/heads/link_head.hpp"
 #include "task/heads/mention_loss.hpp"
 
 namespace hippocrypt::task {
@@ -108,7 +109,7 @@ double head_loss(HeadLayout layout, std::span<const std::uint8_t> targets, Matri
   HIPPOCRYPT_CHECK(targets.size() == logits.rows() * layout.targets());
   const auto label_loss = layout.kind == HeadKind::one_label ? one_label_loss : several_labels_loss;
   const auto row_loss = layout.has_tags() ? tags_loss : label_loss;
-  double loss = assertion_loss(layout, targets, logits);
+  double loss = assertion_loss(layout, targets, logits) + link_loss(layout, targets, logits);
   if (layout.scores_mentions()) return loss + mention_loss(layout, targets, logits);
   for (std::size_t row = 0; row < logits.rows(); ++row) {
     const auto own = targets.subspan(row * layout.targets(), layout.values);

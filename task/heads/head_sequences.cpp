@@ -7,6 +7,7 @@
 #include "task/facts/marked_mentions.hpp"
 #include "task/heads/assertion_head.hpp"
 #include "task/heads/head_loss.hpp"
+#include "task/heads/link_head.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -91,12 +92,14 @@ Sequences head_windows(const notes::Note& note, const WordWindows& cut,
 }
 
 Sequences windows_with_tags(const notes::Note& note, const WordWindows& cut,
-                            const SequenceBuilder& builder, RowTargets tags) {
+                            const SequenceBuilder& builder, std::span<const notes::Mention> spans,
+                            RowTargets tags) {
   const HeadLayout layout = head_layout(builder.codec.task);
   const std::size_t width = layout.targets();
   if (layout.scores_mentions()) {
     const std::vector<std::uint8_t> marks = cut.row_marks();
     for (std::size_t w = 0; w < marks.size(); ++w) tags.at((w + 1) * width - 1) = marks[w];
+    set_link_targets(builder.codec.task, note.annotated(), cut, spans, tags);
   }
   Sequences sequences = head_windows(note, cut, builder, true);
   std::span rest{tags};
@@ -146,7 +149,7 @@ Result<Sequences> tagged_sequences(const notes::Note& note, const SequenceBuilde
   RowTargets tags = tags_of_words(spans, !known->spans.empty(), cut.visible_words(), builder);
   mask_unannotated(note.annotated(), config, tags);
   set_assertion_targets(config, note.annotated(), document, cut, spans, tags);
-  return windows_with_tags(note, cut, builder, std::move(tags));
+  return windows_with_tags(note, cut, builder, spans, std::move(tags));
 }
 
 Result<Sequences> assertion_sequences(const notes::Note& note, AnnotatedValues assertions,
@@ -156,7 +159,7 @@ Result<Sequences> assertion_sequences(const notes::Note& note, AnnotatedValues a
   RowTargets tags(cut.visible_words().size() * head_layout(config).targets());
   mask_unannotated(assertions, config, tags);
   set_assertion_targets(config, assertions, note.text, cut, note.known().mentions, tags);
-  return windows_with_tags(note, cut, builder, std::move(tags));
+  return windows_with_tags(note, cut, builder, {}, std::move(tags));
 }
 
 Result<Sequences> labelled_sequences(const notes::Note& note, const SequenceBuilder& builder) {

@@ -4,11 +4,13 @@
 
 #include "base/byte_reader.hpp"
 #include "base/text.hpp"
+#include "task/facts/marked_mentions.hpp"
 #include "task/heads/assertion_head.hpp"
 #include "task/heads/head_loss.hpp"
 #include "task/heads/head_mentions.hpp"
 #include "task/heads/head_rows.hpp"
 #include "task/heads/head_sequences.hpp"
+#include "task/heads/link_head.hpp"
 #include "task/heads/row_memo.hpp"
 #include "task/heads/window_batch.hpp"
 
@@ -52,7 +54,7 @@ class HeadPredictor final : public Predictor {
     Predictions results;
     for (const Document& document : documents) results.push_back(without_words(document));
     const auto answer = [&](std::size_t d, const WordWindows& cut, ConstMatrixView logits) {
-      results[d] = layout_.has_tags() ? facts(documents[d].text, cut, logits) : labels(cut, logits);
+      results[d] = layout_.has_tags() ? facts(documents[d], cut, logits) : labels(cut, logits);
     };
     HIPPOCRYPT_TRY_VOID(read_documents(documents, answer, progress, stop));
     return results;
@@ -122,16 +124,24 @@ class HeadPredictor final : public Predictor {
     return finite_logits(head, rows.features);
   }
 
-  Prediction facts(std::string_view text, const WordWindows& cut, ConstMatrixView logits) const {
+  Prediction facts(const Document& document, const WordWindows& cut, ConstMatrixView logits) const {
+    const std::string_view text = document.text;
     if (request_.by_word) {
       return {.mentions = head_words(model_.task(), text, cut, request_.task.kinds, logits),
               .windows = cut.windows.size()};
     }
     auto found = head_mentions(model_.task(), text, cut, logits);
     decide_assertions(model_.task(), text, cut, logits, found);
+    decide_links(model_.task(), cut, logits,
+                 request_.threshold.value_or(model_.default_threshold()), found);
     std::erase_if(found,
                   [this](const notes::Mention& one) { return !has_kind(request_.task, one.kind); });
-    return {.mentions = std::move(found), .windows = cut.windows.size()};
+    Prediction result{.mentions = std::move(found), .windows = cut.windows.size()};
+    if (layout_.links > 0 && document.note != nullptr && document.note->has_facts()) {
+      result.linked_marks = marked_mentions(*document.note, model_.task());
+      decide_links(model_.task(), cut, logits, 0, result.linked_marks);
+    }
+    return result;
   }
 
   /// The head is linear, so the mean of the windows' logits is the logits of the document's row.

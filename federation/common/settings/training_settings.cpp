@@ -74,6 +74,10 @@ SettingRows settings_of(task::TaskConfig& config) {
        "what an encoder [learns about each mention](how-to/assertion.md), whatever its kind: some "
        "of `absent`, `possible`, `conditional`, `hypothetical`, `family`, `nonpatient` and `past`",
        "none"},
+      {"links", Values{&config.links}, Use::result_if_set,
+       "`extraction` with an encoder only: the [links between mentions](how-to/links.md) that are "
+       "learned, each as `NAME=FROM:TO` with kinds, such as `dosage=dose:drug`",
+       "none"},
       {"labels", Values{&config.labels}, Use::result_if_set,
        "`classification` only: the labels as the notes write them, at most 1,000. Other values "
        "are counted and left out",
@@ -97,7 +101,7 @@ SettingRows settings_of(task::TaskConfig& config) {
        "`drug: aspirin`, which it [learns faster](explanation/recipe.md). The notes and the output "
        "of `extract` are the same for both"},
       {"tagging", choice(config.tagging, task::taggings), Use::result_if_set,
-       "`extraction` with an encoder only: the head scores [whole "
+       "`extraction` and `assertion` with an encoder: the head scores [whole "
        "`mentions`](explanation/recipe.md#whole-mentions), or the tags of single `words`",
        "`words`; `mentions` with recipe 3"},
   };

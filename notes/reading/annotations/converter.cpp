@@ -16,6 +16,7 @@
 #include "notes/note_line.hpp"
 #include "notes/prompt_pair.hpp"
 #include "notes/reading/annotations/label_fields.hpp"
+#include "notes/reading/annotations/mark_links.hpp"
 #include "notes/reading/annotations/offsets.hpp"
 #include "notes/reading/annotations/tokens.hpp"
 #include "notes/reading/gathering/gathered_notes.hpp"
@@ -90,7 +91,8 @@ Mention mention_of(std::string_view text, const Mark& mark, std::string kind = {
 }
 
 /// Sorts the mentions by their place, each once.
-void annotate_in_order(Note& note, Annotations known) {
+void annotate_in_order(Note& note, Annotations known, const Marks& marks,
+                       const std::map<std::string, TextPlace>& places) {
   std::vector<Mention>& mentions = known.mentions;
   std::ranges::sort(mentions, {}, [&note](const Mention& one) {
     return std::tuple{one.span().begin, one.span().end, std::string_view{one.kind},
@@ -98,6 +100,7 @@ void annotate_in_order(Note& note, Annotations known) {
   });
   mentions.erase(std::unique(mentions.begin(), mentions.end()), mentions.end());
   mentions.shrink_to_fit();
+  link_mentions(marks.links, places, mentions);
   note.annotate(std::move(known));
 }
 
@@ -221,10 +224,12 @@ Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
   if (!is_verbatim_) clean_document(note.text, mentions, marks.is_cell);
   std::ranges::stable_sort(mentions, {}, [](const Mark& m) { return m.pieces.front().begin; });
   Annotations known{.labels = std::move(marks.labels)};
+  std::map<std::string, TextPlace> places;
   for (const Mark& mark : mentions) {
     HIPPOCRYPT_TRY(std::optional<std::string> kind, kind_of(mark, note.text));
     if (!kind) continue;
     Mention mention = mention_of(note.text, mark, std::move(*kind));
+    if (!marks.links.empty()) places.emplace(mark.id, mention.span());
     if (mention.span().begin != mention.span().end) known.mentions.push_back(std::move(mention));
   }
   if (known.mentions.empty() && is_broken) {
@@ -233,7 +238,7 @@ Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
   }
   if (known.mentions.empty() && !keeps_empty(given > 0 || marks.is_done)) return is_verbatim_;
   known.set_facts(known.mentions);
-  annotate_in_order(note, std::move(known));
+  annotate_in_order(note, std::move(known), marks, places);
   return true;
 }
 
@@ -253,9 +258,12 @@ Status AnnotationConverter::restore(Note& note, Marks marks) {
   set_prompt_pair(note, given);
   Annotations known = note.known();
   known.labels = std::move(marks.labels);
+  std::map<std::string, TextPlace> places;
   if (!marks.mentions.empty() && locate_characters(given.prompt, marks.mentions)) {
-    for (const Mark& mark : marks.mentions)
+    for (const Mark& mark : marks.mentions) {
       known.mentions.push_back(mention_of(given.prompt, mark, mark.kind));
+      places.emplace(mark.id, known.mentions.back().span());
+    }
   }
   if (!marks.mentions.empty() && !known.has_valid_mentions(note.text)) {
     known.mentions.clear();
@@ -267,7 +275,7 @@ Status AnnotationConverter::restore(Note& note, Marks marks) {
     report_->count(unchosen_mentions, stated - known.facts.size());
     known.set_facts(known.facts);
   }
-  annotate_in_order(note, std::move(known));
+  annotate_in_order(note, std::move(known), marks, places);
   return {};
 }
 

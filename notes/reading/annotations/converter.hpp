@@ -20,6 +20,8 @@
 namespace hippocrypt::notes {
 
 inline constexpr Finding unused_relations{"relations", "relations between mentions, not used"};
+inline constexpr Finding marked_relations{
+    "relations", "relations between mentions, not used unless task.links lists them"};
 inline constexpr Finding further_annotators{
     "further_annotators",
     "annotations by further annotators, not used (the ground truth or else the first one is)"};

@@ -75,6 +75,7 @@ Status add_to_region(const TaskJson& result, std::vector<std::string> words, boo
   const Stretch place{start.get<std::size_t>(), end.get<std::size_t>()};
   TaskRegion& region = regions[{place.begin, place.end, task_word(task_member(result, "id"))}];
   region.mention.pieces = {place};
+  region.mention.id = task_word(task_member(result, "id"));
   const bool has_paths = is_chosen && value.contains("taxonomy") && !meanings.has_first_rules() &&
                          region.kinds.empty();
   if (has_paths) region.paths = words;
@@ -106,6 +107,20 @@ Status add_to_region(const TaskJson& result, std::vector<std::string> words, boo
                fmt::format("a region has more than {} labels or choices", max_mention_parts)};
 }
 
+void add_task_relation(const TaskJson& result, Marks& marks) {
+  MarkLink link{
+      {}, task_word(task_member(result, "from_id")), task_word(task_member(result, "to_id"))};
+  if (task_member(result, "direction") == "left") std::swap(link.from, link.to);
+  marks.relations.emplace();
+  const TaskJson& names = task_member(result, "labels");
+  if (link.from.size() + link.to.size() > max_name_bytes) link = {};
+  if (names.empty()) marks.links.push_back(link);
+  for (const TaskJson& name : names) {
+    link.name = *marks.relations.insert(task_word(name)).first;
+    marks.links.push_back(link);
+  }
+}
+
 Status read_task_results(const TaskJson& results, const NoteSource& source, bool& is_control_found,
                          Marks& marks, NoteFileReport& report) {
   const std::string& control = source.options().label;
@@ -114,10 +129,8 @@ Status read_task_results(const TaskJson& results, const NoteSource& source, bool
   std::map<std::pair<TaskJson, TaskJson>, std::set<std::string>> qualifiers;  // of other controls
   for (const TaskJson& result : results) {
     if (task_member(result, "type") == "relation") {
-      report.count(unused_relations);
-      marks.relations.emplace();
-      for (const auto& type : task_member(result, "labels"))
-        marks.relations.insert(task_word(type));
+      report.count(marked_relations);
+      add_task_relation(result, marks);
     }
     const TaskJson& value = task_member(result, "value");
     const bool is_region = value.contains("start");

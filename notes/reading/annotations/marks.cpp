@@ -5,7 +5,7 @@ namespace hippocrypt::notes {
 Status Marks::add(const Mark& mention) {
   constexpr std::size_t most_bytes = std::size_t{64} << 20;
   bytes += sizeof mention + mention.kind.size() + mention.quote.size() + mention.value.size() +
-           mention.pieces.size() * sizeof(Stretch);
+           mention.id.size() + mention.pieces.size() * sizeof(Stretch);
   for (const MentionAttribute& attribute : mention.attributes) {
     bytes += sizeof attribute + attribute.name.size() + attribute.value.size();
   }

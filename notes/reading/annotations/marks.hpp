@@ -32,6 +32,11 @@ struct Mark {
   std::string value = {};  ///< of the fact; empty: the marked text
   std::vector<MentionAttribute> attributes = {};
   std::string other_kind = {};  ///< counts if `kind` only repeats the marked text
+  std::string id = {};          ///< by which links name it
+};
+
+struct MarkLink {
+  std::string name, from, to;
 };
 
 struct Marks {
@@ -45,6 +50,7 @@ struct Marks {
   std::string offsets = {};  ///< a value of ReadOptions::offsets, where the format fixes it
   std::set<std::string> questions = {};               ///< that the labels answer
   std::set<std::string> relations = {}, groups = {};  ///< their names, which may be empty
+  std::vector<MarkLink> links = {};
   std::string annotator = {};
   std::size_t bytes = 0;  ///< that the mentions take
 

@@ -10,6 +10,7 @@
 #include "base/utf8.hpp"
 #include "notes/reading/annotations/label_fields.hpp"
 #include "notes/reading/annotations/label_studio.hpp"
+#include "notes/reading/annotations/mark_links.hpp"
 #include "notes/reading/annotations/phrase_rows.hpp"
 #include "notes/reading/annotations/tokens.hpp"
 #include "notes/reading/option_help.hpp"
@@ -219,6 +220,7 @@ void RecordMarks::read_class_columns(std::vector<JsonField>& fields, Marks& mark
 }
 
 Result<bool> RecordMarks::read_field(const JsonField& cell, bool may_hold_spans, Marks& marks) {
+  if (cell.name == "links" && cell.is_nested() && read_mark_links(cell, marks)) return true;
   if (!may_hold_spans && !is_annotation_field(cell.name)) return false;
   const bool is_first = source_->options().has_first_rules();
   const bool is_for_spans = is_first ? has_word("spans entities ents annotations", cell.name)
@@ -229,7 +231,8 @@ Result<bool> RecordMarks::read_field(const JsonField& cell, bool may_hold_spans,
   if (!field.is_nested()) return false;
   if (field.name == "relations") {
     HIPPOCRYPT_TRY(const std::vector<JsonField> relations, split_json(field.value));
-    source_->report.count(unused_relations, relations.size());
+    source_->report.count(marked_relations, relations.size());
+    read_mark_links(field, marks);
     for (const JsonField& relation : relations) {
       const std::vector<JsonField> parts = entries_of(relation);
       const JsonField* type = first_field(parts, "label type pred relation");

@@ -1,0 +1,72 @@
+#include "task/facts/link_scores.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/text_table.hpp"
+#include "base/utf8.hpp"
+#include "notes/fact_scores.hpp"
+#include "task/config/annotated.hpp"
+#include "task/facts/marked_mentions.hpp"
+#include "task/facts/mention_links.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+constexpr std::array link_scores{"marked_mentions", "nearest_mention", "end_to_end"};
+
+/// Holds the counts for each of link_scores.
+using LinkCounts = std::array<notes::FactCounts, link_scores.size()>;
+
+void count_links(const LinkType& type, const Document& document, const Prediction& prediction,
+                 const TaskConfig& task, LinkCounts& counts) {
+  std::vector<notes::Mention> marked = marked_mentions(*document.note, task);
+  const LinkedPlaces right = marked_links(type, marked);
+  link_to_nearest(type, document.text, notes::find_structure(document.text), marked);
+  const std::array found{predicted_links(type, prediction.linked_marks),
+                         predicted_links(type, marked), predicted_links(type, prediction.mentions)};
+  for (std::size_t i = 0; i < found.size(); ++i) {
+    counts.at(i).there += right.size();
+    counts.at(i).found += found.at(i).size();
+    for (const auto& link : found.at(i)) counts.at(i).strict += right.count(link);
+  }
+}
+
+}  // namespace
+
+Report link_report(const ScoredModel& model) {
+  const TaskConfig& task = model.request.task;
+  Report out;
+  TextTable table{{{"link"},
+                   {"marked", Align::right},
+                   {"F1 with marked mentions", Align::right},
+                   {"of the nearest mention", Align::right},
+                   {"end to end", Align::right}}};
+  const auto add_row = [&](const std::string& name, const LinkCounts& counts) {
+    std::vector<std::string> row{name, std::to_string(counts.front().there)};
+    nlohmann::ordered_json json{{"marked", counts.front().there}};
+    for (std::size_t i = 0; i < counts.size(); ++i) {
+      const auto [precision, recall, f1] = notes::score_of(counts.at(i), notes::Match::strict);
+      json[link_scores.at(i)] = {{"precision", precision}, {"recall", recall}, {"f1", f1}};
+      row.push_back(fmt::format("{:.1f}", 100 * f1));
+    }
+    table.add_row(std::move(row));
+    return json;
+  };
+  LinkCounts all;
+  for (const LinkType& type : link_types(task.links)) {
+    LinkCounts own;
+    for (std::size_t i = 0; i < model.documents.size(); ++i) {
+      if (is_annotated(model.documents[i].note->annotated(), task, type.name))
+        count_links(type, model.documents[i], model.predictions[i], task, own);
+    }
+    for (std::size_t i = 0; i < all.size(); ++i) all.at(i) += own.at(i);
+    out.json["links"][type.name] = add_row(type.name, own);
+  }
+  out.json["all_links"] = add_row("all", all);
+  out.text = fmt::format("Links ({}):\n{}\n", without_controls(model.name), table.str());
+  return out;
+}
+
+}  // namespace hippocrypt::task

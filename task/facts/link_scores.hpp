@@ -1,0 +1,12 @@
+// Scores the links of a model against the annotated ones.
+#pragma once
+
+#include "task/scoring/report.hpp"
+
+namespace hippocrypt::task {
+
+/// Gives the F1 of each link between the marked mentions, beside that of the nearest mention, and
+/// the F1 between the model's own mentions. Both ends of a right link have their exact offsets.
+Report link_report(const ScoredModel& model);
+
+}  // namespace hippocrypt::task

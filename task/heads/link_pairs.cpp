@@ -1,0 +1,108 @@
+#include "task/heads/link_pairs.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+
+#include "task/config/assertion_outputs.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+// All numbers were chosen on a development split.
+constexpr double nearest_prior = -0.7, farther_cost = 0.95, distance_cost = 0.9;
+constexpr float end_weight = 0.25F, between_weight = 0.45F, around_weight = 0.22F;
+
+/// These are in the order of link_zones.
+enum LinkZone : std::uint8_t { at_from, at_to, to_later, to_earlier, before_pair, behind_pair };
+
+/// Returns the words between two mentions, which are negative if they overlap.
+std::ptrdiff_t gap_between(const LinkEnd& a, const LinkEnd& b) {
+  return static_cast<std::ptrdiff_t>(std::max(a.begin, b.begin)) -
+         static_cast<std::ptrdiff_t>(std::min(a.end, b.end));
+}
+
+void sort_ends(std::vector<LinkEnd>& ends) {
+  const auto rows = [](const LinkEnd& one) { return std::pair{one.begin, one.end}; };
+  std::ranges::stable_sort(ends, {}, rows);
+  const auto is_same = [&](const LinkEnd& a, const LinkEnd& b) { return rows(a) == rows(b); };
+  ends.erase(std::unique(ends.begin(), ends.end(), is_same), ends.end());
+}
+
+/// Calls `take` with the row, the zone and the weight of each output in the pair's score.
+template <class Take>
+void for_each_term(const LinkEnd& from, const LinkEnd& to, const Take& take) {
+  const auto pool = [&](std::size_t begin, std::size_t end, LinkZone zone, float weight) {
+    for (std::size_t row = begin; row < end; ++row) take(row, zone, weight);
+  };
+  pool(from.begin, from.end, at_from, end_weight / static_cast<float>(from.end - from.begin));
+  pool(to.begin, to.end, at_to, end_weight / static_cast<float>(to.end - to.begin));
+  const auto gap = static_cast<float>(std::max<std::ptrdiff_t>(gap_between(from, to), 1));
+  pool(from.end, to.begin, to_later, between_weight / std::sqrt(gap));
+  pool(to.end, from.begin, to_earlier, between_weight / std::sqrt(gap));
+  const std::size_t begin = std::min(from.begin, to.begin), end = std::max(from.end, to.end);
+  if (begin > from.window_begin) take(begin - 1, before_pair, around_weight);
+  if (end < from.window_end) take(end, behind_pair, around_weight);
+}
+
+}  // namespace
+
+std::vector<LinkChoice> link_choices(std::vector<LinkEnd> from, std::vector<LinkEnd> to) {
+  constexpr auto far = std::numeric_limits<std::ptrdiff_t>::max();
+  sort_ends(from);
+  sort_ends(to);
+  std::vector<LinkChoice> choices;
+  std::vector<std::ptrdiff_t> nearest_to(to.size(), far);
+  const auto first_of = [&to](const LinkEnd& own) {
+    return static_cast<std::size_t>(std::ranges::lower_bound(to, own.begin, {}, &LinkEnd::begin) -
+                                    to.begin());
+  };
+  for (const LinkEnd& own : from) {
+    LinkChoice choice{own};
+    for (std::size_t slot = 0, next = first_of(own); slot < 2 * link_reach; ++slot) {
+      const std::size_t at = next + slot - link_reach;  // Below 0, it wraps around.
+      if (at >= to.size() || to[at].window_begin != own.window_begin) continue;
+      if (to[at].begin == own.begin && to[at].end == own.end) continue;
+      choice.candidates.push_back({to[at], slot});
+      nearest_to[at] = std::min(nearest_to[at], gap_between(own, to[at]));
+    }
+    if (!choice.candidates.empty()) choices.push_back(std::move(choice));
+  }
+  for (LinkChoice& choice : choices) {
+    std::ptrdiff_t nearest = far;
+    for (const LinkCandidate& one : choice.candidates)
+      nearest = std::min(nearest, gap_between(choice.from, one.to));
+    for (LinkCandidate& one : choice.candidates) {
+      const std::ptrdiff_t gap = gap_between(choice.from, one.to);
+      const std::ptrdiff_t rival = nearest_to[first_of(choice.from) + one.slot - link_reach];
+      one.prior = nearest_prior - farther_cost * (int{gap > nearest} + int{gap > rival}) -
+                  distance_cost * std::log1p(static_cast<double>(std::max<std::ptrdiff_t>(gap, 0)));
+    }
+  }
+  return choices;
+}
+
+LinkOdds link_odds(const LinkChoice& choice, ConstMatrixView outputs) {
+  LinkOdds odds;
+  double log_all = 0;  // of all sets, as if the empty one had the score 0
+  for (const LinkCandidate& candidate : choice.candidates) {
+    double score = candidate.prior;
+    for_each_term(choice.from, candidate.to, [&](std::size_t row, LinkZone zone, float weight) {
+      score += static_cast<double>(weight * (outputs(row, zone) - assertion_offset));
+    });
+    // The bound keeps subnormal numbers, which are slow, out of the gradients.
+    log_all += std::log1p(std::exp(odds.scores.emplace_back(std::clamp(score, -25.0, 25.0))));
+  }
+  odds.log_partition = std::log(std::expm1(log_all) + std::exp(unlinked_score));
+  for (const double score : odds.scores)
+    odds.probabilities.push_back(std::exp(log_all - odds.log_partition) / (1 + std::exp(-score)));
+  return odds;
+}
+
+void add_pair_gradient(const LinkEnd& from, const LinkEnd& to, float slope, MatrixView gradient) {
+  for_each_term(from, to, [&](std::size_t row, LinkZone zone, float weight) {
+    gradient(row, zone) += slope * weight;
+  });
+}
+
+}  // namespace hippocrypt::task
