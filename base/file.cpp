@@ -98,6 +98,11 @@ Result<bool> create_private_folder(const std::filesystem::path& path) {
 }
 
 Result<AtomicFile> AtomicFile::create(const std::filesystem::path& path, Readers readers) {
+  if (path == "-") {
+    const int fd = ::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0);
+    if (fd < 0) return os_error("standard output", "open");
+    return AtomicFile{"standard output", {}, fd};
+  }
   std::error_code failure;
   const auto status = std::filesystem::status(path, failure);
   // A pipe or device, such as /dev/null, is written and never replaced.

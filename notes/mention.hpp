@@ -38,7 +38,8 @@ struct Mention {
 
   /// The probability that all assertions that a head has decided are right.
   std::optional<double> assertion_confidence = {};
-  std::string section = {};  ///< the title of its section; only a pipeline fills it
+  std::string section = {};      ///< the title of its section; only a pipeline fills it
+  std::string rival_codes = {};  ///< lists the codes that fit equally well, so that it has none
   std::vector<Link> links = {};
   /// An annotated mention with links keeps the place at which it was read, even if its text
   /// changes.

@@ -33,6 +33,11 @@ void find_origin_marks(std::string_view text, OriginMarks& marks) {
   }
 }
 
+bool has_account_mark(const OriginMarks& marks) {
+  return std::ranges::any_of(marks,
+                             [](const auto& mark) { return mark.starts_with(account_mark_start); });
+}
+
 std::string joined_marks(const OriginMarks& marks) { return fmt::to_string(fmt::join(marks, " ")); }
 
 std::string with_origin_marks(std::string object, const OriginMarks& marks) {

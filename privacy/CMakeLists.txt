@@ -10,7 +10,7 @@ hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/embedded.cpp privacy/deidentify/emb
   hippocrypt::privacy embedded_file ${lists})
 hippocrypt_library(privacy_deidentify
   COLD deidentify ${CMAKE_CURRENT_BINARY_DIR}/embedded.cpp
-  LIBS base PRIVATE PkgConfig::RE2 PkgConfig::EXPAT PkgConfig::UTF8PROC)
+  LIBS base PRIVATE notes PkgConfig::RE2 PkgConfig::EXPAT PkgConfig::UTF8PROC)
 hippocrypt_library(privacy
   VECTORIZED dp_sgd/clipping.cpp
   HOT dp_sgd dp_forward token_cipher

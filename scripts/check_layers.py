@@ -58,7 +58,7 @@ LAYERS: dict[str, list[str]] = {
     "privacy/accounting": ["base", "privacy/ledger/dp_sgd_choices.hpp"],
     "privacy/statement": ["base", "privacy/accounting"],
     "privacy/ledger": ["base", "privacy/accounting", "privacy/statement"],
-    "privacy/deidentify": ["base"],
+    "privacy/deidentify": ["base", "notes"],
     "privacy/registry": ["base", "privacy/accounting/collusion.hpp", "privacy/ledger",
                          "privacy/statement"],
     "privacy/dp_sgd": ["base", "privacy/accounting", "privacy/ledger", "privacy/statement"],

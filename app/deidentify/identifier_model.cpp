@@ -116,7 +116,7 @@ Result<privacy::Finders> model_finders(const PipelineModels& models,
       threshold.value_or(model.has_head() ? identifier_threshold : task::forced_fact_confidence);
   const auto shared = std::make_shared<IdentifierModel>(
       std::move(pipeline), std::move(masked), std::min(chosen, compared_thresholds.front()));
-  return privacy::Finders{privacy::RuleChoice::neutral,
+  return privacy::Finders{privacy::RuleChoice::by_language,
                           [shared](std::string_view text) { return shared->words(text); }, chosen};
 }
 

@@ -12,6 +12,7 @@
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/common/settings/tables.hpp"
 #include "model/files/hub_cache.hpp"
+#include "model/files/model_sample.hpp"
 #include "model/files/open_weights.hpp"
 #include "notes/option_table.hpp"
 #include "settings/document.hpp"
@@ -151,6 +152,14 @@ void complete_list(std::vector<std::string>& list, const std::string& setting) {
   }
 }
 
+std::string tokenizer_line(const StudyAnswers& answers) {
+  if (!model::is_encoder(answers.model) || !answers.setting("model.tokenizer").empty()) return {};
+  const std::string digest = model::tokenizer_digest(model::sample_model(answers.model));
+  if (digest.empty()) return {};
+  return fmt::format("tokenizer = \"{}\"  # every copy of the model must give the same tokens\n",
+                     digest);
+}
+
 }  // namespace
 
 std::string StudyAnswers::setting(const std::string& key) const {
@@ -204,7 +213,8 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
       output.filename().string(), toml_string(plain_name_of(output.stem().string())),
       toml_string(model_from_folder(answers.model, folder)), epsilon_line(answers),
       toml_number(answers.patients), rounds,
-      weight_scale_line(answers) + task_section(answers) + recipe_section(answers));
+      weight_scale_line(answers) + tokenizer_line(answers) + task_section(answers) +
+          recipe_section(answers));
   const auto lacks_patients = [](const NotesSource& source) {
     return lower(source.fields.patient) == "none";
   };

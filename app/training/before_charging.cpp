@@ -10,11 +10,13 @@
 #include "app/planning/remaining_run.hpp"
 #include "app/planning/toy_model.hpp"
 #include "app/training/peft_notice.hpp"
+#include "base/utf8.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "federation/common/ledger_place.hpp"
+#include "model/files/model_sample.hpp"
 #include "notes/report_warnings.hpp"
 #include "privacy/registry/overlap_record.hpp"
 #include "records/runs/trained_notes.hpp"
@@ -41,6 +43,19 @@ void say_spending(const IntendedRun& run, RunChannel& channel) {
                     forecast->short_collusion_budget ? "collusion_budget" : "budget", name,
                     forecast->rounds, forecast->rounds_wanted)));
   }
+}
+
+std::optional<Notice> other_tokenizer(const federation::ModelSource& source) {
+  if (source.tokenizer.empty()) return {};
+  const std::string own = model::tokenizer_digest(model::sample_model(source.path.string()));
+  if (own.empty() || own == source.tokenizer) return {};
+  return Notice::warning(
+      "other_tokenizer",
+      fmt::format(
+          "the tokenizer of {} is {}, but model.tokenizer is {}, so other hospitals may cut "
+          "the same words differently; use the same vocabulary and tokenizer_config.json as they "
+          "do",
+          source.path.string(), own, shown(source.tokenizer)));
 }
 
 bool began_not_private(const std::filesystem::path& run) {
@@ -175,6 +190,7 @@ Status announce_run(const IntendedRun& run, std::span<const Notice> of_count, Ru
   for (const Notice& warning : federation::setting_warnings(run.config)) channel.note(warning);
   HIPPOCRYPT_TRY(const auto of_start, federation::start_adapter_warnings(run.config));
   for (const Notice& warning : of_start) channel.note(warning);
+  if (const auto notice = other_tokenizer(run.config.model)) channel.note(*notice);
   if (const auto notice = peft_notice(run.config.model.path.string())) channel.note(*notice);
   for (const Notice& warning : of_count) channel.note(warning);
   say_spending(run, channel);

@@ -80,12 +80,9 @@ Status store_public_tags(const IntendedRun& run, const std::string& name) {
 Status record_marked_accounts(const IntendedRun& run, const std::filesystem::path& run_folder) {
   if (run.config.privacy.ledger != federation::LedgerPlace::run || !is_private(run.config.privacy))
     return {};
-  const auto names_account = [](const std::string& mark) {
-    return mark.starts_with(notes::account_mark_start);
-  };
   for (const std::size_t hospital : run.hospitals) {
     const auto own = run.notes.of(hospital);
-    if (!own || std::ranges::none_of((*own)->file.report.origins, names_account) ||
+    if (!own || !notes::has_account_mark((*own)->file.report.origins) ||
         federation::bypassed_account(run.config, hospital))
       continue;
     HIPPOCRYPT_TRY_VOID(privacy::record_overlaps(run_folder, run.config.hospitals[hospital].name,

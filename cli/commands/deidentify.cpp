@@ -19,8 +19,8 @@ bool names_model(const DeidentifyFlags& flags) {
 void add_finder_flags(CLI::App& command, DeidentifyFlags& flags) {
   command
       .add_option("--rule-set", flags.rule_set,
-                  "Rules to apply; neutral: those that hold in any language; default: neutral with "
-                  "a model, otherwise english")
+                  "Rules to apply; neutral: those that hold in any language; auto: these, and "
+                  "english on English notes; default: auto with a model, otherwise english")
       ->check(
           CLI::IsMember(std::vector<std::string>(rule_set_names.begin(), rule_set_names.end())));
   command

@@ -47,7 +47,8 @@ Result<privacy::Finders> open_finders(const DeidentifyFlags& flags, Progress& pr
                                       notes::OriginMarks* origins = nullptr);
 
 /// Lists the values of --rule-set in the order of RuleChoice.
-inline constexpr std::array<std::string_view, 3> rule_set_names{"english", "neutral", "none"};
+inline constexpr std::array<std::string_view, 4> rule_set_names{"english", "neutral", "none",
+                                                                "auto"};
 
 /// Replaces the identifiers of a note file, which leaves as JSON Lines. Errors: invalid_config, io,
 /// and those of deidentify_file.

@@ -30,10 +30,7 @@ Status add_origins(const char* command, const std::string& path, const notes::No
   history.depend_on(inherited_history(app::models_of_marks(file.report.origins, path)));
   HIPPOCRYPT_TRY(const auto marker, privacy::NotesMarker::read(path));
   HIPPOCRYPT_TRY(const auto account, federation::account_of_notes(file.notes));
-  const auto names_account = [](const std::string& mark) {
-    return mark.starts_with(notes::account_mark_start);
-  };
-  if (!marker && !account && std::ranges::none_of(file.report.origins, names_account)) return {};
+  if (!marker && !account && !notes::has_account_mark(file.report.origins)) return {};
   print_notice(Notice::warning(
       "no_noise", privacy::clause("no_noise", path + " belongs to a privacy account").text));
   history.add({command, "patient", "run"});

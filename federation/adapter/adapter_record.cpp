@@ -82,6 +82,7 @@ AdapterRecord adapter_record_in(const nlohmann::json& value) {
   AdapterRecord record{recorded_task_in(value.at("task")), base.at("name").get<std::string>(),
                        base.at("path").get<std::string>()};
   base.at("fingerprint").at("vocabulary").get_to(record.base_sample.vocabulary);
+  if (base.contains("tokenizer")) base.at("tokenizer").get_to(record.base_sample.tokenizer_options);
   for (const auto& item : base.at("fingerprint").at("weights").items()) {
     const auto bytes = from_hex(item.value().at("bfloat16").get<std::string>());
     require_json(bytes && !bytes->empty() && bytes->size() % 2 == 0);
@@ -101,13 +102,15 @@ Status save_adapter_record(const AdapterRecord& record, const std::filesystem::p
   }
   // Earlier releases still read every record that has nothing new.
   const bool is_new = record.task.tagging != task::Tagging::words;
-  const AdapterRecordJson value{
+  AdapterRecordJson value{
       {"version", is_new ? adapter_record_format.newest_version : adapter_record_format.version},
       {"task", recorded_task_json(record.task)},
       {"base_model",
        {{"name", record.base_name},
         {"path", record.base_path},
         {"fingerprint", {{"vocabulary", record.base_sample.vocabulary}, {"weights", weights}}}}}};
+  if (const auto& options = record.base_sample.tokenizer_options; !options.empty())
+    value["base_model"]["tokenizer"] = options;
   const std::string text = value.dump(2, ' ', false, AdapterRecordJson::error_handler_t::replace);
   return write_file_atomically(folder / adapter_record_file, as_bytes(text + '\n'));
 }

@@ -108,10 +108,14 @@ Result<std::vector<Notice>> start_adapter_warnings(const FederationConfig& confi
   if (config.adapter.start.empty()) return warnings;
   const std::string name = config.adapter.start.string();
   HIPPOCRYPT_TRY(const auto record, read_adapter_record(config.adapter.start));
-  const std::string difference =
-      record ? model::sample_difference(record->base_sample,
-                                        model::sample_model(config.model.path.string()))
-             : "";
+  if (!record) return warnings;
+  const model::ModelSample here = model::sample_model(config.model.path.string());
+  std::string difference = model::sample_difference(record->base_sample, here);
+  for (const auto& [option, was_on] : record->base_sample.tokenizer_options) {
+    const auto own = here.tokenizer_options.find(option);
+    if (difference.empty() && own != here.tokenizer_options.end() && own->second != was_on)
+      difference = fmt::format("tokenizer ({} was {} in tokenizer_config.json)", option, was_on);
+  }
   if (!difference.empty()) {
     warnings.push_back(Notice::warning(
         "other_base_model", fmt::format("adapter.start ({}) was trained on a base model that "

@@ -92,6 +92,7 @@ struct ModelSource {
   std::string attention = {};  ///< that the model must have; empty: any
   double weight_scale = 0;     ///< typical size of its weights, for the recipe; 0: not given
   std::vector<std::string> matrix_scales = {};  ///< See federation/adapter/matrix_scales.hpp.
+  std::string tokenizer = {};  ///< the digest that its tokenizer should have; empty: any
 };
 
 /// Describes the linear head on an encoder. The run's first rounds train it on stored features, and

@@ -13,8 +13,10 @@ struct CodeMatch {
   double score = 0;       ///< 1 if only case, accents, punctuation and word order differ
   std::string vocabulary = {};
   std::string domain = {};
-  std::int64_t concept_id = 0;  ///< 0 unless the terminology has OMOP's concept IDs
-  bool standard = false;        ///< whether OMOP allows the concept in note_nlp_concept_id
+  std::int64_t concept_id = 0;           ///< 0 unless the terminology has OMOP's concept IDs
+  bool standard = false;                 ///< whether OMOP allows the concept in note_nlp_concept_id
+  std::int64_t source_concept_id = 0;    ///< the concept that has the term, before any mapping
+  std::int64_t standard_concept_id = 0;  ///< the standard concept that it is or maps to; 0: none
 };
 
 }  // namespace hippocrypt

@@ -7,6 +7,8 @@
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "model/source/packed_cache.hpp"
+#include "notes/facts.hpp"
+#include "notes/words.hpp"
 #include "task/config/assertions.hpp"
 #include "task/config/counted_value.hpp"
 
@@ -38,6 +40,26 @@ Result<CodeLimits> read_code_limits(const std::vector<std::string>& given,
   return limits;
 }
 
+constexpr std::pair<std::string_view, std::string_view> kind_domains[] = {
+    {"diagnosis disease disorder condition problem finding symptom sign complaint effect reaction "
+     "ade",
+     "Condition,Observation"},
+    {"drug medication medicine med chemical substance", "Drug"},
+    {"procedure surgery operation", "Procedure"},
+    {"treatment therapy", "Procedure,Drug"},
+    {"test lab measurement", "Measurement,Procedure"},
+    {"observation", "Observation"},
+    {"device", "Device"},
+    {"route", "Route"},
+    {"unit", "Unit"}};
+
+/// The last word of a kind such as "adverse_effects" decides.
+std::string_view domains_of_kind(std::string_view kind) {
+  std::string word = lower(kind.substr(kind.find_last_of("_- ") + 1));
+  if (word.ends_with('s') && word != "diagnosis") word.pop_back();
+  return notes::look_up_word<kind_domains>(word);
+}
+
 }  // namespace
 
 Result<MentionCoder> MentionCoder::open(const ModelOptions& options,
@@ -51,14 +73,48 @@ Result<MentionCoder> MentionCoder::open(const ModelOptions& options,
     if (options.on_notice) options.on_notice(Notice::warning("terminology", warning));
   }
   coder.threshold_ = options.code_threshold.value_or(task::default_code_threshold);
-  coder.identity_ = fmt::format("{} {}", coder.terminology_.digest(), coder.threshold_);
+  coder.identity_ = fmt::format("rules 2 {} {}", coder.terminology_.digest(), coder.threshold_);
   for (const auto& [kind, names] : limits) {
     coder.identity_ += fmt::format(" {}={}", kind, fmt::join(names, ","));
     std::optional<task::CodeFilter>& filter = coder.filters_[kind];
     if (names.size() == 1 && names.contains("none")) continue;
     HIPPOCRYPT_TRY(filter, coder.terminology_.filter({names.begin(), names.end()}));
   }
+  if (limits.at("").empty() && coder.terminology_.has_concept_ids())
+    HIPPOCRYPT_TRY_VOID(coder.choose_domains(kinds, options.on_notice));
   return coder;
+}
+
+Status MentionCoder::choose_domains(const std::vector<std::string>& kinds, const OnNotice& note) {
+  std::set<std::string> present = terminology_.domains(), unfitted;
+  if (present.size() < 2) return {};
+  std::set<std::string, std::less<>> all{notes::fact_kinds.begin(), notes::fact_kinds.end()};
+  if (!kinds.empty()) all.clear();
+  for (const std::string& kind : kinds) all.emplace(task::bare_kind(kind));
+  for (const std::string& kind : all) {
+    if (filters_.contains(kind)) continue;
+    std::vector<std::string> domains;
+    for (std::string_view fitting = domains_of_kind(kind); !fitting.empty();) {
+      if (const std::string one{cut_at(fitting, ',')}; present.contains(one))
+        domains.push_back(one);
+    }
+    if (domains.empty()) {
+      unfitted.insert(shown(kind));
+      continue;
+    }
+    HIPPOCRYPT_TRY(filters_[kind], terminology_.filter(domains));
+  }
+  // LOINC's answers have the names of diseases.
+  present.erase("Meas Value");
+  HIPPOCRYPT_TRY(filters_[""], terminology_.filter({present.begin(), present.end()}));
+  if (!note || unfitted.empty()) return {};
+  note(Notice::warning(
+      "terminology",
+      fmt::format(
+          "no domain of the terminology fits the kinds {}, so they search all but Meas Value; "
+          "choose with --code-limit KIND=DOMAIN or KIND=none",
+          fmt::join(unfitted, ", "))));
+  return {};
 }
 
 const std::optional<task::CodeFilter>& MentionCoder::filter_of(std::string_view kind) const {
@@ -72,11 +128,11 @@ std::vector<std::string> MentionCoder::terms_of(std::string_view kind,
   return filter ? terminology_.terms_of(code, *filter) : std::vector<std::string>{};
 }
 
-std::optional<CodeMatch> MentionCoder::match(std::string_view kind,
-                                             std::string_view mention) const {
+std::optional<CodeMatch> MentionCoder::match(std::string_view kind, std::string_view mention,
+                                             std::vector<std::string>* rivals) const {
   const auto& filter = filter_of(kind);
   if (!filter) return std::nullopt;
-  return terminology_.match(mention, *filter, threshold_);
+  return terminology_.match(mention, *filter, threshold_, rivals);
 }
 
 }  // namespace hippocrypt::app

@@ -17,7 +17,8 @@ class MentionCoder {
                                    const std::vector<std::string>& kinds);
 
   /// The prefixes of `kind` make no difference.
-  std::optional<CodeMatch> match(std::string_view kind, std::string_view mention) const;
+  std::optional<CodeMatch> match(std::string_view kind, std::string_view mention,
+                                 std::vector<std::string>* rivals = nullptr) const;
   /// Returns the terms of a code that the limits of this kind allow.
   std::vector<std::string> terms_of(std::string_view kind, std::string_view code) const;
 
@@ -27,6 +28,8 @@ class MentionCoder {
 
  private:
   explicit MentionCoder(task::Terminology terminology) : terminology_{std::move(terminology)} {}
+  /// Gives the kinds that have no limit the OMOP domains that fit their names.
+  Status choose_domains(const std::vector<std::string>& kinds, const OnNotice& note);
   const std::optional<task::CodeFilter>& filter_of(std::string_view kind) const;
 
   task::Terminology terminology_;

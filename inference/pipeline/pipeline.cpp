@@ -192,8 +192,10 @@ void Pipeline::finish_mentions(NoteResult& result) const {
   for (notes::Mention& mention : result.mentions) {
     result.confidence = std::min(result.confidence, as_in_table(mention.confidence));
     if (!models_.coder) continue;
-    if (auto code = models_.coder->match(mention.kind, mention.value))
+    std::vector<std::string> rivals;
+    if (auto code = models_.coder->match(mention.kind, mention.value, &rivals))
       mention.code = std::make_shared<const CodeMatch>(std::move(*code));
+    mention.rival_codes = fmt::to_string(fmt::join(rivals, ", "));
   }
 }
 

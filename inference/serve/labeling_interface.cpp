@@ -6,7 +6,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/characters.hpp"
 #include "base/link_name.hpp"
+#include "base/sha256.hpp"
 #include "base/text.hpp"
 #include "inference/writers/suggested_spans.hpp"
 #include "notes/origin_marks.hpp"
@@ -56,10 +58,12 @@ class InterfaceControls final : public notes::XmlHandler {
   Result<LabelingInterface> best() const {
     LabelingInterface found;
     for (const LabelingInterface& control : controls_) {
-      const auto field = fields_.find(control.to_name);
+      auto field = fields_.end();
+      for (std::string_view names = control.to_name; field == fields_.end() && !names.empty();)
+        field = fields_.find(std::string{after_spaces(cut_at(names, ','))});
       if (field == fields_.end() || control.values.size() <= found.values.size()) continue;
       found = {control.from_name,
-               control.to_name,
+               field->first,
                field->second,
                control.values,
                task::assertion_set(assertions_),
@@ -88,7 +92,40 @@ class InterfaceControls final : public notes::XmlHandler {
   bool is_in_control_ = false, is_in_assertions_ = false;
 };
 
+/// Returns the text of a task, whose field may be nested as in "note.text".
+Result<std::string> text_of_task(const nlohmann::json& data, const std::string& field) {
+  const nlohmann::json* text = &request_field(data, field);
+  if (!data.contains(field)) {
+    text = &data;
+    for (std::string_view path = field; !path.empty();)
+      text = &request_field(*text, std::string{cut_at(path, '.')});
+  }
+  // Label Studio stores the lines of an imported text file under "$undefined$".
+  if (text->is_null()) text = &request_field(data, "$undefined$");
+  if (text->is_number()) return text->dump();
+  if (!text->is_string())
+    return Error{Errc::mismatch,
+                 "has no text in the field that the labeling interface's <Text> names; correct the "
+                 "interface or the task"};
+  if (count_characters(text->get_ref<const std::string&>()) <= most_served_note_characters)
+    return text->get<std::string>();
+  return Error{Errc::limit_exceeded, fmt::format("has more than {} characters; import it in parts",
+                                                 most_served_note_characters)};
+}
+
 }  // namespace
+
+std::string project_version(const LabelingInterface& project, const task::TaskConfig& task,
+                            const std::string& version) {
+  const auto offer = [&task](const LabelingInterface& one) {
+    std::string text = fmt::format("{} {} {}", one.from_name, one.to_name, one.links);
+    for (const std::string& value : suggested_values(task)) text += one.offers(value) ? '+' : '-';
+    return text + fmt::format("{}", one.values);
+  };
+  const std::string own = offer(project);
+  if (own == offer(LabelingInterface::of_task(task))) return version;
+  return version + '-' + to_hex(sha256(as_bytes(own))).substr(0, 8);
+}
 
 std::vector<std::string> suggested_values(const task::TaskConfig& task) {
   return task.labels.empty() ? task::predicted_kinds({task}) : task.labels;
@@ -115,24 +152,30 @@ Result<NoteRequest> read_prediction_request(const nlohmann::json& body,
     return Error{Errc::malformed, R"(tasks are missing; send {"tasks": [{"data": {...}}]})"};
   HIPPOCRYPT_TRY(const LabelingInterface project,
                  read_labeling_interface(request_field(body, "label_config"), task));
-  NoteRequest request;
+  NoteRequest request{.version = project_version(project, task, version)};
+  std::vector<std::string> faults;  // of each task
   for (const nlohmann::json& one : tasks) {
-    // Label Studio stores the lines of an imported text file under "$undefined$".
-    const bool is_named = one["data"].contains(project.field);
-    const std::string field = is_named ? project.field : "$undefined$";
-    const nlohmann::json& text = request_field(one["data"], field);
-    if (!text.is_string()) {
-      return Error{Errc::mismatch,
-                   "a task has no text in the field that the labeling interface's <Text> names; "
-                   "correct the interface or the task"};
-    }
-    HIPPOCRYPT_TRY_VOID(request.add(text.get_ref<const std::string&>()));
+    const Result<std::string> text = text_of_task(one["data"], project.field);
+    const std::string& fault = faults.emplace_back(
+        text ? ""
+             : fmt::format("task {} of the request {}", faults.size() + 1, text.error().detail));
+    if (!text && tasks.size() == 1) return Error{text.error().code, fault};
+    if (request.warning.empty()) request.warning = fault;
+    if (text) request.input.emplace_back().text = *text;
   }
-  request.reply = [project, version, origin](const std::vector<NoteResult>& answers) {
+  if (request.input.empty() && !tasks.empty()) return Error{Errc::mismatch, request.warning};
+  request.reply = [project, own = request.version, origin,
+                   faults](const std::vector<NoteResult>& answers) {
     auto results = nlohmann::ordered_json::array();
-    for (const NoteResult& answer : answers) {
+    auto answer = answers.begin();
+    for (const std::string& fault : faults) {
+      // Label Studio stores no prediction that lacks a result, and so asks for this task again.
+      if (!fault.empty()) {
+        results.push_back({{"error", fault}});
+        continue;
+      }
       auto& regions =
-          results.emplace_back(label_studio_prediction(answer, version, project))["result"];
+          results.emplace_back(label_studio_prediction(*answer++, own, project))["result"];
       // Label Studio stores no other field of a prediction than its regions and its version.
       if (!regions.empty() && !origin.empty())
         regions.front()["meta"][notes::origin_field] = origin;

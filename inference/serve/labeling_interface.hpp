@@ -22,4 +22,9 @@ Result<NoteRequest> read_prediction_request(const nlohmann::json& body,
                                             const std::string& version,
                                             const std::string& origin = {});
 
+/// Returns the version of the suggestions for a project. Label Studio asks again only when it
+/// changes, so it has a suffix for any interface that offers other things than our own.
+std::string project_version(const LabelingInterface& project, const task::TaskConfig& task,
+                            const std::string& version);
+
 }  // namespace hippocrypt::app

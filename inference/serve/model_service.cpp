@@ -8,8 +8,11 @@
 #include <optional>
 #include <utility>
 
+#include <fmt/ranges.h>
+
 #include "base/json_nesting.hpp"
 #include "base/parallel.hpp"
+#include "base/sha256.hpp"
 #include "base/utf8.hpp"
 #include "inference/pipeline/model_digest.hpp"
 #include "inference/serve/labeling_interface.hpp"
@@ -33,9 +36,21 @@ net::HttpAnswer served_json(const nlohmann::ordered_json& value, int status = 20
 
 net::HttpAnswer served_error(int status, const std::string& sentence) {
   net::HttpAnswer answer = served_json({{"error", sentence}}, status);
-  if (status == 401) answer.headers["WWW-Authenticate"] = "Bearer";
+  if (status == 401) answer.headers["WWW-Authenticate"] = R"(Basic realm="hippocrypt", Bearer)";
   if (status == 429 || status == 503) answer.headers["Retry-After"] = "1";
   return answer;
+}
+
+/// Returns an upper bound on the values in JSON, without parsing it.
+std::size_t count_json_values(std::string_view text) {
+  std::size_t values = 1;
+  bool is_in_string = false;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (text[at] == '"') is_in_string = !is_in_string;
+    if (!is_in_string && (text[at] == ',' || text[at] == '[' || text[at] == '{')) ++values;
+    if (text[at] == '\\') ++at;
+  }
+  return values;
 }
 
 /// Small batches are faster side by side than with each operation divided among the cores. Workers
@@ -110,8 +125,15 @@ Status RunningService::load() {
   task_ = pipeline->task();
   table_.emplace(*pipeline);
   HIPPOCRYPT_TRY(version_, model_version(*models.session));
-  if (const std::string digest = models.details_digest(); !digest.empty())
-    version_ += '-' + digest.substr(0, 8);
+  std::string asked = models.details_digest();
+  const task::Request& request = options_.request;
+  if (!request.flags.kinds.empty() || request.threshold || request.flags.window > 0 ||
+      !request.flags.labels.empty()) {
+    asked = to_hex(
+        sha256(as_bytes(fmt::format("{} {} {} {} {} {}", asked, task_.kinds, task_.labels,
+                                    task_.prompt_template, task_.window, pipeline->threshold()))));
+  }
+  if (!asked.empty()) version_ += '-' + asked.substr(0, 8);
   HIPPOCRYPT_TRY(origin_, models.origin_mark(version_));
   if (const Status kept = remember_model_mark(version_, origin_); !kept) {
     warn(Notice::warning("not_saved",
@@ -143,6 +165,10 @@ void RunningService::add_routes() {
   });
   post(table_route(task_), [this](const nlohmann::json& body) {
     return read_table_request(body, *table_, options_.markup == "keep");
+  });
+  const std::string own = table_route(task_);
+  add("POST", own == "/v1/extract" ? "/v1/classify" : "/v1/extract", [own](auto&, auto&) {
+    return served_error(404, "this model does another task; send the request to " + own);
   });
   post("/setup", [this](const nlohmann::json& body) { return set_up(body); });
   post("/predict", [this](const nlohmann::json& body) {
@@ -209,6 +235,11 @@ Result<NoteRequest> RunningService::read(net::HttpExchange& exchange, const Read
   if (text.size() > 65'536) lock.lock();
   if (is_nested_deeper(text, 64))
     return Error{Errc::malformed, "the JSON is nested deeper than 64 levels; send only the notes"};
+  if (count_json_values(text) > most_served_values) {
+    return Error{Errc::out_of_range,
+                 fmt::format("the JSON has more than {} values; send fewer notes at once",
+                             most_served_values)};
+  }
   const auto body = nlohmann::json::parse(text, nullptr, false);
   if (body.is_object()) return reader(body);
   return Error{Errc::malformed, "the body is not a JSON object in UTF-8; see /openapi.json"};
@@ -216,19 +247,24 @@ Result<NoteRequest> RunningService::read(net::HttpExchange& exchange, const Read
 
 net::HttpAnswer RunningService::ask(net::HttpExchange& exchange, RequestGate::Ticket& ticket,
                                     const Reader& reader) {
-  if (!ticket.enter()) return unavailable();
+  const auto refuse_for_now = [this] {
+    if (!gate_.is_closed()) warn(Notice::warning("request_refused", "the service is overloaded"));
+    return unavailable();
+  };
+  if (!ticket.enter()) return refuse_for_now();
   const auto request = read(exchange, reader);
   if (!request) {
     const Error& error = request.error();
-    if (error.code != Errc::mismatch)
-      return served_error(error.code == Errc::limit_exceeded ? 413 : 400, error.detail);
-    warn(Notice::warning("labeling_interface",
-                         error.detail));  // Label Studio shows only the status.
-    return served_error(409, error.detail);
+    // Label Studio shows its users no error.
+    const bool is_mismatch = error.code == Errc::mismatch;
+    warn(Notice::warning(is_mismatch ? "labeling_interface" : "request_refused", error.detail));
+    if (is_mismatch) return served_error(409, error.detail);
+    return served_error(error.code == Errc::limit_exceeded ? 413 : 400, error.detail);
   }
+  if (!request->warning.empty()) warn(Notice::warning("request_refused", request->warning));
   std::size_t bytes = 0;
   for (const notes::Note& note : request->input) bytes += note.text.size();
-  if (!ticket.reserve(bytes)) return unavailable();
+  if (!ticket.reserve(bytes)) return refuse_for_now();
   const auto began = std::chrono::steady_clock::now();
   const auto answers = queue_->answer(request->input);
   if (!answers) {
@@ -238,7 +274,7 @@ net::HttpAnswer RunningService::ask(net::HttpExchange& exchange, RequestGate::Ti
   const std::chrono::duration<double> time = std::chrono::steady_clock::now() - began;
   if (!answers->empty()) metrics_.observe(time.count());
   nlohmann::ordered_json reply = request->reply(*answers);
-  reply["model_version"] = version_;
+  reply["model_version"] = request->version.empty() ? version_ : request->version;
   return served_json(reply);
 }
 
@@ -252,7 +288,9 @@ Result<NoteRequest> RunningService::set_up(const nlohmann::json& body) {
         fmt::format("the labeling interface lacks {}; add these to get suggestions for them",
                     shown(fmt::to_string(fmt::join(missing, ", ")), 400))));
   }
-  return NoteRequest{{}, [](const auto&) { return nlohmann::ordered_json::object(); }};
+  return NoteRequest{{},
+                     [](const auto&) { return nlohmann::ordered_json::object(); },
+                     project_version(project, task_, version_)};
 }
 
 /// Leaves out repetitions, since Label Studio sets a project up again before every prediction.

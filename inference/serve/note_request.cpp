@@ -30,6 +30,7 @@ Result<nlohmann::ordered_json> served_note_ids(const nlohmann::json& note, std::
     if (name == "text") continue;
     if (name != "patient_id" && name != "note_id")
       return mistake("has an unknown field; send only text, patient_id and note_id");
+    if (value.is_null()) continue;
     if (!is_served_id(value)) {
       return mistake(fmt::format("has an invalid {}; send a 64-bit integer or up to {} characters",
                                  name, most_served_id_characters));

@@ -16,6 +16,7 @@
 #include "model/files/json.hpp"
 #include "model/files/model_place.hpp"
 #include "model/files/open_weights.hpp"
+#include "model/tokenizer/vocabulary_files.hpp"
 #include "records/runs/invocation.hpp"
 #include "settings/run_lookup.hpp"
 
@@ -165,6 +166,30 @@ Result<model::AdapterFolder> open_adapter(const ModelOptions& options) {
   HIPPOCRYPT_TRY(const auto config, model::open_config(options.model));
   if (!is_run_checkpoint(options.adapter)) return model::read_adapter_for(config, options.adapter);
   return read_run_checkpoint(options.adapter, config);
+}
+
+Status tokenize_as_trained(const ModelOptions& options, model::Tokenizer& tokenizer) {
+  if (options.adapter.empty()) return {};
+  HIPPOCRYPT_TRY(const KnownRecord record, record_of_adapter(options.adapter));
+  if (!record || record->base_sample.tokenizer_options.empty()) return {};
+  HIPPOCRYPT_TRY(
+      const auto recorded,
+      model::JsonObject::parse(nlohmann::json(record->base_sample.tokenizer_options).dump(),
+                               options.adapter));
+  model::TokenizerParts parts = tokenizer.parts();
+  const auto switches = [](const model::TokenizerParts& own) {
+    std::vector<bool> all{own.adds_prefix_space};
+    for (const model::NormalizerStep& step : own.pieces.normalizer) {
+      const model::BertNormalization& bert = step.bert;
+      all.insert(all.end(), {bert.lowercases, bert.separates_chinese,
+                             bert.strips_accents.value_or(bert.lowercases)});
+    }
+    return all;
+  };
+  HIPPOCRYPT_TRY_VOID(model::apply_encoder_options(recorded, parts));
+  if (switches(parts) == switches(tokenizer.parts())) return {};
+  HIPPOCRYPT_TRY(tokenizer, model::Tokenizer::create(std::move(parts)));
+  return {};
 }
 
 Result<federation::AdapterStatement> statement_of_adapter(const ModelOptions& options) {

@@ -6,6 +6,7 @@
 #include "federation/adapter/adapter_statement.hpp"
 #include "hippocrypt/model.hpp"
 #include "model/files/adapter_file.hpp"
+#include "model/tokenizer/tokenizer.hpp"
 #include "task/config/task_config.hpp"
 
 namespace hippocrypt::app {
@@ -31,5 +32,9 @@ Result<federation::AdapterStatement> statement_of_adapter(const ModelOptions& op
 /// Writes that adapter's record into the folder of its export or merged model. Errors: those of
 /// read_adapter_record and write_adapter_record.
 Status copy_adapter_record(const ModelOptions& options, const std::filesystem::path& folder);
+
+/// Gives the base model's tokenizer the options, such as do_lower_case, that options.adapter was
+/// trained with. Errors: those of the adapter's record and of Tokenizer::create.
+Status tokenize_as_trained(const ModelOptions& options, model::Tokenizer& tokenizer);
 
 }  // namespace hippocrypt::app

@@ -45,7 +45,11 @@ Result<std::filesystem::path> kept_mark_file(const std::string& version) {
 }
 
 MarkedModel model_of_version(const std::string& version) {
-  const auto file = kept_mark_file(version);
+  auto file = kept_mark_file(version);
+  // A project of Label Studio may have added a suffix.
+  if (const std::size_t last = version.rfind('-');
+      file && !is_there(*file) && last != version.npos && last > notes::model_version_start.size())
+    file = kept_mark_file(version.substr(0, last));
   if (!file || !is_there(*file))
     return {version, version, {.runs = {}, .unknown_models = {version}}};
   const auto mark = read_text_file(*file, most_kept_mark_bytes);

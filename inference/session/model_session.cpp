@@ -163,6 +163,7 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelOptions& fla
   session->source_.model = settled.site.empty() ? settled.model : session->bundle_.name;
   session->source_.adapter = settled.adapter;
   session->pads_windows_ = engine.is_external() && session->config()->is_encoder();
+  HIPPOCRYPT_TRY_VOID(tokenize_as_trained(settled, session->bundle_.tokenizer));
   HIPPOCRYPT_TRY_VOID(session->open_head(say));
   return session;
 }

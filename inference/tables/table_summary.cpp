@@ -17,6 +17,7 @@ void count_mentions(const NoteResult& result, TableCounts& counts) {
     if (mention.confidence < task::forced_fact_confidence) ++counts["forced"];
     if (!mention.place) ++counts["unplaced"];
     if (mention.code) ++counts["coded"];
+    if (!mention.rival_codes.empty()) ++counts["ambiguous"];
   }
   if (after_spaces(result.document).empty()) ++counts["empty"];
   if (result.is_unanswered) ++counts["unanswered"];
@@ -78,6 +79,9 @@ std::string table_summary(const Pipeline& pipeline, const std::string& per, Tabl
   if (const auto& coder = pipeline.models().coder) {
     text += fmt::format("\n{} of {} facts have a code, from {} terms", counts["coded"],
                         counts["facts"], coder->terminology().term_count());
+    if (counts["ambiguous"] > 0)
+      text += fmt::format("; {} are ambiguous and have none, as several codes fit equally well",
+                          counts["ambiguous"]);
   }
   return text + '\n';
 }

@@ -61,7 +61,7 @@ std::vector<MentionColumn> link_columns(const task::TaskConfig& task) {
       "description": "Whether the links were learned, came from the rule, or learned+rule."})",
                      link_source_cell});
   columns.push_back({"links", R"({"type": "array", "items": {"type": "object"}, "description":
-      "Each has the link's name, confidence and source, and the role, kind, value, begin and end of the other mention."})",
+      "Each has the link's name, confidence and source, and describes the other mention."})",
                      links_cell});
   return columns;
 }

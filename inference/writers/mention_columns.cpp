@@ -22,6 +22,11 @@ Cell in_note_cell(const notes::Mention& mention, const NoteResult& /*result*/) {
   return mention.place.has_value();
 }
 
+Cell term_cell(const notes::Mention& mention, const NoteResult& result) {
+  if (!mention.rival_codes.empty()) return "ambiguous: " + mention.rival_codes;
+  return code_cell<&CodeMatch::term>(mention, result);
+}
+
 Cell vocabulary_cell(const notes::Mention& mention, const NoteResult& /*result*/) {
   return mention.code && !mention.code->vocabulary.empty() ? Cell(mention.code->vocabulary)
                                                            : Cell{};
@@ -65,8 +70,8 @@ std::vector<MentionColumn>& mention_columns() {
            "description": "Null if no term is close enough."})",
        code_cell<&CodeMatch::code>, gives_codes},
       {"term", R"({"type": "string", "nullable": true,
-           "description": "The term that has matched."})",
-       code_cell<&CodeMatch::term>, gives_codes},
+           "description": "The term that has matched, or the codes of an ambiguous mention."})",
+       term_cell, gives_codes},
       {"code_score", R"({"type": "number", "nullable": true, "minimum": 0, "maximum": 1})",
        code_cell<&CodeMatch::score>, gives_codes},
       {"vocabulary", R"({"type": "string", "nullable": true})", vocabulary_cell, gives_codes},

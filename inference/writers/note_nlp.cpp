@@ -7,6 +7,7 @@
 #include <ctime>
 
 #include "base/sha256.hpp"
+#include "base/utf8.hpp"
 #include "inference/writers/character_index.hpp"
 #include "inference/writers/link_columns.hpp"
 #include "task/config/counted_value.hpp"
@@ -15,11 +16,13 @@
 namespace hippocrypt::app {
 namespace {
 
-constexpr std::size_t nlp_text_characters = 250, nlp_context_characters = 40;
+constexpr std::size_t nlp_text_bytes = 250, nlp_context_characters = 40;
 
-/// Returns as much of a text as a column holds. PostgreSQL refuses the character 0.
+/// Returns as much of a text as a column holds, also where the limit counts bytes, as in Oracle.
+/// PostgreSQL refuses the character 0.
 std::string nlp_text_cell(std::string_view text) {
-  std::string cell{CharacterIndex{text}.part(0, nlp_text_characters)};
+  std::string cell{text.substr(0, nlp_text_bytes)};
+  cell.resize(cell.size() - unfinished_utf8_suffix(cell));
   std::ranges::replace(cell, '\0', ' ');
   return cell;
 }
@@ -73,9 +76,11 @@ TermStatus term_status(const notes::Mention& mention, const NlpSource& source) {
   TermStatus status = asserted_status(mention, source.learned);
   const CodeMatch code = mention.code ? *mention.code : CodeMatch{};
   if (source.has_concepts) {  // In OMOP, the concept 0 says that none matches.
-    status.standard_concept = code.standard ? code.concept_id : 0;
-    status.source_concept = code.concept_id;
+    status.standard_concept = code.standard ? code.concept_id : code.standard_concept_id;
+    status.source_concept = code.source_concept_id != 0 ? code.source_concept_id : code.concept_id;
   }
+  if (!mention.rival_codes.empty())
+    status.modifiers += ";ambiguous=" + nlp_modifier_value(mention.rival_codes);
   if (!mention.code) return status;
   status.modifiers += fmt::format(";code={};term={};code_score={}", nlp_modifier_value(code.code),
                                   nlp_modifier_value(code.term), as_in_table(code.score));
@@ -123,11 +128,12 @@ std::vector<NoteNlpRow> note_nlp_rows(const NoteResult& note, std::int64_t note_
       add(nullptr, nullptr, mention.value, status);
       continue;
     }
-    const std::size_t length = std::min(end - begin, nlp_text_characters);
-    const std::size_t context =
-        std::min(nlp_context_characters, (nlp_text_characters - length) / 2);
-    std::string snippet =
-        nlp_text_cell(characters.part(begin - std::min(begin, context), end + context));
+    std::size_t context = nlp_context_characters;
+    const auto with_context = [&, place = mention.characters] {
+      return characters.part(place.begin - std::min(place.begin, context), place.end + context);
+    };
+    while (context > 0 && with_context().size() > nlp_text_bytes) --context;
+    std::string snippet = nlp_text_cell(with_context());
     // A line that holds only "\." would end psql's \copy, even between quotes.
     std::ranges::replace_if(
         snippet, [](char c) { return c == '\n' || c == '\r'; }, ' ');

@@ -4,17 +4,16 @@
 #include <cmath>
 
 #include "base/file.hpp"
-#include "base/text.hpp"
 #include "model/files/encoder_model.hpp"
 #include "model/files/gguf/gguf_file.hpp"
 #include "model/files/gguf/gguf_names.hpp"
 #include "model/files/half.hpp"
 #include "model/files/hf_shards.hpp"
 #include "model/files/hospital_part.hpp"
-#include "model/files/json.hpp"
 #include "model/files/model_family.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/files/tensor_names.hpp"
+#include "model/files/tokenizer_sample.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -22,7 +21,6 @@ namespace {
 // Adapters record samples, so other places or sizes need a new version of that record.
 constexpr std::size_t sampled_values = 32;
 constexpr std::size_t most_sampled_tokens = std::size_t{1} << 20;
-constexpr std::size_t most_sampled_json_bytes = std::size_t{64} << 20;
 
 /// Names one tensor in a sample, a model's folder, a hospital's part and a GGUF file.
 struct SampledTensor {
@@ -94,52 +92,6 @@ void sample_safetensors(const SafetensorsFile& file, const ModelConfig& config, 
   }
 }
 
-/// Collects the tokens of a tokenizer.json or of a list, and hashes their final letters.
-class TokenEndings : public JsonEvents {
- public:
-  void add(std::uint64_t id, std::string_view token) {
-    std::size_t begin = token.size();
-    while (begin > 0 && (is_lower(token[begin - 1]) || is_upper(token[begin - 1]))) --begin;
-    if (begin < token.size() && id < most_sampled_tokens) endings_[id] = token.substr(begin);
-  }
-  std::string hash() const {
-    Sha256 sum;
-    for (const auto& [id, ending] : endings_) sum.add_u64(id).add_field(ending);
-    return endings_.empty() ? "" : to_hex(sum.finish());
-  }
-
-  bool start_object(std::size_t) override {
-    keys_.emplace_back();
-    return true;
-  }
-  bool key(string_t& name) override {
-    keys_.back() = name;
-    return true;
-  }
-  bool string(string_t& text) override {
-    if (is_in_added_token() && keys_.back() == "content") added_text_ = text;
-    return true;
-  }
-  bool number_unsigned(number_unsigned_t id) override {
-    if (keys_.size() == 3 && keys_[0] == "model" && keys_[1] == "vocab") add(id, keys_[2]);
-    if (is_in_added_token() && keys_.back() == "id") added_id_ = id;
-    return true;
-  }
-  bool end_object() override {
-    if (is_in_added_token()) add(added_id_, added_text_);
-    keys_.pop_back();
-    return true;
-  }
-
- private:
-  bool is_in_added_token() const { return keys_.size() == 2 && keys_[0] == "added_tokens"; }
-
-  std::map<std::uint64_t, std::string> endings_;
-  std::vector<std::string> keys_;  // the current key of each open object
-  std::string added_text_;
-  std::uint64_t added_id_ = 0;
-};
-
 ModelSample sample_folder(const std::filesystem::path& folder, const ModelConfig& config,
                           Sampled what) {
   ModelSample sample;
@@ -149,10 +101,7 @@ ModelSample sample_folder(const std::filesystem::path& folder, const ModelConfig
   } else if (const auto shards = HfShards::open(folder, default_safetensors_limit_bytes)) {
     for (const auto& file : shards->files()) sample_safetensors(file, config, false, sample);
   }
-  if (what == Sampled::weights) return sample;
-  TokenEndings tokens;
-  const auto text = read_text_file(folder / "tokenizer.json", most_sampled_json_bytes);
-  if (text && parse_json_events(*text, "tokenizer.json", tokens)) sample.vocabulary = tokens.hash();
+  if (what == Sampled::all) sample_tokenizer(folder, config->is_encoder(), sample);
   return sample;
 }
 
@@ -174,11 +123,8 @@ ModelSample sample_gguf(const GgufFile& file, const ModelConfig& config, Sampled
     for (const float value : row) values.bfloat16.push_back(float_to_bfloat16(value));
   }
   if (what == Sampled::weights) return sample;
-  TokenEndings tokens;
-  if (const auto texts = file.metadata().texts("tokenizer.ggml.tokens", most_sampled_tokens)) {
-    for (std::size_t id = 0; id < texts->size(); ++id) tokens.add(id, (*texts)[id]);
-  }
-  sample.vocabulary = tokens.hash();
+  if (const auto texts = file.metadata().texts("tokenizer.ggml.tokens", most_sampled_tokens))
+    sample.vocabulary = vocabulary_hash(*texts);
   return sample;
 }
 
@@ -218,6 +164,18 @@ ModelSample sample_model(const std::string& spec, Sampled what) {
   if (!is_gguf_file(*path)) return sample_folder(*path, *config, what);
   const auto file = GgufFile::open(*path);
   return file ? sample_gguf(*file, *config, what) : ModelSample{};
+}
+
+std::string tokenizer_digest(const ModelSample& sample) {
+  if (sample.vocabulary.empty()) return {};
+  Sha256 hash;
+  hash.add_field(sample.vocabulary);
+  for (const auto& [name, is_on] : sample.tokenizer_options) {
+    if (is_on) hash.add_field(name);
+  }
+  const auto lowercases = sample.tokenizer_options.find("do_lower_case");
+  const bool is_uncased = lowercases != sample.tokenizer_options.end() && lowercases->second;
+  return (is_uncased ? "uncased-" : "cased-") + to_hex(hash.finish()).substr(0, 8);
 }
 
 std::string sample_difference(const ModelSample& first, const ModelSample& second) {

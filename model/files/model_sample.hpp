@@ -22,6 +22,8 @@ struct ModelSample {
   /// The first values of "embedding" (its middle row), "norm" (the final one) and the last layer's
   /// matrices ("q_proj", ...), which every merged adapter changes.
   std::map<std::string, Values> weights = {};
+  /// What else decides an encoder's tokens, by the names in tokenizer_config.json.
+  std::map<std::string, bool> tokenizer_options = {};
 
   bool is_of_whole_model() const {
     return weights.size() > weights.count("embedding") + weights.count("norm");
@@ -33,6 +35,10 @@ enum class Sampled : std::uint8_t { weights, all };
 
 /// Samples the model that `spec` names. What cannot be read is left out.
 ModelSample sample_model(const std::string& spec, Sampled what = Sampled::all);
+
+/// Returns a short text such as "uncased-1f0c93aa" for the vocabulary and the tokenizer's options;
+/// it is empty if the vocabulary is unknown.
+std::string tokenizer_digest(const ModelSample& sample);
 
 /// Returns what differs: "weights", "tokenizer" or "weights and tokenizer". The result is empty if
 /// all that both have agrees, up to the rounding of their data types.

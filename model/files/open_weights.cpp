@@ -22,6 +22,8 @@ Result<std::filesystem::path> locate_model(const std::string& spec) {
   }
   HIPPOCRYPT_TRY(std::filesystem::path path, resolve_hub_model(spec, spec));
   if (is_hub_name(spec) && !is_there(path)) HIPPOCRYPT_TRY_VOID(check_model_place(path));
+  // Early sentence-transformers keep the encoder in a folder of its own.
+  if (is_there(path / "0_Transformer/config.json")) path /= "0_Transformer";
   return path;
 }
 

@@ -109,12 +109,36 @@ void set_prefix(const JsonObject& config, TokenizerParts& parts) {
   }
 }
 
+/// An encoder's additional special tokens, such as [entity], are markers that its users write into
+/// their texts. Those of a decoder control it, and stay text.
+void find_markers_in_text(const fs::path& folder, const JsonObject& config, TokenizerParts& parts) {
+  if (parts.suffix.empty() || parts.kind == TokenizerKind::sentencepiece) return;
+  const auto map = JsonObject::read(folder / "special_tokens_map.json", max_tokenizer_config_bytes);
+  std::set<Json> markers;
+  for (const JsonObject* file : {&config, map ? &*map : &config}) {
+    for (const char* key : {"additional_special_tokens", "extra_special_tokens"}) {
+      const Json* list = file->find(key);
+      if (list == nullptr || !list->is_array()) continue;
+      for (const Json& token : *list)
+        markers.insert(token.is_object() ? token.value("content", Json{}) : token);
+    }
+  }
+  std::erase_if(parts.specials, [&](const TokenizerParts::Special& token) {
+    const bool frames =
+        std::ranges::count(parts.prefix, token.id) + std::ranges::count(parts.suffix, token.id) > 0;
+    if (frames || token.id == parts.unknown || !markers.contains(Json(token.content))) return false;
+    parts.tokens.at(token.id) = parts.added.emplace_back(token).content;
+    return true;
+  });
+}
+
 }  // namespace
 
 Result<Tokenizer> read_folder_tokenizer(const fs::path& folder) {
   HIPPOCRYPT_TRY(const JsonObject config, read_tokenizer_config(folder));
   HIPPOCRYPT_TRY(TokenizerParts parts, read_parts(folder, config));
   set_prefix(config, parts);
+  find_markers_in_text(folder, config, parts);
   HIPPOCRYPT_TRY_VOID(apply_encoder_options(config, parts));
   return with_source(folder.string(), Tokenizer::create(std::move(parts)));
 }

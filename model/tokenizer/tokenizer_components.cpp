@@ -323,6 +323,10 @@ Status read_bpe(const JsonObject& root, const JsonObject& bpe, TokenizerParts& p
     }
     HIPPOCRYPT_TRY(parts.dummy_prefix, read_dummy_prefix(root));
     HIPPOCRYPT_TRY_VOID(check_sentencepiece_decoder(root, parts.dummy_prefix != DummyPrefix::none));
+  } else if (const Json* split = root.find("pre_tokenizer");
+             split != nullptr &&
+             json_text(*split, JsonLayout::compact).find("\"Metaspace\"") != std::string::npos) {
+    return unsupported_tokenizer(root.source(), "SentencePiece BPE without byte fallback");
   } else {
     HIPPOCRYPT_TRY_VOID(read_byte_level(root, bpe, parts));
   }

@@ -6,8 +6,10 @@
 
 #include "base/text.hpp"
 #include "privacy/deidentify/find_by_model.hpp"
+#include "privacy/deidentify/language.hpp"
 #include "privacy/deidentify/name_words.hpp"
 #include "privacy/deidentify/normalize.hpp"
+#include "privacy/deidentify/repaired_text.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -63,6 +65,35 @@ void find_by_english_rules(Document& document) {
   find_small_names(document);
 }
 
+RuleChoice rules_for(std::string_view text, RuleChoice choice) {
+  if (choice != RuleChoice::by_language) return choice;
+  LanguageCounts language;
+  language.add(text);
+  return language.foreign > 0 ? RuleChoice::neutral : choice;
+}
+
+void find_by_chosen_rules(Document& document, RuleChoice rules, KnownNames& known) {
+  const bool are_both = rules == RuleChoice::by_language;
+  if (are_both || rules == RuleChoice::english) find_by_english_rules(document);
+  if (are_both || rules == RuleChoice::neutral) find_by_neutral_rules(document);
+  known.learn(document, document.found);
+}
+
+/// Adds what the rules and the known names find only once the text is repaired.
+void find_in_repaired_text(Document& document, RuleChoice rules, KnownNames& known) {
+  const NormalizedText repaired = repaired_text(document.text);
+  if (repaired.text == document.text) return;
+  Document second{repaired.text, document.lexicon};
+  find_by_chosen_rules(second, rules, known);
+  known.find(second);
+  for (Span span : second.found) {
+    span.end = repaired.source[span.end - 1] + 1;
+    span.begin = repaired.source[span.begin];
+    document.add_exactly(span);
+  }
+  document.work += second.work;
+}
+
 }  // namespace
 
 std::vector<Span> resolve_overlaps(std::vector<Span> spans, std::string_view text) {
@@ -107,9 +138,8 @@ Result<Finding> find_identifiers(std::string_view text, KnownNames* names,
   KnownNames own;
   KnownNames& known = names != nullptr ? *names : own;
   const Finders& finders = options.finders;
-  if (finders.rules == RuleChoice::english) find_by_english_rules(document);
-  if (finders.rules == RuleChoice::neutral) find_by_neutral_rules(document);
-  known.learn(document, document.found);
+  const RuleChoice rules = rules_for(text, finders.rules);
+  find_by_chosen_rules(document, rules, known);
   if (finders.model) {
     const NormalizedText readable = text_for_model(text);
     HIPPOCRYPT_TRY(std::vector<Span> words, finders.model(readable.text));
@@ -117,6 +147,7 @@ Result<Finding> find_identifiers(std::string_view text, KnownNames* names,
     for (Span& word : words) to_original(word, readable);
     find_by_model(document, normalized, words, finders.threshold, known);
   }
+  find_in_repaired_text(document, rules, known);
   known.find(document);
   Finding finding;
   finding.residuals = residuals_of(document);

@@ -29,7 +29,8 @@ struct Finding {
 enum class RuleChoice : std::uint8_t {
   english,
   neutral,  ///< only the patterns that hold in any language
-  none
+  none,
+  by_language  ///< the neutral ones, and the English ones unless the text is in another language
 };
 
 /// Returns words in the order of the text, each scored by its probability of being an identifier.

@@ -10,6 +10,8 @@
 #include "base/json_nesting.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "notes/origin_marks.hpp"
+#include "privacy/deidentify/moved_spans.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -66,7 +68,6 @@ Status visit_text(const std::string& name, Json& value, const Visit& visit) {
   return Error{Errc::malformed, fmt::format("field '{}' must be a string", name)};
 }
 
-constexpr std::string_view origin_marks_field = "hippocrypt_origin";
 constexpr std::string_view text_fields[] = {"text", "prompt", "completion"};
 /// These are searched too, but make no note by themselves.
 constexpr std::string_view chat_fields[] = {"system",      "system_prompt", "history",
@@ -143,7 +144,8 @@ std::string patient_of(const Json& note) {
 std::vector<std::string> fields_with_names(Json& note, std::span<const std::string> more_fields) {
   std::vector<std::string> found;
   for (auto& [name, value] : note.items()) {
-    if (is_among(more_fields, name) || repeats_completion(note, name) || name == origin_marks_field)
+    if (is_among(more_fields, name) || repeats_completion(note, name) ||
+        name == notes::origin_field)
       continue;
     bool has_name = false;
     const Status ignored = visit_other_strings(
@@ -268,18 +270,36 @@ void mark_quoted_facts(const Json& note, LineTexts& all) {
 Status for_each_other_value(Json& note, const LineTexts& searched, const IdFieldTest& is_id,
                             const Visit& visit) {
   static constexpr std::string_view placing_fields[] = {"patient_id", "note_id", "split",
-                                                        origin_marks_field};
+                                                        notes::origin_field};
   std::set<const Json*> visited;
   for (const LineTexts::Place& place : searched.places) visited.insert(place.value);
   const Visit once = [&](const std::string& name, Json& value, std::string_view cue) {
     if (visited.contains(&value) || name.ends_with(".role")) return Status{};
     return visit(name, value, cue);
   };
+  // The numbers of links are those of spans.
+  const Visit texts_once = [&](const std::string& name, Json& value, std::string_view cue) {
+    return value.is_number() ? Status{} : once(name, value, cue);
+  };
   for (auto& [name, value] : note.items()) {
     if (is_one_of(placing_fields, name) || (is_id && is_id(name))) continue;
-    HIPPOCRYPT_TRY_VOID(visit_parts(name, value, name, once));
+    HIPPOCRYPT_TRY_VOID(
+        visit_parts(name, value, name, name == "links" || name == "relations" ? texts_once : once));
   }
   return {};
+}
+
+/// Returns the one text whose characters the offsets of a line surely count. Tools disagree about
+/// those beyond 16 bits, and tokens would no longer be the text's.
+std::optional<std::size_t> marked_text(const Json& note, const LineTexts& all) {
+  if (note.contains("text") == note.contains("prompt") || note.contains("tokens") ||
+      all.texts.empty())
+    return {};
+  const std::string& text = all.texts.front().text;
+  const bool is_narrow = std::ranges::none_of(text, [](unsigned char c) { return c >= 0xF0; });
+  const bool is_text = note.contains("text");
+  if (note.at(is_text ? "text" : "prompt") != text || (is_text && !is_narrow)) return {};
+  return 0;
 }
 
 std::string print(const Json& json) {
@@ -314,9 +334,13 @@ Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
   HIPPOCRYPT_TRY_VOID(for_each_text(note, more_fields, all.collector(true, prepare)));
   HIPPOCRYPT_TRY_VOID(for_each_other_value(note, all, is_id, all.collector(false, {})));
   mark_quoted_facts(note, all);
-  HIPPOCRYPT_TRY_VOID(replace(patient_of(note), all.texts));
-  LineResult result;
   const std::vector<std::string> with_offsets = fields_with_offsets(note);
+  const Json before = with_offsets.empty() ? Json{} : note;
+  const std::optional<std::size_t> marked = marked_text(before, all);
+  const std::string text = marked ? all.texts[*marked].text : "";
+  HIPPOCRYPT_TRY_VOID(replace(patient_of(note), all.texts));
+  const NoteText masked = marked ? all.texts[*marked] : NoteText{};
+  LineResult result;
   Json fields = Json::object();
   bool has_changed = false;  // the text that offsets refer to, or the answer made from them
   for (std::size_t i = 0; i < all.texts.size(); ++i) {
@@ -330,7 +354,10 @@ Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
   for (const std::string& name : more_fields) {
     if (note.contains(name)) result.searched.push_back(name);
   }
-  if (has_changed) result.removed = with_offsets;
+  for (const std::string& name : with_offsets) {
+    if (has_changed && !(marked && move_spans(before, name, text, masked, note)))
+      result.removed.push_back(name);
+  }
   for (const std::string& name : result.removed) note.erase(name);
   result.named = fields_with_names(note, more_fields);
   result.line = print(note);

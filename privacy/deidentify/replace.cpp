@@ -177,14 +177,24 @@ std::string Deidentifier::replacement(Patient& patient, const Span& span, std::s
   return surrogates.value(span.category, value);
 }
 
-std::string Deidentifier::rewritten(Patient& patient, const NoteText& text, int latest,
+std::size_t NoteText::moved(std::size_t at, std::size_t Span::*side) const {
+  const std::vector<Span>& spans = finding.spans;
+  const auto next = std::ranges::upper_bound(spans, at, {}, &Span::end);
+  const auto count = static_cast<std::size_t>(next - spans.begin());
+  if (next != spans.end() && next->begin < at) return replacements[count].*side;
+  return count == 0 ? at : replacements[count - 1].end + at - spans[count - 1].end;
+}
+
+std::string Deidentifier::rewritten(Patient& patient, NoteText& text, int latest,
                                     bool is_json) const {
   const std::string_view original = text.text;
   std::string out;
   std::size_t at = 0;
   bool is_in_string = false;
+  text.replacements.clear();
   for (const Span& span : text.finding.spans) {
     out += original.substr(at, span.begin - at);
+    text.replacements.push_back({out.size()});
     is_in_string ^= is_json && toggles_string(original.substr(at, span.end - at));
     const std::string value{original.substr(span.begin, span.size())};
     const auto decoded =
@@ -199,6 +209,7 @@ std::string Deidentifier::rewritten(Patient& patient, const NoteText& text, int 
     } else {
       out += replacement(patient, span, value, latest);
     }
+    text.replacements.back().end = out.size();
     at = span.end;
   }
   out += original.substr(at);

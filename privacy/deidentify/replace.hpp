@@ -36,6 +36,10 @@ struct NoteText {
   Finding finding = {};  ///< what was replaced
   /// A model misreads words without their sentence, so only rules search such a text.
   bool is_quotation = false;
+  std::vector<Span> replacements = {};  ///< one for each span of `finding`, in the new text
+
+  /// Returns where a byte is now. One inside an identifier goes to that side of its replacement.
+  std::size_t moved(std::size_t at, std::size_t Span::*side) const;
 };
 
 /// Keeps what is known of every patient: names, surrogates. Not safe to share between threads.
@@ -60,7 +64,7 @@ class Deidentifier {
   Result<Patient*> patient(const std::string& patient_id);
   std::string replacement(Patient& patient, const Span& span, std::string_view value,
                           int latest) const;
-  std::string rewritten(Patient& patient, const NoteText& text, int latest, bool is_json) const;
+  std::string rewritten(Patient& patient, NoteText& text, int latest, bool is_json) const;
 
   ReplaceOptions options_;
   std::map<std::string, Patient> patients_;

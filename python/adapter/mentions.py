@@ -149,7 +149,8 @@ class MentionFinder:
         self.task = record["task"]
         is_adapter = Path(folder, "adapter_config.json").exists()
         source = (base or record["base_model"]["name"] or record["base_model"]["path"]) if is_adapter else folder
-        self.tokenizer = AutoTokenizer.from_pretrained(source, split_special_tokens=True)
+        self.tokenizer = AutoTokenizer.from_pretrained(source, split_special_tokens=True,
+                                                       **record["base_model"].get("tokenizer", {}))
         self.model = AutoModelForTokenClassification.from_pretrained(
             source, id2label=dict(enumerate(head["outputs"])), ignore_mismatched_sizes=True, dtype="float32",
             **head["model_options"])

@@ -17,7 +17,7 @@ spark = SparkSession.builder.config("spark.sql.session.timeZone", "UTC").getOrCr
 model = hippocrypt.Model(run, threads=1)  # Spark runs one task on each core.
 model.close()  # Only the workers need it in memory.
 
-notes = spark.read.parquet(source).select("note_id", "note_text")
+notes = spark.read.parquet(source).select(functions.col("note_id").cast("long"), "note_text")
 rows = notes.mapInPandas(lambda frames: map(model.note_nlp, frames), COLUMNS)
 rows.withColumns({
     "note_nlp_id": functions.row_number().over(Window.orderBy("note_id", "note_nlp_id")),

@@ -4,59 +4,14 @@
 #include <numeric>
 
 #include "base/text.hpp"
+#include "task/codes/term_stems.hpp"
 #include "task/codes/term_words.hpp"
 
 namespace hippocrypt::task {
 namespace {
 
-struct GrowingTexts {
-  GrowingLists<char> texts = {};
-  std::vector<std::uint64_t> keys = {};
-  std::vector<std::uint8_t> sizes = {};
-  GrowingLists<std::uint32_t> postings = {};
-
-  void add(std::string_view text, std::uint64_t key) {
-    texts.add(text);
-    keys.push_back(key);
-    sizes.push_back(static_cast<std::uint8_t>(std::min<std::uint64_t>(key >> key_size_shift, 255)));
-  }
-
-  // Lists each text under the parts that `parts_of` gives for its number.
-  void invert(std::size_t lists, const auto& parts_of) {
-    std::vector<std::uint32_t>& ends = postings.ends;
-    ends.resize(lists);
-    for (std::size_t i = 0; i < keys.size(); ++i) {
-      for (const std::uint32_t part : parts_of(i)) ++ends[part % lists];
-    }
-    postings.values.resize(std::accumulate(ends.begin(), ends.end(), std::size_t{0}));
-    std::exclusive_scan(ends.begin(), ends.end(), ends.begin(), 0U);
-    for (std::size_t i = 0; i < keys.size(); ++i) {
-      for (const std::uint32_t part : parts_of(i))
-        postings.values[ends[part % lists]++] = static_cast<std::uint32_t>(i);
-    }
-  }
-
-  IndexedTexts view() const { return {texts.view(), keys, sizes, postings.view()}; }
-};
-
-// Sorts the words, and gives `uses` their new numbers.
-GrowingTexts index_words(const std::unordered_map<std::string, std::uint32_t>& numbers,
-                         std::vector<std::uint32_t>& uses) {
-  std::vector<std::tuple<std::uint64_t, std::string_view, std::uint32_t>> sorted;
-  sorted.reserve(numbers.size());
-  for (const auto& [word, number] : numbers) sorted.emplace_back(term_key(word), word, number);
-  std::ranges::sort(sorted);
-  GrowingTexts words;
-  std::vector<std::uint32_t> places(sorted.size());
-  for (const auto& [key, word, number] : sorted) {
-    places[number] = static_cast<std::uint32_t>(words.keys.size());
-    words.add(word, key);
-  }
-  for (std::uint32_t& use : uses) use = places[use];
-  words.invert(std::min<std::size_t>(64 * sorted.size(), 1 << 20),
-               [&](std::size_t i) { return Trigrams{words.texts.view().text(i)}.hashes(); });
-  return words;
-}
+// A code's name outweighs another's synonym, and that a term without its brackets.
+constexpr std::uint32_t name_weight = 4, synonym_weight = 2, shortened_weight = 1;
 
 }  // namespace
 
@@ -82,6 +37,7 @@ Result<std::uint32_t> IndexBuilder::add_concept(const ConceptRow& row) {
     digest_.add_field(row.vocabulary).add_field(row.domain).add_u64(row.is_standard);
   }
   codes_.add(row.code);
+  maps_to_.push_back(static_cast<std::uint32_t>(concept_ids_.size()));
   concept_ids_.push_back(row.id);
   concept_groups_.push_back(group->second);
   bytes_ += row.code.size();
@@ -90,35 +46,51 @@ Result<std::uint32_t> IndexBuilder::add_concept(const ConceptRow& row) {
   return static_cast<std::uint32_t>(concept_ids_.size() - 1);
 }
 
-Result<bool> IndexBuilder::add_term(std::uint32_t concept_number, std::string_view term) {
+Result<bool> IndexBuilder::add_term(std::uint32_t concept_number, std::string_view term,
+                                    bool is_synonym) {
   if (term.size() > max_term_bytes) return false;
   const std::string folded = fold_term(term);
   if (std::ranges::none_of(folded, is_alnum)) return false;
-  std::vector<std::uint32_t> words;
-  for (const std::string_view word : split_term(folded)) {
-    const auto next = static_cast<std::uint32_t>(word_numbers_.size());
-    const std::uint32_t number = word_numbers_.try_emplace(std::string{word}, next).first->second;
-    if (std::ranges::count(words, number) == 0) words.push_back(number);
-  }
-  entries_.push_back({term_key(folded), spelling_hash(folded), concept_number,
-                      static_cast<std::uint32_t>(entries_.size())});
-  row_words_.add(words);
-  texts_.add(term);
-  bytes_ += std::max(term.size(), folded.size());
+  add_entry({.concept_number = concept_number, .weight = is_synonym ? synonym_weight : name_weight},
+            term, folded);
+  if (const std::string shortened = without_optional_words(term); shortened.size() < term.size())
+    add_entry({.concept_number = concept_number, .weight = shortened_weight}, term,
+              fold_term(shortened));
   digest_.add_field(term).add_u64(concept_number);
   HIPPOCRYPT_TRY_VOID(check_size());
   return true;
 }
 
-// Among the codes of one term, a standard concept comes first, then the code with the most rows,
-// and then the earliest.
-void IndexBuilder::merge_and_rank_entries() {
+void IndexBuilder::add_entry(Entry entry, std::string_view term, std::string_view folded) {
+  std::vector<std::uint32_t> words;
+  for (std::string& stem : term_stems(folded)) {
+    entry.key += stem_key(stem);
+    const auto next = static_cast<std::uint32_t>(word_numbers_.size());
+    const std::uint32_t number = word_numbers_.try_emplace(std::move(stem), next).first->second;
+    if (std::ranges::count(words, number) == 0) words.push_back(number);
+  }
+  if (words.empty()) return;
+  entry.spelling = spelling_hash(folded);
+  entry.row = static_cast<std::uint32_t>(entries_.size());
+  entries_.push_back(entry);
+  row_words_.add(words);
+  texts_.add(term);
+  bytes_ += std::max(term.size(), folded.size());
+}
+
+void IndexBuilder::add_mapping(std::uint32_t from, std::uint32_t to) {
+  if (is_standard_[concept_groups_[from]] != 0 || is_standard_[concept_groups_[to]] == 0) return;
+  is_mapped_.resize(maps_to_.size());
+  maps_to_[from] = is_mapped_[from] && maps_to_[from] != to ? from : to;
+  is_mapped_[from] = true;
+  digest_.add_u64(from).add_u64(to);
+}
+
+// The rows that give one spelling the same code become one term, with the sum of their weights.
+void IndexBuilder::merge_entries() {
   const auto identity = [this](const Entry& e) {
     return std::tuple{e.spelling, concept_groups_[e.concept_number],
                       codes_.view().text(e.concept_number)};
-  };
-  const auto rank = [this](const Entry& e) {
-    return std::tuple{is_standard_[concept_groups_[e.concept_number]] == 0, ~e.repeats, e.row};
   };
   std::ranges::sort(entries_, [&](const Entry& a, const Entry& b) {
     return a.key != b.key ? a.key < b.key
@@ -126,42 +98,74 @@ void IndexBuilder::merge_and_rank_entries() {
   });
   std::size_t last = 0;
   for (const Entry& entry : std::span{entries_}.subspan(1)) {
-    if (entry.key == entries_[last].key && identity(entry) == identity(entries_[last])) {
-      // OMOP repeats many names as synonyms, which says nothing about their frequency.
-      entries_[last].repeats += concept_ids_[entry.concept_number] == 0;
-    } else {
+    Entry& kept = entries_[last];
+    if (entry.key != kept.key || identity(entry) != identity(kept)) {
       entries_[++last] = entry;
+    } else if (concept_ids_[entry.concept_number] == 0) {
+      // OMOP repeats many names as synonyms, which says nothing about their frequency.
+      kept.weight += entry.weight;
     }
   }
   entries_.resize(last + 1);
-  std::ranges::sort(entries_, [&](const Entry& a, const Entry& b) {
-    return a.key != b.key ? a.key < b.key : rank(a) < rank(b);
-  });
+  std::ranges::sort(entries_, {}, [](const Entry& e) { return std::pair{e.key, e.row}; });
+}
+
+// Fills in the words in the order of their keys, and returns the terms of each.
+GrowingLists<std::uint32_t> IndexBuilder::index_words(GrowingLists<char>& texts,
+                                                      std::vector<std::uint64_t>& keys) {
+  std::vector<std::tuple<std::uint64_t, std::string_view, std::uint32_t>> sorted;
+  sorted.reserve(word_numbers_.size());
+  for (const auto& [word, number] : word_numbers_)
+    sorted.emplace_back(stem_key(word), word, number);
+  std::ranges::sort(sorted);
+  std::vector<std::uint32_t> places(sorted.size()), ends(sorted.size());
+  for (const auto& [key, word, number] : sorted) {
+    places[number] = static_cast<std::uint32_t>(keys.size());
+    texts.add(word);
+    keys.push_back(key);
+  }
+  for (const Entry& entry : entries_) {
+    for (const std::uint32_t word : row_words_.view()[entry.row]) ++ends[places[word]];
+  }
+  std::vector<std::uint32_t> terms(std::accumulate(ends.begin(), ends.end(), std::size_t{0}));
+  std::exclusive_scan(ends.begin(), ends.end(), ends.begin(), 0U);
+  for (std::uint32_t term = 0; term < entries_.size(); ++term) {
+    for (const std::uint32_t word : row_words_.view()[entries_[term].row])
+      terms[ends[places[word]]++] = term;
+  }
+  row_words_ = {};
+  return {std::move(ends), std::move(terms)};
 }
 
 void IndexBuilder::finish(Bytes& bytes) {
-  merge_and_rank_entries();
-  const GrowingTexts words = index_words(word_numbers_, row_words_.values);
-  GrowingTexts terms;
-  terms.texts.values.reserve(texts_.values.size());
-  std::vector<std::uint32_t> term_concepts;
-  std::vector<std::uint16_t> term_groups;
+  merge_entries();
+  GrowingLists<char> words, terms;
+  std::vector<std::uint64_t> word_keys, term_keys;
+  const GrowingLists<std::uint32_t> postings = index_words(words, word_keys);
+  terms.values.reserve(texts_.values.size());
+  std::vector<std::uint32_t> term_concepts, term_weights, by_code(entries_.size());
   for (const Entry& entry : entries_) {
-    terms.add(texts_.view().text(entry.row), entry.key);
+    terms.add(texts_.view().text(entry.row));
+    term_keys.push_back(entry.key);
     term_concepts.push_back(entry.concept_number);
-    term_groups.push_back(concept_groups_[entry.concept_number]);
+    term_weights.push_back(entry.weight);
   }
   texts_ = {};
-  terms.invert(words.keys.size(),
-               [this](std::size_t i) { return row_words_.view()[entries_[i].row]; });
-  row_words_ = {};
-
+  // Concepts lie in the order of the table, which often is that of their codes.
+  std::iota(by_code.begin(), by_code.end(), 0U);
+  std::ranges::sort(by_code, {}, [&](std::uint32_t term) { return term_concepts[term]; });
+  std::ranges::stable_sort(
+      by_code, {}, [&](std::uint32_t term) { return codes_.view().text(term_concepts[term]); });
   const Hash256 digest = digest_.finish();
   TermIndex index;
-  index.words = words.view();
-  index.terms = terms.view();
+  index.words = {words.view(), word_keys};
+  index.terms = {terms.view(), term_keys};
+  index.postings = postings.view();
   index.term_concepts = term_concepts;
-  index.term_groups = term_groups;
+  index.term_weights = term_weights;
+  index.terms_by_code = by_code;
+  index.maps_to = maps_to_;
+  index.concept_groups = concept_groups_;
   index.codes = codes_.view();
   index.concept_ids = concept_ids_;
   index.vocabularies = vocabularies_.view();

@@ -35,7 +35,11 @@ class IndexBuilder {
   // Returns the concept's number. Errors: limit_exceeded.
   Result<std::uint32_t> add_concept(const ConceptRow& row);
   // Returns false if the term has no word or is too long. Errors: limit_exceeded.
-  Result<bool> add_term(std::uint32_t concept_number, std::string_view term);
+  Result<bool> add_term(std::uint32_t concept_number, std::string_view term,
+                        bool is_synonym = false);
+
+  // A concept that maps to several others is mapped to none.
+  void add_mapping(std::uint32_t from, std::uint32_t to);
   void warn(std::string_view sentence) { warnings_.add(sentence); }
   bool is_empty() const { return entries_.empty(); }
 
@@ -45,11 +49,14 @@ class IndexBuilder {
  private:
   struct Entry {
     std::uint64_t key = 0, spelling = 0;
-    std::uint32_t concept_number = 0, row = 0, repeats = 1;
+    std::uint32_t concept_number = 0, row = 0, weight = 0;
   };
 
   Status check_size() const;
-  void merge_and_rank_entries();
+  void add_entry(Entry entry, std::string_view term, std::string_view folded);
+  void merge_entries();
+  GrowingLists<std::uint32_t> index_words(GrowingLists<char>& texts,
+                                          std::vector<std::uint64_t>& keys);
 
   std::vector<Entry> entries_;
   GrowingLists<char> texts_, codes_, vocabularies_, domains_, warnings_;
@@ -57,6 +64,8 @@ class IndexBuilder {
   std::unordered_map<std::string, std::uint32_t> word_numbers_;
   std::map<std::tuple<std::string, std::string, bool>, std::uint16_t> groups_;
   std::vector<std::int32_t> concept_ids_;
+  std::vector<std::uint32_t> maps_to_;
+  std::vector<bool> is_mapped_;
   std::vector<std::uint16_t> concept_groups_;
   std::vector<std::uint8_t> is_standard_;
   std::size_t bytes_ = 0;

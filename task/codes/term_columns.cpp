@@ -2,6 +2,7 @@
 
 #include <re2/re2.h>
 
+#include "base/text.hpp"
 #include "notes/reading/fields.hpp"
 #include "task/codes/term_words.hpp"
 
@@ -57,6 +58,8 @@ std::optional<TermColumns> term_columns_of(std::vector<std::string> names) {
   columns.concept_id = only({"omopconceptid", "conceptid"});
   if (columns.concept_id == TermColumns::none && only({"validity"}) != TermColumns::none)
     columns.concept_id = only({"id"});
+  if (columns.standard == TermColumns::none && only({"validity"}) != TermColumns::none)
+    columns.standard = only({"concept"});
   if (names[columns.code] == "conceptid" && !names[columns.term].starts_with("concept"))
     columns.concept_id = TermColumns::none;
   return columns;
@@ -78,8 +81,10 @@ Result<TermColumns> find_term_columns(notes::TextFile& file) {
       auto columns = rows.cells().size() > 1 ? term_columns_of(rows.cells()) : std::nullopt;
       if (!columns) continue;
       // In the files of Athena and SNOMED CT, every quotation mark is text.
-      const bool is_unquoted = separator == '\t' && (rows.written().starts_with("concept_id\t") ||
-                                                     rows.written().starts_with("id\teffective"));
+      const std::string header = lower(rows.written().substr(0, 20));
+      const bool is_unquoted = header.starts_with("concept_id\t") ||
+                               header.starts_with("id\teffective") ||
+                               header.starts_with("id\tcode\tname\t");
       columns->dialect = {separator, line_end,
                           is_unquoted ? notes::TableQuotes::none : notes::TableQuotes::unsaid,
                           rows.cells().size()};

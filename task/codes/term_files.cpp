@@ -13,22 +13,20 @@ namespace {
 
 using TermPaths = std::vector<std::filesystem::path>;
 
-bool is_omop_table(const std::filesystem::path& path, const std::string& table) {
-  const std::string name = lower(notes::without_container_endings(path.filename().string()));
-  return name == table + ".csv" || name == table + ".tsv" || name == table + ".txt";
-}
-
-TermPaths with_synonyms(const std::filesystem::path& concepts, const TermPaths& all) {
-  for (const auto& path : all) {
-    if (is_omop_table(path, "concept_synonym") && path.parent_path() == concepts.parent_path())
-      return {concepts, path};
+TermPaths with_companions(const std::filesystem::path& concepts, const TermPaths& all) {
+  TermPaths tables{concepts};
+  for (const char* name : {"concept_synonym", "concept_relationship", "concept_cpt4"}) {
+    const auto found = std::ranges::find_if(all, [&](const auto& path) {
+      return is_omop_table(path, name) && path.parent_path() == concepts.parent_path();
+    });
+    if (found != all.end()) tables.push_back(*found);
   }
-  return {concepts};
+  return tables;
 }
 
 Result<TermPaths> pick_omop_tables(const std::filesystem::path& place, const TermPaths& all) {
   for (const auto& path : all) {
-    if (is_omop_table(path, "concept")) return with_synonyms(path, all);
+    if (is_omop_table(path, "concept")) return with_companions(path, all);
   }
   return Error{Errc::not_found, place.string() +
                                     " holds no CONCEPT.csv; give Athena's download, or one CSV "
@@ -61,12 +59,17 @@ Result<TermPaths> tables_in_archive(const notes::InputFile& archive) {
 
 }  // namespace
 
+bool is_omop_table(const std::filesystem::path& path, const std::string& table) {
+  const std::string name = lower(notes::without_container_endings(path.filename().string()));
+  return name == table + ".csv" || name == table + ".tsv" || name == table + ".txt";
+}
+
 Result<TermPaths> find_term_files(const std::filesystem::path& table) {
   std::error_code failure;
   if (std::filesystem::is_directory(table, failure))
     return pick_omop_tables(table, sorted_paths_in(table));
   if (!is_omop_table(table, "concept")) return TermPaths{table};
-  return with_synonyms(table, sorted_paths_in(table.parent_path()));
+  return with_companions(table, sorted_paths_in(table.parent_path()));
 }
 
 Result<std::vector<notes::InputFile>> open_term_files(const TermPaths& files) {

@@ -8,7 +8,10 @@
 
 namespace hippocrypt::task {
 
-// Returns the files on disk that `table` stands for, with OMOP's synonyms last. Errors: not_found.
+// Takes the table's name in lower case.
+bool is_omop_table(const std::filesystem::path& path, const std::string& table);
+
+// Returns the files on disk that `table` stands for, with OMOP's concepts first. Errors: not_found.
 Result<std::vector<std::filesystem::path>> find_term_files(const std::filesystem::path& table);
 
 // Returns their tables in the same order, unpacked while they are read.

@@ -12,13 +12,11 @@ constexpr std::size_t stored_size(std::size_t bytes) { return 8 + (bytes + 7) / 
 void visit_arrays(auto& index, const auto& visit) {
   const auto arrays = [&](auto&... each) { (visit(each), ...); };
   const auto lists = [&](auto&... each) { (arrays(each.ends, each.values), ...); };
-  for (auto* level : {&index.words, &index.terms}) {
-    lists(level->texts, level->postings);
-    arrays(level->keys, level->sizes);
-  }
-  lists(index.codes, index.vocabularies, index.domains, index.warnings);
-  arrays(index.term_concepts, index.term_groups, index.concept_ids, index.is_standard,
-         index.digest);
+  lists(index.words.texts, index.terms.texts, index.postings, index.codes, index.vocabularies,
+        index.domains, index.warnings);
+  arrays(index.words.keys, index.terms.keys, index.term_concepts, index.term_weights,
+         index.terms_by_code, index.concept_ids, index.maps_to, index.concept_groups,
+         index.is_standard, index.digest);
 }
 
 bool has_lists(const auto& lists, std::size_t count) {
@@ -28,12 +26,6 @@ bool has_lists(const auto& lists, std::size_t count) {
 
 bool are_below(const auto& numbers, std::size_t limit) {
   return std::ranges::all_of(numbers, [limit](std::size_t number) { return number < limit; });
-}
-
-bool has_postings(const IndexedTexts& level, std::size_t parts) {
-  const std::size_t count = level.keys.size();
-  return parts > 0 && has_lists(level.texts, count) && level.sizes.size() == count &&
-         has_lists(level.postings, parts) && are_below(level.postings.values, count);
 }
 
 }  // namespace
@@ -68,11 +60,17 @@ std::shared_ptr<const TermIndex> TermIndex::parse(const SharedBytes& stored, std
 
 bool TermIndex::is_consistent() const {
   const std::size_t count = terms.keys.size(), groups = is_standard.size();
-  return has_postings(words, words.postings.size()) && has_postings(terms, words.keys.size()) &&
-         term_concepts.size() == count && are_below(term_concepts, concept_ids.size()) &&
-         term_groups.size() == count && are_below(term_groups, groups) &&
-         has_lists(codes, concept_ids.size()) && has_lists(vocabularies, groups) &&
-         has_lists(domains, groups) && has_lists(warnings, warnings.size());
+  const std::size_t concepts = concept_ids.size();
+  const auto has_numbers = [](const auto& numbers, std::size_t size, std::size_t limit) {
+    return numbers.size() == size && are_below(numbers, limit);
+  };
+  return has_lists(words.texts, words.keys.size()) && has_lists(terms.texts, count) &&
+         has_lists(postings, words.keys.size()) && are_below(postings.values, count) &&
+         has_numbers(term_concepts, count, concepts) && term_weights.size() == count &&
+         has_numbers(terms_by_code, count, count) && has_numbers(maps_to, concepts, concepts) &&
+         has_numbers(concept_groups, concepts, groups) && has_lists(codes, concept_ids.size()) &&
+         has_lists(vocabularies, groups) && has_lists(domains, groups) &&
+         has_lists(warnings, warnings.size());
 }
 
 }  // namespace hippocrypt::task

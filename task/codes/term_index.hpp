@@ -23,12 +23,10 @@ struct FlatLists {
   std::string_view text(std::size_t i) const { return {(*this)[i].data(), (*this)[i].size()}; }
 };
 
-// Texts in the order of their term_key, and an inverted index of their parts.
+// Texts in the order of their keys (term_stems.hpp).
 struct IndexedTexts {
   FlatLists<char> texts = {};
   std::span<const std::uint64_t> keys = {};
-  std::span<const std::uint8_t> sizes = {};  // from the keys, but small enough for the CPU's cache
-  FlatLists<std::uint32_t> postings = {};
 };
 
 class TermIndex {
@@ -38,13 +36,13 @@ class TermIndex {
   // The size of `bytes` must be a multiple of 8.
   void serialize(Bytes& bytes) const;
 
-  IndexedTexts words;  // folded; a trigram's hash, modulo the number of lists, finds its words
-  IndexedTexts terms;  // a word's number finds its terms; with equal keys, the preferred is first
-  std::span<const std::uint32_t> term_concepts;
-  std::span<const std::uint16_t> term_groups;
-
+  IndexedTexts words, terms;          // the distinct stems, and the terms as the table spells them
+  FlatLists<std::uint32_t> postings;  // each word's terms, ascending
+  std::span<const std::uint32_t> term_concepts, term_weights, terms_by_code;
   FlatLists<char> codes;  // by concept
   std::span<const std::int32_t> concept_ids;
+  std::span<const std::uint32_t> maps_to;  // a standard concept, or else the concept itself
+  std::span<const std::uint16_t> concept_groups;
 
   // The concepts of a group agree in these three.
   FlatLists<char> vocabularies, domains;

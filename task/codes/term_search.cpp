@@ -1,212 +1,235 @@
-// Trigrams find the table's words that resemble those of the mention, and those words find terms.
-// Both steps estimate similarities from an inverted index, and compute only the best exactly.
 #include "task/codes/term_search.hpp"
 
 #include <algorithm>
-#include <cmath>
-#include <tuple>
-#include <utility>
+#include <bit>
+#include <map>
 
-#include "task/codes/contradictions.hpp"
+#include "base/text.hpp"
+#include "task/codes/term_stems.hpp"
 #include "task/codes/term_words.hpp"
 
 namespace hippocrypt::task {
 namespace {
 
-struct SearchEffort {
-  double postings = 0;
-  std::size_t candidates = 0;
+// These were chosen on a development split.
+constexpr std::size_t least_examples = 3;
+constexpr double least_agreement = 0.75;
+constexpr double variant_score = 0.99, respelled_score = 0.9;
+// These bound the work.
+constexpr std::size_t most_partial_stems = 12, most_subsets = 100, most_read_terms = 300;
+
+using TermNumbers = std::span<const std::uint32_t>;
+
+struct MentionStem {
+  std::uint64_t key = 0;
+  std::size_t size = 0;
+  TermNumbers terms = {};  // that have it; none if the table does not know it
+  bool is_negated = false;
 };
 
-constexpr SearchEffort word_effort{2000, 10}, term_effort{12000, 24}, rare_word_effort{3000, 8};
-constexpr std::size_t max_rare_uses = 1000, texts_in_block = 1 << 16;
-constexpr double min_word_similarity = 0.35;
-constexpr double max_inexact_score = 0.99;
-
-struct PostingList {
-  std::span<const std::uint32_t> texts = {};
-  std::size_t trigrams = 1;  // that each of them shares with the query through this part
-  double priority = 1;
-};
-
-constexpr auto is_more_similar = [](const ScoredText& a, const ScoredText& b) {
-  return a.score != b.score ? a.score > b.score : a.number < b.number;
-};
-
-std::uint32_t place_of_key(const IndexedTexts& level, std::uint64_t key) {
-  return static_cast<std::uint32_t>(std::ranges::lower_bound(level.keys, key) - level.keys.begin());
-}
-
-// Short lists stay whole. Long ones keep the texts round `centre`, which have the query's size.
-void trim_postings(std::vector<PostingList>& lists, std::uint32_t centre, double budget) {
-  std::ranges::stable_sort(lists, {}, [](const PostingList& list) {
-    return static_cast<double>(list.texts.size()) / list.priority;
-  });
-  double priorities = 0;
-  for (const PostingList& list : lists) priorities += list.priority;
-  for (PostingList& list : lists) {
-    const auto share = static_cast<std::size_t>(budget * list.priority / priorities);
-    if (share < list.texts.size()) {
-      const auto at = static_cast<std::size_t>(std::ranges::lower_bound(list.texts, centre) -
-                                               list.texts.begin());
-      const std::size_t first = std::min(at - std::min(at, share / 2), list.texts.size() - share);
-      list.texts = list.texts.subspan(first, share);
-    }
-    budget -= static_cast<double>(list.texts.size());
-    priorities -= list.priority;
-  }
-}
-
-// Moves the texts of one block from the lists to `counted`, and adds up their shared trigrams.
-void count_block(std::vector<PostingList>& lists, std::size_t first, std::span<std::uint8_t> shared,
-                 std::vector<std::uint32_t>& counted) {
-  counted.clear();
-  for (PostingList& list : lists) {
-    const auto texts = list.texts;
-    auto next = texts.begin();
-    for (; next != texts.end() && *next < first + texts_in_block; ++next) {
-      std::uint8_t& count = shared[*next % texts_in_block];
-      count = static_cast<std::uint8_t>(std::min<std::size_t>(count + list.trigrams, 255));
-    }
-    counted.insert(counted.end(), texts.begin(), next);
-    list.texts = {next, texts.end()};
-  }
-}
-
-std::vector<ScoredText> estimate_nearest(const IndexedTexts& level, std::vector<PostingList> lists,
-                                         std::uint64_t key, SearchEffort effort,
-                                         const auto& is_allowed) {
-  trim_postings(lists, place_of_key(level, key), effort.postings);
-  std::vector<ScoredText> best;
-  best.reserve(effort.candidates + 1);
-  // Texts are counted in blocks whose counters fit the CPU's cache. They are zero between calls.
-  thread_local std::vector<std::uint8_t> counters(texts_in_block);
-  const std::span shared{counters};
-  const auto size = static_cast<int>(key >> key_size_shift);
-  std::vector<std::uint32_t> counted;
-  double least = 0;
-  for (std::size_t first = 0; first < level.keys.size(); first += texts_in_block) {
-    count_block(lists, first, shared, counted);
-    const int smallest = level.sizes[first];
-    for (const std::uint32_t i : counted) {
-      const int count =
-          std::min<int>(std::exchange(shared[i % texts_in_block], std::uint8_t{0}), size);
-      if (count <= least * (size + std::max(count, smallest)) || !is_allowed(i)) continue;
-      const ScoredText text{
-          i, static_cast<double>(count) / (size + std::max<int>(count, level.sizes[i]))};
-      if (text.score <= least) continue;
-      best.insert(std::ranges::upper_bound(best, text, is_more_similar), text);
-      if (best.size() > effort.candidates) best.pop_back();
-      if (best.size() == effort.candidates) least = best.back().score;
-    }
-  }
-  return best;
-}
-
-std::vector<ScoredText> similar_words(const IndexedTexts& words, std::string_view word) {
-  const Trigrams trigrams{word};
-  std::vector<PostingList> lists;
-  lists.reserve(trigrams.hashes().size());
-  for (const std::uint32_t hash : trigrams.hashes())
-    lists.push_back({words.postings[hash % words.postings.size()]});
-  std::vector<ScoredText> found = estimate_nearest(words, std::move(lists), term_key(word),
-                                                   word_effort, [](std::uint32_t) { return true; });
-  for (ScoredText& other : found) other.score = trigrams.similarity(words.texts.text(other.number));
-  std::erase_if(found, [](const ScoredText& other) { return other.score < min_word_similarity; });
-  std::ranges::sort(found, is_more_similar);
-  return found;
+// "ER+ PR-" and "ER- PR+" have the same words, and so have "T1N2" and "T2N1".
+bool differ_only_in_values(const std::vector<std::string>& a, const std::vector<std::string>& b) {
+  return a != b && std::ranges::equal(a, b, [](const std::string& x, const std::string& y) {
+           return x == y || (!is_letter(x[0]) && !is_letter(y[0]));
+         });
 }
 
 class TermSearch {
  public:
   TermSearch(const TermIndex& index, std::string_view folded, const std::vector<bool>& groups)
-      : index_{index},
-        groups_{groups},
-        folded_{folded},
-        key_{term_key(folded)},
-        trigrams_{folded} {}
+      : index_{index}, groups_{groups}, folded_{folded}, words_{term_stems(folded)} {
+    for (std::string& word : words_) {
+      if (terms_with(word).empty()) respell(word);
+      stems_.push_back({stem_key(word), word.size() + 1, terms_with(word), is_negated_stem(word)});
+    }
+  }
 
-  std::optional<ScoredText> run() {
-    consider_key(key_);
-    if (!best_ || best_->score < 1) consider_similar();
-    return best_;
+  std::optional<FoundTerm> run() const {
+    std::uint64_t key = 0;
+    for (const MentionStem& stem : stems_) key += stem.key;
+    std::optional<FoundTerm> found = best_with_key(key, true);
+    if (!found) return stems_.size() <= most_partial_stems ? best_part() : std::nullopt;
+    const std::string term = fold_term(index_.terms.texts.text(found->term));
+    if (std::ranges::is_permutation(split_term(term), split_term(folded_))) found->score = 1;
+    return found;
   }
 
  private:
-  bool is_allowed(std::uint32_t term) const {
-    return groups_.empty() || groups_[index_.term_groups[term]];
+  TermNumbers terms_with(std::string_view stem) const {
+    const auto keys = index_.words.keys;
+    const auto at = std::ranges::lower_bound(keys, stem_key(stem));
+    const auto number = static_cast<std::size_t>(at - keys.begin());
+    const bool is_known =
+        at != keys.end() && *at == stem_key(stem) && index_.words.texts.text(number) == stem;
+    return is_known ? index_.postings[number] : TermNumbers{};
   }
 
-  void consider(std::uint32_t term) {
-    const std::string other = fold_term(index_.terms.texts.text(term));
-    const double score = std::min(trigrams_.similarity(other),
-                                  index_.terms.keys[term] == key_ ? 1 : max_inexact_score);
-    const Rank rank{score, index_.is_standard[index_.term_groups[term]] != 0, other == folded_,
-                    ~term};
-    if (rank <= best_rank_ || terms_contradict(folded_, other)) return;
-    best_rank_ = rank;
-    best_ = ScoredText{term, score};
-  }
-
-  void consider_key(std::uint64_t key) {
-    const auto keys = index_.terms.keys;
-    std::size_t left = term_effort.candidates;
-    for (auto i = place_of_key(index_.terms, key); i < keys.size() && keys[i] == key; ++i) {
-      if (!is_allowed(i)) continue;
-      consider(i);
-      if (--left == 0) return;
+  // A word that could be two of the table's stays as it is.
+  void respell(std::string& word) {
+    std::string known;
+    for (std::string& other : respellings(word)) {
+      if (other == known || terms_with(other).empty()) continue;
+      if (!known.empty()) return;
+      known = std::move(other);
     }
+    if (known.empty()) return;
+    word = std::move(known);
+    most_score_ = respelled_score;
   }
 
-  void consider_postings(const std::vector<PostingList>& lists, SearchEffort limits) {
-    const auto allows = [this](std::uint32_t term) { return is_allowed(term); };
-    for (const ScoredText& term : estimate_nearest(index_.terms, lists, key_, limits, allows))
-      consider(term.number);
+  std::string_view code_of(const FoundTerm& found) const {
+    return found.rivals.empty() ? index_.codes.text(found.concept_number) : std::string_view{};
   }
 
-  void consider_similar() {
-    std::vector<std::string_view> words = split_term(folded_);
-    std::ranges::sort(words);
-    words.erase(std::unique(words.begin(), words.end()), words.end());
-    std::vector<PostingList> lists;
-    for (const std::string_view word : words) {
-      const std::uint64_t own = term_key(word);
-      const std::vector<ScoredText> similar = similar_words(index_.words, word);
-      // The keys find a term that lacks or respells one word, however common its words are.
-      consider_key(key_ - own);
-      for (const ScoredText& other : similar) {
-        const std::uint64_t theirs = index_.words.keys[other.number];
-        if (similar[0].score < 1) consider_key(key_ - own + theirs);
-        const double shared =
-            other.score * static_cast<double>((own + theirs) >> key_size_shift) / 2;
-        const double ratio = other.score / similar[0].score;
-        lists.push_back({index_.terms.postings[other.number],
-                         static_cast<std::size_t>(std::lround(shared)),
-                         ratio * ratio * ratio * ratio * shared});
+  // Among the terms with one key, a standard concept wins, then the mention's own spelling, and
+  // then the greater weight.
+  std::optional<FoundTerm> best_with_key(std::uint64_t key, bool is_whole = false) const {
+    const auto keys = index_.terms.keys;
+    const auto first =
+        static_cast<std::uint32_t>(std::ranges::lower_bound(keys, key) - keys.begin());
+    using Merit = std::tuple<bool, bool, std::uint32_t>;
+    std::map<std::string_view, std::pair<Merit, FoundTerm>> by_code;
+    for (auto i = first; i < keys.size() && keys[i] == key && i < first + most_read_terms; ++i) {
+      const auto own = concept_of_term(index_, i, groups_);
+      const std::string term = own && is_whole ? fold_term(index_.terms.texts.text(i)) : "";
+      if (!own || (is_whole && differ_only_in_values(term_stems(term), words_))) continue;
+      auto& [merit, found] =
+          by_code.try_emplace(index_.codes.text(*own), Merit{}, FoundTerm{i, *own, most_score_})
+              .first->second;
+      auto& [is_standard, is_same, weight] = merit;
+      is_standard = index_.is_standard[index_.concept_groups[*own]] != 0;
+      if (term == folded_ && !std::exchange(is_same, true)) found.term = i;
+      weight += index_.term_weights[i];
+    }
+    const auto best =
+        std::ranges::max_element(by_code, {}, [](const auto& e) { return e.second.first; });
+    if (best == by_code.end()) return {};
+    FoundTerm found = best->second.second;
+    for (const auto& [code, entry] : by_code) {
+      if (entry.first == best->second.first) found.rivals.emplace_back(code);
+    }
+    if (found.rivals.size() == 1) found.rivals.clear();
+    return found;
+  }
+
+  // Returns the terms that have the stems of `part` and one more, each key once.
+  std::vector<FoundTerm> narrower_terms(unsigned part) const {
+    const auto size = static_cast<std::uint64_t>(std::popcount(part)) + 1;
+    const auto key_of = [this](std::uint32_t term) { return index_.terms.keys[term]; };
+    std::vector<TermNumbers> lists;
+    for (std::size_t s = 0; s < stems_.size(); ++s) {
+      if ((part >> s & 1U) != 0) lists.push_back(stems_[s].terms);
+    }
+    std::ranges::sort(lists, {}, &TermNumbers::size);
+    auto next = std::ranges::lower_bound(lists.front(), size << key_size_shift, {}, key_of);
+    const auto end = next + std::min<std::ptrdiff_t>(most_read_terms, lists.front().end() - next);
+    std::vector<FoundTerm> found;
+    for (std::uint64_t last = 0; next != end; ++next) {
+      const auto has_it = [&](TermNumbers list) { return std::ranges::binary_search(list, *next); };
+      if (!std::all_of(lists.begin() + 1, lists.end(), has_it)) continue;
+      if (key_of(*next) >> key_size_shift > size) break;
+      if (std::exchange(last, key_of(*next)) == key_of(*next)) continue;
+      if (auto term = best_with_key(last)) found.push_back(std::move(*term));
+    }
+    return found;
+  }
+
+  // Returns whether another term of the code has the stem, or whether the stem changes the code of
+  // fewer terms than it leaves alone.
+  bool is_harmless(const MentionStem& stem, std::string_view code) const {
+    const auto code_of_term = [this](std::uint32_t term) {
+      return index_.codes.text(index_.term_concepts[term]);
+    };
+    const TermNumbers all = index_.terms_by_code;
+    for (auto term = std::ranges::lower_bound(all, code, {}, code_of_term);
+         term != all.end() && code_of_term(*term) == code; ++term) {
+      if (std::ranges::binary_search(stem.terms, *term)) return true;
+    }
+    int agreement = 0;
+    for (const std::uint32_t term :
+         stem.terms.first(std::min(stem.terms.size(), most_read_terms))) {
+      const auto without = best_with_key(index_.terms.keys[term] - stem.key);
+      if (without) agreement += code_of(*without) == code_of_term(term) ? 1 : -1;
+    }
+    return agreement > 0 && !stem.is_negated;
+  }
+
+  // Takes a part of the mention, and the term that has just these stems, if any.
+  std::optional<FoundTerm> term_for_part(unsigned part, std::optional<FoundTerm> own) const {
+    const std::vector<FoundTerm> narrower = narrower_terms(part);
+    if (!own && narrower.size() < least_examples) return {};
+    const FoundTerm& found = own ? *own : narrower.front();
+    const std::string_view code = code_of(found);
+    const auto agreeing = static_cast<std::size_t>(
+        std::ranges::count(narrower, code, [this](const FoundTerm& one) { return code_of(one); }));
+    const bool takes_any_word =
+        agreeing >= least_examples &&
+        static_cast<double>(agreeing) >= least_agreement * static_cast<double>(narrower.size());
+    if (code.empty() || (!own && agreeing < narrower.size())) return {};
+    for (std::size_t s = 0; s < stems_.size(); ++s) {
+      const MentionStem& stem = stems_[s];
+      if ((part >> s & 1U) != 0) continue;
+      if (stem.terms.empty() ? !takes_any_word || stem.is_negated : !is_harmless(stem, code))
+        return {};
+    }
+    return found;
+  }
+
+  // Tries the parts of the mention from the largest on, until one is a term.
+  std::optional<FoundTerm> best_part() const {
+    unsigned known = 0;
+    double whole = 0;
+    for (std::size_t s = 0; s < stems_.size(); ++s) {
+      known |= stems_[s].terms.empty() ? 0 : 1U << s;
+      whole += static_cast<double>(stems_[s].size);
+    }
+    std::vector<std::tuple<int, double, unsigned, std::uint64_t>>
+        parts;  // size, letters, stems, key
+    for (unsigned part = known; part != 0; part = (part - 1) & known) {
+      auto& [size, letters, stems, key] = parts.emplace_back(std::popcount(part), 0, part, 0);
+      for (std::size_t s = 0; s < stems_.size(); ++s) {
+        letters += static_cast<double>((part >> s & 1U) * stems_[s].size);
+        key += (part >> s & 1U) * stems_[s].key;
       }
     }
-    consider_postings(lists, term_effort);
-    // A term with a rare word may lie outside what was read of the long lists.
-    const auto is_long = [](const PostingList& list) { return list.texts.size() > max_rare_uses; };
-    if (std::erase_if(lists, is_long) > 0) consider_postings(lists, rare_word_effort);
+    std::ranges::sort(parts, std::greater{});
+    parts.resize(std::min(parts.size(), most_subsets));
+    int least_size = 0;
+    for (const auto& [size, letters, part, key] : parts) {
+      if (size < least_size) break;
+      if (size == std::ssize(stems_)) continue;  // A bare mention gets no narrower term.
+      const std::optional<FoundTerm> own = best_with_key(key);
+      if (own) least_size = size;
+      if (!own && size + 2 < std::ssize(stems_)) continue;
+      if (std::optional<FoundTerm> found = term_for_part(part, own)) {
+        found->score = std::min(most_score_, 2 * letters / (letters + whole));
+        return found;
+      }
+    }
+    return {};
   }
-
-  // Equal scores go to a standard concept, then to the same word order, then to the earlier term.
-  using Rank = std::tuple<double, bool, bool, std::uint32_t>;
 
   const TermIndex& index_;
   const std::vector<bool>& groups_;
   std::string_view folded_;
-  std::uint64_t key_;
-  Trigrams trigrams_;
-  std::optional<ScoredText> best_;
-  Rank best_rank_;
+  std::vector<std::string> words_;
+  std::vector<MentionStem> stems_;
+  double most_score_ = variant_score;
 };
 
 }  // namespace
 
-std::optional<ScoredText> find_nearest_term(const TermIndex& index, std::string_view folded,
-                                            const std::vector<bool>& groups) {
+std::optional<std::uint32_t> concept_of_term(const TermIndex& index, std::uint32_t term,
+                                             const std::vector<bool>& groups) {
+  const std::uint32_t own = index.term_concepts[term];
+  for (const std::uint32_t number : {index.maps_to[own], own}) {
+    if (groups.empty() || groups[index.concept_groups[number]]) return number;
+  }
+  return {};
+}
+
+std::optional<FoundTerm> find_term(const TermIndex& index, std::string_view folded,
+                                   const std::vector<bool>& groups) {
   if (folded.empty()) return {};
   return TermSearch{index, folded, groups}.run();
 }

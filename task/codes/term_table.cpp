@@ -6,6 +6,7 @@
 #include "base/trim.hpp"
 #include "notes/words.hpp"
 #include "task/codes/term_columns.hpp"
+#include "task/codes/term_files.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -39,6 +40,31 @@ class TermTableReader {
     return {};
   }
 
+  // The columns are concept_id_1, concept_id_2, relationship_id, two dates and invalid_reason.
+  Status read_mappings(const notes::InputFile& table) {
+    HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(table));
+    const std::string header = lower(file.start().substr(0, file.start().find('\n')));
+    if (header.find("concept_id_2") > header.find("relationship_id") ||
+        header.find("concept_id_1") > 1) {
+      return Error{Errc::malformed, table.name().string() +
+                                        " lacks the columns of Athena's CONCEPT_RELATIONSHIP.csv; "
+                                        "replace it, or move it away"};
+    }
+    std::ranges::sort(concepts_);
+    notes::TextRows rows{file, {header.find('\t') == header.npos ? ',' : '\t', '\n'}};
+    while (true) {
+      HIPPOCRYPT_TRY(const bool is_row, rows.next());
+      if (!is_row) return {};
+      cells_ = rows.cells();
+      if (cell(2) != "Maps to" || notes::has_word("D U", cell(5))) continue;
+      const auto from = number_of(parse_number<std::int32_t>(cell(0)).value_or(0)),
+                 to = number_of(parse_number<std::int32_t>(cell(1)).value_or(0));
+      if (from && to) builder_.add_mapping(*from, *to);
+    }
+  }
+
+  bool has_cpt4() const { return has_cpt4_; }
+
  private:
   std::string_view cell(std::size_t column) const {
     return column < cells_.size() ? without_outer_spaces(cells_[column]) : std::string_view{};
@@ -67,6 +93,7 @@ class TermTableReader {
     }
     ConceptRow row{cell(columns_.code), cell(columns_.vocabulary), cell(columns_.domain),
                    concept_id()};
+    has_cpt4_ |= row.vocabulary == "CPT4";
     while (row.code.ends_with("\u00a0")) row.code.remove_suffix(2);
     // Exports for Excel protect leading zeros as ="007".
     if (row.code.size() > 3 && row.code.starts_with("=\"") && row.code.ends_with('"'))
@@ -97,19 +124,25 @@ class TermTableReader {
       char separator = list.find(';') != list.npos ? ';' : '\n';
       if (list.find('|') != list.npos) separator = '|';
       while (!list.empty() && !notes::has_word("NA NULL", list)) {
-        HIPPOCRYPT_TRY(const bool is_term,
-                       builder_.add_term(number, without_outer_spaces(cut_at(list, separator))));
+        HIPPOCRYPT_TRY(
+            const bool is_term,
+            builder_.add_term(number, without_outer_spaces(cut_at(list, separator)), true));
         is_used |= is_term;
       }
     }
     return is_used;
   }
 
-  Status add_synonym() {
-    const std::int32_t id = concept_id();
+  std::optional<std::uint32_t> number_of(std::int32_t id) const {
     const auto known = std::ranges::lower_bound(concepts_, std::pair{id, 0U});
     if (known == concepts_.end() || known->first != id) return {};
-    const Result<bool> is_added = builder_.add_term(known->second, cell(columns_.term));
+    return known->second;
+  }
+
+  Status add_synonym() {
+    const std::optional<std::uint32_t> known = number_of(concept_id());
+    if (!known) return {};
+    const Result<bool> is_added = builder_.add_term(*known, cell(columns_.term), true);
     return is_added ? Status{} : is_added.error();
   }
 
@@ -129,6 +162,7 @@ class TermTableReader {
   TermColumns columns_;
   std::span<const std::string> cells_;
   std::vector<std::pair<std::int32_t, std::uint32_t>> concepts_;  // OMOP's ID and our number
+  bool has_cpt4_ = false;
   std::size_t unusable_ = 0, first_unusable_ = 0;
 };
 
@@ -136,8 +170,18 @@ class TermTableReader {
 
 Status read_term_tables(std::span<const notes::InputFile> tables, IndexBuilder& builder) {
   TermTableReader reader{builder};
-  for (std::size_t i = 0; i < tables.size(); ++i)
-    HIPPOCRYPT_TRY_VOID(reader.read(tables[i], i > 0));
+  HIPPOCRYPT_TRY_VOID(reader.read(tables[0], false));
+  for (const notes::InputFile& table : tables.subspan(1)) {
+    if (is_omop_table(table.name(), "concept_relationship")) {
+      HIPPOCRYPT_TRY_VOID(reader.read_mappings(table));
+    } else if (!is_omop_table(table.name(), "concept_cpt4")) {
+      HIPPOCRYPT_TRY_VOID(reader.read(table, true));
+    } else if (!reader.has_cpt4()) {
+      builder.warn(
+          "CONCEPT_CPT4.csv is not read, as it has no names; to get its codes, run Athena's "
+          "cpt4.jar, which adds them to CONCEPT.csv");
+    }
+  }
   if (!builder.is_empty()) return {};
   return Error{Errc::malformed, tables[0].name().string() +
                                     " has no row with a term and a valid code; add at least one"};

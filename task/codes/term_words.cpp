@@ -4,12 +4,10 @@
 
 #include <algorithm>
 #include <array>
-#include <bit>
 #include <span>
 #include <utility>
 
 #include "base/characters.hpp"
-#include "base/word_boundary.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -110,48 +108,10 @@ std::vector<std::string_view> split_term(std::string_view folded) {
   return words;
 }
 
-Trigrams::Trigrams(std::string_view folded) : slots_(std::bit_ceil(4 * folded.size() + 4)) {
-  hashes_.reserve(folded.size() + 1);
-  std::uint64_t window = 0;  // three characters of 21 bits
-  for (std::size_t i = 0; i <= folded.size(); ++i) {
-    if (i < folded.size() && is_utf8_continuation(folded[i])) continue;
-    const char32_t c = i < folded.size() ? first_code_point(folded.substr(i)) : U' ';
-    window = (window << 22 >> 1) | c;
-    const auto hash = std::max(static_cast<std::uint32_t>(scatter_bits(window) >> 32), 1U);
-    if (std::exchange(slots_[slot_of(hash)], hash) == 0) hashes_.push_back(hash);
-    if (c == ' ') window = 0;
-  }
-}
-
-std::size_t Trigrams::slot_of(std::uint32_t hash) const {
-  const std::size_t mask = slots_.size() - 1;
-  std::size_t slot = hash & mask;
-  while (std::min(slots_[slot], slots_[slot] ^ hash) != 0) slot = (slot + 1) & mask;
-  return slot;
-}
-
-double Trigrams::similarity(std::string_view folded) const {
-  const Trigrams other{folded};
-  std::size_t shared = 0;
-  for (const std::uint32_t hash : other.hashes_) shared += slots_[slot_of(hash)] == hash;
-  return static_cast<double>(2 * shared) /
-         static_cast<double>(hashes_.size() + other.hashes_.size());
-}
-
 std::uint64_t spelling_hash(std::string_view folded) {
   std::uint64_t hash = 0xCBF29CE484222325;  // FNV-1a
   for (const char c : folded) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001B3;
   return scatter_bits(hash);
-}
-
-std::uint64_t term_key(std::string_view folded) {
-  std::uint64_t key = 0;
-  while (!folded.empty()) {
-    const std::string_view word = cut_at(folded, ' ');
-    key +=
-        (std::uint64_t{count_characters(word) + 1} << key_size_shift) + (spelling_hash(word) >> 22);
-  }
-  return key;
 }
 
 }  // namespace hippocrypt::task

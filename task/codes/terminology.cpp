@@ -15,10 +15,15 @@
 namespace hippocrypt::task {
 namespace {
 
-std::string list_group_names(const FlatLists<char>& names) {
+std::set<std::string> distinct_names(const FlatLists<char>& names) {
   std::set<std::string> distinct;
   for (std::size_t i = 0; i < names.size(); ++i) distinct.emplace(names.text(i));
   distinct.erase("");
+  return distinct;
+}
+
+std::string list_group_names(const FlatLists<char>& names) {
+  const std::set<std::string> distinct = distinct_names(names);
   if (distinct.empty()) return "none";
   return notes::list_names(std::vector<std::string>{distinct.begin(), distinct.end()}, 60);
 }
@@ -77,22 +82,28 @@ Result<CodeFilter> Terminology::filter(const std::vector<std::string>& names) co
 }
 
 std::optional<CodeMatch> Terminology::match(std::string_view mention, const CodeFilter& filter,
-                                            double threshold) const {
+                                            double threshold,
+                                            std::vector<std::string>* rivals) const {
   const TermIndex& index = *index_;
   HIPPOCRYPT_CHECK(filter.groups.empty() || filter.groups.size() == index.is_standard.size(),
                    "a filter belongs to its terminology");
   if (mention.size() > max_term_bytes) return {};
-  const auto term = find_nearest_term(index, fold_term(mention), filter.groups);
+  const auto term = find_term(index, fold_term(mention), filter.groups);
   if (!term || term->score < threshold) return {};
-  const std::size_t owner = index.term_concepts[term->number];
-  const std::size_t group = index.term_groups[term->number];
+  if (rivals != nullptr) *rivals = term->rivals;
+  if (!term->rivals.empty()) return {};
+  const std::size_t owner = term->concept_number, group = index.concept_groups[owner];
+  const std::size_t mapped = index.maps_to[owner];
+  const bool is_mapped = index.is_standard[index.concept_groups[mapped]] != 0;
   return CodeMatch{.code = std::string{index.codes.text(owner)},
-                   .term = std::string{index.terms.texts.text(term->number)},
+                   .term = std::string{index.terms.texts.text(term->term)},
                    .score = term->score,
                    .vocabulary = std::string{index.vocabularies.text(group)},
                    .domain = std::string{index.domains.text(group)},
                    .concept_id = index.concept_ids[owner],
-                   .standard = index.is_standard[group] != 0};
+                   .standard = index.is_standard[group] != 0,
+                   .source_concept_id = index.concept_ids[index.term_concepts[term->term]],
+                   .standard_concept_id = is_mapped ? index.concept_ids[mapped] : 0};
 }
 
 bool Terminology::has_code(std::string_view code) const {
@@ -105,13 +116,14 @@ bool Terminology::has_code(std::string_view code) const {
 std::vector<std::string> Terminology::terms_of(std::string_view code,
                                                const CodeFilter& filter) const {
   std::vector<std::string> terms;
-  for (std::size_t i = 0; i < term_count(); ++i) {
-    if (!filter.groups.empty() && !filter.groups[index_->term_groups[i]]) continue;
-    if (index_->codes.text(index_->term_concepts[i]) == code)
-      terms.emplace_back(index_->terms.texts.text(i));
+  for (std::uint32_t i = 0; i < term_count(); ++i) {
+    const auto own = concept_of_term(*index_, i, filter.groups);
+    if (own && index_->codes.text(*own) == code) terms.emplace_back(index_->terms.texts.text(i));
   }
   return terms;
 }
+
+std::set<std::string> Terminology::domains() const { return distinct_names(index_->domains); }
 
 bool Terminology::has_concept_ids() const {
   return std::ranges::any_of(index_->concept_ids, [](std::int32_t id) { return id != 0; });

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,7 +15,7 @@
 
 namespace hippocrypt::task {
 
-inline constexpr double default_code_threshold = 0.5;
+inline constexpr double default_code_threshold = 0.3;
 
 // Limits a search to a part of the terminology that made it. The default allows everything.
 struct CodeFilter {
@@ -36,13 +37,16 @@ class Terminology {
   // OMOP's standard concepts. The error lists the table's names.
   Result<CodeFilter> filter(const std::vector<std::string>& names) const;
 
+  // If several codes fit equally well, the mention gets none, and `rivals` gets them.
   std::optional<CodeMatch> match(std::string_view mention, const CodeFilter& filter = {},
-                                 double threshold = default_code_threshold) const;
+                                 double threshold = default_code_threshold,
+                                 std::vector<std::string>* rivals = nullptr) const;
 
   // Scans all codes.
   bool has_code(std::string_view code) const;
   // Scans all terms.
   std::vector<std::string> terms_of(std::string_view code, const CodeFilter& filter = {}) const;
+  std::set<std::string> domains() const;
   bool has_concept_ids() const;
   std::size_t term_count() const;
   // Returns a hexadecimal digest of the terms and codes, whatever the file's name or encoding.

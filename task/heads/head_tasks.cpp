@@ -21,15 +21,7 @@ void warn_of_tokenizer(const model::ModelBundle& bundle, const OnNotice& note) {
         bundle.name + ": the tokenizer puts no token such as [CLS] before a text, which most "
                       "encoders need; use the tokenizer that the model was trained with"));
   }
-  const auto capitalised = std::ranges::count_if(parts.tokens, [](const std::string& token) {
-    return !token.empty() && is_upper(token.front());
-  });
-  if (!lowercases_text(bundle.tokenizer) || 20 * capitalised < std::ssize(parts.tokens)) return;
-  note(Notice::warning(
-      "case_ignored",
-      bundle.name +
-          ": the tokenizer lowercases text, although many of its tokens have capitals; unless the "
-          "model was trained so, set do_lower_case to false in tokenizer_config.json"));
+  if (const auto doubt = case_warning(bundle.name, bundle.tokenizer)) note(*doubt);
 }
 
 }  // namespace
@@ -57,6 +49,18 @@ bool lowercases_text(const model::Tokenizer& tokenizer) {
   return std::ranges::any_of(tokenizer.parts().pieces.normalizer, [](const auto& step) {
     return step.kind == model::NormalizerStep::Kind::bert && step.bert.lowercases;
   });
+}
+
+std::optional<Notice> case_warning(const std::string& name, const model::Tokenizer& tokenizer) {
+  const std::vector<std::string>& tokens = tokenizer.parts().tokens;
+  const auto capitalised = std::ranges::count_if(
+      tokens, [](const std::string& token) { return !token.empty() && is_upper(token.front()); });
+  if (!lowercases_text(tokenizer) || 20 * capitalised < std::ssize(tokens)) return {};
+  return Notice::warning(
+      "case_ignored",
+      name +
+          ": the tokenizer lowercases text, although many of its tokens have capitals; unless "
+          "the model was trained so, set do_lower_case to false in tokenizer_config.json");
 }
 
 Result<TaskConfig> task_of_head(const model::ModelBundle& bundle, const model::ClassifierHead& head,

@@ -14,6 +14,9 @@ const Task& head_task(const TaskConfig& config);
 /// Returns whether BERT's normaliser lowercases.
 bool lowercases_text(const model::Tokenizer& tokenizer);
 
+/// Returns a warning if text is lowercased for a vocabulary that has capitals.
+std::optional<Notice> case_warning(const std::string& name, const model::Tokenizer& tokenizer);
+
 /// Returns the task that a model's own head has learned, and warns of labels or a tokenizer that
 /// seem wrong. Errors: malformed or limit_exceeded (its labels); those of
 /// longest_encoder_window.

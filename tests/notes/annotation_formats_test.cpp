@@ -1,5 +1,6 @@
 // Spans and labels of doccano, Prodigy, Label Studio, CoNLL and our own files.
 
+#include "notes/note_line.hpp"
 #include "notes/reading/readers.hpp"
 #include "tests/notes/annotated_files.hpp"
 
@@ -22,6 +23,41 @@ TEST_F(SpanFormatsTest, ToolsWriteTheSameSpanInManyWays) {
     EXPECT_EQ(whole_text(note), "Ü gout\nFacts:{\"dx\":[\"gout\"]}") << bytes;
     EXPECT_THAT(marked_in(note), ElementsAre("dx:gout@3")) << bytes;
   }
+}
+
+TEST_F(SpanFormatsTest, ToolsWriteTheSameLinkInManyWays) {
+  const std::string task = R"([{"data":{"text":"ASA 5 mg"},"annotations":[{"result":[
+      {"type":"relation","from_id":"a","to_id":"b","direction":"left","labels":["Dose of"]},
+      {"id":"a","value":{"start":0,"end":3,"labels":["Drug"]}},
+      {"id":"b","value":{"start":4,"end":8,"labels":["Dose"]}}]}]}])";
+  const std::string doccano =
+      R"({"text":"ASA 5 mg",)"
+      R"("relations":[{"from_id":8,"to_id":7,"type":"dose of"},{"from_id":8,"to_id":9}],)"
+      R"("entities":[{"id":7,"start_offset":0,"end_offset":3,"label":"Drug"},)"
+      R"({"id":8,"start_offset":4,"end_offset":8,"label":"Dose"}]})";
+  for (const std::string& bytes :
+       {task, doccano, print_note_line(notes_of(doccano).notes.at(0)).value()}) {
+    const std::vector<Mention> mentions = notes_of(bytes).notes.at(0).known().mentions;
+    EXPECT_THAT(mentions.at(0).links, IsEmpty()) << bytes;
+    EXPECT_THAT(mentions.at(1).links, ElementsAre(Link{"dose_of", mentions.at(0).anchor})) << bytes;
+  }
+}
+
+TEST_F(SpanFormatsTest, BlanksInclusiveEndsAndRejectedLabelsAreUnderstood) {
+  for (const char* bytes :
+       {"mrn, text, start, end, kind\n1, Has gout., 4, 8, dx\n",
+        R"({"text":"Has gout.",)"
+        R"("entities":[{"start_idx":4,"end_idx":7,"type":"dx","entity":"gout"}]})"})
+    EXPECT_THAT(marked_in(notes_of(bytes).notes.at(0)), ElementsAre("dx:gout@4")) << bytes;
+  const std::string rejected =
+      R"({"text":"a","label":"X","_view_id":"classification","answer":"reject"})";
+  EXPECT_THAT(notes_of(rejected).notes.at(0).known().labels, ElementsAre("not X"));
+  EXPECT_THAT(notes_of(rejected + "\n"
+                                  R"({"text":"b","label":"Y","answer":"accept"})")
+                  .notes.at(0)
+                  .known()
+                  .labels,
+              IsEmpty());
 }
 
 TEST_F(SpanFormatsTest, OnlyFinishedTextsWithoutSpansHaveNoFacts) {

@@ -97,7 +97,7 @@ TEST(MentionLossTest, AConfidenceIsTheShareOfAllSequencesWithThatMention) {
   }
   std::erase_if(masses, [all](const auto& one) { return one.second / all < 0.02; });
   const auto found =
-      predicted_chain(logits, 0, {true, false, false, false, true, false}).likely_mentions(0.02);
+      predicted_chain(logits, 0, std::vector<std::uint8_t>{1, 0, 0, 0, 1, 0}).likely_mentions(0.02);
   ASSERT_GT(masses.size(), 3U);
   EXPECT_EQ(found.size(), masses.size());
   for (const TaggedRun& run : found)

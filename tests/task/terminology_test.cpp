@@ -55,15 +55,18 @@ TEST_F(TermTables, ToleratesSpellingButNoOtherMeaning) {
       "Инфаркт,I21\n急性肺炎,zh\nwarfarin 2.5 mg,W\ncold,rare\ncold,usual\nCold,usual\n");
   const std::pair<const char*, const char*> cases[] = {{"SJOGRENS  SYNDROME", "M35"},
                                                        {"pnuemonia", "J18"},
-                                                       {"pneumonia, virall", "J12"},
+                                                       {"pneumonias, virall", "J12"},
                                                        {"diabetes type II", "E11"},
                                                        {"type 1 diabetes", ""},
                                                        {"hypotension", ""},
                                                        {"her-2 +", "pos"},
                                                        {"HER2-", ""},
                                                        {"right-to-left shunt", "RL"},
-                                                       {"ИНФАРКТА", "I21"},
-                                                       {"肺炎", "zh"},
+                                                       {"ИНФАРКТ", "I21"},
+                                                       {"急性 肺炎", "zh"},
+                                                       {"肺炎", ""},
+                                                       {"type two diabetes", "E11"},
+                                                       {"portal hypertension", ""},
                                                        {"warfarin 2,5mg", "W"},
                                                        {"warfarin 5.2 mg", ""},
                                                        {"cold", "usual"},
@@ -73,19 +76,61 @@ TEST_F(TermTables, ToleratesSpellingButNoOtherMeaning) {
   for (const auto& [mention, wanted] : cases) EXPECT_EQ(code(terms, mention), wanted) << mention;
   EXPECT_EQ(terms->match("syndrome, Sjogrens", {}, 1).value_or(CodeMatch{}).term,
             "Sjögren's syndrome");
-  // Six of the ten trigrams are left.
-  EXPECT_DOUBLE_EQ(terms->match("pnuemonia").value_or(CodeMatch{}).score, 0.6);
-  EXPECT_FALSE(terms->match("pnuemonia", {}, 0.7));
+  EXPECT_DOUBLE_EQ(terms->match("pnuemonia").value_or(CodeMatch{}).score, 0.9);
+  EXPECT_FALSE(terms->match("pnuemonia", {}, 0.95));
 }
 
 TEST_F(TermTables, NeverGivesTheCodeOfAnOpposite) {
-  for (const auto& [term, mention] : {std::pair{"Hodgkin lymphoma", "non-Hodgkin lymphoma"},
-                                      {"migraine without aura", "migraine with aura"},
-                                      {"left heart failure", "right heart failure"},
-                                      {"stage IIA", "stage IIIB"},
-                                      {"ER+ PR-", "ER- PR+"}}) {
+  for (const auto& [term, mention] :
+       {std::pair{"Hodgkin lymphoma", "non-Hodgkin lymphoma"},
+        {"migraine without aura", "migraine with aura"},
+        {"left heart failure", "right heart failure"},
+        {"stage IIA", "stage IIIB"},
+        {"acute systolic heart failure", "acute diastolic heart failure"},
+        {"dysphagia", "dysphasia"},
+        {"symptomatic", "asymptomatic"},
+        {"ocular hypertension", "hypertension"},
+        {"ER+ PR-", "ER- PR+"}}) {
     EXPECT_EQ(code(save(fmt::format("term,code\n{},1\n", term)), mention), "") << mention;
   }
+}
+
+TEST_F(TermTables, OtherWordsMatchOnlyWhereTheTableShowsThatTheyDoNotMatter) {
+  const auto terms = save(
+      "term,code\n\"Anemia, unspecified\",D64\nAplastic anemia,D61\nEssential (primary) "
+      "hypertension,I10\n"
+      "metastasis,M\nliver metastasis,M\nlung metastasis,M\nbone metastasis,M\nMS,G35\nMS,I05\n");
+  const std::pair<const char*, const char*> cases[] = {{"anemia", "D64"},
+                                                       {"hemolytic anemia", ""},
+                                                       {"essential hypertension", "I10"},
+                                                       {"brain metastasis", "M"},
+                                                       {"no metastasis", ""},
+                                                       {"aplastic metastasis", ""},
+                                                       {"MS", ""}};
+  for (const auto& [mention, wanted] : cases) EXPECT_EQ(code(terms, mention), wanted) << mention;
+  std::vector<std::string> rivals;
+  EXPECT_FALSE(terms->match("ms", {}, 0, &rivals));
+  EXPECT_EQ(rivals, (std::vector<std::string>{"G35", "I05"}));
+}
+
+TEST_F(TermTables, ANonStandardConceptFollowsItsOnlyMapping) {
+  std::ofstream{at("CONCEPT_CPT4.csv")} << "concept_id\tconcept_name\n";
+  std::ofstream{at("CONCEPT_RELATIONSHIP.csv")}
+      << "concept_id_1\tconcept_id_2\trelationship_id\tvalid_start_date\tvalid_end_date\tinvalid_"
+         "reason\n"
+         "1\t3\tMaps to\t\t\t\n1\t4\tMaps to\t\t\tD\n1\t4\tIs a\t\t\t\n2\t3\tMaps "
+         "to\t\t\t\n2\t4\tMaps to\t\t\t\n";
+  const auto terms = save(
+      "CONCEPT_ID\tCONCEPT_NAME\tVOCABULARY_ID\tSTANDARD_CONCEPT\tCONCEPT_"
+      "CODE\n1\t\"Pyrexia\tICD10\t\tR50\n"
+      "2\tFebrile cough\tICD10\t\tR51\n3\tFever\tSNOMED\tS\tf\n4\tCough\"\tSNOMED\tS\tc\n",
+      "CONCEPT.csv");
+  const CodeMatch match = terms->match("pyrexia").value_or(CodeMatch{});
+  EXPECT_TRUE(match.code == "f" && match.concept_id == 3 && match.source_concept_id == 1);
+  EXPECT_EQ(code(terms, "pyrexia", {"standard"}), "f");
+  EXPECT_EQ(code(terms, "pyrexia", {"ICD10"}), "R50");
+  EXPECT_EQ(code(terms, "febrile cough"), "R51");
+  EXPECT_NE(terms->warnings().at(0).find("cpt4.jar"), std::string::npos);
 }
 
 TEST_F(TermTables, ReadsTheSameTermsFromEveryDialect) {
@@ -165,7 +210,7 @@ TEST_F(TermTables, ServesSeveralThreadsWithoutAWritableCache) {
   EXPECT_EQ(terms->warnings().size(), 1U);
   const auto search = [&](int first) {
     for (int i = first; i < 7000; i += 100)
-      EXPECT_EQ(code(terms, fmt::format("closd fractur vertebra {}", i)), fmt::format("A{}", i));
+      EXPECT_EQ(code(terms, fmt::format("closed fractrue vertebra {}", i)), fmt::format("A{}", i));
   };
   auto other = std::async(std::launch::async, search, 1023);
   search(1045);

@@ -221,23 +221,28 @@ TEST_F(TrainedHeadTest, TheLinesOfALongNoteAreReadLikeShortNotes) {
     EXPECT_EQ(window.tokens, unit_of({note(line, "{}")}).sequences.front().tokens);
 }
 
-TEST_F(TrainedHeadTest, WholeMentionsAreReadInHalvesThatEndAtTheClearestBreak) {
+TEST_F(TrainedHeadTest, EachSentenceOrItemIsReadBehindItsHeading) {
   const model::Tokenizer& tokenizer = session->bundle().tokenizer;
   const auto windows_of = [&](std::string_view text, std::string_view longest) {
     const WordWindows cut =
-        cut_word_windows(tokenizer, text, tokenizer.encode(longest)->size(), WindowCut::halves)
+        cut_word_windows(tokenizer, text, tokenizer.encode(longest)->size(), WindowCut::structured)
             .value();
     std::string all;
     for (std::size_t w = 0; w < cut.windows.size(); ++w) {
-      for (const Word& word : cut.words_of(w)) all += std::string{text_at(text, word.place)} + ' ';
+      for (const Word& word : cut.words_of(w)) {
+        if (word.role == WordRole::begins_cell) all += '/';
+        if (!word.is_blank())
+          all +=
+              word.role == WordRole::context ? "^" : std::string{text_at(text, word.place)} + ' ';
+      }
       all += '|';
     }
     return all;
   };
-  EXPECT_EQ(windows_of("A b\n\nA b c. A b", "A b c. A b"), "A b |A b c . A b |");
-  EXPECT_EQ(windows_of("A b c a b c. A b", "A b c a b c."), "A b c a b c . |A b |");
-  EXPECT_EQ(windows_of("a, b c a b c a", "a b c a"), "a , |b c a |b c a |");
-  EXPECT_EQ(windows_of("A b\nA b\nA:\nA b\nA", "A b A b A b"), "A b |A b |A : A b |A |");
+  const std::string_view wide = "a b c a b c a b c a b c a b c a";
+  EXPECT_EQ(windows_of("A b\n\nA b c! A,\nb", wide), "A b |A b c ! |A , b |");
+  EXPECT_EQ(windows_of("A:\n- b c\n- b\tc\nA b", wide), "A : |^^b c |^^b /c |A b |");
+  EXPECT_EQ(windows_of("a b c a, b c a b c", "a b c a b c a b"), "a b c a , |^^b c a b c |");
   EXPECT_EQ(windows_of(" \n", "a"), "");
 }
 

@@ -31,27 +31,12 @@ Positions positions_by_unit(const std::vector<notes::Note>& notes, notes::Split 
 /// Moves the note's spans to where they are in its masked prompt. One that begins or ends inside an
 /// identifier takes its whole tag, such as [NAME].
 void move_spans(notes::Note& note, std::string_view prompt, const privacy::NoteText& masked) {
-  const std::vector<privacy::Span>& identifiers = masked.finding.spans;
-  if (note.known().mentions.empty() || identifiers.empty()) return;
-  std::vector<notes::TextPlace> tags;
-  const auto behind = [&](std::size_t count, std::size_t at) {
-    return count == 0 ? at : tags[count - 1].end + at - identifiers[count - 1].end;
-  };
-  for (const privacy::Span& identifier : identifiers) {
-    const std::size_t begin = behind(tags.size(), identifier.begin);
-    HIPPOCRYPT_CHECK(begin < masked.text.size() && masked.text[begin] == '[');
-    tags.push_back({begin, masked.text.find(']', begin) + 1});
-  }
-  const auto moved = [&](std::size_t at, std::size_t notes::TextPlace::*side) {
-    const auto next = std::ranges::upper_bound(identifiers, at, {}, &privacy::Span::end);
-    const auto count = static_cast<std::size_t>(next - identifiers.begin());
-    return next != identifiers.end() && next->begin < at ? tags[count].*side : behind(count, at);
-  };
+  if (note.known().mentions.empty() || masked.finding.spans.empty()) return;
   notes::Annotations known = note.known();
   for (notes::Mention& mention : known.mentions) {
     const bool is_quotation = mention.quotes(prompt);
-    mention.place = notes::TextPlace{moved(mention.span().begin, &notes::TextPlace::begin),
-                                     moved(mention.span().end, &notes::TextPlace::end)};
+    mention.place = notes::TextPlace{masked.moved(mention.span().begin, &privacy::Span::begin),
+                                     masked.moved(mention.span().end, &privacy::Span::end)};
     if (is_quotation) mention.value = text_at(masked.text, mention.span());
   }
   note.annotate(std::move(known));

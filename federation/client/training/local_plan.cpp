@@ -14,6 +14,7 @@
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/common/shared_noise.hpp"
 #include "privacy/accounting/overflow.hpp"
+#include "task/heads/head_tasks.hpp"
 #include "task/survey.hpp"
 
 namespace hippocrypt::federation {
@@ -173,6 +174,8 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
   std::ranges::move(of_annotations, std::back_inserter(data.report.warnings));
   if (auto padded = padding_warning(config, data.train))
     data.report.warnings.push_back(std::move(*padded));
+  if (auto doubt = task::case_warning(config.model.path.string(), codec.tokenizer))
+    data.report.warnings.push_back(std::move(*doubt));
   add_hospital_warnings(config, notes, data.report.warnings);
   HIPPOCRYPT_TRY(auto params, dp_params(config, index, data.train, notes.is_capped()));
   params.split = split;

@@ -48,6 +48,10 @@ SettingRows settings_of(ModelSource& config) {
        "typical size of the model's weights, to which the [recipe](explanation/recipe.md) fits the "
        "learning rate. `init` writes it, so that a party without the weights derives the same rate",
        "measured"},
+      {"tokenizer", text(config.tokenizer), Use::other,
+       "fingerprint of an encoder's vocabulary and of options such as `do_lower_case`. `init` "
+       "writes it, and a hospital whose copy of the model would give other tokens gets a warning",
+       "none"},
       {"matrix_scales", Values{&config.matrix_scales}, Use::result_if_set,
        "from recipe 2 on: the matrices whose size is [far "
        "from](explanation/recipe.md#the-scale-of-each-matrix) `weight_scale`, such as "

@@ -282,6 +282,11 @@ Status AnnotationConverter::restore(Note& note, Marks marks) {
 Result<bool> AnnotationConverter::apply(Note& note, Marks marks) {
   HIPPOCRYPT_TRY_VOID(options_);
   if (has_unreviewed_label(marks.labels)) return keeps_unreviewed();
+  for (std::string& label : marks.labels) {
+    remember_attribute(asked_labels_, label);
+    if (marks.is_rejection) label.insert(0, rejection_start);
+  }
+  has_rejections_ |= marks.is_rejection;
   if (note.prompt.ends_with(facts_question)) {
     HIPPOCRYPT_TRY_VOID(restore(note, std::move(marks)));
     return true;
@@ -324,6 +329,7 @@ bool AnnotationConverter::settle(Note& note, const NoteOrigin& origin) {
 
 void AnnotationConverter::settle(GatheredNotes& gathered) {
   const bool is_first = given_.has_first_rules();
+  if (has_rejections_ && asked_labels_.size() > 1) drop_rejections(gathered.notes);
   if (records_have_spans_ && !is_verbatim_) {
     report_->count(misfitting_texts, gathered.filter([&](std::size_t i) {
       if (gathered.notes[i].has_facts() || !gathered.notes[i].prompt.empty()) return true;

@@ -35,6 +35,12 @@ inline constexpr Finding disagreements{
 void merge_repeated_texts(GatheredNotes& gathered, const ReadOptions& options, bool has_spans,
                           NoteFileReport& report);
 
+/// A label that an annotator has rejected begins so.
+inline constexpr std::string_view rejection_start = "not ";
+
+/// Removes such labels. Where several were asked about, they do not say which one is right.
+void drop_rejections(std::span<Note> notes);
+
 /// One converter serves all documents of a NoteSource.
 class AnnotationConverter {
  public:
@@ -80,7 +86,8 @@ class AnnotationConverter {
   KindChoice choice_;
   Status options_;            // the first error in them
   bool is_verbatim_ = false;  // a text that would be left out stays as a plain note
-  bool records_have_spans_ = false;
+  bool records_have_spans_ = false, has_rejections_ = false;
+  std::set<std::string> asked_labels_;
   std::set<std::string> found_kinds_, unknown_attributes_, neutral_attributes_, questions_;
   std::map<int, std::size_t> classes_;             // numbered labels, clamped to -2 and 2
   std::map<std::string, std::size_t> kept_kinds_;  // with their numbers of mentions

@@ -42,9 +42,10 @@ struct MarkLink {
 struct Marks {
   std::vector<Mark> mentions = {};
   std::vector<std::string> labels = {};  ///< of the whole document
-  bool is_done = false;    ///< an annotator has finished it, so that no mention means no fact
-  bool is_broken = false;  ///< a field that may hold spans could not be read
-  bool is_cell = false;    ///< the offsets count outer spaces, which the note does not keep
+  bool is_done = false;       ///< an annotator has finished it, so that no mention means no fact
+  bool is_broken = false;     ///< a field that may hold spans could not be read
+  bool is_rejection = false;  ///< an annotator has said that its label does not apply
+  bool is_cell = false;       ///< the offsets count outer spaces, which the note does not keep
   std::vector<std::string> tokens = {};             ///< empty: the words of the text
   std::vector<std::vector<std::string>> tags = {};  ///< columns with a tag for each token
   std::string offsets = {};  ///< a value of ReadOptions::offsets, where the format fixes it

@@ -7,6 +7,7 @@
 #include <limits>
 #include <optional>
 
+#include "base/characters.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
@@ -232,6 +233,21 @@ bool covers_too_much(std::string_view text, const std::vector<Mark>& mentions) {
   return covered > std::min(32 * text.size() + 4096, 4 * max_note_line_bytes);
 }
 
+/// A kind that stands in the text at its span is the span's quotation, which shows where it ends.
+void quote_repeated_kinds(std::string_view text, std::vector<Mark>& mentions) {
+  std::vector<std::size_t> starts;  // of the characters
+  for (Mark& mark : mentions) {
+    if (mark.other_kind.empty() || mark.kind.empty() || !mark.quote.empty()) continue;
+    for (std::size_t at = starts.empty() ? 0 : text.size(); at < text.size(); ++at) {
+      if (!is_utf8_continuation(text[at])) starts.push_back(at);
+    }
+    const auto [begin, end] = mark.pieces.front();
+    if (begin < starts.size() && end + 1 == begin + count_characters(mark.kind) &&
+        text.substr(starts[begin]).starts_with(mark.kind))
+      mark.quote = mark.kind;
+  }
+}
+
 }  // namespace
 
 Status locate_mentions(std::string_view text, Marks& marks, const ReadOptions& options,
@@ -241,6 +257,7 @@ Status locate_mentions(std::string_view text, Marks& marks, const ReadOptions& o
       Errc::limit_exceeded,
       "the annotations cover the text more than 32 times or 16 MiB of it; check their offsets"};
   if (covers_too_much(text, mentions)) return too_much;
+  quote_repeated_kinds(text, mentions);
   const std::string& way = options.offsets.empty() ? marks.offsets : options.offsets;
   const std::vector<Stretch> tokens = place_tokens(text, marks.tokens);
   const bool is_inclusive = way.ends_with("inclusive"), is_first = options.has_first_rules();

@@ -333,7 +333,9 @@ Result<bool> RecordMarks::read_lists(std::vector<JsonField>& fields, bool is_tas
     source_->report.count(skipped_tasks);
     return false;
   }
-  if (is_refused) {
+  marks.is_rejection = answer == "reject" && value_named(fields, "_view_id") == "classification" &&
+                       !source_->options().has_first_rules() && !source_->options().is_verbatim;
+  if (is_refused && !marks.is_rejection) {
     std::erase_if(fields, [](const JsonField& field) { return field.name == "label"; });
     marks.is_broken = true;
     marks.tags.clear();

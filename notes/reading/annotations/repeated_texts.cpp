@@ -101,6 +101,16 @@ std::optional<std::uint32_t> merge_rows(std::vector<std::uint32_t> rows, Gathere
 
 }  // namespace
 
+void drop_rejections(std::span<Note> notes) {
+  const auto is_rejection = [](const std::string& label) {
+    return label.starts_with(rejection_start);
+  };
+  for (Note& note : notes) {
+    Annotations known = note.known();
+    if (std::erase_if(known.labels, is_rejection) > 0) note.annotate(std::move(known));
+  }
+}
+
 void merge_repeated_texts(GatheredNotes& gathered, const ReadOptions& options, bool has_spans,
                           NoteFileReport& report) {
   const std::vector<Note>& notes = gathered.notes;

@@ -178,7 +178,7 @@ Result<bool> read_span(std::span<const JsonField> fields, const AttributeMeaning
   if (start->name == "token_start") marks.offsets = "tokens-inclusive";
   const bool is_first = meanings.has_first_rules();
   Mark mention{.pieces = {{*begin, *end}}};
-  mention.id = value_named(fields, "id");
+  if (const JsonField* id = first_field(fields, "id")) mention.id = id->value;
   const JsonField* quote = first_field(fields, is_first ? "text" : span_quotes);
   const auto is_text = [](const JsonField* f) {
     return f != nullptr && f->type == JsonType::string;

@@ -135,6 +135,11 @@ Status TableRecords::add(std::vector<std::string>& cells, std::size_t line,
   const std::vector<std::string>& names = columns_;
   for (const std::string& cell : cells) find_origin_marks(cell, source.report.origins);
   if (source.label_rows != nullptr) return source.label_rows->add(names, cells, source.report);
+  // Some programs write a blank after every separator, which offsets do not count.
+  const auto is_padded = [](const std::string& cell) { return cell.starts_with(' '); };
+  if (annotated_ && cells.size() > 2 && std::all_of(cells.begin() + 1, cells.end(), is_padded)) {
+    for (std::string& cell : std::span{cells}.subspan(1)) cell.erase(0, 1);
+  }
   Record record;
   record.side = source.side_fields.read(names, cells, source.file().path);
   const bool is_first = source.options().has_first_rules();

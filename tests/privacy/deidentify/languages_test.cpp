@@ -44,6 +44,33 @@ TEST(ModelMaskingTest, JoinsWordsFromTheThresholdOnAndLeavesPunctuation) {
   EXPECT_EQ(tagged("患者王芳的电话13812345678已停", {{"王"}, {"芳"}}), "患者[NAME]的电话[ID]已停");
 }
 
+TEST(ModelMaskingTest, TheEnglishRulesStayOnExceptInAnotherLanguage) {
+  const auto masked = [](std::string text) {
+    Finders finders = scoring({});
+    finders.rules = RuleChoice::by_language;
+    NoteText note{std::move(text)};
+    EXPECT_TRUE(Deidentifier{{.finders = finders}}.replace_note("p", {&note, 1}).has_value());
+    return note.text;
+  };
+  EXPECT_EQ(masked("WE PHONED MR. PETER KOWALCZYK TODAY."), "WE PHONED MR. [NAME] TODAY.");
+  const std::string spanish =
+      "Acude por dolor abdominal desde hace varios meses, sin fiebre ni otros hallazgos, al Dr. "
+      "Miller.";
+  EXPECT_EQ(masked(spanish), spanish);
+}
+
+TEST(ModelMaskingTest, RulesFindWhatIsJoinedOrDivided) {
+  for (const auto& [text, wanted] :
+       {std::pair{"Seen on03/14/2021in clinic.", "Seen on[DATE 2021]in clinic."},
+        {"Seen by Mrs. Vander-\r\nmeulen today.", "Seen by Mrs. [NAME] today."},
+        {"Call 555-010-\n4477 today.", "Call [PHONE] today."},
+        {"HbA1c 7.1, T2N1M0, follow-\nup", "HbA1c 7.1, T2N1M0, follow-\nup"}}) {
+    NoteText note{text};
+    EXPECT_TRUE(Deidentifier{{}}.replace_note("p", {&note, 1}).has_value());
+    EXPECT_EQ(note.text, wanted);
+  }
+}
+
 TEST(ModelMaskingTest, ShowsTheModelComposedAccentsAndNoEmoji) {
   EXPECT_EQ(tagged("\u2764\uFE0F Jose\u0301, hoy", {{"  ", Category::other, 0}, {"José"}}),
             "\u2764\uFE0F [NAME], hoy");

@@ -1,0 +1,117 @@
+// A note has the same sentences in every layout, and headings reach what stands under them.
+#include "notes/structure.hpp"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include "base/random.hpp"
+#include "notes/synth/assertion_notes.hpp"
+#include "notes/words.hpp"
+
+namespace hippocrypt::notes::structure_test {
+
+/// Prints each sentence in one line, behind its heading in brackets.
+std::string outline(std::string_view note) {
+  std::string all;
+  for (const Sentence& one : find_structure(note)) {
+    if (one.heading.end > 0) all += fmt::format("[{}] ", text_at(note, one.heading));
+    all += single_spaced(text_at(note, one.place)) + '|';
+  }
+  return all;
+}
+
+std::string wrapped(std::string_view text, std::size_t width, std::string_view line_break) {
+  std::string out;
+  for (std::size_t column = 0; !text.empty();) {
+    const std::string_view word = cut_at(text, ' ');
+    const bool fits = column + 1 + word.size() <= width;
+    if (!out.empty()) out += fits ? " " : line_break;
+    column = (fits && column > 0 ? column + 1 : 0) + word.size();
+    out += word;
+  }
+  return out;
+}
+
+TEST(StructureTest, EveryLayoutGivesTheSameSentences) {
+  SeededSequence random{1, "layouts"};
+  for (std::size_t index = 0; index < 2000;) {
+    std::string wanted, prose, bullets, numbered, lines;
+    const std::size_t width = 40 + random.below(60);
+    for (std::size_t count = 0; count < 12;) {
+      const std::string text = assertion_note(index++, "finding").text;
+      if (!text.ends_with('.') || text.find(':') != text.npos) continue;
+      wanted += text + '|';
+      prose += text + ' ';
+      bullets += "- " + wrapped(text, width, "\n  ") + '\n';
+      numbered += fmt::format("{}) {}\r\n", ++count, text);
+      lines += text + '\n';
+    }
+    for (const std::string& note : {prose, wrapped(prose, width, "\n"),
+                                    wrapped(prose, width, "\r\n"), bullets, numbered, lines}) {
+      EXPECT_EQ(outline(note), wanted) << note;
+      EXPECT_EQ(outline(upper(note)), upper(wanted)) << note;
+    }
+  }
+}
+
+TEST(StructureTest, ABreakEndsAnItemUnlessItOnlyWraps) {
+  for (const auto& [note, wanted] :
+       {std::pair{"no fever\ncough for two days", "no fever|cough for two days|"},
+        {"No known allergies\nasthma since childhood",
+         "No known allergies|asthma since childhood|"},
+        {"No history of\nCrohn's disease", "No history of Crohn's disease|"},
+        {"Sin antecedentes de\nÚlcera. Él toma AAS.", "Sin antecedentes de Úlcera.|Él toma AAS.|"},
+        {"ASPIRIN 75 MG DAILY\nRAMIPRIL 5 MG DAILY\nDIGOXIN",
+         "ASPIRIN 75 MG DAILY|RAMIPRIL 5 MG DAILY|DIGOXIN|"},
+        {"Dr. J. Smith gave 2.5 mg i.v. daily. Takes vitamin D. No E. coli.",
+         "Dr. J. Smith gave 2.5 mg i.v. daily.|Takes vitamin D.|No E. coli.|"},
+        {"无发热。有咳嗽。", "无发热。|有咳嗽。|"},
+        {" \n-----\n", ""}})
+    EXPECT_EQ(outline(note), wanted);
+}
+
+TEST(StructureTest, AHeadingReachesToTheEndOfItsListOrParagraph) {
+  for (const auto& [note, wanted] :
+       {std::pair{"Denies:\n\n- fever\n\n- rash\nCough",
+                  "Denies:|[Denies:] fever|[Denies:] rash|Cough|"},
+        {"Denies:\nFever\nRash\n\nCough", "Denies:|[Denies:] Fever|[Denies:] Rash|Cough|"},
+        {"Denies:\nFever\nDrugs: ASA", "Denies:|[Denies:] Fever|Drugs: ASA|"},
+        {"- Denies:\n  - fever\n- Cough", "Denies:|[Denies:] fever|Cough|"},
+        {"Family history\nStroke", "Family history|[Family history] Stroke|"},
+        {"Mother: Gout. Stroke.\nCough", "Mother: Gout.|[Mother:] Stroke.|Cough|"}})
+    EXPECT_EQ(outline(note), wanted);
+}
+
+TEST(StructureTest, ASectionLastsUntilTheNextAndAPlaceIsDividedAtItems) {
+  const std::string note = "Hello\n\nREVIEW OF SYSTEMS:\nFever: no\n\nRash\nPlan: rest\n- ASA";
+  const std::vector<Sentence> sentences = find_structure(note);
+  for (const auto& [word, section] : {std::pair{"Hello", ""},
+                                      {"no", "REVIEW OF SYSTEMS"},
+                                      {"Rash", "REVIEW OF SYSTEMS"},
+                                      {"ASA", "Plan"}})
+    EXPECT_EQ(section_at(note, sentences, note.find(word)), section);
+  const TextPlace place{note.find("rest"), note.size()};
+  EXPECT_EQ(text_at(note, divide_place(sentences, place, Opening::item).at(1)), "ASA");
+  EXPECT_EQ(divide_place(sentences, place, Opening::paragraph).size(), 1U);
+}
+
+TEST(StructureTest, AnyBytesGiveOrderedSentences) {
+  constexpr std::string_view parts[] = {"\n",     "\r", " ",  "\u00a0", "\xc2",        ".",
+                                        ":",      "-",  "1",  "A",      "of",          "(",
+                                        "\u3002", "#",  "\t", ",",      "aaaaaaaaaaaa"};
+  SeededSequence random{1, "bytes of notes"};
+  for (int i = 0; i < 5000; ++i) {
+    std::string note;
+    for (std::size_t n = random.below(40); n > 0; --n)
+      note += parts[random.below(std::size(parts))];
+    std::size_t end = 0;
+    for (const Sentence& one : find_structure(note)) {
+      ASSERT_TRUE(end <= one.place.begin && one.place.begin < one.place.end &&
+                  one.place.end <= note.size())
+          << note;
+      end = one.place.end;
+    }
+  }
+}
+
+}  // namespace hippocrypt::notes::structure_test
