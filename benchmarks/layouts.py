@@ -31,7 +31,8 @@ def joined(notes: list[Note], count: int) -> Iterator[Note]:
 
 def wrapped(note: Note, width: int) -> Note:
     """Replaces blanks with line breaks, so that the offsets stay."""
-    lines = textwrap.wrap(note["text"], width + 1, break_long_words=False, break_on_hyphens=False, drop_whitespace=False)
+    lines = textwrap.wrap(note["text"], width + 1, break_long_words=False, break_on_hyphens=False,
+                          drop_whitespace=False)
     return note | {"text": re.sub(" \0|\0 ", "\n", "\0".join(lines)).replace("\0", "")}
 
 

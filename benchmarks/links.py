@@ -29,7 +29,8 @@ def measure_time(program: Program, run: Path) -> None:
     for mentions in (500, 5000):
         note = {"patient_id": "1", "text": "creatinine above 2 mg/dl, " * (mentions // 2)}
         file = write_notes(program.folder / "long.jsonl", [note])
-        seconds.append(statistics.median(program.run("extract", file, "--run", run).processor_seconds for _ in range(3)))
+        times = [program.run("extract", file, "--run", run).processor_seconds for _ in range(3)]
+        seconds.append(statistics.median(times))
     print(f"500 mentions take {seconds[0]:.2f} s, and 5,000 take {seconds[1] / seconds[0]:.1f} times as long")
 
 

@@ -3,6 +3,7 @@
 
 import argparse
 import collections
+import csv
 import itertools
 import random
 import re
@@ -18,26 +19,42 @@ QUERIES = 10_000
 DOMAINS = ["Drug"] * 12 + ["Observation"] * 7 + ["Condition"]
 
 
-def match(program: Path, table: Path, mentions: list[str], *limits: str) -> list[tuple[str, float]]:
+def match(program: Path, table: Path, mentions: list[str], *limits: str,
+          quiet: bool = False) -> list[tuple[str, float]]:
     file = table.with_name("mentions.txt")
     file.write_text("".join(f"{mention}\n" for mention in mentions), encoding="utf-8")
     run = measure(program, table, table.with_name("cache"), file, *limits)
     *lines, last = run.output.splitlines()
     terms, wall, opening, matching = map(float, last.split())
-    print(f"  {terms:,.0f} terms open in {wall:.2f} s ({opening:.2f} s of processor time); "
-          f"{len(mentions) / matching:,.0f} mentions a second; {run.peak_bytes / 1e9:.2f} GB")
+    if not quiet:
+        print(f"  {terms:,.0f} terms open in {wall:.2f} s ({opening:.2f} s of processor time); "
+              f"{len(mentions) / matching:,.0f} mentions a second; {run.peak_bytes / 1e9:.2f} GB")
     return [(code, float(score)) for code, score in (line.split("\t") for line in lines)]
 
 
 def accuracy(program: Path, corpora: Path, heldout: str, folder: Path) -> None:
     marked = list(coded_mentions(corpora, heldout))
     print(f"CANTEMIST, {len(marked):,} mentions of the {heldout} split")
-    found = match(program, write_training_terms(corpora, folder), [m.text for m in marked])
-    for threshold in (0, 0.5, 0.7, 0.8, 1):
+    table, texts = write_training_terms(corpora, folder), [m.text for m in marked]
+    found = match(program, table, texts)
+    # A mention whose code is not in the table should get none. Each tenth of the codes is removed in turn.
+    header, *rows = csv.reader(table.read_text("utf-8").splitlines())
+    column = header.index("code")
+    codes = sorted({row[column] for row in rows})
+    random.Random(1).shuffle(codes)
+    orphans = []
+    for tenth in range(10):
+        removed, smaller = set(codes[tenth::10]), folder / f"without-{tenth}.csv"
+        with smaller.open("w", encoding="utf-8", newline="") as file:
+            csv.writer(file).writerows([header, *(row for row in rows if row[column] not in removed)])
+        orphans += match(program, smaller, [m.text for m in marked if m.code in removed], quiet=True)
+    for threshold in (0.3, 0.5, 0.7, 1):
         given = [code == mention.code for mention, (code, score) in zip(marked, found, strict=True)
                  if code and score >= threshold]
-        print(f"  threshold {threshold}: {sum(given) / len(marked):.2%} right, "
-              f"{given.count(False) / len(marked):.2%} wrong")
+        others = sum(bool(code) and score >= threshold for code, score in orphans)
+        print(f"  threshold {threshold}: {sum(given) / len(marked):.1%} right, "
+              f"{given.count(False) / len(marked):.1%} wrong, {sum(given) / len(given):.1%} of the given are right; "
+              f"{others / len(orphans):.1%} of the mentions of a removed code get another")
 
 
 def invent_terms(corpora: Path, count: int, draw: random.Random) -> list[str]:

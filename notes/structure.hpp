@@ -19,8 +19,7 @@ enum class Opening : std::uint8_t { sentence, item, paragraph };
 struct Sentence {
   TextPlace place;  ///< without outer white space, and without the bullet or number of its item
   Opening opens = Opening::sentence;
-  TextPlace heading =
-      {};  ///< It governs the sentence, as "Denies:" does its list; it may be empty.
+  TextPlace heading = {};  ///< governs the sentence, as "Denies:" does its list; it may be empty
   TextPlace section = {};  ///< the title of the sentence's section; it may be empty
   bool is_listed = false;  ///< Its item has a bullet or a number.
 };

@@ -31,7 +31,8 @@ std::string TaskSurvey::link_summary(const TaskConfig& task) const {
   if (!task.links.empty())
     return fmt::format("links: {}; they become public too.\n", fmt::join(task.links, ", "));
   const auto is_listed = [&task](const std::string& kind) {
-    return std::ranges::count(task.kinds, kind, bare_kind) > 0;
+    const bool fits_flag = kind.find_first_of("',:") == kind.npos;
+    return fits_flag && std::ranges::count(task.kinds, kind, bare_kind) > 0;
   };
   std::string text;
   for (const auto& [name, pairs] : links_) {

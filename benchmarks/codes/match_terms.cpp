@@ -24,7 +24,7 @@ int main(int count, char** words) {  // NOLINT(bugprone-exception-escape)
 
   std::ifstream mentions{words[3]};
   for (std::string mention; std::getline(mentions, mention);) {
-    const auto match = terms->match(mention, *filter, 0).value_or(hippocrypt::CodeMatch{});
+    const auto match = terms->match(mention, *filter).value_or(hippocrypt::CodeMatch{});
     std::cout << match.code << '\t' << match.score << '\n';
   }
   std::cout << terms->term_count() << ' ' << opening.count() << ' ' << opened << ' '

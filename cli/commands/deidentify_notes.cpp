@@ -82,8 +82,8 @@ void print_changes(const DeidentifyTotals& totals) {
   if (totals.removed.empty()) return;
   print_notice(Notice::warning(
       "offsets_removed",
-      fmt::format("{} notes lost the field {}, whose offsets no longer fit the text; a completion "
-                  "keeps the annotations as facts, and 'hippocrypt notes convert' makes one",
+      fmt::format("{} notes lost the field {}, whose offsets could not be moved with the masked "
+                  "text; run 'hippocrypt notes convert' first to keep the annotations",
                   totals.without_offsets, fmt::join(totals.removed, " or "))));
 }
 

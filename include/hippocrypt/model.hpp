@@ -162,8 +162,8 @@ struct FactLink {
   bool is_incoming = false;  ///< the other mention belongs to this one, as a dose does to its drug
   std::string kind, value;   ///< of the other mention
   std::size_t begin = 0, end = 0;  ///< its bytes
-  std::optional<double>
-      confidence;  ///< nothing if the link was not learned, but came from the rule
+  /// It is empty if the link was not learned, but came from the rule.
+  std::optional<double> confidence;
 };
 
 /// One mention of a fact in a note.

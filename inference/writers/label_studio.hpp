@@ -21,8 +21,8 @@ struct LabelingInterface {
   /// Maps the model's kinds or labels to the project's.
   std::map<std::string, std::string> values = {};
   task::AssertionSet attributes = 0;  ///< that can be chosen for a region
-  std::map<std::string, std::string, std::less<>> links =
-      {};  ///< maps the model's to the project's
+  /// Maps the model's links to the project's relations.
+  std::map<std::string, std::string, std::less<>> links = {};
 
   /// Describes label_studio_interface().
   static LabelingInterface of_task(const task::TaskConfig& task);

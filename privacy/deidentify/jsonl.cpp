@@ -289,17 +289,15 @@ Status for_each_other_value(Json& note, const LineTexts& searched, const IdField
   return {};
 }
 
-/// Returns the one text whose characters the offsets of a line surely count. Tools disagree about
-/// those beyond 16 bits, and tokens would no longer be the text's.
-std::optional<std::size_t> marked_text(const Json& note, const LineTexts& all) {
-  if (note.contains("text") == note.contains("prompt") || note.contains("tokens") ||
-      all.texts.empty())
-    return {};
+/// Returns whether the offsets of a line surely count the characters of its first text. Tools
+/// disagree about those beyond 16 bits, and tokens would no longer be the text's.
+bool marks_first_text(const Json& note, const LineTexts& all) {
+  const bool is_text = note.contains("text");
+  if (is_text == note.contains("prompt") || note.contains("tokens") || all.texts.empty())
+    return false;
   const std::string& text = all.texts.front().text;
   const bool is_narrow = std::ranges::none_of(text, [](unsigned char c) { return c >= 0xF0; });
-  const bool is_text = note.contains("text");
-  if (note.at(is_text ? "text" : "prompt") != text || (is_text && !is_narrow)) return {};
-  return 0;
+  return note.at(is_text ? "text" : "prompt") == text && (is_narrow || !is_text);
 }
 
 std::string print(const Json& json) {
@@ -336,10 +334,10 @@ Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
   mark_quoted_facts(note, all);
   const std::vector<std::string> with_offsets = fields_with_offsets(note);
   const Json before = with_offsets.empty() ? Json{} : note;
-  const std::optional<std::size_t> marked = marked_text(before, all);
-  const std::string text = marked ? all.texts[*marked].text : "";
+  const bool can_move = marks_first_text(before, all);
+  const std::string text = can_move ? all.texts.front().text : "";
   HIPPOCRYPT_TRY_VOID(replace(patient_of(note), all.texts));
-  const NoteText masked = marked ? all.texts[*marked] : NoteText{};
+  const NoteText masked = can_move ? all.texts.front() : NoteText{};
   LineResult result;
   Json fields = Json::object();
   bool has_changed = false;  // the text that offsets refer to, or the answer made from them
@@ -355,7 +353,7 @@ Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
     if (note.contains(name)) result.searched.push_back(name);
   }
   for (const std::string& name : with_offsets) {
-    if (has_changed && !(marked && move_spans(before, name, text, masked, note)))
+    if (has_changed && !(can_move && move_spans(before, name, text, masked, note)))
       result.removed.push_back(name);
   }
   for (const std::string& name : result.removed) note.erase(name);

@@ -183,8 +183,7 @@ class TermSearch {
       known |= stems_[s].terms.empty() ? 0 : 1U << s;
       whole += static_cast<double>(stems_[s].size);
     }
-    std::vector<std::tuple<int, double, unsigned, std::uint64_t>>
-        parts;  // size, letters, stems, key
+    std::vector<std::tuple<int, double, unsigned, std::uint64_t>> parts;
     for (unsigned part = known; part != 0; part = (part - 1) & known) {
       auto& [size, letters, stems, key] = parts.emplace_back(std::popcount(part), 0, part, 0);
       for (std::size_t s = 0; s < stems_.size(); ++s) {

@@ -11,8 +11,9 @@ namespace hippocrypt::task {
 inline constexpr std::array assertion_zones{"inside", "before", "after"};
 
 /// Each link has one for each place that a word can have in a pair of mentions.
-inline constexpr std::array link_zones{
-    "from", "to", "between_later", "between_earlier", "before_pair", "behind_pair"};
+inline constexpr std::array link_zones{"from_earlier", "from_later",    "to_earlier",
+                                       "to_later",     "between_later", "between_earlier",
+                                       "before_pair",  "behind_pair"};
 
 /// These outputs are stored with this offset, so that other software, which takes a word's largest
 /// output for its tag, passes over them.

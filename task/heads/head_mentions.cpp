@@ -161,7 +161,8 @@ std::vector<notes::Mention> head_words(const TaskConfig& task, std::string_view 
   const auto tags_at = [&](std::size_t w) { return kind_tags(logits.row(w), chosen); };
   const auto continues_line = [&](std::size_t w) {
     if (w == 0 || w == words.size()) return false;
-    if (!chains.empty()) return (marks[w] & opens_window_mark) == 0 && marks[w - 1] < context_mark;
+    if (!chains.empty())
+      return (marks[w] & opens_window_mark) == 0 && (marks[w - 1] & context_mark) == 0;
     const auto since = text_at(document, {words[w - 1].place.begin, words[w].place.begin});
     return since.find_first_of("\r\n") == since.npos;
   };

@@ -14,7 +14,7 @@ namespace {
 /// This one says that the notes are not annotated for the link.
 constexpr std::uint8_t unannotated_link = 255;
 /// Beside the larger loss of whole mentions, links need this weight to share the clipping norm.
-constexpr float link_loss_weight = 12;
+constexpr float link_loss_weight = 10;
 constexpr double least_link_probability = 0.45;
 
 /// Returns, for each row, an end that has this one row and its window.
@@ -32,15 +32,14 @@ class TaggedEnds {
  public:
   TaggedEnds(const HeadLayout& layout, std::span<const std::uint8_t> targets)
       : layout_{layout}, targets_{targets} {
-    std::vector<std::uint8_t> marks;
     for (std::size_t at = layout.targets(); at <= targets.size(); at += layout.targets())
-      marks.push_back(targets[at - 1]);
-    rows_ = row_ends(marks);
+      marks_.push_back(targets[at - 1]);
+    rows_ = row_ends(marks_);
   }
 
   std::vector<LinkChoice> choices(std::size_t link) const {
     const LinkedKinds kinds = layout_.link_kinds.at(link);
-    return link_choices(of_kinds(kinds.from), of_kinds(kinds.to));
+    return link_choices(of_kinds(kinds.from), of_kinds(kinds.to), marks_);
   }
 
   /// Returns the place of the link's target among all targets.
@@ -64,6 +63,7 @@ class TaggedEnds {
 
   const HeadLayout& layout_;
   std::span<const std::uint8_t> targets_;
+  std::vector<std::uint8_t> marks_;
   std::vector<LinkEnd> rows_;
 };
 
@@ -131,7 +131,8 @@ void decide_links(const TaskConfig& task, const WordWindows& cut, ConstMatrixVie
   if (task.links.empty()) return;
   const HeadLayout layout = head_layout(task);
   const std::vector<Word> words = cut.visible_words();
-  const std::vector<LinkEnd> rows = row_ends(cut.row_marks());
+  const std::vector<std::uint8_t> marks = cut.row_marks();
+  const std::vector<LinkEnd> rows = row_ends(marks);
   for (notes::Mention& one : mentions) one.links.clear();
   for (std::size_t link = 0; const LinkType& type : link_types(task.links)) {
     std::vector<LinkEnd> from, to;
@@ -143,7 +144,7 @@ void decide_links(const TaskConfig& task, const WordWindows& cut, ConstMatrixVie
       if (type.leads_from(mentions[m].kind)) from.push_back(own);
       if (type.leads_to(mentions[m].kind)) to.push_back(own);
     }
-    for (const LinkChoice& choice : link_choices(std::move(from), std::move(to))) {
+    for (const LinkChoice& choice : link_choices(std::move(from), std::move(to), marks)) {
       const LinkOdds odds = link_odds(choice, outputs_of_link(layout, link, logits));
       for (std::size_t c = 0; c < choice.candidates.size(); ++c) {
         if (odds.probabilities[c] < least_link_probability) continue;

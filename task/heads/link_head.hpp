@@ -2,8 +2,9 @@
 //
 // A pair's score is linear in the mean features of both mentions, of the words between them and of
 // the two words around them, so this head is only further outputs for each word. A fixed term
-// prefers near pairs. A set of a mention's links is as likely as the exponential of their summed
-// scores, but the empty set is rare. Each mention has at most eight candidates.
+// prefers near pairs within the same brackets and clause. A set of a mention's links is as likely
+// as the exponential of their summed scores, but the empty set is rare. Each mention has at most
+// eight candidates.
 #pragma once
 
 #include "base/matrix.hpp"

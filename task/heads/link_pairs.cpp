@@ -5,21 +5,46 @@
 #include <limits>
 
 #include "task/config/assertion_outputs.hpp"
+#include "task/heads/word_windows.hpp"
 
 namespace hippocrypt::task {
 namespace {
 
 // All numbers were chosen on a development split.
-constexpr double nearest_prior = -0.7, farther_cost = 0.95, distance_cost = 0.9;
-constexpr float end_weight = 0.25F, between_weight = 0.45F, around_weight = 0.22F;
+constexpr double pair_prior = -0.8, farther_cost = 1.05, distance_cost = 0.6, adjacent_gain = 0.35;
+constexpr double overlap_cost = 1.2, bracket_cost = 2.4, clause_cost = 0.8;
+constexpr float end_weight = 0.27F, between_weight = 0.36F, around_weight = 0.22F;
 
-/// These are in the order of link_zones.
-enum LinkZone : std::uint8_t { at_from, at_to, to_later, to_earlier, before_pair, behind_pair };
+/// These are in the order of link_zones. The name of a mention's zone says whether it is the
+/// earlier or the later one, and that of the words between where the link leads.
+enum LinkZone : std::uint8_t {
+  from_earlier,
+  from_later,
+  to_earlier,
+  to_later,
+  between_later,
+  between_earlier,
+  before_pair,
+  behind_pair
+};
 
 /// Returns the words between two mentions, which are negative if they overlap.
 std::ptrdiff_t gap_between(const LinkEnd& a, const LinkEnd& b) {
   return static_cast<std::ptrdiff_t>(std::max(a.begin, b.begin)) -
          static_cast<std::ptrdiff_t>(std::min(a.end, b.end));
+}
+
+/// Returns the part of a pair's fixed term that does not depend on other mentions.
+double prior_of_pair(const LinkEnd& a, const LinkEnd& b, std::span<const std::uint8_t> marks) {
+  const std::ptrdiff_t gap = gap_between(a, b);
+  if (gap <= 0) return pair_prior + (gap == 0 ? adjacent_gain : -overlap_cost);
+  const auto between = marks.subspan(std::min(a.end, b.end), static_cast<std::size_t>(gap));
+  const auto count = [between](std::uint8_t mark) {
+    return std::ranges::count_if(between, [mark](std::uint8_t own) { return (own & mark) != 0; });
+  };
+  return pair_prior - distance_cost * std::log1p(static_cast<double>(gap)) -
+         (count(opens_bracket_mark) != count(closes_bracket_mark) ? bracket_cost : 0) -
+         (count(clause_mark) > 0 ? clause_cost : 0);
 }
 
 void sort_ends(std::vector<LinkEnd>& ends) {
@@ -35,11 +60,14 @@ void for_each_term(const LinkEnd& from, const LinkEnd& to, const Take& take) {
   const auto pool = [&](std::size_t begin, std::size_t end, LinkZone zone, float weight) {
     for (std::size_t row = begin; row < end; ++row) take(row, zone, weight);
   };
-  pool(from.begin, from.end, at_from, end_weight / static_cast<float>(from.end - from.begin));
-  pool(to.begin, to.end, at_to, end_weight / static_cast<float>(to.end - to.begin));
+  const bool leads_on = from.begin < to.begin;
+  pool(from.begin, from.end, leads_on ? from_earlier : from_later,
+       end_weight / static_cast<float>(from.end - from.begin));
+  pool(to.begin, to.end, leads_on ? to_later : to_earlier,
+       end_weight / static_cast<float>(to.end - to.begin));
   const auto gap = static_cast<float>(std::max<std::ptrdiff_t>(gap_between(from, to), 1));
-  pool(from.end, to.begin, to_later, between_weight / std::sqrt(gap));
-  pool(to.end, from.begin, to_earlier, between_weight / std::sqrt(gap));
+  pool(from.end, to.begin, between_later, between_weight / std::sqrt(gap));
+  pool(to.end, from.begin, between_earlier, between_weight / std::sqrt(gap));
   const std::size_t begin = std::min(from.begin, to.begin), end = std::max(from.end, to.end);
   if (begin > from.window_begin) take(begin - 1, before_pair, around_weight);
   if (end < from.window_end) take(end, behind_pair, around_weight);
@@ -47,7 +75,8 @@ void for_each_term(const LinkEnd& from, const LinkEnd& to, const Take& take) {
 
 }  // namespace
 
-std::vector<LinkChoice> link_choices(std::vector<LinkEnd> from, std::vector<LinkEnd> to) {
+std::vector<LinkChoice> link_choices(std::vector<LinkEnd> from, std::vector<LinkEnd> to,
+                                     std::span<const std::uint8_t> marks) {
   constexpr auto far = std::numeric_limits<std::ptrdiff_t>::max();
   sort_ends(from);
   sort_ends(to);
@@ -75,8 +104,8 @@ std::vector<LinkChoice> link_choices(std::vector<LinkEnd> from, std::vector<Link
     for (LinkCandidate& one : choice.candidates) {
       const std::ptrdiff_t gap = gap_between(choice.from, one.to);
       const std::ptrdiff_t rival = nearest_to[first_of(choice.from) + one.slot - link_reach];
-      one.prior = nearest_prior - farther_cost * (int{gap > nearest} + int{gap > rival}) -
-                  distance_cost * std::log1p(static_cast<double>(std::max<std::ptrdiff_t>(gap, 0)));
+      one.prior = prior_of_pair(choice.from, one.to, marks) - (gap > nearest ? farther_cost : 0) -
+                  (gap > rival ? farther_cost : 0);
     }
   }
   return choices;

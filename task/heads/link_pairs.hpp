@@ -30,7 +30,9 @@ struct LinkChoice {
 };
 
 /// Returns the mentions of `from` that have candidates. Mentions with the same rows count once.
-std::vector<LinkChoice> link_choices(std::vector<LinkEnd> from, std::vector<LinkEnd> to);
+/// Takes WordWindows::row_marks().
+std::vector<LinkChoice> link_choices(std::vector<LinkEnd> from, std::vector<LinkEnd> to,
+                                     std::span<const std::uint8_t> marks);
 
 struct LinkOdds {
   std::vector<double> scores, probabilities;  ///< of each candidate

@@ -142,7 +142,8 @@ class SentenceWindows {
   void append(const Word& word, notes::TextPlace place, WordRole role) {
     const std::size_t first = cut_.tokens.size();
     for (std::size_t t = word.token; t < word.token_end; ++t) cut_.tokens.push_back(tokens_[t].id);
-    cut_.words.push_back({place, first, cut_.tokens.size(), role});
+    cut_.words.push_back({place, first, cut_.tokens.size(), role,
+                          word.is_blank() ? '\0' : sentence_.text[word.place.end - 1]});
   }
 
   std::string_view document_;

@@ -56,6 +56,15 @@ Result<std::vector<std::size_t>> sentence_window_starts(const model::Tokenizer& 
   return starts;
 }
 
+std::uint8_t marks_of_word(const Word& word) {
+  if (word.role == WordRole::context) return context_mark;
+  std::uint8_t marks = word.role == WordRole::begins_cell ? begins_cell_mark : 0;
+  if (word.last == '(') marks |= opens_bracket_mark;
+  if (word.last == ')') marks |= closes_bracket_mark;
+  if (word.last == ';' || word.last == ':') marks |= clause_mark;
+  return marks;
+}
+
 }  // namespace
 
 std::vector<Word> words_in(std::string_view document, std::span<const model::LocatedToken> tokens,
@@ -114,9 +123,7 @@ std::vector<std::uint8_t> WordWindows::row_marks() const {
   for (std::size_t w = 0; w < windows.size(); ++w) {
     const std::size_t first = marks.size();
     for (const Word& word : words_of(w)) {
-      if (word.is_blank()) continue;
-      const std::uint8_t cell = word.role == WordRole::begins_cell ? begins_cell_mark : 0;
-      marks.push_back(word.role == WordRole::context ? context_mark : cell);
+      if (!word.is_blank()) marks.push_back(marks_of_word(word));
     }
     marks.at(first) |= opens_window_mark;
   }

@@ -18,6 +18,7 @@ struct Word {
   notes::TextPlace place;  ///< without outer white space; empty for a word of white space alone
   std::size_t token = 0, token_end = 0;
   WordRole role = WordRole::plain;
+  char last = 0;  ///< its last byte; only structured windows have it
 
   bool is_blank() const { return place.begin == place.end && role != WordRole::context; }
 };
@@ -31,6 +32,8 @@ std::vector<Word> words_in(std::string_view text, std::span<const model::Located
 
 /// A row's marks have these bits.
 inline constexpr std::uint8_t opens_window_mark = 1, begins_cell_mark = 2, context_mark = 4;
+/// These say that the word opens or closes a bracket, or is a colon or a semicolon.
+inline constexpr std::uint8_t opens_bracket_mark = 8, closes_bracket_mark = 16, clause_mark = 32;
 
 struct WordRange {
   std::size_t begin = 0, end = 0;

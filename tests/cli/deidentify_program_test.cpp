@@ -87,10 +87,13 @@ TEST_F(DeidentifyProgramTest, TakesTheReadingFlags) {
   }
 }
 
-TEST_F(DeidentifyProgramTest, SaysThatOffsetsAreRemoved) {
-  write("notes.jsonl", R"({"text":"Mr. Miller has gout.","label":[[15,19,"Diagnosis"]]})"
+TEST_F(DeidentifyProgramTest, MovesOffsetsOrSaysThatTheyAreRemoved) {
+  write("notes.jsonl", R"({"text":"MRN 448213 has gout.","label":[[15,19,"Diagnosis"]]})"
+                       "\n"
+                       R"({"text":"MRN 448213 has gout.","label":[[15,99,"Diagnosis"]]})"
                        "\n");
   const Outcome masked = succeeded(run("notes.jsonl"));
+  EXPECT_THAT(masked.out, HasSubstr("[[14,18,"));
   EXPECT_THAT(masked.out, Not(HasSubstr("15")));
   EXPECT_THAT(masked.err, HasSubstr("warning: 1 notes lost the field"));
 }

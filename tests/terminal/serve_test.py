@@ -147,6 +147,17 @@ class Serve(ProgramTest):
         self.assertEqual(self.ask("/predict", {"tasks": [{"data": {"body": ""}}]})[0], 409)
         self.assertEqual(self.stop().count("the labeling interface lacks"), 1)
 
+    def test_a_bad_task_costs_label_studio_only_its_own_suggestions(self) -> None:
+        self.serve(LABELS)
+        tasks = [{"data": data} for data in ({"other": "Zebulon"}, {"text": "Zebulon " * 25_001}, NOTES[0])]
+        reply = self.ask("/predict", {"label_config": self.ask("/labeling-interface")[1], "tasks": tasks})[1]
+        self.assertEqual([len(one["result"]) for one in reply["results"]], [0, 0, 1])
+        self.assertEqual(self.ask("/v1/classify", {"notes": [0] * 200_000})[0], 400)
+        log = self.stop()
+        self.assertIn("has no text in the field", log)
+        self.assertIn("send fewer notes", log)
+        self.assertNotIn("Zebulon", log)
+
     def test_label_studio_gets_choices(self) -> None:
         self.serve(LABELS)
         asked = {"label_config": self.ask("/labeling-interface")[1], "tasks": [{"data": note} for note in NOTES[:2]]}

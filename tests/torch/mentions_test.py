@@ -4,6 +4,7 @@ import json
 import re
 import shlex
 import subprocess
+import textwrap
 import unittest
 from pathlib import Path
 
@@ -29,8 +30,11 @@ class MentionsTest(TorchTest):
                  for i, note in enumerate(map(json.loads, lines))]
         self.write_lines("notes.jsonl", notes[:100])
         texts = [note["prompt"].removesuffix("\nFacts:") for note in notes[100:]]
-        self.write_lines("new.jsonl", [{"note_id": str(i), "text": gap.join(texts[i::5]).replace(" mg", "mg")}
-                                       for i, gap in enumerate((" ", "\n", "\r\n\r\n", " Dr. É. (e.g. 2.5) ", ", "))])
+        joined = [gap.join(texts[i::5]).replace(" mg", "mg")
+                  for i, gap in enumerate((" ", "\n", "\r\n\r\n", " Dr. É. (e.g. 2.5) ", ", "))]
+        joined += [textwrap.fill(joined[0], 43), "MEDICATIONS\n- " + "\n- ".join(texts[:3]),
+                   "Denies:\n  " + joined[4].replace(". ", ", ") + "\nPlan: aspirin\t75 mg | fever"]
+        self.write_lines("new.jsonl", [{"note_id": str(i), "text": text} for i, text in enumerate(joined)])
         self.succeed("init", "--model", ENCODER, "--notes=notes.jsonl", "--epsilon=inf", "--patients=100", "--practice",
                      "--backend=plain-fp32", "--rounds=8", *flags("head.rounds=7", "privacy.sampling_rate=0.5"))
         self.succeed("train", "study.toml")

@@ -62,16 +62,24 @@ TEST_F(JsonlTest, TheKeysOfAStructuredCompletionAreCuesForItsValues) {
   EXPECT_THAT(result.report, HasSubstr(R"("completion.mrn":{"spans":[{"begin":0,"end":6,)"));
 }
 
-TEST_F(JsonlTest, OffsetsStayOnlyWhileTheirTextDoes) {
+TEST_F(JsonlTest, OffsetsMoveWithTheirText) {
   const std::string same = R"({"text":"Has gout.","label":[[4,8,"Diagnosis"]]})";
   EXPECT_EQ(deidentify_line(same, 1, tags)->line, same);
   const auto changed =
-      deidentify_line(R"({"text":"MRN 448213","spans":[{"start":4,"end":10,"value":"448213"}],)"
-                      R"("label":[[4,10,"Id"]],"labels":["urgent"]})",
+      deidentify_line(R"({"text":"MRN 448213, é gout","spans":[{"start":4,"end":10,)"
+                      R"("text":"448213"}],"label":[[14,18,"Diagnosis"]],"labels":["urgent"]})",
                       1, tags)
           .value();
-  EXPECT_EQ(changed.line, R"({"text":"MRN [MRN]","labels":["urgent"]})");
-  EXPECT_THAT(changed.removed, testing::ElementsAre("spans", "label"));
+  EXPECT_EQ(changed.line, R"({"text":"MRN [MRN], é gout","spans":[{"start":4,"end":9,)"
+                          R"("text":"[MRN]"}],"label":[[13,17,"Diagnosis"]],"labels":["urgent"]})");
+  EXPECT_THAT(changed.removed, testing::IsEmpty());
+}
+
+TEST_F(JsonlTest, OffsetsThatCannotMoveAreRemoved) {
+  for (const std::string line : {R"({"text":"MRN 448213","label":[[4,11,"Id"]]})",
+                                 R"({"text":"MRN 448213 🙂","label":[[4,10,"Id"]]})"}) {
+    EXPECT_THAT(deidentify_line(line, 1, tags)->removed, testing::ElementsAre("label")) << line;
+  }
 }
 
 TEST_F(JsonlTest, SearchesOtherFieldsOnRequestAndReportsThoseWithNames) {

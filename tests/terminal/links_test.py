@@ -1,0 +1,64 @@
+#!/usr/bin/env python3
+"""Links are read, learned with the mentions or made by the rule, and reach every output."""
+
+import itertools
+import json
+import unittest
+from typing import Any
+
+from program import SOURCE, ProgramTest
+
+INIT = ("init", "--model", SOURCE / "data/encoder", "--notes=notes.jsonl", "--patients=100", "--output=run.toml",
+        "--practice", "--link=dosage=dose:drug", "--rounds=12", "--set=head.rounds=11")
+DRUGS, DOSES = ("aspirin", "warfarin", "insulin"), ("75 mg", "5 mg", "20 mg")
+
+
+def note(patient: int, first: str, dose: str, second: str) -> dict[str, Any]:
+    """Puts a dose as near to the drug before it, which the rule prefers, as to its own drug after it."""
+    text = f"Stop {first} and {dose} of {second} daily."
+    spans = [{"id": number, "start": text.index(value), "end": text.index(value) + len(value), "kind": kind}
+             for number, (value, kind) in enumerate(((first, "drug"), (dose, "dose"), (second, "drug")))]
+    return {"patient_id": str(patient), "split": "train" if patient % 5 else "heldout", "text": text, "spans": spans,
+            "links": [{"name": "Dosage", "from": 2, "to": 1}]}
+
+
+class LinksTest(ProgramTest):
+    def setUp(self) -> None:
+        super().setUp()
+        cases = list(itertools.product(itertools.permutations(DRUGS, 2), DOSES)) * 4
+        (self.folder / "notes.jsonl").write_text("".join(
+            json.dumps(note(i, first, dose, second)) + "\n" for i, ((first, second), dose) in enumerate(cases)))
+        (self.folder / "new.csv").write_text("patient_id,text\n1,Stop insulin and 5 mg of aspirin daily.\n")
+
+    def medication(self, *flags: str) -> list[tuple[str, str, str]]:
+        table = self.succeed("extract", "new.csv", "--format=jsonl", "--kind=drug", *flags)
+        return [(row["value"], row["link_dosage"] or "", row["linked_by"] or "")
+                for row in map(json.loads, table.splitlines())]
+
+    def test_learned_links_beat_the_rule_and_reach_the_outputs(self) -> None:
+        self.succeed(*INIT, "--epsilon=inf")
+        self.succeed("train", "run.toml")
+        self.assertEqual(self.medication("--run=run"), [("insulin", "", ""), ("aspirin", "5 mg", "learned")])
+        self.assertEqual(self.medication("--run=run", "--link=dosage=dose:drug"),
+                         [("insulin", "5 mg", "rule"), ("aspirin", "", "")])
+        scores = json.loads(self.succeed("eval", "extraction", "--run=run", "--json"))["models"][-1]["all_links"]
+        self.assertEqual({name: one["f1"] for name, one in scores.items()},
+                         {"marked": 1, "nearest": 0, "end_to_end": 1})
+        self.assertIn("link_dosage=5 mg", self.succeed("extract", "new.csv", "--run=run", "--format=note_nlp"))
+        for form, output in (("label-studio", "tasks.json"), ("doccano", "doccano.jsonl"), ("brat", "brat")):
+            self.succeed("extract", "new.csv", "--run=run", "--format", form, "--output", output)
+        (task,) = json.loads((self.folder / "tasks.json").read_text())
+        task["annotations"] = task.pop("predictions")
+        (self.folder / "tasks.json").write_text(json.dumps([task]))
+        for output in ("tasks.json", "doccano.jsonl", "brat"):
+            read = json.loads(self.succeed("notes", "convert", output, "--patient=note", "--output=-"))
+            kinds = {span["id"]: (span["kind"], span["start"]) for span in read["spans"] if "id" in span}
+            self.assertEqual([(link["name"], kinds[link["from"]], kinds[link["to"]]) for link in read["links"]],
+                             [("dosage", ("dose", 17), ("drug", 25))], output)
+
+    def test_a_link_needs_kinds_of_the_task(self) -> None:
+        self.assertIn("route", self.refusal(*INIT, "--epsilon=8", "--kinds", "dose", "drug", "--link=route:drug"))
+
+
+if __name__ == "__main__":
+    unittest.main()
