@@ -99,7 +99,9 @@ def speed(program: Path, corpora: Path, count: int, folder: Path) -> None:
         print("Second start, with misspelled and shuffled terms", *limits, sep=", limited to ")
         found = match(program, table, list(sources), *limits)
         right = sum(code == source for (code, _), source in zip(found, sources.values(), strict=True))
-        print(f"  {right / len(found):.1%} get the code of the term that they were made of")
+        other = sum(bool(code) for code, _ in found) - right
+        print(f"  {right / len(found):.1%} get the code of the term that they were made of, "
+              f"and {other / len(found):.1%} another")
 
 
 def main() -> None:

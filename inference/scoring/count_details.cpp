@@ -41,9 +41,9 @@ Status check_counted_code(const MentionCoder& coder, const std::vector<std::stri
     for (const std::string& term : coder.terms_of(kind, code)) {
       const std::string given = coder.match(kind, term).value_or(CodeMatch{}).code;
       is_reached |= given == code;
-      if (given != code)
-        rival = fmt::format("the term '{}' gives '{}' instead of '{}'", shown(term), shown(given),
-                            code);
+      if (given == code) continue;
+      rival = fmt::format("the term '{}' gives {} instead of '{}'", shown(term),
+                          given.empty() ? "an ambiguous result" : "'" + shown(given) + "'", code);
     }
     if (is_reached) break;
   }
@@ -56,9 +56,9 @@ Status check_counted_code(const MentionCoder& coder, const std::vector<std::stri
   return Error{
       Errc::invalid_config,
       is_excluded
-          ? fmt::format(
-                "evaluation.code_limits excludes the code '{}'; widen them, or count another code",
-                code)
+          ? fmt::format("the domain of the kinds or evaluation.code_limits excludes the code '{}'; "
+                        "name its domain there, or count another code",
+                        code)
           : fmt::format("evaluation.terminology has no code '{}'; write evaluation.codes as in the "
                         "column 'code' of `extract`",
                         code)};

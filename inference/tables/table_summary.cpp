@@ -22,7 +22,6 @@ void count_mentions(const NoteResult& result, TableCounts& counts) {
   if (after_spaces(result.document).empty()) ++counts["empty"];
   if (result.is_unanswered) ++counts["unanswered"];
   if (result.windows > 0 && result.mentions.empty()) ++counts["without_facts"];
-  if (result.windows > 1) ++counts["divided"];
   if (result.is_cut_short) ++counts["cut_short"];
 }
 
@@ -58,6 +57,9 @@ std::string label_summary(TableCounts& counts, const std::string& per) {
 
 void count_result(const Pipeline& pipeline, const std::string& per, const NoteResult& result,
                   TableCounts& counts) {
+  // A head for whole mentions reads every note by its sentences.
+  const bool reads_sentences = pipeline.models().session->task().tagging == task::Tagging::mentions;
+  if (!pipeline.classifies() && !reads_sentences && result.windows > 1) ++counts["divided"];
   if (!pipeline.classifies()) return count_mentions(result, counts);
   counts["windows"] += result.windows;
   if (result.probabilities.empty()) {

@@ -66,10 +66,8 @@ void find_by_english_rules(Document& document) {
 }
 
 RuleChoice rules_for(std::string_view text, RuleChoice choice) {
-  if (choice != RuleChoice::by_language) return choice;
-  LanguageCounts language;
-  language.add(text);
-  return language.foreign > 0 ? RuleChoice::neutral : choice;
+  const bool is_foreign = choice == RuleChoice::by_language && shows_other_language(text);
+  return is_foreign ? RuleChoice::neutral : choice;
 }
 
 void find_by_chosen_rules(Document& document, RuleChoice rules, KnownNames& known) {

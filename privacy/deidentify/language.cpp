@@ -32,18 +32,36 @@ constexpr Language language_table[] = {
      {"januari", "februari", "maart", "april", "mei", "juni", "juli", "augustus", "september",
       "oktober", "november", "december"}}};
 
+/// Counts the frequent words of each language.
+auto language_votes(std::span<const std::string_view> words) {
+  std::array<std::size_t, std::size(language_table)> votes{};
+  for (const std::string_view word : words) {
+    const std::string key = fmt::format(" {} ", lower(word));
+    for (std::size_t i = 0; i < votes.size(); ++i)
+      votes[i] += language_table[i].frequent_words.find(key) != std::string_view::npos ? 1U : 0U;
+  }
+  return votes;
+}
+
 }  // namespace
 
 std::span<const Language> date_languages() { return language_table; }
 
 const Language& date_language_of(std::string_view text) {
-  std::array<std::size_t, std::size(language_table)> votes{};
-  for (const std::string_view word : plain_words(text.substr(0, language_sample_bytes))) {
-    const std::string key = fmt::format(" {} ", lower(word));
-    for (std::size_t i = 0; i < votes.size(); ++i)
-      votes[i] += language_table[i].frequent_words.find(key) != std::string_view::npos ? 1U : 0U;
-  }
+  const auto votes = language_votes(plain_words(text.substr(0, language_sample_bytes)));
   return language_table[std::ranges::max_element(votes) - votes.begin()];
+}
+
+bool shows_other_language(std::string_view text) {
+  text = text.substr(0, language_sample_bytes);
+  LanguageCounts counts;
+  counts.add(text);
+  if (counts.foreign == 0) return false;
+  const std::vector<std::string_view> words = plain_words(text);
+  const auto votes = language_votes(words);
+  const auto accented = std::ranges::count_if(text, [](unsigned char c) { return c >= 0x80; });
+  return 20 * *std::max_element(votes.begin() + 1, votes.end()) >= words.size() + 20 ||
+         25 * accented >= std::ssize(text);
 }
 
 void LanguageCounts::add(std::string_view note) {

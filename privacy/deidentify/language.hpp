@@ -21,6 +21,10 @@ std::span<const Language> date_languages();
 /// Returns the one of them that fits the beginning of the text best.
 const Language& date_language_of(std::string_view text);
 
+/// Returns whether a text has few English words, and also the frequent words or the letters of
+/// another language. A table of names has only the first.
+bool shows_other_language(std::string_view text);
+
 /// Counts the notes that are long enough to tell whether they are English.
 struct LanguageCounts {
   std::uint64_t judged = 0, foreign = 0;

@@ -13,6 +13,18 @@ namespace {
 // A code's name outweighs another's synonym, and that a term without its brackets.
 constexpr std::uint32_t name_weight = 4, synonym_weight = 2, shortened_weight = 1;
 
+std::vector<std::uint32_t> terms_by_code(std::span<const std::uint32_t> term_concepts,
+                                         const FlatLists<char>& codes) {
+  std::vector<std::pair<std::uint64_t, std::uint32_t>> hashed;
+  hashed.reserve(term_concepts.size());
+  for (const std::uint32_t own : term_concepts)
+    hashed.emplace_back(spelling_hash(codes.text(own)), hashed.size());
+  std::ranges::sort(hashed);
+  std::vector<std::uint32_t> terms(hashed.size());
+  std::ranges::transform(hashed, terms.begin(), [](const auto& one) { return one.second; });
+  return terms;
+}
+
 }  // namespace
 
 Status IndexBuilder::check_size() const {
@@ -143,7 +155,7 @@ void IndexBuilder::finish(Bytes& bytes) {
   std::vector<std::uint64_t> word_keys, term_keys;
   const GrowingLists<std::uint32_t> postings = index_words(words, word_keys);
   terms.values.reserve(texts_.values.size());
-  std::vector<std::uint32_t> term_concepts, term_weights, by_code(entries_.size());
+  std::vector<std::uint32_t> term_concepts, term_weights;
   for (const Entry& entry : entries_) {
     terms.add(texts_.view().text(entry.row));
     term_keys.push_back(entry.key);
@@ -151,11 +163,7 @@ void IndexBuilder::finish(Bytes& bytes) {
     term_weights.push_back(entry.weight);
   }
   texts_ = {};
-  // Concepts lie in the order of the table, which often is that of their codes.
-  std::iota(by_code.begin(), by_code.end(), 0U);
-  std::ranges::sort(by_code, {}, [&](std::uint32_t term) { return term_concepts[term]; });
-  std::ranges::stable_sort(
-      by_code, {}, [&](std::uint32_t term) { return codes_.view().text(term_concepts[term]); });
+  const std::vector<std::uint32_t> by_code = terms_by_code(term_concepts, codes_.view());
   const Hash256 digest = digest_.finish();
   TermIndex index;
   index.words = {words.view(), word_keys};

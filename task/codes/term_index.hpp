@@ -38,8 +38,9 @@ class TermIndex {
 
   IndexedTexts words, terms;          // the distinct stems, and the terms as the table spells them
   FlatLists<std::uint32_t> postings;  // each word's terms, ascending
-  std::span<const std::uint32_t> term_concepts, term_weights, terms_by_code;
-  FlatLists<char> codes;  // by concept
+  std::span<const std::uint32_t> term_concepts, term_weights;
+  std::span<const std::uint32_t> terms_by_code;  // in the order of their codes' spelling_hash
+  FlatLists<char> codes;                         // by concept
   std::span<const std::int32_t> concept_ids;
   std::span<const std::uint32_t> maps_to;  // a standard concept, or else the concept itself
   std::span<const std::uint16_t> concept_groups;

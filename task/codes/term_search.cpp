@@ -17,6 +17,7 @@ constexpr double least_agreement = 0.75;
 constexpr double variant_score = 0.99, respelled_score = 0.9;
 // These bound the work.
 constexpr std::size_t most_partial_stems = 12, most_subsets = 100, most_read_terms = 300;
+constexpr std::size_t most_examples = 24, most_compared_terms = 40;
 
 using TermNumbers = std::span<const std::uint32_t>;
 
@@ -25,7 +26,12 @@ struct MentionStem {
   std::size_t size = 0;
   TermNumbers terms = {};  // that have it; none if the table does not know it
   bool is_negated = false;
+  std::optional<bool> keeps_codes = {};  // found when it is first needed
 };
+
+TermNumbers first_terms(TermNumbers terms, std::size_t most) {
+  return terms.first(std::min(terms.size(), most));
+}
 
 // "ER+ PR-" and "ER- PR+" have the same words, and so have "T1N2" and "T2N1".
 bool differ_only_in_values(const std::vector<std::string>& a, const std::vector<std::string>& b) {
@@ -44,7 +50,7 @@ class TermSearch {
     }
   }
 
-  std::optional<FoundTerm> run() const {
+  std::optional<FoundTerm> run() {
     std::uint64_t key = 0;
     for (const MentionStem& stem : stems_) key += stem.key;
     std::optional<FoundTerm> found = best_with_key(key, true);
@@ -81,12 +87,16 @@ class TermSearch {
     return found.rivals.empty() ? index_.codes.text(found.concept_number) : std::string_view{};
   }
 
+  std::uint32_t first_term_from(std::uint64_t key) const {
+    const auto keys = index_.terms.keys;
+    return static_cast<std::uint32_t>(std::ranges::lower_bound(keys, key) - keys.begin());
+  }
+
   // Among the terms with one key, a standard concept wins, then the mention's own spelling, and
   // then the greater weight.
   std::optional<FoundTerm> best_with_key(std::uint64_t key, bool is_whole = false) const {
     const auto keys = index_.terms.keys;
-    const auto first =
-        static_cast<std::uint32_t>(std::ranges::lower_bound(keys, key) - keys.begin());
+    const std::uint32_t first = first_term_from(key);
     using Merit = std::tuple<bool, bool, std::uint32_t>;
     std::map<std::string_view, std::pair<Merit, FoundTerm>> by_code;
     for (auto i = first; i < keys.size() && keys[i] == key && i < first + most_read_terms; ++i) {
@@ -112,71 +122,94 @@ class TermSearch {
     return found;
   }
 
-  // Returns the terms that have the stems of `part` and one more, each key once.
-  std::vector<FoundTerm> narrower_terms(unsigned part) const {
+  // Returns, for each stem of `part`, its terms that have one stem more than `part`. The shortest
+  // list is first.
+  std::vector<TermNumbers> longer_terms(unsigned part) const {
     const auto size = static_cast<std::uint64_t>(std::popcount(part)) + 1;
-    const auto key_of = [this](std::uint32_t term) { return index_.terms.keys[term]; };
+    const std::uint32_t first = first_term_from(size << key_size_shift),
+                        end = first_term_from((size + 1) << key_size_shift);
     std::vector<TermNumbers> lists;
     for (std::size_t s = 0; s < stems_.size(); ++s) {
-      if ((part >> s & 1U) != 0) lists.push_back(stems_[s].terms);
+      const TermNumbers all = stems_[s].terms;
+      if ((part >> s & 1U) != 0)
+        lists.emplace_back(std::ranges::lower_bound(all, first),
+                           std::ranges::lower_bound(all, end));
     }
     std::ranges::sort(lists, {}, &TermNumbers::size);
-    auto next = std::ranges::lower_bound(lists.front(), size << key_size_shift, {}, key_of);
-    const auto end = next + std::min<std::ptrdiff_t>(most_read_terms, lists.front().end() - next);
-    std::vector<FoundTerm> found;
-    for (std::uint64_t last = 0; next != end; ++next) {
-      const auto has_it = [&](TermNumbers list) { return std::ranges::binary_search(list, *next); };
-      if (!std::all_of(lists.begin() + 1, lists.end(), has_it)) continue;
-      if (key_of(*next) >> key_size_shift > size) break;
-      if (std::exchange(last, key_of(*next)) == key_of(*next)) continue;
-      if (auto term = best_with_key(last)) found.push_back(std::move(*term));
-    }
-    return found;
+    return lists;
   }
 
-  // Returns whether another term of the code has the stem, or whether the stem changes the code of
-  // fewer terms than it leaves alone.
-  bool is_harmless(const MentionStem& stem, std::string_view code) const {
-    const auto code_of_term = [this](std::uint32_t term) {
-      return index_.codes.text(index_.term_concepts[term]);
-    };
-    const TermNumbers all = index_.terms_by_code;
-    for (auto term = std::ranges::lower_bound(all, code, {}, code_of_term);
-         term != all.end() && code_of_term(*term) == code; ++term) {
-      if (std::ranges::binary_search(stem.terms, *term)) return true;
+  // Reads the terms that add one stem to `part`. Returns the part's own term if most of them have
+  // its code, or, without one, the first of them if all have the same code.
+  std::optional<FoundTerm> term_despite_any_word(unsigned part,
+                                                 std::optional<FoundTerm> own) const {
+    const double tolerance = own ? 1 - least_agreement : 0;
+    const std::vector<TermNumbers> lists = longer_terms(part);
+    std::size_t examples = 0, others = 0;
+    std::uint64_t last = 0;
+    for (const std::uint32_t term : first_terms(lists.front(), most_read_terms)) {
+      const auto has_it = [term](TermNumbers all) { return std::ranges::binary_search(all, term); };
+      if (!std::all_of(lists.begin() + 1, lists.end(), has_it)) continue;
+      if (std::exchange(last, index_.terms.keys[term]) == index_.terms.keys[term]) continue;
+      const std::optional<FoundTerm> example = best_with_key(last);
+      if (!example) continue;
+      if (!own) own = example;
+      others += code_of(*example) == code_of(*own) ? 0U : 1U;
+      if (++examples == most_examples || static_cast<double>(others) > tolerance * most_examples)
+        break;
     }
+    const bool agree = examples - others >= least_examples &&
+                       static_cast<double>(others) <= tolerance * static_cast<double>(examples);
+    return agree ? own : std::nullopt;
+  }
+
+  std::string_view code_of_term(std::uint32_t term) const {
+    return index_.codes.text(index_.term_concepts[term]);
+  }
+
+  TermNumbers terms_of_code(std::string_view code) const {
+    const auto hash_of = [this](std::uint32_t term) { return spelling_hash(code_of_term(term)); };
+    const TermNumbers all = index_.terms_by_code;
+    const auto first = std::ranges::lower_bound(all, spelling_hash(code), {}, hash_of);
+    const auto is_other = [&](std::uint32_t term) { return code_of_term(term) != code; };
+    return {first, std::find_if(first, all.end(), is_other)};
+  }
+
+  // Returns whether the stem changes the code of fewer terms than it leaves alone.
+  bool keeps_codes(MentionStem& stem) const {
+    if (stem.keeps_codes) return *stem.keeps_codes;
     int agreement = 0;
-    for (const std::uint32_t term :
-         stem.terms.first(std::min(stem.terms.size(), most_read_terms))) {
+    for (const std::uint32_t term : first_terms(stem.terms, most_compared_terms)) {
       const auto without = best_with_key(index_.terms.keys[term] - stem.key);
       if (without) agreement += code_of(*without) == code_of_term(term) ? 1 : -1;
     }
-    return agreement > 0 && !stem.is_negated;
+    return stem.keeps_codes.emplace(agreement > 0 && !stem.is_negated);
   }
 
-  // Takes a part of the mention, and the term that has just these stems, if any.
-  std::optional<FoundTerm> term_for_part(unsigned part, std::optional<FoundTerm> own) const {
-    const std::vector<FoundTerm> narrower = narrower_terms(part);
-    if (!own && narrower.size() < least_examples) return {};
-    const FoundTerm& found = own ? *own : narrower.front();
-    const std::string_view code = code_of(found);
-    const auto agreeing = static_cast<std::size_t>(
-        std::ranges::count(narrower, code, [this](const FoundTerm& one) { return code_of(one); }));
-    const bool takes_any_word =
-        agreeing >= least_examples &&
-        static_cast<double>(agreeing) >= least_agreement * static_cast<double>(narrower.size());
-    if (code.empty() || (!own && agreeing < narrower.size())) return {};
+  // Takes a part of the mention, and the term that has just these stems, if any. Each other stem
+  // must be in a term of the same code, keep codes, or be unknown where no word matters.
+  std::optional<FoundTerm> term_for_part(unsigned part, std::optional<FoundTerm> found) {
+    bool has_unknown = false;
+    for (const MentionStem& stem : stems_) {
+      if (stem.terms.empty() && stem.is_negated) return {};
+      has_unknown |= stem.terms.empty();
+    }
+    if (!found || has_unknown) found = term_despite_any_word(part, std::move(found));
+    if (!found || code_of(*found).empty()) return {};
+    const TermNumbers synonyms = terms_of_code(code_of(*found));
     for (std::size_t s = 0; s < stems_.size(); ++s) {
-      const MentionStem& stem = stems_[s];
-      if ((part >> s & 1U) != 0) continue;
-      if (stem.terms.empty() ? !takes_any_word || stem.is_negated : !is_harmless(stem, code))
-        return {};
+      MentionStem& stem = stems_[s];
+      if ((part >> s & 1U) != 0 || stem.terms.empty()) continue;
+      const auto has_stem = [&stem](std::uint32_t term) {
+        return std::ranges::binary_search(stem.terms, term);
+      };
+      if (std::ranges::none_of(synonyms, has_stem) && !keeps_codes(stem)) return {};
     }
     return found;
   }
 
   // Tries the parts of the mention from the largest on, until one is a term.
-  std::optional<FoundTerm> best_part() const {
+  std::optional<FoundTerm> best_part() {
     unsigned known = 0;
     double whole = 0;
     for (std::size_t s = 0; s < stems_.size(); ++s) {

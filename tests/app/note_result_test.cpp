@@ -54,12 +54,12 @@ TEST(NoteNlp, NothingIsClaimedThatTheModelWasNotTaught) {
   EXPECT_EQ(status("past_a", {"past"}), R"(null "past" kind=a;negation=unknown;subject=unknown)");
 }
 
-TEST(NoteNlp, TextsAreCutToTheirColumnsByCharacters) {
+TEST(NoteNlp, TextsAreCutToTheirColumnsByBytes) {
   std::string value;
   for (int i = 0; i < 300; ++i) value += "ä";
   const NoteNlpRow row = note_nlp_row(mention_at("drug", value, 2, 302), "ö " + value);
-  EXPECT_EQ(row[3].get<std::string>(), value.substr(0, 500));
-  EXPECT_EQ(row[5].get<std::string>(), value.substr(0, 500));
+  EXPECT_EQ(row[3].get<std::string>(), value.substr(0, 250));
+  EXPECT_EQ(row[5].get<std::string>(), value.substr(0, 250));
 }
 
 TEST(SuggestedSpans, EachToolGetsItsOwnOffsetsAndAMarkOutsideTheMentions) {

@@ -42,7 +42,8 @@ class DeidentifyTest(ProgramTest):
         lines, _ = self.masked("--run=run", "--category=oficio=keep", "--rule-set=none")
         self.assertEqual(lines, {"Acude [NAME] por fiebre; fue minero y tiene disnea desde el 2/03/2021."})
         self.assertIn("--day-first", self.masked("--run=run", "--mode=surrogate", "--key=key")[1])
-        scores = json.loads(self.succeed("deidentify", "marked.jsonl", "--evaluate", "--run=run", "--json"))
+        scores = json.loads(self.succeed("deidentify", "marked.jsonl", "--evaluate", "--run=run", "--json",
+                                         "--rule-set=neutral"))
         words = scores["all"]["word_precision"]
         self.assertEqual((scores["notes"], words["count"], words["of"]), (5, 10, 25))
         alone = next(row["all"] for row in scores["compared"] if row["rule_set"] == "none")

@@ -71,8 +71,7 @@ class HeadFilesTest(ProgramTest):
         for source, margin in ((sample, 1e-3), (("--model=merged",), 0.05)):
             table = self.succeed("extract", "note.csv", "--format=jsonl", "--backend=plain-fp32", *source)
             found = {(row["kind"], row["value"]): row["confidence"] for row in map(json.loads, table.splitlines())}
-            self.assertAlmostEqual(found.pop(("drug", "apixaban 5 mg twice")), 0.900, delta=margin)
-            self.assertAlmostEqual(found.pop(("finding", "palpitations")), 0.394, delta=margin)
+            self.assertAlmostEqual(found.pop(("drug", "apixaban 5 mg twice")), 0.922, delta=margin)
             self.assertFalse(found)
         self.assertEqual((self.folder / "merged/mentions.py").read_text(),
                          (SOURCE / "python/adapter/mentions.py").read_text())

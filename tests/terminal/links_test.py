@@ -42,8 +42,8 @@ class LinksTest(ProgramTest):
         self.assertEqual(self.medication("--run=run", "--link=dosage=dose:drug"),
                          [("insulin", "5 mg", "rule"), ("aspirin", "", "")])
         scores = json.loads(self.succeed("eval", "extraction", "--run=run", "--json"))["models"][-1]["all_links"]
-        self.assertEqual({name: one["f1"] for name, one in scores.items()},
-                         {"marked": 1, "nearest": 0, "end_to_end": 1})
+        self.assertEqual([scores[name]["f1"] for name in ("marked_mentions", "nearest_mention", "end_to_end")],
+                         [1, 0, 1])
         self.assertIn("link_dosage=5 mg", self.succeed("extract", "new.csv", "--run=run", "--format=note_nlp"))
         for form, output in (("label-studio", "tasks.json"), ("doccano", "doccano.jsonl"), ("brat", "brat")):
             self.succeed("extract", "new.csv", "--run=run", "--format", form, "--output", output)

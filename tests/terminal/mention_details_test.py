@@ -169,8 +169,9 @@ class MentionDetailsTest(ProgramTest):
         self.assertIn("set evaluation.terminology", self.refusal(*count))
         count.append("--set=evaluation.terminology=athena")
         for setting, cause in (("codes=['F or X']", "has no code 'X'"), ("codes=['G']", "'F' instead of 'G'"),
-                               ("code_limits=['Drug']", "excludes the code 'F'")):
+                               ("code_limits=['Drug']", "excludes the code 'F'"), ("codes=['P']", "excludes the code")):
             self.assertIn(cause, self.refusal(*count, f"--set=evaluation.{setting}"))
+        count.append("--set=evaluation.code_limits=['Condition', 'Drug']")
         for flags, patients in (((), [12, 18]), (("--set=evaluation.assertion=judge",), [6, 12])):
             result = json.loads(self.succeed(*count, *flags))
             self.assertEqual([one["value"] for one in result["evaluation"]["count"]["entries"]], patients)

@@ -151,7 +151,7 @@ class Serve(ProgramTest):
         self.serve(LABELS)
         tasks = [{"data": data} for data in ({"other": "Zebulon"}, {"text": "Zebulon " * 25_001}, NOTES[0])]
         reply = self.ask("/predict", {"label_config": self.ask("/labeling-interface")[1], "tasks": tasks})[1]
-        self.assertEqual([len(one["result"]) for one in reply["results"]], [0, 0, 1])
+        self.assertEqual(["result" in one for one in reply["results"]], [False, False, True])
         self.assertEqual(self.ask("/v1/classify", {"notes": [0] * 200_000})[0], 400)
         log = self.stop()
         self.assertIn("has no text in the field", log)

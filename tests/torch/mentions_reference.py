@@ -41,7 +41,7 @@ def chain_loss(outputs: torch.Tensor, marked: list[tuple[int, int]]) -> torch.Te
 
 def check_gradient() -> None:
     finder = sys.modules["mentions"].MentionFinder("merged")
-    encoding = finder.tokenizer("takes aspirin daily for chest pain")
+    encoding = finder.tokenizer("takes aspirin daily for chest pain.")  # The item is read with a full stop.
     logits = finder.model(input_ids=torch.tensor([encoding["input_ids"]])).logits[0].double()
     words = torch.stack([logits[slice(*encoding.word_to_tokens(w))].mean(0) for w in range(6)])
     kinds = finder.task["kinds"]

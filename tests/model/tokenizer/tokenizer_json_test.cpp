@@ -109,7 +109,7 @@ TEST(TokenizerJson, NamesWhatIsUnsupported) {
       {"/normalizer", {{"type", "NFKC"}}, "normalizer NFKC"},
       {"/normalizer", sequence("normalizers", {{{"type", "NFC"}}, {{"type", "Lowercase"}}}),
        "Lowercase"},
-      {"/pre_tokenizer/type", "Metaspace", "pre_tokenizer Metaspace"},
+      {"/pre_tokenizer/type", "Metaspace", "SentencePiece BPE without byte fallback"},
       {"/pre_tokenizer", nullptr, "without a pre_tokenizer"},
       {"/pre_tokenizer/use_regex", false, "use_regex"},
       {"/decoder/type", "Fuse", "decoder Fuse"},

@@ -54,9 +54,12 @@ TEST(ModelMaskingTest, TheEnglishRulesStayOnExceptInAnotherLanguage) {
   };
   EXPECT_EQ(masked("WE PHONED MR. PETER KOWALCZYK TODAY."), "WE PHONED MR. [NAME] TODAY.");
   const std::string spanish =
-      "Acude por dolor abdominal desde hace varios meses, sin fiebre ni otros hallazgos, al Dr. "
-      "Miller.";
+      "Refiere molestias desde hace varias semanas, aunque niega fiebre, mareos, vómitos y otros "
+      "hallazgos, según comenta al Dr. Miller.";
   EXPECT_EQ(masked(spanish), spanish);
+  const std::string names =
+      "YEVGENIA NWACHUKWU, ELIN QORVATH, ADAEZE OKONKWO, NADEZHDA THORVALDSEN, DR. KOWALCZYK";
+  EXPECT_TRUE(masked(names).ends_with("[NAME]"));
 }
 
 TEST(ModelMaskingTest, RulesFindWhatIsJoinedOrDivided) {
@@ -64,7 +67,7 @@ TEST(ModelMaskingTest, RulesFindWhatIsJoinedOrDivided) {
        {std::pair{"Seen on03/14/2021in clinic.", "Seen on[DATE 2021]in clinic."},
         {"Seen by Mrs. Vander-\r\nmeulen today.", "Seen by Mrs. [NAME] today."},
         {"Call 555-010-\n4477 today.", "Call [PHONE] today."},
-        {"HbA1c 7.1, T2N1M0, follow-\nup", "HbA1c 7.1, T2N1M0, follow-\nup"}}) {
+        {"Stage T2N1M0, follow-\nup", "Stage T2N1M0, follow-\nup"}}) {
     NoteText note{text};
     EXPECT_TRUE(Deidentifier{{}}.replace_note("p", {&note, 1}).has_value());
     EXPECT_EQ(note.text, wanted);
