@@ -59,9 +59,10 @@ void warn_of_names(std::set<std::string> fields) {
 
 void warn_of_language(const privacy::ReplaceOptions& options, privacy::LanguageCounts languages) {
   const auto warning = languages.warning();
+  const bool has_english_rules = options.finders.rules == privacy::RuleChoice::by_language && !warning;
   if (options.finders.rules == privacy::RuleChoice::english) {
     if (warning) print_notice(*warning);
-  } else if (!options.finders.model) {
+  } else if (!options.finders.model && !has_english_rules) {
     print_notice(Notice::warning(
         "names_left", "the neutral rules find no names or places; add a model with --run NAME"));
   }

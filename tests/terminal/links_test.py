@@ -28,7 +28,7 @@ class LinksTest(ProgramTest):
         cases = list(itertools.product(itertools.permutations(DRUGS, 2), DOSES)) * 4
         (self.folder / "notes.jsonl").write_text("".join(
             json.dumps(note(i, first, dose, second)) + "\n" for i, ((first, second), dose) in enumerate(cases)))
-        (self.folder / "new.csv").write_text("patient_id,text\n1,Stop insulin and 5 mg of aspirin daily.\n")
+        (self.folder / "new.csv").write_text("patient_id,note_id,text\n1,1,Stop insulin and 5 mg of aspirin daily.\n")
 
     def medication(self, *flags: str) -> list[tuple[str, str, str]]:
         table = self.succeed("extract", "new.csv", "--format=jsonl", "--kind=drug", *flags)
@@ -44,17 +44,19 @@ class LinksTest(ProgramTest):
         scores = json.loads(self.succeed("eval", "extraction", "--run=run", "--json"))["models"][-1]["all_links"]
         self.assertEqual([scores[name]["f1"] for name in ("marked_mentions", "nearest_mention", "end_to_end")],
                          [1, 0, 1])
-        self.assertIn("link_dosage=5 mg", self.succeed("extract", "new.csv", "--run=run", "--format=note_nlp"))
+        self.assertIn("link_dosage=5 mg", self.succeed("extract", "new.csv", "--run=run", "--format=omop"))
         for form, output in (("label-studio", "tasks.json"), ("doccano", "doccano.jsonl"), ("brat", "brat")):
             self.succeed("extract", "new.csv", "--run=run", "--format", form, "--output", output)
         (task,) = json.loads((self.folder / "tasks.json").read_text())
         task["annotations"] = task.pop("predictions")
         (self.folder / "tasks.json").write_text(json.dumps([task]))
-        for output in ("tasks.json", "doccano.jsonl", "brat"):
-            read = json.loads(self.succeed("notes", "convert", output, "--patient=note", "--output=-"))
-            kinds = {span["id"]: (span["kind"], span["start"]) for span in read["spans"] if "id" in span}
-            self.assertEqual([(link["name"], kinds[link["from"]], kinds[link["to"]]) for link in read["links"]],
-                             [("dosage", ("dose", 17), ("drug", 25))], output)
+        read = json.loads(self.succeed("notes", "convert", "tasks.json", "--patient=none", "--output=-"))
+        self.assertEqual([span["start"] for span in read["spans"]], [5, 17, 25])
+        self.assertEqual(read["links"], [{"name": "dosage", "from": 2, "to": 3}])
+        doccano = json.loads((self.folder / "doccano.jsonl").read_text())
+        starts, (relation,) = {one["id"]: one["start_offset"] for one in doccano["entities"]}, doccano["relations"]
+        self.assertEqual((relation["type"], starts[relation["from_id"]], starts[relation["to_id"]]), ("dosage", 17, 25))
+        self.assertRegex(next(self.folder.rglob("*.ann")).read_text(), r"(T\d)\tdose 17 [^R]*R1\tdosage Arg1:\1 ")
 
     def test_a_link_needs_kinds_of_the_task(self) -> None:
         self.assertIn("route", self.refusal(*INIT, "--epsilon=8", "--kinds", "dose", "drug", "--link=route:drug"))

@@ -54,8 +54,8 @@ TEST(ModelMaskingTest, TheEnglishRulesStayOnExceptInAnotherLanguage) {
   };
   EXPECT_EQ(masked("WE PHONED MR. PETER KOWALCZYK TODAY."), "WE PHONED MR. [NAME] TODAY.");
   const std::string spanish =
-      "Refiere molestias desde hace varias semanas, aunque niega fiebre, mareos, vómitos y otros "
-      "hallazgos, según comenta al Dr. Miller.";
+      "Refiere molestias en la espalda y el costado desde hace varias semanas, aunque niega "
+      "mareos, vómitos y otros hallazgos, según comenta al Dr. Miller.";
   EXPECT_EQ(masked(spanish), spanish);
   const std::string names =
       "YEVGENIA NWACHUKWU, ELIN QORVATH, ADAEZE OKONKWO, NADEZHDA THORVALDSEN, DR. KOWALCZYK";
