@@ -59,7 +59,8 @@ void warn_of_names(std::set<std::string> fields) {
 
 void warn_of_language(const privacy::ReplaceOptions& options, privacy::LanguageCounts languages) {
   const auto warning = languages.warning();
-  const bool has_english_rules = options.finders.rules == privacy::RuleChoice::by_language && !warning;
+  const bool has_english_rules =
+      options.finders.rules == privacy::RuleChoice::by_language && !warning;
   if (options.finders.rules == privacy::RuleChoice::english) {
     if (warning) print_notice(*warning);
   } else if (!options.finders.model && !has_english_rules) {
