@@ -233,8 +233,9 @@ Result<HfConfig> parse_hf_config(std::string_view text, const std::string& sourc
   HIPPOCRYPT_TRY(const JsonObject config, language_config(whole));
   HfConfig out;
   HIPPOCRYPT_TRY(const std::string type, config.text("model_type"));
-  for (const char* encoder : {"albert", "big_bird", "electra", "megatron-bert", "mpnet", "xlnet"}) {
-    if (type != encoder) continue;
+  constexpr std::string_view other_encoders[] = {"albert",        "big_bird", "electra",
+                                                 "megatron-bert", "mpnet",    "xlnet"};
+  if (std::ranges::count(other_encoders, type) > 0) {
     return Error{Errc::unsupported, source + ": encoders of the type " + type +
                                         " are not supported; use a BERT, DistilBERT, RoBERTa, "
                                         "XLM-R, CamemBERT, ModernBERT, DeBERTa or Longformer"};

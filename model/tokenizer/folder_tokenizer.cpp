@@ -1,6 +1,7 @@
 #include "model/tokenizer/folder_tokenizer.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "base/file.hpp"
