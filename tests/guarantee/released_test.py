@@ -4,6 +4,7 @@ import csv
 import io
 import json
 import os
+import re
 import shutil
 import unittest
 
@@ -29,8 +30,9 @@ class ReleasedTest(ProgramTest):
         self.assertEqual({(one["run"], one["status"], one["release"]) for one in runs},
                          {("heads", "finished", ""), ("cut", "interrupted", "")})
         self.succeed("ledger", "verify", "home")
-        self.assertEqual(self.succeed("extract", "note.csv", "--run=heads", "--codes=terms.csv"),
-                         (SAMPLE / "facts.csv").read_text())
+        # That release also gave codes for similar terms, such as that of "chest pain" for "a clear chest".
+        stored = re.sub(r",\w+,[a-z ]+,0\.\d+,$", ",,,,", (SAMPLE / "facts.csv").read_text(), flags=re.M)
+        self.assertEqual(self.succeed("extract", "note.csv", "--run=heads", "--codes=terms.csv"), stored)
         job = ("extract", "note.csv", "--run=heads", "--format=omop")
         (system,) = {row["nlp_system"] for row in csv.DictReader(io.StringIO(self.succeed(*job)))}
         self.assertIn(json.dumps(system), (SAMPLE / "job.state").read_text())
