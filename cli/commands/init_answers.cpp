@@ -61,8 +61,8 @@ void add_task_answer_flags(CLI::App& command, StudyAnswers& flags, std::string& 
       ->type_name("NAME");
   command
       .add_option("--link", flags.task.links,
-                  "Link between kinds that an encoder learns, which becomes public; repeatable")
-      ->type_name("NAME=FROM:TO");
+                  "Link NAME=FROM:TO that an encoder learns, which becomes public; repeatable")
+      ->type_name("LINK");
   command
       .add_option("--labels", flags.task.labels,
                   "Labels to learn, which become public" + from_notes)

@@ -94,9 +94,9 @@ void add_assertion_flag(CLI::App& command, std::string& run) {
 void add_mention_flags(CLI::App& command, ModelOptions& options) {
   add_assertion_flag(command, options.assertion);
   add_repeatable(command, "--link", options.links,
-                 "Link each mention of the kind FROM to the nearest of TO, as in dose:drug; "
-                 "repeatable")
-      ->type_name("FROM:TO");
+                 "FROM:TO, as in dose:drug, links each mention of the kind FROM to the nearest "
+                 "of TO; repeatable")
+      ->type_name("LINK");
   auto* const codes = command
                           .add_option("--codes", options.codes,
                                       "Terminology that gives each mention a code: a table of "
