@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstring>
+#include <functional>
 #include <memory>
 #include <span>
 #include <type_traits>
@@ -77,7 +78,7 @@ class MatrixViewT {
 };
 
 /// Owns its values; zero-initialised unless made for_overwrite(). They are not in a std::vector,
-/// whose loops over every value stay in code that is compiled with -O1.
+/// whose loops over every value stay in code that is compiled with -O1. They begin at a cache line.
 template <class T>
 class MatrixT {
   static_assert(std::is_trivially_copyable_v<T>);
@@ -91,7 +92,13 @@ class MatrixT {
   /// save a pass through memory.
   static MatrixT for_overwrite(std::size_t rows, std::size_t cols) {
     MatrixT made;
-    made.values_ = std::make_unique_for_overwrite<T[]>(rows * cols);
+    // glibc's aligned allocation is slow, and fragments the heap.
+    constexpr std::size_t line = 64;
+    const std::size_t bytes = rows * cols * sizeof(T);
+    std::size_t room = bytes + line;
+    made.memory_ = std::make_unique_for_overwrite<std::byte[]>(room);
+    void* start = made.memory_.get();
+    made.values_ = static_cast<T*>(std::align(line, bytes, start, room));
     made.rows_ = rows;
     made.cols_ = cols;
     return made;
@@ -108,7 +115,8 @@ class MatrixT {
   }
   /// `other` is empty afterwards.
   MatrixT& operator=(MatrixT&& other) noexcept {
-    values_ = std::move(other.values_);
+    memory_ = std::move(other.memory_);
+    values_ = std::exchange(other.values_, nullptr);
     rows_ = std::exchange(other.rows_, 0);
     cols_ = std::exchange(other.cols_, 0);
     return *this;
@@ -117,8 +125,8 @@ class MatrixT {
   std::size_t rows() const { return rows_; }
   std::size_t cols() const { return cols_; }
   std::size_t size() const { return rows_ * cols_; }
-  T* data() { return values_.get(); }
-  const T* data() const { return values_.get(); }
+  T* data() { return values_; }
+  const T* data() const { return values_; }
   std::span<T> values() { return {data(), size()}; }
   std::span<const T> values() const { return {data(), size()}; }
   std::span<T> row(std::size_t r) { return {data() + r * cols_, cols_}; }
@@ -130,9 +138,14 @@ class MatrixT {
   operator ConstMatrixViewT<T>() const { return view(); }  // NOLINT(google-explicit-constructor)
 
  private:
-  std::unique_ptr<T[]> values_;
+  std::unique_ptr<std::byte[]> memory_;
+  T* values_ = nullptr;
   std::size_t rows_ = 0, cols_ = 0;
 };
+
+/// Takes the part of a matrix that begins at `row` and `column`, and may change it.
+template <class T>
+using PartSinkT = std::function<void(std::size_t row, std::size_t column, MatrixViewT<T> part)>;
 
 using Matrix = MatrixT<float>;
 using MatrixView = MatrixViewT<float>;

@@ -8,6 +8,11 @@ hippocrypt_sources(sources codes)
 add_executable(match-terms EXCLUDE_FROM_ALL ${sources})
 target_link_libraries(match-terms PRIVATE hippocrypt_options task)
 
+# encoder_speed.py runs this one.
+hippocrypt_sources(sources peak)
+add_executable(int8-peak EXCLUDE_FROM_ALL ${sources})
+target_link_libraries(int8-peak PRIVATE hippocrypt_options base)
+
 hippocrypt_sources(sources .)
 add_executable(hippocrypt-bench ${sources})
 target_link_libraries(hippocrypt-bench PRIVATE hippocrypt_options actors_hospital aggregator_process server_process

@@ -1,6 +1,9 @@
 """Tags texts with an encoder in PyTorch and in ONNX Runtime, for encoder_speed.py."""
 
+import importlib
+import sys
 import tempfile
+import types
 from collections.abc import Callable
 from pathlib import Path
 
@@ -8,25 +11,28 @@ import torch  # It comes first, since it may need a newer C++ library than ONNX 
 from onnxruntime import InferenceSession, SessionOptions
 from onnxruntime.quantization import quantize_dynamic
 from onnxruntime.transformers.optimizer import optimize_model
-from transformers import AutoModelForTokenClassification, AutoTokenizer
+from transformers import AutoModelForTokenClassification, AutoTokenizer, PreTrainedModel
 
 WINDOW, OVERLAP = 510, 127  # without [CLS] and [SEP]
 Logits = Callable[[torch.Tensor, torch.Tensor], torch.Tensor]  # of token IDs and their mask
 
 
-def torch_logits(folder: Path, threads: int) -> Logits:
+def load(folder: Path) -> PreTrainedModel:
+    return AutoModelForTokenClassification.from_pretrained(folder, dtype=torch.float32).eval()
+
+
+def torch_logits(model: PreTrainedModel, threads: int) -> Logits:
     torch.set_grad_enabled(False)
     torch.set_num_threads(threads)
-    model = AutoModelForTokenClassification.from_pretrained(folder, dtype=torch.float32).eval()
     return lambda ids, mask: model(ids, attention_mask=mask).logits
 
 
 class FusableBert(torch.nn.Module):
     """Spells attention in the way that ONNX Runtime's optimizer replaces by its fused operator."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, model: PreTrainedModel) -> None:
         super().__init__()
-        self.model = AutoModelForTokenClassification.from_pretrained(folder, dtype=torch.float32)
+        self.model = model
 
     def forward(self, ids: torch.Tensor, mask: torch.Tensor) -> torch.Tensor:
         x = self.model.bert.embeddings(ids, token_type_ids=torch.zeros_like(ids))
@@ -43,8 +49,8 @@ class FusableBert(torch.nn.Module):
         return self.model.classifier(x)
 
 
-def export_int8(folder: Path, file: Path) -> None:
-    model, ids = FusableBert(folder).eval(), torch.ones((2, 8), dtype=torch.long)
+def export_int8(bert: PreTrainedModel, file: Path) -> None:
+    model, ids = FusableBert(bert).eval(), torch.ones((2, 8), dtype=torch.long)
     config, axes = model.model.config, {0: "batch", 1: "tokens"}
     with tempfile.TemporaryDirectory(dir=file.parent) as scratch:
         plain, rounded = f"{scratch}/fp32.onnx", Path(scratch, "int8.onnx")
@@ -58,9 +64,9 @@ def export_int8(folder: Path, file: Path) -> None:
         rounded.rename(file)
 
 
-def onnx_logits(folder: Path, threads: int, file: Path) -> Logits:
+def onnx_logits(model: PreTrainedModel, threads: int, file: Path) -> Logits:
     if not file.exists():
-        export_int8(folder, file)
+        export_int8(model, file)
     options = SessionOptions()
     options.intra_op_num_threads = threads
     session = InferenceSession(file, options, providers=["CPUExecutionProvider"])
@@ -73,6 +79,23 @@ def sorted_windows(folder: Path, texts: list[str]) -> list[torch.Tensor]:
                for first, *ids, last in AutoTokenizer.from_pretrained(folder)(texts, verbose=False)["input_ids"]
                for begin in range(0, max(1, len(ids) - OVERLAP), WINDOW - OVERLAP)]
     return sorted(windows, key=len, reverse=True)
+
+
+def trained_head(adapter: Path, texts: list[str]) -> tuple[PreTrainedModel, list[torch.Tensor]]:
+    """Returns the layers and the head of one of our adapters, and the windows that it reads."""
+    sys.path.insert(0, str(adapter))
+    finder = importlib.import_module("mentions").MentionFinder(adapter)
+    model, windows = finder.model.merge_and_unload(), []
+
+    def record(input_ids: torch.Tensor) -> types.SimpleNamespace:
+        windows.append(input_ids[0])
+        return types.SimpleNamespace(logits=torch.zeros(1, input_ids.shape[1], model.num_labels))
+
+    record.device = model.device  # type: ignore[attr-defined]
+    finder.model, finder.decode = record, lambda *_: []
+    for text in texts:
+        finder.find(text)
+    return model, sorted(windows, key=len, reverse=True)
 
 
 def tag(logits: Logits, windows: list[torch.Tensor], batch_tokens: int) -> torch.Tensor:

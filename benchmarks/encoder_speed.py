@@ -1,4 +1,4 @@
-"""Measures `hippocrypt extract` with a BERT beside PyTorch in fp32 and ONNX Runtime in int8."""
+"""Measures `hippocrypt extract` beside PyTorch in fp32, ONNX Runtime in int8 and the peak of our int8 kernel."""
 
 import argparse
 import csv
@@ -8,61 +8,60 @@ import statistics
 import time
 from pathlib import Path
 
-from encoder_peers import Logits, onnx_logits, sorted_windows, tag, torch_logits
+import encoder_peers as peers
+import torch
 from huggingface_hub import hf_hub_download
-from local_runs import ROOT, Program, read_notes, write_notes
-from measured_run import MeasuredRun, keep_freed_memory
+from local_runs import ROOT, Program, write_notes
+from measured_run import keep_freed_memory, measure
+from transformers import PreTrainedModel
 
-MODEL = "dslim/bert-base-NER"
+BERT = "dslim/bert-base-NER"
 
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
-    parser.add_argument("phee", type=Path, help="JSON Lines with a sentence in each prompt")
-    parser.add_argument("tcga", type=Path, help="CSV with a report in the column text")
-    parser.add_argument("--sentences", type=int, default=300, help="number of sentences")
-    parser.add_argument("--reports", type=int, default=10, help="number of reports")
+    parser.add_argument("table", type=Path, help="CSV with a note in the column text")
+    parser.add_argument("--adapter", type=Path, help=f"a trained head, which is measured instead of {BERT}")
+    parser.add_argument("--notes", type=int, default=20, help="number of notes")
     parser.add_argument("--repeats", type=int, default=3, help="number of alternating runs")
     parser.add_argument("--threads", type=int, default=2, help="number of processors")
     parser.add_argument("--batch-tokens", type=int, default=512, help="size of the peers' batches")
-    parser.add_argument("--processor-time", action="store_true", help="use it instead of elapsed time")
-    parser.add_argument("--program", type=Path, default=ROOT / "build/release/cli/hippocrypt", help="ours")
+    parser.add_argument("--torch", action="store_true", help="also measure PyTorch")
+    parser.add_argument("--build", type=Path, default=ROOT / "build/bench", help="holds hippocrypt and int8-peak")
     parser.add_argument("--keep", type=Path, default=ROOT / "build/encoder-speed",
                         help="folder for the ONNX export and the packed model")
     return parser.parse_args()
 
 
-def extract(program: Program, model: Path, texts: list[str]) -> MeasuredRun:
-    notes = ({"patient_id": str(i), "note_id": str(i), "text": text} for i, text in enumerate(texts))
-    file = write_notes(program.folder / "notes.jsonl", notes)
-    return program.run("extract", file, "--model", model, HIPPOCRYPT_CACHE=program.folder)
-
-
-def compare(program: Program, model: Path, peers: dict[str, Logits], texts: list[str],
+def compare(flags: list[object], model: PreTrainedModel, windows: list[torch.Tensor], texts: list[str],
             arguments: argparse.Namespace) -> None:
-    clock = time.process_time if arguments.processor_time else time.perf_counter
-    windows = sorted_windows(model, texts)
-    tokens = sum(map(len, windows))
-    seconds: dict[str, list[float]] = {name: [] for name in ("hippocrypt", *peers)}
-    for logits in peers.values():
-        tag(logits, windows[:1], arguments.batch_tokens)
-    tags, peak = {}, 0
+    program, shape = Program(arguments.build / "cli/hippocrypt", arguments.keep), model.config
+    export = arguments.keep / f"{shape.num_hidden_layers}x{shape.hidden_size}x{shape.num_labels}.onnx"
+    others = {"ONNX Runtime int8": peers.onnx_logits(model, arguments.threads, export)}
+    if arguments.torch:
+        others["PyTorch fp32"] = peers.torch_logits(model, arguments.threads)
+    notes = [{"patient_id": str(i), "note_id": str(i), "text": text} for i, text in enumerate(texts)]
+    program.run("extract", write_notes(program.folder / "notes.jsonl", notes[:1]), *flags)  # packs the model
+    file = write_notes(program.folder / "notes.jsonl", notes)
+    seconds: dict[str, list[float]] = {name: [] for name in ("hippocrypt", *others)}
+    peaks = []
     for _ in range(arguments.repeats):
-        run = extract(program, model, texts)
-        seconds["hippocrypt"].append(run.processor_seconds if arguments.processor_time else run.seconds)
-        peak = max(peak, run.peak_bytes)
-        for name, logits in peers.items():
-            start = clock()
-            tags[name] = tag(logits, windows, arguments.batch_tokens)
-            seconds[name].append(clock() - start)
-    print(f"  {tokens} tokens in {len(windows)} windows; our peak memory is {peak / 1e6:.0f} MB")
+        peaks.append(float(measure(arguments.build / "benchmarks/int8-peak").output))
+        run = program.run("extract", file, *flags)
+        seconds["hippocrypt"].append(run.seconds)
+        for name, logits in others.items():
+            peers.tag(logits, windows[:1], arguments.batch_tokens)
+            start = time.perf_counter()
+            peers.tag(logits, windows, arguments.batch_tokens)
+            seconds[name].append(time.perf_counter() - start)
+    tokens, ours, peak = sum(map(len, windows)), statistics.median(seconds["hippocrypt"]), statistics.median(peaks)
+    print(f"{tokens} tokens in {len(windows)} windows; our peak memory is {run.peak_bytes / 1e6:.0f} MB")
     for name, own in seconds.items():
         median = statistics.median(own)
         print(f"  {name:18} {tokens / median:6.0f} tokens/s ({min(own):.2f} to {max(own):.2f} s); "
-              f"ours over theirs {median / statistics.median(seconds['hippocrypt']):.2f}")
-    exact, rounded = tags.values()
-    print(f"  ONNX Runtime keeps {(exact == rounded)[exact != 0].sum()} of PyTorch's {(exact != 0).sum()} "
-          "tags other than O")
+              f"ours over theirs {median / ours:.2f}")
+    weights = shape.num_hidden_layers * shape.hidden_size * (4 * shape.hidden_size + 2 * shape.intermediate_size)
+    print(f"  {tokens * weights / ours / peak:.0%} of the kernel's {peak / 1e9:.0f} G multiply-adds a second")
 
 
 def main() -> None:
@@ -70,18 +69,13 @@ def main() -> None:
     os.sched_setaffinity(0, sorted(os.sched_getaffinity(0))[:arguments.threads])
     keep_freed_memory()
     arguments.keep.mkdir(parents=True, exist_ok=True)
-    program = Program(arguments.program, arguments.keep)
-    model = Path(hf_hub_download(MODEL, "config.json", local_files_only=True)).parent
-    peers = {"PyTorch fp32": torch_logits(model, arguments.threads),
-             "ONNX Runtime int8": onnx_logits(model, arguments.threads, arguments.keep / "int8.onnx")}
-    sentences = [note["prompt"].removesuffix("\nFacts:")
-                 for note in read_notes(arguments.phee, "train")[:arguments.sentences]]
-    with arguments.tcga.open(encoding="utf-8", newline="") as file:
-        reports = [row["text"] for row in itertools.islice(csv.DictReader(file), arguments.reports)]
-    print(f"one sentence, with packing unless it is cached: {extract(program, model, sentences[:1])}")
-    for kind, texts in (("sentences", sentences), ("reports", reports)):
-        print(f"{len(texts)} {kind}", flush=True)
-        compare(program, model, peers, texts, arguments)
+    with arguments.table.open(encoding="utf-8", newline="") as file:
+        texts = [row["text"] for row in itertools.islice(csv.DictReader(file), arguments.notes)]
+    if arguments.adapter:
+        compare(["--adapter", arguments.adapter], *peers.trained_head(arguments.adapter, texts), texts, arguments)
+    else:
+        folder = Path(hf_hub_download(BERT, "config.json", local_files_only=True)).parent
+        compare(["--model", folder], peers.load(folder), peers.sorted_windows(folder, texts), texts, arguments)
 
 
 if __name__ == "__main__":

@@ -17,6 +17,7 @@ target_compile_options(model_core_vectorized PRIVATE -fno-trapping-math)
 set_target_properties(model_core_vectorized PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 
 # One translation unit per instruction set; what it may contain is explained in exponential.hpp.
+hippocrypt_kernels(core/column_kernels)
 set_source_files_properties(core/row_kernels_avx2.cpp PROPERTIES COMPILE_OPTIONS "-mavx2")
 set_source_files_properties(core/row_kernels_avx512.cpp PROPERTIES
   COMPILE_OPTIONS "-mavx512f;-mavx512dq;-mavx512vl;-mprefer-vector-width=512")

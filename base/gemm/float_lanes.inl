@@ -45,13 +45,14 @@ inline void store_lanes(void* to, Vector values) {
 
 /// Reads `count` values, at most a vector, and leaves the other lanes zero.
 inline Floats load_first(const float* from, std::size_t count) {
-  if (count == lanes) return load_lanes(from);
 #if defined(__AVX512F__)
   return _mm512_maskz_loadu_ps(static_cast<__mmask16>((1U << count) - 1), from);
 #elif defined(__AVX2__)
+  if (count == lanes) return load_lanes(from);
   const Integers wanted = Integers{0, 1, 2, 3, 4, 5, 6, 7} < static_cast<std::int32_t>(count);
   return _mm256_maskload_ps(from, reinterpret_cast<__m256i>(wanted));
 #else
+  if (count == lanes) return load_lanes(from);
   Floats values{};
   for (std::size_t i = 0; i < count; ++i) values[i] = from[i];
   return values;

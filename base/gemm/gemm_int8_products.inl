@@ -54,42 +54,83 @@ void multiply_singly(const MultiplyTask& task, const Add& add) {
   }
 }
 
+/// Multiplies one span of inputs, for `vectors` vectors of tokens, by `rows` rows of weights. Calls
+/// take(i, sums) with each vector of sums, row after row.
+template <class Isa, std::size_t rows, std::size_t vectors, class Take>
+[[gnu::always_inline]] inline void multiply_span(const std::uint8_t* weights,
+                                                 const InputTile& inputs, std::size_t span,
+                                                 std::size_t token, const Take& take) {
+  using Words = typename Isa::Words;
+  constexpr std::size_t width = sizeof(Words) / 4;
+  const std::int8_t* values = inputs.values[span * run_span / 4][token];
+  asm("" : "+r"(values));  // Else the compiler keeps a pointer for every load on the stack.
+  Words runs[rows * vectors], x[vectors];
+#pragma GCC unroll 16
+  for (std::size_t i = 0; i < rows * vectors; ++i) {
+    runs[i] = load_lanes<Words>(inputs.run_offsets[span][token + i % vectors * width]);
+  }
+#pragma GCC unroll 8
+  for (std::size_t k = 0; k < run_span; k += 4) {
+    for (std::size_t v = 0; v < vectors; ++v) {
+      x[v] = load_lanes<Words>(values + k * strip_tokens + v * sizeof(Words));
+    }
+#pragma GCC unroll 8
+    for (std::size_t r = 0; r < rows; ++r) {
+      const auto w = four_weights<Words>(weights + r * tile_side + k);
+      if constexpr (requires { Isa::add_pairs(runs, w, x); }) {
+        Isa::add_pairs(runs + r * vectors, w, x);
+      } else {
+        for (std::size_t v = 0; v < vectors; ++v) Isa::add_pairs(runs[r * vectors + v], w, x[v]);
+      }
+    }
+  }
+#pragma GCC unroll 16
+  for (std::size_t i = 0; i < rows * vectors; ++i) take(i, Isa::widen(runs[i]));
+}
+
 /// Adds one tile of inputs to `rows` rows of sums, for `vectors` vectors of tokens.
 template <class Isa, std::size_t rows, std::size_t vectors>
 [[gnu::always_inline]] inline void add_runs(const std::uint8_t* weights, const InputTile& inputs,
                                             std::size_t token, std::int32_t* sums) {
   using Words = typename Isa::Words;
-  constexpr std::size_t width = sizeof(Words) / 4;
 #pragma GCC unroll 1
   for (std::size_t span = 0; span < tile_side / run_span; ++span, weights += run_span) {
-    const std::int8_t* values = inputs.values[span * run_span / 4][token];
-    asm("" : "+r"(values));  // Else the compiler keeps a pointer for every load on the stack.
-    asm volatile("" : "+r"(sums));  // Else it keeps a second copy of the sums there.
-    Words runs[rows * vectors], x[vectors];
+    asm volatile("" : "+r"(sums));  // Else the compiler keeps a second copy of them on the stack.
+    multiply_span<Isa, rows, vectors>(weights, inputs, span, token, [&](std::size_t i, Words add) {
+      std::int32_t* const at = sums + i / vectors * strip_tokens + i % vectors * sizeof(Words) / 4;
+      store_lanes(at, load_lanes<Words>(at) + add);
+    });
+  }
+}
+
+/// With 32 registers, the sums of four rows stay in them for the tiles [first, end).
+template <class Isa, std::size_t vectors>
+[[gnu::noinline]] void add_tiles_in_registers(const MultiplyTask& task, std::size_t first,
+                                              std::size_t end) {
+  using Words = typename Isa::Words;
+  constexpr std::size_t rows = 4, width = sizeof(Words) / 4;
+  for (std::size_t row = 0; row < tile_side; row += rows) {
+    const auto place = [&](std::size_t i) {
+      return task.sums->values[row + i / vectors] + i % vectors * width;
+    };
+    // The last rows ask for the first ones of the tiles that come next.
+    const std::size_t ahead =
+        rows * tile_side + (row + rows < tile_side ? 0 : (end - first - 1) * sizeof(WeightTile));
+    Words sums[rows * vectors] = {};
 #pragma GCC unroll 16
-    for (std::size_t i = 0; i < rows * vectors; ++i) {
-      runs[i] = load_lanes<Words>(inputs.run_offsets[span][token + i % vectors * width]);
-    }
-#pragma GCC unroll 8
-    for (std::size_t k = 0; k < run_span; k += 4) {
-      for (std::size_t v = 0; v < vectors; ++v) {
-        x[v] = load_lanes<Words>(values + k * strip_tokens + v * sizeof(Words));
-      }
-#pragma GCC unroll 8
-      for (std::size_t r = 0; r < rows; ++r) {
-        const auto w = four_weights<Words>(weights + r * tile_side + k);
-        if constexpr (requires { Isa::add_pairs(runs, w, x); }) {
-          Isa::add_pairs(runs + r * vectors, w, x);
-        } else {
-          for (std::size_t v = 0; v < vectors; ++v) Isa::add_pairs(runs[r * vectors + v], w, x[v]);
-        }
+    for (std::size_t i = 0; i < rows * vectors && first > 0; ++i)
+      sums[i] = load_lanes<Words>(place(i));
+    for (std::size_t tile = first; tile < end; ++tile) {
+      const std::uint8_t* weights = task.weights[tile].bytes[row];
+      for (std::size_t r = 0; r < rows; ++r) __builtin_prefetch(weights + ahead + r * tile_side);
+#pragma GCC unroll 1
+      for (std::size_t span = 0; span < tile_side / run_span; ++span, weights += run_span) {
+        multiply_span<Isa, rows, vectors>(weights, task.inputs[tile], span, 0,
+                                          [&](std::size_t i, Words add) { sums[i] += add; });
       }
     }
 #pragma GCC unroll 16
-    for (std::size_t i = 0; i < rows * vectors; ++i) {
-      std::int32_t* const at = sums + i / vectors * strip_tokens + i % vectors * width;
-      store_lanes(at, load_lanes<Words>(at) + Isa::widen(runs[i]));
-    }
+    for (std::size_t i = 0; i < rows * vectors; ++i) store_lanes(place(i), sums[i]);
   }
 }
 
@@ -118,12 +159,21 @@ void multiply_by_pairs(const MultiplyTask& task) {
       sums += Isa::widen(pairs);
     });
   }
-  *task.sums = {};
-  for (std::size_t i = 0; i < task.count; ++i) {
-    for (std::size_t token = 0; token < task.tokens; token += 2 * width) {
-      token + width < task.tokens
-          ? add_tile_by_pairs<Isa, 6, 2>(task.weights[i], task.inputs[i], token, *task.sums)
-          : add_tile_by_pairs<Isa, 8, 1>(task.weights[i], task.inputs[i], token, *task.sums);
+  if constexpr (2 * width == strip_tokens) {
+    constexpr std::size_t cached_tiles = 6;
+    for (std::size_t first = 0; first < task.count; first += cached_tiles) {
+      const std::size_t end = smaller(task.count, first + cached_tiles);
+      task.tokens > width ? add_tiles_in_registers<Isa, 2>(task, first, end)
+                          : add_tiles_in_registers<Isa, 1>(task, first, end);
+    }
+  } else {
+    *task.sums = {};
+    for (std::size_t i = 0; i < task.count; ++i) {
+      for (std::size_t token = 0; token < task.tokens; token += 2 * width) {
+        token + width < task.tokens
+            ? add_tile_by_pairs<Isa, 6, 2>(task.weights[i], task.inputs[i], token, *task.sums)
+            : add_tile_by_pairs<Isa, 8, 1>(task.weights[i], task.inputs[i], token, *task.sums);
+      }
     }
   }
 }

@@ -89,10 +89,11 @@ Result<PackedMatrix> PackedMatrix::view(ByteView bytes, const PackedLayout& layo
 class PackedMatrix::Product {
  public:
   Product(const PackedMatrix& matrix, Transpose transpose, ConstMatrixView x, MatrixView y,
-          const Int8Kernel& kernel)
+          const Int8Kernel& kernel, const PartSinkT<float>& finish)
       : matrix_{matrix},
         layout_{matrix.layout_},
         kernel_{kernel},
+        finish_{finish},
         x_{x},
         y_{y},
         is_forward_{transpose == Transpose::no},
@@ -114,9 +115,6 @@ class PackedMatrix::Product {
       const std::size_t strip = piece / blocks * width;
       multiply(piece % blocks, strip, std::min(strips_, strip + width));
     });
-    for (std::size_t k = 0; k < exact_.rows() && !is_forward_; ++k) {
-      std::ranges::copy(exact_.row(k), y_.row(matrix_.header_.channels[k]).begin());
-    }
     return std::ranges::all_of(scales_, [](const StripScales& scales) {
       return std::ranges::none_of(scales.units, [](float unit) { return std::isnan(unit); });
     });
@@ -193,17 +191,34 @@ class PackedMatrix::Product {
       kernel_.finish({sums, scales, terms_, is_forward_ ? floats(layout_.row_units) + row : nullptr,
                       floats(is_forward_ ? layout_.output_scales : layout_.input_scales) + row,
                       y.data() + strip * strip_tokens, y.stride(), y.rows(), tokens});
+      const std::size_t begun = (strip - first_strip) % part_strips;
+      if (begun + 1 < part_strips && strip + 1 < end_strip) continue;
+      const std::size_t token = (strip - begun) * strip_tokens;
+      complete(row, token, y.columns(token, begun * strip_tokens + tokens));
     }
-    if (!is_forward_) return;
-    const std::size_t token = first_strip * strip_tokens;
-    const std::size_t tokens = std::min(y.cols(), end_strip * strip_tokens) - token;
-    gemm<float>(Transpose::no, exact_weights().row_block(row, y.rows()), Transpose::no,
-                exact_.view().columns(token, tokens), y.columns(token, tokens), true);
   }
+
+  /// Adds the exact channels to a part of the result, and hands it over.
+  void complete(std::size_t row, std::size_t token, MatrixView part) const {
+    const ConstMatrixView exact = exact_.view().columns(token, part.cols());
+    if (is_forward_) {
+      gemm<float>(Transpose::no, exact_weights().row_block(row, part.rows()), Transpose::no, exact,
+                  part, true);
+    }
+    for (std::size_t k = 0; k < exact.rows() && !is_forward_; ++k) {
+      const std::size_t channel = matrix_.header_.channels[k];
+      if (channel >= row && channel < row + part.rows())
+        std::ranges::copy(exact.row(k), part.row(channel - row).begin());
+    }
+    if (finish_) finish_(row, token, part);
+  }
+
+  static constexpr std::size_t part_strips = 3;  ///< So many fit into the first cache.
 
   const PackedMatrix& matrix_;
   const PackedLayout& layout_;
   const Int8Kernel& kernel_;
+  const PartSinkT<float>& finish_;
   const ConstMatrixView x_;
   const MatrixView y_;
   const bool is_forward_;
@@ -214,11 +229,12 @@ class PackedMatrix::Product {
 };
 
 bool PackedMatrix::multiply(Transpose transpose, ConstMatrixView x, MatrixView y,
-                            std::size_t threads, const Int8Kernel& kernel) const {
+                            std::size_t threads, const Int8Kernel& kernel,
+                            const PartSinkT<float>& finish) const {
   const bool is_forward = transpose == Transpose::no;
   HIPPOCRYPT_CHECK(x.rows() == (is_forward ? cols() : rows()));
   HIPPOCRYPT_CHECK(y.rows() == (is_forward ? rows() : cols()) && y.cols() == x.cols());
-  return x.cols() == 0 || Product{*this, transpose, x, y, kernel}.run(threads);
+  return x.cols() == 0 || Product{*this, transpose, x, y, kernel, finish}.run(threads);
 }
 
 }  // namespace hippocrypt

@@ -74,9 +74,11 @@ class PackedMatrix {
   std::size_t cols() const { return layout_.cols; }
 
   /// Writes y = op(W)·x. The bits of a column of y depend on that column of x alone. Returns false
-  /// if a column is not finite or has a norm above about 1e18; its result is then NaN.
+  /// if a column is not finite or has a norm above about 1e18; its result is then NaN. `finish`
+  /// gets every part of y once, while it is in the cache, on the thread that has computed it.
   bool multiply(Transpose transpose, ConstMatrixView x, MatrixView y, std::size_t threads = 1,
-                const gemm_kernels::Int8Kernel& kernel = int8_kernel()) const;
+                const gemm_kernels::Int8Kernel& kernel = int8_kernel(),
+                const PartSinkT<float>& finish = {}) const;
 
  private:
   class Product;

@@ -73,6 +73,13 @@ Status check_batch(const Batch& batch, const ModelConfig& config) {
   return check_weights_of(batch);
 }
 
+void align_tokens(Batch& batch) {
+  if (batch.inputs.size() != 0 || batch.tokens.size() < 8) return;
+  const std::size_t tokens = (batch.tokens.size() + 15) / 16 * 16;
+  batch.tokens.resize(tokens);
+  batch.loss_weight.resize(tokens);
+}
+
 void append_sequence(Batch& batch, const std::vector<std::uint32_t>& tokens, float weight) {
   if (tokens.empty()) return;
   batch.sequences.push_back({batch.tokens.size(), tokens.size()});

@@ -59,6 +59,10 @@ void append_sequence(Batch& batch, const std::vector<std::uint32_t>& tokens, flo
 void append_sequence(Batch& batch, const std::vector<std::uint32_t>& tokens,
                      const std::vector<bool>& learned, float weight);
 
+/// Appends a few dummies, so that the rows of activations begin at cache lines. A batch with
+/// inputs, or of a few tokens, stays as it is.
+void align_tokens(Batch& batch);
+
 /// Losses of one batch.
 template <class T>
 struct LossReportT {

@@ -65,6 +65,16 @@ class LinearOracleT {
   /// dX = Wᵀ·dY. dy (out, tokens) → (in, tokens). The same errors.
   virtual Result<MatrixT<T>> backward(LinearSite site, ConstMatrixViewT<T> dy) = 0;
 
+  /// Returns whether the oracle offers multiply_in_parts().
+  virtual bool offers_parts() const { return false; }
+  /// Does backward() or forward(), and gives `finish` every part of the result once, while it is in
+  /// the cache. Several threads may call it at a time.
+  virtual Result<MatrixT<T>> multiply_in_parts(bool /*is_backward*/, LinearSite /*site*/,
+                                               ConstMatrixViewT<T> /*x*/,
+                                               const PartSinkT<T>& /*finish*/) {
+    return Error{Errc::unsupported, "this backend returns only whole products"};
+  }
+
   /// Takes columns [begin, begin + y.cols()) of a product; an error ends the product with it.
   using ColumnSink = std::function<Status(std::size_t begin, ConstMatrixViewT<T> y)>;
   /// forward() for answers too large to be kept whole: block after block of columns, from the

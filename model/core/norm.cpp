@@ -1,6 +1,9 @@
 #include "model/core/norm.hpp"
 
+#include <type_traits>
+
 #include "base/parallel.hpp"
+#include "model/core/column_kernels.hpp"
 #include "model/core/numeric.hpp"
 #include "model/core/ops.hpp"
 #include "model/core/wide_loops.hpp"
@@ -32,6 +35,15 @@ MatrixT<T> centred(const MatrixT<T>& x, std::size_t threads) {
   return y;
 }
 
+/// Calls body(shape, first column) for pieces of x.
+template <class Body>
+void for_column_pieces(const Matrix& x, std::size_t threads, const Body& body) {
+  run_ranges(x.cols(), columns_a_piece(x.cols(), threads), threads,
+             [&](std::size_t begin, std::size_t count) {
+               body(column_kernels::Shape{x.rows(), count, x.cols()}, begin);
+             });
+}
+
 }  // namespace
 
 template <class T>
@@ -39,12 +51,13 @@ void add_bias(std::span<const T> bias, MatrixViewT<T> y, std::size_t threads) {
   if (bias.empty()) return;
   HIPPOCRYPT_CHECK(bias.size() == y.rows());
   run_ranges(y.rows(), rows_a_piece(y.cols()), threads, [&](std::size_t begin, std::size_t count) {
-    with_wide_vectors(y.cols(), [&] {
+    if constexpr (std::is_same_v<T, float>) {
+      column_kernels::chosen().add_bias({count, y.cols(), y.stride()}, &bias[begin], &y(begin, 0));
+    } else {
       for (std::size_t r = begin; r < begin + count; ++r) {
-        const T own = bias[r];
-        for (T& value : y.row(r)) value += own;
+        for (T& value : y.row(r)) value += bias[r];
       }
-    });
+    }
   });
 }
 
@@ -65,6 +78,18 @@ MatrixT<T> StreamNormT<T>::forward(const MatrixT<T>& x, std::vector<T>& inverse_
   if (gain.empty()) return x;
   inverse_rms.resize(x.cols());
   const bool centres = config->is_encoder();
+  if constexpr (std::is_same_v<T, float>) {
+    if (centres) {
+      HIPPOCRYPT_CHECK(gain.size() == x.rows() && (bias.empty() || bias.size() == x.rows()));
+      Matrix y = Matrix::for_overwrite(x.rows(), x.cols());
+      for_column_pieces(x, threads, [&](column_kernels::Shape shape, std::size_t at) {
+        column_kernels::chosen().layer_norm(
+            {shape, &x(0, at), gain.data(), bias.empty() ? nullptr : bias.data(),
+             static_cast<float>(config->rms_epsilon), &y(0, at), &inverse_rms[at]});
+      });
+      return y;
+    }
+  }
   MatrixT<T> y = centres ? centred(x, threads) : MatrixT<T>::for_overwrite(x.rows(), x.cols());
   rms_norm_forward<T>(centres ? y : x, gain, config->rms_epsilon, y.view(), inverse_rms, threads);
   add_bias<T>(bias, y.view(), threads);
@@ -87,6 +112,15 @@ void StreamNormT<T>::backward(const MatrixT<T>& x, const std::vector<T>& inverse
   if (gain.empty()) return add_matrix(dy, dx, threads);
   if (!config->is_encoder()) {
     return rms_norm_backward<T>(x, gain, inverse_rms, dy, dx.view(), dgain, threads);
+  }
+  if constexpr (std::is_same_v<T, float>) {
+    if (dgain.empty()) {
+      HIPPOCRYPT_CHECK(dy.size() == x.size() && dx.size() == x.size());
+      return for_column_pieces(x, threads, [&](column_kernels::Shape shape, std::size_t at) {
+        column_kernels::chosen().layer_norm_backward(
+            {shape, &x(0, at), gain.data(), &inverse_rms.at(at), &dy(0, at), &dx(0, at)});
+      });
+    }
   }
   MatrixT<T> dcentred{x.rows(), x.cols()};
   rms_norm_backward<T>(centred(x, threads), gain, inverse_rms, dy, dcentred.view(), dgain, threads);

@@ -17,16 +17,17 @@ class PackedOracle final : public LinearOracle {
       : weights_{std::move(weights)}, threads_{threads} {}
 
   Result<Matrix> forward(LinearSite site, ConstMatrixView x) override {
-    return multiply(Transpose::no, site, x);
+    return multiply_in_parts(false, site, x, {});
   }
   Result<Matrix> backward(LinearSite site, ConstMatrixView dy) override {
-    return multiply(Transpose::yes, site, dy);
+    return multiply_in_parts(true, site, dy, {});
   }
+  bool offers_parts() const override { return true; }
+  Result<Matrix> multiply_in_parts(bool is_backward, LinearSite site, ConstMatrixView x,
+                                   const PartSinkT<float>& finish) override;
   bool is_thread_safe() const override { return true; }
 
  private:
-  Result<Matrix> multiply(Transpose transpose, LinearSite site, ConstMatrixView x) const;
-
   std::shared_ptr<const PackedWeights> weights_;
   std::size_t threads_;
 };

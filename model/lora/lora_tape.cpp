@@ -31,21 +31,28 @@ std::size_t adapter_columns(std::size_t columns, std::size_t threads) {
   return columns_a_piece(columns, std::is_same_v<T, float> ? threads : 1);
 }
 
-/// s·A·x into `ax` and, unless B is all zero, s·B·A·x added to y, for some columns.
-template <class T>
-void forward_columns(const typename LoraAdapterT<T>::Factors& factors, T scale, bool silent,
-                     ConstMatrixViewT<T> x, MatrixViewT<T> ax, MatrixViewT<T> y) {
-  gemm<T>(Transpose::no, factors.a, Transpose::no, x, ax);
-  scale_values(ax, scale);
-  if (!silent) gemm<T>(Transpose::no, factors.b, Transpose::no, ax, y, true);
-}
-
 }  // namespace
 
 template <class T>
-void lora_forward(const LoraAdapterT<T>& adapter, std::size_t block, LinearGroup group,
-                  ConstMatrixViewT<T> x, MatrixViewT<T> y, std::vector<MatrixT<T>>* ax,
-                  std::size_t threads) {
+void LoraTermsT<T>::add_to(std::size_t row, std::size_t column, MatrixViewT<T> part) const {
+  for (const auto& [factor, row_begin, product] : terms) {
+    const std::size_t begin = std::max(row, row_begin);
+    const std::size_t end =
+        std::min(row + part.rows(), row_begin + (is_backward ? factor.cols() : factor.rows()));
+    if (begin >= end) continue;
+    gemm<T>(is_backward ? Transpose::yes : Transpose::no,
+            is_backward ? factor.columns(begin, end - begin)
+                        : factor.row_block(begin - row_begin, end - begin),
+            Transpose::no, product.view().columns(column, part.cols()),
+            part.row_block(begin - row, end - begin), true);
+  }
+}
+
+template <class T>
+LoraTermsT<T> lora_forward_terms(const LoraAdapterT<T>& adapter, std::size_t block,
+                                 LinearGroup group, ConstMatrixViewT<T> x,
+                                 std::vector<MatrixT<T>>* ax, std::size_t threads) {
+  LoraTermsT<T> added;
   for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
     const LoraTargetShape& shape = adapter.shapes()[i];
     const auto& factors = adapter.at(block, i);
@@ -55,44 +62,62 @@ void lora_forward(const LoraAdapterT<T>& adapter, std::size_t block, LinearGroup
     MatrixT<T> product = MatrixT<T>::for_overwrite(adapter.config().rank(), x.cols());
     run_ranges(x.cols(), adapter_columns<T>(x.cols(), threads), threads,
                [&](std::size_t begin, std::size_t count) {
-                 forward_columns<T>(factors, adapter.scale(), silent, x.columns(begin, count),
-                                    product.view().columns(begin, count),
-                                    y.row_block(shape.row_begin, shape.out).columns(begin, count));
+                 const MatrixViewT<T> part = product.view().columns(begin, count);
+                 gemm<T>(Transpose::no, factors.a, Transpose::no, x.columns(begin, count), part);
+                 scale_values(part, adapter.scale());
                });
-    if (ax != nullptr) ax->at(i) = std::move(product);
+    if (ax != nullptr) ax->at(i) = product;
+    if (!silent) added.terms.push_back({factors.b.view(), shape.row_begin, std::move(product)});
   }
+  return added;
+}
+
+template <class T>
+LoraTermsT<T> lora_backward_terms(const LoraAdapterT<T>& adapter, std::size_t block,
+                                  LinearGroup group, ConstMatrixViewT<T> dy,
+                                  std::vector<MatrixT<T>>* bdy, std::size_t threads) {
+  LoraTermsT<T> added{true};
+  for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
+    const LoraTargetShape& shape = adapter.shapes()[i];
+    if (shape.group != group) continue;
+    const auto& factors = adapter.at(block, i);
+    const std::size_t rank = adapter.config().rank();
+    const bool has_core = factors.core.size() > 0;
+    MatrixT<T> product = MatrixT<T>::for_overwrite(rank, dy.cols());
+    MatrixT<T> projected = MatrixT<T>::for_overwrite(has_core ? rank : 0, dy.cols());
+    const auto project = [&](std::size_t begin, std::size_t count) {
+      const MatrixViewT<T> part = product.view().columns(begin, count);
+      const auto dy_part = dy.row_block(shape.row_begin, shape.out).columns(begin, count);
+      if (has_core) {
+        const MatrixViewT<T> onto_basis = projected.view().columns(begin, count);
+        gemm<T>(Transpose::yes, factors.basis, Transpose::no, dy_part, onto_basis);
+        gemm<T>(Transpose::yes, factors.core, Transpose::no, onto_basis, part);
+      } else {
+        gemm<T>(Transpose::yes, factors.b, Transpose::no, dy_part, part);
+      }
+      scale_values(part, adapter.scale());
+    };
+    run_ranges(dy.cols(), adapter_columns<T>(dy.cols(), threads), threads, project);
+    if (bdy != nullptr) bdy->at(i) = has_core ? projected : product;
+    added.terms.push_back({factors.a.view(), 0, std::move(product)});
+  }
+  return added;
+}
+
+template <class T>
+void lora_forward(const LoraAdapterT<T>& adapter, std::size_t block, LinearGroup group,
+                  ConstMatrixViewT<T> x, MatrixViewT<T> y, std::vector<MatrixT<T>>* ax,
+                  std::size_t threads) {
+  lora_forward_terms(adapter, block, group, x, ax, threads).add_to(0, 0, y);
 }
 
 template <class T>
 void lora_backward(const LoraAdapterT<T>& adapter, std::size_t block, LinearGroup group,
                    ConstMatrixViewT<T> dy, MatrixViewT<T>* dx, std::vector<MatrixT<T>>* bdy,
                    std::size_t threads) {
-  for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
-    const LoraTargetShape& shape = adapter.shapes()[i];
-    if (shape.group != group || (dx == nullptr && bdy == nullptr)) continue;
-    const auto& factors = adapter.at(block, i);
-    const std::size_t rank = adapter.config().rank();
-    const bool has_core = factors.core.size() > 0;
-    MatrixT<T> product = MatrixT<T>::for_overwrite(rank, dy.cols());
-    MatrixT<T> projected = MatrixT<T>::for_overwrite(has_core ? rank : 0, dy.cols());
-    run_ranges(
-        dy.cols(), adapter_columns<T>(dy.cols(), threads), threads,
-        [&](std::size_t begin, std::size_t count) {
-          const MatrixViewT<T> part = product.view().columns(begin, count);
-          const auto dy_part = dy.row_block(shape.row_begin, shape.out).columns(begin, count);
-          if (has_core) {
-            const MatrixViewT<T> onto_basis = projected.view().columns(begin, count);
-            gemm<T>(Transpose::yes, factors.basis, Transpose::no, dy_part, onto_basis);
-            gemm<T>(Transpose::yes, factors.core, Transpose::no, onto_basis, part);
-          } else {
-            gemm<T>(Transpose::yes, factors.b, Transpose::no, dy_part, part);
-          }
-          scale_values(part, adapter.scale());
-          if (dx == nullptr) return;
-          gemm<T>(Transpose::yes, factors.a, Transpose::no, part, dx->columns(begin, count), true);
-        });
-    if (bdy != nullptr) bdy->at(i) = std::move(has_core ? projected : product);
-  }
+  if (dx == nullptr && bdy == nullptr) return;
+  const LoraTermsT<T> terms = lora_backward_terms(adapter, block, group, dy, bdy, threads);
+  if (dx != nullptr) terms.add_to(0, 0, *dx);
 }
 
 template <class T>
@@ -101,13 +126,20 @@ bool adapts(const LoraAdapterT<T>& adapter, LinearGroup group) {
                      [&](const LoraTargetShape& shape) { return shape.group == group; });
 }
 
-#define HIPPOCRYPT_INSTANTIATE(T)                                                                \
-  template void lora_forward<T>(const LoraAdapterT<T>&, std::size_t, LinearGroup,                \
-                                ConstMatrixViewT<T>, MatrixViewT<T>, std::vector<MatrixT<T>>*,   \
-                                std::size_t);                                                    \
-  template void lora_backward<T>(const LoraAdapterT<T>&, std::size_t, LinearGroup,               \
-                                 ConstMatrixViewT<T>, MatrixViewT<T>*, std::vector<MatrixT<T>>*, \
-                                 std::size_t);                                                   \
+#define HIPPOCRYPT_INSTANTIATE(T)                                                                 \
+  template struct LoraTermsT<T>;                                                                  \
+  template LoraTermsT<T> lora_forward_terms<T>(const LoraAdapterT<T>&, std::size_t, LinearGroup,  \
+                                               ConstMatrixViewT<T>, std::vector<MatrixT<T>>*,     \
+                                               std::size_t);                                      \
+  template LoraTermsT<T> lora_backward_terms<T>(const LoraAdapterT<T>&, std::size_t, LinearGroup, \
+                                                ConstMatrixViewT<T>, std::vector<MatrixT<T>>*,    \
+                                                std::size_t);                                     \
+  template void lora_forward<T>(const LoraAdapterT<T>&, std::size_t, LinearGroup,                 \
+                                ConstMatrixViewT<T>, MatrixViewT<T>, std::vector<MatrixT<T>>*,    \
+                                std::size_t);                                                     \
+  template void lora_backward<T>(const LoraAdapterT<T>&, std::size_t, LinearGroup,                \
+                                 ConstMatrixViewT<T>, MatrixViewT<T>*, std::vector<MatrixT<T>>*,  \
+                                 std::size_t);                                                    \
   template bool adapts<T>(const LoraAdapterT<T>&, LinearGroup);
 HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE

@@ -37,6 +37,30 @@ struct LoraTapeT {
 };
 using LoraTape = LoraTapeT<float>;
 
+/// What the adapted matrices of a group add to its product, so that it can be added part by part.
+template <class T>
+struct LoraTermsT {
+  struct Term {
+    ConstMatrixViewT<T> factor;  ///< B, or in the backward pass A
+    std::size_t row_begin;
+    MatrixT<T> product;  ///< (rank, tokens)
+  };
+  bool is_backward = false;
+  std::vector<Term> terms = {};
+
+  void add_to(std::size_t row, std::size_t column, MatrixViewT<T> part) const;
+};
+
+/// These return what lora_forward and lora_backward add, and store the same.
+template <class T>
+LoraTermsT<T> lora_forward_terms(const LoraAdapterT<T>& adapter, std::size_t block,
+                                 LinearGroup group, ConstMatrixViewT<T> x,
+                                 std::vector<MatrixT<T>>* ax, std::size_t threads);
+template <class T>
+LoraTermsT<T> lora_backward_terms(const LoraAdapterT<T>& adapter, std::size_t block,
+                                  LinearGroup group, ConstMatrixViewT<T> dy,
+                                  std::vector<MatrixT<T>>* bdy, std::size_t threads);
+
 /// y += s·B·A·x for every adapted matrix of `group`. y (out of the group, tokens), x (in, tokens).
 /// Stores s·A·x of each in ax unless that is null. A matrix whose B is all zero leaves y bit for
 /// bit as it was.

@@ -4,10 +4,12 @@
 #include <array>
 #include <cmath>
 #include <complex>
+#include <type_traits>
 #include <vector>
 
 #include "base/gemm/gemm.hpp"
 #include "base/parallel.hpp"
+#include "model/core/column_kernels.hpp"
 #include "model/core/numeric.hpp"
 #include "model/core/row_kernels.hpp"
 #include "model/core/transpose.hpp"
@@ -153,18 +155,24 @@ class ScoreScratch {
   ScoreScratch(std::span<const SequenceSpan> sequences, std::size_t threads, std::size_t count)
       : count_{count} {
     for (const SequenceSpan& span : sequences) {
-      size_ = std::max(size_, (span.past + span.count) * std::min(span.count, tile_queries));
+      size_ =
+          std::max(size_, (span.past + span.count) * stride_of(std::min(span.count, tile_queries)));
     }
-    values_.resize(size_ * count * std::max<std::size_t>(threads, 1));
+    values_ = MatrixT<T>::for_overwrite(count * std::max<std::size_t>(threads, 1), size_);
   }
   MatrixViewT<T> view(std::size_t worker, std::size_t index, const Tile& tile) {
     return {values_.data() + (worker * count_ + index) * size_, tile.keys(), tile.count,
-            tile.count};
+            stride_of(tile.count)};
   }
 
  private:
+  /// Rows begin at cache lines, unless they are single values.
+  static std::size_t stride_of(std::size_t queries) {
+    return queries == 1 ? 1 : (queries + 15) / 16 * 16;
+  }
+
   std::size_t count_, size_ = 0;
-  std::vector<T> values_;
+  MatrixT<T> values_;
 };
 
 template <class T>
@@ -190,6 +198,13 @@ template <class T>
 void weigh_keys(const ModelConfig& config, const Tile& tile, const HeadTile<T>& head,
                 MatrixViewT<T> weights) {
   gemm<T>(Transpose::yes, head.key, Transpose::no, head.query, weights);
+  if constexpr (std::is_same_v<T, float>) {
+    const bool sees_all = tile.begin(tile.keys() - 1) == 0 && tile.end(0) == tile.count;
+    if (sees_all && tile.count > 1 && config->attention == Attention::softmax) {
+      return column_kernels::chosen().softmax({tile.keys(), tile.count, weights.stride()},
+                                              score_scale<T>(config), weights.data());
+    }
+  }
   if (config->attention == Attention::gaussian) {
     attention::gaussian_kernel(tile, score_scale<T>(config), head.query, head.key, weights);
   } else {

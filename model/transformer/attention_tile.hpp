@@ -6,8 +6,8 @@
 
 namespace hippocrypt::model::attention {
 
-// Wide enough for the matrix kernels, narrow enough to skip most of what the causal mask removes.
-inline constexpr std::size_t tile_queries = 64;
+// One strip of the widest matrix kernel, and narrow enough to skip most of what a mask removes.
+inline constexpr std::size_t tile_queries = 48;
 
 /// Some neighbouring queries of one sequence. Keys are counted from the first that any of them
 /// sees; queries begin at key `first`.

@@ -1,76 +1,18 @@
 #include "model/transformer/block.hpp"
 
-#include <fmt/format.h>
-
 #include <complex>
 #include <cstdint>
+#include <type_traits>
 #include <utility>
 
+#include "model/core/column_kernels.hpp"
 #include "model/core/numeric.hpp"
 #include "model/transformer/attention.hpp"
+#include "model/transformer/block_products.hpp"
 #include "model/transformer/branch_norm.hpp"
 
 namespace hippocrypt::model {
 namespace {
-
-Status check_answer(LinearSite site, std::size_t rows, std::size_t cols, std::size_t want_rows,
-                    std::size_t want_cols) {
-  if (rows == want_rows && cols == want_cols) return {};
-  return Error{Errc::mismatch,
-               fmt::format("the backend answered layer {} {} with {} x {} instead of {} x {}",
-                           site.block, to_string(site.group), rows, cols, want_rows, want_cols)};
-}
-
-/// One block's products: the oracle's plus the adapter's.
-template <class T>
-class Products {
- public:
-  Products(const BlockContextT<T>& context, std::size_t block) : context_{context}, block_{block} {}
-
-  Result<MatrixT<T>> forward(LinearGroup group, ConstMatrixViewT<T> x,
-                             std::vector<MatrixT<T>>* ax) const {
-    HIPPOCRYPT_TRY(MatrixT<T> y, context_.oracle.forward(site(group), x));
-    HIPPOCRYPT_TRY_VOID(check_answer(site(group), y.rows(), y.cols(),
-                                     context_.config.out_features(group), x.cols()));
-    if (context_.adapter != nullptr) {
-      const PhaseTimer::Span span{context_.options.timer, "adapter"};
-      lora_forward<T>(*context_.adapter, block_, group, x, y.view(), ax, context_.options.threads);
-    }
-    return y;
-  }
-
-  Result<MatrixT<T>> backward(LinearGroup group, ConstMatrixViewT<T> dy,
-                              const BlockSinksT<T>& sinks) const {
-    HIPPOCRYPT_TRY(MatrixT<T> dx, context_.oracle.backward(site(group), dy));
-    HIPPOCRYPT_TRY_VOID(check_answer(site(group), dx.rows(), dx.cols(),
-                                     context_.config.in_features(group), dy.cols()));
-    MatrixViewT<T> view = dx.view();
-    adapter_backward(group, dy, &view, sinks);
-    return dx;
-  }
-
-  void adapter_backward(LinearGroup group, ConstMatrixViewT<T> dy, MatrixViewT<T>* dx,
-                        const BlockSinksT<T>& sinks) const {
-    if (context_.adapter == nullptr) return;
-    const PhaseTimer::Span span{context_.options.timer, "adapter"};
-    lora_backward<T>(*context_.adapter, block_, group, dy, dx,
-                     sinks.tape != nullptr && sinks.tape_products ? &sinks.tape->bdy : nullptr,
-                     context_.options.threads);
-  }
-
-  /// Whether the tape wants this group's dy, and (inputs) its x.
-  bool taped(LinearGroup group, const BlockSinksT<T>& sinks) const {
-    return sinks.tape != nullptr && adapts(*context_.adapter, group);
-  }
-  bool inputs_taped(LinearGroup group, const BlockSinksT<T>& sinks) const {
-    return sinks.tape_inputs && taped(group, sinks);
-  }
-
- private:
-  LinearSite site(LinearGroup group) const { return {static_cast<std::uint32_t>(block_), group}; }
-  const BlockContextT<T>& context_;
-  std::size_t block_;
-};
 
 /// dbias += the sums of dy's rows.
 template <class T>
@@ -111,11 +53,65 @@ MatrixT<T> activate_backward(const BlockContextT<T>& context, const MatrixT<T>& 
   return d;
 }
 
-/// Adds a bias of the block, which the server does not know, if the model has it.
+/// The plain GELU of an encoder is applied to each part of a product while that is in the cache.
 template <class T>
-void add_block_bias(const BlockContextT<T>& context, std::size_t block, BlockVector bias,
-                    MatrixT<T>& y) {
-  add_bias<T>(context.weights.of(bias, block), y.view(), context.options.threads);
+bool activates_parts(const ModelConfig& config) {
+  return std::is_same_v<T, float> && config->activation == Activation::exact_gelu &&
+         config.out_features(LinearGroup::gate_up) == config->ffn;
+}
+
+template <class T>
+column_kernels::Shape shape_of_part(MatrixViewT<T> part) {
+  return {part.rows(), part.cols(), part.stride()};
+}
+
+/// Returns the input of down. Unless it is null, `gate_up` receives what was activated.
+template <class T>
+Result<MatrixT<T>> ffn_hidden(const BlockContextT<T>& context, std::size_t block,
+                              const MatrixT<T>& x, std::vector<MatrixT<T>>* ax,
+                              MatrixT<T>* gate_up) {
+  const bool by_parts = activates_parts<T>(context.config);
+  MatrixT<T> act;
+  if (by_parts && gate_up != nullptr)
+    act = MatrixT<T>::for_overwrite(context.config->ffn, x.cols());
+  PartSinkT<T> then;
+  if constexpr (std::is_same_v<T, float>) {
+    then = [&](std::size_t row, std::size_t column, MatrixView part) {
+      if (!by_parts) return;
+      column_kernels::chosen().gelu(shape_of_part(part), part.data(),
+                                    gate_up == nullptr ? part.data() : &act(row, column));
+    };
+  }
+  const BlockProductsT<T> products{context, block};
+  HIPPOCRYPT_TRY(MatrixT<T> y,
+                 products.forward(LinearGroup::gate_up, BlockVector::gate_up_bias, x, ax, then));
+  if (by_parts && gate_up == nullptr) return y;
+  if (!by_parts) act = activate(context, y);
+  if (gate_up != nullptr) *gate_up = std::move(y);
+  return act;
+}
+
+/// Returns the gradient of gate_up's output, and consumes that output. Unless it is null, `act`
+/// receives the input of down.
+template <class T>
+Result<MatrixT<T>> ffn_hidden_backward(const BlockContextT<T>& context, std::size_t block,
+                                       MatrixT<T> gate_up, const MatrixT<T>& ddown,
+                                       const BlockSinksT<T>& sinks, MatrixT<T>* act) {
+  const BlockProductsT<T> products{context, block};
+  if constexpr (std::is_same_v<T, float>) {
+    if (activates_parts<T>(context.config)) {
+      const auto then = [&](std::size_t row, std::size_t column, MatrixView part) {
+        column_kernels::chosen().gelu_backward(shape_of_part(part), &gate_up(row, column),
+                                               part.data());
+      };
+      auto d = products.backward(LinearGroup::down, ddown, sinks, then);
+      if (act != nullptr) *act = std::move(gate_up);
+      return d;
+    }
+  }
+  HIPPOCRYPT_TRY(const MatrixT<T> dact, products.backward(LinearGroup::down, ddown, sinks));
+  if (act != nullptr) *act = activate(context, gate_up);
+  return activate_backward(context, gate_up, dact);
 }
 
 /// Queries and keys are neighbours, so one call turns both.
@@ -133,19 +129,19 @@ InnerNormsT<T> inner_norms(const BlockContextT<T>& context, std::size_t block) {
 template <class T>
 Status ffn_backward(const BlockContextT<T>& context, std::size_t block, BlockCacheT<T>& cache,
                     const BlockSinksT<T>& sinks, MatrixT<T>& d) {
-  const Products<T> products{context, block};
+  const BlockProductsT<T> products{context, block};
   const BranchNormT<T> norm{context, block, BlockVector::ffn_norm, &cache};
   norm.leave_backward(d);
   MatrixT<T> scratch;
   const MatrixT<T>& ddown =
       inner_norms(context, block)
           .backward(BlockVector::post_ffn_norm, cache.inner_norms, d, scratch, sinks.gradient);
-  HIPPOCRYPT_TRY(const MatrixT<T> dact, products.backward(LinearGroup::down, ddown, sinks));
+  MatrixT<T>* const act = products.inputs_taped(LinearGroup::down, sinks)
+                              ? &slot(sinks.tape->x, LinearGroup::down)
+                              : nullptr;
+  HIPPOCRYPT_TRY(MatrixT<T> dgate_up,
+                 ffn_hidden_backward(context, block, std::move(cache.gate_up), ddown, sinks, act));
   if (products.taped(LinearGroup::down, sinks)) slot(sinks.tape->dy, LinearGroup::down) = ddown;
-  if (products.inputs_taped(LinearGroup::down, sinks)) {
-    slot(sinks.tape->x, LinearGroup::down) = activate(context, cache.gate_up);
-  }
-  MatrixT<T> dgate_up = activate_backward(context, cache.gate_up, dact);
   HIPPOCRYPT_TRY(const MatrixT<T> dh, products.backward(LinearGroup::gate_up, dgate_up, sinks));
   if (products.taped(LinearGroup::gate_up, sinks)) {
     slot(sinks.tape->dy, LinearGroup::gate_up) = std::move(dgate_up);
@@ -167,7 +163,6 @@ MatrixT<T> block_attention(const BlockContextT<T>& context, std::size_t block, M
   const std::size_t threads = context.options.threads;
   MatrixT<T> attended = MatrixT<T>::for_overwrite(config.query_width(), qkv.cols());
   const PhaseTimer::Span span{context.options.timer, "attention"};
-  add_block_bias(context, block, BlockVector::qkv_bias, qkv);
   const MatrixViewT<T> turned = queries_and_keys(config, qkv);
   inner.forward(BlockVector::q_norm, turned.row_block(0, config.query_width()), inner_caches);
   inner.forward(BlockVector::k_norm, turned.row_block(config.query_width(), config.kv_width()),
@@ -188,7 +183,7 @@ template <class T>
 Result<MatrixT<T>> block_forward(const BlockContextT<T>& context, std::size_t block, MatrixT<T> x,
                                  BlockCacheT<T>* cache) {
   HIPPOCRYPT_CHECK(cache == nullptr || context.kv_caches.empty());
-  const Products<T> products{context, block};
+  const BlockProductsT<T> products{context, block};
   const InnerNormsT<T> inner = inner_norms(context, block);
   InnerNormCachesT<T>* const inner_caches = cache == nullptr ? nullptr : &cache->inner_norms;
   std::vector<MatrixT<T>>* ax = nullptr;
@@ -198,20 +193,19 @@ Result<MatrixT<T>> block_forward(const BlockContextT<T>& context, std::size_t bl
   }
   MatrixT<T> h;
   const BranchNormT<T> first{context, block, BlockVector::attention_norm, cache};
-  HIPPOCRYPT_TRY(MatrixT<T> qkv, products.forward(LinearGroup::qkv, first.enter(x, h), ax));
+  HIPPOCRYPT_TRY(MatrixT<T> qkv,
+                 products.forward(LinearGroup::qkv, BlockVector::qkv_bias, first.enter(x, h), ax));
   MatrixT<T> attended = block_attention<T>(context, block, qkv, inner_caches);
-  HIPPOCRYPT_TRY(MatrixT<T> x_mid, products.forward(LinearGroup::attention_out, attended, ax));
-  add_block_bias(context, block, BlockVector::out_bias, x_mid);
+  HIPPOCRYPT_TRY(MatrixT<T> x_mid,
+                 products.forward(LinearGroup::attention_out, BlockVector::out_bias, attended, ax));
   inner.forward(BlockVector::post_attention_norm, x_mid.view(), inner_caches);
   first.leave(x, x_mid);
 
   const BranchNormT<T> second{context, block, BlockVector::ffn_norm, cache};
-  HIPPOCRYPT_TRY(MatrixT<T> gate_up,
-                 products.forward(LinearGroup::gate_up, second.enter(x_mid, h), ax));
-  add_block_bias(context, block, BlockVector::gate_up_bias, gate_up);
-  const MatrixT<T> act = activate(context, gate_up);
-  HIPPOCRYPT_TRY(MatrixT<T> y, products.forward(LinearGroup::down, act, ax));
-  add_block_bias(context, block, BlockVector::down_bias, y);
+  HIPPOCRYPT_TRY(const MatrixT<T> act, ffn_hidden(context, block, second.enter(x_mid, h), ax,
+                                                  cache == nullptr ? nullptr : &cache->gate_up));
+  HIPPOCRYPT_TRY(MatrixT<T> y,
+                 products.forward(LinearGroup::down, BlockVector::down_bias, act, ax));
   inner.forward(BlockVector::post_ffn_norm, y.view(), inner_caches);
   second.leave(x_mid, y);
   if (cache != nullptr) {
@@ -219,7 +213,6 @@ Result<MatrixT<T>> block_forward(const BlockContextT<T>& context, std::size_t bl
     cache->qkv = std::move(qkv);
     cache->context = std::move(attended);
     cache->x_mid = std::move(x_mid);
-    cache->gate_up = std::move(gate_up);
   }
   return y;
 }
@@ -230,7 +223,7 @@ Result<MatrixT<T>> block_backward(const BlockContextT<T>& context, std::size_t b
                                   bool want_input_gradient) {
   HIPPOCRYPT_CHECK(sinks.tape == nullptr || context.adapter != nullptr);
   const ModelConfig& config = context.config;
-  const Products<T> products{context, block};
+  const BlockProductsT<T> products{context, block};
   const std::size_t threads = context.options.threads;
   if (sinks.tape != nullptr) {
     sinks.tape->ax = std::move(cache.ax);
@@ -276,7 +269,7 @@ Result<MatrixT<T>> block_backward(const BlockContextT<T>& context, std::size_t b
     HIPPOCRYPT_TRY(const MatrixT<T> dh, products.backward(LinearGroup::qkv, dqkv, sinks));
     norm.enter_backward(cache.x, dh, d, sinks.gradient);
   } else {
-    products.adapter_backward(LinearGroup::qkv, dqkv, nullptr, sinks);
+    products.tape_products(LinearGroup::qkv, dqkv, sinks);
   }
   if (products.taped(LinearGroup::qkv, sinks)) {
     slot(sinks.tape->dy, LinearGroup::qkv) = std::move(dqkv);
@@ -292,7 +285,7 @@ void block_top_gradient(const BlockContextT<T>& context, std::size_t block, cons
                         BlockCacheT<T> cache, const BlockSinksT<T>& sinks) {
   HIPPOCRYPT_CHECK(sinks.tape != nullptr && context.adapter != nullptr);
   const ModelConfig& config = context.config;
-  const Products<T> products{context, block};
+  const BlockProductsT<T> products{context, block};
   sinks.tape->ax = std::move(cache.ax);
   sinks.tape->bdy.resize(context.adapter->shapes().size());
   for (std::size_t g = 0; g < linear_group_count; ++g) {
@@ -308,7 +301,7 @@ void block_top_gradient(const BlockContextT<T>& context, std::size_t block, cons
     } else {
       dy = MatrixT<T>{config.out_features(group), d.cols()};
     }
-    products.adapter_backward(group, dy, nullptr, sinks);
+    products.tape_products(group, dy, sinks);
     if (!products.inputs_taped(group, sinks)) continue;
     MatrixT<T>& x = slot(sinks.tape->x, group);
     if (group == LinearGroup::attention_out) {

@@ -54,7 +54,8 @@ struct BlockSinksT {
   ClientWeightsT<T>* gradient = nullptr;
 };
 
-/// What lies between the products with qkv and with o. `qkv` is left as the backward needs it.
+/// What lies between the products with qkv, with its bias, and with o. `qkv` is left as the
+/// backward needs it.
 template <class T>
 MatrixT<T> block_attention(const BlockContextT<T>& context, std::size_t block, MatrixT<T>& qkv,
                            InnerNormCachesT<T>* inner_caches);

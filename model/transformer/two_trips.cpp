@@ -5,6 +5,8 @@
 #include <limits>
 #include <utility>
 
+#include "model/core/norm.hpp"
+
 namespace hippocrypt::model {
 namespace {
 
@@ -58,6 +60,7 @@ class TwoTripPass {
     normalise(weights.attention_norm.front());
     HIPPOCRYPT_TRY(Matrix qkv, single({0, LinearGroup::qkv}, normed_));
     for (std::uint32_t b = 0;; ++b) {
+      add_bias<float>(weights.of(BlockVector::qkv_bias, b), qkv.view(), context_.options.threads);
       const Matrix attended = block_attention<float>(context_, b, qkv, nullptr);
       HIPPOCRYPT_TRY(const Matrix gate_up, trip(attention_trip(b), attended, weights.ffn_norm[b]));
       const Matrix act = gated(gate_up);

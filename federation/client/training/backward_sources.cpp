@@ -39,8 +39,10 @@ Result<Backward> encoder_backward(const LocalModel& local, const MicroBatch& bat
                          phase.part == model::FlatPart::all, local.threads);
     return std::move(head.state_gradient);
   };
+  model::Batch aligned = batch.packed;
+  if (!local.config.encryption.uses_server()) model::align_tokens(aligned);
   HIPPOCRYPT_TRY(auto tape, local.transformer.backward_from_hidden(
-                                batch.packed, local.adapter, phase.factors, through_head,
+                                aligned, local.adapter, phase.factors, through_head,
                                 local.config.training.backprop, sink));
   return Backward{std::move(tape), std::move(head.losses), std::move(head.gradients)};
 }
