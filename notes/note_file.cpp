@@ -10,12 +10,12 @@
 #include "notes/reading/file_formats.hpp"
 #include "notes/reading/folder_notes.hpp"
 #include "notes/reading/foreign_formats.hpp"
+#include "notes/reading/gathering/note_batches.hpp"
 #include "notes/reading/markup.hpp"
 #include "notes/reading/readers.hpp"
 #include "notes/reading/sources.hpp"
 #include "notes/report_warnings.hpp"
 #include "notes/suggestions.hpp"
-#include "notes/verbatim.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -69,12 +69,13 @@ Result<LabelFile> read_label_file(const ReadOptions& options, NoteSource& notes)
 
 Result<NoteFile> gather_notes(const std::filesystem::path& name, const ReadOptions& options,
                               FileNames file_names, const ReadRecords& read_records,
-                              bool may_be_empty = false) {
+                              bool may_be_empty = false, NoteBatches* batches = nullptr) {
   const bool has_label_file = !options.label_file.empty() && !is_switched_off(options.label);
   ReadOptions own = options;
   if (has_label_file) own.label.clear();
   NoteSource source{name, own};
   source.file_names = file_names;
+  source.batches = batches;
   std::optional<LabelFile> labels;
   if (has_label_file) {
     HIPPOCRYPT_TRY(labels, read_label_file(options, source));
@@ -153,10 +154,10 @@ Result<NoteFile> read_notes(std::istream& pipe, const std::filesystem::path& nam
                       [&file](NoteSource& source) { return read_input_records(file, source); });
 }
 
-Result<NoteFile> read_verbatim_notes(const std::filesystem::path& path, ReadOptions options) {
-  options.is_verbatim = true;
-  options.needs_patients = false;
-  return gather_notes(path, options, FileNames::hidden, read_path_records, true);
+Result<NoteFile> read_in_batches(const std::filesystem::path& path, const ReadOptions& options,
+                                 NoteBatches* batches) {
+  return gather_notes(path, options, FileNames::hidden, read_path_records, options.is_verbatim,
+                      batches);
 }
 
 NoteColumns columns_of_notes(const std::filesystem::path& path, ReadOptions options) {

@@ -9,9 +9,12 @@
 
 namespace hippocrypt::notes {
 
-/// Reads notes for a table of results. An export that holds nothing gives no notes, but one whose
-/// records cannot be read is still an error. Errors: those of read_notes.
-Result<NoteFile> read_verbatim_notes(const std::filesystem::path& path, ReadOptions options);
+/// Returns the options with which notes are read for a table of results.
+inline ReadOptions verbatim_reading(ReadOptions options) {
+  options.is_verbatim = true;
+  options.needs_patients = false;
+  return options;
+}
 
 /// Returns the cell, field, message or file in which offsets count, as a view into the note. Where
 /// several fields were joined into a prompt, the reader appends the one with the document to

@@ -24,6 +24,9 @@ struct Request {
   std::optional<double> threshold = {};
   double loss_clip = 0;     ///< the most that a loss counts
   RowMemo* memo = nullptr;  ///< null: a trained head always runs its encoder
+  /// A local trained head computes a window that recurs only once. The time that it takes then
+  /// shows what it has read before, so this is not for a service.
+  bool remembers_windows = false;
   /// Decides the assertions that it has learned, for the facts that the first model finds.
   std::shared_ptr<TaskModel> assertion_model = {};
   /// A head returns every word as a fact, with the probability that it has any of task.kinds.

@@ -5,14 +5,17 @@
 
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <memory>
+#include <optional>
+#include <span>
 #include <sstream>
 
 #include "base/text.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/ledger_place.hpp"
-#include "notes/note_file.hpp"
 #include "notes/note_line.hpp"
+#include "notes/note_stream.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/file_formats.hpp"
 #include "notes/reading/markup.hpp"
@@ -84,34 +87,56 @@ class PeekedPipe final : private std::streambuf, public std::istream {
   std::string piece_;
 };
 
+/// Holds JSON Lines as they are, or notes that become the lines that write_notes would write.
 struct NoteLines {
+  using Visit = std::function<Result<bool>(std::string_view line, std::uint64_t number)>;
+
   std::unique_ptr<std::istream> in;
   bool is_lasting = true;             ///< can be read again; a pipe cannot
   notes::NoteFileReport report = {};  ///< counts the markup that was converted
   std::string first_piece = {};       ///< of a pipe
+  std::optional<notes::NoteStream> stream = {};
+  bool drops_labels = false;
+
+  /// Visits the lines from the first, as for_each_note_line does.
+  Status for_each(const std::string& name, const std::atomic<bool>& stop, const Visit& visit) {
+    if (!stream) {
+      if (is_lasting) in->clear();
+      if (is_lasting) in->seekg(0);
+      return for_each_note_line(*in, name, stop, visit);
+    }
+    std::uint64_t number = 0;
+    bool goes_on = true;
+    const Status read = stream->for_each_batch([&](std::span<const notes::Note> batch) -> Status {
+      for (notes::Note note : batch) {
+        if (drops_labels && note.prompt.empty() && !note.has_facts()) note.annotations.reset();
+        if (!report.has_patients) note.patient_id.clear();
+        HIPPOCRYPT_TRY(const std::string line, print_note_line(note));
+        const Result<bool> taken = visit(line, ++number);
+        if (!taken) {
+          return Error{taken.error().code,
+                       fmt::format("{}:{}: {}", name, number, taken.error().detail)};
+        }
+        goes_on = *taken;
+        if (!goes_on || stop) return Error{Errc::cancelled, "interrupted"};
+      }
+      return {};
+    });
+    return goes_on ? read : Status{};
+  }
 };
 
-/// Notes as the lines that write_notes would write.
-Result<NoteLines> as_lines(const DeidentifyJob& job, notes::NoteFile read,
-                           ProgressListener& progress) {
-  progress.note(Notice::info(
-      "notes_read", fmt::format("{}: {}", job.input, fmt::join(describe(read.report), "; "))));
+NoteLines as_lines(const DeidentifyJob& job, notes::NoteStream read, ProgressListener& progress) {
+  notes::NoteFileReport report = read.report();
+  progress.note(Notice::info("notes_read",
+                             fmt::format("{}: {}", job.input, fmt::join(describe(report), "; "))));
   // A column that was only guessed to hold labels may hold names, and labels are not masked.
-  const std::string& column = read.report.fields.label;
+  const std::string column = report.fields.label;
   const bool drops_labels = job.reading.label.empty() && job.reading.label_file.empty() &&
                             notes::simplified(column) != "label" &&
                             notes::simplified(column) != "labels" &&
                             notes::rank_label_name(column) > 0;
-  std::string lines;
-  for (notes::Note& note : read.notes) {
-    if (drops_labels && note.prompt.empty() && !note.has_facts()) note.annotations.reset();
-    if (!read.report.has_patients) note.patient_id.clear();
-    HIPPOCRYPT_TRY(const std::string line, print_note_line(note));
-    lines.append(line).push_back('\n');
-    note = {};  // so that memory holds the texts once
-  }
-  return NoteLines{std::make_unique<std::istringstream>(std::move(lines)), true,
-                   std::move(read.report)};
+  return {nullptr, true, std::move(report), {}, std::move(read), drops_labels};
 }
 
 bool has_reading_options(notes::ReadOptions options) {
@@ -140,12 +165,13 @@ Result<NoteLines> open_pipe(const DeidentifyJob& job, std::unique_ptr<PeekedPipe
     return NoteLines{std::move(pipe), false, {}, std::move(first)};
   }
   HIPPOCRYPT_TRY(notes::NoteFile read, notes::read_notes(*pipe, job.input, job.reading));
-  return as_lines(job, std::move(read), progress);
+  return as_lines(job, notes::NoteStream{std::move(read)}, progress);
 }
 
 /// JSON Lines as they are, with all of their fields; notes of any other format as lines. Errors:
 /// those of read_notes.
-Result<NoteLines> open_notes(const DeidentifyJob& job, ProgressListener& progress) {
+Result<NoteLines> open_notes(const DeidentifyJob& job, ProgressListener& progress,
+                             const std::atomic<bool>& stop) {
   const std::string& path = job.input;
   if (job.pipe != nullptr)
     return open_pipe(job, std::make_unique<PeekedPipe>(*job.pipe, nullptr), progress);
@@ -154,7 +180,7 @@ Result<NoteLines> open_notes(const DeidentifyJob& job, ProgressListener& progres
   const bool is_missing = !std::filesystem::exists(path, failure);
   if (!is_pipe && !is_missing &&
       (has_reading_options(job.reading) || !notes::is_own_format(path))) {
-    HIPPOCRYPT_TRY(notes::NoteFile read, notes::read_notes(path, job.reading));
+    HIPPOCRYPT_TRY(auto read, notes::NoteStream::open(path, job.reading, stop));
     return as_lines(job, std::move(read), progress);
   }
   auto file = std::make_unique<std::ifstream>(path, std::ios::binary);
@@ -168,8 +194,8 @@ privacy::TextPreparer markup_converter(notes::NoteFileReport& report) {
   return [&report](std::string& text) { return notes::convert_markup(text, report); };
 }
 
-/// Shows all notes to the visitor, rewinds the input, and returns their number.
-Result<std::uint64_t> preview_lines(const DeidentifyJob& job, std::istream& in,
+/// Shows all notes to the visitor, and returns their number.
+Result<std::uint64_t> preview_lines(const DeidentifyJob& job, NoteLines& lines,
                                     const privacy::TextVisitor& visitor, ProgressListener& progress,
                                     const std::atomic<bool>& stop) {
   notes::NoteFileReport uncounted;  // The last reading converts the same texts.
@@ -178,12 +204,10 @@ Result<std::uint64_t> preview_lines(const DeidentifyJob& job, std::istream& in,
     HIPPOCRYPT_TRY_VOID(
         privacy::learn_line(line, visitor, job.fields, markup_converter(uncounted)));
     ++count;
-    progress.advance();
+    progress.advance_tokens(1, 0);
     return true;
   };
-  HIPPOCRYPT_TRY_VOID(for_each_note_line(in, job.input, stop, show));
-  in.clear();
-  in.seekg(0);
+  HIPPOCRYPT_TRY_VOID(lines.for_each(job.input, stop, show));
   return count;
 }
 
@@ -196,7 +220,7 @@ Result<KnownAccount> account_of_piece(const std::string& lines) {
   return file ? federation::account_of_notes(file->notes) : KnownAccount{};
 }
 
-/// Finds the account by the marker beside the input, or else by the texts, and rewinds the input.
+/// Finds the account by the marker beside the input, or else by the texts.
 Result<KnownAccount> account_of_input(const DeidentifyJob& job, NoteLines& lines,
                                       const std::atomic<bool>& stop) {
   HIPPOCRYPT_TRY(KnownAccount account, privacy::NotesMarker::read(job.input));
@@ -211,9 +235,7 @@ Result<KnownAccount> account_of_input(const DeidentifyJob& job, NoteLines& lines
     HIPPOCRYPT_TRY(account, account_of_piece(std::exchange(piece, {})));
     return !account;
   };
-  HIPPOCRYPT_TRY_VOID(for_each_note_line(*lines.in, job.input, stop, gather));
-  lines.in->clear();
-  lines.in->seekg(0);
+  HIPPOCRYPT_TRY_VOID(lines.for_each(job.input, stop, gather));
   return account ? account : account_of_piece(piece);
 }
 
@@ -239,7 +261,7 @@ Result<DeidentifyTotals> deidentify_file(const DeidentifyJob& job, ProgressListe
                  "--markup keep: RTF and HTML would hide parts of names, so they are always "
                  "converted before masking; leave the flag out"};
   }
-  HIPPOCRYPT_TRY(NoteLines lines, open_notes(job, progress));
+  HIPPOCRYPT_TRY(NoteLines lines, open_notes(job, progress, stop));
   DeidentifyTotals totals;
   HIPPOCRYPT_TRY(totals.account, account_of_input(job, lines, stop));
   notes::OriginMarks origins = job.origins;
@@ -252,11 +274,11 @@ Result<DeidentifyTotals> deidentify_file(const DeidentifyJob& job, ProgressListe
     if (job.replace.finders.model) {
       // A model is slow, so the lines are checked and counted before it begins.
       const auto skip = [](const std::string&, std::span<privacy::NoteText>) { return Status{}; };
-      HIPPOCRYPT_TRY(expected, preview_lines(job, *lines.in, skip, silent, stop));
+      HIPPOCRYPT_TRY(expected, preview_lines(job, lines, skip, silent, stop));
     }
     if (expected > 0) progress.begin("searching", expected);
     HIPPOCRYPT_TRY(expected,
-                   preview_lines(job, *lines.in, visitor, expected > 0 ? progress : silent, stop));
+                   preview_lines(job, lines, visitor, expected > 0 ? progress : silent, stop));
     if (expected > 0) progress.begin("replacing", expected);
     return {};
   };
@@ -267,10 +289,10 @@ Result<DeidentifyTotals> deidentify_file(const DeidentifyJob& job, ProgressListe
                                               markup_converter(lines.report), is_id_field));
       result.line = notes::with_origin_marks(std::move(result.line), origins);
       add_line(result, totals);
-      if (expected > 0) progress.advance();
+      if (expected > 0) progress.advance_tokens(1, 0);
       return job.write(result);
     };
-    return for_each_note_line(*lines.in, job.input, stop, replace_one);
+    return lines.for_each(job.input, stop, replace_one);
   };
   HIPPOCRYPT_TRY(totals.identifiers,
                  privacy::deidentify_texts(

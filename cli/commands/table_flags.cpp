@@ -48,7 +48,7 @@ void print_table_advice(const app::TableOptions& options, TableCounts counts) {
 }
 
 /// Writes to a file, a device or standard output.
-Result<TableCounts> write_table(const app::TableOptions& options, notes::NoteFile& file,
+Result<TableCounts> write_table(const app::TableOptions& options, const notes::NoteStream& file,
                                 const Pipeline& pipeline, Progress& progress,
                                 const std::atomic<bool>& stop) {
   const std::string path = options.out == "/dev/stdout" ? "-" : options.out;
@@ -109,19 +109,22 @@ Status write_task_table(const TableFlags& flags) {
   while (table.format == "brat" && table.out.size() > 1 && table.out.ends_with('/'))
     table.out.pop_back();
   HIPPOCRYPT_TRY_VOID(check_table_options(table, type, is_table_file(table.out)));
-  notes::ReadOptions reading = table.reading;
+  notes::ReadOptions reading = notes::verbatim_reading(table.reading);
   if (table.format == "omop" && reading.markup.empty()) reading.markup = "keep";
-  auto file = notes::read_verbatim_notes(table.input, reading);
-  if (!file) return type.has_key("kinds") ? with_renamed_flag(file.error(), "kind") : file.error();
-  print_notices(notes::reading_warnings(file->report, table.input));
   Progress progress{std::cerr, Progress::for_stderr()};
+  progress.show({"reading the notes"});
+  const auto file = notes::NoteStream::open(table.input, reading, stop);
+  progress.hide();
+  if (!file) return type.has_key("kinds") ? with_renamed_flag(file.error(), "kind") : file.error();
+  print_notices(notes::reading_warnings(file->report(), table.input));
   task::Request request = flags.request;
   request.batch = flags.table.batch;
+  request.remembers_windows = true;
   // A trained head's own threshold would hide the mentions about which it is least certain.
   if (table.min_uncertainty && type.has_key("kinds") && !request.threshold)
     request.threshold = task::forced_fact_confidence;
   HIPPOCRYPT_TRY(const auto models, open_models(flags.model, progress));
-  HIPPOCRYPT_TRY(const auto pipeline, Pipeline::create(models, request, stop, file->notes));
+  HIPPOCRYPT_TRY(const auto pipeline, Pipeline::create(models, request, stop, file->first_batch()));
   HIPPOCRYPT_TRY(const auto counts, write_table(table, *file, pipeline, progress, stop));
   if (counts.empty()) return {};
   std::cerr << table_summary(pipeline, table.per, counts);

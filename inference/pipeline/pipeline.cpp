@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "inference/pipeline/parallel_documents.hpp"
 #include "notes/verbatim.hpp"
 #include "task/config/assertions.hpp"
 #include "task/facts/mention_links.hpp"
@@ -143,7 +144,10 @@ task::TaskConfig Pipeline::learned() const {
 
 Result<task::Predictions> Pipeline::predict(std::span<const task::Document> documents,
                                             ProgressListener& progress) const {
-  return predictor_->predict(documents, progress, *stop_);
+  std::size_t threads = models_.session->document_threads();
+  if (models_.judge) threads = std::min(threads, models_.judge->document_threads());
+  if (threads == 1) return predictor_->predict(documents, progress, *stop_);
+  return predict_in_parallel(*predictor_, documents, threads, progress, *stop_);
 }
 
 Result<std::vector<NoteResult>> Pipeline::run(const NoteList& input, ProgressListener& progress,

@@ -227,6 +227,12 @@ Result<Matrix> ModelSession::finer_hidden_states(const model::Batch& batch) {
   return finer.hidden(batch, adapter(), config()->blocks);
 }
 
+std::size_t ModelSession::document_threads() {
+  const bool is_shared = has_head() && !bundle_.engine && options_.timer == nullptr &&
+                         oracle().oracle().is_thread_safe();
+  return is_shared ? options_.threads : 1;
+}
+
 std::size_t ModelSession::parallel_batches() const {
   return config()->is_encoder() ? task::parallel_window_batches(options_.threads, has_server()) : 1;
 }

@@ -77,6 +77,8 @@ class ModelSession final : public task::TaskModel {
   }
   Result<Matrix> hidden_states(const model::Batch& batch) override;
   std::size_t parallel_batches() const override;
+  /// Returns how many threads may each read documents of their own with the head.
+  std::size_t document_threads();
   bool pads_windows() const override { return pads_windows_; }
   bool has_finer_weights() const override { return finer_ != nullptr; }
   Result<Matrix> finer_hidden_states(const model::Batch& batch) override;

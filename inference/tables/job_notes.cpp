@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
+#include <functional>
+#include <utility>
 
 #include "base/parse.hpp"
-#include "inference/tables/table_lines.hpp"
 #include "notes/prompt_pair.hpp"
 
 namespace hippocrypt::app {
@@ -16,9 +16,9 @@ std::int64_t omop_note_id(const notes::Note& note) {
   return parse_number<std::int64_t>(note.note_id).value_or(0);
 }
 
-JobNoteKey job_note_key(const notes::Note& note, bool is_omop) {
-  if (is_omop) return {"", std::to_string(omop_note_id(note))};
-  return {note.patient_id, note.note_id};
+std::string job_note_key(const notes::Note& note, bool is_omop) {
+  return is_omop ? JobState::key_of("", std::to_string(omop_note_id(note)))
+                 : JobState::key_of(note.patient_id, note.note_id);
 }
 
 void report_other_methods(const JobState& state, const std::string& method, std::size_t redone,
@@ -30,8 +30,9 @@ void report_other_methods(const JobState& state, const std::string& method, std:
                     "{} earlier notes are processed again",
                     redone)));
   }
-  const auto stale = std::ranges::count_if(
-      state.notes, [&method](const auto& entry) { return entry.second.method != method; });
+  const auto stale = std::ranges::count_if(state.notes, [&](const ProcessedNote& note) {
+    return state.methods[note.method].digest != method;
+  });
   if (stale == 0) return;
   progress.note(Notice::warning(
       "stale_rows", fmt::format("{} notes that are not in this export keep the "
@@ -42,30 +43,26 @@ void report_other_methods(const JobState& state, const std::string& method, std:
 
 }  // namespace
 
-Status check_note_ids(const notes::NoteFile& file, const TableFormat& format) {
-  const bool is_omop = format.layout == "omop";
-  const bool has_ids =
-      !file.report.fields.note.empty() || file.report.format == notes::NoteFormat::folder;
-  std::set<JobNoteKey> seen;
-  for (const notes::Note& note : file.notes) {
-    const char* flaw = nullptr;
-    if (!has_ids || note.note_id.starts_with('#')) {
-      flaw = "has no ID";
-    } else if (is_omop && !parse_number<std::int64_t>(note.note_id)) {
-      flaw = "has an ID that is no whole number";
-    } else if (!seen.insert(job_note_key(note, is_omop)).second) {
-      flaw = "has the ID of an earlier one";
-    }
-    if (flaw == nullptr) continue;
-    return Error{
-        Errc::invalid_config,
-        fmt::format(
-            "note {} of the input {}, but {}; export such a column, and name it with --note",
-            seen.size() + 1, flaw,
-            is_omop ? "NOTE_NLP refers to each note by the note_id of NOTE"
-                    : "--state recognises each note by an ID of its own")};
+NoteIdCheck::NoteIdCheck(const notes::NoteFileReport& report, const TableFormat& format)
+    : is_omop_{format.layout == "omop"},
+      has_ids_{!report.fields.note.empty() || report.format == notes::NoteFormat::folder} {}
+
+Status NoteIdCheck::add(const notes::Note& note) {
+  const char* flaw = nullptr;
+  if (!has_ids_ || note.note_id.starts_with('#')) {
+    flaw = "has no ID";
+  } else if (is_omop_ && !parse_number<std::int64_t>(note.note_id)) {
+    flaw = "has an ID that is no whole number";
+  } else if (!seen_.insert(std::hash<std::string>{}(job_note_key(note, is_omop_))).second) {
+    flaw = "has the ID of an earlier one";
   }
-  return {};
+  if (flaw == nullptr) return {};
+  return Error{
+      Errc::invalid_config,
+      fmt::format("note {} of the input {}, but {}; export such a column, and name it with --note",
+                  seen_.size() + 1, flaw,
+                  is_omop_ ? "NOTE_NLP refers to each note by the note_id of NOTE"
+                           : "--state recognises each note by an ID of its own")};
 }
 
 void add_table_note(Sha256& hash, const notes::Note& note) {
@@ -75,36 +72,47 @@ void add_table_note(Sha256& hash, const notes::Note& note) {
   for (const std::string& value : *note.kept) hash.add_field(value);
 }
 
-std::string keep_changed_notes(notes::NoteFile& file, JobState& state, const TableFormat& format,
-                               const std::string& method, const std::string& model_version,
-                               ProgressListener& progress) {
-  const bool is_omop = format.layout == "omop";
-  RecordPrinter printer{format};
-  printer.columns.emplace_back(is_omop ? "note_id" : "patient");
-  printer.columns.emplace_back(is_omop ? "nlp_system" : "note");
-  std::string replaced = printer.header();
-  TableCounts counts;
-  std::size_t redone = 0;
-  const std::size_t unchanged = std::erase_if(file.notes, [&](const notes::Note& note) {
-    Sha256 hash;
-    add_table_note(hash, note);
-    const std::string content = to_hex(hash.finish()).substr(0, 32);
-    ProcessedNote& earlier = state.notes[job_note_key(note, is_omop)];
-    if (earlier.content == content && earlier.method == method) return true;
-    if (!earlier.content.empty()) {
-      if (earlier.method != method) ++redone;
-      replaced += is_omop ? printer.line({omop_note_id(note), earlier.model_version}, counts)
-                          : printer.line({note.patient_id, note.note_id}, counts);
-    }
-    earlier = {content, method, model_version};
+ChangedNotes::ChangedNotes(JobState& state, const TableFormat& format, JobMethod method)
+    : state_{state},
+      is_omop_{format.layout == "omop"},
+      method_{state.number_of(std::move(method))},
+      printer_{format} {
+  printer_.columns.emplace_back(is_omop_ ? "note_id" : "patient");
+  printer_.columns.emplace_back(is_omop_ ? "nlp_system" : "note");
+  replaced_ = printer_.header();
+}
+
+bool ChangedNotes::add(const notes::Note& note) {
+  Sha256 hash;
+  add_table_note(hash, note);
+  ProcessedNote now{job_note_key(note, is_omop_), {}, method_};
+  std::copy_n(hash.finish().begin(), now.content.size(), now.content.begin());
+  ProcessedNote* const earlier = state_.find(now.key);
+  if (earlier == nullptr) {
+    ++counts_["new"];
+    state_.notes.push_back(std::move(now));
+    return true;
+  }
+  const JobMethod& used = state_.methods[earlier->method];
+  const bool has_same_method = used.digest == state_.methods[method_].digest;
+  if (has_same_method && earlier->content == now.content) {
+    ++counts_["unchanged"];
     return false;
-  });
-  report_other_methods(state, method, redone, progress);
+  }
+  if (!has_same_method) ++counts_["redone"];
+  replaced_ += is_omop_ ? printer_.line({omop_note_id(note), used.model_version}, counts_)
+                        : printer_.line({note.patient_id, note.note_id}, counts_);
+  *earlier = std::move(now);
+  return true;
+}
+
+std::string ChangedNotes::finish(ProgressListener& progress) {
+  report_other_methods(state_, state_.methods[method_].digest, counts_["redone"], progress);
   progress.note(Notice::info(
       "job_notes",
       fmt::format("{} notes are new, {} replace their earlier rows, and {} are unchanged",
-                  file.notes.size() - counts["records"], counts["records"], unchanged)));
-  return replaced + printer.footer();
+                  counts_["new"], counts_["records"], counts_["unchanged"])));
+  return std::move(replaced_) + printer_.footer();
 }
 
 }  // namespace hippocrypt::app

@@ -86,13 +86,31 @@ Status JobState::read() {
     if (!line.is_array() || line.size() != 5 || !std::all_of(line.begin(), line.end(), is_text))
       return damaged_job_state(path_);
     const auto text = [&line](std::size_t i) { return line[i].get<std::string>(); };
-    notes.emplace_hint(notes.end(), JobNoteKey{text(0), text(1)},
-                       ProcessedNote{text(2), text(3), text(4)});
+    ProcessedNote note{key_of(text(0), text(1)), {}, number_of({text(3), text(4)})};
+    const auto content = from_hex(text(2));
+    if (!content || content->size() != note.content.size()) return damaged_job_state(path_);
+    std::ranges::copy(*content, note.content.begin());
+    notes.push_back(std::move(note));
   }
+  std::ranges::sort(notes, {}, &ProcessedNote::key);
+  stored_ = notes.size();
   return {};
 }
 
-Status JobState::commit(ResumableFile& table) const {
+ProcessedNote* JobState::find(const std::string& key) {
+  const auto end = notes.begin() + static_cast<std::ptrdiff_t>(stored_);
+  const auto found = std::ranges::lower_bound(notes.begin(), end, key, {}, &ProcessedNote::key);
+  return found != end && found->key == key ? &*found : nullptr;
+}
+
+std::uint32_t JobState::number_of(JobMethod method) {
+  const auto place = static_cast<std::size_t>(std::ranges::find(methods, method) - methods.begin());
+  if (place == methods.size()) methods.push_back(std::move(method));
+  return static_cast<std::uint32_t>(place);
+}
+
+Status JobState::commit(ResumableFile& table) {
+  std::ranges::sort(notes, {}, &ProcessedNote::key);
   HIPPOCRYPT_TRY(AtomicFile file, AtomicFile::create(next_path(), Readers::owner));
   std::string text;
   const auto add = [&text](const nlohmann::json& line) {
@@ -110,8 +128,10 @@ Status JobState::commit(ResumableFile& table) const {
        {"notes", notes.size()},
        {"next_id", next_id},
        {"partial", partial.string()}});
-  for (const auto& [key, note] : notes) {
-    add({key.first, key.second, note.content, note.method, note.model_version});
+  for (const auto& [key, content, method] : notes) {
+    const std::size_t cut = key.find('\0');
+    add({key.substr(0, cut), key.substr(cut + 1), to_hex(content), methods[method].digest,
+         methods[method].model_version});
     if (text.size() < std::size_t{1} << 20) continue;
     HIPPOCRYPT_TRY_VOID(file.append(as_bytes(text)));
     text.clear();

@@ -2,12 +2,14 @@
 // Remembers which notes a recurring job has processed, and how. A table and its state change
 // together: the new state waits as STATE.next, and counts once the table has got its name.
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <filesystem>
-#include <map>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "base/file_lock.hpp"
 #include "hippocrypt/result.hpp"
@@ -15,13 +17,16 @@
 
 namespace hippocrypt::app {
 
-/// Holds the IDs of a patient and a note. In OMOP, the second alone names a note.
-using JobNoteKey = std::pair<std::string, std::string>;
+struct JobMethod {
+  std::string digest;  ///< of the model and the options
+  std::string model_version;
+  bool operator==(const JobMethod&) const = default;
+};
 
 struct ProcessedNote {
-  std::string content;  ///< a digest of the text and the kept values
-  std::string method;   ///< a digest of the model and the options
-  std::string model_version;
+  std::string key;                       ///< from JobState::key_of
+  std::array<std::uint8_t, 16> content;  ///< a digest of the text and the kept values
+  std::uint32_t method;                  ///< its place in JobState::methods
 };
 
 class JobState {
@@ -31,9 +36,19 @@ class JobState {
   static Result<JobState> open(const std::filesystem::path& path, const std::string& table);
 
   /// Finishes `table` and stores the state; the last call. Errors: io.
-  Status commit(ResumableFile& table) const;
+  Status commit(ResumableFile& table);
 
-  std::map<JobNoteKey, ProcessedNote> notes;
+  /// Joins the IDs of a patient and a note. In OMOP, the second alone names a note.
+  static std::string key_of(const std::string& patient, const std::string& note) {
+    return patient + '\0' + note;
+  }
+  /// Searches the notes that the file had, and returns null if it lacked this one.
+  ProcessedNote* find(const std::string& key);
+  /// Returns the method's place in `methods`, which it joins if it is new.
+  std::uint32_t number_of(JobMethod method);
+
+  std::deque<ProcessedNote> notes;
+  std::vector<JobMethod> methods;
   std::uint64_t next_id = 1;  ///< of NOTE_NLP
 
  private:
@@ -47,6 +62,7 @@ class JobState {
   std::filesystem::path path_;
   std::string table_;
   FileLock lock_;
+  std::size_t stored_ = 0;  // the first of `notes`, which are sorted
 };
 
 }  // namespace hippocrypt::app

@@ -18,6 +18,7 @@
 #include "inference/tables/resumable_file.hpp"
 #include "inference/tables/table_checks.hpp"
 #include "inference/tables/table_lines.hpp"
+#include "inference/tables/table_notes.hpp"
 #include "inference/writers/brat_folder.hpp"
 #include "inference/writers/label_studio.hpp"
 #include "inference/writers/note_nlp.hpp"
@@ -39,12 +40,13 @@ std::size_t next_piece_items(std::size_t items, double seconds, std::size_t batc
 /// Holds a table while it is written.
 struct NoteTableWriter {
   const TableOptions& options;
-  notes::NoteFile& file;
+  const notes::NoteStream& input;
   const Pipeline& pipeline;
   ProgressListener& progress;
   TableLines lines;
-  std::vector<NoteList> patients;  ///< only where a row stands for one
-  std::size_t items = is_per_patient() ? patients.size() : file.notes.size();
+  TableNotes chosen{input, is_per_patient()};
+  std::size_t items = 0;
+  std::optional<Notice> of_markup = {};
   std::uint64_t first_id = options.first_id;
   std::optional<JobState> state = {};
   std::string companion = {};  ///< the content for companion_path
@@ -79,7 +81,7 @@ struct NoteTableWriter {
     return text;
   }
 
-  Status open_state(const std::string& model) {
+  Status open_state() {
     const std::string table =
         fmt::format("{}/{}", type_of(pipeline.task()).command, format().layout);
     const bool was_finishing = is_there(options.state + ".next");
@@ -90,32 +92,48 @@ struct NoteTableWriter {
           "the last job was killed as it finished, and its table is gone; unless that was loaded, "
           "delete this job's rows from the database and name a new --state"));
     }
-    const std::string method = to_hex(sha256(as_bytes(model + settings("")))).substr(0, 15);
-    companion = keep_changed_notes(file, opened, format(), method,
-                                   nlp_system(pipeline, lines.model_version()), progress);
-    items = file.notes.size();
     first_id = std::max(first_id, opened.next_id);
     state.emplace(std::move(opened));
     return {};
   }
 
+  /// Checks all notes, and chooses those that need work.
+  Status survey(const std::string& model) {
+    std::optional<ChangedNotes> changes;
+    if (!options.state.empty()) {
+      HIPPOCRYPT_TRY_VOID(open_state());
+      changes.emplace(*state, format(),
+                      JobMethod{to_hex(sha256(as_bytes(model + settings("")))).substr(0, 15),
+                                nlp_system(pipeline, lines.model_version())});
+    }
+    NoteIdCheck ids{input.report(), format()};
+    const auto choose = [&](const notes::Note& note, std::size_t position) -> Result<bool> {
+      if (format().layout == "omop" || changes) HIPPOCRYPT_TRY_VOID(ids.add(note));
+      if (format().layout == "brat") HIPPOCRYPT_TRY_VOID(check_brat_patient(note, position));
+      if (changes && !changes->add(note)) return false;
+      if (!of_markup) of_markup = markup_warning(options, note);
+      return true;
+    };
+    HIPPOCRYPT_TRY_VOID(chosen.survey(choose));
+    if (changes) companion = changes->finish(progress);
+    items = chosen.items();
+    if (!is_per_patient() || items > 0 || chosen.notes == 0) return {};
+    return Error{Errc::invalid_config,
+                 "no note names its patient; name that column with --patient, or use --per note"};
+  }
+
   Status open_file(const std::string& model) {
-    if (!options.state.empty()) HIPPOCRYPT_TRY_VOID(open_state(model));
-    if (format().layout == "brat")
-      HIPPOCRYPT_TRY_VOID(prepare_brat_folder(options.out, file.notes));
+    if (format().layout == "brat") HIPPOCRYPT_TRY_VOID(prepare_brat_folder(options.out));
     if (format().layout == "label-studio") companion = label_studio_interface(pipeline.task());
-    Sha256 of_notes;
-    for (const notes::Note& note : file.notes) add_table_note(of_notes, note);
     std::string all = settings(format().syntax);
     if (format().layout == "omop") all += fmt::format(" {} {}", first_id, lines.model_version());
-    HIPPOCRYPT_TRY(out,
-                   ResumableFile::open({options.out,
-                                        {{"other notes or kept columns", to_hex(of_notes.finish())},
-                                         {"another model, adapter or backend", model},
-                                         {"other options", to_hex(sha256(as_bytes(all)))}},
-                                        {options.input, options.reading.label_file},
-                                        options.restart,
-                                        state.has_value()}));
+    HIPPOCRYPT_TRY(out, ResumableFile::open({options.out,
+                                             {{"other notes or kept columns", chosen.digest},
+                                              {"another model, adapter or backend", model},
+                                              {"other options", to_hex(sha256(as_bytes(all)))}},
+                                             {options.input, options.reading.label_file},
+                                             options.restart,
+                                             state.has_value()}));
     if (!out->has_restarted()) return {};
     progress.note(Notice::warning("job_restarted",
                                   "an unfinished table of other notes, options or weights was "
@@ -124,18 +142,19 @@ struct NoteTableWriter {
     return {};
   }
 
-  Result<std::vector<NoteResult>> results(std::size_t begin, std::size_t end) const {
-    if (is_per_patient())
-      return classify_patients(pipeline, std::span{patients}.subspan(begin, end - begin), progress);
-    return pipeline.run(list_of(std::span{file.notes}.subspan(begin, end - begin)), progress,
-                        options.reading.kept_fields.size());
+  Result<std::vector<NoteResult>> results(std::span<const NoteList> part) const {
+    if (is_per_patient()) return classify_patients(pipeline, part, progress);
+    NoteList all;
+    for (const NoteList& item : part) all.push_back(item.front());
+    return pipeline.run(all, progress, options.reading.kept_fields.size());
   }
 
-  /// Returns the lines of the items [begin, end).
-  Result<std::string> piece(std::size_t begin, std::size_t end, TableCounts& counts) const {
-    std::string text = begin == 0 ? lines.printer().header() : "";
-    if (begin < end) {
-      HIPPOCRYPT_TRY(const std::vector<NoteResult> found, results(begin, end));
+  /// Returns the lines of the next items.
+  Result<std::string> piece(std::span<const NoteList> part, TableCounts& counts) const {
+    const std::size_t end = counts["items"] + part.size();
+    std::string text = counts["items"] == 0 ? lines.printer().header() : "";
+    if (!part.empty()) {
+      HIPPOCRYPT_TRY(const std::vector<NoteResult> found, results(part));
       for (const NoteResult& result : found) {
         count_result(pipeline, options.per, result, counts);
         text += lines.print(result, counts);
@@ -153,27 +172,37 @@ struct NoteTableWriter {
     return text;
   }
 
-  /// Every piece but the last has at least `least` items.
+  /// Every piece but the last of a slice has at least `least` items.
   Result<TableCounts> write_pieces(std::size_t least, std::size_t batch, const PrintTable& print,
                                    const std::atomic<bool>& stop) const {
     TableCounts counts = out ? out->counts() : TableCounts{};
     counts["first_id"] = first_id;
     counts.emplace("time", static_cast<std::uint64_t>(std::time(nullptr)));
     std::size_t size = std::max(least, std::min<std::size_t>(batch, 4));
-    while (!counts.contains("items") || counts["items"] < items) {
+    bool is_read = true;
+    const auto write = [&](std::span<const NoteList> part) -> Status {
       if (stop) return Error{Errc::cancelled, "interrupted"};
       const auto start = std::chrono::steady_clock::now();
-      const std::size_t begin = counts["items"], end = std::min(begin + size, items);
-      HIPPOCRYPT_TRY(const std::string text, piece(begin, end, counts));
+      HIPPOCRYPT_TRY(const std::string text, piece(part, counts));
       const std::chrono::duration<double> time = std::chrono::steady_clock::now() - start;
-      size = std::max(least, next_piece_items(size, time.count(), batch));
-      if (out) {
-        HIPPOCRYPT_TRY_VOID(out->append(text, counts));
-        continue;
+      if (part.size() == size) size = std::max(least, next_piece_items(size, time.count(), batch));
+      if (out) return out->append(text, counts);
+      HIPPOCRYPT_TRY(is_read, print(text));
+      return is_read ? Status{} : Error{Errc::cancelled, "the reader has had enough"};
+    };
+    const auto write_slice = [&](std::span<const NoteList> rest) -> Status {
+      while (!rest.empty()) {
+        const auto part = rest.first(std::min(size, rest.size()));
+        HIPPOCRYPT_TRY_VOID(write(part));
+        rest = rest.subspan(part.size());
       }
-      HIPPOCRYPT_TRY(const bool is_read, print(text));
-      if (!is_read) return TableCounts{};
-    }
+      return {};
+    };
+    const Status written = items == 0 && !counts.contains("items")
+                               ? write({})
+                               : chosen.for_each_slice(done(), write_slice);
+    if (!is_read) return TableCounts{};
+    HIPPOCRYPT_TRY_VOID(written);
     return counts;
   }
 
@@ -227,16 +256,7 @@ struct NoteTableWriter {
   }
 };
 
-Status check_table_input(const TableOptions& options, const TableFormat& format,
-                         const notes::NoteFile& file, const task::TaskConfig& task) {
-  const auto is_unnamed = [](const notes::Note& note) { return note.patient_id.empty(); };
-  if (options.per == "patient" && !file.notes.empty() &&
-      std::ranges::all_of(file.notes, is_unnamed)) {
-    return Error{Errc::invalid_config,
-                 "no note names its patient; name that column with --patient, or use --per note"};
-  }
-  if (format.layout == "omop" || !options.state.empty())
-    HIPPOCRYPT_TRY_VOID(check_note_ids(file, format));
+Status check_suggestions(const TableFormat& format, const task::TaskConfig& task) {
   if (!format.is_for_annotators() || !task.kinds.empty() || !task.labels.empty()) return {};
   return Error{Errc::invalid_config,
                "this model finds no mentions to suggest; use one that does, and name this one with "
@@ -245,11 +265,10 @@ Status check_table_input(const TableOptions& options, const TableFormat& format,
 
 /// Suggestions and chosen notes may be trained on, so they name their models and keep their marks.
 Result<std::string> table_origins(const TableOptions& options, const TableFormat& format,
-                                  const notes::NoteFile& file, const Pipeline& pipeline,
+                                  notes::OriginMarks marks, const Pipeline& pipeline,
                                   const std::string& version) {
   if (!format.is_for_annotators() && !options.min_uncertainty) return std::string{};
   HIPPOCRYPT_TRY(std::string mark, pipeline.models().origin_mark(version));
-  notes::OriginMarks marks = file.report.origins;
   marks.insert(std::move(mark));
   HIPPOCRYPT_TRY(const auto account, privacy::NotesMarker::read(options.input));
   if (account) marks.insert(std::string{notes::account_mark_start} + account->digest());
@@ -258,26 +277,23 @@ Result<std::string> table_origins(const TableOptions& options, const TableFormat
 
 }  // namespace
 
-Result<TableCounts> write_note_table(const TableOptions& options, notes::NoteFile& file,
+Result<TableCounts> write_note_table(const TableOptions& options, const notes::NoteStream& input,
                                      const Pipeline& pipeline, const PrintTable& print,
                                      ProgressListener& progress, const std::atomic<bool>& stop) {
   HIPPOCRYPT_TRY(const TableFormat format, table_format(options.format, options.out));
-  HIPPOCRYPT_TRY_VOID(check_table_input(options, format, file, pipeline.task()));
+  HIPPOCRYPT_TRY_VOID(check_suggestions(format, pipeline.task()));
   ModelSession& session = *pipeline.models().session;
   std::string version;
   if (!format.layout.empty()) {
     HIPPOCRYPT_TRY(version, model_version(session));
   }
-  HIPPOCRYPT_TRY(const auto origins, table_origins(options, format, file, pipeline, version));
+  HIPPOCRYPT_TRY(const auto origins,
+                 table_origins(options, format, input.report().origins, pipeline, version));
   NoteTableWriter table{
-      options,
-      file,
-      pipeline,
-      progress,
-      {options, format, pipeline, version, origins},
-      options.per == "patient" ? notes_of_named_patients(file.notes) : std::vector<NoteList>{}};
+      options, input, pipeline, progress, {options, format, pipeline, version, origins}};
+  HIPPOCRYPT_TRY(const std::string model, print ? std::string{} : digest_of_table_model(session));
+  HIPPOCRYPT_TRY_VOID(table.survey(model));
   if (!print) {
-    HIPPOCRYPT_TRY(const std::string model, digest_of_table_model(session));
     Status opened = table.open_file(model);
     // Earlier releases began their tables without these columns.
     for (const char* column : {notes::origin_field, "assertion"}) {
@@ -287,8 +303,10 @@ Result<TableCounts> write_note_table(const TableOptions& options, notes::NoteFil
     }
     HIPPOCRYPT_TRY_VOID(opened);
   }
-  for (const Notice& warning : table_warnings(options, format, file, pipeline))
+  for (const Notice& warning :
+       table_warnings(options, format, input.report(), table.chosen.without_patient, pipeline))
     progress.note(warning);
+  if (table.of_markup) progress.note(*table.of_markup);
   if (table.done() > 0) progress.note(Notice::info("resumed", "continuing: " + table.kept()));
   progress.begin(type_of(pipeline.task()).command,
                  std::max<std::size_t>(table.items - table.done(), 1));
@@ -303,8 +321,7 @@ Result<TableCounts> write_note_table(const TableOptions& options, notes::NoteFil
   if (!counts || counts->empty()) return counts;
   if (table.out) HIPPOCRYPT_TRY_VOID(table.finish_file((*counts)["records"]));
   progress.end(fmt::format("{} {}", table.items, table.unit()));
-  (*counts)["without_patient"] =
-      static_cast<std::uint64_t>(std::ranges::count(file.notes, "", &notes::Note::patient_id));
+  (*counts)["without_patient"] = table.chosen.without_patient;
   return counts;
 }
 

@@ -13,7 +13,7 @@
 #include "base/progress_listener.hpp"
 #include "hippocrypt/result.hpp"
 #include "inference/tables/table_summary.hpp"
-#include "notes/note_file.hpp"
+#include "notes/note_stream.hpp"
 
 namespace hippocrypt::app {
 
@@ -38,9 +38,8 @@ using PrintTable = std::function<Result<bool>(const std::string& lines)>;
 /// of `progress`. Returns the counts of all items, with their number as "items", or none at all if
 /// the reader of a pipe has had enough. Errors: those of Pipeline::run; cancelled; io; unavailable
 /// (another command writes this table); mismatch (the unfinished table has other notes, another
-/// model or other options); those of JobState and check_note_ids. With a state, `file` loses the
-/// notes that need no work.
-Result<TableCounts> write_note_table(const TableOptions& options, notes::NoteFile& file,
+/// model or other options); those of JobState, NoteIdCheck and the input.
+Result<TableCounts> write_note_table(const TableOptions& options, const notes::NoteStream& input,
                                      const Pipeline& pipeline, const PrintTable& print,
                                      ProgressListener& progress, const std::atomic<bool>& stop);
 

@@ -76,12 +76,22 @@ Status check_table_options(const TableOptions& options, const task::TaskType& ty
   return {};
 }
 
+std::optional<Notice> markup_warning(const TableOptions& options, const notes::Note& note) {
+  if (options.format != "omop" || !options.reading.markup.empty() || note.has_facts() ||
+      notes::find_markup(note.text) == notes::Markup::none)
+    return {};
+  return Notice::warning(
+      "markup_in_note",
+      "notes in RTF or HTML are read with their markup, so that offsets count in NOTE; the model "
+      "may find more with --markup convert, whose offsets do not");
+}
+
 std::vector<Notice> table_warnings(const TableOptions& options, const TableFormat& format,
-                                   const notes::NoteFile& file, const Pipeline& pipeline) {
+                                   const notes::NoteFileReport& report, std::size_t unnamed,
+                                   const Pipeline& pipeline) {
   std::vector<Notice> warnings;
-  if (!pipeline.classifies()) warn_of_offsets(file.report, warnings);
+  if (!pipeline.classifies()) warn_of_offsets(report, warnings);
   std::ranges::copy(pipeline.warnings(), std::back_inserter(warnings));
-  const auto unnamed = std::ranges::count(file.notes, "", &notes::Note::patient_id);
   if (options.per == "patient" && unnamed > 0) {
     warnings.push_back(Notice::warning(
         "notes_in_no_row",
@@ -94,16 +104,6 @@ std::vector<Notice> table_warnings(const TableOptions& options, const TableForma
     warnings.push_back(Notice::warning(
         "output_name", fmt::format("{} will hold {}, as --format says, although its name says {}",
                                    options.out, format.syntax, named)));
-  }
-  const auto has_markup = [](const notes::Note& note) {
-    return !note.has_facts() && notes::find_markup(note.text) != notes::Markup::none;
-  };
-  if (format.layout == "omop" && options.reading.markup.empty() &&
-      std::ranges::any_of(file.notes, has_markup)) {
-    warnings.push_back(Notice::warning(
-        "markup_in_note",
-        "notes in RTF or HTML are read with their markup, so that offsets count in NOTE; the model "
-        "may find more with --markup convert, whose offsets do not"));
   }
   if (format.is_for_annotators() && unnamed > 0) {
     warnings.push_back(Notice::warning(

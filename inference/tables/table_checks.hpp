@@ -1,7 +1,9 @@
 #pragma once
 // Finds what is wrong or doubtful about a table before it is written.
 
+#include <cstddef>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,7 +20,11 @@ std::filesystem::path companion_path(const TableOptions& options);
 /// Errors: invalid_config (the options do not go together).
 Status check_table_options(const TableOptions& options, const task::TaskType& type, bool is_file);
 
+/// Returns a warning if NOTE_NLP keeps this note's markup without having been asked to.
+std::optional<Notice> markup_warning(const TableOptions& options, const notes::Note& note);
+/// `unnamed` counts the notes without a patient.
 std::vector<Notice> table_warnings(const TableOptions& options, const TableFormat& format,
-                                   const notes::NoteFile& file, const Pipeline& pipeline);
+                                   const notes::NoteFileReport& report, std::size_t unnamed,
+                                   const Pipeline& pipeline);
 
 }  // namespace hippocrypt::app

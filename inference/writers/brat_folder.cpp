@@ -42,15 +42,15 @@ Status write_brat_document(const nlohmann::json& record, const std::filesystem::
 
 }  // namespace
 
-Status prepare_brat_folder(const std::filesystem::path& folder,
-                           std::span<const notes::Note> notes) {
-  for (std::size_t i = 0; i < notes.size(); ++i) {
-    if (can_name_brat_folder(notes[i].patient_id)) continue;
-    return Error{Errc::invalid_config,
-                 fmt::format("the patient ID of note {} cannot name a folder for brat; shorten the "
-                             "IDs with --patient-pattern, or choose another --format",
-                             i + 1)};
-  }
+Status check_brat_patient(const notes::Note& note, std::size_t position) {
+  if (can_name_brat_folder(note.patient_id)) return {};
+  return Error{Errc::invalid_config,
+               fmt::format("the patient ID of note {} cannot name a folder for brat; shorten the "
+                           "IDs with --patient-pattern, or choose another --format",
+                           position + 1)};
+}
+
+Status prepare_brat_folder(const std::filesystem::path& folder) {
   std::error_code failure;
   if (std::filesystem::is_directory(std::filesystem::symlink_status(folder, failure)))
     std::filesystem::remove(folder, failure);

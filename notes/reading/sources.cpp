@@ -146,6 +146,7 @@ void NoteSource::add_side_values(SideValues side, const FieldChoice& choice, Not
 
 Status NoteSource::keep(Note note, NoteOrigin origin) {
   HIPPOCRYPT_TRY_VOID(check_names(note));
+  HIPPOCRYPT_TRY_VOID(make_room(note, origin));
   if (gathered_.origins.size() == max_notes) {
     return Error{Errc::limit_exceeded,
                  fmt::format("more than {} notes; split the file", max_notes)};
@@ -158,7 +159,7 @@ Status NoteSource::keep(Note note, NoteOrigin origin) {
   const bool is_whole_file = report.format == NoteFormat::folder && !file_.name.empty();
   origin.line = is_whole_file ? 0 : static_cast<std::uint32_t>(note.line);
   origin.row = static_cast<std::uint32_t>(row);
-  origin.record = static_cast<std::uint32_t>(gathered_.origins.size());
+  origin.record = records_++;
   gathered_.add(std::move(note), origin);
   return {};
 }
@@ -244,7 +245,7 @@ Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t l
   if (!has_text) return {};
   add_side_values(std::move(record.side), choice, note, origin);
   evidence_.add(record.names.empty() ? catalogue.last_names() : record.names, record.values, choice,
-                note.patient_id, static_cast<std::uint32_t>(gathered_.origins.size()), catalogue);
+                note.patient_id, records_, catalogue);
   if (const Status fits = check_names(note); !fits && evidence_.has_weak_name()) {
     if (!unfit_patient_) unfit_patient_ = at(line, fits.error());
     note.patient_id.clear();

@@ -49,6 +49,7 @@ struct FileContext {
 };
 
 class HealthExport;
+struct NoteBatches;
 
 /// A file or folder while it is read: gathers its notes, and completes what it leaves out once all
 /// are there.
@@ -114,6 +115,7 @@ class NoteSource {
   NoteFileReport report;
   AnnotationConverter annotations;
   std::unique_ptr<HealthExport> held_notes;  ///< wait for all files; finish() takes them first
+  NoteBatches* batches = nullptr;  ///< Unless it is null, notes leave whenever a batch is full.
 
  private:
   /// Settles the note's IDs and split. Returns false if it has nothing to learn, and counts that.
@@ -127,13 +129,20 @@ class NoteSource {
 
   // These are the steps of finish(), in gathering/finish.cpp.
   Status name_used_fields();
-  Status settle_ids();
+  Status settle_ids(bool holds_prose, bool are_numbers);
   Status finish_rows();
   Status settle_patients();
+  Status explain_patients();
+  void report_shared_ids(bool drops_plain_ids, std::size_t shared);
   Status doubt_patients(const NumberedPatients& patients);
   Status group();
   Status group_verbatim();
   Error no_notes();
+  // These are in gathering/note_batches.cpp.
+  Status make_room(const Note& next, const NoteOrigin& origin);
+  Status complete_batch();
+  Status finish_batch();
+  Result<NoteFile> finish_batches();
   bool keeps_case() const { return report.format == NoteFormat::fhir; }
 
   Status option_status_;
@@ -148,6 +157,7 @@ class NoteSource {
   /// The error of a value that is no ID, which stands unless its field turns out to hold prose.
   std::optional<Error> unfit_patient_;
   bool are_ids_numbers_ = false;
+  std::uint32_t records_ = 0;
 };
 
 /// The error with the name of its file before it.

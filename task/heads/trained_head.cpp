@@ -13,6 +13,7 @@
 #include "task/heads/link_head.hpp"
 #include "task/heads/row_memo.hpp"
 #include "task/heads/window_batch.hpp"
+#include "task/heads/window_cache.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -44,6 +45,16 @@ Result<Matrix> finite_logits(const Matrix& head, const Matrix& features) {
                "the head's outputs are NaN or infinite; train again with a lower learning rate"};
 }
 
+Hash256 hash_of_windows(std::span<const TokenSequence> sequences) {
+  Sha256 hash;
+  for (const TokenSequence& one : sequences) {
+    std::vector<std::uint32_t> places;
+    for (const TokenRange row : one.rows) places.insert(places.end(), {row.begin, row.count});
+    hash.add_field(raw_bytes(one.tokens)).add_field(raw_bytes(places));
+  }
+  return hash.finish();
+}
+
 class HeadPredictor final : public Predictor {
  public:
   HeadPredictor(TaskModel& model, Request request)
@@ -66,26 +77,24 @@ class HeadPredictor final : public Predictor {
       const std::function<void(std::size_t, const WordWindows&, ConstMatrixView)>& take,
       ProgressListener& progress, const std::atomic<bool>& stop) {
     HIPPOCRYPT_TRY(const auto longest, longest_encoder_window(model_.config(), tokenizer()));
-    std::uint32_t& limit = request_.task.window;
+    Request request = request_;
+    std::uint32_t& limit = request.task.window;
     if (limit == 0 || limit > longest) limit = static_cast<std::uint32_t>(longest);
     std::vector<float> open;  // the logits of the document that is under way
     const auto read = [&](const WindowBatch& packed) -> Status {
-      const Sequences sequences = sequences_of(packed);
-      HIPPOCRYPT_TRY(const Matrix logits, logits_of(sequences));
-      std::span rest = logits.values();
-      for (std::size_t i = 0; i < sequences.size(); ++i) {
-        const auto own = rest.first(sequences[i].rows.size() * logits.cols());
-        open.insert(open.end(), own.begin(), own.end());
-        rest = rest.subspan(own.size());
+      HIPPOCRYPT_TRY(const auto logits, logits_by_window(sequences_of(packed)));
+      const std::size_t outputs = model_.trained_head()->rows();
+      for (std::size_t i = 0; i < logits.size(); ++i) {
+        open.insert(open.end(), logits[i].begin(), logits[i].end());
         const PackedWindow& window = packed.windows[i];
         if (!window.is_last()) continue;
-        const ConstMatrixView all{open.data(), open.size() / logits.cols(), logits.cols()};
+        const ConstMatrixView all{open.data(), open.size() / outputs, outputs};
         take(window.document, *window.cut, all);
         open.clear();
       }
       return {};
     };
-    return pack_windows(model_, request_, documents, read, progress, stop,
+    return pack_windows(model_, request, documents, read, progress, stop,
                         trained_window_cut(layout_));
   }
 
@@ -108,15 +117,37 @@ class HeadPredictor final : public Predictor {
     return sequences;
   }
 
+  Result<std::vector<std::vector<float>>> logits_by_window(Sequences sequences) {
+    // A blind server would see how many windows are new.
+    const bool remembers = request_.remembers_windows && !model_.has_server();
+    std::vector<std::vector<float>> all(sequences.size());
+    std::vector<std::pair<std::size_t, Hash256>> places;
+    Sequences fresh;
+    for (std::size_t i = 0; i < sequences.size(); ++i) {
+      const Hash256 key = remembers ? hash_of_windows({&sequences[i], 1}) : Hash256{};
+      if (auto known = remembers ? cache_.find(key) : std::nullopt) {
+        all[i] = std::move(*known);
+      } else {
+        places.emplace_back(i, key);
+        fresh.push_back(std::move(sequences[i]));
+      }
+    }
+    if (fresh.empty()) return all;
+    HIPPOCRYPT_TRY(const Matrix logits, logits_of(fresh));
+    std::span rest = logits.values();
+    for (std::size_t f = 0; f < fresh.size(); ++f) {
+      const auto own = rest.first(fresh[f].rows.size() * logits.cols());
+      all[places[f].first].assign(own.begin(), own.end());
+      if (remembers) cache_.keep(places[f].second, own);
+      rest = rest.subspan(own.size());
+    }
+    return all;
+  }
+
   Result<Matrix> logits_of(const Sequences& sequences) {
     const Matrix& head = *model_.trained_head();
     RowMemo* memo = reads_states(head) ? request_.memo : nullptr;
-    Sha256 hash;
-    for (const TokenSequence& one : sequences) {
-      hash.add_u64(one.size()).add(raw_bytes(one.tokens)).add_u64(one.rows.size());
-      for (const TokenRange row : one.rows) hash.add_u64(row.begin).add_u64(row.count);
-    }
-    const Hash256 key = hash.finish();
+    const Hash256 key = memo != nullptr ? hash_of_windows(sequences) : Hash256{};
     if (const Matrix* kept = memo != nullptr ? memo->find(key) : nullptr)
       return finite_logits(head, *kept);
     HIPPOCRYPT_TRY(const HeadRows rows, rows_under_head(model_, sequences));
@@ -166,6 +197,7 @@ class HeadPredictor final : public Predictor {
   TaskModel& model_;
   Request request_;
   HeadLayout layout_;
+  WindowCache cache_;
 };
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "inference/tables/note_table.hpp"
 #include "inference/writers/result_rows.hpp"
 #include "notes/report_warnings.hpp"
+#include "notes/verbatim.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -68,15 +69,16 @@ Result<Json> table_work(const Json& request, const Job& job, JobProgress& progre
   const Json source = field_in(request, "notes");
   TableOptions options{text_in(source, "path"), reading_in(source), job.table_file().string()};
   options.reading.kept_fields = texts_in(request, "keep");
-  options.reading.needs_patients = false;
-  options.reading.is_verbatim = true;
-  HIPPOCRYPT_TRY(auto file, notes::read_notes(options.input, options.reading));
-  for (const Notice& warning : notes::reading_warnings(file.report, options.input))
+  options.reading = notes::verbatim_reading(options.reading);
+  HIPPOCRYPT_TRY(const auto file,
+                 notes::NoteStream::open(options.input, options.reading, interrupt_flag()));
+  for (const Notice& warning : notes::reading_warnings(file.report(), options.input))
     progress.note(warning);
   const auto warn = [&progress](const Notice& notice) { progress.note(notice); };
   HIPPOCRYPT_TRY(const ModelOptions model, model_in(request, warn));
-  HIPPOCRYPT_TRY(const auto pipeline, Pipeline::open(model, {}, interrupt_flag(), file.notes));
-  progress.expect(file.notes.size());
+  HIPPOCRYPT_TRY(const auto pipeline,
+                 Pipeline::open(model, {}, interrupt_flag(), file.first_batch()));
+  progress.expect(file.report().notes);
   HIPPOCRYPT_TRY(const auto counts,
                  write_note_table(options, file, pipeline, {}, progress, interrupt_flag()));
   return Json{{"summary", table_summary(pipeline, options.per, counts)}};

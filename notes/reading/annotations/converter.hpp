@@ -60,6 +60,8 @@ class AnnotationConverter {
   /// not understood, a chosen kind that no mention has).
   Status finish();
 
+  /// Returns whether `settle` must get all notes at once.
+  bool depends_on_all_notes() const { return records_have_spans_ || has_rejections_; }
   const AttributeMeanings& meanings() const { return meanings_; }
 
  private:

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "base/utf8.hpp"
+#include "notes/reading/gathering/note_batches.hpp"
 #include "notes/reading/gathering/note_rows.hpp"
 #include "notes/reading/gathering/splits.hpp"
 #include "notes/reading/health/health_export.hpp"
@@ -63,7 +64,21 @@ std::vector<std::uint32_t> first_with_same_id(const std::vector<Note>& notes,
       });
 }
 
-/// Leaves out notes that occur twice, and takes them off their patients' counts. Errors: malformed.
+constexpr Finding shared_id_finding{
+    "shared_ids", "notes with the patient and the ID of an earlier note, which were all kept",
+    true};
+
+std::size_t count_shared_ids(const std::vector<Note>& notes, const NumberedPatients& patients) {
+  const std::vector<std::uint32_t> firsts = first_with_same_id(notes, patients);
+  std::size_t shared = 0;
+  for (std::size_t i = 0; i < notes.size(); ++i) {
+    if (firsts[i] != i && !notes[i].note_id.empty()) ++shared;
+  }
+  return shared;
+}
+
+}  // namespace
+
 Status drop_repeated(GatheredNotes& gathered, NumberedPatients& patients, NoteFileReport& report) {
   std::vector<Note>& notes = gathered.notes;
   const std::vector<std::uint32_t> firsts = first_with_same_id(notes, patients);
@@ -85,20 +100,6 @@ Status drop_repeated(GatheredNotes& gathered, NumberedPatients& patients, NoteFi
   return {};
 }
 
-constexpr Finding shared_id_finding{
-    "shared_ids", "notes with the patient and the ID of an earlier note, which were all kept",
-    true};
-
-std::size_t count_shared_ids(const std::vector<Note>& notes, const NumberedPatients& patients) {
-  const std::vector<std::uint32_t> firsts = first_with_same_id(notes, patients);
-  std::size_t shared = 0;
-  for (std::size_t i = 0; i < notes.size(); ++i) {
-    if (firsts[i] != i && !notes[i].note_id.empty()) ++shared;
-  }
-  return shared;
-}
-
-/// Names each note without an ID by its row, its file or both.
 void name_notes_by_place(GatheredNotes& gathered, bool has_note_ids) {
   for (std::size_t i = 0; i < gathered.notes.size(); ++i) {
     std::string& id = gathered.notes[i].note_id;
@@ -111,15 +112,12 @@ void name_notes_by_place(GatheredNotes& gathered, bool has_note_ids) {
   }
 }
 
-/// Sets the largest number of notes of a patient, and the median; of two, that is the lower.
 void count_notes_of_patients(std::vector<std::uint32_t> counts, NoteFileReport& report) {
   const auto middle = counts.begin() + static_cast<std::ptrdiff_t>((counts.size() - 1) / 2);
   std::ranges::nth_element(counts, middle);
   report.median_notes = *middle;
   report.most_notes = std::ranges::max(counts);
 }
-
-}  // namespace
 
 Error NoteSource::no_notes() {
   NoteFileReport counted = report;
@@ -165,15 +163,15 @@ Status NoteSource::name_used_fields() {
   return {};
 }
 
-Status NoteSource::settle_ids() {
-  if (evidence_.holds_prose()) {
+Status NoteSource::settle_ids(bool holds_prose, bool are_numbers) {
+  if (holds_prose) {
     for (Note& note : gathered_.notes) std::string{}.swap(note.patient_id);
     return {};
   }
   if (unfit_patient_) return *unfit_patient_;
   const bool are_same = options().similar_ids == "same";
   for (Note& note : gathered_.notes) {
-    if (are_ids_numbers_) note.patient_id = plain_id(note.patient_id);
+    if (are_numbers) note.patient_id = plain_id(note.patient_id);
     if (!are_same) continue;
     std::string id = canonical_id(note.patient_id, keeps_case());
     if (id != note.patient_id) report.count(respelled_id_finding);
@@ -211,6 +209,14 @@ Status NoteSource::settle_patients() {
   if (report.has_patients) {
     report.without_patient += gathered_.filter(
         [&](std::size_t i) { return is_verbatim || has_patient(gathered_.notes[i]); });
+  }
+  HIPPOCRYPT_TRY_VOID(explain_patients());
+  if (!report.has_patients && !is_verbatim) make_up_patients(gathered_, report);
+  return {};
+}
+
+Status NoteSource::explain_patients() {
+  if (report.has_patients) {
     if (report.fields.patient.empty()) report.fields.patient = "folder";
     return {};
   }
@@ -223,7 +229,6 @@ Status NoteSource::settle_patients() {
                           "with " +
                               how_to_set("patient", "NAME")});
   }
-  if (!is_verbatim) make_up_patients(gathered_, report);
   return {};
 }
 
@@ -249,6 +254,12 @@ Status NoteSource::group() {
   return {};
 }
 
+void NoteSource::report_shared_ids(bool drops_plain_ids, std::size_t shared) {
+  if (drops_plain_ids && report.fields.note == side_names_.note)
+    report.ignored.push_back(std::exchange(report.fields.note, {}));
+  report.count(shared_id_finding, shared);
+}
+
 Status NoteSource::group_verbatim() {
   std::vector<Note>& notes = gathered_.notes;
   NumberedPatients patients{notes};
@@ -262,16 +273,12 @@ Status NoteSource::group_verbatim() {
           gathered_.origins[i].split > GivenSplit::train ? Split::heldout : Split::train;
     }
   }
-  if (!side_names_.note.empty() && count_shared_ids(notes, patients) > 0) {
-    // A column whose values repeat is no ID of notes after all.
-    for (std::size_t i = 0; i < notes.size(); ++i) {
-      if (gathered_.origins[i].has_plain_id) notes[i].note_id.clear();
-    }
-    if (report.fields.note == side_names_.note) {
-      report.ignored.push_back(std::exchange(report.fields.note, {}));
-    }
+  // A column whose values repeat is no ID of notes after all.
+  const bool drops_ids = !side_names_.note.empty() && count_shared_ids(notes, patients) > 0;
+  for (std::size_t i = 0; i < notes.size() && drops_ids; ++i) {
+    if (gathered_.origins[i].has_plain_id) notes[i].note_id.clear();
   }
-  report.count(shared_id_finding, count_shared_ids(notes, patients));
+  report_shared_ids(drops_ids, count_shared_ids(notes, patients));
   name_notes_by_place(gathered_, !report.fields.note.empty());
   count_notes_of_patients(std::move(patients.note_count), report);
   return {};
@@ -279,10 +286,11 @@ Status NoteSource::group_verbatim() {
 
 Result<NoteFile> NoteSource::finish() {
   if (!option_status_) return in_file(path, option_status_.error());
+  if (batches != nullptr && batches->has_begun()) return finish_batches();
   if (held_notes) HIPPOCRYPT_TRY_VOID(held_notes->hand_over(*this));
   held_notes.reset();
   gathered_.close();
-  HIPPOCRYPT_TRY_VOID(settle_ids());
+  HIPPOCRYPT_TRY_VOID(settle_ids(evidence_.holds_prose(), are_ids_numbers_));
   HIPPOCRYPT_TRY_VOID(finish_rows());
   annotations.settle(gathered_);
   HIPPOCRYPT_TRY_VOID(in_file(path, annotations.finish()));

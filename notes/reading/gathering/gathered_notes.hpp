@@ -12,6 +12,7 @@
 #include "base/trim.hpp"
 #include "hippocrypt/result.hpp"
 #include "notes/note.hpp"
+#include "notes/note_report.hpp"
 
 namespace hippocrypt::notes {
 
@@ -99,5 +100,13 @@ struct NumberedPatients {
   std::vector<std::uint32_t> first_note;  ///< of each patient
   std::vector<std::uint32_t> note_count;  ///< of each patient
 };
+
+// finish.cpp defines these, which also complete a batch.
+/// Leaves out notes that occur twice, and takes them off their patients' counts. Errors: malformed.
+Status drop_repeated(GatheredNotes& gathered, NumberedPatients& patients, NoteFileReport& report);
+/// Names each note without an ID by its row, its file or both.
+void name_notes_by_place(GatheredNotes& gathered, bool has_note_ids);
+/// Sets the largest number of notes of a patient, and the median; of two, that is the lower.
+void count_notes_of_patients(std::vector<std::uint32_t> counts, NoteFileReport& report);
 
 }  // namespace hippocrypt::notes

@@ -85,7 +85,7 @@ void PatientEvidence::add(const std::vector<std::string>& names,
   if (names != last_names_) find_rivals(names, choice, catalogue);
   if (!is_named_ && !patient.empty()) shapes_.add(patient);
   for (const auto& [place, index] : last_places_) {
-    if (place >= values.size()) continue;
+    if (place >= values.size() || is_sample_) continue;
     const std::string_view value = without_outer_spaces(values[place]);
     if (value.empty() || is_null_marker(value, ValueKind::id) || is_placeholder_id(value)) continue;
     Rival& rival = rivals_[index];
@@ -252,7 +252,7 @@ void PatientEvidence::doubt(const GatheredNotes& gathered, const NumberedPatient
                     phrases, shapes_.all(), shown(field_), name_the_field()));
   }
   doubt_rivals(gathered, patients, report);
-  if (!has_own_names_) doubt_sizes(gathered, patients, report);
+  if (!has_own_names_ && !is_sample_) doubt_sizes(gathered, patients, report);
 }
 
 void doubt_similar_ids(const GatheredNotes& gathered, const NumberedPatients& patients,

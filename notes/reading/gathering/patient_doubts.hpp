@@ -35,6 +35,9 @@ class PatientEvidence {
            const FieldChoice& choice, std::string_view patient, std::uint32_t record,
            FieldCatalogue& catalogue);
 
+  /// Says that the doubts will rest on the records so far, which are the first of many.
+  void end_sample() { is_sample_ = true; }
+
   /// Returns whether the field was taken for a name such as "subject", which may mean otherwise.
   bool has_weak_name() const { return !is_named_ && kind_ == IdName::weak; }
   /// Returns whether such a field plainly holds language.
@@ -71,7 +74,7 @@ class PatientEvidence {
 
   std::string field_, second_field_;  // that records have taken the patient from
   IdName kind_ = IdName::none;
-  bool is_named_ = false, has_own_names_ = true;
+  bool is_named_ = false, has_own_names_ = true, is_sample_ = false;
   ShapeCounts shapes_;
   std::vector<Rival> rivals_;
   std::vector<std::string> last_names_;

@@ -79,6 +79,11 @@ std::optional<GivenSplit> read_split(std::string_view word) {
   return {};
 }
 
+Split usual_split(std::string_view patient_id, GivenSplit given) {
+  if (given != GivenSplit::none) return side_of(given);
+  return draw_of(patient_id) < a_tenth ? Split::heldout : Split::train;
+}
+
 Status choose_heldout(GatheredNotes& gathered, std::string_view heldout, NoteFileReport& report) {
   const auto count = [&](GivenSplit split) {
     return std::ranges::count(gathered.origins, split, &NoteOrigin::split);

@@ -27,4 +27,7 @@ void make_up_patients(GatheredNotes& gathered, NoteFileReport& report);
 Status assign_splits(GatheredNotes& gathered, const NumberedPatients& patients,
                      NoteFileReport& report);
 
+/// Returns the side that is given, or else the one that the patient's ID draws.
+Split usual_split(std::string_view patient_id, GivenSplit given);
+
 }  // namespace hippocrypt::notes

@@ -1,0 +1,49 @@
+#pragma once
+// The notes that a table gets, which are surveyed once and then given in slices.
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <span>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "inference/pipeline/pipeline.hpp"
+#include "notes/note_stream.hpp"
+
+namespace hippocrypt::app {
+
+/// An item of a table is a note, or all notes of a named patient.
+class TableNotes {
+ public:
+  /// Takes each note with its position in the input, and returns whether the table gets it.
+  using Choose = std::function<Result<bool>(const notes::Note& note, std::size_t position)>;
+  using TakeItems = std::function<Status(std::span<const NoteList> items)>;
+
+  /// `input` must outlive it.
+  TableNotes(const notes::NoteStream& input, bool is_per_patient)
+      : input_{input}, is_per_patient_{is_per_patient} {}
+
+  /// Reads the input, and is the first call. Errors: those of `choose` and of the input.
+  Status survey(const Choose& choose);
+
+  std::size_t items() const { return is_per_patient_ ? patient_bytes_.size() : notes; }
+  /// Gives the items from `first` on, in order. Errors: those of `take` and of the input.
+  Status for_each_slice(std::size_t first, const TakeItems& take) const;
+
+  // These describe the chosen notes.
+  std::size_t notes = 0, without_patient = 0;
+  std::string digest;
+
+ private:
+  Status take_patients(std::size_t begin, std::size_t end, const TakeItems& take) const;
+
+  const notes::NoteStream& input_;
+  bool is_per_patient_;
+  std::vector<bool> is_chosen_;
+  std::unordered_map<std::string, std::uint32_t> patients_;  // numbered by their first notes
+  std::vector<std::size_t> patient_bytes_;
+};
+
+}  // namespace hippocrypt::app
