@@ -18,8 +18,10 @@ bool apply_aead(const Aead& aead, bool is_sealing, std::span<std::uint8_t> conte
   EVP_CIPHER_CTX* const context = owner.get();
   HIPPOCRYPT_CHECK(context != nullptr && aead.key.size() == 32 && aead.nonce.size() == 12);
   const bool is_aes = aead.cipher == Aead::Cipher::aes_256_gcm;
-  HIPPOCRYPT_CHECK(EVP_CipherInit_ex(context, is_aes ? EVP_aes_256_gcm() : EVP_chacha20_poly1305(),
-                                     nullptr, aead.key.data(), aead.nonce.data(), is_sealing) == 1);
+  static const EVP_CIPHER* const aes = EVP_CIPHER_fetch(nullptr, "AES-256-GCM", nullptr);
+  static const EVP_CIPHER* const chacha = EVP_CIPHER_fetch(nullptr, "ChaCha20-Poly1305", nullptr);
+  HIPPOCRYPT_CHECK(EVP_CipherInit_ex(context, is_aes ? aes : chacha, nullptr, aead.key.data(),
+                                     aead.nonce.data(), is_sealing) == 1);
   int length = 0;
   HIPPOCRYPT_CHECK(aead.associated.empty() ||
                    EVP_CipherUpdate(context, nullptr, &length, aead.associated.data(),

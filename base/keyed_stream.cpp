@@ -12,7 +12,8 @@ namespace hippocrypt {
 CipherStream::CipherStream(std::span<const std::uint8_t> key, Cipher cipher)
     : context_{EVP_CIPHER_CTX_new(), EVP_CIPHER_CTX_free} {
   HIPPOCRYPT_CHECK(key.size() == key_bytes && context_ != nullptr);
-  const EVP_CIPHER* kind = cipher == Cipher::chacha20 ? EVP_chacha20() : EVP_aes_256_ctr();
+  static const EVP_CIPHER* const aes = EVP_CIPHER_fetch(nullptr, "AES-256-CTR", nullptr);
+  const EVP_CIPHER* kind = cipher == Cipher::chacha20 ? EVP_chacha20() : aes;
   const std::array<std::uint8_t, block_bytes> zero{};
   HIPPOCRYPT_CHECK(EVP_EncryptInit_ex(context_.get(), kind, nullptr, key.data(), zero.data()) == 1);
 }

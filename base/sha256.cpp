@@ -7,7 +7,9 @@
 namespace hippocrypt {
 
 Sha256::Sha256() : context_{EVP_MD_CTX_new(), EVP_MD_CTX_free} {
-  HIPPOCRYPT_CHECK(EVP_DigestInit_ex(context_.get(), EVP_sha256(), nullptr) == 1);
+  // EVP_sha256() would be searched for each time, under a lock.
+  static const EVP_MD* const digest = EVP_MD_fetch(nullptr, "SHA256", nullptr);
+  HIPPOCRYPT_CHECK(EVP_DigestInit_ex(context_.get(), digest, nullptr) == 1);
 }
 
 Sha256& Sha256::add(ByteView bytes) {

@@ -21,6 +21,14 @@ class SharedNoiseSettings : OpenSettings {
         "a tenth of the hospitals, and at least one, may side with the aggregator");
     set("secagg.min_contributors", config_.secagg.min_contributors, hospitals - hospitals / 10,
         "a tenth of the hospitals may be missing from a sum");
+    // In a small study, further masks cost little, and withstand more colluders than are promised.
+    const std::uint32_t neighbours =
+        std::max(32U, federation::secagg::fewest_neighbours(
+                          hospitals, config_.secagg.min_contributors, config_.secagg.colluders));
+    if (config_.training.recipe >= 3 && neighbours + 1 < hospitals) {
+      set("secagg.neighbours", config_.secagg.neighbours, neighbours,
+          "their masks connect all honest hospitals of a sum");
+    }
     if (config_.run.steps_per_round == 1) return;
     set("run.steps_per_round", config_.run.steps_per_round, 1U,
         "the shares of the noise are summed after every step");

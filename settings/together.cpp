@@ -85,8 +85,8 @@ Status check_secagg(const Document& document, const federation::FederationConfig
   const auto params = federation::secagg::params_of(config);
   if (params) return {};
   return document.problem_at_first(
-      {"secagg.min_contributors", "secagg.threshold", "secagg.colluders", "secagg.value_bits",
-       "secagg.range", "hospital.0.weight", "secagg", "hospital"},
+      {"secagg.neighbours", "secagg.min_contributors", "secagg.threshold", "secagg.colluders",
+       "secagg.value_bits", "secagg.range", "hospital.0.weight", "secagg", "hospital"},
       params.error().detail);
 }
 

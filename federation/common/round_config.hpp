@@ -24,6 +24,7 @@ struct SecAggConfig {
   std::uint32_t threshold = 0;  ///< hospitals that can unmask; 0: the least safe one
   std::uint32_t colluders = 0;  ///< hospitals that may help a hostile aggregator
   std::uint32_t min_contributors = 3;
+  std::uint32_t neighbours = 0;   ///< with which a hospital shares masks; 0: all others
   std::uint32_t value_bits = 24;  ///< of a value in fixed point, its sign included
   double range = 8;               ///< largest magnitude of a value of an update
 };

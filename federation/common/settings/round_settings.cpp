@@ -65,6 +65,9 @@ SettingRows settings_of(SecAggConfig& config) {
        "most the number of hospitals − 2"},
       {"min_contributors", whole(config.min_contributors, hospitals), Use::result,
        "minimum number of hospitals in a sum; at least 3"},
+      {"neighbours", whole(config.neighbours, {0, 254}), Use::result_if_set,
+       "number of hospitals with which each one shares masks; 0 is all others. Recipe 3 derives it "
+       "for [large studies with shared noise](explanation/shared-noise.md#many-hospitals)"},
       {"value_bits", whole(config.value_bits, {8, 30}), Use::result,
        "fixed-point precision of an update, in bits. `value_bits` + log2 of the sum of the "
        "hospitals' weights must be at most 32, so 30 allows a sum of 4"},

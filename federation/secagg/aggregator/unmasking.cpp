@@ -157,8 +157,10 @@ Status add_masks(const Unmasking& unmasking, MemberIndex owner, const SecretByte
   // The owner's update is not in the sum: what the others put on theirs for it is cancelled by what
   // it would have put on its own.
   const KeyPair keys = KeyPair::of(secret);
+  const Hash256 salt = pair_mask_salt(unmasking.session, unmasking.sharers);
   for (const MemberIndex other : unmasking.survivors) {
-    HIPPOCRYPT_TRY(Mask mask, pair_mask(unmasking.session, owner, keys, other,
+    if (!unmasking.session.params().are_neighbours(owner, other)) continue;
+    HIPPOCRYPT_TRY(Mask mask, pair_mask(unmasking.session, salt, owner, keys, other,
                                         unmasking.key_book.adverts.at(other).mask));
     masks.push_back(std::move(mask));
   }

@@ -163,10 +163,11 @@ Result<Bytes> SecAggClient::mask(std::span<const std::uint32_t> encoded, std::si
   }
   std::vector<Mask> masks;
   masks.push_back(self_mask(*session_, keys_.self_mask_seed(), MaskSign::add));
+  const Hash256 salt = pair_mask_salt(*session_, sharers_);
   for (const MemberIndex member : sharers_) {
-    if (member == self_) continue;
+    if (!session_->params().are_neighbours(self_, member)) continue;
     HIPPOCRYPT_TRY(Mask mask,
-                   pair_mask(*session_, self_, keys_.mask(), member, peers_.at(member).mask));
+                   pair_mask(*session_, salt, self_, keys_.mask(), member, peers_.at(member).mask));
     masks.push_back(std::move(mask));
   }
   SecretArray<std::uint32_t> words(encoded.size());

@@ -52,8 +52,13 @@ Mask self_mask(const Session& session, const SecretBytes& seed, MaskSign sign) {
   return {hkdf_sha256(seed.reveal(), session.hash(), info, 32), sign};
 }
 
-Result<Mask> pair_mask(const Session& session, MemberIndex member, const KeyPair& keys,
-                       MemberIndex other, const PublicKey& others_key) {
+Hash256 pair_mask_salt(const Session& session, const Members& sharers) {
+  if (session.params().masks_all_pairs()) return session.hash();
+  return sha256(labelled("hippocrypt secagg sharers 1", {session.hash(), list_of(sharers)}));
+}
+
+Result<Mask> pair_mask(const Session& session, const Hash256& salt, MemberIndex member,
+                       const KeyPair& keys, MemberIndex other, const PublicKey& others_key) {
   const auto agreed = keys.agree(others_key);
   if (!agreed) {
     return Error{agreed.error().code, session.roster()[other].name + ": " + agreed.error().detail};
@@ -64,7 +69,7 @@ Result<Mask> pair_mask(const Session& session, MemberIndex member, const KeyPair
   const Bytes info = labelled("hippocrypt secagg pair mask 1",
                               {name_of(session, std::min(member, other)),
                                name_of(session, std::max(member, other)), low_key, high_key});
-  return Mask{hkdf_sha256(agreed->reveal(), session.hash(), info, 32),
+  return Mask{hkdf_sha256(agreed->reveal(), salt, info, 32),
               is_lower ? MaskSign::add : MaskSign::subtract};
 }
 

@@ -23,10 +23,14 @@ Hash256 self_mask_commitment(const Session& session, MemberIndex member, const S
 /// The mask that a hospital adds for itself.
 Mask self_mask(const Session& session, const SecretBytes& seed, MaskSign sign);
 
+/// Returns the salt of the pair masks among these sharers. Where only neighbours share masks, it
+/// depends on the sharers, so that hospitals which were told of different ones have none in common.
+Hash256 pair_mask_salt(const Session& session, const Members& sharers);
+
 /// The mask that `member` puts on its update for `other`: the lower index adds, the higher
 /// subtracts, so that they cancel in a sum of both. `keys` are the member's mask keys.
 /// Errors: tampered (a public key of low order).
-Result<Mask> pair_mask(const Session& session, MemberIndex member, const KeyPair& keys,
-                       MemberIndex other, const PublicKey& others_key);
+Result<Mask> pair_mask(const Session& session, const Hash256& salt, MemberIndex member,
+                       const KeyPair& keys, MemberIndex other, const PublicKey& others_key);
 
 }  // namespace hippocrypt::federation::secagg

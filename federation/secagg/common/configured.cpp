@@ -33,6 +33,7 @@ Result<Params> params_of(const FederationConfig& config, const GroupPlace& group
   literal.threshold = config.secagg.threshold;
   literal.colluders = config.secagg.colluders;
   literal.min_contributors = config.secagg.min_contributors;
+  literal.neighbours = config.secagg.neighbours;
   literal.value_bits = config.secagg.value_bits;
   literal.range = config.secagg.range;
   literal.counts = config.evaluation_values();

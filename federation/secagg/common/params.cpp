@@ -67,6 +67,17 @@ Status check_threshold(const ParamsLiteral& literal) {
   return {};
 }
 
+Status check_neighbours(const ParamsLiteral& literal) {
+  const auto hospitals = static_cast<std::uint32_t>(literal.weights.size());
+  const std::uint32_t fewest = fewest_neighbours(
+      hospitals, std::max(literal.threshold, literal.min_contributors), literal.colluders);
+  if (literal.neighbours == 0 || literal.neighbours >= std::min(fewest, hospitals - 1)) return {};
+  return refused("neighbours = " + text(literal.neighbours) +
+                 " would let the aggregator open a part of the sum; leave it out, or set it to at "
+                 "least " +
+                 text(std::min(fewest, hospitals - 1)));
+}
+
 Status check_numbers(const ParamsLiteral& literal) {
   if (!std::isfinite(literal.range) || literal.range <= 0) {
     return refused("range must be a positive number: the largest absolute value of an update");
@@ -104,12 +115,19 @@ Result<Params> Params::create(const ParamsLiteral& literal) {
         static_cast<std::uint32_t>((literal.weights.size() + literal.colluders) / 2 + 1);
   }
   HIPPOCRYPT_TRY_VOID(check_threshold(filled));
+  HIPPOCRYPT_TRY_VOID(check_neighbours(filled));
   HIPPOCRYPT_TRY_VOID(check_numbers(filled));
   return Params{std::move(filled)};
 }
 
 std::uint32_t Params::smallest_sum() const {
   return std::max(literal_.threshold, literal_.min_contributors);
+}
+
+bool Params::are_neighbours(std::uint32_t a, std::uint32_t b) const {
+  const std::uint32_t apart = std::max(a, b) - std::min(a, b);
+  return a != b &&
+         (masks_all_pairs() || std::min(apart, hospitals_ - apart) <= literal_.neighbours / 2);
 }
 
 double Params::largest_step() const {
@@ -134,6 +152,7 @@ Hash256 Params::fingerprint() const {
   for (const std::uint32_t weight : literal_.weights) hash.add_u64(weight);
   hash.add_u64(literal_.threshold).add_u64(literal_.colluders).add_u64(literal_.min_contributors);
   hash.add_u64(literal_.value_bits).add_u64(std::bit_cast<std::uint64_t>(literal_.range));
+  if (!masks_all_pairs()) hash.add_field("neighbours").add_u64(literal_.neighbours);
   if (noise().log2_sigma > 0) {
     hash.add_field("shared noise").add_u64(static_cast<std::uint64_t>(noise().log2_sigma));
     hash.add_u64(std::bit_cast<std::uint64_t>(noise().noise_multiplier));

@@ -30,7 +30,17 @@ struct ParamsLiteral {
   double range = 8.0;                  ///< larger values are clamped
   std::size_t counts = 0;  ///< values at the end of an update that are summed without weights
   NoiseTerms noise = {};
+  std::uint32_t neighbours = 0;  ///< with which a hospital shares masks; 0: all others
 };
+
+/// Returns how many neighbours keep the honest survivors connected by masks. A ring in which each
+/// has k of them stays connected without any k - 1 (Harary 1962). The aggregator may withhold some
+/// hospitals' shares, declare as many others dropped, and know the masks of the colluders.
+constexpr std::uint32_t fewest_neighbours(std::uint32_t hospitals, std::uint32_t smallest_sum,
+                                          std::uint32_t colluders) {
+  const std::uint32_t missing = hospitals > smallest_sum ? hospitals - smallest_sum : 0;
+  return (2 * missing + colluders) / 2 * 2 + 2;
+}
 
 class Params {
  public:
@@ -43,6 +53,11 @@ class Params {
   /// Fewest hospitals that a sum may hold: threshold and min_contributors both hold.
   std::uint32_t smallest_sum() const;
   std::uint32_t colluders() const { return literal_.colluders; }
+  bool masks_all_pairs() const {
+    return literal_.neighbours == 0 || literal_.neighbours + 1 >= hospitals_;
+  }
+  /// Returns whether two places of the roster, which is taken as a ring, share a mask.
+  bool are_neighbours(std::uint32_t a, std::uint32_t b) const;
   const std::vector<std::uint32_t>& weights() const { return literal_.weights; }
   std::uint64_t weight_sum() const { return weight_sum_; }
   std::size_t counts() const { return literal_.counts; }

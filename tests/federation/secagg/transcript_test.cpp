@@ -160,8 +160,8 @@ MaskWords masks_of(const Setting& setting) {
       if (other <= member) continue;
       Words shared(count, 0);
       apply_masks(shared,
-                  std::array{pair_mask(*session, member, keys.at(member).mask(), other,
-                                       keys.at(other).mask().public_key())
+                  std::array{pair_mask(*session, session->hash(), member, keys.at(member).mask(),
+                                       other, keys.at(other).mask().public_key())
                                  .value()},
                   1);
       masks.pair[{member, other}] = std::move(shared);
