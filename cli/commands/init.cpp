@@ -10,6 +10,7 @@
 
 #include "app/planning/learning_advice.hpp"
 #include "app/planning/model_advice.hpp"
+#include "app/planning/token_bound.hpp"
 #include "base/file.hpp"
 #include "base/utf8.hpp"
 #include "cli/commands/commands.hpp"
@@ -139,6 +140,21 @@ Result<federation::FederationConfig> write_study(const StudyAnswers& answers,
   return config;
 }
 
+/// Adds head.tokens for a blind server. It is taken from real notes only with the user's consent.
+Status add_token_bound(InitFlags& flags, const federation::FederationConfig& config) {
+  // If the notes cannot be planned, `plan` says why.
+  const auto found = suggest_token_bound(config);
+  const std::uint64_t suggested = found ? *found : 0;
+  if (flags.charges_account() && !flags.accepts_found) return ask_for_token_bound(flags, suggested);
+  if (suggested == 0) return {};
+  flags.settings.push_back(fmt::format("head.tokens={}", suggested));
+  print_notice(Notice::info(
+      "token_bound",
+      fmt::format("head.tokens = {} is rounded up from the notes, and the blind server will see it",
+                  suggested)));
+  return {};
+}
+
 constexpr const char* way_to_annotations =
     "annotate some in Label Studio, doccano or brat, and give the export as --notes (`hippocrypt "
     "extract` and `classify` write suggestions with --format label-studio; see "
@@ -253,6 +269,13 @@ Status init(InitFlags flags) {
     flags.task = {};
     config = write_study(flags, hospitals, names);
   }
+  if (config && config->head.rounds > 0 && config->head.tokens == 0 && flags.oracle != "auto" &&
+      config->encryption.uses_server()) {
+    std::error_code ignored;
+    std::filesystem::remove(flags.output, ignored);
+    HIPPOCRYPT_TRY_VOID(add_token_bound(flags, *config));
+    config = write_study(flags, hospitals, names);
+  }
   if (!config) return config.error();
   report_accounts(*config);
   report_task(*config, survey, proposal.remark);
@@ -341,7 +364,8 @@ void add_init(CLI::App& app, int& exit_code) {
   add_party_flags(command, flags->party);
   add_task_answer_flags(command, *flags, flags->task_type, true);
   command.add_flag("--accept-found", flags->accepts_found,
-                   "Use the labels, kinds and template found in the notes without asking; they "
+                   "Use the labels, kinds, template and rounded token count found in the notes "
+                   "without asking; they "
                    "become public");
   add_note_flags(command, flags->fields);
   command.footer(

@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include "app/planning/model_advice.hpp"
+#include "cli/support/terminal_user.hpp"
 #include "common/shipped_files.hpp"
 #include "model/files/open_weights.hpp"
 #include "task/config/task_type.hpp"
@@ -112,6 +113,19 @@ Status ask_for_privacy(StudyAnswers& flags) {
                  "--internal for a model that stays in the hospital, or --practice if the notes "
                  "are synthetic"};
   }
+  return {};
+}
+
+Status ask_for_token_bound(StudyAnswers& flags, std::uint64_t suggested) {
+  if (!has_terminal_user()) return {};
+  const std::string question = fmt::format(
+      "The blind server gets as many tokens from every hospital, whatever its notes hold.\n"
+      "Public upper bound on a hospital's training tokens, about twice its words (empty: {})",
+      suggested == 0 ? "the most that its patients may have, which is much more"
+                     : fmt::format("{}, which is rounded up from these notes", suggested));
+  HIPPOCRYPT_TRY(std::string bound, ask({"--set head.tokens=N", question.c_str()}));
+  if (bound.empty() && suggested > 0) bound = std::to_string(suggested);
+  if (!bound.empty()) flags.settings.push_back("head.tokens=" + bound);
   return {};
 }
 

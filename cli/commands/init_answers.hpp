@@ -1,6 +1,8 @@
 #pragma once
 // The flags and questions that `init` and `study create` share.
 
+#include <cstdint>
+
 #include "cli/commands/init_party.hpp"
 #include "cli/support/flags.hpp"
 
@@ -15,5 +17,9 @@ void add_task_answer_flags(CLI::App& command, StudyAnswers& flags, std::string& 
 Result<std::string> ask_for_model();
 /// Asks for epsilon and the patients where they are open. Errors: invalid_config.
 Status ask_for_privacy(StudyAnswers& flags);
+
+/// Asks for head.tokens, and adds it to the settings. An empty answer takes `suggested`, unless
+/// that is 0. Without a terminal it asks nothing. Errors: those of ask.
+Status ask_for_token_bound(StudyAnswers& flags, std::uint64_t suggested = 0);
 
 }  // namespace hippocrypt::cli

@@ -72,7 +72,7 @@ RunOptions RunTerminal::options() {
 
 Status RunTerminal::prepare(const federation::FederationConfig& config) {
   display_.emplace(progress_, kind_ == RunKind::simulate ? config.hospitals.size() : 1,
-                   config.training_rounds());
+                   config.training_rounds(), steady_seconds, LoraPhase::of(config));
   page_.emplace(config.run.name);
   if (flags_.events) events_.emplace(*flags_.events, config.run.name);
   const auto text = [this] { return metrics_page(); };

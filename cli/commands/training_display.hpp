@@ -10,8 +10,20 @@
 #include "base/phase_timer.hpp"
 #include "cli/support/progress.hpp"
 #include "federation/client/training/work_report.hpp"
+#include "federation/common/federation_config.hpp"
 
 namespace hippocrypt::cli {
+
+/// Describes the LoRA rounds that follow those of a head. Their time is forecast from that of the
+/// features, since the head's own steps take next to none.
+struct LoraPhase {
+  std::uint32_t first_round = 0;  ///< 0: there is no such phase
+  double steps = 0, sampling_rate = 0;
+  double most_step_tokens = 0;  ///< of one hospital
+  double token_cost = 0;        ///< of a token in a step, in that of a token's features
+
+  static LoraPhase of(const federation::FederationConfig& config);
+};
 
 /// Sums the reports of the hospitals in this process. Any thread may call it.
 class TrainingDisplay {
@@ -19,7 +31,7 @@ class TrainingDisplay {
   /// Shows that the run is being prepared. `progress` must outlive the display, and `now` returns
   /// seconds.
   TrainingDisplay(Progress& progress, std::size_t hospitals, std::uint32_t rounds,
-                  std::function<double()> now = steady_seconds);
+                  std::function<double()> now = steady_seconds, LoraPhase lora = {});
 
   void hear(const federation::WorkReport& report);
 
@@ -35,13 +47,17 @@ class TrainingDisplay {
   };
   void show_training(std::uint64_t steps_per_round);
   void show_evaluation();
+  void show_features(const federation::WorkReport& report);
+  double share_of(const Phase& phase) const;
 
   Progress& progress_;
   const std::size_t hospitals_;
   const std::uint32_t rounds_;
   const std::function<double()> now_;
+  const LoraPhase lora_;
   std::mutex mutex_;
-  std::optional<Phase> phase_;
+  std::optional<Phase> features_, phase_;
+  std::optional<double> lora_seconds_;
 };
 
 }  // namespace hippocrypt::cli

@@ -17,6 +17,7 @@
 #include "cli/study/study_commands.hpp"
 #include "cli/support/notices.hpp"
 #include "federation/common/config_warnings.hpp"
+#include "model/files/open_weights.hpp"
 #include "records/runs/run_summary.hpp"
 #include "settings/suggest.hpp"
 
@@ -77,7 +78,10 @@ Status ask_for_study(NewStudy& study, const std::string& task_type) {
   }
   HIPPOCRYPT_TRY_VOID(ask_for_task(study, task_type));
   HIPPOCRYPT_TRY_VOID(check_model_for_task(study.model, study.task));
-  return ask_for_privacy(study);
+  HIPPOCRYPT_TRY_VOID(ask_for_privacy(study));
+  const bool pads = !study.server.empty() && !study.oracle.starts_with("plain") &&
+                    model::is_encoder(study.model) && study.setting("head.tokens").empty();
+  return pads ? ask_for_token_bound(study) : Status{};
 }
 
 void print_advice(const std::string& text) {

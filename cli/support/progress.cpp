@@ -47,8 +47,8 @@ std::string clock_text(double elapsed) {
 std::string pace_text(std::uint64_t tokens, double seconds, double times_left) {
   const double rate = static_cast<double>(tokens) / std::max(seconds, 1e-3);
   const double left = seconds * times_left;
-  return fmt::format("{:.{}f} tokens/s, {} left", rate, rate < 10 ? 1 : 0,
-                     left < 100 ? fmt::format("{:.0f} s", std::ceil(left)) : duration_text(left));
+  return (tokens == 0 ? "" : fmt::format("{:.{}f} tokens/s, ", rate, rate < 10 ? 1 : 0)) +
+         (left < 100 ? fmt::format("{:.0f} s", std::ceil(left)) : duration_text(left)) + " left";
 }
 
 ProgressStyle progress_style_of_stderr() {
@@ -121,7 +121,9 @@ void Progress::advance_locked(std::uint64_t count) {
   // The last quarter is said by end().
   if (options_.style == ProgressStyle::lines && quarter > quarters_said_ && quarter < quarters) {
     quarters_said_ = quarter;
-    write_progress(title_ + ": " + std::to_string(done_) + "/" + std::to_string(total_));
+    const bool is_long = seconds_since(stage_began_) > 60 && detail_.ends_with(" left");
+    write_progress(
+        fmt::format("{}: {}/{}{}", title_, done_, total_, is_long ? ", " + detail_ : ""));
   }
   draw();
 }

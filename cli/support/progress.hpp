@@ -30,7 +30,7 @@ ProgressStyle progress_style_of_stderr();
 std::size_t terminal_columns();
 
 /// Returns "412 tokens/s, 12 m 03 s left" for work that took `seconds`, of which `times_left` as
-/// much remains.
+/// much remains. Without tokens it has no speed.
 std::string pace_text(std::uint64_t tokens, double seconds, double times_left);
 
 /// One stage of work after another, each with its bar: begin, advance..., end. Every function may

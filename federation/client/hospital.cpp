@@ -169,7 +169,11 @@ void Hospital::report_step(std::uint64_t round, std::uint64_t step, std::uint64_
 }
 
 Status Hospital::prepare(const Watcher& watcher) {
-  HIPPOCRYPT_TRY_VOID(site_->prepare(*oracle_, watcher));
+  const auto on_work = [this](WorkReport report) {
+    report.hospital = site_->index();
+    if (on_work_) on_work_(report);
+  };
+  HIPPOCRYPT_TRY_VOID(site_->prepare(*oracle_, {watcher.note, watcher.is_stopped, on_work}));
   if (!site_->config().privacy.constant_time) return {};
   use_step_capacity();
   site_->random().seek("constant time", 0, 0, 0);

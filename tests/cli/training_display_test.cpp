@@ -43,6 +43,24 @@ TEST_F(TrainingDisplayTest, StepsOfAnEarlierProcessDoNotCountAsSpeed) {
               ::testing::HasSubstr("step 94/100, 100 tokens/s, 60 s left"));
 }
 
+TEST_F(TrainingDisplayTest, TheForecastCoversTheLoraRoundsFromTheStart) {
+  // Five steps each take half of 1,000 tokens, at twice the 10 ms that a token's features take.
+  TrainingDisplay display{progress_, 1, 10, [this] { return now_; }, {6, 5, 0.5, 1e9, 2}};
+  const auto left = [&](double seconds, const federation::WorkReport& report) {
+    now_ = seconds;
+    out_.str("");
+    display.hear(report);
+    return out_.str();
+  };
+  left(0, {Kind::features, 0, 0, 0, 2, 0});
+  EXPECT_THAT(left(5, {Kind::features, 0, 0, 1, 2, 500}), ::testing::HasSubstr(" 55 s left"));
+  left(10, {Kind::features, 0, 0, 2, 2, 500});
+  left(10, {Kind::training, 0, 1, 0, 1, 0});
+  EXPECT_THAT(left(11, {Kind::training, 0, 1, 1, 1, 500}), ::testing::HasSubstr(" 54 s left"));
+  left(15, {Kind::training, 0, 6, 0, 1, 0});
+  EXPECT_THAT(left(27, {Kind::training, 0, 6, 1, 1, 500}), ::testing::HasSubstr(" 48 s left"));
+}
+
 TEST_F(TrainingDisplayTest, AHospitalThatIsBehindDoesNotTurnTheLineBack) {
   at(0, {Kind::training, 0, 2, 0, 5, 0});
   EXPECT_EQ(at(1, {Kind::training, 1, 1, 3, 5, 10}), "");

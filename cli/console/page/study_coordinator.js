@@ -34,9 +34,11 @@ export function creationForm(created) {
     field("Hospitals", hospitals, "Give the names of their privacy accounts, with commas between them."),
     field("Address of this machine", aggregator, "The hospitals reach the aggregator there, such as sums.example.org:8443."),
     field("What the model learns", task), field("Kinds of fact, or labels", values, "Write them as the notes do, with commas between them."),
-    field("Address of a blind server", server, "Leave it empty if the hospitals compute locally.")),
+    field("Address of a blind server", server, "Leave it empty if the hospitals compute locally."),
+    field("Tokens per hospital", textBox("head-tokens", { inputmode: "numeric", oninput: (event) => (settings["head.tokens"] = event.target.value.trim()) }),
+      "For an encoder with a blind server: a public upper bound on a hospital's training tokens, about twice its words. The traffic is padded to it.")),
   hint(modelAdvice), modelChoice(answers, (isUsable) => (create.disabled = !isUsable)), privacyFields(answers), noiseChoice(answers, () => {}),
-  settingsForm(settings, () => {}, ["privacy.noise"]), failures, row(create));
+  settingsForm(settings, () => {}, ["privacy.noise", "head.tokens"]), failures, row(create));
 }
 
 /** Returns one button for all requests. `taken` also holds the messages about files that were refused. */

@@ -3,7 +3,7 @@
 import { spendingView } from "./accounts.js";
 import { action, busy, bytes, card, choice, duration, element, facts, field, fill, fold, hint, pageOf, problem, row, textBox } from "./elements.js";
 import { post } from "./server.js";
-import { cautions, redraft } from "./wizard_privacy.js";
+import { cautions, redraft, tokenBoundHint } from "./wizard_privacy.js";
 
 function backendChoice(answers, changed) {
   const backend = (value, text) => choice(element("input", { type: "radio", name: "oracle", checked: answers.oracle === value, onchange: () => {
@@ -11,9 +11,15 @@ function backendChoice(answers, changed) {
     redraft(answers);
     changed();
   } }), text);
+  const tokens = textBox("head-tokens", { inputmode: "numeric", placeholder: "such as 40000", value: answers.settings["head.tokens"] ?? "", onchange: () => {
+    answers.settings["head.tokens"] = tokens.value.trim();
+    redraft(answers);
+    changed();
+  } });
   return fold("Compute backend for the frozen base model",
     backend("plain-int8", "Local: faster, and the adapter is just as private"),
     backend("encrypted", "A blind server that sees only ciphertexts; here it runs on this machine, too"),
+    field("Tokens per hospital", tokens, tokenBoundHint),
     hint("With the local backend, the duration of a round depends on the number of patients in its batches, unless privacy.constant_time is set. Keep times inside the hospital."));
 }
 

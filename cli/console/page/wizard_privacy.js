@@ -10,6 +10,9 @@ import { settingsForm } from "./settings.js";
 const foundFrom = (answers) => JSON.stringify([answers.notes.map(({ path }) => path), answers.reading, answers.task,
   Object.entries(answers.settings).filter(([key]) => key.startsWith("task."))]);
 
+export const tokenBoundHint = "For an encoder with a blind server: a public upper bound on a hospital's training tokens, about twice its words. "
+  + "The traffic is padded to it. If empty, it is rounded up from the notes where you have confirmed their kinds or labels.";
+
 const mayShareNoise = (answers) => answers.notes.length >= 3;
 
 const isInternal = (answers) => Boolean(answers.internal) && answers.notes.length === 1;

@@ -4,6 +4,7 @@
 #include <functional>
 #include <string>
 
+#include "federation/client/training/work_report.hpp"
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/notice.hpp"
 #include "model/source/open_model.hpp"
@@ -14,6 +15,7 @@ namespace hippocrypt::federation {
 struct Watcher {
   OnNotice note = [](const Notice&) {};
   std::function<bool()> is_stopped = [] { return false; };
+  WorkListener on_work = {};  ///< It hears of the features, without the hospital's index.
 };
 
 /// Whether this backend takes a whole model packed, if the model gains by it.

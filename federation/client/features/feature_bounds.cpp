@@ -21,14 +21,13 @@ std::uint64_t sent_token_bound(const FederationConfig& config) {
   return feature_token_bound(config) + eval_capacity(config.encryption);
 }
 
-/// Rounds up to one digit, so that a published bound says little about the notes.
+}  // namespace
+
 std::uint64_t round_token_bound(std::uint64_t tokens) {
   std::uint64_t digit = 1000;
   while (tokens > 10 * digit) digit *= 10;
   return (tokens / digit + 1) * digit;
 }
-
-}  // namespace
 
 std::size_t feature_unit_tokens(const FederationConfig& config) {
   const bool pads_units =

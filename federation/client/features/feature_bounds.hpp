@@ -46,4 +46,7 @@ inline std::uint64_t feature_file_bytes(std::uint64_t rows, const model::ModelCo
   return feature_bytes(rows, shape) + 2 * sizeof(float) * (shape->hidden + 1) * (shape->hidden + 1);
 }
 
+/// Rounds up to one digit, so that a published bound says little about the notes.
+std::uint64_t round_token_bound(std::uint64_t tokens);
+
 }  // namespace hippocrypt::federation

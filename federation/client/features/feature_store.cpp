@@ -20,7 +20,6 @@ namespace {
 
 constexpr const char* features_name = "features.sealed";
 constexpr std::size_t feature_tokens_per_thread = 2048;
-constexpr double feature_progress_seconds = 10;
 
 /// Reads records in order, and gives up for good at the first that is missing or damaged.
 struct RecordCursor {
@@ -264,23 +263,21 @@ class SealedFeatures final : public FeatureStore {
 
   Status write_passes(const std::vector<FeatureWindows>& passes, const FeatureWindows& padding,
                       RecordCursor earlier, const Watcher& watcher) {
-    double told = steady_seconds();
-    std::size_t told_percent = 0;
+    const auto report = [&](std::size_t done, std::size_t tokens) {
+      if (watcher.on_work) watcher.on_work({WorkKind::features, 0, 0, done, passes.size(), tokens});
+    };
+    report(0, 0);
     for (std::size_t p = 0; p < passes.size(); ++p) {
       if (auto kept = read_windows(earlier, passes[p])) {
         HIPPOCRYPT_TRY_VOID(append(passes[p], *kept));
         continue;
       }
       if (watcher.is_stopped()) return Error{Errc::cancelled, "stopped by the user"};
-      const std::size_t percent = 100 * p / passes.size();
-      if (percent > told_percent && steady_seconds() - told > feature_progress_seconds) {
-        told = steady_seconds();
-        told_percent = percent;
-        watcher.note(
-            Notice::info("progress", fmt::format("{} % of the features are computed", percent)));
-      }
       HIPPOCRYPT_TRY(PackedRows rows, compute(passes[p], padding));
       HIPPOCRYPT_TRY_VOID(append(passes[p], rows));
+      std::size_t tokens = 0;
+      for (const TokenSequence* window : passes[p]) tokens += window->size();
+      report(p + 1, is_padded() ? pass_tokens_ : tokens);
     }
     return {};
   }

@@ -8,14 +8,14 @@
 
 namespace hippocrypt::federation {
 
-enum class WorkKind : std::uint8_t { loss_before, training, loss_after, scoring };
+enum class WorkKind : std::uint8_t { features, loss_before, training, loss_after, scoring };
 
 /// Each evaluation and each round begins with a report in which `done` is 0.
 struct WorkReport {
   WorkKind kind = WorkKind::training;
   std::size_t hospital = 0;  ///< The index in the configuration's hospitals.
   std::uint32_t round = 0;   ///< It counts from 1, and is 0 outside training.
-  std::uint64_t done = 0;    ///< The round's steps, the tokens of a loss, or the scored units.
+  std::uint64_t done = 0;  ///< Micro-batches of features, steps, tokens of a loss, or scored units.
   std::uint64_t total = 0;
   std::uint64_t tokens = 0;  ///< The tokens since the hospital's last report.
 };
