@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/characters.hpp"
 #include "base/parse.hpp"
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
