@@ -22,7 +22,6 @@ const std::string& name_of(WorkerSelf self) {
 std::string describe(const federation::Hospital& hospital) {
   const federation::LocalSite& site = hospital.site();
   std::string text = federation::describe(site.data_report(), site.train_units());
-  if (!site.account_note().empty()) text += "; " + site.account_note();
   const std::uint32_t answered = hospital.rounds().state().round;
   if (answered > 0) text += "; continues after round " + std::to_string(answered);
   return text;
@@ -80,6 +79,8 @@ Status set_up(WorkerSelf self, HospitalReady& ready) {
   HIPPOCRYPT_TRY_VOID(watch_journal(options, *ready.journal));
   if (state.spec.signals->stop) return Error{Errc::cancelled, "the run is over already"};
   note(self, Notice::info("notes_read", describe(*state.hospital)));
+  const std::string& account = state.hospital->site().account_note();
+  if (!account.empty()) note(self, Notice::info("account", account));
   for (const Notice& warning : state.hospital->site().data_report().warnings) note(self, warning);
   const std::string unchecked = federation::unchecked_server_warning(*options.config);
   if (!unchecked.empty()) note(self, Notice::warning("unchecked_server", unchecked));

@@ -11,7 +11,7 @@ from pathlib import Path
 from local_runs import ROOT
 from results_clinical import find
 
-PAGE = ROOT / "docs/tutorials/cohort.md"
+PAGE = ROOT / "docs/tutorials/5-cohort.md"
 DOWNLOADS = {"ncbi-disease/standoff": "standoff", "negex/Annotations-1-120-random.txt": "Annotations-1-120-random.txt",
              "MTS-Dialog/Main-Dataset/MTS-Dialog-TrainingSet.csv": "MTS-Dialog-TrainingSet.csv"}
 

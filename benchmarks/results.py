@@ -48,14 +48,14 @@ TABLES: dict[str, tuple[tuple[str, ...], list[Row]]] = {
     "A kind that one hospital annotates": (("F1 of effect", "strict F1"), [
         Row("effect-alone", "that hospital alone, with noise", hospitals=3, alone=0),
         Row("effect-together", "all three", hospitals=3, own_kind="effect")]),
-    "Twenty small hospitals": (FACTS[:4], small_hospitals("phee", "PHEE", 50)),
+    "Twenty small hospitals": (("strict F1", "minutes"), small_hospitals("phee", "PHEE", 50)),
     "Twenty small hospitals that classify": (("macro F1", "accuracy", "minutes"), [
         *small_hospitals("abstracts", "abstracts", 50),
         *small_hospitals("tcga-stage", "T stage", 30)]),
     "Ten and a hundred hospitals": (("strict F1", "minutes", "memory, GB"), [
         Row(f"many-{count}", f"{count} hospitals", hospitals=count, patients=28, settings=SHARED)
         for count in (10, 100)]),
-    "Diseases: the NCBI disease corpus": (FACTS, [
+    "Diseases: the NCBI disease corpus": (("strict F1", "minutes", "memory, GB"), [
         Row("ncbi-quick", "MiniLM, `quick`", "ncbi", effort="quick"),
         Row("ncbi-standard", "MiniLM", "ncbi"),
         Row("ncbi-abstracts", "… with an abstract as the unit", "ncbi-abstracts")]),
@@ -82,9 +82,8 @@ TABLES: dict[str, tuple[tuple[str, ...], list[Row]]] = {
         Row("ncbi-peft", "… PEFT", "ncbi", peer="peft")]),
     "Behind a blind server": (("strict F1", "minutes", "memory, GB", "traffic, GB"), [
         dataclasses.replace(QUICK, title="local"),
-        dataclasses.replace(QUICK, name="phee-blind", title="blind server", blind=True,
-                            settings=("head.tokens=40000",))]),
-    "Will it learn?": (FACTS[:3], [
+        dataclasses.replace(QUICK, name="phee-blind", title="blind server", blind=True)]),
+    "Will it learn?": (FACTS[:1], [
         Row(f"learn-{patients}", f"{patients:,} patients", patients=patients)
         for patients in (30, 100, 300, 1000)]),
     "Private evaluation": (("strict F1", "private F1", "±"), [

@@ -75,12 +75,20 @@ Status run_aggregator_program(const AggregatorFlags& flags) {
   options.stop = &install_interrupt_handler();
   options.reload = &install_reload_handler();
   say_ready();
-  Progress progress{std::cerr, {ProgressStyle::ends, terminal_columns(), flags.log.format()}};
+  Progress progress{
+      std::cerr,
+      briefly_unless(flags.verbose, {ProgressStyle::ends, terminal_columns(), flags.log.format()})};
   for (const auto& warning : federation::setting_warnings(options.config)) progress.note(warning);
   RoundConsole console{progress};
   federation::metrics::PrometheusPage page{options.config.run.name};
   options.on_event = [&](const federation::metrics::Event& event) {
     console.hear(event);
+    const auto* round = std::get_if<federation::metrics::Round>(&event);
+    const std::uint32_t rounds = options.config.training_rounds();
+    if (round != nullptr && round->round <= rounds && progress.options().is_brief) {
+      progress.show({"round", static_cast<double>(round->round) / rounds,
+                     fmt::format("{}/{}", round->round, rounds)});
+    }
     page.add(event);
   };
   options.on_statement = [&](const federation::BudgetStatement& statement) {
@@ -110,7 +118,11 @@ Status run_aggregator_program(const AggregatorFlags& flags) {
   HIPPOCRYPT_TRY(const auto server, serve_metrics(flags.metrics_port, text, progress));
   HIPPOCRYPT_TRY(const auto result, actors::run_aggregator(options));
   HIPPOCRYPT_TRY_VOID(write_result_files(result.run_folder));
-  return print(result, flags.json);
+  HIPPOCRYPT_TRY_VOID(print(result, flags.json));
+  if (!flags.json && options.config.evaluation.counts_patients() &&
+      options.offered_settings.find("count_first = true") != std::string::npos)
+    std::cout << "next: the same command starts the training, and the hospitals join again\n";
+  return {};
 }
 
 int run(int argc, const char* const* argv) {
@@ -141,7 +153,8 @@ int run(int argc, const char* const* argv) {
                 "Time that hospitals have to fetch the final adapter, in seconds");
   add_metrics_port(app, flags.metrics_port);
   flags.log.add_to(app);
-  app.add_flag("--verbose", flags.verbose, "Also print the parameters of secure aggregation");
+  add_verbose(app, flags.verbose,
+              "Also print every round, and the parameters of secure aggregation");
   app.add_flag("--json", flags.json, "Print the result as JSON");
   app.footer(
       "Each name stands for one run. After a stop, a crash or a reboot, the same command resumes\n"

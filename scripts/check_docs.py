@@ -238,6 +238,7 @@ def prepare(folder: Path, program: Path) -> dict[str, str]:
         wrapper.write_text(f'#!/bin/sh\nexec "{program}" "$@"\n', encoding="utf-8")
         wrapper.chmod(0o755)
     return os.environ | {
+        "HIPPOCRYPT_VERBOSE": "",
         "PATH": f"{folder / 'bin'}:{os.environ['PATH']}",
         "HIPPOCRYPT_HOME": str(folder / "home"),
         "OMP_WAIT_POLICY": "passive",

@@ -143,6 +143,11 @@ Status derive_evaluation(const Document& document, federation::FederationConfig&
   HIPPOCRYPT_TRY_VOID(check_counted_lists(document, config));
   locate_assertion_run(config.evaluation.counting.assertion);
   federation::EvaluationConfig& evaluation = config.evaluation;
+  if (evaluation.counting.comes_first && (evaluation.counts_patients() || evaluation.only)) {
+    return document.problem("evaluation.count_first",
+                            "plans a count before a training run, and this run trains nothing; set "
+                            "it to false");
+  }
   if (!evaluation.counts_patients()) return derive_scoring(document, config);
   federation::FederationConfig training = config;
   training.evaluation.counting = {};

@@ -49,12 +49,18 @@ Status derive_scoring(const Document& document, federation::FederationConfig& co
   if (!evaluation.is_enabled()) {
     const bool is_off = document.find("evaluation") == nullptr ||
                         document.find("evaluation.epsilon") != nullptr ||
-                        (document.find("evaluation.count") != nullptr && evaluation.every == 0);
+                        ((document.find("evaluation.count") != nullptr ||
+                          document.find("evaluation.count_first") != nullptr) &&
+                         evaluation.every == 0);
     if (is_off && !evaluation.only) return {};
     return document.problem_at_first(
         {"evaluation.epsilon", "evaluation"},
         "an evaluation spends privacy budget; set evaluation.epsilon above 0, such as 2");
   }
+  // An untrained head finds nothing. Runs of earlier recipes keep the noise that they began with.
+  if (config.training.recipe >= 3 && config.has_head() && config.adapter.start.empty() &&
+      !evaluation.only && document.find("evaluation.before") == nullptr)
+    evaluation.before = false;
   HIPPOCRYPT_TRY_VOID(check_evaluation(document, config));
   if (evaluation.clip == 0) derive_evaluation_clip(config);
   const auto sigma = privacy::noise_multiplier_for(

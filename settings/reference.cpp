@@ -19,22 +19,10 @@ std::string replace_matches(std::string text, const char* pattern, const char* r
 
 using namespace federation::settings;
 
-constexpr std::string_view basic_settings[] = {"run.rounds",
-                                               "run.steps_per_round",
-                                               "model.path",
-                                               "adapter.rank",
-                                               "adapter.blocks",
-                                               "training.effort",
-                                               "training.learning_rate",
-                                               "training.max_note_tokens",
-                                               "privacy.epsilon",
-                                               "privacy.patients",
-                                               "privacy.sampling_rate",
-                                               "privacy.delta",
-                                               "privacy.budget",
-                                               "encryption.oracle",
-                                               "hospital.name",
-                                               "hospital.notes"};
+constexpr std::string_view basic_settings[] = {
+    "model.path",         "task.type",         "task.kinds",    "task.labels",   "training.effort",
+    "privacy.epsilon",    "privacy.patients",  "privacy.noise", "privacy.delta", "privacy.budget",
+    "evaluation.epsilon", "encryption.oracle", "hospital.name", "hospital.notes"};
 
 /// Returns `markdown`, whose links start in docs/, for a page in docs/reference/.
 std::string for_reference_page(const std::string& markdown) {

@@ -126,7 +126,8 @@ Result<SiteFile> load_site_of(PartyRole role, const std::filesystem::path& path,
 }
 
 Result<federation::FederationConfig> load_federation_of(const SiteFile& site) {
-  HIPPOCRYPT_TRY(auto config, load_federation(site.federation, site.role));
+  HIPPOCRYPT_TRY(const Document shared, Document::load(site.federation, site.federation_overrides));
+  HIPPOCRYPT_TRY(auto config, read_federation(shared, site.role));
   if (site.role != PartyRole::hospital) return config;
   return with_own_hospital(std::move(config), site);
 }

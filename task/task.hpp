@@ -64,7 +64,7 @@ class Task {
   /// Returns the scores of models or of a table. The default gives each model's measure.
   virtual Result<Report> report(const ReportInput& input) const;
 
-  virtual std::vector<std::string> mistake_columns() const { return {}; }
+  /// Returns where the prediction differs from the document's answer.
   virtual std::vector<Mistake> mistakes(const Request&, const Document&, const Prediction&) const {
     return {};
   }

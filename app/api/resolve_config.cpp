@@ -9,6 +9,7 @@
 #include "notes/supplied_notes.hpp"
 #include "settings/document.hpp"
 #include "settings/load_config.hpp"
+#include "settings/planned_count.hpp"
 #include "settings/site_config.hpp"
 #include "settings/suggest.hpp"
 
@@ -78,12 +79,22 @@ Result<ResolvedRun> resolve_config(const Config& config, const NoteSources& sour
     HIPPOCRYPT_TRY_VOID(check_note_sources(sources, local, named.privacy));
   }
   HIPPOCRYPT_TRY(auto resolved, read_config(document, {.notes_of = hospitals_of(sources)}));
+  if (resolved.evaluation.counting.comes_first) {
+    return document.problem("evaluation.count_first",
+                            "is for a study; set it to false, and count in a run of its own with "
+                            "evaluation.count");
+  }
   return with_note_sources({std::move(resolved), {}, {}}, sources);
 }
 
-Result<ResolvedRun> resolve_site(const Config& config, const NoteSources& sources) {
+Result<ResolvedRun> resolve_site(const Config& config, const NoteSources& sources,
+                                 const std::optional<std::string>& joined) {
   HIPPOCRYPT_TRY(auto site, load_site_of(federation::PartyRole::hospital, config.file(),
                                          config.overrides(), hospitals_of(sources)));
+  if (joined) {
+    HIPPOCRYPT_TRY(const Document shared, Document::load(site.federation, {}));
+    site.federation_overrides = next_run_overrides(shared, site.hospital.folder, *joined);
+  }
   HIPPOCRYPT_TRY(auto resolved, load_federation_of(site));
   HIPPOCRYPT_TRY_VOID(check_note_sources(sources, {site.name}, resolved.privacy));
   return with_note_sources({std::move(resolved), {}, std::move(site)}, sources);

@@ -30,8 +30,10 @@ struct ResolvedRun {
 /// home that is not named).
 Result<ResolvedRun> resolve_config(const Config& config, const NoteSources& sources = {});
 
-/// Does the same for a hospital's site file. Errors also: those of load_site_of and
+/// Does the same for a hospital's site file. With `joined`, which is the run that the user
+/// has named or empty, a planned count comes first. Errors also: those of load_site_of and
 /// load_federation_of.
-Result<ResolvedRun> resolve_site(const Config& config, const NoteSources& sources = {});
+Result<ResolvedRun> resolve_site(const Config& config, const NoteSources& sources = {},
+                                 const std::optional<std::string>& joined = {});
 
 }  // namespace hippocrypt::app

@@ -7,6 +7,7 @@
 #include "common/json_output.hpp"
 #include "common/without_exceptions.hpp"
 #include "federation/common/collusion_fields.hpp"
+#include "federation/common/run_settings.hpp"
 #include "records/report/run_report.hpp"
 #include "records/runs/invocation.hpp"
 #include "records/runs/run_result.hpp"
@@ -16,8 +17,9 @@ namespace hippocrypt {
 namespace {
 
 Result<app::RunRequest> request_of(app::RunKind kind, const Config& config,
-                                   const app::NoteSources& sources) {
-  HIPPOCRYPT_TRY(auto run, kind == app::RunKind::join ? app::resolve_site(config, sources)
+                                   const app::NoteSources& sources,
+                                   const std::optional<std::string>& joined) {
+  HIPPOCRYPT_TRY(auto run, kind == app::RunKind::join ? app::resolve_site(config, sources, joined)
                                                       : app::resolve_config(config, sources));
   app::RunRequest request{kind, std::move(run.config), std::move(run.notes), std::move(run.site)};
   if (!request.site) {
@@ -33,9 +35,17 @@ Result<app::RunRequest> request_of(app::RunKind kind, const Config& config,
 
 Result<Run> run_to_end(app::RunKind kind, const Config& config, const RunOptions& options) {
   return app::without_exceptions([&]() -> Result<Run> {
-    HIPPOCRYPT_TRY(auto request, request_of(kind, config, options.note_sources));
-    HIPPOCRYPT_TRY(const auto result, app::start_run(std::move(request), options));
-    return Run::open(result.run_folder);
+    HIPPOCRYPT_TRY(auto request, request_of(kind, config, options.note_sources, options.resume));
+    const bool counts_first = request.site && !request.site->federation_overrides.empty();
+    auto result = app::start_run(std::move(request), options);
+    if (counts_first && options.resume.empty() && !result &&
+        result.error().detail.find(federation::other_settings_opening) != std::string::npos) {
+      // The hospital has missed the count, and its consent covers the training too.
+      HIPPOCRYPT_TRY(auto training, request_of(kind, config, options.note_sources, std::nullopt));
+      result = app::start_run(std::move(training), options);
+    }
+    if (!result) return result.error();
+    return Run::open(result->run_folder);
   });
 }
 

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "actors/processes/members.hpp"
 #include "app/planning/model_advice.hpp"
 #include "app/planning/placement/server_probe.hpp"
@@ -13,6 +15,7 @@
 #include "federation/common/run_settings.hpp"
 #include "net/provision/authority.hpp"
 #include "settings/load_config.hpp"
+#include "settings/planned_count.hpp"
 #include "settings/site_config.hpp"
 
 namespace hippocrypt::app {
@@ -38,6 +41,7 @@ Result<federation::FederationConfig> fill_invitation(const Document& document,
                  "this backend needs a blind server; create the study with --server, or choose the "
                  "backend plain-int8"};
   }
+  if (config.evaluation.counting.comes_first) HIPPOCRYPT_TRY_VOID(read_planned_count(document));
   invitation.settings = toml_file_text(shared_settings(document.root()));
   HIPPOCRYPT_TRY_VOID(invited_settings(invitation));
   HIPPOCRYPT_TRY(invitation.model_fingerprint, study_model_fingerprint(config));
@@ -101,6 +105,11 @@ Result<Document> first_settings(const CoordinatorFolder& folder, NewStudy study)
   const double half = document.root()["privacy"]["epsilon"].value_or(0.0) / 2;
   if (half > 0 && document.find("evaluation.epsilon") == nullptr)
     HIPPOCRYPT_TRY_VOID(document.apply(fmt::format("evaluation.epsilon={}", half)));
+  if (!count_overrides(document).empty() && study.setting("privacy.budget").empty()) {
+    HIPPOCRYPT_TRY(const auto count, read_planned_count(document, {"privacy.budget=inf"}));
+    if (const double both = count.evaluation.counting.training.epsilon; both > 0)
+      HIPPOCRYPT_TRY_VOID(document.apply(fmt::format("privacy.budget={}", both)));
+  }
   return document;
 }
 
@@ -223,6 +232,11 @@ Result<Invited> update_study(const CoordinatorFolder& folder,
   // An empty key keeps the roster in any mode, because earlier approvals have relied on it.
   toml::table* first = file["hospital"][0].as_table();
   if (first != nullptr && pins_keys(present.root())) first->insert("public_key", "");
+  // A run of another name is counted for only if that is asked again.
+  const auto is_name = [](const std::string& text) { return text.starts_with("run.name="); };
+  toml::table* evaluation = file["evaluation"].as_table();
+  if (evaluation != nullptr && std::ranges::any_of(overrides, is_name))
+    evaluation->erase("count_first");
   HIPPOCRYPT_TRY(Document next, Document::parse(toml_file_text(file), site.federation, overrides));
   HIPPOCRYPT_TRY_VOID(pin_signing_keys(site, next));
   HIPPOCRYPT_TRY(auto config, fill_invitation(next, invitation));

@@ -9,6 +9,7 @@
 #include "app/provision/site_request.hpp"
 #include "app/provision/site_text.hpp"
 #include "app/study/invite.hpp"
+#include "app/study/terms.hpp"
 #include "base/file.hpp"
 #include "federation/adapter/study_origin.hpp"
 #include "federation/client/state/own_account.hpp"
@@ -16,6 +17,7 @@
 #include "net/provision/authority.hpp"
 #include "settings/load_config.hpp"
 #include "settings/network/status_request.hpp"
+#include "settings/planned_count.hpp"
 #include "settings/run_lookup.hpp"
 #include "settings/site_config.hpp"
 #include "settings/suggest.hpp"
@@ -134,9 +136,8 @@ Check review_roster(Proposal& proposal, const federation::SiteFile& site) {
   constexpr const char* name = "roster";
   const auto& own = site.hospital;
   if (!is_there(proposal.party.certificate) || !actors::roster_fingerprint(proposal.config)) {
-    return warning(name,
-                   "this is not yet a consent to shared noise; once all hospitals are approved, "
-                   "accept your answer and then the coordinator's new invitation");
+    return warning(
+        name, "this is not yet a consent to shared noise, which needs the keys of all hospitals");
   }
   const auto fingerprint = actors::own_roster_fingerprint(
       proposal.config, hospital_index(proposal.config, site),
@@ -151,6 +152,20 @@ Check review_roster(Proposal& proposal, const federation::SiteFile& site) {
                 fmt::format("{} keys, with this hospital's own", proposal.config.hospitals.size()));
 }
 
+/// Reads the count that comes first, and adds what the checks of the training cannot know.
+Status review_count(Proposal& proposal, const federation::SiteFile& site) {
+  if (next_run_overrides(proposal.settings, site.hospital.folder, {}).empty()) return {};
+  HIPPOCRYPT_TRY(auto shared, read_planned_count(proposal.settings));
+  HIPPOCRYPT_TRY(const auto count, with_own_hospital(std::move(shared), site));
+  for (const Check& check : check_hospital_data(site, count)) {
+    const auto same = std::ranges::find(proposal.checks, check.text, &Check::text);
+    if (check.state != CheckState::passed && same == proposal.checks.end())
+      proposal.checks.push_back(check);
+  }
+  proposal.count = count.evaluation;
+  return {};
+}
+
 Status review_hospital(Proposal& proposal) {
   federation::SiteFile site;
   site.name = proposal.party.name;
@@ -160,6 +175,7 @@ Status review_hospital(Proposal& proposal) {
   proposal.reports_budget = site.hospital.report_budget;
   auto& checks = proposal.checks;
   std::ranges::move(check_hospital_data(site, proposal.config), std::back_inserter(checks));
+  HIPPOCRYPT_TRY_VOID(review_count(proposal, site));
   std::ranges::move(check_models(proposal.config, proposal.offer.models),
                     std::back_inserter(checks));
   for (const Notice& notice : federation::setting_warnings(proposal.config))
@@ -176,7 +192,20 @@ Status review_hospital(Proposal& proposal) {
   return {};
 }
 
+Result<std::vector<privacy::Dependency>> offered_models(const actors::StudyStatus& status) {
+  if (status.origin.empty()) return std::vector<privacy::Dependency>{};
+  HIPPOCRYPT_TRY(const auto origin, federation::ReceivedOrigin::decode(as_bytes(status.origin)));
+  return origin.dependencies();
+}
+
 }  // namespace
+
+Result<std::string> settings_fingerprint(const actors::StudyStatus& status) {
+  HIPPOCRYPT_TRY(const auto models, offered_models(status));
+  // A consent by fingerprint also holds for these models only.
+  const bool is_fresh = inherited_history(models).empty();
+  return net::spoken_fingerprint(as_bytes(status.settings + (is_fresh ? "" : status.origin)));
+}
 
 Result<StudyOffer> StudyOffer::read(const std::filesystem::path& file,
                                     const std::filesystem::path& folder, WallTime now) {
@@ -206,15 +235,10 @@ Result<StudyOffer> StudyOffer::fetch(const std::filesystem::path& folder) {
   HIPPOCRYPT_TRY(const auto authority, net::TrustAnchor::load(site.tls.authority, {}));
   HIPPOCRYPT_TRY(const auto status, request_status(site));
   HIPPOCRYPT_TRY(auto settings, parse_shared_settings(status.settings));
-  StudyOffer offer{authority.authority().federation, {}, std::move(settings)};
-  if (!status.origin.empty()) {
-    HIPPOCRYPT_TRY(const auto origin, federation::ReceivedOrigin::decode(as_bytes(status.origin)));
-    offer.models = origin.dependencies();
-  }
-  // A consent by fingerprint also holds for these models only.
-  const bool is_fresh = inherited_history(offer.models).empty();
-  offer.fingerprint =
-      net::spoken_fingerprint(as_bytes(status.settings + (is_fresh ? "" : status.origin)));
+  HIPPOCRYPT_TRY(auto models, offered_models(status));
+  HIPPOCRYPT_TRY(auto fingerprint, settings_fingerprint(status));
+  StudyOffer offer{authority.authority().federation, std::move(fingerprint), std::move(settings)};
+  offer.models = std::move(models);
   return offer;
 }
 
@@ -244,6 +268,7 @@ Result<Proposal> Proposal::review(StudyOffer offer, const PartyChoices& choices)
   proposal.changes = offered_changes(own, proposal.offer.settings);
   HIPPOCRYPT_TRY(proposal.checks.emplace_back(), check_study_model(proposal));
   if (is_hospital) HIPPOCRYPT_TRY_VOID(review_hospital(proposal));
+  proposal.terms = study_terms(proposal);
   return proposal;
 }
 
@@ -271,7 +296,8 @@ Status Proposal::accept(std::string_view consent) const {
         write_file_atomically(party.folder / kept_invitation_file, offer.invitation_bytes));
   }
   HIPPOCRYPT_TRY_VOID(save_toml(settings.path(), settings.root()));
-  return save_toml(site.path(), own);
+  HIPPOCRYPT_TRY_VOID(save_toml(site.path(), own));
+  return write_file_atomically(party.folder / accepted_terms_file, as_bytes(terms_text(*this)));
 }
 
 }  // namespace hippocrypt::app

@@ -2,6 +2,7 @@
 // What a party is asked to accept. Reviewing it changes nothing, and accept() stores exactly what
 // was reviewed.
 
+#include "actors/processes/study_status.hpp"
 #include "app/planning/study_file.hpp"
 #include "app/preflight/check.hpp"
 #include "app/study/party.hpp"
@@ -32,6 +33,16 @@ struct StudyOffer {
   bool has_global_model_name() const;
 };
 
+/// Returns what the coordinator and a hospital compare before it accepts the aggregator's settings.
+/// Errors: those of ReceivedOrigin::decode.
+Result<std::string> settings_fingerprint(const actors::StudyStatus& status);
+
+/// Is one paragraph of what a party agrees to, as wrapped lines under a heading.
+struct StudyTerm {
+  std::string text;
+  std::string summary = {};  ///< empty: the text is short enough
+};
+
 /// Holds what a party decides for itself. An empty value keeps what its files have.
 struct PartyChoices {
   std::filesystem::path folder;
@@ -53,6 +64,8 @@ struct Proposal {
   /// It is set once the hospital is approved and the roster has its key.
   std::string roster_fingerprint = {};
   bool needs_consent = false;  ///< The hospital has not consented to that fingerprint yet.
+  std::optional<federation::EvaluationConfig> count = {};  ///< that comes before the training
+  std::vector<StudyTerm> terms = {};
 
   /// Errors: invalid_config, mismatch (another model).
   static Result<Proposal> review(StudyOffer offer, const PartyChoices& choices);

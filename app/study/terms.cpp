@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "app/planning/run_dependencies.hpp"
+#include "base/file.hpp"
 #include "common/json_output.hpp"
 #include "common/quantities.hpp"
 #include "common/text_wrap.hpp"
@@ -83,8 +84,8 @@ std::string model_terms(const StudyOffer& offer, federation::RunNotes& notes,
 }
 
 /// Lists what is already known to weaken the hospital's figure, and the scope of every statement.
-std::string scope_terms(const federation::PrivacyConfig& settings, const std::string& name,
-                        bool has_two_epsilons) {
+void add_scope_terms(const federation::PrivacyConfig& settings, const std::string& name,
+                     bool has_two_epsilons, std::vector<StudyTerm>& terms) {
   std::string text;
   const auto warn = [&text](const char* code, bool applies) {
     if (applies) text += term(text.empty() ? "Beware:" : "", privacy::clause(code).sentence());
@@ -96,10 +97,25 @@ std::string scope_terms(const federation::PrivacyConfig& settings, const std::st
     warn("accounts_overlap", !overlaps.accounts.empty());
     warn("notes_declared_public", !overlaps.public_runs.empty());
   }
-  for (const privacy::Passage& passage : privacy::scope_passages(false, has_two_epsilons)) {
-    text += term((passage.heading + ':').c_str(), fmt::format("{}", fmt::join(passage.items, " ")));
-  }
-  return text + term("", "docs/reference/guarantee.md adds the technical assumptions.");
+  if (!text.empty()) terms.push_back({text});
+  const auto paragraph = [](const privacy::Passage& passage) {
+    return term((passage.heading + ':').c_str(), fmt::format("{}", fmt::join(passage.items, " ")));
+  };
+  const auto passages = privacy::scope_passages(false, has_two_epsilons);
+  const auto summaries = privacy::scope_summaries(has_two_epsilons);
+  for (std::size_t i = 0; i < passages.size(); ++i)
+    terms.push_back({paragraph(passages[i]), paragraph(summaries[i])});
+  terms.back().text += term("", "docs/reference/guarantee.md adds the technical assumptions.");
+}
+
+/// The figures of "You spend" are those of the training alone.
+std::string first_count_words(const federation::EvaluationConfig& count) {
+  const double both = count.counting.training.epsilon;
+  return federation::count_terms(count) +
+         (both > 0 ? fmt::format(" This adds to the figures above: the count and the run together "
+                                 "cost epsilon {:g} at most, on the same conditions.",
+                                 both)
+                   : "");
 }
 
 std::string aggregator_words(const Proposal& proposal) {
@@ -137,29 +153,9 @@ std::string evaluation_words(const federation::FederationConfig& config) {
       config.hospitals.size() == 1 ? "this hospital's result" : "the joint result");
 }
 
-}  // namespace
-
-std::string terms_text(const Proposal& proposal) {
+std::string outgoing_terms(const Proposal& proposal) {
   const auto& config = proposal.config;
-  std::string text = term("Study:", fmt::format("{}, with {}", proposal.offer.study,
-                                                word_list(config.hospital_names(), "and")));
-  text += term("Purpose:", fmt::format("The run {} {} the base model \"{}\" {}.", config.run.name,
-                                       purpose_verb(config.evaluation), proposal.offer.model(),
-                                       type_of(config.task).purpose(config.task)));
-  if (proposal.party.role == net::Role::server) {
-    return text + term("You provide:",
-                       "This machine multiplies the hospitals' encrypted activations by the "
-                       "model's weights. It gets no notes, keys or adapters.");
-  }
-  federation::RunNotes notes{config};
-  const auto own = static_cast<std::size_t>(
-      std::ranges::find(config.hospitals, proposal.party.name, &federation::HospitalConfig::name) -
-      config.hospitals.begin());
-  const std::string of_model = model_terms(proposal.offer, notes, own);
-  const auto forecast = federation::forecast_account(notes, own);
-  text += term("You spend:", spending_words(config, forecast));
-  text += of_model;
-  text += term("What leaves:", aggregator_words(proposal));
+  std::string text = term("What leaves:", aggregator_words(proposal));
   if (config.shares_noise()) {
     text += term("", fmt::format("Your update has only a SHARE of the noise, so no sum of fewer "
                                  "than {} of the {} hospitals is opened.",
@@ -168,13 +164,63 @@ std::string terms_text(const Proposal& proposal) {
   if (config.evaluation.is_enabled()) text += term("", evaluation_words(config));
   if (config.encryption.uses_server())
     text += term("", "The blind server gets encrypted activations, which it cannot read.");
-  text += term("", "All hospitals get the adapter, and see who is connected or absent.");
-  text +=
-      term("What stays:", "Notes, keys, exact scores and the privacy ledger stay on this machine.");
-  const bool has_noise = federation::is_private(config.privacy) || config.evaluation.only;
-  return has_noise ? text + scope_terms(config.privacy, proposal.party.name,
-                                        forecast && forecast->collusion_at_most)
-                   : text;
+  return text + term("", "All hospitals get the adapter, and see who is connected or absent.");
+}
+
+}  // namespace
+
+std::vector<StudyTerm> study_terms(const Proposal& proposal) {
+  const auto& config = proposal.config;
+  std::vector<StudyTerm> terms{
+      {term("Study:", fmt::format("{}, with {}", proposal.offer.study,
+                                  word_list(config.hospital_names(), "and")))},
+      {term("Purpose:", fmt::format("The run {} {} the base model \"{}\" {}.", config.run.name,
+                                    purpose_verb(config.evaluation), proposal.offer.model(),
+                                    type_of(config.task).purpose(config.task)))}};
+  if (proposal.party.role == net::Role::server) {
+    terms.push_back({term("You provide:",
+                          "This machine multiplies the hospitals' encrypted activations by the "
+                          "model's weights. It gets no notes, keys or adapters.")});
+    return terms;
+  }
+  federation::RunNotes notes{config};
+  const auto own = static_cast<std::size_t>(
+      std::ranges::find(config.hospitals, proposal.party.name, &federation::HospitalConfig::name) -
+      config.hospitals.begin());
+  const std::string of_model = model_terms(proposal.offer, notes, own);
+  const auto forecast = federation::forecast_account(notes, own);
+  terms.push_back({term("You spend:", spending_words(config, forecast))});
+  if (proposal.count) terms.push_back({term("Count first:", first_count_words(*proposal.count))});
+  terms.push_back({of_model});
+  terms.push_back({outgoing_terms(proposal)});
+  terms.push_back({term("What stays:",
+                        "Notes, keys, exact scores and the privacy ledger stay on this machine.")});
+  if (federation::is_private(config.privacy) || config.evaluation.only) {
+    add_scope_terms(config.privacy, proposal.party.name, forecast && forecast->collusion_at_most,
+                    terms);
+  }
+  return terms;
+}
+
+std::string terms_text(const Proposal& proposal) {
+  std::string text;
+  for (const StudyTerm& one : proposal.terms) text += one.text;
+  return text;
+}
+
+std::string new_terms_text(const Proposal& proposal) {
+  const auto file = read_text_file(proposal.party.folder / accepted_terms_file, max_config_bytes);
+  const std::string accepted = file ? *file : std::string{};
+  std::string text;
+  for (const StudyTerm& one : proposal.terms) {
+    const std::size_t at = accepted.find(one.text);
+    // A term that has lost its last lines has changed too.
+    if (at == std::string::npos || accepted[at + one.text.size()] == ' ')
+      text += one.summary.empty() ? one.text : one.summary;
+  }
+  if (accepted.empty()) return text;
+  return text + term("Unchanged:", fmt::format("All {}terms are as in {}.",
+                                               text.empty() ? "" : "other ", accepted_terms_file));
 }
 
 std::string changes_text(const std::vector<SettingChange>& changes) {

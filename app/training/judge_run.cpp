@@ -99,8 +99,13 @@ Result<task::TaskMeasure> measure_locally(const FinishedRun& run,
   }
   ProgressListener& progress = channel.monitor().stages();
   progress.begin(fmt::format("{} {}", task_measure_name(config.task), title), sample.size());
+  ModelExamples examples;
   HIPPOCRYPT_TRY(const auto measure,
-                 task_measure(session, config.task, sample, progress, channel.stop()));
+                 task_measure(session, config.task, sample, progress, channel.stop(), &examples));
+  if (adapter != run.first_adapter) {
+    const Status saved = save_examples(run.result.run_folder, examples);
+    if (!saved) channel.note(Notice::warning("not_saved", saved.error().detail));
+  }
   progress.end(fmt::format("{:.1f} %", 100 * measure.value));
   return measure;
 }

@@ -24,35 +24,58 @@ struct Command {
   void (*add)(CLI::App& app, int& exit_code);
 };
 
-constexpr Command commands[] = {
-    {"Start", add_demo},           {"Start", add_init},        {"Start", add_console},
-    {"Start", add_config},         {"Start", add_help},        {"Start", add_completion},
-    {"Train", add_plan},           {"Train", add_simulate},    {"Train", add_train},
-    {"Train", add_compare},        {"Federation", add_study},  {"Federation", add_provision},
-    {"Federation", add_preflight}, {"Federation", add_join},   {"Runs", add_runs},
-    {"Runs", add_report},          {"Runs", add_stop},         {"Privacy", add_budget},
-    {"Privacy", add_ledger},       {"Privacy", add_audit},     {"Data", add_notes},
-    {"Data", add_synth},           {"Data", add_deidentify},   {"Models", add_model},
-    {"Models", add_generate},      {"Models", add_extract},    {"Models", add_classify},
-    {"Models", add_serve},         {"Models", add_eval},       {"Models", add_adapter},
-    {"Models", add_merge},         {"Research", add_pretrain}, {"Research", add_train_tokenizer},
-    {"Research", add_embed},       {"Research", add_cipher},   {"Research", add_attack}};
+constexpr Command commands[] = {{"Start", add_demo},
+                                {"Start", add_init},
+                                {"Start", add_console},
+                                {"Train", add_train},
+                                {"Train", add_simulate},
+                                {"Train", add_plan},
+                                {"Train", add_compare},
+                                {"Use a model", add_extract},
+                                {"Use a model", add_classify},
+                                {"Use a model", add_eval},
+                                {"Use a model", add_serve},
+                                {"Use a model", add_generate},
+                                {"Federation", add_study},
+                                {"Federation", add_join},
+                                {"Federation", add_preflight},
+                                {"Federation", add_provision},
+                                {"Runs", add_runs},
+                                {"Runs", add_report},
+                                {"Runs", add_stop},
+                                {"Privacy", add_budget},
+                                {"Privacy", add_ledger},
+                                {"Privacy", add_audit},
+                                {"Data", add_notes},
+                                {"Data", add_synth},
+                                {"Data", add_deidentify},
+                                {"Models", add_model},
+                                {"Models", add_adapter},
+                                {"Models", add_merge},
+                                {"Help", add_config},
+                                {"Help", add_help},
+                                {"Help", add_completion},
+                                {"Research", add_pretrain},
+                                {"Research", add_train_tokenizer},
+                                {"Research", add_embed},
+                                {"Research", add_cipher},
+                                {"Research", add_attack}};
 
 constexpr const char* program_description =
-    "Federated fine-tuning of language models on clinical notes. Each hospital trains a LoRA "
-    "adapter with DP-SGD and records the epsilon that it spends in a ledger: its privacy account, "
-    "which all runs on the same patients share. An aggregator sums "
-    "the updates of each round. The frozen base model runs locally, or on a blind server, which "
-    "computes on encrypted activations that it cannot read.";
+    "Train models that turn clinical notes into tables of facts or labels, at one hospital or in a "
+    "federation that shares no text. Each hospital trains a head or a LoRA adapter with DP-SGD, "
+    "and records the epsilon that it spends in a ledger: its privacy account. An aggregator sums "
+    "the updates. The frozen base model runs locally, or on a blind server, which computes on "
+    "encrypted activations that it cannot read.";
 
 constexpr const char* program_footer =
     "Exit codes: 0 success, 1 failure, 2 invalid command line or configuration, 3 privacy budget "
     "exhausted, 4 damaged ledger or file, 130 interrupted.\n"
     "Examples:\n"
-    "  hippocrypt demo                       # a short tour\n"
-    "  hippocrypt simulate three_hospitals   # a federated training run on synthetic notes\n"
-    "  hippocrypt init                       # a configuration for your own notes\n"
-    "  hippocrypt help simulate              # the options of a command";
+    "  hippocrypt simulate first_run              # three hospitals train on synthetic notes\n"
+    "  hippocrypt init                            # a configuration for your own notes\n"
+    "  hippocrypt extract notes.csv --run NAME    # a table of the facts in notes\n"
+    "  hippocrypt help extract                    # the options of a command";
 
 /// Lets the inputs of all commands name what ships with the program.
 void accept_shipped(CLI::App& app) {

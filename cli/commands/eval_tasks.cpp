@@ -13,6 +13,7 @@
 #include "cli/support/notices.hpp"
 #include "cli/support/output.hpp"
 #include "inference/scoring/evaluation.hpp"
+#include "inference/writers/table_format.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -24,6 +25,8 @@ struct TaskEvalFlags {
 
 Status evaluate_task(const TaskEvalFlags& flags) {
   const std::atomic<bool>& stop = install_interrupt_handler();
+  if (!flags.options.errors.empty())
+    HIPPOCRYPT_TRY_VOID(table_format(flags.options.errors_format, flags.options.errors));
   HIPPOCRYPT_TRY(const EvaluationPlan plan, plan_evaluation(flags.options));
   print_notices(plan.scored.warnings);
   Progress progress{std::cerr, Progress::for_stderr()};
@@ -33,8 +36,14 @@ Status evaluate_task(const TaskEvalFlags& flags) {
   EvaluationOptions options = flags.options;
   options.model = reporting_to(progress, options.model);
   HIPPOCRYPT_TRY(const Evaluation result, app::evaluate(options, plan, open, progress, stop));
-  print_either(flags.json, result.json, result.text);
-  if (plan.results_file.empty() || !options.model.assertion.empty()) return {};
+  std::string errors = errors_text(result.examples);
+  if (!errors.empty() && options.errors.empty())
+    errors += "--errors FILE lists every error in its passage\n";
+  print_either(flags.json, result.json, result.text + (errors.empty() ? "" : '\n' + errors));
+  if (plan.results_file.empty()) return {};
+  if (options.model.adapter.empty())
+    HIPPOCRYPT_TRY_VOID(save_examples(plan.results_file.parent_path(), result.examples));
+  if (!options.model.assertion.empty()) return {};
   std::ostringstream stored;
   print_json(stored, result.json);
   return write_file_atomically(plan.results_file, as_bytes(stored.str()), Readers::owner);
@@ -68,9 +77,22 @@ EvaluationOptions& add_task_eval_flags(CLI::App& command, int& exit_code) {
                 "Maximum number of windows per batch; an encoder takes one batch per thread")
       ->check(CLI::Range(std::size_t{1}, std::size_t{4096}));
   if (command.get_name() == task::extraction_type().name) {
-    add_assertion_flag(command, options.model.assertion);
+    add_mention_flags(command, options.model);
     command.get_option("--assertion")->excludes("--predictions");
   }
+  auto* const errors =
+      command
+          .add_option("--errors", options.errors,
+                      "Write the model's errors to this table, the most frequent first; it quotes "
+                      "the notes")
+          ->type_name("FILE")
+          ->excludes("--predictions");
+  command
+      .add_option("--format", options.errors_format,
+                  "Format of --errors; default: by its name. label-studio and doccano write the "
+                  "notes that have errors as tasks for annotators")
+      ->check(CLI::IsMember({"csv", "tsv", "jsonl", "label-studio", "doccano"}))
+      ->needs(errors);
   command.add_flag("--json", flags->json, "Print the result as JSON");
   command.callback([flags, &exit_code] {
     const EvaluationOptions& given = flags->options;

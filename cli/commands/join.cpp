@@ -12,6 +12,8 @@
 #include "cli/support/output.hpp"
 #include "cli/support/service.hpp"
 #include "common/interrupt.hpp"
+#include "records/runs/brief_summary.hpp"
+#include "records/runs/invocation.hpp"
 #include "records/runs/run_result.hpp"
 #include "records/runs/run_summary.hpp"
 #include "settings/site_config.hpp"
@@ -42,6 +44,15 @@ void print_participation(const StoredResult& result) {
       "next: hippocrypt train --internal {}\n      trains this hospital's own model from the "
       "study's, and shows whether joining has paid\n",
       shell_word(result.folder.string()));
+}
+
+/// Returns a line with the command that a hospital runs next, or nothing.
+std::string command_after(const StoredResult& result, const std::filesystem::path& site) {
+  if (result.record.rounds_planned > 0)
+    return "hippocrypt train --internal " + shell_word(result.folder.string()) + '\n';
+  const auto written = written_settings_of(result.folder);
+  if (!written || written->federation.overrides.empty()) return {};
+  return "hippocrypt join " + shell_word(site.string()) + "   # to train\n";
 }
 
 /// Returns the site file. Given an answer instead, it installs that and checks the hospital first.
@@ -79,7 +90,13 @@ Status run_join(const JoinFlags& flags) {
   HIPPOCRYPT_TRY(const Run run, hippocrypt::join(site, terminal.options()));
   terminal.finish();
   HIPPOCRYPT_TRY(const StoredResult result, read_result(run.folder()));
-  flags.run.json ? print_result(result_json(result)) : print_participation(result);
+  if (flags.run.json) {
+    print_result(result_json(result));
+  } else if (flags.run.verbose) {
+    print_participation(result);
+  } else {
+    std::cout << brief_summary(result, command_after(result, file));
+  }
   return {};
 }
 

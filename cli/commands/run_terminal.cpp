@@ -33,6 +33,7 @@ void add_run_flags(CLI::App& command, RunFlags& flags) {
   command.add_flag(
       "--yes", flags.yes,
       "Do not ask before a privacy account is charged for training a shipped toy model");
+  add_verbose(command, flags.verbose, "Also print every round, the ledgers and other details");
   command.add_flag("--json", flags.json, "Print the result as JSON");
 }
 
@@ -47,7 +48,7 @@ Result<Config> config_of(const RunFlags& flags) {
 }
 
 RunTerminal::RunTerminal(RunKind kind, const RunFlags& flags, Progress::Options style)
-    : kind_{kind}, flags_{flags}, progress_{std::cerr, style} {}
+    : kind_{kind}, flags_{flags}, progress_{std::cerr, briefly_unless(flags.verbose, style)} {}
 
 RunOptions RunTerminal::options() {
   RunOptions options;

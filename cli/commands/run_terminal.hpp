@@ -32,10 +32,10 @@ struct RunFlags {
   bool first_use = false;
   bool allow_overlap = false, allow_not_private = false, allow_infinite_account = false;
   bool yes = false;
-  bool json = false;
+  bool json = false, verbose = false;
 };
 
-/// Adds --events, --first-use, the flags --allow-*, --yes and --json.
+/// Adds --events, --first-use, the flags --allow-*, --yes, --verbose and --json.
 void add_run_flags(CLI::App& command, RunFlags& flags);
 
 /// Returns the file that the flags name, or else that of the run which they resume, with their
@@ -72,7 +72,7 @@ class RunTerminal : public RunMonitor {
   const RunFlags& flags_;
   const InterruptToken interrupt_;
   Progress progress_;
-  RoundConsole console_{progress_};
+  RoundConsole console_{progress_, kind_ == RunKind::simulate ? 1U : 0U};
   std::optional<TrainingDisplay> display_;
   std::optional<federation::metrics::MetricsWriter> events_;
   std::optional<federation::metrics::PrometheusPage> page_;

@@ -14,6 +14,7 @@
 #include "federation/aggregator/strategies/strategy_table.hpp"
 #include "federation/secagg/common/configured.hpp"
 #include "privacy/statement/wording.hpp"
+#include "records/runs/brief_summary.hpp"
 #include "records/runs/run_result.hpp"
 #include "records/runs/run_summary.hpp"
 
@@ -24,7 +25,6 @@ struct SimulateFlags {
   RunFlags run;
   std::string from_adapter;  ///< a run or an adapter's folder
   bool compare_alone = false;
-  bool verbose = false;
 };
 
 /// Off a terminal a round is one line, however long it takes.
@@ -43,7 +43,7 @@ class SimulateTerminal final : public RunTerminal {
 
   Status prepare(const federation::FederationConfig& config) override {
     if (own_flags_.compare_alone) HIPPOCRYPT_TRY_VOID(compare::check_may_train_alone(config));
-    if (own_flags_.verbose) std::cerr << federation::secagg::details_of(config) << '\n';
+    if (own_flags_.run.verbose) std::cerr << federation::secagg::details_of(config) << '\n';
     config_ = config;
     return RunTerminal::prepare(config);
   }
@@ -108,6 +108,10 @@ Status run_simulate(const SimulateFlags& flags) {
     auto document = result_json(result);
     if (alone) document["compared"] = compare::alone_json(*alone);
     print_result(document);
+  } else if (!flags.run.verbose) {
+    const bool is_practice = terminal.config().privacy.ledger == federation::LedgerPlace::run;
+    if (alone) std::cout << '\n' << compare::alone_text(*alone);
+    std::cout << brief_summary(result, {}, is_practice);
   } else {
     print_simulation(result);
     if (alone) std::cout << '\n' << compare::alone_text(*alone);
@@ -144,7 +148,6 @@ void add_simulate(CLI::App& app, int& exit_code) {
       ->excludes(resume);
   add_metrics_port(command, flags.run.metrics_port);
   add_run_flags(command, flags.run);
-  command.add_flag("--verbose", flags.verbose, "Also print the parameters of secure aggregation");
   const auto list = [] {
     std::cout << strategy_list();
     throw CLI::Success{};
@@ -153,7 +156,7 @@ void add_simulate(CLI::App& app, int& exit_code) {
       .add_flag_callback("--list-strategies", list,
                          "List the values of aggregation.strategy and exit")
       ->trigger_on_parse();
-  command.footer("Example:\n  hippocrypt simulate configs/three_hospitals.toml --set run.seed=2");
+  command.footer("Example:\n  hippocrypt simulate first_run --set run.seed=2");
 }
 
 }  // namespace hippocrypt::cli

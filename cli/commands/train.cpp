@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <iostream>
+#include <utility>
 
 #include "app/compare/own_model.hpp"
 #include "base/text_table.hpp"
@@ -12,6 +14,7 @@
 #include "common/interrupt.hpp"
 #include "common/quantities.hpp"
 #include "privacy/statement/collusion_wording.hpp"
+#include "records/runs/brief_summary.hpp"
 #include "records/runs/run_result.hpp"
 #include "records/runs/run_summary.hpp"
 #include "settings/run_lookup.hpp"
@@ -40,9 +43,11 @@ class TrainTerminal final : public RunTerminal {
  private:
   void print(const Event& event) override {
     if (const auto* interval = std::get_if<events::LogInterval>(&event)) {
-      progress().note(Notice::info("progress", interval_line(*interval)));
+      if (is_told(interval->step))
+        progress().note(Notice::info("progress", interval_line(*interval)));
     } else if (const auto* evaluation = std::get_if<events::Evaluation>(&event)) {
       if (evaluation->step == 0 || evaluation->step == steps_) return;  // The result has these.
+      if (progress().options().is_brief) return;
       progress().note(
           Notice::info("progress", fmt::format("step {}/{}: held-out loss {}", evaluation->step,
                                                steps_, figure_text(evaluation->heldout_loss, 4))));
@@ -50,6 +55,14 @@ class TrainTerminal final : public RunTerminal {
                std::holds_alternative<events::Warning>(event)) {
       RunTerminal::print(event);
     }
+  }
+
+  /// A brief log has a line for each third of the run, and a terminal has the bar instead.
+  bool is_told(std::uint64_t step) {
+    const Progress::Options& options = progress().options();
+    const std::uint64_t third = 3 * step / std::max<std::uint64_t>(steps_, 1);
+    const bool is_new = std::exchange(thirds_told_, third) != third;
+    return !options.is_brief || (is_new && options.style != ProgressStyle::bar);
   }
 
   std::string interval_line(const events::LogInterval& interval) const {
@@ -65,11 +78,15 @@ class TrainTerminal final : public RunTerminal {
                               interval.rejected_units);
   }
 
-  std::uint64_t steps_ = 0;
+  std::uint64_t steps_ = 0, thirds_told_ = 0;
   bool is_private_ = false;
 };
 
-void print_training(const StoredResult& result) {
+void print_training(const StoredResult& result, bool verbose) {
+  if (!verbose) {
+    std::cout << brief_summary(result);
+    return;
+  }
   const auto& record = result.record;
   const auto& hospital = record.hospitals.front();
   std::cout << fmt::format("{}: held-out loss {} before, {} after {} steps ({:+.2f} %)\n",
@@ -116,7 +133,7 @@ Status train_on_study(TrainFlags flags, const std::filesystem::path& study) {
   HIPPOCRYPT_TRY(const StoredResult own, train_with(flags));
   auto document = result_json(own);
   if (files.alone.empty()) {
-    flags.run.json ? print_result(document) : print_training(own);
+    flags.run.json ? print_result(document) : print_training(own, flags.run.verbose);
     return {};
   }
   flags.run.config = files.alone.string();
@@ -144,7 +161,7 @@ Status run_train(const TrainFlags& flags) {
       return train_on_study(flags, *study);
   }
   HIPPOCRYPT_TRY(const StoredResult result, train_with(flags));
-  flags.run.json ? print_result(result_json(result)) : print_training(result);
+  flags.run.json ? print_result(result_json(result)) : print_training(result, flags.run.verbose);
   return {};
 }
 

@@ -11,16 +11,18 @@
 #include "cli/console/statement_page.hpp"
 #include "cli/support/version.hpp"
 #include "common/scratch_folder.hpp"
+#include "common/without_exceptions.hpp"
 #include "hippocrypt/run.hpp"
+#include "records/report/run_report.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
 constexpr std::size_t most_page_bytes = std::size_t{16} << 20;
 
-Result<std::string> report_of(const std::filesystem::path& folder, bool is_shareable) {
+Result<std::string> shareable_report_in(const std::filesystem::path& folder) {
   HIPPOCRYPT_TRY(const auto run, Run::open(folder));
-  return run.report({is_shareable, version_line()});
+  return run.report({true, version_line()});
 }
 
 /// Sends those of the files that exist as a zip archive, without holding one in memory.
@@ -63,7 +65,7 @@ Status send_adapter(net::HttpCall& call, const Workplace& workplace) {
   HIPPOCRYPT_TRY(const auto scratch, app::ScratchFolder::create("console"));
   const auto made = scratch->next();
   std::vector files{made / "privacy_statement.html"};
-  HIPPOCRYPT_TRY(const std::string statement, report_of(adapter.parent_path(), true));
+  HIPPOCRYPT_TRY(const std::string statement, shareable_report_in(adapter.parent_path()));
   HIPPOCRYPT_TRY_VOID(write_file_atomically(files.front(), as_bytes(statement)));
   for (const char* name : {"privacy_statement.json", "adapter_record.json", "README.md",
                            "result.html", "evaluation.json"}) {
@@ -86,8 +88,7 @@ Status send_adapter(net::HttpCall& call, const Workplace& workplace) {
 }  // namespace
 
 void add_download_routes(net::HttpRouter& router, Workplace& workplace) {
-  using PageOfRun = Result<std::string> (*)(const net::HttpCall&, const std::filesystem::path&);
-  const auto add_page = [&](const char* pattern, PageOfRun make) {
+  const auto add_page = [&](const char* pattern, auto make) {
     add_route(router, "GET", pattern, [&workplace, make](net::HttpCall& call) -> Status {
       HIPPOCRYPT_TRY(const auto folder, workplace.folder_of(call.names.front()));
       HIPPOCRYPT_TRY(std::string page, make(call, folder));
@@ -95,8 +96,13 @@ void add_download_routes(net::HttpRouter& router, Workplace& workplace) {
       return {};
     });
   };
-  add_page("/api/runs/*/report", [](const auto& call, const auto& folder) {
-    return report_of(folder, call.query.contains("shareable"));
+  add_page("/api/runs/*/report", [&workplace](const auto& call, const auto& folder) {
+    if (call.query.contains("shareable")) return shareable_report_in(folder);
+    // Whoever may only watch from another machine sees no notes.
+    return app::without_exceptions([&] {
+      return app::internal_report_of(folder, version_line(),
+                                     is_at_this_machine(call.exchange, workplace.paths()));
+    });
   });
   add_page("/api/runs/*/result", [](const auto&, const auto& folder) {
     return read_text_file(folder / "adapter/result.html", most_page_bytes);

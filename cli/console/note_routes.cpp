@@ -9,14 +9,6 @@
 namespace hippocrypt::cli {
 namespace {
 
-/// Returns whether the browser is that of whoever started the console, with no proxy in between.
-bool is_at_this_machine(const net::HttpExchange& exchange, const AllowedPaths& paths) {
-  const std::string_view origin = exchange.header("Origin");
-  return !paths.options().has_password && exchange.header("X-Forwarded-For").empty() &&
-         exchange.header("Forwarded").empty() &&
-         (origin.empty() || net::is_this_machine(origin.substr(origin.rfind('/') + 1)));
-}
-
 Json uploads_json() {
   Json uploads = Json::array();
   for (const auto& path : list_uploads()) {
@@ -42,6 +34,13 @@ Json reading_options_json() {
 }
 
 }  // namespace
+
+bool is_at_this_machine(const net::HttpExchange& exchange, const AllowedPaths& paths) {
+  const std::string_view origin = exchange.header("Origin");
+  return !paths.options().has_password && exchange.header("X-Forwarded-For").empty() &&
+         exchange.header("Forwarded").empty() &&
+         (origin.empty() || net::is_this_machine(origin.substr(origin.rfind('/') + 1)));
+}
 
 Result<Json> allowed_notes(const Json& body, const AllowedPaths& paths) {
   const std::string path = text_in(body, "path");

@@ -63,6 +63,9 @@ Result<std::vector<std::string>> init_flags_of(const Json& body, const AllowedPa
 /// invalid_config.
 Result<Json> allowed_notes(const Json& body, const AllowedPaths& paths);
 
+/// Returns whether the browser is that of whoever started the console, with no proxy in between.
+bool is_at_this_machine(const net::HttpExchange& exchange, const AllowedPaths& paths);
+
 /// The workplace must outlive the router.
 void add_run_routes(net::HttpRouter& router, Workplace& workplace);
 void add_training_routes(net::HttpRouter& router, Workplace& workplace);

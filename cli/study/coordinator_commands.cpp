@@ -30,12 +30,13 @@ struct CoordinatorFlags {
   std::string task_type, budget, run, hospital, noise;
   std::vector<std::string> requests;
   unsigned days = 400;
-  bool yes = false;
+  bool yes = false, counts = false;
 
   std::vector<std::string> settings() const {
     std::vector<std::string> all = study.settings;
     if (!budget.empty()) all.push_back("privacy.budget=" + budget);
     if (!noise.empty()) all.push_back("privacy.noise=" + noise);
+    if (counts) all.emplace_back("evaluation.count_first=true");
     if (!run.empty()) all.push_back("run.name=" + toml_string(run));
     return all;
   }
@@ -135,7 +136,7 @@ Status run_study_create(const CoordinatorFlags& flags) {
   report_invitation(invited);
   std::cout << fmt::format(
       "Whoever has the folder {} decides who takes part; keep it from the aggregator's operator.\n"
-      "next: send the invitation to every party, and tell them the fingerprint by phone\n"
+      "next: send the invitation to every party, and tell them its fingerprint\n"
       "      hippocrypt study approve *.request\n",
       flags.folder.authority().string());
   return {};
@@ -151,6 +152,7 @@ Status run_study_update(const CoordinatorFlags& flags) {
       "next: send the invitation to new parties, or to all if the model has changed\n"
       "      {}\n"
       "      (add --from-adapter RUN to continue from the result of an earlier run)\n"
+      "      hippocrypt study status, and tell the hospitals the fingerprint that it shows\n"
       "      the hospitals then fetch the settings with: hippocrypt study accept\n",
       aggregator_command(flags.folder));
   return {};
@@ -233,6 +235,9 @@ void add_membership_flags(CLI::App& command, CoordinatorFlags& flags) {
                   "Who adds the noise: each hospital all of it (own, the default of a new study), "
                   "or a share, relying on the others (shared)")
       ->check(CLI::IsMember({"own", "shared"}));
+  command.add_flag(
+      "--count", flags.counts,
+      "Count the annotated patients privately before training; one consent covers both");
 }
 
 }  // namespace

@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <iostream>
+#include <vector>
 
 #include "actors/processes/roster_consent.hpp"
 #include "app/provision/show.hpp"
@@ -10,9 +12,12 @@
 #include "app/study/invite.hpp"
 #include "app/study/terms.hpp"
 #include "base/file.hpp"
+#include "base/text_table.hpp"
 #include "cli/study/study_commands.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
+#include "common/text_wrap.hpp"
+#include "federation/common/run_name.hpp"
 #include "records/runs/run_summary.hpp"
 #include "settings/suggest.hpp"
 
@@ -21,8 +26,9 @@ namespace {
 
 struct AcceptFlags {
   PartyChoices choices;
-  std::string file, fingerprint, shared_noise;
-  bool yes = false;
+  std::vector<std::string> files;
+  std::string fingerprint, shared_noise;
+  bool yes = false, verbose = false;
 };
 
 std::string party_command(const StudyParty& party) {
@@ -39,42 +45,75 @@ bool awaits_roster(const StudyParty& party) {
          site->find("hospital.shared_noise") == nullptr;
 }
 
-Status send_request(const StudyParty& party) {
+constexpr const char* first_use_hint =
+    "      add --first-use if these patients were never trained on\n";
+
+Status send_request(const StudyParty& party, const std::string& study = {}) {
   HIPPOCRYPT_TRY(const auto request, write_study_request(party, WallTime::clock::now()));
-  const bool joins =
-      party.role == net::Role::hospital && !is_there(party.certificate) && !awaits_roster(party);
+  const bool is_new = party.role == net::Role::hospital && !is_there(party.certificate);
+  // The roster fingerprint will cover this hospital's keys.
+  const bool has_roster = is_new && !study.empty() && awaits_roster(party);
+  const bool joins = is_new && !awaits_roster(party);
   std::cout << fmt::format(
-      "wrote {}\n  fingerprint {}\n"
-      "next: send the request to the coordinator, and tell them this fingerprint by phone\n"
-      "      hippocrypt {} {}.answer, in {}\n",
-      request.path.string(), request.fingerprint, joins ? "join" : "study accept", party.name,
-      party.folder.empty() ? "this folder" : party.folder.string());
-  if (joins) std::cout << "      add --first-use if these patients were never trained on\n";
+      "wrote {}\n  fingerprint {}\nnext: send the request to the coordinator{}\n"
+      "      hippocrypt {} {}.answer{}, in {}\n{}",
+      request.path.string(), request.fingerprint,
+      has_roster ? ", who answers with a new invitation"
+                 : ", and tell them this fingerprint by phone",
+      joins ? "join" : "study accept", party.name, has_roster ? ' ' + study + ".invitation" : "",
+      party.folder.empty() ? "this folder" : party.folder.string(), joins ? first_use_hint : "");
   return {};
 }
 
-Status accept_answer(const AcceptFlags& flags) {
+/// `is_last` is false if an invitation follows, which the other flags are for.
+Status accept_answer(const AcceptFlags& flags, const std::string& file, bool is_last) {
   const PartyChoices& choices = flags.choices;
-  if (!choices.overrides.empty() ||
-      !(choices.notes.path + choices.model + choices.start + flags.shared_noise).empty()) {
+  const std::string given = choices.notes.path + choices.model + choices.start + flags.shared_noise;
+  if (is_last && !(choices.overrides.empty() && given.empty())) {
     return Error{Errc::invalid_config,
                  "an answer changes no settings; give --set, --notes, --model, --start and "
-                 "--shared-noise with the "
-                 "invitation"};
+                 "--shared-noise with the invitation"};
   }
-  HIPPOCRYPT_TRY(const auto site, find_site_file(flags.choices.folder));
+  HIPPOCRYPT_TRY(const auto site, find_site_file(choices.folder));
   HIPPOCRYPT_TRY(const auto party, StudyParty::load(site));
   const auto now = WallTime::clock::now();
-  HIPPOCRYPT_TRY(const auto facts, install_answer(party, flags.file, now));
-  std::cout << fmt::format(
-      "{} is approved until {}\nnext: {}\n", member_text(facts.identity),
-      expiry_text(facts.not_after, now),
-      awaits_roster(party)
-          ? fmt::format(
-                "hippocrypt study accept {}.invitation, with the new invitation that has all keys",
-                facts.identity.federation)
-          : party_command(party) + ", or send it a SIGHUP if it is running");
+  HIPPOCRYPT_TRY(const auto facts, install_answer(party, file, now));
+  std::cout << fmt::format("{} is approved until {}\n", member_text(facts.identity),
+                           expiry_text(facts.not_after, now));
+  if (!is_last) return {};
+  if (awaits_roster(party)) {
+    std::cout << "next: hippocrypt study accept " << facts.identity.federation
+              << ".invitation, with the new invitation that has all keys\n";
+    return {};
+  }
+  std::cout << "next: " << party_command(party) << ", or send it a SIGHUP if it is running\n";
+  const bool has_runs = is_there(party.folder / federation::hospital_runs_folder);
+  if (party.role == net::Role::hospital && !has_runs) std::cout << first_use_hint;
   return {};
+}
+
+bool is_about_first_use(const Check& check) {
+  return check.state == CheckState::warning && check.text.find("--first-use") != std::string::npos;
+}
+
+/// Returns what the party has not seen yet, and the checks that need its attention.
+std::string brief_review(const Proposal& proposal) {
+  std::string text = new_terms_text(proposal);
+  const bool is_first = !is_there(proposal.party.settings);
+  std::vector<SettingChange> changes = proposal.changes;
+  // The roster fingerprint stands for the keys.
+  std::erase_if(changes, [&proposal](const SettingChange& one) {
+    return one.key.ends_with(".public_key") && one.before.empty() &&
+           !proposal.roster_fingerprint.empty();
+  });
+  if (!is_first && !changes.empty()) text += changes_text(changes);
+  for (const Check& check : proposal.checks) {
+    if (check.state == CheckState::passed || (!is_first && is_about_first_use(check))) continue;
+    const char* lead = check.state == CheckState::failed ? "FAILED:      " : "Note:        ";
+    text += wrap_text(without_controls(check.name + ": " + check.text), lead);
+  }
+  return text +
+         (is_first ? "--verbose shows the terms in full, all settings and all checks.\n" : "");
 }
 
 Status ask_for_choices(const StudyOffer& offer, PartyChoices& choices) {
@@ -127,8 +166,11 @@ Status review_and_accept(const AcceptFlags& flags, const StudyOffer& offer) {
   PartyChoices choices = flags.choices;
   HIPPOCRYPT_TRY_VOID(ask_for_choices(offer, choices));
   HIPPOCRYPT_TRY(const Proposal proposal, Proposal::review(offer, choices));
-  std::cout << fmt::format("{}\n{}\n{}\nThe fingerprint of {} is {}.\n", terms_text(proposal),
-                           changes_text(proposal.changes), checks_text(proposal.checks),
+  std::cout << (flags.verbose
+                    ? fmt::format("{}\n{}\n{}", terms_text(proposal),
+                                  changes_text(proposal.changes), checks_text(proposal.checks))
+                    : brief_review(proposal))
+            << fmt::format("\nThe fingerprint of {} is {}.\n",
                            offer.invitation ? "the study" : "these settings", offer.fingerprint);
   if (!proposal.roster_fingerprint.empty())
     std::cout << "The roster fingerprint, which all hospitals compare with each other, is\n  "
@@ -138,20 +180,29 @@ Status review_and_accept(const AcceptFlags& flags, const StudyOffer& offer) {
   HIPPOCRYPT_TRY(const std::string consent, confirm_proposal(flags, proposal));
   HIPPOCRYPT_TRY_VOID(proposal.accept(consent));
   if (offer.invitation && !is_there(proposal.party.certificate))
-    return send_request(proposal.party);
+    return send_request(proposal.party, offer.study);
   std::cout << "accepted\nnext: " << party_command(proposal.party) << '\n';
-  if (proposal.needs_consent)
-    std::cout << "      add --first-use if these patients were never trained on\n";
+  if (std::ranges::any_of(proposal.checks, is_about_first_use)) std::cout << first_use_hint;
   return {};
 }
 
 Status run_study_accept(const AcceptFlags& flags) {
   const auto& folder = flags.choices.folder;
-  if (!flags.file.empty() && read_study_file_as<StudyAnswer>(flags.file))
-    return accept_answer(flags);
+  // The answer comes first in whichever order they are named, since the roster needs it.
+  std::vector<std::string> others;
+  for (const std::string& file : flags.files) {
+    if (!read_study_file_as<StudyAnswer>(file)) {
+      others.push_back(file);
+      continue;
+    }
+    HIPPOCRYPT_TRY_VOID(accept_answer(flags, file, flags.files.size() == 1));
+  }
+  if (others.size() > 1)
+    return Error{Errc::invalid_config, "give one invitation, one answer, or one of each"};
+  if (others.empty() && !flags.files.empty()) return {};
   HIPPOCRYPT_TRY(const StudyOffer offer,
-                 flags.file.empty() ? StudyOffer::fetch(folder)
-                                    : StudyOffer::read(flags.file, folder, WallTime::clock::now()));
+                 others.empty() ? StudyOffer::fetch(folder)
+                                : StudyOffer::read(others.front(), folder, WallTime::clock::now()));
   return review_and_accept(flags, offer);
 }
 
@@ -168,8 +219,12 @@ void add_study_accept(CLI::App& study, int& exit_code) {
       "accept", "Review and accept an invitation, an answer, or the aggregator's new settings");
   auto& flags = set_work<AcceptFlags>(command, run_study_accept, exit_code);
   PartyChoices& choices = flags.choices;
-  command.add_option("file", flags.file,
-                     "Invitation or answer; without one, the aggregator is asked for its settings");
+  command
+      .add_option(
+          "file", flags.files,
+          "Invitation, answer or both; without any, the aggregator is asked for its settings")
+      ->expected(0, 2);
+  add_verbose(command, flags.verbose, "Show the terms in full, all settings and all checks");
   add_study_folder(command, choices.folder);
   add_choice(command, "--role", choices.role, "Role of this party", {"hospital", "server"});
   command.add_option("--name,--hospital", choices.name,

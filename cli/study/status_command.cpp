@@ -40,6 +40,7 @@ struct StatusView {
   std::vector<Notice> remarks;
   std::optional<std::uint32_t> needed;  ///< With shared noise, every sum has so many hospitals.
   std::optional<std::string> roster_fingerprint;
+  std::optional<std::string> settings_fingerprint;  ///< while the aggregator is running
 
   /// Returns the hospitals whose request or connection is outstanding.
   std::vector<std::string> missing() const {
@@ -54,7 +55,10 @@ struct StatusView {
     run = status.run;
     rounds = status.rounds;
     rounds_planned = status.rounds_planned;
-    if (is_running) state = "running";
+    if (is_running) {
+      state = "running";
+      if (const auto digits = app::settings_fingerprint(status)) settings_fingerprint = *digits;
+    }
     for (const auto& [name, member, since] : status.hospitals) {
       const bool is_outdated = !is_running && (member == actors::MemberState::connected ||
                                                member == actors::MemberState::awaited);
@@ -178,6 +182,8 @@ void print_status(const StatusView& view, bool as_json) {
     text += fmt::format("With shared noise, every round needs {} hospitals.\n", *view.needed);
   if (view.roster_fingerprint)
     text += fmt::format("The roster fingerprint is\n  {}\n", *view.roster_fingerprint);
+  if (view.settings_fingerprint)
+    text += fmt::format("The fingerprint of these settings is {}.\n", *view.settings_fingerprint);
   for (const Notice& remark : view.remarks) text += without_controls(remark.text) + '\n';
   print_either(as_json,
                {{"run", view.run},
@@ -188,6 +194,7 @@ void print_status(const StatusView& view, bool as_json) {
                 {"missing", missing},
                 {"needed", or_null(view.needed)},
                 {"roster_fingerprint", or_null(view.roster_fingerprint)},
+                {"settings_fingerprint", or_null(view.settings_fingerprint)},
                 {"remarks", texts_of(view.remarks)},
                 {"notices", notices_json(view.remarks)}},
                text);

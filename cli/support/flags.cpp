@@ -1,6 +1,8 @@
 #include "cli/support/flags.hpp"
 
+#include <cstdlib>
 #include <iostream>
+#include <string_view>
 
 #include "cli/support/output.hpp"
 
@@ -53,6 +55,13 @@ std::vector<std::string> with_oracle(std::vector<std::string> overrides,
                                      const std::optional<std::string>& oracle) {
   if (oracle) overrides.push_back("encryption.oracle=\"" + *oracle + "\"");
   return overrides;
+}
+
+void add_verbose(CLI::App& command, bool& verbose, const std::string& help) {
+  const char* const variable = std::getenv("HIPPOCRYPT_VERBOSE");
+  verbose = variable != nullptr && std::string_view{variable} == "1";
+  command.add_flag_callback(
+      "--verbose", [&verbose] { verbose = true; }, help);
 }
 
 }  // namespace hippocrypt::cli

@@ -64,4 +64,7 @@ void add_engine(CLI::App& command, std::vector<std::string>& overrides);
 std::vector<std::string> with_oracle(std::vector<std::string> overrides,
                                      const std::optional<std::string>& oracle);
 
+/// Adds --verbose, which HIPPOCRYPT_VERBOSE=1 sets too.
+void add_verbose(CLI::App& command, bool& verbose, const std::string& help);
+
 }  // namespace hippocrypt::cli

@@ -12,8 +12,8 @@
 namespace hippocrypt::cli {
 namespace {
 
-constexpr std::string_view output_flags[] = {"--output", "--report", "--png",           "--svg",
-                                             "--gguf",   "--peft",   "--record-request"};
+constexpr std::string_view output_flags[] = {
+    "--output", "--report", "--png", "--svg", "--gguf", "--peft", "--record-request", "--errors"};
 /// These flags and arguments name folders whose files are all read.
 constexpr std::string_view folder_inputs[] = {"input",  "notes",   "--notes",   "--data",
                                               "--text", "--model", "--adapter", "--codes"};

@@ -12,6 +12,7 @@
 #include "base/phase_timer.hpp"
 #include "cli/support/notices.hpp"
 #include "common/quantities.hpp"
+#include "common/text_wrap.hpp"
 #include "hippocrypt/check.hpp"
 
 namespace hippocrypt::cli {
@@ -92,7 +93,7 @@ void Progress::begin(std::string title, std::uint64_t total) {
   quarters_said_ = 0;
   tokens_ = 0;
   stage_began_ = Clock::now();
-  if (options_.style == ProgressStyle::lines) write_progress(title_ + " ...");
+  if (options_.style == ProgressStyle::lines && is_stage_told()) write_progress(title_ + " ...");
   draw();
 }
 
@@ -119,7 +120,8 @@ void Progress::advance_locked(std::uint64_t count) {
   done_ += std::min(count, total_ - done_);
   const std::uint64_t quarter = share(done_, total_, quarters);
   // The last quarter is said by end().
-  if (options_.style == ProgressStyle::lines && quarter > quarters_said_ && quarter < quarters) {
+  if (options_.style == ProgressStyle::lines && quarter > quarters_said_ && quarter < quarters &&
+      is_stage_told()) {
     quarters_said_ = quarter;
     const bool is_long = seconds_since(stage_began_) > 60 && detail_.ends_with(" left");
     write_progress(
@@ -132,7 +134,8 @@ void Progress::end(std::string_view summary) {
   const std::lock_guard lock{mutex_};
   clear();
   running_ = false;
-  if (options_.style != ProgressStyle::quiet) write_progress(title_ + ": " + std::string{summary});
+  if (options_.style != ProgressStyle::quiet && is_stage_told())
+    write_progress(title_ + ": " + std::string{summary});
   draw();
 }
 
@@ -164,7 +167,17 @@ void Progress::hide() {
 
 void Progress::write(const Notice& notice) {
   last_line_ = Clock::now();
-  out_ << log_line(options_.format, notice) << std::flush;
+  constexpr std::size_t widest_line = 120;
+  std::string line = log_line(options_.format, notice);
+  if (options_.is_brief && line.size() > widest_line) {
+    line.pop_back();
+    line = wrap_text(line, "  ").substr(2);
+  }
+  out_ << line << std::flush;
+}
+
+bool Progress::is_stage_told() const {
+  return !options_.is_brief || seconds_since(stage_began_) > 60;
 }
 
 std::string Progress::bar_line() const {

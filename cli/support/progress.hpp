@@ -43,6 +43,8 @@ class Progress final : public ProgressListener {
     LogFormat format = LogFormat::plain;
     /// A bar's line begins with the time since construction, and is redrawn every second.
     bool has_clock = false;
+    /// Stages get lines only once they have taken a minute, and long lines are wrapped.
+    bool is_brief = false;
   };
   /// Returns the options for long work on standard error.
   static Options for_stderr(LogFormat format = LogFormat::plain);
@@ -60,6 +62,8 @@ class Progress final : public ProgressListener {
   ~Progress() override;
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;
+
+  const Options& options() const { return options_; }
 
   void begin(std::string title, std::uint64_t total) override;
   void advance(std::uint64_t count = 1, std::string_view detail = {}) override;
@@ -87,6 +91,7 @@ class Progress final : public ProgressListener {
   void advance_locked(std::uint64_t count);
   void write(const Notice& notice);
   void write_progress(std::string line) { write(Notice::info("progress", std::move(line))); }
+  bool is_stage_told() const;
   std::string bar_line() const;
   void draw();
   void clear();
@@ -107,5 +112,11 @@ class Progress final : public ProgressListener {
   Clock::time_point stage_began_ = created_, last_line_ = created_;
   std::jthread clock_;
 };
+
+/// Returns the options for the log of a run. One in JSON keeps every line.
+inline Progress::Options briefly_unless(bool verbose, Progress::Options options) {
+  options.is_brief = !verbose && options.format != LogFormat::json;
+  return options;
+}
 
 }  // namespace hippocrypt::cli

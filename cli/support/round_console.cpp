@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
+#include <utility>
 
 #include "base/text_table.hpp"
 #include "cli/support/app_names.hpp"
+#include "cli/support/notices.hpp"
 #include "common/quantities.hpp"
 #include "privacy/statement/collusion_wording.hpp"
 
@@ -57,8 +60,40 @@ void RoundConsole::hear(const metrics::Event& event) {
   // What kept a hospital out of a round is in its line of the round.
   const auto* note = std::get_if<metrics::Note>(&event);
   if (note != nullptr && note->round != 0) return;
-  if (const auto notice = metrics::notice_of(event)) progress_.note(*notice);
+  if (const auto notice = metrics::notice_of(event)) {
+    const bool has_source = note != nullptr && !note->source.empty();
+    is_left_out(*notice, has_source) ? record_notice(*notice) : progress_.note(*notice);
+  }
   std::visit([this](const auto& alternative) { on(alternative); }, event);
+}
+
+bool RoundConsole::is_left_out(const Notice& notice, bool has_source) {
+  constexpr std::array details{"notes_read", "features",           "hidden_states",
+                               "backend",    "secure_aggregation", "evaluation"};
+  if (!is_brief()) return false;
+  if (has_source && std::ranges::count(details, notice.code) > 0) return true;
+  if (most_of_a_code_ == 0 || ++notices_heard_[notice.code] <= most_of_a_code_) return false;
+  ++notices_left_out_;
+  return true;
+}
+
+bool RoundConsole::begins_a_third(std::uint32_t round) const {
+  const std::uint64_t all = start_.rounds_planned;
+  if (round > all) return false;
+  return round == 1 || std::uint64_t{round - 1} * 3 / all > std::uint64_t{round - 2} * 3 / all;
+}
+
+void RoundConsole::tell_briefly(const metrics::Round& round) {
+  std::string absences;
+  for (const auto& [name, absence] : round.absent) absences += name + absence.cause;
+  const bool has_changed = std::exchange(last_absences_, absences) != absences;
+  const bool is_due =
+      progress_.options().style == ProgressStyle::ends && begins_a_third(round.round);
+  if (round.is_closed() && !has_changed && !is_due) return;
+  progress_.note(Notice::info("progress", fmt::format("round {}/{}: {}", round.round,
+                                                      start_.rounds_planned, summary(round))));
+  if (round.is_closed() && !has_changed) return;
+  for (const auto& line : hospital_lines(round)) progress_.note(Notice::info("progress", line));
 }
 
 void RoundConsole::on(const metrics::RunStart& event) {
@@ -80,14 +115,23 @@ void RoundConsole::on(const metrics::Hospital& event) {
 
 void RoundConsole::on(const metrics::Round& event) {
   begin(event.round);
-  progress_.end(summary(event));
-  for (const auto& line : hospital_lines(event)) progress_.note(Notice::info("progress", line));
+  if (is_brief()) {
+    tell_briefly(event);
+  } else {
+    progress_.end(summary(event));
+    for (const auto& line : hospital_lines(event)) progress_.note(Notice::info("progress", line));
+  }
   if (std::isfinite(event.loss)) last_loss_ = event.loss;
   round_ = 0;
   parts_.clear();
 }
 
 void RoundConsole::on(const metrics::RunEnd& event) {
+  if (notices_left_out_ > 0) {
+    progress_.note(Notice::info(
+        "progress", fmt::format("--verbose shows {} more such lines about the other hospitals",
+                                notices_left_out_)));
+  }
   if (event.status == "finished") return;  // the result says it all
   for (const auto& [hospital, cause] : event.failing) {
     progress_.note(Notice::info("hospital_failed", fmt::format("{} failed: {}", hospital, cause)));
@@ -97,9 +141,14 @@ void RoundConsole::on(const metrics::RunEnd& event) {
 void RoundConsole::begin(std::uint32_t round) {
   if (round == round_) return;
   round_ = round;
+  std::string title = fmt::format("round {}/{}", round, start_.rounds_planned);
+  if (is_brief()) {
+    if (progress_.options().style == ProgressStyle::lines && begins_a_third(round))
+      progress_.note(Notice::info("progress", title + " ..."));
+    return;
+  }
   const std::uint64_t steps = std::uint64_t{start_.steps_per_round} * start_.budgets.size();
-  progress_.begin(fmt::format("round {}/{}", round, start_.rounds_planned),
-                  std::max<std::uint64_t>(1, steps));
+  progress_.begin(std::move(title), std::max<std::uint64_t>(1, steps));
 }
 
 std::string RoundConsole::summary(const metrics::Round& round) const {
@@ -111,6 +160,7 @@ std::string RoundConsole::summary(const metrics::Round& round) const {
     text += fmt::format("; training loss {:.4f}", round.loss);
     if (std::isfinite(last_loss_)) text += fmt::format(" ({:+.4f})", round.loss - last_loss_);
   }
+  if (is_brief()) return text + (round.note.empty() || round.is_closed() ? "" : "; " + round.note);
   if (std::isfinite(round.heldout_loss)) {
     text += fmt::format("; held-out loss before the round {:.4f}", round.heldout_loss);
   }
@@ -136,7 +186,8 @@ std::vector<std::string> RoundConsole::hospital_lines(const metrics::Round& roun
   for (const auto& [name, part] : parts) name_columns = std::max(name_columns, display_width(name));
   std::vector<std::string> lines;
   for (const auto& [name, part] : parts) {
-    const bool said = all || part.status != "contributed" || is_nearly_spent(part);
+    const bool said =
+        part.status != "contributed" || (!is_brief() && (all || is_nearly_spent(part)));
     if (said) lines.push_back(line_of(part, name_columns));
   }
   return lines;

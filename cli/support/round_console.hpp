@@ -1,5 +1,6 @@
 #pragma once
-// A run on the console: one line a round and at most one line a hospital and round.
+// A run on the console: one line a round and at most one line a hospital and round. A brief console
+// has lines for three rounds, and for those in which something goes wrong.
 
 #include <map>
 #include <string>
@@ -14,7 +15,9 @@ namespace hippocrypt::cli {
 /// twelve hospitals only those get a line that did not contribute or whose budget is nearly spent.
 class RoundConsole {
  public:
-  explicit RoundConsole(Progress& progress) : progress_{progress} {}
+  /// A brief console prints only `most_of_a_code` notices that have the same code; 0 means all.
+  explicit RoundConsole(Progress& progress, std::size_t most_of_a_code = 0)
+      : progress_{progress}, most_of_a_code_{most_of_a_code} {}
 
   void hear(const federation::metrics::Event& event);
 
@@ -27,10 +30,18 @@ class RoundConsole {
   template <class Other>
   void on(const Other& /*event*/) {}
   void begin(std::uint32_t round);
+  bool is_brief() const { return progress_.options().is_brief; }
+  bool begins_a_third(std::uint32_t round) const;
+  bool is_left_out(const Notice& notice, bool has_source);
+  void tell_briefly(const federation::metrics::Round& round);
   std::string summary(const federation::metrics::Round& round) const;
   std::vector<std::string> hospital_lines(const federation::metrics::Round& round) const;
 
   Progress& progress_;
+  std::size_t most_of_a_code_;
+  std::map<std::string, std::size_t> notices_heard_;  ///< by code
+  std::size_t notices_left_out_ = 0;
+  std::string last_absences_;
   federation::metrics::RunStart start_;
   std::uint32_t round_ = 0;
   double last_loss_ = federation::metrics::unknown;

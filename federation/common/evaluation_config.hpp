@@ -44,6 +44,7 @@ struct PatientCountConfig {
   double code_threshold = 0;  ///< 0: the default of `extract`
   /// Each hospital names its own copies of these.
   std::filesystem::path terminology = {}, assertion = {};
+  bool comes_first = false;  ///< A study counts by annotations before this training run.
 
   /// The totals are all patients and, for annotations, those that training can use.
   std::size_t totals() const { return source == CountSource::annotations ? 2 : 1; }
@@ -59,6 +60,7 @@ struct EvaluationConfig {
   ScoredSplit split = ScoredSplit::heldout;
   double noise_multiplier = 0;  ///< of each evaluation; derived from epsilon
   PatientCountConfig counting = {};
+  bool before = true;  ///< The adapter that training starts from is scored too.
 
   bool is_enabled() const { return epsilon > 0; }
   bool counts_patients() const { return counting.source != CountSource::none; }
@@ -69,13 +71,17 @@ struct EvaluationConfig {
   }
   /// Returns whether the adapter is scored that `done` of a run's `rounds` have trained.
   bool is_due(std::uint32_t done, std::uint32_t rounds) const {
-    return is_enabled() && (done == 0 || done == rounds || (every > 0 && done % every == 0));
+    if (!is_enabled() || done == rounds) return is_enabled();
+    return done == 0 ? before : every > 0 && done % every == 0;
   }
   /// Returns the number of evaluations in a run that does not stop early.
   std::uint32_t count(std::uint32_t rounds) const {
     if (!is_enabled()) return 0;
-    if (rounds == 0) return 1;
-    return 2 + (every > 0 ? (rounds - 1) / every : 0);
+    return count_after(rounds) + (before && rounds > 0 ? 1 : 0);
+  }
+  /// Returns the number of those whose adapter may be the result.
+  std::uint32_t count_after(std::uint32_t rounds) const {
+    return 1 + (every > 0 && rounds > 0 ? (rounds - 1) / every : 0);
   }
 };
 

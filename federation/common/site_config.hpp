@@ -107,6 +107,8 @@ struct SiteFile {
   HospitalSite hospital;
   AggregatorSite aggregator;
   ServerSite server;
+  /// They apply to the federation's file while a planned count is the next run.
+  std::vector<std::string> federation_overrides = {};
 };
 
 }  // namespace hippocrypt::federation

@@ -46,7 +46,7 @@ EvaluationResult EvaluationResult::of(const FederationConfig& config) {
 task::NoisyCounts EvaluationResult::counts_of(const EvaluatedRound& evaluated) const {
   return {layout, evaluated.counts,
           settings.noise_multiplier * settings.clip * std::sqrt(evaluated.scored_by), settings.clip,
-          std::max(settings.count(rounds_planned), 2U) - 1};
+          settings.count_after(rounds_planned)};
 }
 
 task::Estimate EvaluationResult::measure_of(const EvaluatedRound& evaluated) const {

@@ -225,7 +225,7 @@ std::string spending_sentence(const std::string& hospital, const BudgetForecast&
                             std::floor(forecast.left() * 100) / 100, forecast.budget);
   if (forecast.collusion_at_most)
     text += "; " + privacy::collusion_remark(*forecast.collusion_at_most);
-  return text + "; this is final, as spent privacy cannot be regained";
+  return text + "; this is final";
 }
 
 std::string skipped_evaluations_sentence(const std::string& hospital,

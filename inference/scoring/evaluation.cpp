@@ -1,6 +1,8 @@
 #include "inference/scoring/evaluation.hpp"
 
+#include "base/file.hpp"
 #include "inference/pipeline/pipeline.hpp"
+#include "inference/scoring/error_list.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -10,6 +12,17 @@ Status answer_question(const PipelineModels& models, task::ScoredModel& question
   HIPPOCRYPT_TRY(const Pipeline pipeline, Pipeline::for_task(models, question.request, stop));
   HIPPOCRYPT_TRY(question.predictions, pipeline.predict(question.documents, progress));
   return {};
+}
+
+Status write_errors(const EvaluationOptions& options, const EvaluationPlan& plan,
+                    const PipelineModels& models, const task::ScoredModel& model,
+                    const ModelExamples& examples, const std::atomic<bool>& stop) {
+  if (options.errors.empty()) return {};
+  HIPPOCRYPT_TRY(const TableFormat format, table_format(options.errors_format, options.errors));
+  if (format.is_for_annotators())
+    return write_error_tasks(models, model, plan.scored, options.errors, format.layout, stop);
+  return write_file_atomically(options.errors, as_bytes(error_table(examples, format)),
+                               Readers::owner);
 }
 
 }  // namespace
@@ -30,6 +43,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
     HIPPOCRYPT_TRY(input.table, task::PredictionTable::read(options.predictions, plan.scored));
   }
   bool has_untrained_head = false;
+  ModelExamples examples;
   std::shared_ptr<ModelSession>& session = models.session;
   for (const EvaluatedModel& model : plan.models) {
     session.reset();
@@ -49,6 +63,10 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
     progress.begin(model.name, asked.documents.size());
     HIPPOCRYPT_TRY_VOID(answer_question(models, asked, progress, stop));
     progress.end(fmt::format("{} notes", asked.documents.size()));
+    if (input.models.size() == input.detailed) {
+      examples = examples_of(models, asked, plan.scored.notes, plan.scored.keys);
+      HIPPOCRYPT_TRY_VOID(write_errors(options, plan, models, asked, examples, stop));
+    }
     input.models.emplace_back(std::move(asked)).name = model.name;
   }
   HIPPOCRYPT_TRY(task::Report out, task.report(input));
@@ -65,16 +83,18 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
     out.json["rows_of_other_notes"] = input.table->other_rows;
     out.remark(input.table->other_rows, "rows of the table are about notes that are not scored");
   }
-  return Evaluation{std::move(out), std::move(input.models)};
+  return Evaluation{std::move(out), std::move(input.models), std::move(examples)};
 }
 
 Result<task::TaskMeasure> task_measure(const std::shared_ptr<ModelSession>& session,
                                        const task::TaskConfig& config,
                                        std::span<const notes::Note> input,
-                                       ProgressListener& progress, const std::atomic<bool>& stop) {
+                                       ProgressListener& progress, const std::atomic<bool>& stop,
+                                       ModelExamples* examples) {
   HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(*session, config));
   HIPPOCRYPT_TRY(auto question, answering->question(*session, config, input, {config}));
   HIPPOCRYPT_TRY_VOID(answer_question({session}, question, progress, stop));
+  if (examples != nullptr) *examples = examples_of({session}, question, input);
   task::TaskMeasure measure = measure_of(*answering, question);
   if (!config.labels.empty()) measure.chance = measure_by_chance(*answering, question);
   return measure;

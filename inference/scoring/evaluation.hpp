@@ -11,6 +11,7 @@
 
 #include "inference/scoring/scored_notes.hpp"
 #include "inference/session/model_session.hpp"
+#include "records/runs/model_examples.hpp"
 #include "task/scoring/measure.hpp"
 
 namespace hippocrypt::app {
@@ -23,6 +24,7 @@ struct EvaluationOptions {
   std::string predictions = {};
   notes::ReadOptions reading = {};
   bool skips_base = false;
+  std::string errors = {}, errors_format = {};  ///< the file for the errors; see table_format
 };
 
 struct EvaluatedModel {
@@ -45,6 +47,7 @@ Result<EvaluationPlan> plan_evaluation(const EvaluationOptions& options);
 
 struct Evaluation : task::Report {
   std::vector<task::ScoredModel> models;  ///< point into the plan's notes
+  ModelExamples examples = {};            ///< of the first adapter
 };
 
 using OpenSession = std::function<Result<std::unique_ptr<ModelSession>>(const ModelOptions&)>;
@@ -60,6 +63,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
 Result<task::TaskMeasure> task_measure(const std::shared_ptr<ModelSession>& session,
                                        const task::TaskConfig& config,
                                        std::span<const notes::Note> input,
-                                       ProgressListener& progress, const std::atomic<bool>& stop);
+                                       ProgressListener& progress, const std::atomic<bool>& stop,
+                                       ModelExamples* examples = nullptr);
 
 }  // namespace hippocrypt::app

@@ -7,6 +7,7 @@
 #include "common/json_output.hpp"
 #include "notes/note_file.hpp"
 #include "notes/report_warnings.hpp"
+#include "privacy/registry/registry_file.hpp"
 #include "task/example.hpp"
 
 namespace hippocrypt::app {
@@ -64,6 +65,9 @@ Result<task::ScoredNotes> read_scored_notes(const std::vector<NoteFileSpec>& sou
     for (Notice& warning : notes::reading_warnings(file.report, path)) {
       scored.warnings.push_back(std::move(warning));
     }
+    scored.origins.insert(file.report.origins.begin(), file.report.origins.end());
+    if (const auto account = privacy::NotesMarker::read(path); account && *account)
+      scored.origins.insert(std::string{notes::account_mark_start} + (*account)->digest());
     add_scored_file(std::move(file), path, part, scored);
   }
   if (!scored.notes.empty()) return scored;

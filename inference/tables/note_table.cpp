@@ -270,6 +270,7 @@ Result<std::string> table_origins(const TableOptions& options, const TableFormat
   if (!format.is_for_annotators() && !options.min_uncertainty) return std::string{};
   HIPPOCRYPT_TRY(std::string mark, pipeline.models().origin_mark(version));
   marks.insert(std::move(mark));
+  if (options.input.empty()) return notes::joined_marks(marks);
   HIPPOCRYPT_TRY(const auto account, privacy::NotesMarker::read(options.input));
   if (account) marks.insert(std::string{notes::account_mark_start} + account->digest());
   return notes::joined_marks(marks);

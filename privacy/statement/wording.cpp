@@ -90,6 +90,23 @@ std::vector<Passage> scope_passages(bool with_technical, bool has_shared_noise) 
           clause_list("Assumed", assumptions(has_shared_noise), true, with_technical)};
 }
 
+std::vector<Passage> scope_summaries(bool has_shared_noise) {
+  std::vector<Passage> passages = scope_passages(false, has_shared_noise);
+  passages[1].items = {
+      "Labels and kinds are published as they are. Run folders, internal reports and extracted "
+      "tables hold exact data. The aggregator sees timing, and can learn that you have more "
+      "patients than declared. The model can reveal what is true of patients in general."};
+  passages[2].items = {
+      "Each patient has one ID, one hospital and one account. Only the stated models learned from "
+      "these patients, no settings were tuned on them, and this machine is protected."};
+  if (has_shared_noise) {
+    passages[2].items.emplace_back(
+        "No hospital exceeds privacy.patients. For the first epsilon, the others are real, and "
+        "noise shares and journals stay secret for good.");
+  }
+  return passages;
+}
+
 Passage technical_assumptions() {
   return clause_list("Further assumptions", assumptions(), false, true);
 }
@@ -168,6 +185,13 @@ std::string claim_line(std::string_view unit) {
       "the hospital's ledger (`hippocrypt budget RUN --statement` states the guarantee and "
       "assumptions)\n",
       whole_unit(unit));
+}
+
+std::string claim_summary(std::string_view delta, std::string_view unit) {
+  return fmt::format(
+      "It bounds the effect of adding or removing one {}, at delta {}, over all runs on the "
+      "ledger.",
+      unit, delta);
 }
 
 std::string claim_terms(std::string_view delta, std::string_view unit) {

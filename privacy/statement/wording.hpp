@@ -21,6 +21,8 @@ std::string headline(const Statement& statement);
 Passage model_passage(const Statement& statement, const ModelHistory& history);
 /// Returns what is covered, not covered and assumed.
 std::vector<Passage> scope_passages(bool with_technical = true, bool has_shared_noise = false);
+/// Says the same briefly, for somebody who has the whole passages at hand.
+std::vector<Passage> scope_summaries(bool has_shared_noise);
 Passage technical_assumptions();
 /// Says whether a page about the model may be shared.
 std::string sharing_sentence(const Statement& statement);
@@ -37,6 +39,8 @@ std::string odds_sentences(const PrivacyLoss& loss, std::string_view unit);
 std::string claim_sentence(std::string_view unit);
 /// Returns the lines that stand under a table of ledgers.
 std::string claim_line(std::string_view unit);
+/// Says what the epsilon before it means.
+std::string claim_summary(std::string_view delta, std::string_view unit);
 /// Returns "at delta ..., for" the neighbouring datasets, which follows an epsilon.
 std::string claim_terms(std::string_view delta, std::string_view unit);
 std::string unit_text(std::string_view unit);

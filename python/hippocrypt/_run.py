@@ -226,6 +226,17 @@ class Run:
                                   row["sigma"], row["q"], _collusion_epsilon(row))
                       for one in self._budgets() for row in one["rounds"]), RoundBudget)
 
+    def errors(self) -> Table[dict[str, Any]]:
+        """The model's errors in all held-out notes, the most frequent first, as `eval --errors` lists them."""
+        verdict = self.folder / "verdict.json"
+        task = json.loads(verdict.read_text(encoding="utf-8"))["evaluation"] if verdict.is_file() else ""
+        if not task:
+            raise ValueError(f"{self.folder} is no finished run of extraction or classification on notes here")
+        listed = self.folder / "errors.jsonl"
+        call("eval", task, f"--run={self.folder}", f"--errors={listed}")
+        with listed.open(encoding="utf-8") as lines:
+            return Table(map(json.loads, lines))
+
     def statement(self) -> dict[str, Any]:
         """The privacy statement of the model as a whole; its "headline" is the sentence to quote."""
         return dict(call("budget", self.folder, "--statement")["model"])

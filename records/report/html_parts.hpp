@@ -23,6 +23,7 @@ std::vector<std::string> hospitals_of(const ReportData& data);
 std::string header_section(const ReportData& data);
 std::string comparison_section(const ReportData& data);
 std::string fact_section(const ReportData& data);
+std::string example_section(const ReportData& data);
 std::string label_section(const ReportData& data);
 std::string loss_section(const ReportData& data);
 std::string privacy_section(const ReportData& data);

@@ -14,6 +14,7 @@
 #include "privacy/statement/wording.hpp"
 #include "records/plot/epsilon_plot.hpp"
 #include "records/report/reported_view.hpp"
+#include "records/runs/model_examples.hpp"
 #include "records/runs/own_model.hpp"
 #include "records/runs/verdict.hpp"
 
@@ -81,6 +82,7 @@ struct ReportData {
   std::optional<OwnModelComparison> own_model;
   std::optional<FactResults> facts;
   std::optional<LabelResults> labels;
+  std::optional<ModelExamples> examples;
   std::optional<Verdict> verdict;
   std::string private_evaluation;  ///< its verdict; empty without one
   bool has_shared_noise = false;   ///< in the model or in an account

@@ -42,7 +42,7 @@ Status gather_budgets(const std::filesystem::path& folder, ReportData& data) {
 }  // namespace
 
 Result<std::string> internal_report_of(const std::filesystem::path& folder,
-                                       const std::string& software) {
+                                       const std::string& software, bool quotes_notes) {
   ReportData data;
   HIPPOCRYPT_TRY(data.record, federation::load_run_record(folder));
   HIPPOCRYPT_TRY(const auto metrics, read_run_metrics(folder));
@@ -55,6 +55,9 @@ Result<std::string> internal_report_of(const std::filesystem::path& folder,
   HIPPOCRYPT_TRY(data.own_model, load_own_model(folder));
   HIPPOCRYPT_TRY(data.facts, load_fact_results(folder));
   HIPPOCRYPT_TRY(data.labels, load_label_results(folder));
+  if (quotes_notes) {
+    HIPPOCRYPT_TRY(data.examples, load_examples(folder));
+  }
   HIPPOCRYPT_TRY(data.verdict, load_verdict(folder));
   HIPPOCRYPT_TRY(const auto evaluation, federation::load_evaluation(folder / "adapter"));
   if (evaluation) data.private_evaluation = evaluation->verdict();

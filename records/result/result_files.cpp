@@ -82,13 +82,17 @@ Status write_result_files(const std::filesystem::path& run_folder) {
   return write_file_atomically(adapter / result_page_file, as_bytes(result_page(result)));
 }
 
-std::string result_lines(const federation::EvaluationResult& evaluation,
-                         const std::filesystem::path& run_folder) {
+std::string result_sharing_line(const std::filesystem::path& run_folder) {
   const auto adapter = run_folder / "adapter";
   const auto history = federation::read_statement(adapter);
-  const std::string sharing =
-      privacy::sharing_line(history ? status_of(*history) : privacy::StatementStatus::unconfirmed,
-                            (adapter / result_page_file).string());
+  return privacy::sharing_line(
+      history ? status_of(*history) : privacy::StatementStatus::unconfirmed,
+      (adapter / result_page_file).string());
+}
+
+std::string result_lines(const federation::EvaluationResult& evaluation,
+                         const std::filesystem::path& run_folder) {
+  const std::string sharing = result_sharing_line(run_folder);
   if (evaluation.settings.counts_patients()) return count_lines(evaluation, sharing);
   return fmt::format(
       "\nPrivate evaluation at epsilon {:g}, with 95 % intervals for its noise:\n{}\n{}",

@@ -25,4 +25,7 @@ Status write_result_files(const std::filesystem::path& run_folder);
 std::string result_lines(const federation::EvaluationResult& evaluation,
                          const std::filesystem::path& run_folder);
 
+/// Returns the line that names the page of the result, and says whether it may be shared.
+std::string result_sharing_line(const std::filesystem::path& run_folder);
+
 }  // namespace hippocrypt::app

@@ -107,11 +107,12 @@ std::string_view relation_of(const std::vector<HospitalBudget>& budgets) {
   return to_string(all.relation());
 }
 
-std::string caveat_lines(const std::vector<HospitalBudget>& budgets) {
+std::string caveat_lines(const std::vector<HospitalBudget>& budgets, bool with_evaluations) {
   std::map<std::string, std::vector<std::string>> hospitals_of;
   for (const auto& budget : budgets) {
     for (const auto& caveat : budget.report.caveats()) {
-      hospitals_of[caveat].push_back(budget.name);
+      if (with_evaluations || caveat != budget.report.evaluation_remark())
+        hospitals_of[caveat].push_back(budget.name);
     }
   }
   constexpr std::size_t most_named = 12;

@@ -31,7 +31,7 @@ std::string end_summary(const federation::RunRecord& record,
 std::string_view relation_of(const std::vector<HospitalBudget>& budgets);
 /// Returns a line for each fact that qualifies the accounts' epsilons, with the hospitals
 /// concerned.
-std::string caveat_lines(const std::vector<HospitalBudget>& budgets);
+std::string caveat_lines(const std::vector<HospitalBudget>& budgets, bool with_evaluations = true);
 
 /// Returns the sentence that says whether the run helped, after the command that scores its task on
 /// all held-out notes. It is empty for a run without a verdict.

@@ -42,7 +42,7 @@ Result<WrittenSettings> WrittenSettings::read(const std::filesystem::path& file,
                                               const std::optional<federation::SiteFile>& site) {
   HIPPOCRYPT_TRY(WrittenFile given, read_written(file, overrides));
   if (!site) return WrittenSettings{std::move(given), std::nullopt};
-  HIPPOCRYPT_TRY(WrittenFile shared, read_written(site->federation, {}));
+  HIPPOCRYPT_TRY(WrittenFile shared, read_written(site->federation, site->federation_overrides));
   return WrittenSettings{std::move(shared), std::move(given)};
 }
 

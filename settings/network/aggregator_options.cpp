@@ -6,6 +6,7 @@
 #include "federation/journal/journal_file.hpp"
 #include "settings/load_config.hpp"
 #include "settings/network/site_endpoints.hpp"
+#include "settings/planned_count.hpp"
 #include "settings/run_lookup.hpp"
 #include "settings/section_reader.hpp"
 #include "settings/shared_settings.hpp"
@@ -54,10 +55,15 @@ Result<actors::AggregatorProcessOptions> aggregator_options(const std::filesyste
   HIPPOCRYPT_TRY(const auto site,
                  load_site_of(federation::PartyRole::aggregator, site_file, overrides));
   actors::AggregatorProcessOptions process;
-  HIPPOCRYPT_TRY(const Document settings, Document::load(site.federation, {}));
+  HIPPOCRYPT_TRY(Document settings, Document::load(site.federation, {}));
+  process.offered_settings = toml_file_text(shared_settings(settings.root()));
+  const Document accepted = settings;
+  for (const std::string& text :
+       next_run_overrides(accepted, site.aggregator.runs, options.name + options.resume)) {
+    HIPPOCRYPT_TRY_VOID(settings.apply(text));
+  }
   HIPPOCRYPT_TRY(process.config, read_federation(settings, site.role));
   process.config.privacy.allows_not_private = options.allow_not_private;
-  process.offered_settings = toml_file_text(shared_settings(settings.root()));
   process.listen = listener_options(site.tls, site.aggregator.listen);
   process.certificates = site.aggregator.certificates;
   process.runs = site.aggregator.runs;
@@ -69,7 +75,7 @@ Result<actors::AggregatorProcessOptions> aggregator_options(const std::filesyste
   if (!options.from_adapter.empty()) {
     HIPPOCRYPT_TRY(process.continues, find_adapter(process.runs, options.from_adapter));
   }
-  HIPPOCRYPT_TRY_VOID(check_written_settings(process, settings));
+  HIPPOCRYPT_TRY_VOID(check_written_settings(process, accepted));
   return process;
 }
 

@@ -5,6 +5,7 @@
 #include "notes/prompt_pair.hpp"
 #include "task/facts/assertion.hpp"
 #include "task/facts/assertion_scores.hpp"
+#include "task/facts/fact_mistakes.hpp"
 #include "task/facts/known_facts.hpp"
 #include "task/facts/link_scores.hpp"
 #include "task/heads/trained_head.hpp"
@@ -25,18 +26,6 @@ std::vector<notes::Mention> scored_facts(const Document& document, const Predict
 
 std::vector<notes::Mention> facts_in(const Document& document, const TaskConfig& config) {
   return facts_of(*document.note, config).value_or(NoteFacts{}).facts;
-}
-
-/// Adds each fact of `these` that `others` lack, as strict F1 compares them.
-void add_facts_beyond(const char* error, const std::vector<notes::Mention>& these,
-                      const std::vector<notes::Mention>& others, std::vector<Mistake>& mistakes) {
-  std::set<std::pair<std::string, std::string>> seen;
-  for (const notes::Mention& fact : others)
-    seen.emplace(fact.kind, notes::same_value_key(fact.value));
-  for (const notes::Mention& fact : these) {
-    if (!seen.emplace(fact.kind, notes::same_value_key(fact.value)).second) continue;
-    mistakes.push_back({{error, fact.kind, fact.value}, fact.value});
-  }
 }
 
 class AssertingPredictor final : public Predictor {
@@ -234,12 +223,8 @@ Result<Report> FactTask::report(const ReportInput& input) const {
 
 std::vector<Mistake> FactTask::mistakes(const Request& request, const Document& document,
                                         const Prediction& prediction) const {
-  const auto known = facts_in(document, request.task),
-             found = scored_facts(document, prediction, request);
-  std::vector<Mistake> all;
-  add_facts_beyond("missed", known, found, all);
-  add_facts_beyond("wrong", found, known, all);
-  return all;
+  return fact_mistakes(document.text, facts_in(document, request.task),
+                       scored_facts(document, prediction, request));
 }
 
 }  // namespace hippocrypt::task

@@ -25,7 +25,6 @@ class FactTask : public Task {
   void assume_counts(const Request& request, const Document& document, bool is_wrong,
                      std::span<double> counts) const override;
   Result<Report> report(const ReportInput& input) const override;
-  std::vector<std::string> mistake_columns() const override { return {"error", "kind", "value"}; }
   std::vector<Mistake> mistakes(const Request& request, const Document& document,
                                 const Prediction& prediction) const override;
 

@@ -116,7 +116,8 @@ std::vector<Mistake> LabelTask::mistakes(const Request& request, const Document&
   };
   const LabelCase one = label_case(config, document, prediction);
   if (one.truth == one.chosen) return {};
-  return {Mistake{{names(one.truth), names(one.chosen)}}};
+  return {Mistake{
+      .error = "wrong label", .expected = names(one.truth), .predicted = names(one.chosen)}};
 }
 
 }  // namespace hippocrypt::task

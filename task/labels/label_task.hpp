@@ -21,7 +21,6 @@ class LabelTask : public Task {
   void assume_counts(const Request& request, const Document& document, bool is_wrong,
                      std::span<double> counts) const override;
   Result<Report> report(const ReportInput& input) const override;
-  std::vector<std::string> mistake_columns() const override { return {"expected", "predicted"}; }
   std::vector<Mistake> mistakes(const Request& request, const Document& document,
                                 const Prediction& prediction) const override;
 };

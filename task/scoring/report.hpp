@@ -42,8 +42,11 @@ struct Report {
 };
 
 struct Mistake {
-  std::vector<std::string> cells;  ///< one for each of Task::mistake_columns
-  std::string words = {};          ///< that the mistake is about; empty: the whole document
+  /// Is "missed", "spurious", "wrong boundary", "wrong kind", "wrong assertion" or "wrong label".
+  std::string error;
+  std::string kind = {}, value = {};  ///< of the annotated mention, or else of the predicted one
+  std::string expected = {}, predicted = {};  ///< what differs: words, kinds or labels
+  notes::TextPlace place = {};                ///< of `value`; empty: the whole document
 };
 
 /// Is the version of the JSON of a Report, which a run keeps as TYPE.json.

@@ -7,6 +7,7 @@
 
 #include "hippocrypt/notice.hpp"
 #include "notes/note.hpp"
+#include "notes/origin_marks.hpp"
 
 namespace hippocrypt::task {
 
@@ -22,6 +23,7 @@ struct ScoredNotes {
   std::set<std::string> kinds_passed_over = {};  ///< of the facts of those notes
   std::string remarks;  ///< lines that say which part of each file is scored
   std::vector<Notice> warnings;
+  notes::OriginMarks origins = {};  ///< name the files' accounts, and the models that touched them
 };
 
 /// Sets the member `patient` of each item to the rank of its `note`'s patient among theirs, and

@@ -279,10 +279,12 @@ class TasksTest(unittest.TestCase):
         scores = scores["models"][0]["all"]
         self.assertEqual(self.console.ask("/api/jobs/evaluation")["result"]["models"][1]["all"], scores)
         right = round(scores["strict"]["recall"] * scores["facts"])
-        for error, count in (("missed", scores["facts"] - right), ("wrong", scores["found"] - right)):
-            if count > 0:
-                browser.choose("is.error", error)
-                browser.see(f" of {count} (")
+        errors = self.console.ask("/api/jobs/evaluation")["result"]["errors"]
+        self.assertEqual(sum(errors.values()) - errors.get("spurious", 0), scores["facts"] - right)
+        self.assertEqual(sum(errors.values()) - errors.get("missed", 0), scores["found"] - right)
+        for error, count in errors.items():
+            browser.click(f"{error}: {count}")
+            browser.see(f" of {count} (" if len(errors) > 1 else f" of {count}")
         self.assertEqual(browser.complaints(), [])
 
 

@@ -13,6 +13,9 @@ if(NOT DEFINED ENV{TMPDIR} AND NOT memory MATCHES "noexec" AND memory MATCHES "^
   endif()
 endif()
 
+# Most tests follow a run by its lines for each round. Those of the brief output unset this.
+set(ENV{HIPPOCRYPT_VERBOSE} 1)
+
 file(STRINGS ${CMAKE_CURRENT_LIST_DIR}/slow_tests.txt rows)
 foreach(row IN LISTS rows)
   string(REGEX MATCH "([^ ]+) ([0-9]+)" row "${row}")

@@ -22,7 +22,8 @@ class ProgramTest(unittest.TestCase):
         self.addCleanup(scratch.cleanup)
         self.folder = Path(scratch.name).resolve()
         self.environment = {"PATH": os.environ["PATH"], "HOME": str(self.folder / "home"),
-                            "HIPPOCRYPT_HOME": str(self.folder / "accounts"), "OMP_WAIT_POLICY": "passive"}
+                            "HIPPOCRYPT_HOME": str(self.folder / "accounts"), "OMP_WAIT_POLICY": "passive",
+                            "HIPPOCRYPT_VERBOSE": "1"}
         self.cache = self.folder / "home/.cache/huggingface/hub"
 
     def seed_entropy(self) -> None:

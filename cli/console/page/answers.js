@@ -1,6 +1,6 @@
 // The three answers at the top of a run's page: whether it helped, what it cost, and what comes next.
 
-import { action, duration, element, hint, ifAllCollude, link, named, newTab, number, pageOf, paragraph, percent, row, select, table } from "./elements.js";
+import { action, duration, element, fold, hint, ifAllCollude, link, named, newTab, number, pageOf, paragraph, percent, row, select, table } from "./elements.js";
 import { download, post, runPath } from "./server.js";
 import { hasTask } from "./tasks.js";
 
@@ -11,9 +11,10 @@ export const resultOf = (run) => run.study_result ?? run.result;
 const spentText = ({ epsilon_text: epsilon, budget }) => `${epsilon ?? "unlimited"} of ${budget ?? "unlimited"}`;
 export const accountText = (account) => spentText(account) + ifAllCollude(account.collusion_epsilon_text);
 
-export function changeText({ measure, before, after }) {
+/** A new head gets only its score, since an untrained one finds nothing. */
+export function changeText({ measure, before, after, sentence }) {
   const text = (value) => (measure.endsWith("F1") ? percent(value) : number(value));
-  return [before, after].filter((value) => value !== null).map(text).join(" → ");
+  return [sentence?.startsWith("The model's ") ? null : before, after].filter((value) => value !== null).map(text).join(" → ");
 }
 
 /** Returns the account on this machine that is nearest to its budget, if there is one. */
@@ -63,11 +64,12 @@ export function costAnswer(state) {
   if (epsilon === 0 && state.status !== "finished") return [title, paragraph("The spent budget is shown after the first round.")];
   const isLimited = typeof budget === "number";
   return [title, figure(`ε ${spentText(account)}`),
-    account.collusion_epsilon_text && paragraph(ifAllCollude(account.collusion_epsilon_text)),
     isLimited && element("progress", { max: budget, value: Math.min(epsilon, budget), "aria-label": "Part of the budget that is spent" }),
     paragraph("Up to and including this run, ", named(account.title || account.name), " has spent this much of its budget",
-      state.hospitals.length > 1 ? ", the largest share of any hospital." : "."),
-    state.privacy_headline && hint(state.privacy_headline),
+      state.hospitals.length > 1 ? ", the largest share of any hospital." : ".",
+      account.collusion_epsilon_text && " It relies on the other hospitals' shares of the noise."),
+    state.privacy_headline && fold("Other epsilons",
+      account.collusion_epsilon_text && paragraph(`The account has ${accountText(account)}.`), hint(state.privacy_headline)),
     epsilon > 0 && paragraph(element("a", { href: pageOf("budget", state.run) }, "The statement to sign"))];
 }
 

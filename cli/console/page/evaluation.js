@@ -1,20 +1,25 @@
 // The scores of an evaluation. Each count of errors filters the table of errors below them.
 
-import { button, element, hint, named, paragraph, percent, table, warning, whole } from "./elements.js";
+import { button, element, hint, named, paragraph, percent, row, table, warning, whole } from "./elements.js";
 
 const numbers = (...names) => names.map((name) => ({ name, css: "number" }));
-const errorColumns = numbers("Known", "Right", "Missed", "Wrong", "Precision", "Recall", "F1");
+const errorColumns = numbers("Known", "Right", "False negatives", "False positives", "Precision", "Recall", "F1");
 const errorCount = (count, what, show) => (count === 0 ? "0" : button(whole(count), show, { "aria-label": `${whole(count)} ${what}` }));
 
-const score = (title, before, { value, low, high }) => element("div", { class: "card" }, element("h2", {}, title),
-  element("p", { class: "figure" }, `${percent(before)} → ${percent(value)}`), paragraph(`The 95 % interval is ${percent(low)} to ${percent(high)}.`));
+/** `before` is null for an untrained head, which finds nothing. */
+const score = (title, before, { value, low, high }, more) => element("div", { class: "card" }, element("h2", {}, title),
+  element("p", { class: "figure" }, before !== null && `${percent(before)} → `, percent(value)),
+  paragraph(`The 95 % interval is ${percent(low)} to ${percent(high)}.`), more);
 
-function factScores({ models: [base, tuned] }, filter) {
-  const f1 = (title, match) => score(title, base.all[match].f1, { value: tuned.all[match].f1, low: tuned.all[match].f1_low, high: tuned.all[match].f1_high });
+function factScores({ models: [base, tuned], untrained_base: isUntrained }, filter) {
+  const f1 = (title, match) => {
+    const { f1: value, f1_low: low, f1_high: high, precision, recall } = tuned.all[match];
+    return score(title, isUntrained ? null : base.all[match].f1, { value, low, high }, paragraph(`Precision is ${percent(precision)}, and recall ${percent(recall)}.`));
+  };
   const rows = Object.entries(tuned.kinds).map(([kind, { facts, found, strict }]) => {
     const right = Math.round(strict.recall * facts);
-    const errors = (count, error) => errorCount(count, `${error}: ${kind}`, () => filter({ "is.kind": kind, "is.error": error }));
-    return [named(kind), whole(facts), whole(right), errors(facts - right, "missed"), errors(found - right, "wrong"),
+    const name = button(named(kind), () => filter({ "is.kind": kind, "is.error": "" }), { "aria-label": `Errors about ${kind}` });
+    return [name, ...[facts, right, facts - right, found - right].map(whole),
       ...[strict.precision, strict.recall, strict.f1].map(percent)];
   });
   return [element("div", { class: "answers" }, f1("Strict F1: the same words", "strict"), f1("Lenient F1: overlapping words", "lenient")),
@@ -29,13 +34,14 @@ function confusionMatrix(labels, counts, filter) {
       { class: "confusion", "aria-label": "Confusion matrix" })];
 }
 
-function labelScores({ models: [base, tuned], labels, majority, multi_label: isMultiLabel }, filter) {
+function labelScores({ models: [base, tuned], labels, majority, multi_label: isMultiLabel, untrained_base: isUntrained }, filter) {
+  const card = (title, key) => score(title, isUntrained ? null : base[key].value, tuned[key]);
   const rows = labels.map((label) => {
     const { support, predicted, precision, recall, f1 } = tuned.labels[label];
     const right = Math.round(recall.value * support);
     return [named(label), ...[support, right, support - right, predicted - right].map(whole), ...[precision, recall, f1].map((one) => percent(one.value))];
   });
-  return [element("div", { class: "answers" }, score("Macro F1", base.macro_f1.value, tuned.macro_f1), score("Accuracy", base.accuracy.value, tuned.accuracy)),
+  return [element("div", { class: "answers" }, card("Macro F1", "macro_f1"), card("Accuracy", "accuracy")),
     hint(`Always giving the most frequent answer has an accuracy of ${percent(majority.accuracy.value)}.`),
     table([{ name: "Label" }, ...errorColumns], rows, { class: "rows", "aria-label": "Scores by label" }),
     !isMultiLabel && confusionMatrix(labels, tuned.confusion, filter)];
@@ -44,7 +50,9 @@ function labelScores({ models: [base, tuned], labels, majority, multi_label: isM
 const leftOut = { notes_without_label: "notes without a usable label", notes_without_facts: "notes without annotations", facts_of_other_kinds: "facts of other kinds" };
 
 export const scoresView = (scores, filter) => [
-  paragraph(`The base model and the fine-tuned one were scored on ${whole(scores.notes)} notes of ${whole(scores.patients)} ${scores.scored === "heldout" ? "held-out " : ""}patients.`),
+  paragraph(`${scores.untrained_base ? "The model was" : "The base model and the fine-tuned one were"} scored on ${whole(scores.notes)} notes of ${whole(scores.patients)} ${scores.scored === "heldout" ? "held-out " : ""}patients.`),
   scores.scored === "all" && hint("Notes that the model was trained on flatter it."),
   Object.entries(leftOut).map(([key, what]) => scores[key] > 0 && warning(`${whole(scores[key])} ${what} are left out.`)),
-  (scores.labels ? labelScores : factScores)(scores, filter), element("h2", {}, "Errors of the fine-tuned model")];
+  (scores.labels ? labelScores : factScores)(scores, filter), element("h2", {}, "Errors of the fine-tuned model"),
+  row(Object.entries(scores.errors ?? {}).sort(([, a], [, b]) => b - a)
+    .map(([error, count]) => button(`${error}: ${whole(count)}`, () => filter({ "is.kind": "", "is.error": error }))))];

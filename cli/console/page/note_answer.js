@@ -1,24 +1,10 @@
 // One pasted note, with the facts or labels of the base model beside those of the fine-tuned one.
 
 import { action, busy, element, field, fill, fold, hint, percent, problem, row, table, warning } from "./elements.js";
+import { markedText } from "./marked_text.js";
 import { shares } from "./note_source.js";
 import { post, runPath } from "./server.js";
 import { tasks } from "./tasks.js";
-
-/** Cuts the text wherever a fact begins or ends, so that facts may overlap. Offsets count code points. */
-function markedText(text, facts, kinds) {
-  const letters = [...text];
-  const cuts = [...new Set([0, letters.length, ...facts.flatMap(({ begin, end }) => [begin, end])])].sort((a, b) => a - b);
-  return element("p", { class: "marked user-text" }, cuts.slice(1).map((to, i) => {
-    const piece = letters.slice(cuts[i], to).join("");
-    const covering = facts.filter(({ begin, end }) => begin < to && end >= to);
-    if (covering.length === 0) return piece;
-    const mark = element("mark", { title: covering.map((fact) => `${fact.kind}: ${percent(fact.confidence)}`).join(", "),
-      "data-kinds": covering.filter(({ end }) => end === to).map(({ kind }) => kind).join(", ") || null }, piece);
-    mark.style.setProperty("--kind", `var(--c${Math.max(0, kinds.indexOf(covering.at(-1).kind)) % 8})`);
-    return mark;
-  }));
-}
 
 function factsView(text, facts, kinds, title) {
   const hasCodes = facts.some((fact) => "code" in fact);

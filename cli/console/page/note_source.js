@@ -1,6 +1,7 @@
 // Chooses a source of notes, shows its first rows, and lets the user say which column is which.
 
 import { action, busy, button, bytes, confirmed, element, field, fields, fill, fold, hint, listIn, named, paragraph, problem, row, select, table, textBox, warning, whole, widthOf } from "./elements.js";
+import { markedText } from "./marked_text.js";
 import { get, post, remove, upload } from "./server.js";
 
 export const practiceNotes = "data/hospitals/lakeview.jsonl";
@@ -80,10 +81,11 @@ function summaryView(found, isInference) {
   found.losses.map(warning), fold("How the notes were read", found.remarks.map((text) => element("p", { class: "note user-text" }, text)))];
 }
 
-function previewTable({ header, rows }, path) {
+function previewTable({ header, rows, annotated }, path) {
   if (rows === null) return hint("The first rows are shown only to whoever started the console, on its own machine.");
   const columns = header.map((name, i) => ({ name, css: widthOf(rows, i) }));
-  return rows.length > 0 && table(columns, rows, { class: "rows", "aria-label": `First rows of ${path}` });
+  return [rows.length > 0 && table(columns, rows, { class: "rows", "aria-label": `First rows of ${path}` }),
+    annotated && [hint("This is the first annotated note."), markedText(annotated.text, annotated.facts, annotated.facts.map(({ kind }) => kind))]];
 }
 
 /** Returns the reading options that a message names as its remedy, each with an example of its value. */

@@ -18,7 +18,7 @@ async function deleteResult(name) {
 export async function showResult(content, name) {
   const { request } = await get(jobPath(name));
   const [status, outcome, failures] = [part(), part(), element("div")];
-  const rows = new ResultTable(name, request.keep.length);
+  const rows = new ResultTable(name, request.keep.length, request.work === "evaluation");
   const filter = (changes) => {
     rows.filter(changes);
     rows.view.scrollIntoView();

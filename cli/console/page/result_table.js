@@ -1,9 +1,8 @@
 // A table of any length. The console filters it and sends one page, so the browser never holds more.
 
 import { button, element, field, fill, part, percent, problem, row, select, table, textBox, whole, widthOf } from "./elements.js";
+import { errorsView } from "./marked_text.js";
 import { get, jobPath } from "./server.js";
-
-const pageRows = 50;
 
 function rowsView({ columns, rows }, keptColumns) {
   const isShare = columns.map((name, i) => i < columns.length - keptColumns && (name === "confidence" || name.startsWith("p_")));
@@ -12,10 +11,11 @@ function rowsView({ columns, rows }, keptColumns) {
     rows.map((cells) => cells.map((cell, i) => (isShare[i] && cell !== "" ? percent(Number(cell)) : cell))), { class: "rows", "aria-label": "Rows" });
 }
 
-/** The last `keptColumns` were copied from the notes, and are shown as they are. */
+/** The last `keptColumns` were copied from the notes, and are shown as they are. Errors have shorter pages. */
 export class ResultTable {
-  constructor(job, keptColumns) {
-    Object.assign(this, { job, keptColumns, query: {}, offset: 0, turn: 0, rows: part(), lists: part({ class: "contents" }) });
+  constructor(job, keptColumns, areErrors) {
+    const pageRows = areErrors ? 10 : 50;
+    Object.assign(this, { job, keptColumns, areErrors, pageRows, query: {}, offset: 0, turn: 0, rows: part(), lists: part({ class: "contents" }) });
     this.count = element("span", { role: "status" });
     this.previous = button("Previous", () => this.load(this.offset - pageRows));
     this.next = button("Next", () => this.load(this.offset + pageRows));
@@ -45,16 +45,18 @@ export class ResultTable {
   }
 
   show(page) {
+    page.rows = page.rows.slice(0, this.pageRows);
     const { columns, rows, matches, total, values } = page;
+    const isOffered = ([name, all]) => !this.areErrors || (all.some(Boolean) && (["error", "kind"].includes(name) || !values.kind?.some(Boolean)));
     const list = (title, key, options) => field(title, select(key, [["", "all"], ...options], this.query[key], (value) => this.filter({ [key]: value })));
     this.view.hidden = columns.length === 0;
     this.lists.draw([values, columns], () => [
-      Object.entries(values).map(([name, all]) => list(name[0].toUpperCase() + name.slice(1), `is.${name}`, all.filter(Boolean))),
+      Object.entries(values).filter(isOffered).map(([name, all]) => list(name[0].toUpperCase() + name.slice(1), `is.${name}`, all.filter(Boolean))),
       columns.includes("confidence") && list("Confidence", "confidence", ["0.001", "0.1", "0.5", "0.9"].map((least) => [least, `from ${percent(Number(least))}`]))]);
-    this.rows.draw(rows, () => rows.length > 0 && rowsView(page, this.keptColumns));
+    this.rows.draw(rows, () => rows.length > 0 && (this.areErrors ? errorsView(page) : rowsView(page, this.keptColumns)));
     fill(this.count, matches === 0 ? "No rows" : `Rows ${whole(this.offset + 1)} to ${whole(this.offset + rows.length)} of ${whole(matches)}`,
       matches < total && ` (${whole(total)} without the filter)`);
     this.previous.disabled = this.offset === 0;
-    this.next.disabled = this.offset + pageRows >= matches;
+    this.next.disabled = this.offset + this.pageRows >= matches;
   }
 }

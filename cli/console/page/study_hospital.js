@@ -25,7 +25,7 @@ function checksView(checks) {
 async function review(place, request, isFirst, accepted) {
   const waiting = busy("Checking the model, the notes and the budget ...");
   fill(place, waiting);
-  const { terms, changes, checks, passed, fingerprint: digits, needs_consent: needsConsent, roster_fingerprint: roster } = await step("accept", request);
+  const { terms, new_terms: newTerms, changes, checks, passed, fingerprint: digits, needs_consent: needsConsent, roster_fingerprint: roster } = await step("accept", request);
   if (!waiting.isConnected) return;
   if (!request.file && changes.length === 0 && !needsConsent && !request.collusion_budget) return fill(place, paragraph("The aggregator offers the settings that you have accepted."));
   const failures = element("div");
@@ -36,7 +36,8 @@ async function review(place, request, isFirst, accepted) {
   };
   const consent = needsConsent && [paragraph("Compare this roster fingerprint with the other hospitals, not through the coordinator."), fingerprint(roster),
     afterTicking("Every other hospital has itself told me this fingerprint, and we rely on their noise.", "Consent to shared noise", accept, failures)];
-  fill(place, heading("What you agree to"), termsView(terms), isFirst ? fold("All settings", changesView(changes)) : changesView(changes), checksView(checks),
+  fill(place, heading("What you agree to"), termsView(newTerms), fold("The terms in full", termsView(terms)),
+    isFirst ? fold("All settings", changesView(changes)) : changesView(changes), checksView(checks),
     passed && (consent || (request.file ? afterComparing(digits, "coordinator", "Accept the invitation", accept, failures)
       : row(action("Accept these settings", accept, failures, { class: "main" })))), failures);
 }

@@ -64,22 +64,27 @@ function notesStep(answers, allow, { accounts }) {
 
 function modelStep(answers, allow) {
   const writesText = !hasTask({ task: answers.task || answers.recognised });
+  if (!answers.model && (writesText || answers.notes.every(isInvented))) answers.model = "data/model";
   return [element("h2", {}, "Which base model?"), !writesText && paragraph(modelAdvice),
     paragraph("These are the suitable models in the Hugging Face cache, in Ollama and in the console's folders."), modelChoice(answers, allow, { writesText })];
 }
 
-const steps = [["Notes and task", notesStep], ["Model", modelStep], ["Privacy", privacyStep], ["Cost", costStep]];
+const steps = [["Notes and task", notesStep, "To continue, add notes, name their hospital, and answer any question above."],
+  ["Model", modelStep, "To continue, choose a model that fits the task."],
+  ["Privacy", privacyStep, "To continue, give epsilon and the number of patients, and settle any message above."], ["Cost", costStep]];
 
 /**
  * Returns the Next button of `form`, and `allow`, which a step calls with true, false, or null while it checks the answers.
  * A click during the check takes effect once that has passed, and `advance` is then told that its result was never seen.
  */
-function nextButton(form, advance) {
+function nextButton(form, advance, need) {
+  const reason = element("span", { class: "soft" }, need);
   let [isAllowed, isWaiting] = [false, false];
   const settle = (isClicked) => {
     if (isAllowed && (isClicked || isWaiting) && form.isConnected) advance(!isClicked);
     isWaiting = isAllowed === null && (isClicked || isWaiting);
     next.disabled = isAllowed === false;
+    reason.hidden = !next.disabled;
     next.textContent = isWaiting ? "Checking ..." : "Next";
   };
   // The box keeps the focus until the click, since leaving it redraws the step and moves the button from under the pointer.
@@ -93,7 +98,7 @@ function nextButton(form, advance) {
     settle(false);
     if (target.type === "text") next.disabled = false;
   }, { capture: true });
-  return { next, allow: (state) => {
+  return { next, reason, allow: (state) => {
     isAllowed = state;
     settle(false);
   } };
@@ -102,11 +107,11 @@ function nextButton(form, advance) {
 /** `start` names a run whose adapter is trained further. The page's history entry keeps the answers across a reload. */
 export async function showWizard(content, start = "") {
   const [{ adapters }, { accounts }] = await Promise.all([get("/api/models"), get("/api/accounts").catch((error) => ({ accounts: error }))]);
-  const answers = { notes: [], reading: {}, task: "", start, model: adapters.find(({ run }) => run === start)?.model || "data/model",
+  const answers = { notes: [], reading: {}, task: "", start, model: adapters.find(({ run }) => run === start)?.model ?? "",
     epsilon: "", patients: "", effort: "standard", rounds: "", oracle: "plain-int8", budget: "", name: "", draft: null, settings: {}, ...history.state };
   const go = (index, isUnseen = false) => {
     const form = element("div");
-    const gate = nextButton(form, (wasWaiting) => go(index + 1, wasWaiting));
+    const gate = nextButton(form, (wasWaiting) => go(index + 1, wasWaiting), steps[index][2]);
     const back = index > 0 && button("Back", () => go(index - 1));
     const allow = (isAllowed) => {
       gate.allow(isAllowed);
@@ -114,7 +119,7 @@ export async function showWizard(content, start = "") {
     };
     fill(content, element("h1", {}, "New training run"), start && hint(`It starts from the adapter of ${start}, and spends more of the budget.`),
       element("ol", { class: "steps", "aria-label": "Steps" }, steps.map(([name], i) => element("li", { "aria-current": i === index && "step" }, name))),
-      fill(form, steps[index][1](answers, allow, { accounts, back, isUnseen })), index + 1 < steps.length && row(back, gate.next));
+      fill(form, steps[index][1](answers, allow, { accounts, back, isUnseen })), index + 1 < steps.length && row(back, gate.next, gate.reason));
     window.scrollTo(0, 0);
   };
   go(0);

@@ -40,9 +40,9 @@ export function privacyFields(answers, changed = () => {}) {
   const input = (key, placeholder) => textBox(key, { inputmode: "decimal", placeholder, value: answers[key],
     oninput: (event) => set(key, event.target.value.trim().replace(/^(\d+),(\d\d?)$/, "$1.$2")) });
   return fields(
-    field("Epsilon", input("epsilon", "such as 8"), "Privacy budget for the whole run; lower is more private. 1 is strict, 8 is usual."),
+    field("Epsilon of this run", input("epsilon", "such as 8"), "Lower is more private. 1 is strict, and 8 is usual."),
     field("Number of patients", input("patients", "such as 500"), "Upper bound per hospital. It becomes public, so give a round number, not the true count."),
-    field("Budget", input("budget"), "Maximum epsilon over all runs of a hospital. If empty, this run leaves nothing for another."),
+    field("Limit for all runs", input("budget"), "A hospital's privacy budget: the most epsilon that its runs may spend together. If empty, this run leaves nothing for another."),
     field("Effort", select("effort", ["quick", "standard", "thorough"], answers.effort, (effort) => set("effort", effort)),
       "More effort takes longer, and gives a better model at the same epsilon."),
     field("Rounds", input("rounds"), "If empty, the effort decides. Fewer rounds are quicker, and learn less."));
@@ -102,11 +102,13 @@ export function privacyStep(answers, allow) {
     settingsForm(answers.settings, changed, ["privacy.noise"]), result];
 }
 
+const withCode = (text) => text.split("`").map((piece, i) => (i % 2 === 1 ? element("code", {}, piece) : piece));
+
 /** Lines that begin with a dash say what would help. */
 function adviceView({ outlook, text }) {
   const [said, ...remedies] = text.split("\n- ");
-  return element("div", { class: outlook === "good" ? "note" : "notice warn" }, element("p", {}, said),
-    remedies.length > 0 ? element("ul", {}, remedies.map((remedy) => element("li", {}, remedy))) : null);
+  return element("div", { class: outlook === "good" ? "note" : "notice warn" }, element("p", {}, withCode(said)),
+    remedies.length > 0 ? element("ul", {}, remedies.map((remedy) => element("li", {}, withCode(remedy)))) : null);
 }
 
 const sharesNoise = (options) => options.some((one) => one.is_chosen && one.name === "shared");
@@ -117,8 +119,9 @@ function noiseView({ options, text, trust }, hasClaim = false) {
     { name: "Relies on" }, { name: "Epsilon if all others collude", css: "number" }];
   const rows = options.map((one) => [one.is_chosen ? element("strong", {}, one.title) : one.title, one.expectation, number(one.remaining_noise),
     one.epsilon_text, one.relies_on, one.colluders ? one.collusion_epsilon_text : one.epsilon_text]);
-  return [table(columns, rows, { class: "hospitals", "aria-label": "Alone, own noise and shared noise" }),
-    trust && !(hasClaim && sharesNoise(options)) && hint(trust), paragraph(text)];
+  return [paragraph(withCode(text)), fold("Alone, own noise and shared noise",
+    table(columns, rows, { class: "hospitals", "aria-label": "Alone, own noise and shared noise" }),
+    trust && !(hasClaim && sharesNoise(options)) && hint(trust))];
 }
 
 const concernsSharing = (noise) => noise && (noise.recommended === "shared" || sharesNoise(noise.options));
@@ -138,8 +141,8 @@ function effect({ plan, curve, claim }) {
   return [element("p", {}, claim),
     plan.budgets_suffice ? null : element("p", { class: "error" }, `The remaining ${budget} does not cover this run. Lower its epsilon, or raise the ${budget}.`),
     plan.advice ? adviceView(plan.advice) : null, plan.advice?.noise && noiseView(plan.advice.noise, true),
-    facts([["Epsilon at the end, without crashes", end.end.epsilon_text], ["If all other hospitals collude", second?.collusion_epsilon_text ?? null],
-      ["Budget", end.budget ?? "unlimited"], ["Noise multiplier, at least", noise ? Number(noise.value).toPrecision(3) : null]]),
-    ...warnings, fold("Epsilon after each round", picture(curve),
+    ...warnings, fold("Epsilon after each round",
+      facts([["Epsilon at the end, without crashes", end.end.epsilon_text], ["If all other hospitals collude", second?.collusion_epsilon_text ?? null],
+        ["Budget", end.budget ?? "unlimited"], ["Noise multiplier, at least", noise ? Number(noise.value).toPrecision(3) : null]]), picture(curve),
       element("p", { class: "soft" }, "The curve shows this run alone, at a hospital that does not exceed the number of patients."))];
 }

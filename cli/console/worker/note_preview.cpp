@@ -1,6 +1,7 @@
 // Shows the first rows of a source of notes, and what a choice of columns gives.
 
 #include <algorithm>
+#include "base/characters.hpp"
 #include "base/text.hpp"
 #include "base/text_table.hpp"
 #include "base/utf8.hpp"
@@ -45,6 +46,25 @@ Json first_rows(const notes::NoteFile& file, std::size_t columns) {
     rows.push_back(cells);
   }
   return rows;
+}
+
+/// Returns {text, facts[{kind, begin, end}]} of the beginning of the first note that has mentions.
+Json first_annotated(const notes::NoteFile& file) {
+  constexpr std::size_t most_bytes = 600;
+  for (const notes::Note& note : file.notes) {
+    std::string_view text = task::document_of(note, {}).substr(0, most_bytes);
+    text.remove_suffix(unfinished_utf8_suffix(text));
+    Json facts = Json::array();
+    const auto known = task::facts_of(note, {}).value_or(task::NoteFacts{});
+    for (const notes::Mention& one : known.facts) {
+      if (!one.place || one.place->end > text.size()) continue;
+      facts.push_back({{"kind", one.kind},
+                       {"begin", count_characters(text.substr(0, one.place->begin))},
+                       {"end", count_characters(text.substr(0, one.place->end))}});
+    }
+    if (!facts.empty()) return {{"text", text}, {"facts", facts}};
+  }
+  return {};
 }
 
 /// Returns {step, counts[], median, longest} in characters. The last bin also holds the outliers.
@@ -107,15 +127,16 @@ Result<Json> preview_work(const Json& request) {
   Json preview{
       {"columns", columns}, {"needs_text", needs_text}, {"header", columns}, {"rows", nullptr}};
   if (!is_set(request, "with_rows")) return preview;
-  if (!columns.empty()) {
-    if (const auto file = read_all_columns(path, layout, columns)) {
-      preview["rows"] = first_rows(*file, columns.size());
-      return preview;
-    }
-  }
   notes::ReadOptions chosen = reading_in(request);
   chosen.needs_patients = false;
   const auto file = notes::read_notes(path, chosen);  // The summary says why this fails.
+  if (file) preview["annotated"] = first_annotated(*file);
+  if (!columns.empty()) {
+    if (const auto verbatim = read_all_columns(path, layout, columns)) {
+      preview["rows"] = first_rows(*verbatim, columns.size());
+      return preview;
+    }
+  }
   preview["header"] = {"patient", "note", "text"};
   preview["rows"] = file ? first_rows(*file, 0) : Json::array();
   return preview;

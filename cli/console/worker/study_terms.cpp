@@ -28,6 +28,7 @@ PartyChoices party_choices_in(const Json& request) {
 Json proposal_json(const Proposal& proposal) {
   Json review = checks_json(proposal.checks);
   review["terms"] = terms_text(proposal);
+  review["new_terms"] = new_terms_text(proposal);
   review["fingerprint"] = proposal.offer.fingerprint;
   review["roster_fingerprint"] = proposal.roster_fingerprint;
   review["needs_consent"] = proposal.needs_consent;

@@ -194,8 +194,8 @@ std::string describe(const DataReport& report, std::size_t training_units) {
   add(report.empty_notes, "notes without anything to learn left out");
   add(report.invalid_utf8_lines, "lines repaired that were not UTF-8");
   add(report.identifiers_masked, "identifiers masked");
-  add(report.heldout_notes_unused, report.windows > 0 ? "held-out windows beyond eval_tiles unused"
-                                                      : "held-out notes beyond eval_tiles unused");
+  add(report.heldout_notes_unused, report.windows > 0 ? "held-out windows left out of the loss"
+                                                      : "held-out notes left out of the loss");
   return text;
 }
 

@@ -116,6 +116,9 @@ SettingRows settings_of(EvaluationConfig& config) {
       {"every", whole(config.every, rounds), Use::result_if_set,
        "number of rounds between evaluations; the best of these rounds is kept. 0 evaluates only "
        "before and after training"},
+      {"before", flag(config.before), Use::result_if_set,
+       "whether the adapter that training starts from is scored too; recipe 3 turns it off for a "
+       "head without `adapter.start`"},
       {"patience", whole(config.patience, rounds), Use::result_if_set,
        "early stopping: number of evaluations in a row without a gain that end the run; 0 never "
        "stops early"},
@@ -134,6 +137,8 @@ SettingRows settings_of(EvaluationConfig& config) {
        Use::result_if_set,
        "makes the run count all patients instead of training: by their `annotations`, or by the "
        "`predictions` of the adapter that it starts from"},
+      {"count_first", flag(config.counting.comes_first), Use::result_if_set,
+       "whether a study counts patients by their annotations before it trains, under one consent"},
       {"count_epsilon", real(config.counting.epsilon, above_zero), Use::result_if_set,
        "privacy budget of a count of patients"},
       {"values", Values{&config.counting.values}, Use::result_if_set,

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <bit>
+
 #include "federation/secagg/common/configured.hpp"
 #include "federation/secagg/common/session.hpp"
 #include "tests/support/errors.hpp"
@@ -26,6 +28,38 @@ std::string refusal(const ParamsLiteral& literal) {
   if (params) return {};
   EXPECT_EQ(params.error().code, Errc::invalid_config);
   return params.error().detail;
+}
+
+/// Returns whether masks connect all hospitals whose bits are set.
+bool are_connected_by_masks(const Params& params, std::uint32_t hospitals, std::uint32_t present) {
+  std::uint32_t reached = present & (~present + 1);
+  for (std::uint32_t before = 0; before != reached;) {
+    before = reached;
+    for (std::uint32_t pair = 0; pair < hospitals * hospitals; ++pair) {
+      const std::uint32_t from = pair / hospitals, to = pair % hospitals;
+      if ((reached >> from & 1U) != 0 && params.are_neighbours(from, to)) reached |= present & 1U << to;
+    }
+  }
+  return reached == present;
+}
+
+TEST(SecAggParamsTest, NeighboursStayConnectedWithoutAnyWithheldDroppedAndColludingHospitals) {
+  constexpr std::uint32_t hospitals = 14, removed = 2 * 2 + 1;
+  ParamsLiteral literal = literal_of(hospitals, 1);
+  literal.min_contributors = hospitals - 2;
+  literal.neighbours = 5;
+  EXPECT_THAT(refusal(literal), HasSubstr("at least 6"));
+  literal.neighbours = 6;
+  const Params params = Params::create(literal).value();
+  bool do_more_disconnect = false;
+  for (std::uint32_t present = 0; present < 1U << hospitals; ++present) {
+    const auto absent = hospitals - static_cast<std::uint32_t>(std::popcount(present));
+    if (absent > removed + 1) continue;
+    const bool is_connected = are_connected_by_masks(params, hospitals, present);
+    ASSERT_TRUE(is_connected || absent > removed) << present;
+    do_more_disconnect |= !is_connected;
+  }
+  EXPECT_TRUE(do_more_disconnect);
 }
 
 TEST(ParamsTest, DerivesTheSmallestSafeThreshold) {

@@ -17,6 +17,7 @@ Rig::Rig(Options options) : options_{options} {
   }
   literal.colluders = options.colluders;
   literal.min_contributors = options.min_contributors;
+  literal.neighbours = options.neighbours;
   literal.value_bits = options.value_bits;
   setup_ = std::make_shared<const CollectorSetup>(
       CollectorSetup{Params::create(literal).value(),

@@ -22,6 +22,7 @@ class Rig {
     std::size_t values = 40;
     std::uint32_t value_bits = 16;
     std::uint64_t seed = 1;
+    std::uint32_t neighbours = 0;
   };
   explicit Rig(Options options);
 

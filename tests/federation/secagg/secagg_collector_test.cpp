@@ -94,6 +94,15 @@ TEST(SecAggCollectorTest, SurvivesEveryNumberOfDropoutsAtEveryStage) {
   }
 }
 
+TEST(SecAggCollectorTest, MasksOfNeighboursCancelAfterDropoutsAtEveryStage) {
+  const Rig rig{{.hospitals = 12, .min_contributors = 10, .neighbours = 6}};
+  ASSERT_FALSE(rig.params().masks_all_pairs());
+  for (int stage = 0; stage < stages; ++stage) {
+    expect_sum_of(rig, stage < 3 ? without_last(rig, 2) : rig.everybody(),
+                  play(rig, last_silent(rig, 2, stage)));
+  }
+}
+
 TEST(SecAggCollectorTest, SurvivesDropoutsAtAllStagesTogether) {
   const Rig rig{{.hospitals = 11}};  // threshold 6, so five may be lost
   const std::array<Members, stages> silent{Members{1}, {3}, {5}, {7}, {9}};

@@ -1,0 +1,164 @@
+#include "inference/scoring/error_list.hpp"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "base/characters.hpp"
+#include "inference/tables/table_lines.hpp"
+#include "task/config/assertions.hpp"
+#include "task/task.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// Moves a place back to the first byte of its character.
+std::size_t character_start(std::string_view text, std::size_t at) {
+  at = std::min(at, text.size());
+  while (at > 0 && at < text.size() && is_utf8_continuation(text[at])) --at;
+  return at;
+}
+
+void quote_passage(std::string_view text, notes::TextPlace place, ModelError& error) {
+  constexpr std::size_t context = 80, most_marked = 400;
+  const std::size_t first = character_start(text, place.begin - std::min(place.begin, context));
+  const std::size_t end = character_start(text, std::min(place.end, place.begin + most_marked));
+  const std::size_t last = character_start(text, std::max(end + context, 2 * context));
+  error.before = (first > 0 ? "…" : "") + std::string{notes::text_at(text, {first, place.begin})};
+  error.marked = notes::text_at(text, {place.begin, end});
+  error.after = std::string{notes::text_at(text, {end, last})} + (last < text.size() ? "…" : "");
+  error.begin = count_characters(text.substr(0, place.begin));
+  error.end = error.begin + count_characters(notes::text_at(text, place));
+}
+
+void sort_by_frequency(ModelExamples& examples) {
+  using Key = std::tuple<std::string, std::string, std::string, std::string, std::string>;
+  std::map<Key, std::vector<ModelError>> equal;
+  for (ModelError& one : examples.errors) {
+    ++examples.totals[one.error];
+    const Key key{one.error, one.kind, notes::same_value_key(one.value),
+                  notes::same_value_key(one.expected), notes::same_value_key(one.predicted)};
+    equal[key].push_back(std::move(one));
+  }
+  examples.errors.clear();
+  for (auto& entry : equal) {
+    for (ModelError& one : entry.second) {
+      one.count = entry.second.size();
+      examples.errors.push_back(std::move(one));
+    }
+  }
+  std::ranges::stable_sort(examples.errors, [&examples](const auto& a, const auto& b) {
+    return std::tie(examples.totals.at(b.error), a.error, b.count) <
+           std::tie(examples.totals.at(a.error), b.error, a.count);
+  });
+}
+
+std::string mention_details(const PipelineModels& models, std::string_view text,
+                            const notes::Mention& mention) {
+  auto details = task::names_of_assertions(task::assertions_of_kind(mention.kind));
+  if (models.coder) {
+    if (const auto code = models.coder->match(mention.kind, mention.value, nullptr))
+      details.push_back(code->code);
+  }
+  for (const notes::Link& link : mention.links)
+    details.push_back(fmt::format("{} → {}", link.name, notes::text_at(text, link.other)));
+  return fmt::format("{}", fmt::join(details, ", "));
+}
+
+MarkedNote marked_note(const PipelineModels& models, const task::ScoredModel& model,
+                       std::size_t document) {
+  constexpr std::size_t most_bytes = 1500;
+  const std::string_view text = model.documents[document].text;
+  const std::size_t size = character_start(text, most_bytes);
+  MarkedNote note{{}, std::string{text.substr(0, size)} + (size < text.size() ? "…" : "")};
+  for (const notes::Mention& one : model.predictions[document].mentions) {
+    const notes::TextPlace place = one.span();
+    if (place.begin == place.end || place.end > size) continue;
+    if (one.confidence < model.request.threshold.value_or(0)) continue;
+    note.mentions.push_back({place.begin, place.end, std::string{task::bare_kind(one.kind)},
+                             mention_details(models, text, one)});
+  }
+  return note;
+}
+
+std::vector<task::Mistake> mistakes_in(const task::ScoredModel& model, std::size_t document) {
+  return task::task_of(model.request.task)
+      .mistakes(model.request, model.documents[document], model.predictions[document]);
+}
+
+}  // namespace
+
+ModelExamples examples_of(const PipelineModels& models, const task::ScoredModel& model,
+                          std::span<const notes::Note> notes, std::span<const task::NoteKey> keys) {
+  constexpr std::size_t most_marked_notes = 5;
+  ModelExamples examples{model.documents.size()};
+  for (std::size_t i = 0; i < model.documents.size(); ++i) {
+    const notes::Note* note = model.documents[i].note;
+    if (note == nullptr) continue;
+    task::NoteKey key{note->patient_id, note->note_id};
+    if (!keys.empty()) key = keys[static_cast<std::size_t>(note - notes.data())];
+    // Without a patient, a note's number among that patient's says nothing.
+    if (key.first.empty() && key.second == "1") key.second = fmt::format("line {}", note->line);
+    for (const task::Mistake& one : mistakes_in(model, i)) {
+      examples.errors.push_back(
+          {key.first, key.second, one.error, one.kind, one.value, one.expected, one.predicted});
+      quote_passage(model.documents[i].text, one.place, examples.errors.back());
+    }
+    if (examples.marked.size() == most_marked_notes) continue;
+    MarkedNote marked = marked_note(models, model, i);
+    marked.name = key.first.empty() ? key.second : key.first + ", note " + key.second;
+    if (!marked.mentions.empty()) examples.marked.push_back(std::move(marked));
+  }
+  sort_by_frequency(examples);
+  return examples;
+}
+
+std::string error_table(const ModelExamples& examples, const TableFormat& format) {
+  const RecordPrinter printer{format,
+                              {"patient", "note", "error", "kind", "value", "expected", "predicted",
+                               "count", "begin", "end", "offset", "passage"}};
+  TableCounts counts;
+  std::string table = printer.header();
+  for (const ModelError& one : examples.errors) {
+    table += printer.line({one.patient, one.note, one.error, one.kind, one.value, one.expected,
+                           one.predicted, one.count, one.begin, one.end,
+                           count_characters(one.before), one.before + one.marked + one.after},
+                          counts);
+  }
+  return table + printer.footer();
+}
+
+Status write_error_tasks(const PipelineModels& models, const task::ScoredModel& model,
+                         const task::ScoredNotes& scored, const std::string& file,
+                         const std::string& format, const std::atomic<bool>& stop) {
+  notes::NoteFile chosen;
+  chosen.report.origins = scored.origins;
+  for (std::size_t i = 0; i < model.documents.size(); ++i) {
+    std::vector<std::string> errors;
+    for (const task::Mistake& one : mistakes_in(model, i)) {
+      errors.push_back(one.value.empty()
+                           ? fmt::format("{}: annotated as {}", one.error, one.expected)
+                           : fmt::format("{}: {} ({})", one.error, one.value, one.kind));
+    }
+    if (errors.empty()) continue;
+    const notes::Note* note = model.documents[i].note;
+    notes::Note& copy = chosen.notes.emplace_back(*note);
+    copy.patient_id = scored.keys[static_cast<std::size_t>(note - scored.notes.data())].first;
+    copy.kept = std::make_shared<const std::vector<std::string>>(
+        1, fmt::format("{}", fmt::join(errors, "; ")));
+  }
+  TableOptions options{.input = {}, .reading = {}, .out = file, .format = format, .restart = true};
+  options.reading.kept_fields = {"errors"};
+  HIPPOCRYPT_TRY(const Pipeline pipeline, Pipeline::for_task(models, model.request, stop));
+  ProgressListener silent;
+  HIPPOCRYPT_TRY_VOID(
+      write_note_table(options, notes::NoteStream{std::move(chosen)}, pipeline, {}, silent, stop));
+  return {};
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,28 @@
+#pragma once
+// Shows a scored model at work: some notes with their mentions, and all its errors.
+
+#include <span>
+#include <string>
+
+#include "inference/pipeline/pipeline.hpp"
+#include "inference/writers/table_format.hpp"
+#include "records/runs/model_examples.hpp"
+#include "task/scoring/report.hpp"
+
+namespace hippocrypt::app {
+
+/// The model's documents point into `notes`. Without `keys`, the notes' own IDs name them.
+ModelExamples examples_of(const PipelineModels& models, const task::ScoredModel& model,
+                          std::span<const notes::Note> notes,
+                          std::span<const task::NoteKey> keys = {});
+
+/// Returns a row for each error. The column `offset` counts the characters of `passage` before it.
+std::string error_table(const ModelExamples& examples, const TableFormat& format);
+
+/// Writes the notes that have errors for an annotation tool, each with the model's suggestions and
+/// the field "errors". Errors: those of Pipeline::for_task and write_note_table.
+Status write_error_tasks(const PipelineModels& models, const task::ScoredModel& model,
+                         const task::ScoredNotes& scored, const std::string& file,
+                         const std::string& format, const std::atomic<bool>& stop);
+
+}  // namespace hippocrypt::app

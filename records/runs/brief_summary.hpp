@@ -1,0 +1,15 @@
+#pragma once
+// How a run ended, in a few lines: its result, one epsilon with its meaning, and the next step.
+
+#include <string>
+
+#include "records/runs/run_result.hpp"
+
+namespace hippocrypt::app {
+
+/// `next` holds the commands that come before scoring and `budget`, a line each. Only a run on
+/// synthetic or public notes may set `shows_a_note`.
+std::string brief_summary(const StoredResult& result, const std::string& next = {},
+                          bool shows_a_note = false);
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,61 @@
+"""One consent covers a count and the training after it, and a hospital has little to read."""
+
+import json
+import re
+import unittest
+
+from parties import INVITATION, Process, StudyTest, free_address
+from program import PROGRAM, SOURCE
+
+FIVE = ["a", "b", "c", "d", "e"]
+ENCODER = SOURCE / "data/encoder"
+
+
+class PlannedCountTest(StudyTest):
+    def join_all(self, names: list[str], *flags: str) -> str:
+        """Holds the next run, and returns what the first hospital reads."""
+        running = [Process(self, name, PROGRAM, "join", "site.toml", *flags) for name in names]
+        self.aggregator().ends()
+        said, *_ = (process.ends() for process in running)
+        self.assertLessEqual(len(said.splitlines()), 25, said)
+        self.assertLessEqual(max(map(len, said.splitlines())), 120, said)
+        return said
+
+    def test_five_hospitals_count_and_train_with_shared_noise(self) -> None:
+        del self.environment["HIPPOCRYPT_VERBOSE"]
+        self.at("centre", "study", "create", "heart", "--aggregator", free_address(), "--hospital", *FIVE, "--count",
+                f"--model={ENCODER}", "--kinds=drug", "--epsilon=8", "--patients=100", "--effort=quick", "--rounds=4",
+                "--noise=shared")
+        read = dict.fromkeys(FIVE, "")
+        for name in FIVE:
+            notes = [{"patient_id": f"{name}{i}", "text": f"Takes aspirin in ward {name}, bed {i}.",
+                      "entities": [[6, 13, "drug"]]} for i in range(100)]
+            (self.folder / f"{name}.jsonl").write_text("".join(json.dumps(note) + "\n" for note in notes))
+            read[name] += self.at(name, "study", "accept", INVITATION, "--yes", f"--name={name}", f"--model={ENCODER}",
+                                  f"--notes=../{name}.jsonl")
+        (promised,) = re.findall(r"together cost epsilon ([\d.]+)", " ".join(read["a"].split()))
+        (roster,) = re.findall(r"(?:[0-9a-f]{4} ){15}[0-9a-f]{4}", self.approve(*FIVE))
+        for name in FIVE:
+            consent = self.at(name, "study", "accept", INVITATION, f"../centre/{name}.answer", "--yes",
+                              "--shared-noise", roster)
+            self.assertRegex(consent, r"(?s)All terms are as in accepted_terms.txt.*--first-use")
+            self.assertNotIn("Assumed", consent)
+            read[name] += consent
+        read["a"] += self.join_all(FIVE, "--first-use")
+        self.assertRegex(read["a"], r"(?s)in all .*next: +hippocrypt join site.toml")
+        trained = self.join_all(FIVE)
+        self.assertIn("finished, 4 of 4 rounds", trained)
+        self.assertLessEqual(float(re.findall(r"worst epsilon ([\d.]+)", trained)[0]), float(promised))
+        self.assertLessEqual(len((read["a"] + trained).split()), 1150, read["a"] + trained)
+
+        self.at("centre", "study", "update", "--run=second", "--budget=30", "--noise=own")
+        self.aggregator()
+        digits = json.loads(self.at("centre", "study", "status", "--json"))["settings_fingerprint"]
+        later = self.at("a", "study", "accept", "--fingerprint", digits)
+        self.assertRegex(later, r"(?s)You spend: .*All other terms .*privacy.budget = 30")
+        self.assertNotIn("Count first", later)
+        self.assertNotIn("What stays", later)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,84 @@
+"""A run says little, and shows what its model finds and gets wrong, but only inside the hospital."""
+
+import csv
+import json
+import subprocess
+import sys
+import unittest
+
+from program import PROGRAM, SOURCE, ProgramTest
+
+HOSTILE = "<script>alert(1)</script>"
+NAMES = ("st-anna", "riverside", "northgate")
+
+
+class ModelAtWorkTest(ProgramTest):
+    def setUp(self) -> None:
+        super().setUp()
+        del self.environment["HIPPOCRYPT_VERBOSE"]
+        self.seed_entropy()
+        for name in NAMES:
+            notes = [{"patient_id": f"{name}{i}", "text": f"Takes {drug} {HOSTILE} in {name}, bed {i}.",
+                      "entities": [[6, 6 + len(drug), "drug"]], "split": "train" if i < 80 else "heldout"}
+                     for i, drug in enumerate(["aspirin", "warfarin"] * 45)]
+            notes[-1]["entities"] = []
+            for note in notes[-4:-1]:
+                note["entities"].append([note["text"].index("bed"), note["text"].index("bed") + 3, "drug"])
+            (self.folder / f"{name}.jsonl").write_text("".join(json.dumps(note) + "\n" for note in notes))
+
+    def init(self, *flags: str) -> None:
+        self.succeed("init", "--model", SOURCE / "data/encoder", "--notes", *(f"{name}.jsonl" for name in NAMES),
+                     "--kinds=drug", "--epsilon=8", "--patients=100", "--effort=quick", "-o", "drugs.toml", *flags)
+
+    def simulate(self, *flags: str) -> str:
+        self.init("--backend=plain-int8", "--set=evaluation.epsilon=4", *flags)
+        output, errors = self.start("simulate", "drugs.toml").communicate()
+        lines = (errors + output).splitlines()
+        self.assertLessEqual(len(lines), 25, errors + output)
+        self.assertLessEqual(max(map(len, lines)), 120, errors + output)
+        self.assertRegex(output, r"(?s)result: .*privacy: worst epsilon .*next: +hippocrypt eval extraction")
+        return errors + output
+
+    def test_a_practice_run_ends_with_a_note_and_scores_no_untrained_head(self) -> None:
+        self.assertRegex(self.simulate("--practice"), r"note: +Takes .*\nfacts: +drug +(aspirin|warfarin)")
+        evaluation = json.loads((self.folder / "runs/drugs/adapter/evaluation.json").read_text())
+        self.assertEqual([one["round"] for one in evaluation["evaluations"]], [evaluation["rounds_planned"]])
+        self.assertIn("1 evaluation cost epsilon", self.succeed("budget", "drugs"))
+
+    def test_errors_are_the_same_everywhere_and_reach_nothing_that_is_shared(self) -> None:
+        self.assertNotIn("Takes", self.simulate())
+        self.assertRegex(self.succeed("eval", "extraction", "--run=drugs", "--errors=errors.csv"), r"missed +9 +bed")
+        with (self.folder / "errors.csv").open(newline="") as file:
+            rows = list(csv.DictReader(file))
+        self.assertEqual([(row["error"], row["count"]) for row in rows[:10]],
+                         [("missed", "9")] * 9 + [("spurious", "3")])
+        for row in rows:
+            self.assertTrue(row["passage"][int(row["offset"]):].startswith(row["value"]), row)
+        script = "import hippocrypt, json; print(json.dumps(hippocrypt.Run('drugs').errors()))"
+        python = {"PYTHONPATH": str(SOURCE / "python"), "HIPPOCRYPT_PROGRAM": str(PROGRAM)}
+        listed = subprocess.check_output([sys.executable, "-c", script], cwd=self.folder, env=self.environment | python)
+        self.assertEqual([{key: str(cell) for key, cell in row.items()} for row in json.loads(listed)], rows)
+
+        self.succeed("eval", "extraction", "--run=drugs", "--errors=tasks.json", "--format=label-studio")
+        tasks = [task["data"] for task in json.loads((self.folder / "tasks.json").read_text())]
+        self.assertEqual({task["patient_id"] for task in tasks}, {row["patient"] for row in rows})
+        self.assertIn("missed: bed (drug)", tasks[0]["errors"])
+        self.refusal("eval", "extraction", "--run=drugs", "--data=st-anna.jsonl", "--errors=st-anna.jsonl")
+
+        page = (self.folder / self.succeed("report", "drugs").strip()).read_text()
+        self.assertRegex(page, r"(?s)<mark [^>]*>(aspirin|warfarin)<small>drug.*missed: 9")
+        self.assertNotIn("<script>alert", page)
+        shareable = self.folder / self.succeed("report", "drugs", "--shareable").strip()
+        for file in [shareable, *(self.folder / "runs/drugs/adapter").iterdir()]:
+            self.assertNotIn(b"warfarin", file.read_bytes(), file)
+
+    def test_the_bound_of_tokens_comes_from_the_notes_only_when_asked(self) -> None:
+        self.init("--backend=encrypted")
+        self.assertNotRegex((self.folder / "drugs.toml").read_text(), r"\btokens =")
+        (self.folder / "drugs.toml").unlink()
+        self.init("--backend=encrypted", "--accept-found")
+        self.assertRegex((self.folder / "drugs.toml").read_text(), r"\btokens = \d\d?0+\b")
+
+
+if __name__ == "__main__":
+    unittest.main()
