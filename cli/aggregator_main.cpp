@@ -43,10 +43,10 @@ std::string plain_name(const std::string& text) {
              : "'" + text + "' is not a name; use letters, digits, '-', '_' and '.'";
 }
 
-Status print(const actors::RunResult& result, bool json) {
+Status print(const actors::RunResult& result, const AggregatorFlags& flags) {
   HIPPOCRYPT_TRY(const auto evaluation, federation::load_evaluation(result.run_folder / "adapter"));
   const auto& record = result.record;
-  if (json) {
+  if (flags.json) {
     print_result({{"run", record.run},
                   {"folder", result.run_folder.string()},
                   {"status", to_string(record.status)},
@@ -56,11 +56,12 @@ Status print(const actors::RunResult& result, bool json) {
                   {"evaluation", evaluation ? evaluation_json(*evaluation) : nullptr}});
     return {};
   }
+  const bool has_rounds = record.rounds_planned > 0 || flags.verbose;
   std::cout << fmt::format(
-      "\noutcome: {}, {} of {} rounds in {:.1f} s\n"
-      "adapter: {}\nrun:     {}\n",
-      to_string(record.status), record.rounds, record.rounds_planned, record.seconds,
-      record.adapter, result.run_folder.string());
+      "\noutcome: {}{} in {:.1f} s\n{}run:     {}\n", to_string(record.status),
+      has_rounds ? fmt::format(", {} of {} rounds", record.rounds, record.rounds_planned) : "",
+      record.seconds, has_rounds ? "adapter: " + record.adapter + '\n' : "",
+      result.run_folder.string());
   std::cout << (evaluation ? result_lines(*evaluation, result.run_folder)
                            : "(losses and ledgers are with the hospitals; evaluation.epsilon gives "
                              "a run a result for all)\n");
@@ -118,7 +119,7 @@ Status run_aggregator_program(const AggregatorFlags& flags) {
   HIPPOCRYPT_TRY(const auto server, serve_metrics(flags.metrics_port, text, progress));
   HIPPOCRYPT_TRY(const auto result, actors::run_aggregator(options));
   HIPPOCRYPT_TRY_VOID(write_result_files(result.run_folder));
-  HIPPOCRYPT_TRY_VOID(print(result, flags.json));
+  HIPPOCRYPT_TRY_VOID(print(result, flags));
   if (!flags.json && options.config.evaluation.counts_patients() &&
       options.offered_settings.find("count_first = true") != std::string::npos)
     std::cout << "next: the same command starts the training, and the hospitals join again\n";

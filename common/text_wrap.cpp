@@ -4,13 +4,13 @@
 
 namespace hippocrypt::app {
 
-std::string wrap_text(std::string_view text, const std::string& lead) {
+std::string wrap_text(std::string_view text, const std::string& lead, std::size_t columns) {
   std::istringstream words{std::string{text}};
   std::string lines;
   std::string line = lead;
   for (std::string word; words >> word; line += word) {
     if (line.size() == lead.size()) continue;
-    if (line.size() + 1 + word.size() <= text_columns) {
+    if (line.size() + 1 + word.size() <= columns) {
       line += ' ';
     } else {
       lines += line + '\n';

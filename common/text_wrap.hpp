@@ -9,8 +9,9 @@ namespace hippocrypt::app {
 
 inline constexpr std::size_t text_columns = 100;
 
-/// Returns `text` broken at spaces into lines of at most `text_columns`, each ending in a newline.
+/// Returns `text` broken at spaces into lines of at most `columns`, each ending in a newline.
 /// The first line begins with `lead`, and the others with as many spaces. A word is never broken.
-std::string wrap_text(std::string_view text, const std::string& lead = {});
+std::string wrap_text(std::string_view text, const std::string& lead = {},
+                      std::size_t columns = text_columns);
 
 }  // namespace hippocrypt::app

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "app/planning/run_dependencies.hpp"
 #include "base/file.hpp"
@@ -109,8 +110,8 @@ void add_scope_terms(const federation::PrivacyConfig& settings, const std::strin
 }
 
 /// The figures of "You spend" are those of the training alone.
-std::string first_count_words(const federation::EvaluationConfig& count) {
-  const double both = count.counting.training.epsilon;
+std::string first_count_words(federation::EvaluationConfig count) {
+  const double both = std::exchange(count.counting.training.epsilon, 0);
   return federation::count_terms(count) +
          (both > 0 ? fmt::format(" This adds to the figures above: the count and the run together "
                                  "cost epsilon {:g} at most, on the same conditions.",

@@ -29,7 +29,7 @@ Status evaluate_task(const TaskEvalFlags& flags) {
     HIPPOCRYPT_TRY_VOID(table_format(flags.options.errors_format, flags.options.errors));
   HIPPOCRYPT_TRY(const EvaluationPlan plan, plan_evaluation(flags.options));
   print_notices(plan.scored.warnings);
-  Progress progress{std::cerr, Progress::for_stderr()};
+  Progress progress{std::cerr, briefly_unless(flags.options.verbose, Progress::for_stderr())};
   const auto open = [&progress](const ModelOptions& model) {
     return open_session(model, progress, ModelUse::task);
   };
@@ -93,6 +93,7 @@ EvaluationOptions& add_task_eval_flags(CLI::App& command, int& exit_code) {
                   "notes that have errors as tasks for annotators")
       ->check(CLI::IsMember({"csv", "tsv", "jsonl", "label-studio", "doccano"}))
       ->needs(errors);
+  add_verbose(command, options.verbose, "Also print the scores by offsets and by threshold");
   command.add_flag("--json", flags->json, "Print the result as JSON");
   command.callback([flags, &exit_code] {
     const EvaluationOptions& given = flags->options;

@@ -110,7 +110,7 @@ Status run_simulate(const SimulateFlags& flags) {
     print_result(document);
   } else if (!flags.run.verbose) {
     const bool is_practice = terminal.config().privacy.ledger == federation::LedgerPlace::run;
-    if (alone) std::cout << '\n' << compare::alone_text(*alone);
+    if (alone) std::cout << compare::alone_text(*alone) << '\n';
     std::cout << brief_summary(result, {}, is_practice);
   } else {
     print_simulation(result);

@@ -171,7 +171,7 @@ void Progress::write(const Notice& notice) {
   std::string line = log_line(options_.format, notice);
   if (options_.is_brief && line.size() > widest_line) {
     line.pop_back();
-    line = wrap_text(line, "  ").substr(2);
+    line = wrap_text(line, "  ", widest_line).substr(2);
   }
   out_ << line << std::flush;
 }

@@ -61,17 +61,18 @@ void RoundConsole::hear(const metrics::Event& event) {
   const auto* note = std::get_if<metrics::Note>(&event);
   if (note != nullptr && note->round != 0) return;
   if (const auto notice = metrics::notice_of(event)) {
-    const bool has_source = note != nullptr && !note->source.empty();
-    is_left_out(*notice, has_source) ? record_notice(*notice) : progress_.note(*notice);
+    is_left_out(*notice) ? record_notice(*notice) : progress_.note(*notice);
   }
   std::visit([this](const auto& alternative) { on(alternative); }, event);
 }
 
-bool RoundConsole::is_left_out(const Notice& notice, bool has_source) {
-  constexpr std::array details{"notes_read", "features",           "hidden_states",
-                               "backend",    "secure_aggregation", "evaluation"};
+bool RoundConsole::is_left_out(const Notice& notice) {
+  constexpr std::array details{"notes_read",         "features",   "hidden_states", "backend",
+                               "secure_aggregation", "evaluation", "run_folder"};
   if (!is_brief()) return false;
-  if (has_source && std::ranges::count(details, notice.code) > 0) return true;
+  const bool is_about_patients = notice.text.find("notes per patient") != std::string::npos ||
+                                 notice.text.starts_with("left out");
+  if (std::ranges::count(details, notice.code) > 0 && !is_about_patients) return true;
   if (most_of_a_code_ == 0 || ++notices_heard_[notice.code] <= most_of_a_code_) return false;
   ++notices_left_out_;
   return true;

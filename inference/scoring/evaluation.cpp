@@ -38,6 +38,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   input.request.assertion_model = models.judge;
   std::ranges::copy(plan.scored.kinds_passed_over, std::back_inserter(input.request.flags.kinds));
   input.detailed = plan.models.size() > 1 && !options.skips_base ? 1 : 0;  // the first adapter
+  input.is_brief = !options.verbose;
   input.has_filtered_kinds = !options.reading.kinds.empty();
   if (!options.predictions.empty()) {
     HIPPOCRYPT_TRY(input.table, task::PredictionTable::read(options.predictions, plan.scored));

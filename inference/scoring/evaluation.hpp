@@ -24,6 +24,7 @@ struct EvaluationOptions {
   std::string predictions = {};
   notes::ReadOptions reading = {};
   bool skips_base = false;
+  bool verbose = true;                          ///< the text has all tables
   std::string errors = {}, errors_format = {};  ///< the file for the errors; see table_format
 };
 

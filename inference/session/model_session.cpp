@@ -228,7 +228,7 @@ Result<Matrix> ModelSession::finer_hidden_states(const model::Batch& batch) {
 }
 
 std::size_t ModelSession::document_threads() {
-  const bool is_shared = has_head() && !bundle_.engine && options_.timer == nullptr &&
+  const bool is_shared = has_head() && !bundle_.engine && options_.timer == nullptr && oracle_ &&
                          oracle().oracle().is_thread_safe();
   return is_shared ? options_.threads : 1;
 }

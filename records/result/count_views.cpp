@@ -43,11 +43,11 @@ std::string count_bar(const task::Estimate& count, std::size_t row, double scale
 Passage count_passage(const federation::EvaluationResult& result) {
   Passage passage{"Counts", {count_explanation(result)}};
   if (const double both = result.settings.counting.training.epsilon; both > 0) {
-    passage.paragraphs.push_back(
-        fmt::format("This count and the planned training need a budget of {:g} together, or more "
-                    "after earlier runs. To train, keep the budget and set "
-                    "evaluation.count = \"none\" for a new run.",
-                    both));
+    passage.paragraphs.push_back(fmt::format(
+        "This count and the planned training need a budget of {:g} together, or more "
+        "after earlier runs. Unless the study was created with --count, keep the budget and set "
+        "evaluation.count = \"none\" for a new run to train.",
+        both));
   }
   const char* outlook = study_outlook(result);
   if (outlook != nullptr && std::string_view{outlook} != "good") {
@@ -83,14 +83,19 @@ std::string count_chart(const federation::EvaluationResult& result) {
   return html_section(count_title(result), chart + "</svg>\n" + html_paragraph(caption));
 }
 
-std::string count_lines(const federation::EvaluationResult& result, const std::string& sharing) {
+std::string count_table(const federation::EvaluationResult& result) {
   const Passage passage = count_passage(result);
   const auto& header = passage.table.front();
   TextTable table{{{header[0]}, {header[1], Align::right}, {header[2], Align::right}}};
   for (const auto& row : std::span{passage.table}.subspan(1)) table.add_row(row);
+  return table.str();
+}
+
+std::string count_lines(const federation::EvaluationResult& result, const std::string& sharing) {
   std::string text = fmt::format("\n{}, at epsilon {:g}:\n{}\n", count_title(result),
-                                 result.settings.epsilon, table.str());
-  for (const std::string& paragraph : passage.paragraphs) text += wrap_text(paragraph);
+                                 result.settings.epsilon, count_table(result));
+  for (const std::string& paragraph : count_passage(result).paragraphs)
+    text += wrap_text(paragraph);
   return fmt::format("{}{}\n{}", text, sharing, wrap_text(without_controls(result.verdict())));
 }
 

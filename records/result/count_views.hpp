@@ -16,4 +16,7 @@ std::string count_chart(const federation::EvaluationResult& result);
 /// Returns the table, the statement's `sharing` line, and last the verdict.
 std::string count_lines(const federation::EvaluationResult& result, const std::string& sharing);
 
+/// Returns only the table of those lines.
+std::string count_table(const federation::EvaluationResult& result);
+
 }  // namespace hippocrypt::app

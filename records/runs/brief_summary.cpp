@@ -11,6 +11,7 @@
 #include "common/quantities.hpp"
 #include "common/text_wrap.hpp"
 #include "privacy/statement/wording.hpp"
+#include "records/result/count_views.hpp"
 #include "records/result/result_files.hpp"
 #include "records/runs/model_examples.hpp"
 #include "records/runs/run_summary.hpp"
@@ -42,10 +43,11 @@ std::string result_entries(const StoredResult& result) {
   const std::string stopped = early_stop_lines(result.record, result.folder);
   if (!result.evaluation) return entry("result:", local) + stopped;
   const auto& shared = *result.evaluation;
-  if (shared.settings.counts_patients()) return result_lines(shared, result.folder);
+  const std::string sharing = "         " + result_sharing_line(result.folder);
+  if (shared.settings.counts_patients())
+    return count_table(shared) + entry("result:", shared.verdict()) + sharing;
   return entry("result:", "With noise, for all parties: " + shared.verdict()) +
-         entry("", local.empty() ? "" : "Exactly, on this machine: " + local) + "         " +
-         result_sharing_line(result.folder) + stopped;
+         entry("", local.empty() ? "" : "Exactly, on this machine: " + local) + sharing + stopped;
 }
 
 std::string privacy_entries(const StoredResult& result) {
@@ -71,12 +73,12 @@ std::string privacy_entries(const StoredResult& result) {
 
 std::string brief_summary(const StoredResult& result, const std::string& next, bool shows_a_note) {
   const std::string folder = shell_word(result.folder.string());
-  std::string text = '\n' + outcome_entries(result.record) + "run:     " + result.folder.string() +
-                     '\n' + result_entries(result) + privacy_entries(result);
+  std::string text = outcome_entries(result.record) + "run:     " + result.folder.string() + '\n' +
+                     result_entries(result) + privacy_entries(result);
   const auto examples = load_examples(result.folder);
   if (shows_a_note && examples && *examples) text += example_text(**examples);
   std::string commands = next;
-  if (result.verdict && !result.verdict->evaluation.empty())
+  if (next.empty() && result.verdict && !result.verdict->evaluation.empty())
     commands += fmt::format("hippocrypt eval {} --run {}\n", result.verdict->evaluation, folder);
   commands += "hippocrypt budget " + folder;
   return text + "next:    " + replace_all(commands, "\n", "\n         ") + '\n';

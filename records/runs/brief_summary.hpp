@@ -7,7 +7,7 @@
 
 namespace hippocrypt::app {
 
-/// `next` holds the commands that come before scoring and `budget`, a line each. Only a run on
+/// `next` is a line with the next command; without it, that is `eval`. Only a run on
 /// synthetic or public notes may set `shows_a_note`.
 std::string brief_summary(const StoredResult& result, const std::string& next = {},
                           bool shows_a_note = false);

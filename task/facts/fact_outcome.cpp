@@ -205,11 +205,14 @@ Json outcomes_json(const std::vector<FactOutcome>& outcomes, std::size_t notes) 
           {"models", std::move(models)}};
 }
 
-std::string outcomes_text(const std::vector<FactOutcome>& outcomes, std::size_t detailed) {
+std::string outcomes_text(const std::vector<FactOutcome>& outcomes, std::size_t detailed,
+                          bool is_brief) {
   std::string text;
-  for (std::size_t i = 0; i <= detailed; ++i) text += kinds_table(outcomes[i]) + '\n';
-  if (!outcomes[detailed].mentions.empty()) text += mentions_table(outcomes[detailed]) + '\n';
-  text += thresholds_text(outcomes[detailed]);
+  for (std::size_t i = is_brief ? detailed : 0; i <= detailed; ++i)
+    text += kinds_table(outcomes[i]) + '\n';
+  if (!is_brief && !outcomes[detailed].mentions.empty())
+    text += mentions_table(outcomes[detailed]) + '\n';
+  if (!is_brief) text += thresholds_text(outcomes[detailed]);
   if (outcomes.size() > 1) text += summary_table(outcomes) + '\n';
   return text;
 }

@@ -42,6 +42,7 @@ struct FactOutcome {
 nlohmann::ordered_json outcomes_json(const std::vector<FactOutcome>& outcomes, std::size_t notes);
 
 /// Returns the kinds of the models up to `detailed`, its mentions and thresholds, and all models.
-std::string outcomes_text(const std::vector<FactOutcome>& outcomes, std::size_t detailed);
+std::string outcomes_text(const std::vector<FactOutcome>& outcomes, std::size_t detailed,
+                          bool is_brief = false);
 
 }  // namespace hippocrypt::task

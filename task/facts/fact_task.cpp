@@ -204,7 +204,8 @@ Result<Report> FactTask::report(const ReportInput& input) const {
     const double own = model.request.threshold.value_or(0);
     outcomes.emplace_back(score_facts(known, model.predictions, own)).name = model.name;
   }
-  Report out{outcomes_json(outcomes, known.notes.size()), outcomes_text(outcomes, input.detailed)};
+  Report out{outcomes_json(outcomes, known.notes.size()),
+             outcomes_text(outcomes, input.detailed, input.is_brief)};
   add_detail_scores(input, out);
   out.text += input.scope(known.notes.size(), known.patients) + "; F1 in percent";
   if (threshold > 0) out.text += fmt::format(", at threshold {}", threshold);

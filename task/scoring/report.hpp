@@ -23,6 +23,7 @@ struct ReportInput {
   std::vector<ScoredModel> models = {};
   std::optional<PredictionTable> table = {};  ///< is scored in place of models
   std::size_t detailed = 0;                   ///< the model whose details are shown
+  bool is_brief = false;                      ///< the text has only the main tables
   bool has_filtered_kinds = false;            ///< the notes were read without some kinds of fact
 
   /// Returns a text such as "80 notes of 20 held-out patients".

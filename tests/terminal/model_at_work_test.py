@@ -21,7 +21,7 @@ class ModelAtWorkTest(ProgramTest):
             notes = [{"patient_id": f"{name}{i}", "text": f"Takes {drug} {HOSTILE} in {name}, bed {i}.",
                       "entities": [[6, 6 + len(drug), "drug"]], "split": "train" if i < 80 else "heldout"}
                      for i, drug in enumerate(["aspirin", "warfarin"] * 45)]
-            notes[-1]["entities"] = []
+            notes[-1]["entities"] = [[0, 5, "drug"]]
             for note in notes[-4:-1]:
                 note["entities"].append([note["text"].index("bed"), note["text"].index("bed") + 3, "drug"])
             (self.folder / f"{name}.jsonl").write_text("".join(json.dumps(note) + "\n" for note in notes))
@@ -47,11 +47,12 @@ class ModelAtWorkTest(ProgramTest):
 
     def test_errors_are_the_same_everywhere_and_reach_nothing_that_is_shared(self) -> None:
         self.assertNotIn("Takes", self.simulate())
-        self.assertRegex(self.succeed("eval", "extraction", "--run=drugs", "--errors=errors.csv"), r"missed +9 +bed")
+        self.assertRegex(self.succeed("eval", "extraction", "--run=drugs", "--errors=errors.csv"), r"missed +12 +bed")
         with (self.folder / "errors.csv").open(newline="") as file:
             rows = list(csv.DictReader(file))
         self.assertEqual([(row["error"], row["count"]) for row in rows[:10]],
-                         [("missed", "9")] * 9 + [("spurious", "3")])
+                         [("missed", "9")] * 9 + [("missed", "3")])
+        self.assertEqual({row["error"] for row in rows[12:]}, {"spurious"})
         for row in rows:
             self.assertTrue(row["passage"][int(row["offset"]):].startswith(row["value"]), row)
         script = "import hippocrypt, json; print(json.dumps(hippocrypt.Run('drugs').errors()))"
@@ -66,7 +67,7 @@ class ModelAtWorkTest(ProgramTest):
         self.refusal("eval", "extraction", "--run=drugs", "--data=st-anna.jsonl", "--errors=st-anna.jsonl")
 
         page = (self.folder / self.succeed("report", "drugs").strip()).read_text()
-        self.assertRegex(page, r"(?s)<mark [^>]*>(aspirin|warfarin)<small>drug.*missed: 9")
+        self.assertRegex(page, r"(?s)<mark [^>]*>(aspirin|warfarin)<small>drug.*missed: 12")
         self.assertNotIn("<script>alert", page)
         shareable = self.folder / self.succeed("report", "drugs", "--shareable").strip()
         for file in [shareable, *(self.folder / "runs/drugs/adapter").iterdir()]:

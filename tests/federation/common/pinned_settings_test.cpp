@@ -57,7 +57,7 @@ FederationConfig with_every_setting() {
       OracleKind::encrypted_lwe, "rlwe1024", 4, 3, 64, 20, 12, 5, 33, 9, true, true};
   config.server = {ServerDevice::automatic, 8, "cache"};
   config.rounds = {4, 1800, 60, 5, 1024, 7};
-  config.secagg = {false, 5, 2, 4, 20, 1.5};
+  config.secagg = {false, 5, 2, 4, 0, 20, 1.5};
   config.aggregation = {StrategyKind::trimmed_mean, 0.01, 0.85, 0.91, 0.98, 1e-4, 0.02, 3, 0.3, 2};
   config.simulation = {3, 10};
   config.hospitals = {{"st-anna", "a.jsonl", 4, 3}, {"riverside", "b.jsonl"}};

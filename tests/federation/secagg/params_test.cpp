@@ -37,7 +37,8 @@ bool are_connected_by_masks(const Params& params, std::uint32_t hospitals, std::
     before = reached;
     for (std::uint32_t pair = 0; pair < hospitals * hospitals; ++pair) {
       const std::uint32_t from = pair / hospitals, to = pair % hospitals;
-      if ((reached >> from & 1U) != 0 && params.are_neighbours(from, to)) reached |= present & 1U << to;
+      if ((reached >> from & 1U) != 0 && params.are_neighbours(from, to))
+        reached |= present & 1U << to;
     }
   }
   return reached == present;

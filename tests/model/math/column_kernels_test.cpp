@@ -22,8 +22,10 @@ std::vector<float> chained_results(const Kernels& kernels, Shape shape) {
   const auto gain = wave(shape.rows, 0.9F);
   std::vector<float> inverse_rms(shape.stride);
   kernels.add_bias(shape, gain.data(), x.data());
-  kernels.layer_norm({shape, x.data(), gain.data(), gain.data(), 1e-5F, y.data(), inverse_rms.data()});
-  kernels.layer_norm_backward({shape, x.data(), gain.data(), inverse_rms.data(), y.data(), dx.data()});
+  kernels.layer_norm(
+      {shape, x.data(), gain.data(), gain.data(), 1e-5F, y.data(), inverse_rms.data()});
+  kernels.layer_norm_backward(
+      {shape, x.data(), gain.data(), inverse_rms.data(), y.data(), dx.data()});
   kernels.gelu_backward(shape, x.data(), dx.data());
   kernels.gelu(shape, y.data(), y.data());
   kernels.softmax(shape, 0.5F, y.data());
@@ -40,7 +42,8 @@ TEST(ColumnKernelsTest, EveryInstructionSetGivesTheSameBitsForAnyWidth) {
   for (const std::size_t columns : {1U, 7U, 16U, 33U, 130U}) {
     const Shape shape{19, columns, columns + 3};
     for (const Kernels* kernels : others)
-      EXPECT_EQ(chained_results(*kernels, shape), chained_results(portable_columns, shape)) << columns;
+      EXPECT_EQ(chained_results(*kernels, shape), chained_results(portable_columns, shape))
+          << columns;
   }
 }
 
