@@ -114,7 +114,9 @@ class OrderedProduct {
 
   /// A panel of rows takes as many strips at a time as stay in the first cache.
   void multiply_block(const Block& block) const {
-    const std::size_t width = block.depth > 64 ? strip : block.depth > 20 ? 2 * strip : block_columns;
+    const std::size_t width = block.depth > 64   ? strip
+                              : block.depth > 20 ? 2 * strip
+                                                 : block_columns;
     for (std::size_t panel = 0; panel < o_.m; panel += panel_rows) {
       const std::size_t last = smaller(o_.m, panel + panel_rows);
       for (std::size_t j = 0; j < block.columns; j += width) {

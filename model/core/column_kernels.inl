@@ -119,8 +119,9 @@ void norm_of_columns_backward(const LayerNormBackward& given) {
   });
 }
 
-constexpr Kernels own_column_kernels{softmax_of_columns, add_bias_to_columns, gelu_of_columns, gelu_of_columns_backward,
-                                     norm_of_columns, norm_of_columns_backward};
+constexpr Kernels own_column_kernels{softmax_of_columns, add_bias_to_columns,
+                                     gelu_of_columns,    gelu_of_columns_backward,
+                                     norm_of_columns,    norm_of_columns_backward};
 
 }  // namespace
 }  // namespace hippocrypt::model::column_kernels

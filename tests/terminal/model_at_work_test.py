@@ -5,6 +5,7 @@ import json
 import subprocess
 import sys
 import unittest
+from typing import Any
 
 from program import PROGRAM, SOURCE, ProgramTest
 
@@ -18,9 +19,10 @@ class ModelAtWorkTest(ProgramTest):
         del self.environment["HIPPOCRYPT_VERBOSE"]
         self.seed_entropy()
         for name in NAMES:
-            notes = [{"patient_id": f"{name}{i}", "text": f"Takes {drug} {HOSTILE} in {name}, bed {i}.",
-                      "entities": [[6, 6 + len(drug), "drug"]], "split": "train" if i < 80 else "heldout"}
-                     for i, drug in enumerate(["aspirin", "warfarin"] * 45)]
+            notes: list[dict[str, Any]] = [
+                {"patient_id": f"{name}{i}", "text": f"Takes {drug} {HOSTILE} in {name}, bed {i}.",
+                 "entities": [[6, 6 + len(drug), "drug"]], "split": "train" if i < 80 else "heldout"}
+                for i, drug in enumerate(["aspirin", "warfarin"] * 45)]
             notes[-1]["entities"] = [[0, 5, "drug"]]
             for note in notes[-4:-1]:
                 note["entities"].append([note["text"].index("bed"), note["text"].index("bed") + 3, "drug"])
@@ -70,8 +72,8 @@ class ModelAtWorkTest(ProgramTest):
         self.assertRegex(page, r"(?s)<mark [^>]*>(aspirin|warfarin)<small>drug.*missed: 12")
         self.assertNotIn("<script>alert", page)
         shareable = self.folder / self.succeed("report", "drugs", "--shareable").strip()
-        for file in [shareable, *(self.folder / "runs/drugs/adapter").iterdir()]:
-            self.assertNotIn(b"warfarin", file.read_bytes(), file)
+        for shared in [shareable, *(self.folder / "runs/drugs/adapter").iterdir()]:
+            self.assertNotIn(b"warfarin", shared.read_bytes(), shared)
 
     def test_the_bound_of_tokens_comes_from_the_notes_only_when_asked(self) -> None:
         self.init("--backend=encrypted")
