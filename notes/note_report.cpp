@@ -126,6 +126,8 @@ std::string describe_patients(const NoteFileReport& report) {
     return "no field names the patient, so every note counts as a patient of its own";
   }
   const std::size_t patients = report.train_patients + report.heldout_patients;
+  if (patients == 0 && report.notes > 0)  // A stream does not count them.
+    return report.fields.patient + " gives the patients";
   return fmt::format("{} gives {} patient{}; notes per patient: median {}, largest {}",
                      report.fields.patient, patients, patients == 1 ? "" : "s", report.median_notes,
                      report.most_notes);

@@ -14,9 +14,9 @@
 
 namespace hippocrypt::notes {
 
-/// Gives the notes that read_notes gives, and reads a large input again for each traversal. It
-/// holds all notes of a small input, a pipe or a health format, and wherever one note depends on
-/// distant ones (docs/reference/notes.md).
+/// Gives the notes that read_notes gives, but neither counts patients nor holds any out. It reads a
+/// large input again for each traversal. It holds all notes of a small input, a pipe or a health
+/// format, and wherever one note depends on distant ones (docs/reference/notes.md).
 class NoteStream {
  public:
   using Visitor = std::function<Status(std::span<const Note>)>;

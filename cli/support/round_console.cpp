@@ -73,7 +73,8 @@ bool RoundConsole::is_left_out(const Notice& notice) {
   const bool is_about_patients = notice.text.find("notes per patient") != std::string::npos ||
                                  notice.text.starts_with("left out");
   if (std::ranges::count(details, notice.code) > 0 && !is_about_patients) return true;
-  if (most_of_a_code_ == 0 || ++notices_heard_[notice.code] <= most_of_a_code_) return false;
+  const std::size_t most = notice.is_warning ? 3 * most_of_a_code_ : most_of_a_code_;
+  if (most == 0 || ++notices_heard_[notice.code] <= most) return false;
   ++notices_left_out_;
   return true;
 }
@@ -130,8 +131,8 @@ void RoundConsole::on(const metrics::Round& event) {
 void RoundConsole::on(const metrics::RunEnd& event) {
   if (notices_left_out_ > 0) {
     progress_.note(Notice::info(
-        "progress", fmt::format("--verbose shows {} more such lines about the other hospitals",
-                                notices_left_out_)));
+        "progress",
+        fmt::format("--verbose shows {} more lines like those above", notices_left_out_)));
   }
   if (event.status == "finished") return;  // the result says it all
   for (const auto& [hospital, cause] : event.failing) {

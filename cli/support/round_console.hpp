@@ -15,7 +15,8 @@ namespace hippocrypt::cli {
 /// twelve hospitals only those get a line that did not contribute or whose budget is nearly spent.
 class RoundConsole {
  public:
-  /// A brief console prints only `most_of_a_code` notices that have the same code; 0 means all.
+  /// A brief console prints only `most_of_a_code` notices of one code, and three times as many
+  /// warnings; 0 means all.
   explicit RoundConsole(Progress& progress, std::size_t most_of_a_code = 0)
       : progress_{progress}, most_of_a_code_{most_of_a_code} {}
 

@@ -87,9 +87,10 @@ Status JobState::read() {
       return damaged_job_state(path_);
     const auto text = [&line](std::size_t i) { return line[i].get<std::string>(); };
     ProcessedNote note{key_of(text(0), text(1)), {}, number_of({text(3), text(4)})};
+    // Any other text is no note's digest, so the note counts as changed.
     const auto content = from_hex(text(2));
-    if (!content || content->size() != note.content.size()) return damaged_job_state(path_);
-    std::ranges::copy(*content, note.content.begin());
+    if (content && content->size() == note.content.size())
+      std::ranges::copy(*content, note.content.begin());
     notes.push_back(std::move(note));
   }
   std::ranges::sort(notes, {}, &ProcessedNote::key);

@@ -46,8 +46,8 @@ std::string result_entries(const StoredResult& result) {
   const std::string sharing = "         " + result_sharing_line(result.folder);
   if (shared.settings.counts_patients())
     return count_table(shared) + entry("result:", shared.verdict()) + sharing;
-  return entry("result:", "With noise, for all parties: " + shared.verdict()) +
-         entry("", local.empty() ? "" : "Exactly, on this machine: " + local) + sharing + stopped;
+  return entry("result:", "Jointly, with noise: " + shared.verdict()) +
+         entry("", local.empty() ? "" : "Locally, exactly: " + local) + sharing + stopped;
 }
 
 std::string privacy_entries(const StoredResult& result) {

@@ -96,7 +96,7 @@ class ConsoleTest(unittest.TestCase):
         browser.fill("epsilon", "8")
         browser.fill("patients", "500")
         browser.fill("rounds", "2")
-        browser.see("Noise multiplier")
+        browser.see("Epsilon after each round")
         browser.click("Next")
         browser.see("Memory")
         browser.click("Start")
@@ -217,7 +217,7 @@ class ConsoleTest(unittest.TestCase):
         browser.click("More settings")
         browser.answer("Setting", "training.learning_rate")
         browser.answer("learning_rate", "0.002")
-        browser.see("Noise multiplier")
+        browser.see("Epsilon after each round")
         browser.click("Next")
         browser.fill("name", "Befunde <2026>")
         browser.click("Start")
@@ -244,7 +244,7 @@ class ConsoleTest(unittest.TestCase):
         browser.fill("patients", "500")
         type_and_go_on("[name=epsilon]", "many", "many")
         browser.fill("epsilon", "8")
-        browser.see("Noise multiplier")  # The refused click is forgotten.
+        browser.see("Epsilon after each round")  # The refused click is forgotten.
         browser.click("More settings")
         browser.answer("Setting", "adapter.blocks")
         type_and_go_on("details div input", "last:1", "What will it cost?")
@@ -284,7 +284,7 @@ class ConsoleTest(unittest.TestCase):
         browser.click("Next")
         for name, value in (("rounds", "1"), ("budget", budget), ("epsilon", "3"), ("patients", "50")):
             browser.fill(name, value)
-        browser.see("Noise multiplier")
+        browser.see("Epsilon after each round")
         browser.click("Next")
         browser.see("This is final")
 

@@ -12,7 +12,7 @@ from typing import Any
 
 from program import MODEL, PROGRAM, SOURCE, ProgramTest
 
-GROUPS = ["Start", "Train", "Federation", "Runs", "Privacy", "Data", "Models", "Research"]
+GROUPS = ["Start", "Train", "Inference", "Federation", "Runs", "Privacy", "Data", "Models", "Help", "Research"]
 OTHER_PROGRAMS = [PROGRAM.parent / "server/hippocrypt-server", PROGRAM.parent / "hippocrypt-aggregator"]
 OFFERED = SOURCE.parent / "shared/released/522d9b0/offered.txt"
 NOTES = SOURCE / "data/hospitals/st-anna.jsonl"
@@ -184,7 +184,7 @@ class SettingsTest(ProgramTest):
 
     def test_the_same_few_settings_are_basic_everywhere(self) -> None:
         basic = [one["key"] for one in json.loads(self.succeed("config", "explain", "--json"))["settings"]]
-        self.assertEqual(len(basic), 16)
+        self.assertEqual(len(basic), 14)
         schema = dict(settings_in(json.loads(self.succeed("config", "schema"))))
         self.assertEqual([key for key, rule in schema.items() if rule.get("x-basic")], basic)
         marked = re.findall(r"`(\w+)` \*\*\(basic\)", self.succeed("config", "reference"))

@@ -47,6 +47,13 @@ class ModelAtWorkTest(ProgramTest):
         self.assertEqual([one["round"] for one in evaluation["evaluations"]], [evaluation["rounds_planned"]])
         self.assertIn("1 evaluation cost epsilon", self.succeed("budget", "drugs"))
 
+        sample = (SOURCE / "tests/study/samples/examples_1.json").read_text()
+        (self.folder / "runs/drugs/examples.json").write_text(sample)
+        page = (self.folder / self.succeed("report", "drugs").strip()).read_text()
+        self.assertIn("fever<small>finding: absent, R50</small>", page)
+        (self.folder / "runs/drugs/examples.json").write_text(sample.replace('"end": 23', '"end": 99'))
+        self.assertIn("examples.json", self.refusal("report", "drugs"))
+
     def test_errors_are_the_same_everywhere_and_reach_nothing_that_is_shared(self) -> None:
         self.assertNotIn("Takes", self.simulate())
         self.assertRegex(self.succeed("eval", "extraction", "--run=drugs", "--errors=errors.csv"), r"missed +12 +bed")
