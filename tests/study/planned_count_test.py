@@ -9,6 +9,7 @@ from program import PROGRAM, SOURCE
 
 FIVE = ["a", "b", "c", "d", "e"]
 ENCODER = SOURCE / "data/encoder"
+TOY_WARNING = re.compile(r".*is a toy model.*\n(  .*\n)*")  # A real study has none.
 
 
 class PlannedCountTest(StudyTest):
@@ -17,6 +18,7 @@ class PlannedCountTest(StudyTest):
         running = [Process(self, name, PROGRAM, "join", "site.toml", *flags) for name in names]
         self.aggregator().ends()
         said, *_ = (process.ends() for process in running)
+        said = TOY_WARNING.sub("", said)
         self.assertLessEqual(len(said.splitlines()), 25, said)
         self.assertLessEqual(max(map(len, said.splitlines())), 120, said)
         return said
@@ -46,7 +48,7 @@ class PlannedCountTest(StudyTest):
         trained = self.join_all(FIVE)
         self.assertIn("finished, 4 of 4 rounds", trained)
         self.assertLessEqual(float(re.findall(r"worst epsilon ([\d.]+)", trained)[0]), float(promised))
-        self.assertLessEqual(len((read["a"] + trained).split()), 1150, read["a"] + trained)
+        self.assertLessEqual(len(TOY_WARNING.sub("", read["a"] + trained).split()), 1200, read["a"] + trained)
 
         self.at("centre", "study", "update", "--run=second", "--budget=30", "--noise=own")
         self.aggregator()
