@@ -126,6 +126,7 @@ bool adapts(const LoraAdapterT<T>& adapter, LinearGroup group) {
                      [&](const LoraTargetShape& shape) { return shape.group == group; });
 }
 
+// NOLINTBEGIN(bugprone-macro-parentheses): a template argument cannot stand in parentheses.
 #define HIPPOCRYPT_INSTANTIATE(T)                                                                 \
   template struct LoraTermsT<T>;                                                                  \
   template LoraTermsT<T> lora_forward_terms<T>(const LoraAdapterT<T>&, std::size_t, LinearGroup,  \
@@ -141,6 +142,7 @@ bool adapts(const LoraAdapterT<T>& adapter, LinearGroup group) {
                                  ConstMatrixViewT<T>, MatrixViewT<T>*, std::vector<MatrixT<T>>*,  \
                                  std::size_t);                                                    \
   template bool adapts<T>(const LoraAdapterT<T>&, LinearGroup);
+// NOLINTEND(bugprone-macro-parentheses)
 HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE
 

@@ -58,8 +58,10 @@ std::string example_section(const ReportData& data) {
   if (!data.examples) return {};
   std::map<std::string, std::size_t> colours;
   std::string body = html_paragraph("This section quotes held-out notes."), others;
-  for (const MarkedNote& note : data.examples->marked)
-    (colours.empty() ? body : others) += marked_html(note, colours);
+  for (const MarkedNote& note : data.examples->marked) {
+    std::string& part = colours.empty() ? body : others;
+    part += marked_html(note, colours);
+  }
   if (!others.empty()) body += html_details("More notes", others);
   const auto groups = error_groups(*data.examples, most_shown_errors);
   body += fmt::format("<h3>{} in {} held-out notes</h3>\n", groups.empty() ? "No errors" : "Errors",

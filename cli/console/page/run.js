@@ -67,7 +67,7 @@ async function deleteRun(run) {
 }
 
 const footer = (state, failures) => [
-  hint("This page and the internal report must stay in the hospital: they hold exact losses, counts and times."),
+  hint("This page and the internal report must stay in the hospital: they quote notes, and hold exact losses, counts and times."),
   row(newTab("Internal report", runPath(state.run, "/report"), { class: "button" }),
     newTab(state.is_private ? "Shareable report" : "Privacy statement", runPath(state.run, "/report?shareable"), { class: "button" }),
     isOver(state) && state.control && action("Delete the run", () => deleteRun(state.run), failures, { class: "danger" }))];

@@ -57,10 +57,11 @@ Json first_annotated(const notes::NoteFile& file) {
     Json facts = Json::array();
     const auto known = task::facts_of(note, {}).value_or(task::NoteFacts{});
     for (const notes::Mention& one : known.facts) {
-      if (!one.place || one.place->end > text.size()) continue;
+      const auto place = one.place ? one.place : notes::find_value(text, one.value);
+      if (!place || place->end > text.size()) continue;
       facts.push_back({{"kind", one.kind},
-                       {"begin", count_characters(text.substr(0, one.place->begin))},
-                       {"end", count_characters(text.substr(0, one.place->end))}});
+                       {"begin", count_characters(text.substr(0, place->begin))},
+                       {"end", count_characters(text.substr(0, place->end))}});
     }
     if (!facts.empty()) return {{"text", text}, {"facts", facts}};
   }
