@@ -1,6 +1,7 @@
 #include "task/facts/fact_task.hpp"
 
 #include <fmt/ranges.h>
+#include <map>
 #include "base/utf8.hpp"
 #include "notes/prompt_pair.hpp"
 #include "task/facts/assertion.hpp"
@@ -26,6 +27,21 @@ std::vector<notes::Mention> scored_facts(const Document& document, const Predict
 
 std::vector<notes::Mention> facts_in(const Document& document, const TaskConfig& config) {
   return facts_of(*document.note, config).value_or(NoteFacts{}).facts;
+}
+
+/// Returns each fact once for each of its marked places, or else as it is.
+std::vector<notes::Mention> placed_facts_in(const Document& document, const TaskConfig& config) {
+  const NoteFacts known = facts_of(*document.note, config).value_or(NoteFacts{});
+  std::map<std::pair<std::string, std::string>, std::vector<notes::TextPlace>> places;
+  for (const notes::Mention& one : known.spans)
+    places[{one.kind, notes::same_value_key(one.value)}].push_back(one.span());
+  std::vector<notes::Mention> facts;
+  for (const notes::Mention& fact : known.facts) {
+    const auto& marked = places[{fact.kind, notes::same_value_key(fact.value)}];
+    if (marked.empty()) facts.push_back(fact);
+    for (const notes::TextPlace& place : marked) facts.emplace_back(fact).place = place;
+  }
+  return facts;
 }
 
 class AssertingPredictor final : public Predictor {
@@ -224,7 +240,7 @@ Result<Report> FactTask::report(const ReportInput& input) const {
 
 std::vector<Mistake> FactTask::mistakes(const Request& request, const Document& document,
                                         const Prediction& prediction) const {
-  return fact_mistakes(document.text, facts_in(document, request.task),
+  return fact_mistakes(document.text, placed_facts_in(document, request.task),
                        scored_facts(document, prediction, request));
 }
 

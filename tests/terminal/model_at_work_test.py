@@ -20,12 +20,12 @@ class ModelAtWorkTest(ProgramTest):
         self.seed_entropy()
         for name in NAMES:
             notes: list[dict[str, Any]] = [
-                {"patient_id": f"{name}{i}", "text": f"Takes {drug} {HOSTILE} in {name}, bed {i}.",
+                {"patient_id": f"{name}{i}", "text": f"Takes {drug} {HOSTILE} in {name}, bed {i}, a bed.",
                  "entities": [[6, 6 + len(drug), "drug"]], "split": "train" if i < 80 else "heldout"}
                 for i, drug in enumerate(["aspirin", "warfarin"] * 45)]
             notes[-1]["entities"] = [[0, 5, "drug"]]
             for note in notes[-4:-1]:
-                note["entities"].append([note["text"].index("bed"), note["text"].index("bed") + 3, "drug"])
+                note["entities"].append([len(note["text"]) - 4, len(note["text"]) - 1, "drug"])
             (self.folder / f"{name}.jsonl").write_text("".join(json.dumps(note) + "\n" for note in notes))
 
     def init(self, *flags: str) -> None:
@@ -64,6 +64,7 @@ class ModelAtWorkTest(ProgramTest):
         self.assertEqual({row["error"] for row in rows[12:]}, {"spurious"})
         for row in rows:
             self.assertTrue(row["passage"][int(row["offset"]):].startswith(row["value"]), row)
+        self.assertEqual(rows[0]["passage"][int(rows[0]["offset"]):], "bed.")
         script = "import hippocrypt, json; print(json.dumps(hippocrypt.Run('drugs').errors()))"
         python = {"PYTHONPATH": str(SOURCE / "python"), "HIPPOCRYPT_PROGRAM": str(PROGRAM)}
         listed = subprocess.check_output([sys.executable, "-c", script], cwd=self.folder, env=self.environment | python)

@@ -56,7 +56,7 @@ Json first_annotated(const notes::NoteFile& file) {
     text.remove_suffix(unfinished_utf8_suffix(text));
     Json facts = Json::array();
     const auto known = task::facts_of(note, {}).value_or(task::NoteFacts{});
-    for (const notes::Mention& one : known.facts) {
+    for (const notes::Mention& one : known.spans.empty() ? known.facts : known.spans) {
       const auto place = one.place ? one.place : notes::find_value(text, one.value);
       if (!place || place->end > text.size()) continue;
       facts.push_back({{"kind", one.kind},
