@@ -100,7 +100,7 @@ ModelExamples examples_of(const PipelineModels& models, const task::ScoredModel&
   for (std::size_t i = 0; i < model.documents.size(); ++i) {
     const notes::Note* note = model.documents[i].note;
     if (note == nullptr) continue;
-    task::NoteKey key{note->patient_id, note->note_id};
+    task::NoteKey key{"", fmt::format("Note {}", i + 1)};
     if (!keys.empty()) key = keys[static_cast<std::size_t>(note - notes.data())];
     // Without a patient, a note's number among that patient's says nothing.
     if (key.first.empty() && key.second == "1") key.second = fmt::format("line {}", note->line);

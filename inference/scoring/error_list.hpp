@@ -11,7 +11,7 @@
 
 namespace hippocrypt::app {
 
-/// The model's documents point into `notes`. Without `keys`, the notes' own IDs name them.
+/// The model's documents point into `notes`. Without `keys`, the notes are numbered.
 ModelExamples examples_of(const PipelineModels& models, const task::ScoredModel& model,
                           std::span<const notes::Note> notes,
                           std::span<const task::NoteKey> keys = {});

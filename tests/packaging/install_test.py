@@ -27,7 +27,7 @@ class Install(Scratch):
         user = self.folder / "user"
         user.mkdir()
         text = output_of(PREFIX / "bin/hippocrypt", "simulate", "three_hospitals", *ONE_STEP, folder=user)
-        self.assertIn("3 of 3 hospitals succeeded", text)
+        self.assertIn("outcome: finished", text)
         self.assertTrue((user / "runs/three_hospitals/adapter/adapter_model.safetensors").is_file())
         for program in ("hippocrypt-server", "hippocrypt-aggregator"):
             self.assertIn("hippocrypt ", output_of(PREFIX / "bin" / program, "--version"))

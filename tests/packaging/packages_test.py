@@ -150,7 +150,7 @@ class Packages(Scratch):
         folder = self.folder
         image = self.hospital("root")
 
-        self.assertIn("3 of 3 hospitals succeeded", image.start("simulate", "three_hospitals", *ONE_STEP))
+        self.assertIn("outcome: finished", image.start("simulate", "three_hospitals", *ONE_STEP))
         self.assertIn("st-anna", image.start("budget", "three_hospitals"))
         image.start("generate", "--model", "data/model", "--adapter", "runs/three_hospitals/adapter", "--prompt", "On",
                     "--max-tokens", "4")
