@@ -52,7 +52,7 @@ TABLES: dict[str, tuple[tuple[str, ...], list[Row]]] = {
     "Twenty small hospitals that classify": (("macro F1", "accuracy", "minutes"), [
         *small_hospitals("abstracts", "abstracts", 50),
         *small_hospitals("tcga-stage", "T stage", 30)]),
-    "Ten and a hundred hospitals": (("strict F1", "minutes", "memory, GB"), [
+    "Ten and a hundred hospitals": (("minutes", "memory, GB"), [
         Row(f"many-{count}", f"{count} hospitals", hospitals=count, patients=28, settings=SHARED)
         for count in (10, 100)]),
     "Diseases: the NCBI disease corpus": (("strict F1", "minutes", "memory, GB"), [

@@ -131,8 +131,8 @@ void RoundConsole::on(const metrics::Round& event) {
 void RoundConsole::on(const metrics::RunEnd& event) {
   if (notices_left_out_ > 0) {
     progress_.note(Notice::info(
-        "progress",
-        fmt::format("--verbose shows {} more lines like those above", notices_left_out_)));
+        "progress", fmt::format("further lines like those above, which --verbose shows: {}",
+                                notices_left_out_)));
   }
   if (event.status == "finished") return;  // the result says it all
   for (const auto& [hospital, cause] : event.failing) {
