@@ -34,10 +34,11 @@ class LabelTally {
 
   LabelFigures figures(const std::vector<double>& weights) const {
     LabelFigures out{.labels = std::vector<OneLabelFigures>(labels_)};
-    double total = 0;
+    double total = 0, decisions = 0;
     for (const LabelCase& one : cases_) {
       const double weight = weights[one.patient];
       total += weight;
+      decisions += weight * static_cast<double>(labels_ - one.unannotated.size());
       if (one.truth == one.chosen) out.accuracy += weight;
       for (const std::size_t label : one.truth) out.labels[label].support += weight;
       for (const std::size_t label : one.chosen) {
@@ -46,7 +47,7 @@ class LabelTally {
       }
     }
     out.accuracy /= total;
-    add_f1(total, out);
+    add_f1(decisions, out);
     if (ranked_.empty()) return out;
     add_auroc(weights, out);
     add_calibration(weights, total, out);
@@ -91,7 +92,8 @@ class LabelTally {
     }
   }
 
-  void add_f1(double total, LabelFigures& out) const {
+  /// `decisions` counts the labels that each case is annotated for.
+  void add_f1(double decisions, LabelFigures& out) const {
     double averaged = 0, correct = 0, named = 0;
     for (OneLabelFigures& label : out.labels) {
       label.precision = share_or_zero(label.correct, label.predicted);
@@ -104,7 +106,7 @@ class LabelTally {
     }
     out.macro_f1 /= averaged;
     out.micro_f1 = share_or_zero(2 * correct, named);
-    out.hamming_loss = (named - 2 * correct) / (total * static_cast<double>(labels_));
+    out.hamming_loss = share_or_zero(named - 2 * correct, decisions);
   }
 
   /// Returns the share of pairs of a true and a false case that are in order; a tie counts half.

@@ -161,6 +161,15 @@ TEST(UnannotatedTest, OneLabelIsLearnedAndChosenAmongTheAnnotated) {
   EXPECT_THAT(one.chosen, ElementsAre(1));
 }
 
+TEST(UnannotatedTest, HammingLossCountsOnlyTheAnnotatedLabels) {
+  const TaskConfig task{.type = "classification", .labels = {"a", "b", "c"}, .multi_label = true};
+  std::vector<LabelCase> cases{
+      {.note = 0, .patient = 0, .truth = {0}, .chosen = {0, 1}},
+      {.note = 1, .patient = 1, .truth = {0}, .chosen = {2}, .unannotated = {1, 2}}};
+  cases.back().leave_out_unannotated(true);
+  EXPECT_DOUBLE_EQ(score_labels(cases, task).all.hamming_loss, 2.0 / 4);
+}
+
 TEST(UnannotatedTest, SuchAnAssertionIsNeitherTaughtNorScored) {
   const TaskConfig task{.type = "assertion", .assertions = {"past", "absent"}};
   const std::vector<std::string> annotated{"a", "absent"};
