@@ -66,8 +66,8 @@ Result<task::ScoredNotes> read_scored_notes(const std::vector<NoteFileSpec>& sou
       scored.warnings.push_back(std::move(warning));
     }
     scored.origins.insert(file.report.origins.begin(), file.report.origins.end());
-    if (const auto account = privacy::NotesMarker::read(path); account && *account)
-      scored.origins.insert(std::string{notes::account_mark_start} + (*account)->digest());
+    HIPPOCRYPT_TRY(const auto account, privacy::NotesMarker::read(path));
+    if (account) scored.origins.insert(std::string{notes::account_mark_start} + account->digest());
     add_scored_file(std::move(file), path, part, scored);
   }
   if (!scored.notes.empty()) return scored;

@@ -29,7 +29,7 @@ enum class ScoredPart : std::uint8_t {
   heldout_or_all  ///< all notes of a file that has no split of its own
 };
 
-/// Errors: those of read_notes; out_of_range (nobody is held out).
+/// Errors: those of read_notes and NotesMarker::read; out_of_range (nobody is held out).
 Result<task::ScoredNotes> read_scored_notes(const std::vector<NoteFileSpec>& sources,
                                             ScoredPart part);
 

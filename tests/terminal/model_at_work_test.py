@@ -75,6 +75,11 @@ class ModelAtWorkTest(ProgramTest):
         self.assertEqual({task["patient_id"] for task in tasks}, {row["patient"] for row in rows})
         self.assertIn("missed: bed (drug)", tasks[0]["errors"])
         self.refusal("eval", "extraction", "--run=drugs", "--data=st-anna.jsonl", "--errors=st-anna.jsonl")
+        (self.folder / "copy.jsonl").write_text((self.folder / "st-anna.jsonl").read_text())
+        (self.folder / "copy.jsonl.account").write_text("damaged\n")
+        self.assertIn("copy.jsonl.account", self.refusal("eval", "extraction", "--run=drugs", "--data=copy.jsonl",
+                                                         "--errors=unmarked.json", "--format=label-studio"))
+        self.assertFalse((self.folder / "unmarked.json").exists())
 
         page = (self.folder / self.succeed("report", "drugs").strip()).read_text()
         self.assertRegex(page, r"(?s)<mark [^>]*>(aspirin|warfarin)<small>drug.*missed: 12")
