@@ -127,8 +127,9 @@ class NoteSource {
   /// that.
   Result<bool> finish_text(Note& note);
 
-  // These are the steps of finish(), in gathering/finish.cpp.
+  // These are the steps of finish(), in gathering/finish.cpp. Batches take them too.
   Status name_used_fields();
+  Status settle_notes(bool holds_prose, bool are_numbers);
   Status settle_ids(bool holds_prose, bool are_numbers);
   Status finish_rows();
   Status settle_patients();
@@ -138,6 +139,7 @@ class NoteSource {
   Status group();
   Status group_verbatim();
   Error no_notes();
+  Result<NoteFile> finished_file(std::size_t notes);
   // These are in gathering/note_batches.cpp.
   Status make_room(const Note& next, const NoteOrigin& origin);
   Status complete_batch();

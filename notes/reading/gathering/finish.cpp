@@ -202,6 +202,13 @@ Status NoteSource::finish_rows() {
   return {};
 }
 
+Status NoteSource::settle_notes(bool holds_prose, bool are_numbers) {
+  HIPPOCRYPT_TRY_VOID(settle_ids(holds_prose, are_numbers));
+  HIPPOCRYPT_TRY_VOID(finish_rows());
+  annotations.settle(gathered_);
+  return {};
+}
+
 Status NoteSource::settle_patients() {
   const auto has_patient = [](const Note& note) { return !note.patient_id.empty(); };
   report.has_patients = std::ranges::any_of(gathered_.notes, has_patient);
@@ -284,15 +291,19 @@ Status NoteSource::group_verbatim() {
   return {};
 }
 
+Result<NoteFile> NoteSource::finished_file(std::size_t notes) {
+  HIPPOCRYPT_TRY_VOID(in_file(path, side_fields.check_kept(report)));
+  report.notes = notes;
+  return NoteFile{std::move(gathered_.notes), std::move(report)};
+}
+
 Result<NoteFile> NoteSource::finish() {
   if (!option_status_) return in_file(path, option_status_.error());
   if (batches != nullptr && batches->has_begun()) return finish_batches();
   if (held_notes) HIPPOCRYPT_TRY_VOID(held_notes->hand_over(*this));
   held_notes.reset();
   gathered_.close();
-  HIPPOCRYPT_TRY_VOID(settle_ids(evidence_.holds_prose(), are_ids_numbers_));
-  HIPPOCRYPT_TRY_VOID(finish_rows());
-  annotations.settle(gathered_);
+  HIPPOCRYPT_TRY_VOID(settle_notes(evidence_.holds_prose(), are_ids_numbers_));
   HIPPOCRYPT_TRY_VOID(in_file(path, annotations.finish()));
   if (gathered_.notes.empty()) return no_notes();
   HIPPOCRYPT_TRY_VOID(name_used_fields());
@@ -300,9 +311,7 @@ Result<NoteFile> NoteSource::finish() {
   null_markers_.add_to(report);
   HIPPOCRYPT_TRY_VOID(settle_patients());
   HIPPOCRYPT_TRY_VOID(options().is_verbatim ? group_verbatim() : group());
-  HIPPOCRYPT_TRY_VOID(in_file(path, side_fields.check_kept(report)));
-  report.notes = gathered_.notes.size();
-  return NoteFile{std::move(gathered_.notes), std::move(report)};
+  return finished_file(gathered_.notes.size());
 }
 
 }  // namespace hippocrypt::notes

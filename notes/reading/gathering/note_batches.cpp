@@ -1,4 +1,5 @@
-// Completes the notes of a NoteSource batch by batch, as finish.cpp does for all at once.
+// Completes the notes of a NoteSource batch by batch, with the steps of finish.cpp. Where those
+// compare a note with all others, a batch has only hashes, and gives up if they cannot decide.
 #include "notes/reading/gathering/note_batches.hpp"
 
 #include <algorithm>
@@ -110,9 +111,7 @@ Status NoteSource::complete_batch() {
   found.has_note_ids &= options().is_verbatim || report.format != NoteFormat::folder;
   const FileTraits ids = batches->assumed.value_or(found);
   found.repeats_plain_ids = ids.repeats_plain_ids;
-  HIPPOCRYPT_TRY_VOID(settle_ids(ids.has_prose_for_patients, ids.are_ids_numbers));
-  HIPPOCRYPT_TRY_VOID(finish_rows());
-  annotations.settle(gathered_);
+  HIPPOCRYPT_TRY_VOID(settle_notes(ids.has_prose_for_patients, ids.are_ids_numbers));
   const auto has_patient = [&](std::size_t i) { return !gathered_.notes[i].patient_id.empty(); };
   for (std::size_t i = 0; i < gathered_.notes.size(); ++i) found.has_patients |= has_patient(i);
   if (!batches->assumed) batches->assumed = found;
@@ -167,9 +166,7 @@ Result<NoteFile> NoteSource::finish_batches() {
   }
   if (std::ranges::count(gathered_.notes, "", &Note::patient_id) == 0 && found == batches->assumed)
     HIPPOCRYPT_TRY_VOID(doubt_patients(NumberedPatients{gathered_.notes}));
-  HIPPOCRYPT_TRY_VOID(in_file(path, side_fields.check_kept(report)));
-  report.notes = batches->notes;
-  return NoteFile{std::move(gathered_.notes), std::move(report)};
+  return finished_file(batches->notes);
 }
 
 }  // namespace hippocrypt::notes
