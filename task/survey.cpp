@@ -75,10 +75,10 @@ void ValueTally::add(const ValueTally& other) {
   patients.insert(other.patients.begin(), other.patients.end());
 }
 
-void TaskSurvey::add(const notes::NoteFile& file) {
+void TaskSurvey::add(const notes::NoteFile& file, bool counts_quotes) {
   for (const notes::Split split : {notes::Split::train, notes::Split::heldout}) {
     for (const auto& positions : notes::positions_by_patient(file.notes, split)) {
-      for (const std::uint32_t at : positions) add_note(file.notes[at], patients_);
+      for (const std::uint32_t at : positions) add_note(file.notes[at], patients_, counts_quotes);
       ++patients_;
     }
   }
@@ -89,7 +89,7 @@ void TaskSurvey::add(const notes::NoteFile& file) {
   }
 }
 
-void TaskSurvey::add_note(const notes::Note& note, std::size_t patient) {
+void TaskSurvey::add_note(const notes::Note& note, std::size_t patient, bool counts_quotes) {
   const ValueTally once{1, {patient}};
   const std::string completion{note.has_facts() ? "" : without_outer_spaces(completion_of(note))};
   ++notes_;
@@ -112,7 +112,8 @@ void TaskSurvey::add_note(const notes::Note& note, std::size_t patient) {
   std::set<std::string> kinds;
   for (const notes::Mention& fact : found->facts) {
     ++facts_;
-    quoted_facts_ += !found->spans.empty() || notes::find_value(document, fact.value) ? 1U : 0U;
+    if (counts_quotes && (!found->spans.empty() || notes::find_value(document, fact.value)))
+      ++quoted_facts_;
     if (is_task_value(fact.kind)) kinds.insert(fact.kind);
   }
   std::set<std::string> bare_kinds;

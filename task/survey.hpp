@@ -40,8 +40,9 @@ struct TaskSummary {
 
 class TaskSurvey {
  public:
-  /// Counts the annotations of one hospital's notes.
-  void add(const notes::NoteFile& file);
+  /// Counts the annotations of one hospital's notes. Only propose and quoted_share need
+  /// `counts_quotes`, which searches the notes for their facts.
+  void add(const notes::NoteFile& file, bool counts_quotes = true);
 
   /// Completes what the user has `given`: type, kinds, labels, multi_label and template.
   /// `prefers_labels` says that the user has named the labels' column. Lists are sorted, so their
@@ -78,7 +79,7 @@ class TaskSurvey {
   /// The labels of a note, as its file gives them.
   using Cells = std::map<std::vector<std::string>, ValueTally>;
 
-  void add_note(const notes::Note& note, std::size_t patient);
+  void add_note(const notes::Note& note, std::size_t patient, bool counts_quotes);
   void add_links(std::span<const notes::Mention> mentions, const ValueTally& once);
   /// Names the task's links, or else shows how to list those of the notes.
   std::string link_summary(const TaskConfig& task) const;

@@ -43,6 +43,28 @@ auto language_votes(std::span<const std::string_view> words) {
   return votes;
 }
 
+/// Returns nothing if too few of the words tell. They point into `note`.
+std::optional<bool> lacks_english_words(std::string_view note,
+                                        std::span<const std::string_view> words) {
+  std::size_t judged = 0, english = 0;
+  for (const std::string_view word : words) {
+    if (word.size() < 3 || std::ranges::any_of(word, is_digit)) continue;
+    // Codes and keys in HL7 or JSON follow a mark, and belong to no language.
+    const char before = word.data() == note.data() ? ' ' : *(word.data() - 1);
+    if (!is_space(before) && !is_letter(before)) continue;
+    const std::string key = lower(word);
+    const std::uint32_t classes = Lexicon::instance().classes(key);
+    const bool is_english =
+        (classes & (word_english | known_as_other)) != 0 || has_clinical_suffix(key);
+    const bool may_be_name = is_upper(word[0]) && (classes != 0 || is_lower(word[1]));
+    if (!is_english && may_be_name) continue;
+    ++judged;
+    english += is_english ? 1U : 0U;
+  }
+  if (judged < fewest_judged_words) return std::nullopt;
+  return 5 * english < 2 * judged;
+}
+
 }  // namespace
 
 std::span<const Language> date_languages() { return language_table; }
@@ -54,10 +76,8 @@ const Language& date_language_of(std::string_view text) {
 
 bool shows_other_language(std::string_view text) {
   text = text.substr(0, language_sample_bytes);
-  LanguageCounts counts;
-  counts.add(text);
-  if (counts.foreign == 0) return false;
   const std::vector<std::string_view> words = plain_words(text);
+  if (!lacks_english_words(text, words).value_or(false)) return false;
   const auto votes = language_votes(words);
   const auto accented = std::ranges::count_if(text, [](unsigned char c) { return c >= 0x80; });
   return 20 * *std::max_element(votes.begin() + 1, votes.end()) >= words.size() + 20 ||
@@ -65,24 +85,11 @@ bool shows_other_language(std::string_view text) {
 }
 
 void LanguageCounts::add(std::string_view note) {
-  std::size_t words = 0, english = 0;
-  for (const std::string_view word : plain_words(note.substr(0, language_sample_bytes))) {
-    if (word.size() < 3 || std::ranges::any_of(word, is_digit)) continue;
-    // Codes and keys in HL7 or JSON follow a mark, and belong to no language.
-    const char before = word.data() == note.data() ? ' ' : *(word.data() - 1);
-    if (!is_space(before) && !is_letter(before)) continue;
-    const std::string key = lower(word);
-    const std::uint32_t classes = Lexicon::instance().classes(key);
-    const bool is_english =
-        (classes & (word_english | known_as_other)) != 0 || has_clinical_suffix(key);
-    const bool may_be_name = is_upper(word[0]) && (classes != 0 || is_lower(word[1]));
-    if (!is_english && may_be_name) continue;
-    ++words;
-    english += is_english ? 1U : 0U;
-  }
-  if (words < fewest_judged_words) return;
+  const auto is_foreign =
+      lacks_english_words(note, plain_words(note.substr(0, language_sample_bytes)));
+  if (!is_foreign) return;
   ++judged;
-  foreign += 5 * english < 2 * words ? 1U : 0U;
+  foreign += *is_foreign ? 1U : 0U;
 }
 
 std::optional<Notice> LanguageCounts::warning() const {

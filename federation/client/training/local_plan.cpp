@@ -67,7 +67,7 @@ Result<privacy::DpSgdParams> dp_params(const FederationConfig& config, std::size
 std::vector<Notice> annotation_notices(const FederationConfig& config, const HospitalNotes& own) {
   if (!type_of(config.task).has_answers) return {};
   task::TaskSurvey survey;
-  survey.add(own.file);
+  survey.add(own.file, /*counts_quotes=*/false);
   return survey.annotation_warnings(
       0, config.task, config.hospitals[own.index].note_fields.annotated, config.has_head());
 }
