@@ -19,6 +19,7 @@ struct OptionRow {
   std::string ReadOptions::*word = nullptr;
   std::vector<std::string> choices = {};  ///< empty: any text
   std::vector<std::string> ReadOptions::*list = nullptr;
+  bool splits_at_commas = false;  ///< one flag may give several values of the list
 
   /// Returns the flag without its dashes: "similar-ids", and "kind" for the list "kinds".
   std::string flag() const {
@@ -110,7 +111,8 @@ inline const std::vector<OptionRow>& option_rows() {
        "Kind, assertion or label that the notes are annotated for; others are not taught or scored",
        nullptr,
        {},
-       &Options::annotated},
+       &Options::annotated,
+       true},
   };
   return rows;
 }

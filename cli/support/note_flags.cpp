@@ -16,7 +16,7 @@ void add_note_flags(CLI::App& command, notes::ReadOptions& options) {
     CLI::Option* option =
         row.list != nullptr ? add_repeatable(command, name.c_str(), options.*row.list, help.c_str())
                             : command.add_option(name, options.*row.word, help);
-    if (row.list == &notes::ReadOptions::annotated) option->delimiter(',');
+    if (row.splits_at_commas) option->delimiter(',');
     option->group(note_flags_heading);
     if (row.choices.empty()) {
       option->type_name(row.value_name);

@@ -60,15 +60,13 @@ Result<TileOpener> encrypt_tile_into(const Params& params, TilePads pads, RowNor
                                      ConstMatrixView x, std::span<std::uint8_t> body,
                                      std::size_t threads, RoughCheck* check = nullptr);
 
-/// y (out, T) = W·x, exactly 0 in zero columns, without the weight rows' scales: centre(B_i·q/2^d
-/// - H_i·s) / D_t. `answer` is out rows of T values of d = params.wire().download_bits bits;
-/// `hints` the out polynomials of W in NTT form (only counted when the key holds pads). Errors:
-/// malformed when `answer` has another length.
-///
-/// The rows of y are multiplied by `row_scale` unless that is empty, with the outputs
-/// shared by `threads`. Hints, answer and y may be those of some outputs only: rows do not depend
-/// on each other (a key that holds pads knows all outputs, and opens nothing less). A `check` gets
-/// the outputs, which must then come in their order.
+/// Decrypts y (out, T) = W·x as centre(B_i·q/2^d - H_i·s) / D_t, which is exactly 0 in zero
+/// columns, and multiplies its rows by `row_scale` unless that is empty. `answer` is out rows of T
+/// values of d = params.wire().download_bits bits, and `hints` are the out polynomials of W in NTT
+/// form (only counted when the key holds pads). Rows do not depend on each other, so `threads`
+/// share them, and hints, answer and y may be those of some outputs only, unless the key holds
+/// pads. A `check` gets the outputs, which must then come in their order. Errors: malformed
+/// (`answer` has another length).
 Status decrypt_tile_into(const Params& params, LanePolysView hints, ByteView answer,
                          const std::vector<double>& token_scale, const ResponseKey& key,
                          std::span<const float> row_scale, MatrixView y, std::size_t threads,

@@ -19,7 +19,7 @@ Status check_can_score(const federation::FederationConfig& config);
 /// depends on another. As long as only a head changes, the encoder reads each note once. A count of
 /// codes needs the `coder` of check_count_details. Errors: cancelled, and those of opening the
 /// model.
-federation::UnitScorer unit_scorer(std::optional<MentionCoder> coder = {});
+federation::UnitScorer unit_scorer(std::optional<MentionCoder> coder);
 
 /// Returns the notes of a unit that are scored: of those with an answer, in the order of their
 /// hashes, as many as reach training.max_patient_tokens. For a task without answers, one empty

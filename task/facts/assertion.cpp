@@ -22,8 +22,8 @@ AssertionSet assertions_taught_by(const TaskConfig& task, std::string_view kind)
   return taught;
 }
 
-std::vector<std::string> taught_assertions(const Request& request, std::string_view kind) {
-  return names_of_assertions(assertions_taught_by(request.task, kind) |
+std::vector<std::string> taught_assertions(const Request& request) {
+  return names_of_assertions(assertions_taught_by(request.task) |
                              assertions_of_second_model(request));
 }
 

@@ -13,8 +13,8 @@ inline constexpr std::string_view present_assertion = "present", unknown_asserti
 /// An empty kind stands for any.
 AssertionSet assertions_taught_by(const TaskConfig& task, std::string_view kind = {});
 
-/// Returns the same by name, for request.task and request.assertion_model together.
-std::vector<std::string> taught_assertions(const Request& request, std::string_view kind = {});
+/// Names what request.task and request.assertion_model together teach about any kind.
+std::vector<std::string> taught_assertions(const Request& request);
 
 /// Returns every kind that a prediction can have, with all combinations of prefixes.
 std::vector<std::string> predicted_kinds(const Request& request);

@@ -309,12 +309,12 @@ TEST_F(TrainedHeadTest, PrivateCountsFollowLoraAndSurviveAnOverflow) {
                  [](std::size_t) {}, {})
         .value();
   };
-  const federation::UnitScorer scorer = app::unit_scorer();
+  const federation::UnitScorer scorer = app::unit_scorer(std::nullopt);
   const auto before = counts(scorer);
   for (Matrix* factor : {&adapter.at(0, 0).a, &adapter.at(0, 0).b})
     *factor = random_matrix(factor->rows(), factor->cols(), 3);
   EXPECT_NE(counts(scorer), before);
-  EXPECT_EQ(counts(scorer), counts(app::unit_scorer()));
+  EXPECT_EQ(counts(scorer), counts(app::unit_scorer(std::nullopt)));
   std::ranges::fill(adapter.head().values(), 3e38F);
   EXPECT_THAT(counts(scorer), ElementsAre(ElementsAre(0, 0, 0)));
 }
