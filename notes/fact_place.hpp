@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/characters.hpp"
+
 namespace hippocrypt::notes {
 
 /// Bytes [begin, end) of a text.
@@ -17,6 +19,11 @@ struct TextPlace {
 
 inline std::string_view text_at(std::string_view text, TextPlace place) {
   return text.substr(place.begin, place.end - place.begin);
+}
+
+/// Converts a place from bytes to characters.
+inline TextPlace characters_at(const CharacterIndex& text, TextPlace bytes) {
+  return {text.characters_before(bytes.begin), text.characters_before(bytes.end)};
 }
 
 /// Where two values are the same: capitals of A to Z and the length of white space do not count.

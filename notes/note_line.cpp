@@ -47,15 +47,13 @@ Json to_json(const std::vector<Turn>& turns) {
 
 /// Offsets count characters, as readers in most languages do.
 Json spans_to_json(const Note& note) {
-  std::vector<std::size_t> characters{0};  // before each byte
-  characters.reserve(note.text.size() + 1);
-  for (const char c : note.text)
-    characters.push_back(characters.back() + (is_utf8_continuation(c) ? 0 : 1));
+  const CharacterIndex characters{note.text};
   Json spans = Json::array();
   for (const Mention& mention : note.known().mentions) {
     const auto [begin, end] = mention.span();
-    spans.push_back(
-        {{"start", characters[begin]}, {"end", characters[end]}, {"kind", mention.kind}});
+    spans.push_back({{"start", characters.characters_before(begin)},
+                     {"end", characters.characters_before(end)},
+                     {"kind", mention.kind}});
     if (!mention.quotes(note.text)) spans.back()["value"] = mention.value;
     if (mention.anchor.end > 0) spans.back()["id"] = spans.size();
   }

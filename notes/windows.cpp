@@ -4,6 +4,7 @@
 #include <array>
 #include <span>
 
+#include "base/characters.hpp"
 #include "base/replace_all.hpp"
 #include "base/trim.hpp"
 
@@ -64,15 +65,9 @@ std::size_t dividing_point(std::string_view text) {
       return quarter + at + end.size();
     }
   }
-  const auto is_inside = [text](std::size_t at) {
-    return at < text.size() && (static_cast<unsigned char>(text[at]) & 0xC0) == 0x80;
-  };
   std::size_t middle = (text.size() + 1) / 2;
-  while (is_inside(middle)) ++middle;
-  if (middle < text.size()) return middle;
-  middle = text.size() / 2;
-  while (middle > 0 && is_inside(middle)) --middle;
-  return middle;
+  while (middle < text.size() && is_utf8_continuation(text[middle])) ++middle;
+  return middle < text.size() ? middle : character_start(text, text.size() / 2);
 }
 
 /// Appends a sentence in pieces of at most `limit` tokens.

@@ -67,6 +67,8 @@ struct Prediction {
   /// A model with links also gives the marked mentions of an annotated note its own links.
   std::vector<notes::Mention> linked_marks = {};
   double loss = 0;  ///< the mean of the learned tokens; NaN if it could not be computed
+  /// Says that facts were sought in parts of the document, as it is longer than the window.
+  bool is_divided = false;
 };
 using Predictions = std::vector<Prediction>;
 

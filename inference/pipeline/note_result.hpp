@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "base/characters.hpp"
 #include "hippocrypt/model.hpp"
 #include "task/prediction.hpp"
 
@@ -20,6 +19,8 @@ struct NoteResult : task::Prediction {
   /// The confidence of the least certain mention or decision about a label; 1 without any.
   double confidence = 1;
   bool is_unanswered = false;  ///< the model takes too few tokens to read the document
+  /// Holds the chosen labels for each of `by_window`.
+  std::vector<std::vector<LabelProbability>> window_labels = {};
 
   bool is_incomplete() const { return is_cut_short || is_unanswered; }
 };
@@ -28,22 +29,5 @@ struct NoteResult : task::Prediction {
 inline double as_in_table(double fraction) {
   return std::strtod(fmt::format("{:.6g}", fraction).c_str(), nullptr);
 }
-
-/// Turns bytes of a text into characters. It reads the text once if the places ascend.
-class CharacterCounter {
- public:
-  explicit CharacterCounter(std::string_view text) : text_{text} {}
-
-  notes::TextPlace characters_of(notes::TextPlace bytes) {
-    if (bytes.begin < bytes_) bytes_ = characters_ = 0;
-    characters_ += count_characters(task::text_at(text_, {bytes_, bytes.begin}));
-    bytes_ = bytes.begin;
-    return {characters_, characters_ + count_characters(task::text_at(text_, bytes))};
-  }
-
- private:
-  std::string_view text_;
-  std::size_t bytes_ = 0, characters_ = 0;
-};
 
 }  // namespace hippocrypt::app

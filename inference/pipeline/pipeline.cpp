@@ -31,7 +31,8 @@ Status check_request(const PipelineModels& models, const task::TaskConfig& flags
 }
 
 /// Moves a place from the document into the text around it, or drops it if it lies outside.
-void place_in_text(notes::Mention& mention, const NoteResult& result, CharacterCounter& counter) {
+void place_in_text(notes::Mention& mention, const NoteResult& result,
+                   const CharacterIndex& characters) {
   const auto in_document = std::exchange(mention.place, std::nullopt);
   if (!in_document) return;
   const std::string_view value = task::text_at(result.document, *in_document);
@@ -39,7 +40,7 @@ void place_in_text(notes::Mention& mention, const NoteResult& result, CharacterC
   const auto begin = static_cast<std::size_t>(value.begin() - result.text.begin());
   mention.value = value;
   mention.place = {begin, begin + value.size()};
-  mention.characters = counter.characters_of(*mention.place);
+  mention.characters = characters_at(characters, *mention.place);
 }
 
 /// Gives each link the other mention's final kind, value and place, and repeats it at that mention.
@@ -103,9 +104,6 @@ Result<Pipeline> Pipeline::create(PipelineModels models, task::Request request,
   HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(session, flags));
   HIPPOCRYPT_TRY_VOID(answering->check_input(session, input));
   HIPPOCRYPT_TRY(request.task, answering->settled(session, flags));
-  const auto& kinds = session.task().kinds.empty() ? request.task.kinds : session.task().kinds;
-  if (std::string fault = task::link_fault(models.rule_links, kinds); !fault.empty())
-    return Error{Errc::invalid_config, "--link: " + fault};
   const bool guesses_kinds = models.has_adapter && !session.has_head() && flags.kinds.empty() &&
                              session.task().kinds.empty() && !request.task.kinds.empty();
   HIPPOCRYPT_TRY(Pipeline pipeline, for_task(std::move(models), std::move(request), stop));
@@ -120,6 +118,10 @@ Result<Pipeline> Pipeline::create(PipelineModels models, task::Request request,
 
 Result<Pipeline> Pipeline::for_task(PipelineModels models, task::Request request,
                                     const std::atomic<bool>& stop) {
+  const std::vector<std::string>& learned = models.session->task().kinds;
+  const auto& kinds = learned.empty() ? request.task.kinds : learned;
+  if (std::string fault = task::link_fault(models.rule_links, kinds); !fault.empty())
+    return Error{Errc::invalid_config, "--link: " + fault};
   Pipeline pipeline{std::move(models), std::move(request), stop};
   const task::Request& asked = pipeline.request_;
   ModelSession& session = *pipeline.models_.session;
@@ -180,15 +182,16 @@ void Pipeline::finish_mentions(NoteResult& result) const {
       std::erase_if(result.mentions, [least = threshold()](const notes::Mention& mention) {
         return as_in_table(mention.confidence) < least;
       });
-  const auto sentences = notes::find_structure(result.mentions.empty() ? "" : result.document);
+  if (result.mentions.empty()) return;
+  const auto sentences = notes::find_structure(result.document);
   for (const task::LinkType& rule : task::link_types(models_.rule_links))
     task::link_to_nearest(rule, result.document, sentences, result.mentions);
-  CharacterCounter counter{result.text};
+  const CharacterIndex characters{result.text};
   for (notes::Mention& mention : result.mentions) {
     if (mention.place)
       mention.section = notes::section_at(result.document, sentences, mention.place->begin);
     mention.anchor = mention.span();
-    place_in_text(mention, result, counter);
+    place_in_text(mention, result, characters);
   }
   if (!task_.links.empty()) complete_links(result.mentions);
   if (request_.task.kinds != task_.kinds)
@@ -212,6 +215,11 @@ void Pipeline::choose_labels(NoteResult& result) const {
     const double certainty = as_in_table(is_chosen ? probability : 1 - probability);
     if (is_chosen) result.labels.push_back({task_.labels[i], certainty});
     result.confidence = std::min(result.confidence, certainty);
+  }
+  for (const task::WindowLabels& window : result.by_window) {
+    auto& labels = result.window_labels.emplace_back();
+    for (const std::size_t i : task::chosen_labels(window.probabilities, task_.multi_label))
+      labels.push_back({task_.labels[i], as_in_table(window.probabilities[i])});
   }
 }
 

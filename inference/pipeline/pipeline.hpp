@@ -30,7 +30,8 @@ class Pipeline {
                                  const std::atomic<bool>& stop,
                                  std::span<const notes::Note> input = {});
 
-  /// Asks for request.task as it is. Errors: those of task_for and Task::predictor.
+  /// Asks for request.task as it is. Errors: invalid_config (a faulty rule link); those of task_for
+  /// and Task::predictor.
   static Result<Pipeline> for_task(PipelineModels models, task::Request request,
                                    const std::atomic<bool>& stop);
 
@@ -45,7 +46,7 @@ class Pipeline {
                                       std::size_t kept_fields = 0) const;
   Result<NoteResult> run(const notes::Note& note) const;
 
-  /// Fills in result.labels and result.confidence from result.probabilities.
+  /// Fills in the labels of a result and of its windows, and its confidence.
   void choose_labels(NoteResult& result) const;
 
   const PipelineModels& models() const { return models_; }

@@ -17,13 +17,6 @@
 namespace hippocrypt::app {
 namespace {
 
-/// Moves a place back to the first byte of its character.
-std::size_t character_start(std::string_view text, std::size_t at) {
-  at = std::min(at, text.size());
-  while (at > 0 && at < text.size() && is_utf8_continuation(text[at])) --at;
-  return at;
-}
-
 void quote_passage(std::string_view text, notes::TextPlace place, ModelError& error) {
   constexpr std::size_t context = 80, most_marked = 400;
   const std::size_t first = character_start(text, place.begin - std::min(place.begin, context));
@@ -37,12 +30,10 @@ void quote_passage(std::string_view text, notes::TextPlace place, ModelError& er
 }
 
 void sort_by_frequency(ModelExamples& examples) {
-  using Key = std::tuple<std::string, std::string, std::string, std::string, std::string>;
-  std::map<Key, std::vector<ModelError>> equal;
+  std::map<ErrorKey, std::vector<ModelError>> equal;
   for (ModelError& one : examples.errors) {
     ++examples.totals[one.error];
-    const Key key{one.error, one.kind, notes::same_value_key(one.value),
-                  notes::same_value_key(one.expected), notes::same_value_key(one.predicted)};
+    const ErrorKey key = key_of_error(one);
     equal[key].push_back(std::move(one));
   }
   examples.errors.clear();

@@ -4,7 +4,6 @@
 
 #include "base/text.hpp"
 #include "task/facts/assertion.hpp"
-#include "task/labels/label_task.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -22,6 +21,7 @@ void count_mentions(const NoteResult& result, TableCounts& counts) {
   if (after_spaces(result.document).empty()) ++counts["empty"];
   if (result.is_unanswered) ++counts["unanswered"];
   if (result.windows > 0 && result.mentions.empty()) ++counts["without_facts"];
+  if (result.is_divided) ++counts["divided"];
   if (result.is_cut_short) ++counts["cut_short"];
 }
 
@@ -57,17 +57,13 @@ std::string label_summary(TableCounts& counts, const std::string& per) {
 
 void count_result(const Pipeline& pipeline, const std::string& per, const NoteResult& result,
                   TableCounts& counts) {
-  // A head for whole mentions reads every note by its sentences.
-  const bool reads_sentences = pipeline.models().session->task().tagging == task::Tagging::mentions;
-  if (!pipeline.classifies() && !reads_sentences && result.windows > 1) ++counts["divided"];
   if (!pipeline.classifies()) return count_mentions(result, counts);
   counts["windows"] += result.windows;
   if (result.probabilities.empty()) {
     ++counts["empty"];
   } else if (per == "window") {
-    for (const task::WindowLabels& window : result.by_window) {
-      if (task::chosen_labels(window.probabilities, pipeline.task().multi_label).empty())
-        ++counts["unlabelled"];
+    for (const auto& labels : result.window_labels) {
+      if (labels.empty()) ++counts["unlabelled"];
     }
   } else if (result.labels.empty()) {
     ++counts["unlabelled"];

@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <ctime>
 
+#include "base/characters.hpp"
 #include "base/sha256.hpp"
 #include "base/utf8.hpp"
-#include "inference/writers/character_index.hpp"
 #include "inference/writers/link_columns.hpp"
 #include "task/config/counted_value.hpp"
 #include "task/facts/assertion.hpp"

@@ -3,7 +3,6 @@
 #include <fmt/ranges.h>
 
 #include "inference/writers/link_columns.hpp"
-#include "task/labels/label_task.hpp"
 
 namespace hippocrypt::app {
 
@@ -29,11 +28,11 @@ bool ResultRows::remove_column(std::string_view name) {
 }
 
 /// Appends the label and the probabilities to `cells`; without probabilities, they are null.
-Cells ResultRows::label_row(Cells cells, std::span<const double> probabilities) const {
+Cells ResultRows::label_row(Cells cells, std::span<const LabelProbability> labels,
+                            std::span<const double> probabilities) const {
   if (!probabilities.empty()) {
     Cell chosen = Cell::array();
-    for (const std::size_t label : task::chosen_labels(probabilities, task_.multi_label))
-      chosen.push_back(task_.labels[label]);
+    for (const LabelProbability& one : labels) chosen.push_back(one.label);
     cells.push_back(task_.multi_label ? chosen : chosen.front());
   }
   for (const double probability : probabilities) cells.emplace_back(as_in_table(probability));
@@ -51,13 +50,15 @@ std::vector<Cells> ResultRows::rows(const NoteResult& result) const {
     }
   }
   if (task_.labels.empty()) return rows;
-  if (!per_window_) return {label_row({}, result.probabilities)};
-  CharacterCounter counter{result.document};
-  for (const task::WindowLabels& window : result.by_window) {
-    const notes::TextPlace place = counter.characters_of(window.place);
-    rows.push_back(label_row({place.begin, place.end, window.tokens}, window.probabilities));
+  if (!per_window_) return {label_row({}, result.labels, result.probabilities)};
+  const CharacterIndex characters{result.document};
+  for (std::size_t w = 0; w < result.by_window.size(); ++w) {
+    const task::WindowLabels& window = result.by_window[w];
+    const notes::TextPlace place = characters_at(characters, window.place);
+    rows.push_back(label_row({place.begin, place.end, window.tokens}, result.window_labels.at(w),
+                             window.probabilities));
   }
-  if (rows.empty()) rows.push_back(label_row({nullptr, nullptr, 0}, {}));
+  if (rows.empty()) rows.push_back(label_row({nullptr, nullptr, 0}, {}, {}));
   return rows;
 }
 

@@ -25,7 +25,8 @@ class ResultRows {
   nlohmann::ordered_json objects(const NoteResult& result) const;
 
  private:
-  Cells label_row(Cells cells, std::span<const double> probabilities) const;
+  Cells label_row(Cells cells, std::span<const LabelProbability> labels,
+                  std::span<const double> probabilities) const;
 
   task::TaskConfig task_;
   bool per_window_;

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/characters.hpp"
 #include "base/text.hpp"
-#include "inference/writers/character_index.hpp"
 #include "inference/writers/link_columns.hpp"
 #include "notes/suggestions.hpp"
 #include "task/facts/assertion.hpp"

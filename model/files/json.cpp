@@ -4,6 +4,7 @@
 #include <exception>
 #include <unordered_set>
 
+#include "base/characters.hpp"
 #include "base/file.hpp"
 #include "base/json_nesting.hpp"
 #include "model/files/mistaken_file.hpp"
@@ -70,9 +71,7 @@ Error not_json(std::string_view text, const std::string& source, std::string_vie
 
 std::string shortened(std::string_view text, std::size_t bytes) {
   if (text.size() <= bytes) return std::string{text};
-  // Not within a character: its later bytes begin with the bits 10.
-  while (bytes > 0 && (static_cast<unsigned char>(text[bytes]) & 0xC0U) == 0x80U) --bytes;
-  return std::string{text.substr(0, bytes)} + "...";
+  return std::string{text.substr(0, character_start(text, bytes))} + "...";
 }
 
 Result<Json> parse_json(std::string_view text, const std::string& source) {

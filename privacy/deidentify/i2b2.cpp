@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 
+#include "base/characters.hpp"
 #include "base/file.hpp"
 #include "privacy/deidentify/validators.hpp"
 
@@ -112,16 +113,6 @@ void start_doctype(void* data, const XML_Char*, const XML_Char*, const XML_Char*
   reader_of(data).fail("a document type declaration, which these files do not have");
 }
 
-/// Byte offsets of all characters of UTF-8 text, and of its end.
-std::vector<std::size_t> character_offsets(std::string_view text) {
-  std::vector<std::size_t> offsets;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if ((static_cast<unsigned char>(text[i]) & 0xC0) != 0x80) offsets.push_back(i);
-  }
-  offsets.push_back(text.size());
-  return offsets;
-}
-
 /// Safe Harbor lists neither ages to 89 nor years.
 bool is_identifier(Category category, std::string_view value) {
   const std::string digits = only_digits(value);
@@ -134,14 +125,14 @@ bool is_identifier(Category category, std::string_view value) {
 
 Result<GoldNote> to_note(Reader reader) {
   if (!reader.has_text) return Error{Errc::malformed, "no TEXT element"};
-  const auto offsets = character_offsets(reader.text);
+  const CharacterIndex characters{reader.text};
   GoldNote note;
   for (const Tag& tag : reader.tags) {
-    if (tag.end >= offsets.size()) {
+    if (tag.end > characters.size()) {
       return Error{Errc::malformed, fmt::format("a tag ends at {}, beyond the text", tag.end)};
     }
-    const std::size_t begin = offsets[tag.start];
-    const std::size_t end = offsets[tag.end];
+    const std::size_t begin = characters.byte_of(tag.start);
+    const std::size_t end = characters.byte_of(tag.end);
     if (!is_identifier(tag.category, std::string_view{reader.text}.substr(begin, end - begin))) {
       continue;
     }

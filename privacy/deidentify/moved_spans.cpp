@@ -11,15 +11,6 @@ namespace {
 
 using SpanJson = nlohmann::ordered_json;
 
-/// Holds the byte at which each character begins, and then the size.
-std::vector<std::size_t> character_starts(std::string_view text) {
-  std::vector<std::size_t> starts;
-  for (std::size_t at = 0; at <= text.size(); ++at) {
-    if (at == text.size() || !is_utf8_continuation(text[at])) starts.push_back(at);
-  }
-  return starts;
-}
-
 /// Returns the span's start and end, or nulls.
 std::pair<SpanJson*, SpanJson*> ends_of_span(SpanJson& span) {
   if (span.is_array() && span.size() > 2) return {&span[0], &span[1]};
@@ -54,24 +45,23 @@ void restate_facts(const SpanJson& before, const MaskedValues& values, SpanJson&
 bool move_spans(const SpanJson& before, const std::string& name, std::string_view text,
                 const NoteText& masked, SpanJson& note) {
   constexpr std::size_t most_spans = 20'000, most_span_bytes = 4096;
-  const std::vector<std::size_t> starts = character_starts(text),
-                                 now = character_starts(masked.text);
+  const CharacterIndex characters{text}, now{masked.text};
   SpanJson given = before.at(name), spans = note.at(name);
   MaskedValues values;
   for (std::size_t i = 0; i < spans.size(); ++i) {
     const auto [start, end] = ends_of_span(given[i]);
     if (i == most_spans || start == nullptr || !start->is_number_unsigned() ||
-        !end->is_number_unsigned() || *start >= *end || *end >= starts.size())
+        !end->is_number_unsigned() || *start >= *end || *end > characters.size())
       return false;
-    const std::size_t from = starts[start->get<std::size_t>()],
-                      to = starts[end->get<std::size_t>()];
+    const std::size_t from = characters.byte_of(start->get<std::size_t>()),
+                      to = characters.byte_of(end->get<std::size_t>());
     if (to - from > most_span_bytes) return false;
     const std::size_t begin = masked.moved(from, &Span::begin), stop = masked.moved(to, &Span::end);
     const std::string quote{text.substr(from, to - from)},
         new_quote = masked.text.substr(begin, stop - begin);
     SpanJson& span = spans[i];
-    *ends_of_span(span).first = std::ranges::lower_bound(now, begin) - now.begin();
-    *ends_of_span(span).second = std::ranges::lower_bound(now, stop) - now.begin();
+    *ends_of_span(span).first = now.characters_before(begin);
+    *ends_of_span(span).second = now.characters_before(stop);
     if (!span.is_object()) continue;
     if (given[i].value("text", SpanJson{}) == quote) span["text"] = new_quote;
     if (given[i].contains("id")) span["id"] = given[i]["id"];

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <span>
-#include <tuple>
 
 #include "base/file.hpp"
 #include "base/text.hpp"
@@ -34,15 +33,12 @@ std::string one_line(std::string_view text, std::size_t most_bytes) {
   return shown(line, most_bytes);
 }
 
-bool are_equal_errors(const ModelError& a, const ModelError& b) {
-  const auto key = [](const ModelError& one) {
-    return std::tuple{one.kind, notes::same_value_key(one.value),
-                      notes::same_value_key(one.expected), notes::same_value_key(one.predicted)};
-  };
-  return key(a) == key(b);
-}
-
 }  // namespace
+
+ErrorKey key_of_error(const ModelError& error) {
+  return {error.error, error.kind, notes::same_value_key(error.value),
+          notes::same_value_key(error.expected), notes::same_value_key(error.predicted)};
+}
 
 std::vector<ErrorGroup> error_groups(const ModelExamples& examples, std::size_t most) {
   std::vector<ErrorGroup> groups;
@@ -50,7 +46,8 @@ std::vector<ErrorGroup> error_groups(const ModelExamples& examples, std::size_t 
     if (groups.empty() || groups.back().error != one.error)
       groups.push_back({one.error, examples.totals.at(one.error)});
     auto& distinct = groups.back().distinct;
-    if (distinct.size() < most && (distinct.empty() || !are_equal_errors(*distinct.back(), one)))
+    if (distinct.size() < most &&
+        (distinct.empty() || key_of_error(*distinct.back()) != key_of_error(one)))
       distinct.push_back(&one);
   }
   return groups;

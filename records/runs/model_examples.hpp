@@ -2,6 +2,7 @@
 // What a model finds in some held-out notes, and its errors, as examples.json in a run's folder
 // holds them. They quote notes, so they stay in the hospital.
 
+#include <array>
 #include <cstddef>
 #include <filesystem>
 #include <map>
@@ -33,6 +34,10 @@ struct ModelError {
   /// Make the passage: `marked` is the text at that place.
   std::string before = {}, marked = {}, after = {};
 };
+
+/// Errors are equal if their keys are.
+using ErrorKey = std::array<std::string, 5>;
+ErrorKey key_of_error(const ModelError& error);
 
 struct ModelExamples {
   std::size_t notes = 0;  ///< that were scored

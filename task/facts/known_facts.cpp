@@ -14,20 +14,9 @@
 namespace hippocrypt::task {
 namespace {
 
-/// Returns the first byte of each character of a UTF-8 text, and then its size.
-std::vector<std::size_t> character_starts(std::string_view text) {
-  std::vector<std::size_t> starts;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (!is_utf8_continuation(text[i])) starts.push_back(i);
-  }
-  starts.push_back(text.size());
-  return starts;
-}
-
-/// `starts` are the character_starts of the row's document.
 Result<notes::Mention> fact_in_row(const PredictionTable& table, const PredictionRow& row,
-                                   const std::vector<std::size_t>& starts) {
-  const auto characters = static_cast<double>(starts.size() - 1);
+                                   const CharacterIndex& document) {
+  const auto characters = static_cast<double>(document.size());
   HIPPOCRYPT_TRY(const auto begin, table.number(row, "begin", characters));
   HIPPOCRYPT_TRY(const auto end, table.number(row, "end", characters));
   HIPPOCRYPT_TRY(const auto confidence, table.number(row, "confidence", 1));
@@ -38,7 +27,8 @@ Result<notes::Mention> fact_in_row(const PredictionTable& table, const Predictio
   }
   if (!begin && !end) return found;
   if (!begin || !end || *begin >= *end) return table.error_at(row, "begin must be less than end");
-  found.place = {starts[static_cast<std::size_t>(*begin)], starts[static_cast<std::size_t>(*end)]};
+  found.place = {document.byte_of(static_cast<std::size_t>(*begin)),
+                 document.byte_of(static_cast<std::size_t>(*end))};
   return found;
 }
 
@@ -66,13 +56,9 @@ void add_threshold_counts(const std::vector<notes::Mention>& there,
 
 void add_mention_counts(const KnownNote& note, const std::vector<notes::Mention>& found,
                         FactOutcome& outcome) {
-  const std::vector<std::size_t> starts = character_starts(note.document);
-  const auto character = [&starts](std::size_t byte) {
-    return static_cast<std::size_t>(std::ranges::lower_bound(starts, byte) - starts.begin());
-  };
-  const auto in_characters = [&character](std::vector<notes::Mention> mentions) {
-    for (notes::Mention& one : mentions)
-      one.place = notes::TextPlace{character(one.span().begin), character(one.span().end)};
+  const CharacterIndex characters{note.document};
+  const auto in_characters = [&characters](std::vector<notes::Mention> mentions) {
+    for (notes::Mention& one : mentions) one.place = characters_at(characters, one.span());
     std::ranges::sort(mentions, {}, [](const notes::Mention& one) {
       return std::tuple{one.span().begin, one.span().end, std::string_view{one.kind}};
     });
@@ -90,6 +76,7 @@ void add_mention_counts(const KnownNote& note, const std::vector<notes::Mention>
 
 Result<KnownFacts> known_facts(std::span<const notes::Note> notes, const TaskConfig& task) {
   KnownFacts known;
+  known.source = notes;
   known.scores_any_prefix = !task.assertions.empty();
   known.scored_kinds.insert(task.kinds.begin(), task.kinds.end());
   for (std::size_t i = 0; i < notes.size(); ++i) {
@@ -101,7 +88,7 @@ Result<KnownFacts> known_facts(std::span<const notes::Note> notes, const TaskCon
     const bool is_joined = notes[i].kept && reference->spans.empty();
     const std::string_view document =
         is_joined ? notes::own_text_of(notes[i], 0) : document_of(notes[i], task);
-    known.notes.push_back({i, 0, document, std::move(*reference), &notes[i]});
+    known.notes.push_back({i, 0, document, std::move(*reference)});
   }
   known.unusable = notes.size() - known.notes.size();
   known.patients = number_patients(known.notes, notes);
@@ -132,10 +119,10 @@ Result<Predictions> facts_in_table(const PredictionTable& table, const KnownFact
   Predictions answers;
   std::size_t misplaced = 0;
   for (const KnownNote& note : known.notes) {
-    const std::vector<std::size_t> starts = character_starts(note.document);
+    const CharacterIndex characters{note.document};
     Prediction& answer = answers.emplace_back(Prediction{{}, 1, false});
     for (const PredictionRow* row : rows[note.note]) {
-      HIPPOCRYPT_TRY(notes::Mention found, fact_in_row(table, *row, starts));
+      HIPPOCRYPT_TRY(notes::Mention found, fact_in_row(table, *row, characters));
       const std::string marked = notes::same_value_key(text_at(note.document, found.span()));
       if (found.place && marked != notes::same_value_key(found.value)) ++misplaced;
       answer.mentions.push_back(std::move(found));
@@ -166,7 +153,7 @@ FactOutcome score_facts(const KnownFacts& known, const Predictions& answers, dou
         return false;
       return !known.scored_kinds.empty() && !known.scored_kinds.contains(one.kind);
     });
-    keep_annotated(*note.source, found);
+    keep_annotated(known.source[note.note], found);
     add_threshold_counts(note.reference.facts, found, outcome);
     std::erase_if(found,
                   [threshold](const notes::Mention& one) { return one.confidence < threshold; });

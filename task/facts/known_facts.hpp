@@ -17,10 +17,10 @@ struct KnownNote {
   std::size_t note = 0, patient = 0;
   std::string_view document;  ///< points into the note
   NoteFacts reference;
-  const notes::Note* source = nullptr;
 };
 
 struct KnownFacts {
+  std::span<const notes::Note> source;  ///< KnownNote::note counts in it
   std::vector<KnownNote> notes;
   std::size_t patients = 0;
   std::set<std::string> kinds;         ///< of the facts that remain

@@ -235,6 +235,7 @@ Result<Predictions> FactFinder::find(std::span<const Document> documents,
                          !documents[i].own_prompt.empty()});
     }
     answers[i].windows = open[i] = places.size();
+    answers[i].is_divided = places.size() > 1;
     if (places.empty()) progress.advance_tokens(1, 0);
   }
   const auto count = [&](const FactQuery& query, std::size_t tokens) {

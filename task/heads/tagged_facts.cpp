@@ -35,6 +35,7 @@ class WordTagger final : public Predictor {
         if (!window.is_last()) continue;
         Prediction& result = results[window.document];
         result.windows = window.cut->windows.size();
+        result.is_divided = result.windows > 1;
         result.mentions = tagged_mentions(documents[window.document].text, words);
         std::erase_if(result.mentions, [this](const notes::Mention& found) {
           return std::ranges::count(request_.task.kinds, found.kind) == 0;

@@ -168,6 +168,8 @@ class HeadPredictor final : public Predictor {
     std::erase_if(found,
                   [this](const notes::Mention& one) { return !has_kind(request_.task, one.kind); });
     Prediction result{.mentions = std::move(found), .windows = cut.windows.size()};
+    // A head for whole mentions reads every note by its sentences, however short it is.
+    result.is_divided = result.windows > 1 && !layout_.scores_mentions();
     if (layout_.links > 0 && document.note != nullptr && document.note->has_facts()) {
       result.linked_marks = marked_mentions(*document.note, model_.task());
       decide_links(model_.task(), cut, logits, 0, result.linked_marks);

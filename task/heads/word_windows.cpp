@@ -18,8 +18,7 @@ bool is_word_of_its_own(std::string_view text, std::size_t at) {
       {"\t", "0"},          {":", "A"},           {"[", "a"},           {"{", "\u00aa"},
       {"\u00ab", "\u00b2"}, {"\u00bb", "\u00c0"}, {"\u0e00", "\u10a0"}, {"\u2010", "\u2060"},
       {"\u2e80", "\ua000"}, {"\uff00", "\uff10"}, {"\uff1a", "\uff21"}};
-  while (at > 0 && is_utf8_continuation(text[at])) --at;
-  const std::string_view rest = text.substr(at);
+  const std::string_view rest = text.substr(character_start(text, at));
   return std::ranges::any_of(half_open_ranges, [rest](const auto& range) {
     return range.first <= rest && rest < range.second;
   });

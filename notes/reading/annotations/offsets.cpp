@@ -235,15 +235,13 @@ bool covers_too_much(std::string_view text, const std::vector<Mark>& mentions) {
 
 /// A kind that stands in the text at its span is the span's quotation, which shows where it ends.
 void quote_repeated_kinds(std::string_view text, std::vector<Mark>& mentions) {
-  std::vector<std::size_t> starts;  // of the characters
+  std::optional<CharacterIndex> characters;
   for (Mark& mark : mentions) {
     if (mark.other_kind.empty() || mark.kind.empty() || !mark.quote.empty()) continue;
-    for (std::size_t at = starts.empty() ? 0 : text.size(); at < text.size(); ++at) {
-      if (!is_utf8_continuation(text[at])) starts.push_back(at);
-    }
+    if (!characters) characters.emplace(text);
     const auto [begin, end] = mark.pieces.front();
-    if (begin < starts.size() && end + 1 == begin + count_characters(mark.kind) &&
-        text.substr(starts[begin]).starts_with(mark.kind))
+    if (begin < characters->size() && end + 1 == begin + count_characters(mark.kind) &&
+        text.substr(characters->byte_of(begin)).starts_with(mark.kind))
       mark.quote = mark.kind;
   }
 }

@@ -12,7 +12,7 @@ namespace {
 
 /// Returns the character to which byte `at` belongs.
 re2::StringPiece character_around(std::string_view text, std::size_t at) {
-  while (at > 0 && is_utf8_continuation(text[at])) --at;
+  at = character_start(text, at);
   return {text.data() + at, utf8_sequence_size(text.substr(at))};
 }
 

@@ -30,8 +30,8 @@ void count(Share& share, bool counts) {
 
 void note_miss(std::vector<Miss>* misses, bool leak, const Span& span, const std::string& text) {
   if (misses == nullptr) return;
-  std::size_t from = span.begin > 40 ? span.begin - 40 : 0, to = span.end + 30;
-  while (from > 0 && is_utf8_continuation(text[from])) --from;
+  const std::size_t from = character_start(text, span.begin > 40 ? span.begin - 40 : 0);
+  std::size_t to = span.end + 30;
   while (to < text.size() && is_utf8_continuation(text[to])) ++to;
   misses->push_back({leak, span.category, text.substr(span.begin, span.size()),
                      text.substr(from, to - from), span.rule});
