@@ -43,7 +43,8 @@ Status evaluate_task(const TaskEvalFlags& flags) {
   if (plan.results_file.empty()) return {};
   if (options.model.adapter.empty())
     HIPPOCRYPT_TRY_VOID(save_examples(plan.results_file.parent_path(), result.examples));
-  if (!options.model.assertion.empty()) return {};
+  // The stored scores are those of the run's own model.
+  if (!options.model.assertion.empty() || !options.model.links.empty()) return {};
   std::ostringstream stored;
   print_json(stored, result.json);
   return write_file_atomically(plan.results_file, as_bytes(stored.str()), Readers::owner);

@@ -3,6 +3,7 @@
 #include "base/file.hpp"
 #include "inference/pipeline/pipeline.hpp"
 #include "inference/scoring/error_list.hpp"
+#include "task/facts/link_scores.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -11,6 +12,9 @@ Status answer_question(const PipelineModels& models, task::ScoredModel& question
                        ProgressListener& progress, const std::atomic<bool>& stop) {
   HIPPOCRYPT_TRY(const Pipeline pipeline, Pipeline::for_task(models, question.request, stop));
   HIPPOCRYPT_TRY(question.predictions, pipeline.predict(question.documents, progress));
+  if (models.rule_links.empty()) return {};
+  question.request.task.links = pipeline.task().links;
+  task::link_by_rules(models.rule_links, question);
   return {};
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 
 #include "base/text_table.hpp"
 #include "base/utf8.hpp"
@@ -34,6 +35,31 @@ void count_links(const LinkType& type, const Document& document, const Predictio
 }
 
 }  // namespace
+
+void link_by_rules(std::span<const std::string> rules, ScoredModel& model) {
+  const double threshold = model.request.threshold.value_or(0);
+  for (std::size_t i = 0; i < model.documents.size(); ++i) {
+    const Document& document = model.documents[i];
+    std::vector<notes::Mention>& found = model.predictions[i].mentions;
+    std::vector<notes::Mention>& marked = model.predictions[i].linked_marks;
+    if (marked.empty()) marked = marked_mentions(*document.note, model.request.task);
+    // A model that is asked with a note's own prompt may quote what follows the document.
+    const auto is_linkable = [&](const notes::Mention& one) {
+      return one.confidence >= threshold && one.span().end <= document.text.size();
+    };
+    std::vector<notes::Mention> linkable;
+    std::ranges::copy_if(found, std::back_inserter(linkable), is_linkable);
+    const auto sentences = notes::find_structure(document.text);
+    for (const LinkType& rule : link_types(rules)) {
+      link_to_nearest(rule, document.text, sentences, marked);
+      link_to_nearest(rule, document.text, sentences, linkable);
+    }
+    auto linked = linkable.begin();
+    for (notes::Mention& one : found) {
+      if (is_linkable(one)) one.links = std::move(linked++->links);
+    }
+  }
+}
 
 Report link_report(const ScoredModel& model) {
   const TaskConfig& task = model.request.task;

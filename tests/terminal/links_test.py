@@ -35,6 +35,13 @@ class LinksTest(ProgramTest):
         return [(row["value"], row["link_dosage"] or "", row["linked_by"] or "")
                 for row in map(json.loads, table.splitlines())]
 
+    def check_that_the_rule_is_scored_where_it_is_right(self) -> None:
+        nearest = note(0, "insulin", "5 mg", "aspirin") | {"links": [{"name": "near", "from": 1, "to": 0}]}
+        (self.folder / "near.jsonl").write_text(json.dumps(nearest) + "\n")
+        result = self.succeed("eval", "extraction", "--run=run", "--data=near.jsonl", "--link=near=dose:drug", "--json")
+        scores = json.loads(result)["models"][-1]["links"]["near"]
+        self.assertEqual([scores[name]["f1"] for name in ("marked_mentions", "end_to_end")], [1, 1])
+
     def test_learned_links_beat_the_rule_and_reach_the_outputs(self) -> None:
         self.succeed(*INIT, "--epsilon=inf")
         self.succeed("train", "run.toml")
@@ -44,6 +51,14 @@ class LinksTest(ProgramTest):
         scores = json.loads(self.succeed("eval", "extraction", "--run=run", "--json"))["models"][-1]["all_links"]
         self.assertEqual([scores[name]["f1"] for name in ("marked_mentions", "nearest_mention", "end_to_end")],
                          [1, 0, 1])
+        by_rule = json.loads(self.succeed("eval", "extraction", "--run=run", "--link=dosage=dose:drug", "--json"))
+        scores = by_rule["models"][-1]["all_links"]
+        self.assertEqual([scores[name]["f1"] for name in ("marked_mentions", "nearest_mention", "end_to_end")],
+                         [0, 0, 0])
+        (stored,) = self.folder.rglob("extraction.json")
+        self.assertEqual(json.loads(stored.read_text())["models"][-1]["all_links"]["end_to_end"]["f1"], 1)
+        self.assertIn("route", self.refusal("eval", "extraction", "--run=run", "--link=route:drug"))
+        self.check_that_the_rule_is_scored_where_it_is_right()
         self.assertIn("link_dosage=5 mg", self.succeed("extract", "new.csv", "--run=run", "--format=omop"))
         for form, output in (("label-studio", "tasks.json"), ("doccano", "doccano.jsonl"), ("brat", "brat")):
             self.succeed("extract", "new.csv", "--run=run", "--format", form, "--output", output)
