@@ -26,10 +26,12 @@ int take_notice_descriptor() noexcept {
 // It is taken before main(), because a number that is not open could later be that of a ledger.
 const int notice_descriptor = take_notice_descriptor();
 
-void send_notice_line(std::string_view code, const char* level, std::string_view text) noexcept {
+void send_notice_line(std::string_view code, const char* level, std::string_view text,
+                      ErrorReason reason = ErrorReason::none) noexcept {
   if (notice_descriptor < 0) return;
   try {
-    const nlohmann::json entry{{"code", code}, {"level", level}, {"text", text}};
+    nlohmann::json entry{{"code", code}, {"level", level}, {"text", text}};
+    if (reason != ErrorReason::none) entry["reason"] = to_string(reason);
     const auto line = entry.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n';
     static std::mutex mutex;
     const std::lock_guard lock{mutex};
@@ -45,8 +47,15 @@ void send_notice(const Notice& notice) noexcept {
   send_notice_line(notice.code, level_of(notice), notice.text);
 }
 
-void send_error(Errc code, std::string_view text) noexcept {
-  send_notice_line(to_string(code), "error", text);
+void send_error(Errc code, std::string_view text, ErrorReason reason) noexcept {
+  send_notice_line(to_string(code), "error", text, reason);
+}
+
+ErrorReason error_reason_named(std::string_view name) {
+  for (int number = 1; *to_string(ErrorReason{number}) != '\0'; ++number) {
+    if (name == to_string(ErrorReason{number})) return ErrorReason{number};
+  }
+  return ErrorReason::none;
 }
 
 }  // namespace hippocrypt

@@ -38,6 +38,28 @@ const char* to_string(Errc code) {
   return "unknown";
 }
 
+const char* to_string(ErrorReason reason) {
+  switch (reason) {
+    case ErrorReason::none:
+      break;
+    case ErrorReason::changed_setting:
+      return "changed_setting";
+    case ErrorReason::other_settings:
+      return "other_settings";
+    case ErrorReason::no_account:
+      return "no_account";
+    case ErrorReason::notes_overlap:
+      return "notes_overlap";
+    case ErrorReason::unconfirmed_values:
+      return "unconfirmed_values";
+    case ErrorReason::revoked_certificate:
+      return "revoked_certificate";
+    case ErrorReason::unclosed_quote:
+      return "unclosed_quote";
+  }
+  return "";
+}
+
 std::string to_string(const Error& error) {
   return std::string{to_string(error.code)} + ": " + error.detail;
 }

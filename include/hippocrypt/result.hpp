@@ -3,8 +3,10 @@
 // Error. Our own mistakes are not errors: they end the process through HIPPOCRYPT_CHECK
 // (check.hpp).
 
+#include <cstddef>
 #include <new>
 #include <string>
+#include <type_traits>
 #include <utility>
 
 #include "hippocrypt/check.hpp"
@@ -33,10 +35,52 @@ enum class Errc {
 /// Short stable name, for logs and JSON.
 const char* to_string(Errc code);
 
+/// Tells apart the few errors that a caller treats differently from others with their code.
+enum class ErrorReason {
+  none,
+  changed_setting,      ///< a run cannot resume, because a setting differs from its start
+  other_settings,       ///< the aggregator's settings differ from the hospital's
+  no_account,           ///< the hospital has no privacy account, and first use was not stated
+  notes_overlap,        ///< the notes were used before, and the overlap was not allowed
+  unconfirmed_values,   ///< values that were found in the notes need the user's confirmation
+  revoked_certificate,  ///< the authority has revoked the certificate
+  unclosed_quote,       ///< a quoted cell of a table does not end
+};
+
+/// Returns the enumerator's name, or an empty string for `none`.
+const char* to_string(ErrorReason reason);
+
 /// A cause and one sentence that names it and the way out; never contains a secret.
 struct Error {
   Errc code;
-  std::string detail;
+  std::string detail;  ///< for people; it may be reworded in any release
+  ErrorReason reason = ErrorReason::none;
+
+  /// Returns the same code and reason with another sentence, such as one that adds a file's name.
+  Error with_detail(std::string text) const { return {code, std::move(text), reason}; }
+
+  /// These keep `auto [code, detail] = error` valid, although there is a third member.
+  template <std::size_t index>
+  auto& get() & noexcept {
+    return part<index>(*this);
+  }
+  template <std::size_t index>
+  auto& get() const& noexcept {
+    return part<index>(*this);
+  }
+  template <std::size_t index>
+  auto&& get() && noexcept {
+    return std::move(part<index>(*this));
+  }
+
+ private:
+  template <std::size_t index, class Self>
+  static auto& part(Self& self) noexcept {
+    if constexpr (index == 0)
+      return self.code;
+    else
+      return self.detail;
+  }
 };
 
 /// "code: detail"
@@ -139,6 +183,13 @@ class [[nodiscard]] Result<void> : public Result<Ok> {
 using Status = Result<void>;
 
 }  // namespace hippocrypt
+
+template <>
+struct std::tuple_size<hippocrypt::Error> : std::integral_constant<std::size_t, 2> {};
+template <std::size_t index>
+struct std::tuple_element<index, hippocrypt::Error> {
+  using type = std::conditional_t<index == 0, hippocrypt::Errc, std::string>;
+};
 
 #define HIPPOCRYPT_CONCAT_INNER(a, b) a##b
 #define HIPPOCRYPT_CONCAT(a, b) HIPPOCRYPT_CONCAT_INNER(a, b)
