@@ -30,7 +30,7 @@ void send_up(ClientSelf self, const Frame& frame) {
 void give_up(ClientSelf self, const Error& error) {
   note(self, 0, Notice::info("hospital_failed", to_string(error)));
   tell_failure(self->state.spec.observer, name_of(self), to_string(error));
-  tell(self->state.spec.observer, Error{error.code, name_of(self) + ": " + error.detail});
+  tell(self->state.spec.observer, error.with_detail(name_of(self) + ": " + error.detail));
   const federation::Update none{name_of(self), 0, 0, federation::UpdateStatus::failed, {}, {}};
   send_up(self, frame_of(none));
   self->quit();

@@ -11,8 +11,10 @@ Error row_above_limit(std::size_t count, const char* unit, std::size_t limit) {
 }
 
 Error unclosed_quote(Errc code, const std::string& extent) {
-  return Error{code, "a quote opens in this row and does not close within " + extent +
-                         "; close it, or double it if it belongs to the text"};
+  return Error{code,
+               "a quote opens in this row and does not close within " + extent +
+                   "; close it, or double it if it belongs to the text",
+               ErrorReason::unclosed_quote};
 }
 
 }  // namespace

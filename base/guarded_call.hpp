@@ -17,7 +17,7 @@ auto guarded_call(const std::string& who, const Call& call) -> decltype(call()) 
   try {
     auto result = call();
     if (result) return result;
-    return Error{result.error().code, who + " failed: " + shown(result.error().detail, most_bytes)};
+    return result.error().with_detail(who + " failed: " + shown(result.error().detail, most_bytes));
   } catch (const std::exception& thrown) {
     return Error{Errc::unavailable,
                  who + " threw an exception: " + shown(thrown.what(), most_bytes)};

@@ -120,8 +120,7 @@ Status run_aggregator_program(const AggregatorFlags& flags) {
   HIPPOCRYPT_TRY(const auto result, actors::run_aggregator(options));
   HIPPOCRYPT_TRY_VOID(write_result_files(result.run_folder));
   HIPPOCRYPT_TRY_VOID(print(result, flags));
-  if (!flags.json && options.config.evaluation.counts_patients() &&
-      options.offered_settings.find("count_first = true") != std::string::npos)
+  if (!flags.json && options.config.evaluation.counts_patients() && options.counts_first)
     std::cout << "next: the same command starts the training, and the hospitals join again\n";
   return {};
 }

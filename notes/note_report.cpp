@@ -72,6 +72,16 @@ void add_findings(const NoteFileReport& report, bool losses, std::vector<std::st
   }
 }
 
+void add_left_out(const NoteFileReport& report, std::vector<std::string>& out) {
+  const auto add = [&out](const char* what, std::size_t count) {
+    if (count > 0) out.push_back(fmt::format("left out, {}: {}", what, count));
+  };
+  add("as there is no text to learn from", report.without_text);
+  add("as their patient ID is empty", report.without_patient);
+  add("as duplicates", report.repeated);
+  add_findings(report, true, out);
+}
+
 void add_sentences(const std::vector<std::string>& sentences, std::vector<std::string>& out) {
   out.insert(out.end(), sentences.begin(), sentences.end());
 }
@@ -111,13 +121,20 @@ std::vector<std::string> describe_losses(const NoteFileReport& report) {
                     "count as one, so export the ids as text",
                     report.rounded_ids));
   }
-  const auto add = [&out](const char* what, std::size_t count) {
-    if (count > 0) out.push_back(fmt::format("left out, {}: {}", what, count));
-  };
-  add("as there is no text to learn from", report.without_text);
-  add("as their patient ID is empty", report.without_patient);
-  add("as duplicates", report.repeated);
-  add_findings(report, true, out);
+  add_left_out(report, out);
+  return out;
+}
+
+bool has_counted_patients(const NoteFileReport& report) {
+  // A stream does not count them.
+  return report.has_patients &&
+         (report.train_patients + report.heldout_patients > 0 || report.notes == 0);
+}
+
+std::vector<std::string> describe_highlights(const NoteFileReport& report) {
+  std::vector<std::string> out;
+  if (has_counted_patients(report)) out.push_back(describe_patients(report));
+  add_left_out(report, out);
   return out;
 }
 
@@ -125,9 +142,8 @@ std::string describe_patients(const NoteFileReport& report) {
   if (!report.has_patients) {
     return "no field names the patient, so every note counts as a patient of its own";
   }
+  if (!has_counted_patients(report)) return report.fields.patient + " gives the patients";
   const std::size_t patients = report.train_patients + report.heldout_patients;
-  if (patients == 0 && report.notes > 0)  // A stream does not count them.
-    return report.fields.patient + " gives the patients";
   return fmt::format("{} gives {} patient{}; notes per patient: median {}, largest {}",
                      report.fields.patient, patients, patients == 1 ? "" : "s", report.median_notes,
                      report.most_notes);

@@ -107,5 +107,10 @@ std::vector<std::string> describe_losses(const NoteFileReport& report);
 /// Returns the patient's field, the number of patients, and their median and largest number of
 /// notes in one sentence.
 std::string describe_patients(const NoteFileReport& report);
+/// Returns whether a field names the patients, and they were counted.
+bool has_counted_patients(const NoteFileReport& report);
+
+/// Returns the sentences of `describe` that count the patients and the notes that were left out.
+std::vector<std::string> describe_highlights(const NoteFileReport& report);
 
 }  // namespace hippocrypt::notes

@@ -66,8 +66,8 @@ Result<NoteFile> read_supplied_notes(std::vector<hippocrypt::Note> supplied,
   for (std::size_t i = 0; i < supplied.size(); ++i) {
     const Status taken = take_supplied(std::move(supplied[i]), i + 1, source);
     if (taken) continue;
-    return Error{taken.error().code,
-                 fmt::format("{}, note {}: {}", name, i + 1, taken.error().detail)};
+    return taken.error().with_detail(
+        fmt::format("{}, note {}: {}", name, i + 1, taken.error().detail));
   }
   return source.finish();
 }

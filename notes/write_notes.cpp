@@ -69,8 +69,8 @@ Status write_notes(const std::filesystem::path& path, std::span<const Note> note
     const Status status = append_note(notes[i], origins, registry, bytes, file);
     if (status) continue;
     if (status.error().code == Errc::io) return status;
-    return Error{status.error().code,
-                 fmt::format("{}:{}: {}", path.string(), i + 1, status.error().detail)};
+    return status.error().with_detail(
+        fmt::format("{}:{}: {}", path.string(), i + 1, status.error().detail));
   }
   return file.commit();
 }

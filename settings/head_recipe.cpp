@@ -4,7 +4,6 @@
 #include <array>
 #include <cmath>
 
-#include "federation/common/kept_start.hpp"
 #include "model/lora/lora_config.hpp"
 #include "settings/open_settings.hpp"
 #include "settings/recipe.hpp"
@@ -216,7 +215,7 @@ double head_step_size(const federation::FederationConfig& config, std::size_t ho
   const double batch =
       privacy.expected_lot * (config.shares_noise() ? static_cast<double>(hospitals) : 1);
   const double largest = layout.scores_mentions() ? largest_mention_step : largest_head_step;
-  const double share = keeps_start(config) ? path_share_from_study : 1;
+  const double share = config.privacy.keeps_start ? path_share_from_study : 1;
   return std::min({largest, largest_step_per_patient * batch, share * path / steps});
 }
 

@@ -71,6 +71,8 @@ Status derive_settings(const Document& document, federation::FederationConfig& c
 /// With shared noise, fills in [secagg], and refuses settings under which the shares would not add
 /// up.
 Status derive_shared_noise(const Document& document, federation::FederationConfig& config);
+/// Returns the cause of that refusal as a clause, without its place and remedy; empty if none.
+std::string shared_noise_obstacle(const federation::FederationConfig& config);
 
 /// Checks [evaluation], and derives its clip and its noise.
 Status derive_scoring(const Document& document, federation::FederationConfig& config);

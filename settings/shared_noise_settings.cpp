@@ -11,6 +11,49 @@
 namespace hippocrypt::app {
 namespace {
 
+struct SharedNoiseRule {
+  const char* key;
+  bool is_met;
+  const char* cause;
+  const char* remedy;
+};
+
+std::vector<SharedNoiseRule> shared_noise_rules(const federation::FederationConfig& config) {
+  const federation::PrivacyConfig& privacy = config.privacy;
+  const auto& hospitals = config.hospitals;
+  constexpr auto constant = federation::StepScheduleKind::constant;
+  static_assert(federation::secagg::max_hospitals == 255);
+  return {
+      {"privacy.noise",
+       hospitals.size() >= 3 && hospitals.size() <= federation::secagg::max_hospitals,
+       "is for 3 to 255 hospitals", "change their number"},
+      {"privacy.noise_multiplier", privacy.noise_multiplier >= 0.01,
+       "needs a noise_multiplier of at least 0.01", "set privacy.epsilon instead"},
+      {"secagg.enabled", config.secagg.enabled, "protects only a masked sum",
+       "set secagg.enabled = true"},
+      {"secagg.colluders", config.secagg.colluders >= 1,
+       "must withstand at least one hospital, because each can subtract its own share from the sum",
+       "set secagg.colluders to 1 or more"},
+      {"secagg.value_bits", config.secagg.value_bits >= 24, "needs at least 24 bits",
+       "leave out secagg.value_bits"},
+      {"run.steps_per_round", config.run.steps_per_round == 1,
+       "must be summed before the next step", "set run.steps_per_round = 1"},
+      {"privacy.clipping", privacy.clipping != federation::Clipping::adaptive,
+       "needs the same clipping norm at all hospitals",
+       "set privacy.clipping to flat or per_layer"},
+      {"privacy.noise_schedule", privacy.noise_schedule == constant,
+       "has one scale for the whole run", "leave out privacy.noise_schedule"},
+      {"privacy.clip_schedule", privacy.clip_schedule == constant,
+       "has one scale for the whole run", "leave out privacy.clip_schedule"},
+      {"aggregation.strategy", config.aggregation.strategy == federation::StrategyKind::fedavg,
+       "has the aggregator run the optimizer of [training] on summed gradients",
+       "leave out aggregation.strategy"},
+      {"privacy.noise",
+       std::ranges::all_of(hospitals, [](const auto& one) { return one.weight == 1; }),
+       "counts every patient equally", "leave out the hospitals' weights"},
+  };
+}
+
 class SharedNoiseSettings : OpenSettings {
  public:
   using OpenSettings::OpenSettings;
@@ -35,56 +78,14 @@ class SharedNoiseSettings : OpenSettings {
   }
 
   Status check() const {
-    for (const Requirement& row : requirements()) {
+    for (const SharedNoiseRule& row : shared_noise_rules(config_)) {
       if (row.is_met) continue;
       return document_.problem_at_first(
           {row.key, "privacy.noise"},
-          fmt::format("shared noise {}, or set privacy.noise = \"own\"", row.text));
+          fmt::format("shared noise {}; {}, or set privacy.noise = \"own\"", row.cause,
+                      row.remedy));
     }
     return {};
-  }
-
- private:
-  struct Requirement {
-    const char* key;
-    bool is_met;
-    const char* text;
-  };
-
-  std::vector<Requirement> requirements() const {
-    const federation::PrivacyConfig& privacy = config_.privacy;
-    const auto& hospitals = config_.hospitals;
-    constexpr auto constant = federation::StepScheduleKind::constant;
-    static_assert(federation::secagg::max_hospitals == 255);
-    return {
-        {"privacy.noise",
-         hospitals.size() >= 3 && hospitals.size() <= federation::secagg::max_hospitals,
-         "is for 3 to 255 hospitals; change their number"},
-        {"privacy.noise_multiplier", privacy.noise_multiplier >= 0.01,
-         "needs a noise_multiplier of at least 0.01; set privacy.epsilon instead"},
-        {"secagg.enabled", config_.secagg.enabled,
-         "protects only a masked sum; set secagg.enabled = true"},
-        {"secagg.colluders", config_.secagg.colluders >= 1,
-         "must withstand at least one hospital, because each can subtract its own share from the "
-         "sum; set secagg.colluders to 1 or more"},
-        {"secagg.value_bits", config_.secagg.value_bits >= 24,
-         "needs at least 24 bits; leave out secagg.value_bits"},
-        {"run.steps_per_round", config_.run.steps_per_round == 1,
-         "must be summed before the next step; set run.steps_per_round = 1"},
-        {"privacy.clipping", privacy.clipping != federation::Clipping::adaptive,
-         "needs the same clipping norm at all hospitals; set privacy.clipping to flat or "
-         "per_layer"},
-        {"privacy.noise_schedule", privacy.noise_schedule == constant,
-         "has one scale for the whole run; leave out privacy.noise_schedule"},
-        {"privacy.clip_schedule", privacy.clip_schedule == constant,
-         "has one scale for the whole run; leave out privacy.clip_schedule"},
-        {"aggregation.strategy", config_.aggregation.strategy == federation::StrategyKind::fedavg,
-         "has the aggregator run the optimizer of [training] on summed gradients; leave out "
-         "aggregation.strategy"},
-        {"privacy.noise",
-         std::ranges::all_of(hospitals, [](const auto& one) { return one.weight == 1; }),
-         "counts every patient equally; leave out the hospitals' weights"},
-    };
   }
 };
 
@@ -95,6 +96,13 @@ Status derive_shared_noise(const Document& document, federation::FederationConfi
   SharedNoiseSettings settings{document, config};
   settings.derive();
   return settings.check();
+}
+
+std::string shared_noise_obstacle(const federation::FederationConfig& config) {
+  for (const SharedNoiseRule& row : shared_noise_rules(config)) {
+    if (!row.is_met) return std::string{"shared noise "} + row.cause;
+  }
+  return {};
 }
 
 }  // namespace hippocrypt::app

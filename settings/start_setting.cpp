@@ -110,6 +110,7 @@ void keep_start_of_internal_run(FederationConfig& config) {
   for (const std::string& value : task::task_values(config.task)) {
     if (std::ranges::count(learned, value) == 0) return;
   }
+  config.privacy.keeps_start = true;
   config.derived.push_back(
       {"privacy.internal", "true",
        fmt::format("the result goes {:.0f} % of the way from adapter.start to what these notes "

@@ -23,9 +23,14 @@ Result<Document> without_change(Document document, const SettingChange& change) 
   return document;
 }
 
+struct EffectiveChanges {
+  std::vector<SettingChange> changes;
+  std::optional<federation::SettingDifference> difference;  ///< the first that the last one makes
+};
+
 /// Takes the changes back one by one, and returns those that make a difference.
-std::vector<SettingChange> effective_changes(Document now, std::vector<SettingChange> changes) {
-  std::vector<SettingChange> effective;
+EffectiveChanges effective_changes(Document now, std::vector<SettingChange> changes) {
+  EffectiveChanges effective;
   auto in_effect = settings_in_effect(now);
   // An old value may be valid only together with another, so it gets a second try.
   for (int pass = 0; pass < 2 && in_effect; ++pass) {
@@ -36,7 +41,10 @@ std::vector<SettingChange> effective_changes(Document now, std::vector<SettingCh
         changes.push_back(change);
         continue;
       }
-      if (*then != *in_effect) effective.push_back(change);
+      if (*then != *in_effect) {
+        effective.changes.push_back(change);
+        effective.difference = federation::first_difference(*then, *in_effect);
+      }
       now = std::move(*before);
       in_effect = std::move(then);
     }
@@ -66,14 +74,19 @@ ChangeWords change_words(const std::vector<SettingChange>& changes, const char* 
   return {word_list(after, "and"), word_list(before, "and")};
 }
 
-std::optional<std::string> changes_since_start(Document now, std::vector<SettingChange> changes) {
+std::optional<ChangesSinceStart> changes_since_start(Document now,
+                                                     std::vector<SettingChange> changes) {
   if (changes.empty()) return std::nullopt;
-  const auto effective = effective_changes(std::move(now), std::move(changes));
+  const auto [effective, difference] = effective_changes(std::move(now), std::move(changes));
   if (effective.empty()) return std::nullopt;
   const ChangeWords words = change_words(effective, " is ");
-  return fmt::format(
-      "{}, but {} {} when the run began, and a run can only resume with unchanged settings",
-      words.after, effective.size() == 1 ? "was" : "they were", words.before);
+  const bool is_one = effective.size() == 1;
+  return ChangesSinceStart{
+      fmt::format(
+          "{}, but {} {} when the run began, and a run can only resume with unchanged settings",
+          words.after, is_one ? "was" : "they were", words.before),
+      is_one && difference && difference->key == effective.front().key &&
+          difference->second == effective.front().after};
 }
 
 }  // namespace hippocrypt::app

@@ -20,8 +20,14 @@ struct ChangeWords {
 /// Words the first few changes, with `verb` between each key and its new value.
 ChangeWords change_words(const std::vector<SettingChange>& changes, const char* verb);
 
-/// Returns a clause that names those of `changes`, which led to `now`, that alter what a run
-/// learns. Returns nothing if none does.
-std::optional<std::string> changes_since_start(Document now, std::vector<SettingChange> changes);
+struct ChangesSinceStart {
+  std::string clause;  ///< names the changes with their old and new values
+  /// There is one change, and it is also the first difference between the settings in effect.
+  bool is_first_difference = false;
+};
+/// Describes those of `changes`, which led to `now`, that alter what a run learns. Returns nothing
+/// if none does.
+std::optional<ChangesSinceStart> changes_since_start(Document now,
+                                                     std::vector<SettingChange> changes);
 
 }  // namespace hippocrypt::app

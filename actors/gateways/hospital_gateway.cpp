@@ -112,6 +112,7 @@ void on_inbound(Self self, const Peer& peer, const LinkEvent& message) {
 }
 
 void on_end(Self self, const Peer& peer, const Error& reason) {
+  // The wire carries only a sentence, and released hospitals send this one.
   const bool is_done =
       reason.code == Errc::cancelled && reason.detail.find(hospital_is_done) != std::string::npos;
   if (is_done) peer.done->insert(name_of(peer.link));

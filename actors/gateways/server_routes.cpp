@@ -89,7 +89,8 @@ void ServerRoutes::hear(std::size_t server, const net::LinkPointer& link,
   }
   const Status fits = check_setup(*message.body, line.server.blocks);
   if (!fits) {
-    return answer(error_frame({fits.error().code, line.server.name + ": " + fits.error().detail}));
+    return answer(
+        error_frame(fits.error().with_detail(line.server.name + ": " + fits.error().detail)));
   }
   answer(message.body);
 }

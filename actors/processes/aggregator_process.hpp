@@ -41,6 +41,7 @@ struct AggregatorProcessOptions {
   std::function<void(std::uint16_t port)> on_listening;
   federation::CrashHook on_point;
   std::string offered_settings;  ///< the federation's file as hospitals may ask for it
+  bool counts_first = false;     ///< that file plans a count before the training
 };
 
 /// Holds the run to its end. The run folder is as a simulation's, but for the hospitals' losses and

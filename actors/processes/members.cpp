@@ -84,8 +84,8 @@ Result<Members> check_members(const FederationConfig& config, std::vector<Bytes>
       facts = authority.verify_issued(certificates[i]);
     }
     if (!facts) {
-      return Error{facts.error().code,
-                   "the certificate of hospital " + name + ": " + facts.error().detail};
+      return facts.error().with_detail("the certificate of hospital " + name + ": " +
+                                       facts.error().detail);
     }
     const auto& identity = facts->identity;
     if (identity.role != net::Role::hospital || identity.name != name) {

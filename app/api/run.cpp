@@ -39,7 +39,7 @@ Result<Run> run_to_end(app::RunKind kind, const Config& config, const RunOptions
     const bool counts_first = request.site && !request.site->federation_overrides.empty();
     auto result = app::start_run(std::move(request), options);
     if (counts_first && options.resume.empty() && !result &&
-        result.error().detail.find(federation::other_settings_opening) != std::string::npos) {
+        result.error().reason == ErrorReason::other_settings) {
       // The hospital has missed the count, and its consent covers the training too.
       HIPPOCRYPT_TRY(auto training, request_of(kind, config, options.note_sources, std::nullopt));
       result = app::start_run(std::move(training), options);

@@ -137,7 +137,7 @@ Result<MembershipScores> membership_scores(const SiteAuditOptions& options,
   HIPPOCRYPT_TRY(const auto tuned, model::load_lora_adapter(adapter, model_config));
   const auto after =
       federation::values_of_file(tuned, opened.plan.adapter, config.adapter.mode, model_config);
-  if (!after) return Error{after.error().code, adapter.string() + ": " + after.error().detail};
+  if (!after) return after.error().with_detail(adapter.string() + ": " + after.error().detail);
   SiteAuditOptions local = options;
   local.config.encryption.oracle = federation::OracleKind::plain_fp32;
   local.config.encryption.blind_head = false;

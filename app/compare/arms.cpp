@@ -60,7 +60,7 @@ Error at_place(const std::string& place, Error error) {
   // The file's changes are laid over the federation as overrides, but nobody typed --set.
   constexpr std::string_view flag = "--set ";
   if (error.detail.starts_with(flag)) error.detail.erase(0, flag.size());
-  return {error.code, place + ": " + error.detail};
+  return error.with_detail(place + ": " + error.detail);
 }
 
 }  // namespace

@@ -223,7 +223,7 @@ Result<Results> run_comparison(const Comparison& comparison, const Arms& arms,
               "stopped by the user after {} of {} runs; the same command resumes from there", done,
               total)};
     }
-    if (!status) return Error{status.error().code, what + ": " + status.error().detail};
+    if (!status) return status.error().with_detail(what + ": " + status.error().detail);
     progress.advance(1, what);
   }
   progress.end(fmt::format("{} arms with {} seeds", arms.all.size(), comparison.seeds));

@@ -41,11 +41,9 @@ Result<FederationConfig> switched_to_shared_noise(FederationConfig config) {
   if (config.secagg.min_contributors != unset.min_contributors)
     given.push_back(fmt::format("secagg.min_contributors={}", config.secagg.min_contributors));
   HIPPOCRYPT_TRY(const Document document, Document::parse("", "settings", given));
-  if (const Status derived = derive_shared_noise(document, config); !derived) {
+  if (!derive_shared_noise(document, config)) {
     // The place and the remedy are meant for a user who chose shared noise.
-    std::string cause = derived.error().detail;
-    cause.erase(0, cause.find("shared noise"));
-    return Error{Errc::invalid_config, cause.substr(0, cause.find(';'))};
+    return Error{Errc::invalid_config, shared_noise_obstacle(config)};
   }
   HIPPOCRYPT_TRY_VOID(federation::secagg::params_of(config));
   return config;

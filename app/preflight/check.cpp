@@ -16,7 +16,7 @@ const char* to_string(CheckState state) {
 
 /// Returns the name for people. Scripts know the older one from the JSON, where it stays.
 std::string shown_name(const Check& check) {
-  if (check.name.starts_with("line to ")) return "link" + check.name.substr(4);
+  if (!check.title.empty()) return check.title;
   return check.name == "blocks" ? "backend" : check.name;
 }
 

@@ -21,7 +21,9 @@ enum class CheckState : std::uint8_t {
 struct Check {
   std::string name;  ///< "clock of hub.example:7000"
   CheckState state = CheckState::passed;
-  std::string text;  ///< passed: what was found; else the problem and how to fix it
+  std::string text;              ///< passed: what was found; else the problem and how to fix it
+  std::string title = {};        ///< replaces `name` for people; scripts know `name`, which stays
+  bool needs_first_use = false;  ///< the hospital has no privacy account yet
 };
 
 Check passed(std::string name, std::string text);

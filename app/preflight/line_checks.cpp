@@ -85,8 +85,9 @@ std::vector<Check> judge_line(const std::string& where, const Result<net::LineRe
   const auto& line = *measured;
   std::string who = party_text(line.peer.certificate.identity);
   if (!line.peer.software.empty()) who += ", " + line.peer.software;
-  return {passed(port, who), judge_clock(where, line.clock_difference),
-          judge_rates(where, line, round)};
+  Check rates = judge_rates(where, line, round);
+  rates.title = "link to " + where;
+  return {passed(port, who), judge_clock(where, line.clock_difference), std::move(rates)};
 }
 
 }  // namespace hippocrypt::app

@@ -96,10 +96,12 @@ Check check_account(const federation::FederationConfig& config, std::size_t inde
     return passed(name,
                   fmt::format("{} charges so far, in {}", rows->size(), place->home.string()));
   }
-  return warning(name,
-                 fmt::format("{} has none of {} yet; if these patients were never trained on, "
-                             "start the first time with 'join --first-use'",
-                             place->home.string(), place->hospital));
+  Check missing =
+      warning(name, fmt::format("{} has none of {} yet; if these patients were never trained on, "
+                                "start the first time with 'join --first-use'",
+                                place->home.string(), place->hospital));
+  missing.needs_first_use = true;
+  return missing;
 }
 
 /// Whether it can check its blind server; nothing where it draws a key from the whole model.

@@ -95,7 +95,7 @@ Result<Shown> read_shown(ByteView bytes, WallTime now) {
 Result<Shown> show_file(const path& file, WallTime now) {
   HIPPOCRYPT_TRY(const Bytes bytes, read_file(file, net::max_pem_bytes));
   auto shown = read_shown(bytes, now);
-  if (!shown) return Error{shown.error().code, file.string() + ": " + shown.error().detail};
+  if (!shown) return shown.error().with_detail(file.string() + ": " + shown.error().detail);
   shown->json["path"] = file.string();
   return shown;
 }

@@ -65,7 +65,7 @@ bool began_not_private(const std::filesystem::path& run) {
 }
 
 Error cannot_resume(const std::filesystem::path& run, const Error& error) {
-  return {error.code, fmt::format("run {} cannot resume: {}", run_name_of(run), error.detail)};
+  return error.with_detail(fmt::format("run {} cannot resume: {}", run_name_of(run), error.detail));
 }
 
 /// Adds how a run that began before a doubt was raised can resume.
@@ -91,7 +91,8 @@ Status check_overlap(const IntendedRun& run, std::span<const std::size_t> hospit
   const auto accounts = federation::inspect_accounts(run.notes, hospitals);
   if (!accounts) return {};
   for (const federation::AccountCheck& account : *accounts) {
-    if (!account.refusal.empty()) return Error{Errc::mismatch, account.refusal};
+    if (!account.refusal.empty())
+      return Error{Errc::mismatch, account.refusal, ErrorReason::notes_overlap};
     if (account.overlap.empty()) continue;
     channel.note(Notice::warning(
         "accounts_overlap", "--allow-overlap opens the account '" + account.hospital +
@@ -142,8 +143,10 @@ Status check_notes(const IntendedRun& run, RunChannel& channel) {
     readable.push_back(index);
     warn_of_moved_split(run, own, channel);
     if (run.config.privacy.ledger != federation::LedgerPlace::run) {
-      channel.note(
-          Notice::info("notes_read", hospital.name + ": " + describe_patients(own.file.report)));
+      channel.tell(events::Note{.source = {},
+                                .text = hospital.name + ": " + describe_patients(own.file.report),
+                                .code = "notes_read",
+                                .is_highlight = has_counted_patients(own.file.report)});
     }
     for (const Notice& warning : notes::reading_warnings(own.file.report, hospital.notes_name())) {
       if (!run.is_training && warned.insert(warning.text).second) channel.note(warning);

@@ -20,8 +20,6 @@ constexpr std::size_t least_judged_patients = 6;
 /// A run keeps no loss of single notes, so this is assumed for the change of one token's loss.
 constexpr double token_change_variance = 1.5 * 1.5;
 
-constexpr std::string_view score_opening = "The model's ";
-
 /// Holds a verdict whose sentence is still only the clause with the figures.
 using Finding = Verdict;
 
@@ -46,7 +44,7 @@ std::string heldout_count(std::uint64_t count, bool are_windows = false) {
 
 /// Compares the mean losses of the hospitals that know both, with a margin of two standard errors.
 std::optional<Finding> compare_losses(const FinishedRun& run) {
-  Finding finding{.measure = "held-out loss"};
+  Finding finding{.measure = Verdict::loss_measure};
   double variance = 0, count = 0;
   std::size_t harmed = 0;
   for (const federation::HospitalRecord& hospital : run.result.record.hospitals) {
@@ -110,10 +108,14 @@ Result<task::TaskMeasure> measure_locally(const FinishedRun& run,
   return measure;
 }
 
+bool began_with_new_head(const FinishedRun& run) {
+  return run.config.has_head() && run.first_adapter.empty();
+}
+
 /// Beating an untrained head proves nothing, so a new head only gets its score.
 std::string score_clause(const federation::FederationConfig& config,
                          const task::TaskMeasure& score) {
-  return fmt::format("{}{} is {:.1f} % ({:.1f} to {:.1f}) on {}{}", score_opening,
+  return fmt::format("The model's {} is {:.1f} % ({:.1f} to {:.1f}) on {}{}",
                      task_measure_name(config.task), 100 * score.value, 100 * score.low,
                      100 * score.high, heldout_count(score.notes),
                      config.task.labels.empty()
@@ -124,7 +126,7 @@ std::string score_clause(const federation::FederationConfig& config,
 Result<Finding> compare_task_measures(const FinishedRun& run, RunChannel& channel) {
   std::vector<notes::Note> sample;
   // An untrained head finds no fact, and its one constant label would lose even to guessing.
-  const bool has_new_head = run.config.has_head() && run.first_adapter.empty();
+  const bool has_new_head = began_with_new_head(run);
   task::TaskMeasure before;
   if (!has_new_head) {
     HIPPOCRYPT_TRY(before, measure_locally(run, run.first_adapter, "before", sample, channel));
@@ -166,7 +168,8 @@ std::string keep_finding(const FinishedRun& run, Finding finding, const Finding&
     opening = "Training made the model worse";
     finding.likely_cause = likely_cause(run.config, run.result, loss.before, loss.after);
   }
-  if (!finding.sentence.starts_with(score_opening)) finding.sentence.insert(0, opening + ": ");
+  const bool is_only_score = began_with_new_head(run) && !finding.is_of_loss();
+  if (!is_only_score) finding.sentence.insert(0, opening + ": ");
   finding.sentence += '.';
   if (task_measure_name(run.config.task)) finding.evaluation = run.config.task.type;
   const Status saved = save_verdict(run.result.run_folder, finding);

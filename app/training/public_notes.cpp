@@ -131,9 +131,12 @@ Status PublicNotes::check_start(const IntendedRun& run, const Ancestors& ancesto
     public_starts_[run.config.hospitals[own.index].name].push_back(*inherited);
   }
   if (found.empty() || !may_get_any_start) return {};
-  return refusal(*found.begin(),
-                 "the aggregator might start from its weights; if they never left this hospital, "
-                 "confirm that with --allow-overlap");
+  Error error =
+      refusal(*found.begin(),
+              "the aggregator might start from its weights; if they never left this hospital, "
+              "confirm that with --allow-overlap");
+  error.reason = ErrorReason::notes_overlap;
+  return error;
 }
 
 Status PublicNotes::record(const IntendedRun& run, const std::filesystem::path& run_folder,

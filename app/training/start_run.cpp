@@ -131,11 +131,12 @@ class RunStarter {
     const bool may_follow = error.code == Errc::mismatch || error.code == Errc::budget_exhausted;
     if (!may_follow || !resumed_ || !request_.written) return error;
     const auto began = written_settings_of(*resumed_);
-    const auto clause = began ? request_.written->changes_since(*began) : std::nullopt;
-    // A refusal that begins with the same setting and value also knows the old default.
-    if (!clause || error.detail.starts_with(clause->substr(0, clause->find(", but "))))
-      return error;
-    error.detail = *clause + "; restore them, or start a new run without --resume";
+    const auto changes = began ? request_.written->changes_since(*began) : std::nullopt;
+    if (!changes) return error;
+    // A refusal that names the same setting and value also knows the old default.
+    if (error.reason == ErrorReason::changed_setting && changes->is_first_difference) return error;
+    error.reason = ErrorReason::changed_setting;
+    error.detail = changes->clause + "; restore them, or start a new run without --resume";
     if (find_adapter({}, resumed_->string())) {
       error.detail += "; to continue from its adapter, give the new run --set " +
                       shell_word("adapter.start=" + std::filesystem::absolute(*resumed_).string());

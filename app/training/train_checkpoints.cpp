@@ -26,7 +26,7 @@ Status check_checkpoint(const TrainOptions& options, const federation::Checkpoin
       "; to continue from its adapter, give the new run --set " +
       shell_word("adapter.start=" + std::filesystem::absolute(*options.resume).string());
   if (const Status same = federation::check_same_settings(checkpoint.settings, settings); !same) {
-    return Error{same.error().code, same.error().detail + (has_adapter ? going_on : "")};
+    return same.error().with_detail(same.error().detail + (has_adapter ? going_on : ""));
   }
   const auto& run = options.config.run;
   const bool has_steps_left =

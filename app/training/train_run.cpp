@@ -19,7 +19,6 @@
 #include "federation/client/state/durable_steps.hpp"
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/common/collusion_fields.hpp"
-#include "federation/common/kept_start.hpp"
 #include "federation/report/run_start.hpp"
 
 namespace hippocrypt::app {
@@ -38,7 +37,13 @@ void note_full_lots(const TrainOptions& options, const privacy::DpSgdParams& par
 
 void note_training_data(const TrainOptions& options, const federation::LocalSite& site) {
   const federation::DataReport& report = site.data_report();
-  for (const auto& sentence : report.reading) options.note(Notice::info("notes_read", sentence));
+  for (const auto& sentence : report.reading) {
+    options.on_event(
+        events::Note{.source = {},
+                     .text = sentence,
+                     .code = "notes_read",
+                     .is_highlight = std::ranges::count(report.highlights, sentence) > 0});
+  }
   options.note(Notice::info("notes_read", describe(report, site.train_units())));
   for (const Notice& warning : report.warnings) options.note(warning);
   if (!site.account_note().empty()) options.note(Notice::info("account", site.account_note()));
@@ -274,7 +279,7 @@ class SoloRun {
   }
 
   Status finish() {
-    if (keeps_start(config_)) shrink_to_start(config_, site_, state_.values);
+    if (config_.privacy.keeps_start) shrink_to_start(config_, site_, state_.values);
     HIPPOCRYPT_TRY(entry().loss_after, heldout_loss(federation::WorkKind::loss_after));
     tell(events::Evaluation{site_.trainer().steps_done(), entry().loss_after});
     const auto folder = folder_ / "adapter";
@@ -302,7 +307,7 @@ class SoloRun {
       detail = "stopped" + where + ": " + detail;
       if (!record_.adapter.empty()) detail += "; the adapter so far is in " + record_.adapter;
     }
-    return Error{error.code, std::move(detail)};
+    return error.with_detail(std::move(detail));
   }
 
   const TrainOptions& options_;

@@ -137,7 +137,7 @@ Result<notes::Note> decoded(const OpenedCipher& opened, std::string_view line,
     ids.push_back(id.get<std::uint32_t>());
   }
   const auto named = [&](const Error& error) {
-    return Error{error.code, place + ": " + error.detail};
+    return error.with_detail(place + ": " + error.detail);
   };
   const auto plain = opened.cipher.decode(ids);
   if (!plain) return named(plain.error());

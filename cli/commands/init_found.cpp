@@ -35,7 +35,8 @@ Status confirm_found_settings(const task::TaskConfig& task, const task::TaskConf
     return Error{
         Errc::invalid_config,
         fmt::format("the {}; {}, or confirm with --accept-found that this identifies nobody",
-                    effect, remedy)};
+                    effect, remedy),
+        ErrorReason::unconfirmed_values};
   }
   const std::string question =
       fmt::format("The {}.\nType yes if this identifies nobody, or anything else to stop.", effect);

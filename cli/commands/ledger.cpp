@@ -98,7 +98,7 @@ Status verify(const LedgerFlags& flags) {
   for (const auto& path : paths) {
     const auto ledger = privacy::Ledger::open_to_read(path);
     if (!ledger) {
-      if (!first) first = Error{ledger.error().code, path.string() + ": " + ledger.error().detail};
+      if (!first) first = ledger.error().with_detail(path.string() + ": " + ledger.error().detail);
       list.push_back(
           {{"ledger", path.string()}, {"is_sound", false}, {"error", ledger.error().detail}});
       if (!flags.json) std::cout << path.string() << ": " << ledger.error().detail << '\n';

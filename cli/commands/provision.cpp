@@ -89,7 +89,7 @@ Status sign(const ProvisionFlags& flags) {
   HIPPOCRYPT_TRY(const auto authority, net::Authority::open(flags.authority));
   HIPPOCRYPT_TRY(const Bytes bytes, read_file(source, net::max_pem_bytes));
   const auto asked = net::read_request(bytes);
-  if (!asked) return Error{asked.error().code, source.string() + ": " + asked.error().detail};
+  if (!asked) return asked.error().with_detail(source.string() + ": " + asked.error().detail);
   const auto& identity = asked->names.identity;
   const auto out = flags.out.empty() ? source.parent_path() / (identity.name + ".crt")
                                      : std::filesystem::path{flags.out};
@@ -135,7 +135,7 @@ Result<std::vector<std::string>> serials_of(const std::string& who,
   if (std::filesystem::is_regular_file(who, ignored)) {
     HIPPOCRYPT_TRY(const Bytes bytes, read_file(who, net::max_pem_bytes));
     const auto facts = net::facts_of_bytes(bytes);
-    if (!facts) return Error{facts.error().code, who + ": " + facts.error().detail};
+    if (!facts) return facts.error().with_detail(who + ": " + facts.error().detail);
     return std::vector{facts->serial};
   }
   std::vector<std::string> serials;

@@ -32,8 +32,8 @@ Result<std::filesystem::path> write_page(const std::filesystem::path& folder,
       std::filesystem::absolute(folder / "").parent_path().filename().string() + ending;
   const Status written_here = write_file_atomically(here, as_bytes(page), readers);
   if (written_here) return here;
-  return Error{written.error().code,
-               written.error().detail + "; choose another place with -o FILE"};
+  return written.error().with_detail(written.error().detail +
+                                     "; choose another place with -o FILE");
 }
 
 Status report(const ReportFlags& flags) {

@@ -40,10 +40,14 @@ Status BackgroundProcess::stop() const {
 
 Json BackgroundProcess::state() const {
   const bool runs = is_running(), is_wanted = is_there(id_file());
-  const std::string failure = !runs && is_wanted ? failure_beside(log_) : "";
+  const Json error = !runs && is_wanted ? failure_beside(log_) : Json::object();
+  const std::string failure = text_in(error, "text");
   const char* status = failure.empty() ? "stopped" : "failed";
   if (runs) status = is_wanted ? "running" : "stopping";
-  return {{"status", status}, {"failure", failure}, {"last_line", last_line_of(log_)}};
+  return {{"status", status},
+          {"failure", failure},
+          {"reason", text_in(error, "reason")},
+          {"last_line", last_line_of(log_)}};
 }
 
 }  // namespace hippocrypt::cli

@@ -130,7 +130,8 @@ Status outcome_of(int exit_code, const Json& notices) {
     if (text_in(line, "level") != "error") continue;
     // One exit code stands for both a wrong input and a failing machine.
     const bool is_io = text_in(line, "code") == to_string(Errc::io);
-    return Error{is_io ? Errc::io : code_of(exit_code), text_in(line, "text")};
+    return Error{is_io ? Errc::io : code_of(exit_code), text_in(line, "text"),
+                 error_reason_named(text_in(line, "reason"))};
   }
   return Error{Errc::io, silent_failure(exit_code)};
 }
@@ -215,9 +216,9 @@ std::optional<int> ended(pid_t process) {
   return exit_code_of(status);
 }
 
-std::string failure_beside(const std::filesystem::path& log) {
-  const Json last = Json::parse(last_line_of(notices_file(log)), nullptr, false);
-  return text_in(last, "level") == "error" ? text_in(last, "text") : "";
+Json failure_beside(const std::filesystem::path& log) {
+  Json last = Json::parse(last_line_of(notices_file(log)), nullptr, false);
+  return text_in(last, "level") == "error" ? last : Json::object();
 }
 
 std::string silent_failure(int exit_code) {

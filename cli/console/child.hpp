@@ -41,8 +41,8 @@ std::optional<int> ended(pid_t process);
 inline std::filesystem::path notices_file(const std::filesystem::path& log) {
   return log.string() + ".notices";
 }
-/// Returns the text of that error; empty if there is none.
-std::string failure_beside(const std::filesystem::path& log);
+/// Returns that error as {code, level, text, reason}, or an empty object if there is none.
+Json failure_beside(const std::filesystem::path& log);
 /// Returns the cause to show for a process that has failed without sending an error.
 std::string silent_failure(int exit_code);
 

@@ -47,7 +47,10 @@ void add_route(net::HttpRouter& router, const char* method, const char* pattern,
                std::function<Status(net::HttpCall&)> function) {
   router.add(method, pattern, [function = std::move(function)](net::HttpCall& call) {
     if (const Status sent = function(call); !sent) {
-      answer_json(call.exchange, status_of(sent.error().code), {{"error", sent.error().detail}});
+      const Error& error = sent.error();
+      Json answer{{"error", error.detail}};
+      if (error.reason != ErrorReason::none) answer["reason"] = to_string(error.reason);
+      answer_json(call.exchange, status_of(error.code), answer);
     }
   });
 }
@@ -123,8 +126,10 @@ Result<Json> ask_worker(const char* work, const Json& request, const net::HttpEx
                  output_of({worker_command, work}, exchange, json_line(request)));
   Json answer = Json::parse(output, nullptr, false);
   if (!answer.is_object()) return Error{Errc::io, "the program has printed no JSON"};
-  if (answer.contains("error"))
-    return Error{answer.at("code").get<Errc>(), text_in(answer, "error")};
+  if (answer.contains("error")) {
+    return Error{answer.at("code").get<Errc>(), text_in(answer, "error"),
+                 answer.value("reason", ErrorReason::none)};
+  }
   return answer;
 }
 

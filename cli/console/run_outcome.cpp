@@ -2,7 +2,9 @@
 
 #include "base/file.hpp"
 #include "cli/console/files.hpp"
+#include "federation/adapter/adapter_statement.hpp"
 #include "federation/adapter/weights_hash.hpp"
+#include "federation/client/state/first_adapter.hpp"
 #include "records/runs/own_model.hpp"
 #include "records/runs/verdict.hpp"
 
@@ -17,6 +19,15 @@ Json study_result_in(const std::filesystem::path& adapter) {
           {"epsilon", field_in(evaluation, "epsilon")},
           {"before", field_in(field_in(evaluation, "before"), "value")},
           {"after", field_in(field_in(evaluation, "after"), "value")}};
+}
+
+/// Adds whether the run began with a new head, which gets only its score.
+Json shown_verdict(const std::filesystem::path& folder, const app::Verdict& verdict) {
+  const bool has_start = is_there(folder / federation::start_folder) ||
+                         !federation::kept_first_adapter(folder).empty();
+  Json json = app::verdict_json(verdict);
+  json["is_of_new_head"] = !verdict.is_of_loss() && !has_start && run_has_head(folder);
+  return json;
 }
 
 /// Returns null for a statement that was written for other weights.
@@ -66,7 +77,7 @@ Json run_outcome(const std::filesystem::path& folder) {
   Json outcome{
       {"task", task_of_run(folder)},
       {"has_head", run_has_head(folder)},
-      {"result", verdict && *verdict ? app::verdict_json(**verdict) : Json{}},
+      {"result", verdict && *verdict ? shown_verdict(folder, **verdict) : Json{}},
       {"study_result", study_result_in(folder / "adapter")},
       {"own_model", stored_json(folder / app::own_model_file)},
       {"is_private", text_in(statement, "status") != "not_private"},

@@ -86,7 +86,7 @@ nlohmann::ordered_json Trainings::word_of(const std::string& run) {
     process = {0, *exit_code};
   }
   if (process.exit_code == exit_ok || process.exit_code == exit_interrupted) return nullptr;
-  std::string cause = failure_beside(log_of(run));
+  std::string cause = text_in(failure_beside(log_of(run)), "text");
   if (cause.empty()) cause = silent_failure(process.exit_code);
   return {{"run", run}, {"status", "failed"}, {"failure", cause}};
 }

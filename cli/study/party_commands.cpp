@@ -92,10 +92,6 @@ Status accept_answer(const AcceptFlags& flags, const std::string& file, bool is_
   return {};
 }
 
-bool is_about_first_use(const Check& check) {
-  return check.state == CheckState::warning && check.text.find("--first-use") != std::string::npos;
-}
-
 /// Returns what the party has not seen yet, and the checks that need its attention.
 std::string brief_review(const Proposal& proposal) {
   std::string text = new_terms_text(proposal);
@@ -108,7 +104,7 @@ std::string brief_review(const Proposal& proposal) {
   });
   if (!is_first && !changes.empty()) text += changes_text(changes);
   for (const Check& check : proposal.checks) {
-    if (check.state == CheckState::passed || (!is_first && is_about_first_use(check))) continue;
+    if (check.state == CheckState::passed || (!is_first && check.needs_first_use)) continue;
     const char* lead = check.state == CheckState::failed ? "FAILED:      " : "Note:        ";
     text += wrap_text(without_controls(check.name + ": " + check.text), lead);
   }
@@ -182,7 +178,7 @@ Status review_and_accept(const AcceptFlags& flags, const StudyOffer& offer) {
   if (offer.invitation && !is_there(proposal.party.certificate))
     return send_request(proposal.party, offer.study);
   std::cout << "accepted\nnext: " << party_command(proposal.party) << '\n';
-  if (std::ranges::any_of(proposal.checks, is_about_first_use)) std::cout << first_use_hint;
+  if (std::ranges::any_of(proposal.checks, &Check::needs_first_use)) std::cout << first_use_hint;
   return {};
 }
 

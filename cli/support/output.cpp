@@ -13,7 +13,7 @@ namespace hippocrypt::cli {
 ExitCode report_error(std::ostream& err, const Error& error) {
   std::string line = error.detail.empty() ? std::string{to_string(error.code)} : error.detail;
   std::replace(line.begin(), line.end(), '\n', ' ');
-  send_error(error.code, without_controls(line));
+  send_error(error.code, without_controls(line), error.reason);
   err << "error: " << without_controls(line) << '\n' << std::flush;
   return exit_code(error.code);
 }

@@ -88,6 +88,7 @@ void Progress::begin(std::string title, std::uint64_t total) {
   running_ = true;
   title_ = std::move(title);
   detail_.clear();
+  has_pace_ = false;
   total_ = total;
   done_ = 0;
   quarters_said_ = 0;
@@ -101,6 +102,7 @@ void Progress::advance(std::uint64_t count, std::string_view detail) {
   const std::lock_guard lock{mutex_};
   if (!running_) return;  // a straggler after the end of its stage
   detail_ = detail;
+  has_pace_ = false;
   advance_locked(count);
 }
 
@@ -110,6 +112,7 @@ void Progress::advance_tokens(std::uint64_t count, std::uint64_t tokens) {
   tokens_ += tokens;
   const std::uint64_t done = done_ + std::min(count, total_ - done_);
   if (done > 0) {
+    has_pace_ = true;
     detail_ = pace_text(tokens_, seconds_since(stage_began_),
                         static_cast<double>(total_ - done) / static_cast<double>(done));
   }
@@ -123,7 +126,7 @@ void Progress::advance_locked(std::uint64_t count) {
   if (options_.style == ProgressStyle::lines && quarter > quarters_said_ && quarter < quarters &&
       is_stage_told()) {
     quarters_said_ = quarter;
-    const bool is_long = seconds_since(stage_began_) > 60 && detail_.ends_with(" left");
+    const bool is_long = seconds_since(stage_began_) > 60 && has_pace_;
     write_progress(
         fmt::format("{}: {}/{}{}", title_, done_, total_, is_long ? ", " + detail_ : ""));
   }

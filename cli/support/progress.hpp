@@ -102,6 +102,7 @@ class Progress final : public ProgressListener {
   bool running_ = false;
   std::string title_;
   std::string detail_;
+  bool has_pace_ = false;  // detail_ has the time that is left
   std::string drawn_;
   std::uint64_t total_ = 1;
   std::uint64_t done_ = 0;

@@ -61,18 +61,17 @@ void RoundConsole::hear(const metrics::Event& event) {
   const auto* note = std::get_if<metrics::Note>(&event);
   if (note != nullptr && note->round != 0) return;
   if (const auto notice = metrics::notice_of(event)) {
-    is_left_out(*notice) ? record_notice(*notice) : progress_.note(*notice);
+    const bool is_highlight = note != nullptr && note->is_highlight;
+    is_left_out(*notice, is_highlight) ? record_notice(*notice) : progress_.note(*notice);
   }
   std::visit([this](const auto& alternative) { on(alternative); }, event);
 }
 
-bool RoundConsole::is_left_out(const Notice& notice) {
+bool RoundConsole::is_left_out(const Notice& notice, bool is_highlight) {
   constexpr std::array details{"notes_read",         "features",   "hidden_states", "backend",
                                "secure_aggregation", "evaluation", "run_folder"};
   if (!is_brief()) return false;
-  const bool is_about_patients = notice.text.find("notes per patient") != std::string::npos ||
-                                 notice.text.starts_with("left out");
-  if (std::ranges::count(details, notice.code) > 0 && !is_about_patients) return true;
+  if (std::ranges::count(details, notice.code) > 0 && !is_highlight) return true;
   const std::size_t most = notice.is_warning ? 3 * most_of_a_code_ : most_of_a_code_;
   if (most == 0 || ++notices_heard_[notice.code] <= most) return false;
   ++notices_left_out_;

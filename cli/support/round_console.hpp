@@ -33,7 +33,7 @@ class RoundConsole {
   void begin(std::uint32_t round);
   bool is_brief() const { return progress_.options().is_brief; }
   bool begins_a_third(std::uint32_t round) const;
-  bool is_left_out(const Notice& notice);
+  bool is_left_out(const Notice& notice, bool is_highlight);
   void tell_briefly(const federation::metrics::Round& round);
   std::string summary(const federation::metrics::Round& round) const;
   std::vector<std::string> hospital_lines(const federation::metrics::Round& round) const;

@@ -57,7 +57,7 @@ std::string log_line(LogFormat format, const Notice& notice) {
 
 ExitCode log_error(LogFormat format, const Error& error) {
   if (format != LogFormat::json) return report_error(std::cerr, error);
-  send_error(error.code, error.detail);
+  send_error(error.code, error.detail, error.reason);
   std::cerr << json_line({{"time", time_text()}, {"level", "error"}, {"message", error.detail}})
             << std::flush;
   return exit_code(error.code);

@@ -176,7 +176,7 @@ Result<std::vector<float>> continued_values(const std::filesystem::path& folder,
                                             const model::ModelConfig& model_config) {
   HIPPOCRYPT_TRY(const auto loaded, model::load_lora_adapter(folder, model_config));
   auto values = values_of_file(loaded, start, mode, model_config);
-  if (!values) return Error{values.error().code, folder.string() + ": " + values.error().detail};
+  if (!values) return values.error().with_detail(folder.string() + ": " + values.error().detail);
   if (mode != AdapterMode::ffa && mode != AdapterMode::fed_sb) return values;
   for (std::size_t block = start.first_block(); block < start.blocks(); ++block) {
     for (std::size_t i = 0; i < start.shapes().size(); ++i) {

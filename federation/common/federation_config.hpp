@@ -182,6 +182,8 @@ struct PrivacyConfig {
   /// Set by --allow-not-private or by a hospital's site file, never by the shared settings.
   bool allows_not_private = false;
   bool is_internal = false;  ///< the model stays in the hospital, so nothing is noised or charged
+  /// Set by the recipe, never by a file: an internal run stays near its start (kept_start.hpp).
+  bool keeps_start = false;
   NoiseMode noise = NoiseMode::own;
   /// It limits the epsilon that holds if all other hospitals collude; a hospital may set its own.
   double collusion_budget = std::numeric_limits<double>::infinity();

@@ -3,16 +3,9 @@
 // little, holds it fixed while LoRA is trained, and then goes only a part of the way from its
 // start.
 
-#include <algorithm>
-
 #include "federation/common/federation_config.hpp"
 
 namespace hippocrypt::federation {
-
-/// The recipe decides this, and records it among the derived settings.
-inline bool keeps_start(const FederationConfig& config) {
-  return std::ranges::count(config.derived, "privacy.internal", &DerivedSetting::key) > 0;
-}
 
 /// Returns that part of the way. The fewer patients a hospital has, the more it relies on the
 /// study.

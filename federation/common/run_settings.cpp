@@ -17,7 +17,7 @@ using settings::Use;
 constexpr const char* absent = "not set";
 
 Error changed_setting(const Setting& began, const Setting& now) {
-  if (now.key.starts_with("hospital.notes (their ")) {
+  if (now.key == notes_content_key || now.key == notes_windows_key) {
     return {Errc::mismatch,
             now.key +
                 " differ from those that the run began with; restore the file and the options in "
@@ -26,7 +26,8 @@ Error changed_setting(const Setting& began, const Setting& now) {
   return {Errc::mismatch,
           fmt::format("{} is {}, but was {} when the run began, and a run can only resume with "
                       "unchanged settings; restore it, or start a new run without --resume",
-                      now.key, now.value, began.value)};
+                      now.key, now.value, began.value),
+          ErrorReason::changed_setting};
 }
 
 /// Collects the rows of one use.
@@ -183,9 +184,11 @@ void keep_begun_recipe(const std::vector<Setting>& began, FederationConfig& conf
 
 Error other_settings_error(const std::string& offered, const std::string& own_values) {
   return {Errc::mismatch,
-          fmt::format("{}{}, but this hospital's file has {}; all parties need the same federation "
-                      "file, and `hippocrypt study accept` shows what the aggregator offers",
-                      other_settings_opening, offered, own_values)};
+          fmt::format("the aggregator runs with {}, but this hospital's file has {}; all parties "
+                      "need the same federation file, and `hippocrypt study accept` shows what the "
+                      "aggregator offers",
+                      offered, own_values),
+          ErrorReason::other_settings};
 }
 
 }  // namespace hippocrypt::federation

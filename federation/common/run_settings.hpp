@@ -21,6 +21,9 @@ struct Setting {
 /// The key under which a run keeps the fingerprint of a hospital's training notes.
 inline constexpr const char* notes_content_key = "hospital.notes (their content)";
 
+/// The key under which a run keeps the fingerprint of the windows that these notes were cut into.
+inline constexpr const char* notes_windows_key = "hospital.notes (their windows and answers)";
+
 /// The key under which a run keeps the hash of adapter.start, if it has one.
 inline constexpr const char* start_weights_key = "adapter.start (its weights)";
 
@@ -40,14 +43,14 @@ struct SettingDifference {
 std::optional<SettingDifference> first_difference(const std::vector<Setting>& first,
                                                   const std::vector<Setting>& second);
 
-/// Errors: mismatch, naming the first key that differs and both values.
+/// Errors: mismatch, with the reason changed_setting if it names the first key that differs and
+/// both values.
 Status check_same_settings(const std::vector<Setting>& began, const std::vector<Setting>& now);
 
 /// Keeps recipe 1 for a run that began with it, where its file names no version and would now get
 /// the model.matrix_scales of recipe 2.
 void keep_begun_recipe(const std::vector<Setting>& began, FederationConfig& config);
 
-inline constexpr const char* other_settings_opening = "the aggregator runs with ";
 /// Returns a hospital's refusal of the aggregator's settings, given as "KEY = VALUE".
 Error other_settings_error(const std::string& offered, const std::string& own_values);
 

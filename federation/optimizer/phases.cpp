@@ -3,7 +3,6 @@
 #include <numeric>
 
 #include "federation/adapter/adapter_factory.hpp"
-#include "federation/common/kept_start.hpp"
 #include "model/lora/unit_gradient.hpp"
 
 namespace hippocrypt::federation {
@@ -47,7 +46,7 @@ TrainingPhases TrainingPhases::of(const FederationConfig& config) {
   phases.lora_steps -= phases.head_steps;
   phases.head_rate = config.head.learning_rate;
   const bool stays_fixed =
-      (is_private(config.privacy) || keeps_start(config)) && config.head.rounds > 0;
+      (is_private(config.privacy) || config.privacy.keeps_start) && config.head.rounds > 0;
   if (!stays_fixed) phases.later = model::FlatPart::all;
   return phases;
 }

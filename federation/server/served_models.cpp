@@ -24,7 +24,7 @@ Result<ServedModels> serve_models(const EncryptionConfig& encryption, const Serv
     auto one = open_product_server(encryption, server, wanted, random);
     if (!one) {
       const bool is_named = one.error().detail.find(wanted.spec) != std::string::npos;
-      return Error{one.error().code, (is_named ? "" : wanted.spec + ": ") + one.error().detail};
+      return one.error().with_detail((is_named ? "" : wanted.spec + ": ") + one.error().detail);
     }
     served.notes.push_back(note_of(wanted, *one));
     entries.push_back({one->model_fingerprint, one->config.fingerprint(), std::move(one->service)});

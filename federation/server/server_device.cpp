@@ -19,8 +19,8 @@ Result<ProductDevice> open_product_device(ServerDevice wanted, int threads) {
   });
   if (!gpu) {
     if (wanted == ServerDevice::automatic) return processor;
-    return Error{gpu.error().code,
-                 "server.device = \"gpu\": " + gpu.error().detail + ", or set it to \"cpu\""};
+    return gpu.error().with_detail("server.device = \"gpu\": " + gpu.error().detail +
+                                   ", or set it to \"cpu\"");
   }
   const double speedup = gpu->speedup(threads);
   const std::string measured =

@@ -108,6 +108,8 @@ struct Note {
   std::uint32_t round = 0;  ///< 0 outside rounds
   std::string text;
   std::string code = {};  ///< as in Notice; empty in the files of earlier releases
+  /// A brief display should show it even if it hides others of its code. Files do not keep this.
+  bool is_highlight = false;
 };
 
 /// Reports something that weakens privacy, security or the result. A front end should show it.

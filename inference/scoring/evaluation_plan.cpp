@@ -42,7 +42,7 @@ Status add_evaluated_run(const EvaluationOptions& options, ModelOptions& base,
   HIPPOCRYPT_TRY(const auto folder, find_run(options.model.run));
   auto known = config_with_notes_of(folder);
   if (!known && options.data.empty()) {
-    return Error{known.error().code, known.error().detail + " (--data names other notes)"};
+    return known.error().with_detail(known.error().detail + " (--data names other notes)");
   }
   federation::FederationConfig config = known ? std::move(*known) : federation::FederationConfig{};
   ModelOptions recorded = base;

@@ -159,7 +159,7 @@ Result<NoteRequest> read_prediction_request(const nlohmann::json& body,
     const std::string& fault = faults.emplace_back(
         text ? ""
              : fmt::format("task {} of the request {}", faults.size() + 1, text.error().detail));
-    if (!text && tasks.size() == 1) return Error{text.error().code, fault};
+    if (!text && tasks.size() == 1) return text.error().with_detail(fault);
     if (request.warning.empty()) request.warning = fault;
     if (text) request.input.emplace_back().text = *text;
   }

@@ -39,7 +39,7 @@ Error missing_file(const std::filesystem::path& path, const std::string& advice 
 template <class T>
 Result<T> with_source(const std::string& source, Result<T> result) {
   if (result.has_value()) return result;
-  return Error{result.error().code, source + ": " + result.error().detail};
+  return result.error().with_detail(source + ": " + result.error().detail);
 }
 
 /// Returns the sentence for a symbolic link that leads nowhere, and nothing for any other path.

@@ -286,7 +286,7 @@ Result<ByteAutomaton> json_automaton(std::string_view schema, const std::string&
   }
   HIPPOCRYPT_TRY_VOID(parse_json(schema, source));  // for its limits; it forgets the keys' order
   Result<ByteAutomaton> automaton = schemas::compile(schemas::Value::parse(schema));
-  if (!automaton) return Error{automaton.error().code, source + ": " + automaton.error().detail};
+  if (!automaton) return automaton.error().with_detail(source + ": " + automaton.error().detail);
   return automaton;
 }
 

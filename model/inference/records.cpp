@@ -15,7 +15,7 @@ constexpr std::size_t max_record_columns = 4096;
 Result<bool> next_record_row(CsvReader& table, const std::string& name) {
   Result<bool> is_row = table.next();
   if (is_row) return is_row;
-  return Error{is_row.error().code, name + ": " + is_row.error().detail};
+  return is_row.error().with_detail(name + ": " + is_row.error().detail);
 }
 
 }  // namespace

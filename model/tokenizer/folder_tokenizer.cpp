@@ -70,9 +70,9 @@ Result<TokenizerParts> read_parts(const fs::path& folder, const JsonObject& conf
     if (text.error().code != Errc::not_found) return text.error();
     if (has_vocabulary_files(folder, config)) return read_vocabulary_files(folder, config);
     const Error missing = missing_file(json);
-    return Error{missing.code, missing.detail +
-                                   "; download it from where the model is from, or write it with "
-                                   "transformers' save_pretrained"};
+    return missing.with_detail(missing.detail +
+                               "; download it from where the model is from, or write it with "
+                               "transformers' save_pretrained");
   }
   HIPPOCRYPT_TRY(const std::string bytes, read_text_file(pieces, max_tokenizer_json_bytes));
   if (auto mistake = mistaken_content(bytes, pieces.string())) return *std::move(mistake);

@@ -5,11 +5,13 @@
 
 namespace hippocrypt::net {
 
-inline Error revoked_error() { return {Errc::stale, "the authority has revoked the certificate"}; }
+inline Error revoked_error() {
+  return {Errc::stale, "the authority has revoked the certificate",
+          ErrorReason::revoked_certificate};
+}
 
-/// Recognises that error also behind the name of a file.
 inline bool is_revocation(const Error& error) {
-  return error.code == Errc::stale && error.detail.ends_with(revoked_error().detail);
+  return error.reason == ErrorReason::revoked_certificate;
 }
 
 }  // namespace hippocrypt::net

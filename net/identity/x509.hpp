@@ -38,7 +38,7 @@ inline constexpr std::size_t max_pem_bytes = std::size_t{1} << 20;
 template <class T>
 Result<T> in_file(const std::filesystem::path& path, Result<T> result) {
   if (result) return result;
-  return Error{result.error().code, path.string() + ": " + result.error().detail};
+  return result.error().with_detail(path.string() + ": " + result.error().detail);
 }
 
 /// OpenSSL reads from `bytes`, which must outlive it.

@@ -84,7 +84,7 @@ class Reacher : public std::enable_shared_from_this<Reacher> {
                      if (self->attempt_ != each) return;
                      if (opened) return self->greet(each);
                      const Error& error = opened.error();
-                     self->fail({error.code, self->target() + " " + error.detail}, 0);
+                     self->fail(error.with_detail(self->target() + " " + error.detail), 0);
                    });
   }
   void greet(const std::shared_ptr<Attempt>& each) {

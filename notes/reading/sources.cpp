@@ -65,7 +65,7 @@ void keep_own_text(const FieldChoice& choice, Record& record) {
 }  // namespace
 
 Error in_file(const std::filesystem::path& path, const Error& error) {
-  return Error{error.code, path.string() + ": " + error.detail};
+  return error.with_detail(path.string() + ": " + error.detail);
 }
 
 bool is_split_word(std::string_view word) {
@@ -191,7 +191,7 @@ void NoteSource::begin_file(FileContext file) {
 
 Error NoteSource::at(std::size_t line, const Error& error) const {
   const std::filesystem::path& name = file_.name.empty() ? path : file_.name;
-  return Error{error.code, file_and_line(name.string(), line) + ": " + error.detail};
+  return error.with_detail(file_and_line(name.string(), line) + ": " + error.detail);
 }
 
 void NoteSource::add(const Repairs& repairs) {

@@ -72,7 +72,8 @@ Error overlap_refusal(const std::string& hospital, const std::vector<std::string
           fmt::format("the account '{}' would be new, but its notes overlap those of {}, so the "
                       "same patients would get a second budget; use the name of the existing "
                       "account, or have the overlap recorded in both accounts with --allow-overlap",
-                      hospital, listed_accounts(overlapping))};
+                      hospital, listed_accounts(overlapping)),
+          ErrorReason::notes_overlap};
 }
 
 std::string listed_accounts(const std::vector<std::string>& names) {

@@ -85,8 +85,7 @@ std::string benefit_answer(const ReportData& data) {
   if (!data.verdict) return html_paragraph("No measure of this run is on record here.");
   const Verdict& verdict = *data.verdict;
   const auto figure = [&verdict](double value) {
-    return verdict.measure.ends_with("F1") ? fmt::format("{:.1f} %", 100 * value)
-                                           : figure_text(value, 2);
+    return verdict.is_of_loss() ? figure_text(value, 2) : fmt::format("{:.1f} %", 100 * value);
   };
   const char* css = verdict.outcome == Verdict::helped ? "good" : "warn";
   const std::string cause =

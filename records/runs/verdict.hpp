@@ -16,6 +16,8 @@ inline constexpr const char* verdict_file = "verdict.json";
 
 struct Verdict {
   static constexpr const char *helped = "helped", *unclear = "unclear", *worse = "worse";
+  /// This name is stored, so it must not be reworded.
+  static constexpr const char* loss_measure = "held-out loss";
 
   std::string outcome = unclear;
   std::string measure = {};  ///< "held-out loss", "strict F1" or "macro F1"
@@ -24,6 +26,9 @@ struct Verdict {
   std::string sentence = {};
   std::string likely_cause = {};  ///< empty unless the outcome is worse
   std::string evaluation = {};    ///< the subcommand of `eval` for the task; empty: none
+
+  /// Every other measure is a share from 0 to 1.
+  bool is_of_loss() const { return measure == loss_measure; }
 };
 
 /// Errors: io.

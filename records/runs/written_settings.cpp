@@ -7,7 +7,6 @@
 #include "settings/config_text.hpp"
 #include "settings/load_config.hpp"
 #include "settings/site_config.hpp"
-#include "settings/written_changes.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -77,7 +76,8 @@ Result<federation::FederationConfig> WrittenSettings::config() const {
   return with_own_hospital(std::move(shared), hospital);
 }
 
-std::optional<std::string> WrittenSettings::changes_since(const WrittenSettings& began) const {
+std::optional<ChangesSinceStart> WrittenSettings::changes_since(
+    const WrittenSettings& began) const {
   const auto before = parse_written(began.federation), now = parse_written(federation);
   if (!before || !now) return std::nullopt;
   return changes_since_start(*now, changed_settings(before->root(), now->root()));

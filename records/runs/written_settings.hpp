@@ -10,6 +10,7 @@
 #include "federation/common/federation_config.hpp"
 #include "federation/common/site_config.hpp"
 #include "hippocrypt/result.hpp"
+#include "settings/written_changes.hpp"
 
 namespace hippocrypt::app {
 
@@ -36,7 +37,7 @@ struct WrittenSettings {
   /// Errors: invalid_config (the model or the notes are no longer there).
   Result<federation::FederationConfig> config() const;
   /// Returns what changes_since_start says of the way from `began` to these.
-  std::optional<std::string> changes_since(const WrittenSettings& began) const;
+  std::optional<ChangesSinceStart> changes_since(const WrittenSettings& began) const;
 };
 
 }  // namespace hippocrypt::app

@@ -30,13 +30,15 @@ Status check_written_settings(actors::AggregatorProcessOptions& process, const D
   const auto status = actors::load_study_status(*run);
   const auto began = status ? parse_shared_settings(status->settings) : status.error();
   if (!began) return {};
-  const auto clause =
+  const auto changes =
       changes_since_start(now, changed_settings(*began, shared_settings(now.root())));
-  if (!clause) return {};
+  if (!changes) return {};
   return Error{process.resume ? Errc::mismatch : Errc::invalid_config,
-               run->string() + (process.resume ? ": " : " has not finished, and ") + *clause +
+               run->string() + (process.resume ? ": " : " has not finished, and ") +
+                   changes->clause +
                    "; restore them, or spend the hospitals' privacy budgets again on a run with a "
-                   "new name: --run NAME"};
+                   "new name: --run NAME",
+               ErrorReason::changed_setting};
 }
 
 }  // namespace
@@ -57,6 +59,7 @@ Result<actors::AggregatorProcessOptions> aggregator_options(const std::filesyste
   actors::AggregatorProcessOptions process;
   HIPPOCRYPT_TRY(Document settings, Document::load(site.federation, {}));
   process.offered_settings = toml_file_text(shared_settings(settings.root()));
+  process.counts_first = !count_overrides(settings).empty();
   const Document accepted = settings;
   for (const std::string& text :
        next_run_overrides(accepted, site.aggregator.runs, options.name + options.resume)) {

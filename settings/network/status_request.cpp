@@ -77,7 +77,7 @@ Result<actors::StudyStatus> request_status(const federation::SiteFile& site) {
 }
 
 Error with_offered_changes(Error error, const federation::SiteFile& site) {
-  if (!error.detail.starts_with(federation::other_settings_opening)) return error;
+  if (error.reason != ErrorReason::other_settings) return error;
   const auto own = Document::load(site.federation, {});
   const auto status = request_status(site);
   if (!own || !status) return error;

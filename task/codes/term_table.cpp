@@ -17,7 +17,7 @@ class TermTableReader {
 
   Status read(const notes::InputFile& table, bool has_synonyms) {
     const auto at = [&](std::size_t line, const Error& error) {
-      return Error{error.code, fmt::format("{}:{}: {}", table.name().string(), line, error.detail)};
+      return error.with_detail(fmt::format("{}:{}: {}", table.name().string(), line, error.detail));
     };
     HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(table));
     const Result<TermColumns> columns = find_term_columns(file);

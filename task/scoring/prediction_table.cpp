@@ -134,7 +134,7 @@ Result<PredictionTable> PredictionTable::read(const std::string& path, const Sco
   Status status = start.find_first_of("{[") == 0 ? read_json_predictions(lines, table)
                                                  : read_csv_predictions(lines, start, table);
   if (status) status = join_predictions(scored, table);
-  if (!status) return Error{status.error().code, path + ": " + status.error().detail};
+  if (!status) return status.error().with_detail(path + ": " + status.error().detail);
   return table;
 }
 

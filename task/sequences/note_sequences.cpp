@@ -40,7 +40,7 @@ Result<TokenSequence> conversation_sequence(const notes::Note& note,
   }
   auto sequence = chat_sequence(codec.tokenizer, *codec.chat, note.turns, builder.learns_prompts,
                                 builder.max_tokens);
-  if (!sequence) return Error{sequence.error().code, place + ": " + sequence.error().detail};
+  if (!sequence) return sequence.error().with_detail(place + ": " + sequence.error().detail);
   return sequence;
 }
 

@@ -84,8 +84,8 @@ TEST_F(RunLookupTest, OnlyTheWrittenChangesThatMatterAreNamed) {
   const auto file = write_federation("noise_multiplier = 1\nbudget = 20");
   const auto began = WrittenSettings::read(file, {}).value();
   const auto named = [&](const std::vector<std::string>& overrides) {
-    const auto clause =
-        WrittenSettings::read(file, overrides).value().changes_since(began).value_or("");
+    const auto changes = WrittenSettings::read(file, overrides).value().changes_since(began);
+    const std::string clause = changes ? changes->clause : "";
     return clause.substr(0, clause.find(" when"));
   };
   EXPECT_EQ(named({"privacy.budget=30", "training.effort=standard"}), "");
@@ -93,6 +93,17 @@ TEST_F(RunLookupTest, OnlyTheWrittenChangesThatMatterAreNamed) {
             "privacy.patients is 200, but was 100");
   EXPECT_EQ(named({"run.rounds=2", "training.effort=quick"}),
             "run.rounds is 2 and training.effort is \"quick\", but they were 1 and the default");
+}
+
+TEST_F(RunLookupTest, OneChangedSettingIsToldFromSeveral) {
+  const auto file = write_federation("noise_multiplier = 1\nbudget = 20");
+  const auto began = WrittenSettings::read(file, {}).value();
+  const auto is_first_difference = [&](const std::vector<std::string>& overrides) {
+    const auto changes = WrittenSettings::read(file, overrides).value().changes_since(began);
+    return changes && changes->is_first_difference;
+  };
+  EXPECT_TRUE(is_first_difference({"run.rounds=2"}));
+  EXPECT_FALSE(is_first_difference({"run.rounds=2", "privacy.patients=200"}));
 }
 
 TEST_F(RunLookupTest, SettingsOfVersionOneAreRead) {

@@ -101,6 +101,14 @@ TEST_F(RoundConsoleTest, AVoidAttemptSaysSo) {
   EXPECT_EQ(text(), "round 3/20: retried, 0 contributed; 2 of 3 needed\n");
 }
 
+TEST_F(RoundConsoleTest, BriefOutputKeepsOnlyTheHighlightsOfTheReading) {
+  Progress brief{out_, {.style = ProgressStyle::ends, .is_brief = true}};
+  RoundConsole console{brief};
+  console.hear(metrics::Note{"", 0, "left out, but only a detail", "notes_read"});
+  console.hear(metrics::Note{"", 0, "a highlight", "notes_read", true});
+  EXPECT_EQ(text(), "a highlight\n");
+}
+
 TEST_F(RoundConsoleTest, NotesAndFailuresAreSaid) {
   start(2);
   console_.hear(metrics::Note{"h0", 0, "120 training units"});

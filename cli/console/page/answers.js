@@ -11,13 +11,13 @@ export const resultOf = (run) => run.study_result ?? run.result;
 const spentText = ({ epsilon_text: epsilon, budget }) => `${epsilon ?? "unlimited"} of ${budget ?? "unlimited"}`;
 export const accountText = (account) => spentText(account) + ifAllCollude(account.collusion_epsilon_text);
 
-/** A new head gets only its score, since an untrained one finds nothing. */
-const isOfNewHead = (result) => result.sentence?.startsWith("The model's ");
+/** These measures are shares. Their names are stored with a run, and do not change. */
+const shareMeasures = ["strict F1", "macro F1"];
 
 export function changeText(result) {
   const { measure, before, after } = result;
-  const text = (value) => (measure.endsWith("F1") ? percent(value) : number(value));
-  return [isOfNewHead(result) ? null : before, after].filter((value) => value !== null).map(text).join(" → ");
+  const text = (value) => (shareMeasures.includes(measure) ? percent(value) : number(value));
+  return [result.is_of_new_head ? null : before, after].filter((value) => value !== null).map(text).join(" → ");
 }
 
 /** Returns the account on this machine that is nearest to its budget, if there is one. */
@@ -33,7 +33,7 @@ export function benefitAnswer(state) {
       : "Each hospital measures that on its own notes, and sees it in its own console.")];
   }
   return [heading(result.measure === "patients" ? "How many patients?" : "Did it help?"),
-    figure(changeText(result), isOfNewHead(result) ? "" : { helped: "good", unclear: "warn", worse: "bad" }[result.outcome]),
+    figure(changeText(result), result.is_of_new_head ? "" : { helped: "good", unclear: "warn", worse: "bad" }[result.outcome]),
     paragraph(result.sentence.replaceAll(" %", "\u00a0%"), result.likely_cause ? ` Why: ${result.likely_cause}.` : ""),
     state.study_result && state.result && hint(`On this machine's notes, the ${state.result.measure} is ${changeText(state.result)}.`),
     state.has_result_page && paragraph(newTab("The study's result", runPath(state.run, "/result")))];

@@ -1,16 +1,17 @@
-// Asks the console. Errors carry the program's own sentence.
+// Asks the console. Errors carry the program's own sentence, and its `reason` if it has one.
 
 async function answer(response) {
   if (response.ok) return response;
   const text = await response.text();
   let sentence = text;
+  let reason;
   try {
-    sentence = JSON.parse(text).error;
+    ({ error: sentence, reason } = JSON.parse(text));
   } catch {
     if (text.startsWith("<")) sentence = `A proxy has answered with status ${response.status}; check its upload limit, and that the console is running.`;
     if (response.status === 401) sentence = "The console was restarted. Open it by the link that it has printed.";
   }
-  throw new Error(sentence);
+  throw Object.assign(new Error(sentence), { reason });
 }
 
 async function request(path, options) {

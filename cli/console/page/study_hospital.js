@@ -95,8 +95,8 @@ function joinButtons(role, send, failures) {
   const roster = role.shares_noise && !role.has_roster &&
     warning("Shared noise needs your consent. Open the new invitation that has the keys of all hospitals, under “Accept a new invitation”.");
   const [firstUse, overlaps, leaves] = [checkbox(), checkbox(), checkbox()];
-  return [roster, (!role.run || /--first-use|--allow-overlap/.test(role.process.failure)) && choice(firstUse, "These patients were never trained on, so they have no privacy account yet."),
-    /--allow-overlap/.test(role.process?.failure) && choice(overlaps, "Join despite the overlap. It is recorded permanently, and later privacy statements warn of it."),
+  return [roster, (!role.run || ["no_account", "notes_overlap"].includes(role.process.reason)) && choice(firstUse, "These patients were never trained on, so they have no privacy account yet."),
+    role.process?.reason === "notes_overlap" && choice(overlaps, "Join despite the overlap. It is recorded permanently, and later privacy statements warn of it."),
     role.run && !role.has_begun && role.run_status !== "finished" && choice(leaves, `Leave the unfinished run ${role.run}`),
     row(action(`Join the run ${role.next_run}`, () => send("join", { first_use: firstUse.checked, allow_overlap: overlaps.checked,
       run: leaves.checked ? role.next_run : "" }), failures, { class: "main" }))];

@@ -80,7 +80,7 @@ export function privacyStep(answers, allow) {
       allow(made.plan.budgets_suffice);
     } catch (error) {
       if (own !== latest) return;
-      fill(result, error.message.includes("--accept-found")
+      fill(result, error.reason === "unconfirmed_values"
         ? [warning(`${error.message.slice(0, error.message.lastIndexOf("; "))}.`), button("They identify nobody: use them", accept)] : problem(error));
       allow(false);
     }

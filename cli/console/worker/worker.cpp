@@ -79,9 +79,10 @@ Status run_console_worker(const std::string& work, const std::string& job) {
                                      {"accept", &accept_work}}) {
     if (work != name) continue;
     const Result<Json> value = answer(Json::parse(std::cin, nullptr, false));
-    std::cout << json_line(
-                     value ? *value
-                           : Json{{"error", value.error().detail}, {"code", value.error().code}})
+    std::cout << json_line(value ? *value
+                                 : Json{{"error", value.error().detail},
+                                        {"code", value.error().code},
+                                        {"reason", value.error().reason}})
               << std::endl;
     return {};
   }

@@ -236,6 +236,7 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
   HospitalData data;
   data.fingerprint = notes::dataset_fingerprint(file.notes);
   data.report.reading = notes::describe(file.report);
+  data.report.highlights = notes::describe_highlights(file.report);
   data.report.invalid_utf8_lines = file.report.invalid_utf8_lines;
   // After the fingerprint: the account is the patients', whether or not they are masked.
   if (codec.deidentify) {

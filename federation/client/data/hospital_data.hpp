@@ -34,11 +34,12 @@ std::vector<std::uint32_t> token_counts(const std::vector<DataUnit>& units);
 
 /// What had to be changed on the way; shown to the hospital, never sent.
 struct DataReport : task::SequenceReport {
-  std::vector<std::string> reading;  ///< how the file was read: notes::describe
-  std::vector<Notice> warnings;      ///< what makes a training worse than it need be
-  std::size_t patients_beyond = 0;   ///< left out, because privacy.patients is lower
-  std::size_t outside_share = 0;     ///< patients left out by the hospital's share
-  std::size_t dropped_notes = 0;     ///< beyond max_patient_tokens of their unit
+  std::vector<std::string> reading;     ///< how the file was read: notes::describe
+  std::vector<std::string> highlights;  ///< those of them that notes::describe_highlights gives
+  std::vector<Notice> warnings;         ///< what makes a training worse than it need be
+  std::size_t patients_beyond = 0;      ///< left out, because privacy.patients is lower
+  std::size_t outside_share = 0;        ///< patients left out by the hospital's share
+  std::size_t dropped_notes = 0;        ///< beyond max_patient_tokens of their unit
   std::size_t invalid_utf8_lines = 0;
   std::size_t identifiers_masked = 0;
   std::size_t heldout_notes_unused = 0;  ///< beyond the evaluation's capacity

@@ -18,7 +18,7 @@ Setting windows_setting(const std::vector<DataUnit>& units) {
   std::sort(windows.begin(), windows.end());
   Sha256 all;
   for (const Hash256& window : windows) all.add(window);
-  return {"hospital.notes (their windows and answers)", to_hex(all.finish())};
+  return {notes_windows_key, to_hex(all.finish())};
 }
 
 }  // namespace hippocrypt::federation

@@ -90,7 +90,8 @@ Result<std::vector<AccountCheck>> check_accounts(const FederationConfig& config)
   RunNotes run_notes{config};
   HIPPOCRYPT_TRY(auto checks, inspect_accounts(run_notes));
   for (const AccountCheck& check : checks) {
-    if (!check.refusal.empty()) return Error{Errc::mismatch, check.refusal};
+    if (!check.refusal.empty())
+      return Error{Errc::mismatch, check.refusal, ErrorReason::notes_overlap};
   }
   return checks;
 }

@@ -147,7 +147,7 @@ Result<Checkpoint> decode_checkpoint(ByteView bytes, const std::string& source) 
   }
   HIPPOCRYPT_TRY_VOID(check_version(source, *version, {1, checkpoint_version}));
   auto checkpoint = read_fields(reader, *version);
-  if (!checkpoint) return Error{checkpoint.error().code, source + ": " + checkpoint.error().detail};
+  if (!checkpoint) return checkpoint.error().with_detail(source + ": " + checkpoint.error().detail);
   return checkpoint;
 }
 

@@ -36,7 +36,8 @@ Result<bool> begins_account(const FederationConfig& config, std::size_t index) {
                            "that it ever had one; if these patients were never trained on, state "
                            "so once with `hippocrypt join SITE --first-use`; otherwise restore the "
                            "ledger home, or set HIPPOCRYPT_HOME or privacy.ledger_home to it",
-                           place.hospital, place.home.string())};
+                           place.hospital, place.home.string()),
+               ErrorReason::no_account};
 }
 
 std::optional<std::string> unfinished_run(const std::filesystem::path& runs,

@@ -76,8 +76,8 @@ Result<std::optional<RoundState>> load_round_state(const std::filesystem::path& 
   auto state = read_head(reader, file.string());
   if (!state && state.error().code == Errc::unsupported) return std::move(state).error();
   if (!state) {
-    return Error{state.error().code,
-                 file.string() + ": " + state.error().detail + "; restore it, or start a new run"};
+    return state.error().with_detail(file.string() + ": " + state.error().detail +
+                                     "; restore it, or start a new run");
   }
   HIPPOCRYPT_TRY(state->training,
                  decode_checkpoint(ByteView{*bytes}.last(reader.left()), file.string()));

@@ -84,7 +84,7 @@ Status SecAggCollector::receive(RoundMessage message) {
   }
   const Status status = receive_in(stage, *from, message.body);
   if (status) return {};
-  return Error{status.error().code, message.hospital + ": " + status.error().detail};
+  return status.error().with_detail(message.hospital + ": " + status.error().detail);
 }
 
 Status SecAggCollector::receive_in(Stage stage, MemberIndex from, ByteView body) {

@@ -61,7 +61,7 @@ Result<Mask> pair_mask(const Session& session, const Hash256& salt, MemberIndex 
                        const KeyPair& keys, MemberIndex other, const PublicKey& others_key) {
   const auto agreed = keys.agree(others_key);
   if (!agreed) {
-    return Error{agreed.error().code, session.roster()[other].name + ": " + agreed.error().detail};
+    return agreed.error().with_detail(session.roster()[other].name + ": " + agreed.error().detail);
   }
   const bool is_lower = member < other;
   const PublicKey& low_key = is_lower ? keys.public_key() : others_key;

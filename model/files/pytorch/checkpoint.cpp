@@ -97,10 +97,10 @@ Result<std::map<std::string, TensorInfo>> parse_pytorch_checkpoint(ByteView file
   auto tensors = locate_stored_tensors(file, start);
   if (tensors) return tensors;
   const Error& cause = tensors.error();
-  return Error{cause.code, source + ": " + cause.detail +
-                               (cause.code == Errc::malformed
-                                    ? "; download it again"
-                                    : "; ask the model's authors for the weights as safetensors")};
+  return cause.with_detail(source + ": " + cause.detail +
+                           (cause.code == Errc::malformed
+                                ? "; download it again"
+                                : "; ask the model's authors for the weights as safetensors"));
 }
 
 }  // namespace hippocrypt::model

@@ -34,7 +34,7 @@ void GatheredNotes::close() {
 
 Error GatheredNotes::at(std::size_t note, const Error& error) const {
   const NoteOrigin& origin = origins[note];
-  return Error{error.code, file_and_line(files[origin.file], origin.line) + ": " + error.detail};
+  return error.with_detail(file_and_line(files[origin.file], origin.line) + ": " + error.detail);
 }
 
 std::string GatheredNotes::place(std::size_t note, std::size_t from) const {

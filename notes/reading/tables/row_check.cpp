@@ -114,7 +114,7 @@ std::string RowCheck::quote_remedy(std::string_view written) const {
 }
 
 Error RowCheck::explain(const TextRows& rows, Error error) const {
-  if (error.detail.starts_with("a quote")) error.detail += quote_remedy(rows.written());
+  if (error.reason == ErrorReason::unclosed_quote) error.detail += quote_remedy(rows.written());
   return source_.at(rows.line(), error);
 }
 

@@ -67,6 +67,12 @@ TEST(RunSettingsTest, HoldsWhatDecidesDpForwardsNoise) {
   EXPECT_EQ(complaint_of([](auto& f) { f.budget = 2; }), "") << "it may grow";
 }
 
+TEST(RunSettingsTest, RefusalsHaveTheirReasons) {
+  EXPECT_EQ(check_same_settings({{"run.rounds", "1"}}, {{"run.rounds", "2"}}).error().reason,
+            ErrorReason::changed_setting);
+  EXPECT_EQ(other_settings_error("run.rounds = 1", "2").reason, ErrorReason::other_settings);
+}
+
 TEST(RunSettingsTest, LeavesOutWhatDoesNotChangeTheResult) {
   EXPECT_EQ(complaint([](auto& config) {
               config.privacy.budget = 3;

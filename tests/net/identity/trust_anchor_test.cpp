@@ -68,6 +68,8 @@ TEST_F(TrustAnchorTest, RefusesWhatIsRevoked) {
   ours_.revoke(lost);
   const TrustAnchor anchor = load(ours_);
   expect_refused(anchor, lost, Errc::stale, "revoked");
+  EXPECT_EQ(anchor.verify(read_file(lost, max_pem_bytes).value(), Clock::now()).error().reason,
+            ErrorReason::revoked_certificate);
   EXPECT_TRUE(anchor.verify(read_file(kept, max_pem_bytes).value(), Clock::now()).has_value());
   const auto without_list = TrustAnchor::load(ours_.authority().certificate_path(), {}).value();
   EXPECT_TRUE(
