@@ -172,8 +172,10 @@ Result<std::optional<PlacementTable>> plan_placement(PlanInputs& options) {
     return std::optional<PlacementTable>{};
   }
   HIPPOCRYPT_TRY(const Survey found,
-                 survey(config, shape, options.site ? &options.site->file : nullptr, options.stop));
-  choose_blocks(config, shape, found);
+                 survey(config, shape, options.site ? &options.site->file : nullptr, options.stop,
+                        SurveyFor::table));
+  if (config.encryption.is_undecided())
+    config.encryption.server_blocks = chosen_blocks(config, shape, found);
   return std::optional{placement_table(config, shape, found, options.assumed)};
 }
 

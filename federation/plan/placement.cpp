@@ -15,6 +15,13 @@
 namespace hippocrypt::federation {
 namespace {
 
+/// A choice must not depend on the notes, so it assumes that they fill this share of their public
+/// bounds. Local compute skips the rest, and a blind server gets it as padding.
+constexpr double assumed_fill = 0.5;
+/// Timings on a busy machine are off by tens of percent, so a server must be this many times as
+/// fast as the alternative.
+constexpr double required_speedup = 2;
+
 /// Seconds of one tile.
 struct TileStages {
   double encrypt, up, multiply, down, decrypt, round_trip;
@@ -43,9 +50,10 @@ double pipelined_seconds(const TileStages& tile, std::size_t tiles, std::size_t 
 
 class SimulatedClock {
  public:
+  /// The notes fill the share `fill` of their public bounds.
   SimulatedClock(FederationConfig config, const model::ModelConfig& shape,
-                 const Circumstances& given)
-      : config_{std::move(config)}, shape_{shape}, given_{given} {}
+                 const Circumstances& given, double fill)
+      : config_{std::move(config)}, shape_{shape}, given_{given}, fill_{fill} {}
 
   Placement run_with(std::uint32_t server_blocks) {
     config_.encryption.oracle = OracleKind::automatic;
@@ -53,15 +61,15 @@ class SimulatedClock {
     const std::size_t skipped = skipped_blocks(config_, shape_);
     const bool is_exact = config_.training.backprop == Backprop::exact;
     const StepRoom room = step_room(config_.training, config_.encryption);
-    const double lot = std::min(config_.privacy.expected_lot * config_.training.max_patient_tokens,
-                                static_cast<double>(room.lot_capacity()));
-    const double tokens = server_blocks > skipped ? static_cast<double>(room.pass_tokens)
-                                                  : lot / config_.training.accumulate;
+    const double tokens = server_blocks > skipped
+                              ? static_cast<double>(room.pass_tokens)
+                              : fill_ * mean_batch_bound(room) / config_.training.accumulate;
     double step = config_.training.accumulate *
                   (forward(skipped, layers(), tokens) + (is_exact ? backward(tokens) : 0) +
                    tokens * given_.speeds.head);
 
-    const auto held_out = static_cast<double>(eval_capacity(config_.encryption));
+    const double held_out = static_cast<double>(eval_capacity(config_.encryption)) *
+                            (server_blocks > skipped ? 1 : fill_);
     const double evaluations = config_.has_head() ? (config_.trains_lora() ? 1 : 0) : 2;
     double once = evaluations * forward(skipped, layers(), held_out) +
                   held_out * given_.speeds.head + preparation(skipped);
@@ -78,6 +86,15 @@ class SimulatedClock {
  private:
   std::size_t layers() const { return config_.layers_used(shape_->blocks); }
 
+  double mean_batch_bound(const StepRoom& room) const {
+    const double bound =
+        std::min(config_.privacy.expected_lot * config_.training.max_patient_tokens,
+                 static_cast<double>(room.lot_capacity()));
+    if (config_.head.tokens == 0) return bound;
+    return std::min(bound,
+                    config_.privacy.sampling_rate * static_cast<double>(config_.head.tokens));
+  }
+
   /// The head's own steps take the same time with every backend, and are left out.
   double features() const {
     const double whitening = static_cast<double>(public_feature_passes(config_)) *
@@ -88,14 +105,15 @@ class SimulatedClock {
              static_cast<double>(feature_passes(config_)) *
                  forward(0, layers(), static_cast<double>(feature_pass_tokens(config_)));
     }
-    return whitening + forward(0, layers(), static_cast<double>(assumed_feature_tokens(config_)));
+    return whitening +
+           forward(0, layers(), fill_ * static_cast<double>(assumed_feature_tokens(config_)));
   }
 
   double preparation(std::size_t skipped) const {
     if (config_.head.rounds > 0) return features();
     if (!config_.encryption.uses_server()) {
       const double units = config_.privacy.expected_lot / config_.privacy.sampling_rate;
-      return forward(0, skipped, units * config_.training.max_patient_tokens);
+      return forward(0, skipped, fill_ * units * config_.training.max_patient_tokens);
     }
     const auto pass =
         static_cast<double>(step_room(config_.training, config_.encryption).pass_tokens);
@@ -160,26 +178,32 @@ class SimulatedClock {
   FederationConfig config_;
   const model::ModelConfig& shape_;
   const Circumstances& given_;
+  double fill_;
 };
 
 }  // namespace
 
 Placement time_placement(const FederationConfig& config, const model::ModelConfig& shape,
                          const Circumstances& given, std::uint32_t server_blocks) {
-  return SimulatedClock{config, shape, given}.run_with(server_blocks);
+  return SimulatedClock{config, shape, given, 1}.run_with(server_blocks);
 }
 
-Placement best_placement(const FederationConfig& config, const model::ModelConfig& shape,
-                         const Circumstances& given) {
-  SimulatedClock clock{config, shape, given};
-  Placement best = clock.run_with(given.least_server_blocks);
+std::uint32_t choose_server_blocks(const FederationConfig& config, const model::ModelConfig& shape,
+                                   const Circumstances& given) {
+  std::uint32_t chosen = given.least_server_blocks;
+  if (!given.line) return chosen;
+  SimulatedClock clock{config, shape, given, assumed_fill};
+  double to_beat = clock.run_with(chosen).run_seconds / required_speedup;
   for (std::uint32_t blocks = given.least_server_blocks + 1; blocks <= shape->blocks; ++blocks) {
     // Layers above the head do not run, and a server that has all others spares their weights.
     if (blocks >= config.layers_used(shape->blocks) && blocks < shape->blocks) continue;
-    const Placement other = clock.run_with(blocks);
-    if (other.run_seconds < best.run_seconds) best = other;
+    const double seconds = clock.run_with(blocks).run_seconds;
+    if (seconds < to_beat) {
+      to_beat = seconds;
+      chosen = blocks;
+    }
   }
-  return best;
+  return chosen;
 }
 
 std::optional<double> break_even_megabits(const FederationConfig& config,
@@ -187,7 +211,7 @@ std::optional<double> break_even_megabits(const FederationConfig& config,
   const double round_trip = given.line ? given.line->round_trip_s : 0;
   const auto server_gains = [&](double megabits) {
     given.line = ServerLine::of_megabits(megabits, round_trip);
-    return best_placement(config, shape, given).server_blocks > given.least_server_blocks;
+    return choose_server_blocks(config, shape, given) > given.least_server_blocks;
   };
   double slow = 1, fast = 400'000;
   if (!server_gains(fast)) return std::nullopt;

@@ -1,7 +1,7 @@
 #pragma once
 // How many blocks go to the blind server: a simulated clock runs through one hospital's training
-// with measured speeds, for every split. Only public settings go in, so every patient counts with
-// max_patient_tokens.
+// with measured speeds, for every split. Only public settings go in, because the server sees the
+// choice.
 
 #include <optional>
 
@@ -42,12 +42,14 @@ struct Placement {
   double run_seconds = 0;  ///< with hints, hidden states and two evaluations
 };
 
+/// Returns the times for notes that fill their public bounds, such as max_patient_tokens.
 Placement time_placement(const FederationConfig& config, const model::ModelConfig& shape,
                          const Circumstances& given, std::uint32_t server_blocks);
 
-/// The split with the shortest run.
-Placement best_placement(const FederationConfig& config, const model::ModelConfig& shape,
-                         const Circumstances& given);
+/// Returns given.least_server_blocks, unless a server beyond a network link at least halves the
+/// run's time although half of what it gets is padding. Then it returns the fastest split.
+std::uint32_t choose_server_blocks(const FederationConfig& config, const model::ModelConfig& shape,
+                                   const Circumstances& given);
 
 /// The Mbit/s from which the server gets more blocks than it must; none if no line is fast enough.
 /// The round trip is that of given.line.

@@ -62,12 +62,6 @@ bool matches(const std::string& host, std::uint16_t port, std::string entry) {
   return host == entry || (!entry.empty() && host.ends_with("." + entry));
 }
 
-bool is_this_machine(const std::string& host) {
-  ErrorCode is_name;
-  const auto address = ip::make_address(host, is_name);
-  return is_name ? host == "localhost" || host.ends_with(".localhost") : address.is_loopback();
-}
-
 /// Returns the proxy with curl's defaults for scheme and port, and without a path.
 std::string complete_proxy(std::string proxy) {
   if (proxy.find("://") == proxy.npos) proxy.insert(0, "http://");
@@ -81,6 +75,12 @@ std::string complete_proxy(std::string proxy) {
 }
 
 }  // namespace
+
+bool is_this_machine(const std::string& host) {
+  ErrorCode is_name;
+  const auto address = ip::make_address(host, is_name);
+  return is_name ? host == "localhost" || host.ends_with(".localhost") : address.is_loopback();
+}
 
 bool is_listed(const std::string& host, std::uint16_t port, std::string_view list) {
   std::string name = lower(host), entries = lower(list);

@@ -41,7 +41,9 @@ TEST_F(PlacementProgramTest, EverySplitGivesTheLossOfInt8) {
 
 TEST_F(PlacementProgramTest, ARunKeepsItsChoice) {
   const Outcome first = with({"encryption.oracle=auto"});
-  EXPECT_THAT(first.err, HasSubstr("which is fastest here"));
+  EXPECT_THAT(first.err,
+              HasSubstr("all layers locally, because a blind server that shares this processor"));
+  EXPECT_EQ(printed_json(first)["bytes_up"], 0);
   const auto file = folder_of(first) / "placement.json";
   ASSERT_TRUE(std::filesystem::exists(file));
   write_bytes(file, R"({"version": 1, "server_blocks": 1})");

@@ -12,12 +12,24 @@ class PlacementTest : public testing::Test {
  protected:
   PlacementTest() {
     config.hospitals.resize(3);
-    config.privacy.expected_lot = 8;
-    config.privacy.patients = 160;
+    config.privacy.expected_lot = 16;  // Full patients then fill a step.
+    config.privacy.patients = 320;
   }
   std::uint32_t choice_at(double megabits) {
     given.line = ServerLine::of_megabits(megabits, 0.002);
-    return best_placement(config, shape, given).server_blocks;
+    return choose_server_blocks(config, shape, given);
+  }
+  /// Leaves only the products, with a server that is `factor` times as fast for each token.
+  std::uint32_t choice_with_speedup(double factor) {
+    config.hospitals.resize(1);
+    given.speeds = {.home_weight = 1e-11, .server_weight = 1e-11 / factor};
+    given.line = ServerLine::of_megabits(1e9, 0);
+    return choose_server_blocks(config, shape, given);
+  }
+  /// Returns the forecast gain of the server for notes that fill their bounds.
+  double gain_on_full_notes() const {
+    return time_placement(config, shape, given, 0).run_seconds /
+           time_placement(config, shape, given, 32).run_seconds;
   }
 
   FederationConfig config;
@@ -36,8 +48,36 @@ TEST_F(PlacementTest, TheServerPaysFromTheBreakEvenOn) {
 
 TEST_F(PlacementTest, AServerAsWeakAsTheHospitalNeverPays) {
   given.speeds.server_weight = given.speeds.home_weight;
-  EXPECT_EQ(best_placement(config, shape, given).server_blocks, 0U);
+  EXPECT_EQ(choice_at(400'000), 0U);
   EXPECT_FALSE(break_even_megabits(config, shape, given));
+}
+
+TEST_F(PlacementTest, AServerInTheSameProcessGetsOnlyWhatItMustWhateverTheTimings) {
+  EXPECT_GT(gain_on_full_notes(), 5);
+  EXPECT_EQ(choose_server_blocks(config, shape, given), 0U);
+  given.least_server_blocks = 20;
+  EXPECT_EQ(choose_server_blocks(config, shape, given), 20U);
+}
+
+TEST_F(PlacementTest, ANarrowWinStaysLocalAndAWideOneDoesNot) {
+  // Half of the server's tokens are padding, so these are wins by 1.1, 1.9 and 2.1.
+  EXPECT_EQ(choice_with_speedup(2.2), 0U);
+  EXPECT_EQ(choice_with_speedup(3.8), 0U);
+  EXPECT_NEAR(gain_on_full_notes(), 3.8, 0.01);
+  EXPECT_EQ(choice_with_speedup(4.2), 32U);
+}
+
+TEST_F(PlacementTest, PaddingOfStepsUndoesAWideWin) {
+  EXPECT_EQ(choice_with_speedup(10), 32U);
+  config.encryption.train_tiles *= 4;
+  EXPECT_EQ(choice_with_speedup(10), 0U);
+}
+
+TEST_F(PlacementTest, PaddingOfShortPatientsUndoesAWideWin) {
+  config.head.tokens = config.privacy.patients * config.training.max_patient_tokens;
+  EXPECT_EQ(choice_with_speedup(10), 32U);
+  config.head.tokens /= 8;
+  EXPECT_EQ(choice_with_speedup(10), 0U);
 }
 
 TEST_F(PlacementTest, ASlowLineGetsOnlyWhatDoesNotFitAtHome) {
@@ -48,7 +88,12 @@ TEST_F(PlacementTest, ASlowLineGetsOnlyWhatDoesNotFitAtHome) {
 
 TEST_F(PlacementTest, HiddenStatesGoToTheServerBeforeStepsDo) {
   config.adapter.blocks = "last:8";
-  EXPECT_EQ(choice_at(1000), 24U);
+  config.training.hidden_states = StateKeeping::keep;
+  config.privacy.patients = 3200;
+  config.privacy.sampling_rate = 0.005;
+  EXPECT_EQ(choice_at(5000), 32U);
+  config.encryption.train_tiles *= 4;  // Steps are now mostly padding, and the states are not.
+  EXPECT_EQ(choice_at(5000), 24U);
 }
 
 TEST_F(PlacementTest, WithoutWorkOrOverlapAStepTakesWhatItsBytesTake) {

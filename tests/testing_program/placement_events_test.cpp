@@ -35,14 +35,25 @@ TEST_F(PlacementEventsTest, HospitalsOfOneRunMultiplyInDifferentPlaces) {
   aggregator();
   auto& first = join("neurology");
   ASSERT_TRUE(says(first, "training units"));
-  EXPECT_THAT(first.output(), HasSubstr("all layers on the blind server, which is fastest here"));
+  EXPECT_THAT(first.output(),
+              HasSubstr("all layers on the blind server, because this machine lacks the weights"));
   all_hospitals();
   expect_end();
   EXPECT_THAT(party("neurology").output(), HasSubstr("as before in this run"));
   EXPECT_THAT(party("oncology").output(), HasSubstr("1 of 2 layers on the blind server"));
 }
 
+TEST_F(PlacementEventsTest, AServerOnThisMachineIsNotMeasured) {
+  aggregator();
+  all_hospitals();
+  expect_end();
+  EXPECT_THAT(party("oncology").output(),
+              HasSubstr("all layers locally, because a blind server that shares this processor"));
+}
+
 TEST_F(PlacementEventsTest, WithoutTheServerHospitalsMultiplyAtHome) {
+  // Only a server that may have a GPU is measured on this machine.
+  replace(network_.federation(), "[server]\n", "[server]\ndevice = \"auto\"\n");
   give_part("oncology", {"--home-blocks=2"});
   aggregator();
   all_hospitals();

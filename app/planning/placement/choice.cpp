@@ -8,6 +8,7 @@
 #include "app/planning/placement/server_probe.hpp"
 #include "base/file.hpp"
 #include "base/machine_limits.hpp"
+#include "base/text.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/common/versioned_json.hpp"
 #include "federation/plan/memory_forecast.hpp"
@@ -16,6 +17,7 @@
 #include "model/files/json.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/linear/packed_model.hpp"
+#include "settings/network/environment_proxy.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -34,6 +36,34 @@ bool fits_only_packed(const FederationConfig& config, const model::ModelConfig& 
          !check_room_for("the model", sizeof(float) * model::parameter_counts(shape).total());
 }
 
+/// Without a site the server is in this process. One on this machine may have a GPU of its own.
+bool server_shares_processor(const FederationConfig& config, const federation::SiteFile* site) {
+  if (site == nullptr) return true;
+  return config.server.device == federation::ServerDevice::cpu &&
+         std::ranges::any_of(site->hospital.servers, [](const federation::BlindServerPeer& server) {
+           return server.peer.proxy.empty() && is_this_machine(lower(server.peer.host));
+         });
+}
+
+/// Returns why no timing could give the server more layers than it must have, or an empty text.
+std::string reason_against_server(const FederationConfig& config, const model::ModelConfig& shape,
+                                  const federation::SiteFile* site) {
+  if (fits_only_packed(config, shape)) return "the model fits in memory only as packed int8";
+  if (site != nullptr && site->hospital.servers.empty()) return "the site has no blind server";
+  if (server_shares_processor(config, site))
+    return "a blind server that shares this processor cannot be faster";
+  return {};
+}
+
+std::string reason_of_choice(std::uint32_t server_blocks, const Survey& found) {
+  if (!found.server_failure.empty()) return found.server_failure;
+  if (server_blocks > found.circumstances.least_server_blocks)
+    return "the blind server is much faster";
+  if (server_blocks > 0) return "this machine lacks the weights or the memory for them";
+  return found.against_server.empty() ? "the blind server would not be much faster"
+                                      : found.against_server;
+}
+
 }  // namespace
 
 std::uint32_t least_server_blocks(const FederationConfig& config, const model::ModelConfig& shape) {
@@ -50,9 +80,12 @@ std::uint32_t least_server_blocks(const FederationConfig& config, const model::M
 }
 
 Result<Survey> survey(const FederationConfig& config, const model::ModelConfig& shape,
-                      const federation::SiteFile* site, const std::atomic<bool>* stop) {
+                      const federation::SiteFile* site, const std::atomic<bool>* stop,
+                      SurveyFor purpose) {
   Survey found;
   found.circumstances.least_server_blocks = least_server_blocks(config, shape);
+  found.against_server = reason_against_server(config, shape, site);
+  if (purpose == SurveyFor::choice && !found.against_server.empty()) return found;
   HIPPOCRYPT_TRY(found.circumstances.speeds, measure_speeds(config, shape));
   if (site == nullptr) return found;
   found.circumstances.hint_cache_bytes = site->hospital.hint_cache_bytes;
@@ -67,12 +100,10 @@ Result<Survey> survey(const FederationConfig& config, const model::ModelConfig& 
   return found;
 }
 
-void choose_blocks(FederationConfig& config, const model::ModelConfig& shape, const Survey& found) {
-  if (!config.encryption.is_undecided()) return;
-  config.encryption.server_blocks =
-      found.server_failure.empty() && !fits_only_packed(config, shape)
-          ? best_placement(config, shape, found.circumstances).server_blocks
-          : found.circumstances.least_server_blocks;
+std::uint32_t chosen_blocks(const FederationConfig& config, const model::ModelConfig& shape,
+                            const Survey& found) {
+  if (!found.against_server.empty()) return found.circumstances.least_server_blocks;
+  return choose_server_blocks(config, shape, found.circumstances);
 }
 
 Result<std::string> place_blocks(FederationConfig& config,
@@ -84,12 +115,9 @@ Result<std::string> place_blocks(FederationConfig& config,
   std::string reason = encryption.is_undecided() ? "as before in this run" : "as configured";
   if (continued_run) HIPPOCRYPT_TRY_VOID(restore_placement(encryption, *continued_run));
   if (encryption.is_undecided()) {
-    HIPPOCRYPT_TRY(const Survey found, survey(config, shape, site, stop));
-    choose_blocks(config, shape, found);
-    reason =
-        found.server_failure.empty() ? "which is fastest here" : "because " + found.server_failure;
-    if (fits_only_packed(config, shape))
-      reason = "because the model fits in memory only as packed int8";
+    HIPPOCRYPT_TRY(const Survey found, survey(config, shape, site, stop, SurveyFor::choice));
+    encryption.server_blocks = chosen_blocks(config, shape, found);
+    reason = "because " + reason_of_choice(encryption.server_blocks, found);
   }
   return fmt::format("backend auto: computing {}, {}",
                      split_text(encryption.blocks_at_server(shape->blocks), shape->blocks), reason);

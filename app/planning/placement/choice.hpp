@@ -17,19 +17,25 @@ std::uint32_t least_server_blocks(const federation::FederationConfig& config,
 
 struct Survey {
   federation::Circumstances circumstances;
+  std::string against_server;  ///< why no timing can speak for the server, if so
   std::string server_failure;  ///< why the site's server could not be measured, if so
 };
+
+/// For the choice alone, nothing is timed where Survey::against_server settles it.
+enum class SurveyFor : std::uint8_t { choice, table };
 
 /// Measures this machine and, with "auto", the line and the server of `site`. Without a site the
 /// server is in this process. Errors: those of measure_speeds, cancelled.
 Result<Survey> survey(const federation::FederationConfig& config, const model::ModelConfig& shape,
-                      const federation::SiteFile* site, const std::atomic<bool>* stop);
+                      const federation::SiteFile* site, const std::atomic<bool>* stop,
+                      SurveyFor purpose);
 
-/// Makes the choice if it is open. A server that could not be measured gets as little as possible.
-void choose_blocks(federation::FederationConfig& config, const model::ModelConfig& shape,
-                   const Survey& found);
+/// Returns the layers that "auto" gives the server. One that shares the processor or could not be
+/// measured gets as few as possible.
+std::uint32_t chosen_blocks(const federation::FederationConfig& config,
+                            const model::ModelConfig& shape, const Survey& found);
 
-/// Takes the choice of the run that is continued, or else measures. Returns a line for people,
+/// Takes the choice of the run that is continued, or else makes it. Returns a line for people,
 /// which is empty if the oracle is not "auto". Errors: those of open_config, restore_placement and
 /// survey.
 Result<std::string> place_blocks(federation::FederationConfig& config,

@@ -31,12 +31,12 @@ std::string advice_text(const PlacementTable& table) {
         least, table.blocks);
   }
   if (least < table.blocks) {
-    text += table.break_even_megabits
-                ? "the blind server is faster above " + rate_text(*table.break_even_megabits) + "; "
-                : "local compute is faster at any bandwidth; ";
+    text += table.break_even_megabits ? "a remote blind server is much faster above " +
+                                            rate_text(*table.break_even_megabits) + "; "
+                                      : "no bandwidth makes a blind server much faster; ";
   }
   text += "this run computes " + split_text(table.server_blocks, table.blocks);
-  return text + (table.is_automatic ? "\n" : "; --backend auto chooses the faster\n");
+  return text + (table.is_automatic ? "\n" : "; --backend auto chooses as in the table\n");
 }
 
 ordered_json split_json(const federation::Placement& split) {
@@ -57,11 +57,13 @@ PlacementTable placement_table(const federation::FederationConfig& config,
   federation::Circumstances given = found.circumstances;
   const auto add_row = [&](ServerLine line, bool is_measured) {
     given.line = line;
+    const std::uint32_t chosen = is_measured ? chosen_blocks(config, shape, found)
+                                             : choose_server_blocks(config, shape, given);
     table.rows.push_back(
         {line.up_bytes_per_s * 8e-6, is_measured,
          time_placement(config, shape, given, given.least_server_blocks),
          time_placement(config, shape, given, static_cast<std::uint32_t>(shape->blocks)),
-         best_placement(config, shape, given)});
+         time_placement(config, shape, given, chosen)});
   };
   const double round_trip = given.line ? given.line->round_trip_s : assumed_round_trip_s;
   table.assumptions = fmt::format("{} tokens per patient, a latency of {:.1f} ms, and ",
@@ -70,9 +72,11 @@ PlacementTable placement_table(const federation::FederationConfig& config,
     table.assumptions.insert(0, fmt::format("the features of {} tokens, ", config.head.tokens));
   if (given.line) {
     table.assumptions += "the server as measured";
+    if (!found.against_server.empty()) table.assumptions += " (" + found.against_server + ")";
     add_row(*given.line, true);
   } else {
-    table.assumptions += fmt::format("a server {:g} times as fast as this machine", assumed.speed);
+    table.assumptions +=
+        fmt::format("a remote server {:g} times as fast as this machine", assumed.speed);
     given.speeds.server_weight /= assumed.speed;
   }
   if (!found.server_failure.empty()) table.assumptions += " (" + found.server_failure + ")";
@@ -93,13 +97,13 @@ std::string placement_text(const PlacementTable& table, bool is_relative) {
   TextTable text{{{"bandwidth"},
                   {all_fit ? "local" : "local as far as it fits", Align::right},
                   {"blind server", Align::right},
-                  {"fastest", Align::right},
+                  {"auto", Align::right},
                   {"with"}}};
   for (const PlacementTable::Row& row : table.rows) {
     text.add_row({rate_text(row.megabits) + (row.is_measured ? " (measured)" : ""),
                   time_text(row.home.run_seconds), time_text(row.server.run_seconds),
-                  time_text(row.best.run_seconds),
-                  split_text(row.best.server_blocks, table.blocks)});
+                  time_text(row.chosen.run_seconds),
+                  split_text(row.chosen.server_blocks, table.blocks)});
   }
   const char* title = is_relative ? "compute backend: time relative to local compute\n"
                                   : "compute backend: time of one hospital's run, if every "
@@ -114,7 +118,7 @@ ordered_json placement_json(const PlacementTable& table) {
                      {"measured", row.is_measured},
                      {"home", split_json(row.home)},
                      {"server", split_json(row.server)},
-                     {"fastest", split_json(row.best)}});
+                     {"fastest", split_json(row.chosen)}});
   }
   return {{"blocks", table.blocks},
           {"server_blocks", table.server_blocks},

@@ -20,8 +20,8 @@ struct PlacementTable {
   struct Row {
     double megabits = 0;
     bool is_measured = false;
-    federation::Placement home, server,
-        best;  ///< `home` has as few blocks at the server as possible
+    federation::Placement home, server;  ///< `home` has as few blocks at the server as possible
+    federation::Placement chosen;        ///< by "auto"
   };
   std::vector<Row> rows;
   std::size_t blocks = 0, server_blocks = 0;  ///< of the model, and of the run as it is configured
