@@ -7,20 +7,9 @@
 #include <caf/atom.hpp>
 #include <caf/typed_actor.hpp>
 
-#include "base/shared_bytes.hpp"
+#include "actors/frame.hpp"
 
 namespace hippocrypt::actors {
-
-/// Shared, immutable bytes of one message.
-struct Frame {
-  SharedBytes bytes;
-};
-
-/// A message as a frame, by the encode() of its own namespace.
-template <class Message>
-Frame frame_of(const Message& message) {
-  return Frame{SharedBytes{encode(message)}};
-}
 
 using exchange_atom = caf::atom_constant<caf::atom("exchange")>;
 using deliver_atom = caf::atom_constant<caf::atom("deliver")>;

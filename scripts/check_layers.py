@@ -179,6 +179,7 @@ class Checker:
     def __init__(self, root: pathlib.Path) -> None:
         self.root = root
         self.violations: list[str] = []
+        self.caf_headers: dict[PurePath, bool] = {}
 
     def complain(self, path: PurePath, line: int, sentence: str) -> None:
         self.violations.append(f"{path}:{line}: {sentence}")
@@ -242,6 +243,9 @@ class Checker:
                           "at its root")
             return
         source_layer, target_layer = layer_of(path), layer_of(target)
+        is_outside = source_layer is not None and not is_under(path, CAF_FOLDERS)
+        if is_outside and is_under(target, CAF_FOLDERS) and self.includes_caf(target):
+            self.complain(path, number, f"only actors/ may include {target}, which includes CAF")
         if source_layer is None or source_layer == target_layer:
             return
         if "base" in [source_layer, *LAYERS[source_layer]] and target.as_posix() in PUBLIC_BASE:
@@ -250,6 +254,16 @@ class Checker:
             allowed = ", ".join(LAYERS[source_layer]) or "nothing"
             self.complain(path, number, f"{source_layer} may not include {target}; it may include "
                           f"{allowed}")
+
+    def includes_caf(self, header: PurePath) -> bool:
+        """Returns whether the header includes CAF, by itself or through other headers."""
+        if header not in self.caf_headers:
+            self.caf_headers[header] = False  # A cycle of includes ends here.
+            lines = self.text(header).splitlines() if (self.root / header).is_file() else []
+            self.caf_headers[header] = any(
+                self.includes_caf(pathlib.PurePosixPath(match[2])) if match[1] == '"'
+                else match[2].startswith("caf/") for match in map(INCLUDE.match, lines) if match)
+        return self.caf_headers[header]
 
     def check_foreign_include(self, path: PurePath, number: int, header: str) -> None:
         if header.startswith("caf/") and not is_under(path, CAF_FOLDERS):

@@ -195,11 +195,6 @@ AggregatorGatewayActor::behavior_type aggregator_gateway(GatewaySelf self,
 
 }  // namespace
 
-Error revoked_hospital_error() {
-  return {Errc::invalid_config,
-          "the authority has revoked this hospital's certificate; ask the study's coordinator why"};
-}
-
 AggregatorGatewayActor spawn_aggregator_gateway(caf::actor_system& system,
                                                 AggregatorGatewaySpec spec) {
   return system.spawn(aggregator_gateway, std::move(spec));

@@ -46,9 +46,6 @@ struct AggregatorGatewaySpec {
   std::function<Result<std::optional<Frame>>(ByteView document)> check_origin = {};
 };
 
-/// Returns why a revoked hospital ends. Its exit code keeps a service from starting again.
-Error revoked_hospital_error();
-
 /// Outlives sessions: when there is a new one the hospital joins again by itself, and goes on with
 /// the next round. What it says while there is none is lost, as the round is.
 AggregatorGatewayActor spawn_aggregator_gateway(caf::actor_system& system,

@@ -62,9 +62,10 @@ ServerGatewayActor spawn_server_gateway(caf::actor_system& system, ServerRoutes:
 }
 
 Result<std::unique_ptr<ServerConnections>> ServerConnections::start(
-    caf::actor_system& system, const std::vector<Server>& servers, ServerRoutes::Options routes) {
+    caf::actor_system& system, const std::vector<ServerPeer>& servers,
+    ServerRoutes::Options routes) {
   routes.servers.clear();
-  for (const Server& server : servers) {
+  for (const ServerPeer& server : servers) {
     const auto& at = server.connector;
     routes.servers.push_back({net::place_text(at.host, at.port), server.blocks});
   }

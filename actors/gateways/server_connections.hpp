@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/gateways/link_messages.hpp"
+#include "actors/gateways/server_peer.hpp"
 #include "actors/gateways/server_routes.hpp"
 #include "actors/interfaces.hpp"
 #include "net/link/endpoints.hpp"
@@ -23,13 +24,9 @@ ServerGatewayActor spawn_server_gateway(caf::actor_system& system, ServerRoutes:
 
 class ServerConnections {
  public:
-  struct Server {
-    net::ConnectorOptions connector;
-    protocol::BlockRange blocks;
-  };
   /// `routes.servers` and `routes.on_connection` are filled in. Errors: those of Connector::start.
   static Result<std::unique_ptr<ServerConnections>> start(caf::actor_system& system,
-                                                          const std::vector<Server>& servers,
+                                                          const std::vector<ServerPeer>& servers,
                                                           ServerRoutes::Options routes);
   /// Ends the sessions, then the actor.
   ~ServerConnections();

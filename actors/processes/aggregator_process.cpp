@@ -8,6 +8,7 @@
 #include <set>
 
 #include "actors/actor_threads.hpp"
+#include "actors/aggregator_spec.hpp"
 #include "actors/gateways/hospital_gateway.hpp"
 #include "actors/observer.hpp"
 #include "actors/processes/allow_list.hpp"

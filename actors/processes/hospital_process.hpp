@@ -4,7 +4,7 @@
 
 #include <atomic>
 
-#include "actors/gateways/server_connections.hpp"
+#include "actors/gateways/server_peer.hpp"
 #include "actors/run_folder.hpp"
 #include "actors/run_setup.hpp"
 #include "federation/adapter/adapter_statement.hpp"
@@ -18,7 +18,7 @@ namespace hippocrypt::actors {
 struct HospitalProcessOptions : RunSetup {
   std::size_t index = 0;  ///< which of config.hospitals
   net::ConnectorOptions aggregator;
-  std::vector<ServerConnections::Server> servers;  ///< needed with an encrypted oracle only
+  std::vector<ServerPeer> servers;  ///< needed with an encrypted oracle only
   /// Where hints come from and go to; needed with an encrypted oracle.
   std::shared_ptr<protocol::HintKeeper> hints;
   std::filesystem::path folder;       ///< of the hospital's state; each run has a folder in it

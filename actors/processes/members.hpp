@@ -7,7 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/aggregator_spec.hpp"
+#include "actors/secure_terms.hpp"
+#include "base/shared_bytes.hpp"
 #include "net/identity/trust_anchor.hpp"
 
 namespace hippocrypt::actors {

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "actors/gateways/aggregator_gateway.hpp"
+#include "actors/gateways/server_connections.hpp"
 #include "actors/hospital_spec.hpp"
 #include "actors/observer.hpp"
 #include "actors/processes/hospital_process.hpp"

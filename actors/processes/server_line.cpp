@@ -6,6 +6,7 @@
 
 #include "actors/actor_threads.hpp"
 #include "actors/caf_transport.hpp"
+#include "actors/gateways/server_connections.hpp"
 
 namespace hippocrypt::actors {
 namespace {
@@ -16,7 +17,7 @@ constexpr std::chrono::seconds deadline{600};
 class ServerLine final : public protocol::ProductTransport {
  public:
   ~ServerLine() override { *is_over_ = true; }
-  Status open(const std::vector<ServerConnections::Server>& servers, OnNotice note,
+  Status open(const std::vector<ServerPeer>& servers, OnNotice note,
               const std::atomic<bool>& stop) {
     ServerRoutes::Options routes;
     // That the line ends with the program is no news.
@@ -46,8 +47,7 @@ class ServerLine final : public protocol::ProductTransport {
 }  // namespace
 
 Result<std::unique_ptr<protocol::ProductTransport>> ask_servers(
-    const std::vector<ServerConnections::Server>& servers, const std::atomic<bool>& stop,
-    OnNotice note) {
+    const std::vector<ServerPeer>& servers, const std::atomic<bool>& stop, OnNotice note) {
   auto line = std::make_unique<ServerLine>();
   HIPPOCRYPT_TRY_VOID(line->open(servers, std::move(note), stop));
   return std::unique_ptr<protocol::ProductTransport>{std::move(line)};

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/gateways/server_connections.hpp"
+#include "actors/gateways/server_peer.hpp"
 #include "hippocrypt/notice.hpp"
 #include "protocol/core/transport.hpp"
 
@@ -16,7 +16,6 @@ namespace hippocrypt::actors {
 /// `stop` must outlive the transport: once set, exchanges end. `note` hears of servers lost and
 /// found. Errors: those of ServerConnections::start.
 Result<std::unique_ptr<protocol::ProductTransport>> ask_servers(
-    const std::vector<ServerConnections::Server>& servers, const std::atomic<bool>& stop,
-    OnNotice note);
+    const std::vector<ServerPeer>& servers, const std::atomic<bool>& stop, OnNotice note);
 
 }  // namespace hippocrypt::actors

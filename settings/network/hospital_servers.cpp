@@ -4,8 +4,8 @@
 
 namespace hippocrypt::app {
 
-std::vector<actors::ServerConnections::Server> server_peers(const federation::SiteFile& site) {
-  std::vector<actors::ServerConnections::Server> servers;
+std::vector<actors::ServerPeer> server_peers(const federation::SiteFile& site) {
+  std::vector<actors::ServerPeer> servers;
   for (const auto& server : site.hospital.servers) {
     servers.push_back({connector_options(site.tls, server.peer, net::Role::server), server.blocks});
   }

@@ -3,12 +3,12 @@
 
 #include <vector>
 
-#include "actors/gateways/server_connections.hpp"
+#include "actors/gateways/server_peer.hpp"
 #include "federation/common/site_config.hpp"
 
 namespace hippocrypt::app {
 
 /// The blind servers of a hospital's file.
-std::vector<actors::ServerConnections::Server> server_peers(const federation::SiteFile& site);
+std::vector<actors::ServerPeer> server_peers(const federation::SiteFile& site);
 
 }  // namespace hippocrypt::app

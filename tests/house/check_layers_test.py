@@ -91,6 +91,13 @@ class CheckLayersTest(unittest.TestCase):
         self.expect_found({"tests/base/b_test.cpp": "#include <caf/actor.hpp>\n"},
                           "only actors/ may include <caf/actor.hpp>")
 
+    def test_caf_behind_headers_of_the_actors_is_found(self) -> None:
+        tree: dict[str, str | None] = {
+            "cli/README.md": "", "actors/frame.hpp": '#include "base/result.hpp"\n',
+            "actors/process.hpp": '#include "actors/messages.hpp"\n',
+            "cli/main.cpp": '#include "actors/frame.hpp"\n#include "actors/process.hpp"\n'}
+        self.expect_found(tree, "cli/main.cpp:2: only actors/ may include actors/process.hpp")
+
     def test_an_include_that_starts_elsewhere_is_found(self) -> None:
         self.expect_found({"model/core/a.cpp": '#include "config.hpp"\n'}, "is no file of the repository")
 

@@ -80,8 +80,8 @@ class ServerThread {
   std::thread thread_;
 };
 
-ServerConnections::Server way_to(Study& study, const std::string& hospital, std::uint16_t port,
-                                 BlockRange blocks = {}) {
+ServerPeer way_to(Study& study, const std::string& hospital, std::uint16_t port,
+                  BlockRange blocks = {}) {
   net::ConnectorOptions options = net::reach(study.files(Role::hospital, hospital), port);
   options.role = Role::server;
   options.limits = limits();
@@ -90,7 +90,7 @@ ServerConnections::Server way_to(Study& study, const std::string& hospital, std:
 
 /// A hospital's process, as far as products go.
 struct HospitalMachine {
-  explicit HospitalMachine(const std::vector<ServerConnections::Server>& servers,
+  explicit HospitalMachine(const std::vector<ServerPeer>& servers,
                            std::chrono::milliseconds deadline = 60s)
       : connections{
             ServerConnections::start(threads.system, servers, {{}, deadline, 8, notes.writer()})

@@ -1,0 +1,14 @@
+#pragma once
+// How a hospital reaches one blind server, and which layers that server computes.
+
+#include "net/link/endpoints.hpp"
+#include "protocol/core/block_range.hpp"
+
+namespace hippocrypt::actors {
+
+struct ServerPeer {
+  net::ConnectorOptions connector;
+  protocol::BlockRange blocks;
+};
+
+}  // namespace hippocrypt::actors
