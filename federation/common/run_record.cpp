@@ -74,6 +74,7 @@ RunStatus status_from(const std::string& name) {
 RunRecord record_from(const json& value) {
   RunRecord record;
   run_fields(JsonFieldReader{value}, record);
+  require_json(record.delta > 0 && record.delta < 1);
   record.status = status_from(value.at("status"));
   record.release = value.value("release", std::string{});
   record.sharing = read_sharing(value);

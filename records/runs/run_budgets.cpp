@@ -61,10 +61,8 @@ privacy::BudgetReport untouched(const federation::HospitalRecord& hospital,
   round.noise_multiplier = record.noise_multiplier;
   round.steps = record.steps_per_round;
   round.sharing = record.sharing;
-  if (record.delta > 0 && record.delta < 1) {  // The record comes from a file.
-    nothing.rounds_that_fit = privacy::LedgerAccountant{options.workspace}.rounds_that_fit(
-        round, record.delta, hospital.budget, hospital.collusion_budget);
-  }
+  nothing.rounds_that_fit = privacy::LedgerAccountant{options.workspace}.rounds_that_fit(
+      round, record.delta, hospital.budget, hospital.collusion_budget);
   if (record.sharing.is_shared())
     nothing.collusion = privacy::Collusion{0, record.sharing.colluders, hospital.collusion_budget};
   return nothing;

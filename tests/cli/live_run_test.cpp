@@ -16,6 +16,7 @@ using Json = nlohmann::ordered_json;
 class LiveRunTest : public testing::Test {
  protected:
   LiveRunTest() {
+    record_.delta = 1e-5;
     record_.rounds_planned = 4;
     record_.steps_per_round = 2;
     for (const char* name : {"st-anna", "riverside"}) {
@@ -66,6 +67,11 @@ TEST_F(LiveRunTest, AWarningStaysWhateverFollowsAndIsShownOnce) {
   }
   for (int i = 0; i < 20; ++i) write(metrics::Note{"riverside", 0, "connected"});
   EXPECT_EQ(look().at("warnings"), Json::array({"st-anna: no noise"}));
+}
+
+TEST_F(LiveRunTest, WarnsOfNoNoiseWhileNoStatementDoes) {
+  write(metrics::Warning{"", 0, "no noise", "no_noise"});
+  EXPECT_EQ(look().at("warnings"), Json::array({"no noise"}));
 }
 
 TEST_F(LiveRunTest, LeavesOutChecksByTheirCode) {

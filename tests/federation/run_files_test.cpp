@@ -33,6 +33,7 @@ TEST_F(RunFilesTest, ARunThatNobodyHasClaimedIsInterrupted) {
   fs::create_directories(folder_);
   RunRecord record;
   record.run = "demo";
+  record.delta = 1e-5;
   ASSERT_TRUE(save_run_record(folder_, record));
   EXPECT_EQ(load_run_record(folder_)->status, RunStatus::interrupted);
   {
@@ -128,6 +129,15 @@ TEST_F(RunFilesTest, ABrokenOrMissingRecordIsAnError) {
   EXPECT_EQ(load_run_record(folder_).error().code, Errc::not_found);
   ASSERT_TRUE(write_file_atomically(folder_ / "run.json", as_bytes("{\"run\": 3}")));
   EXPECT_EQ(load_run_record(folder_).error().code, Errc::malformed);
+}
+
+TEST_F(RunFilesTest, ARecordWhoseDeltaIsNoProbabilityIsDamaged) {
+  RunRecord record = sample_record();
+  for (const double delta : {-1.0, 0.0, 1.0}) {
+    record.delta = delta;
+    ASSERT_TRUE(save_run_record(folder_, record));
+    EXPECT_TRUE(fails_with(load_run_record(folder_), Errc::malformed, "is damaged")) << delta;
+  }
 }
 
 TEST_F(RunFilesTest, ARecordOfANewerReleaseSaysSo) {
