@@ -44,6 +44,16 @@ std::string TextTable::str() const {
   return text;
 }
 
+std::string table_of_figures(std::span<const std::vector<std::string>> rows) {
+  HIPPOCRYPT_CHECK(!rows.empty());
+  std::vector<TextTable::Column> columns;
+  for (const std::string& header : rows.front())
+    columns.push_back({header, columns.empty() ? Align::left : Align::right});
+  TextTable table{std::move(columns)};
+  for (const auto& row : rows.subspan(1)) table.add_row(row);
+  return table.str();
+}
+
 std::string csv_cell(std::string_view text) {
   if (text.find_first_of(",\"\r\n") == std::string_view::npos) return std::string{text};
   std::string out = "\"";

@@ -29,6 +29,10 @@ class TextTable {
   std::vector<std::vector<std::string>> rows_;
 };
 
+/// Returns a table whose header is the first row, with names in the first column and figures in the
+/// others.
+std::string table_of_figures(std::span<const std::vector<std::string>> rows);
+
 /// How many columns `text` (UTF-8) takes in a terminal, with every character one column wide.
 std::size_t display_width(std::string_view text);
 

@@ -190,6 +190,8 @@ Result<AloneComparison> compare_with_alone(const federation::FederationConfig& c
     OwnNoteScores& own = comparison.own_notes.emplace_back(OwnNoteScores{config.hospitals[i].name});
     HIPPOCRYPT_TRY(own.federated, own_note_score(notes, i, run_folder / "adapter", stop));
     HIPPOCRYPT_TRY(own.alone, own_note_score(notes, i, adapters[i], stop));
+    own.without_noise = own.alone;
+    if (at_home[i] == adapters[i]) continue;
     HIPPOCRYPT_TRY(own.without_noise, own_note_score(notes, i, at_home[i], stop));
   }
   HIPPOCRYPT_TRY_VOID(write_file_atomically(run_folder / "alone.json",
@@ -221,15 +223,10 @@ std::string alone_text(const AloneComparison& comparison) {
   add("at the start", comparison.start);
   add("federated", comparison.federated);
   for (const auto& [name, loss] : comparison.alone) add(name + " alone", loss);
-  const auto rows = own_note_table(comparison);
-  TextTable own{{{rows[0][0]},
-                 {rows[0][1], Align::right},
-                 {rows[0][2], Align::right},
-                 {rows[0][3], Align::right}}};
-  for (const auto& row : std::span{rows}.subspan(1)) own.add_row(row);
   return fmt::format("all hospitals' held-out notes together, {} tokens\n",
                      comparison.pooled_tokens) +
-         table.str() + '\n' + own.str() + wrap_text(own_note_sentence(comparison));
+         table.str() + '\n' + table_of_figures(own_note_table(comparison)) +
+         wrap_text(own_note_sentence(comparison));
 }
 
 }  // namespace hippocrypt::app::compare

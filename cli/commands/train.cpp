@@ -7,12 +7,14 @@
 #include <utility>
 
 #include "app/compare/own_model.hpp"
+#include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/run_terminal.hpp"
 #include "cli/support/output.hpp"
 #include "common/interrupt.hpp"
 #include "common/quantities.hpp"
+#include "common/shipped_files.hpp"
 #include "privacy/statement/collusion_wording.hpp"
 #include "records/runs/brief_summary.hpp"
 #include "records/runs/run_result.hpp"
@@ -118,10 +120,7 @@ Result<StoredResult> train_with(const TrainFlags& flags) {
 
 void print_own_model(const OwnModelComparison& comparison) {
   const privacy::Passage passage = comparison.passage();
-  const auto& header = passage.table.front();
-  TextTable table{{{header[0]}, {header[1], Align::right}, {header[2], Align::right}}};
-  for (const auto& row : std::span{passage.table}.subspan(1)) table.add_row(row);
-  std::cout << fmt::format("\n{}:\n{}\n", passage.heading, table.str());
+  std::cout << fmt::format("\n{}:\n{}\n", passage.heading, table_of_figures(passage.table));
   for (const std::string& paragraph : passage.paragraphs) std::cout << paragraph << '\n';
   std::cout << "Our own models and this table must stay in the hospital, as the notes do.\n";
 }
@@ -157,8 +156,12 @@ Status run_train(const TrainFlags& flags) {
   std::error_code ignored;
   if (flags.is_internal && flags.run.resume.empty() &&
       !std::filesystem::is_regular_file(flags.run.config, ignored)) {
-    if (const auto study = find_run_in(flags.run.runs, flags.run.config))
-      return train_on_study(flags, *study);
+    const auto study = find_run_in(flags.run.runs, flags.run.config);
+    if (study) return train_on_study(flags, *study);
+    if (!is_there(own_or_example(flags.run.config))) {
+      return Error{Errc::invalid_config,
+                   study.error().detail + "; no such file or example configuration exists either"};
+    }
   }
   HIPPOCRYPT_TRY(const StoredResult result, train_with(flags));
   flags.run.json ? print_result(result_json(result)) : print_training(result, flags.run.verbose);

@@ -73,6 +73,7 @@ class OwnModelTest(FrontEndTest):
         self.write_study("st-anna", "riverside")
         self.finish("simulate", "federation.toml", "--set", "privacy.ledger=run")
         self.assertIn("--hospital: st-anna or riverside", self.refusal("train", "--internal", "study"))
+        self.assertRegex(self.refusal("train", "--internal", "stduy"), "no run 'stduy'.*no such file")
         shutil.copy(SOURCE / "tests/guarantee/own_model_1.json", self.folder / "runs/study/own_model.json")
         self.finish("report", "study")
         self.assertIn("Joining has paid", (self.folder / "runs/study/report.html").read_text())
