@@ -33,6 +33,10 @@ void find_origin_marks(std::string_view text, OriginMarks& marks) {
   }
 }
 
+std::string account_mark(std::string_view digest) {
+  return std::string{account_mark_start}.append(digest);
+}
+
 bool has_account_mark(const OriginMarks& marks) {
   return std::ranges::any_of(marks,
                              [](const auto& mark) { return mark.starts_with(account_mark_start); });

@@ -27,6 +27,8 @@ inline constexpr std::string_view predictions_mark = "hippocrypt-predictions:sho
 
 /// Adds the marks that stand anywhere in `text`. Beyond 256, one damaged mark stands for the rest.
 void find_origin_marks(std::string_view text, OriginMarks& marks);
+/// Returns the mark of the account with this digest.
+std::string account_mark(std::string_view digest);
 bool has_account_mark(const OriginMarks& marks);
 std::string joined_marks(const OriginMarks& marks);
 /// Adds marks to those in the origin_field of a JSON object.

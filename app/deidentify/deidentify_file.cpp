@@ -266,8 +266,7 @@ Result<DeidentifyTotals> deidentify_file(const DeidentifyJob& job, ProgressListe
   HIPPOCRYPT_TRY(totals.account, account_of_input(job, lines, stop));
   notes::OriginMarks origins = job.origins;
   origins.merge(lines.report.origins);
-  if (totals.account)
-    origins.insert(std::string{notes::account_mark_start} + totals.account->digest());
+  if (totals.account) origins.insert(notes::account_mark(totals.account->digest()));
   std::uint64_t expected = 0;  // notes of the first reading; 0: unknown
   const privacy::TextTraversal learn = [&](const privacy::TextVisitor& visitor) -> Status {
     ProgressListener silent;

@@ -272,7 +272,7 @@ Result<std::string> table_origins(const TableOptions& options, const TableFormat
   marks.insert(std::move(mark));
   if (options.input.empty()) return notes::joined_marks(marks);
   HIPPOCRYPT_TRY(const auto account, privacy::NotesMarker::read(options.input));
-  if (account) marks.insert(std::string{notes::account_mark_start} + account->digest());
+  if (account) marks.insert(notes::account_mark(account->digest()));
   return notes::joined_marks(marks);
 }
 
