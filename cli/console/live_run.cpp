@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/processes/study_status.hpp"
+#include "cli/console/json_fields.hpp"
 #include "cli/console/run_outcome.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "records/runs/verdict.hpp"
@@ -96,6 +97,7 @@ void LiveRun::take(const metrics::Note& event) {
 
 void LiveRun::take(const metrics::Warning& event) {
   std::string message = event.message();
+  if (event.code == "no_noise") no_noise_ = message;
   const bool is_new = std::find(warnings_.begin(), warnings_.end(), message) == warnings_.end();
   if (is_new && warnings_.size() < most_warnings) warnings_.push_back(std::move(message));
 }
@@ -179,6 +181,9 @@ Result<Json> LiveRun::look() {
   });
   const bool runs = record.status == federation::RunStatus::running;
   const std::uint32_t rounds = std::max(record.rounds, completed_);
+  const Json outcome = run_outcome(folder_);
+  std::vector<std::string> warnings = warnings_;
+  if (!is_set(outcome, "is_private")) std::erase(warnings, no_noise_);
   Json state{{"run", folder_.filename().string()},
              {"status", to_string(record.status)},
              {"oracle", record.oracle},
@@ -195,12 +200,12 @@ Result<Json> LiveRun::look() {
              {"aggregator_bytes", aggregator_bytes_},
              {"hospitals", hospitals(record)},
              {"notes", notes_},
-             {"warnings", warnings_},
+             {"warnings", warnings},
              {"adapter", record.adapter},
              {"verdict", app::verdict_sentence(folder_)},
              {"failure", cause_}};
   add_connections(folder_, cut_off_, state);
-  state.update(run_outcome(folder_));
+  state.update(outcome);
   return state;
 }
 

@@ -60,6 +60,7 @@ class LiveRun {
   std::set<std::string> cut_off_;      ///< hospitals whose connection the aggregator has lost
   std::vector<std::string> notes_;     ///< the latest
   std::vector<std::string> warnings_;  ///< the first ones, each once
+  std::string no_noise_;               ///< the one among them that the final statement repeats
   std::string cause_;                  ///< of the end
   std::optional<std::vector<app::HospitalBudget>> stopped_budgets_;
 };
