@@ -94,12 +94,10 @@ class Derivation {
                                "determines the noise of constant schedules only; set "
                                "noise_multiplier, or leave out noise_schedule");
     }
-    const auto sigma = privacy::noise_multiplier_for(
-        {privacy.epsilon, privacy.delta, privacy.sampling_rate, steps_ + spare_steps},
-        privacy::Accountant::smaller);
+    const auto sigma = privacy::rounded_noise_multiplier(
+        {privacy.epsilon, privacy.delta, privacy.sampling_rate, steps_ + spare_steps});
     if (!sigma) return document_.problem("privacy.epsilon", sigma.error().detail);
-    // Machines differ in the last digits, and hospitals must have the same value.
-    const double rounded = std::ceil(*sigma * 1e4) / 1e4;
+    const double rounded = *sigma;
     if (privacy.clipping == federation::Clipping::adaptive &&
         rounded >= 2 * privacy.clip_count_noise) {
       return document_.problem("privacy.epsilon",

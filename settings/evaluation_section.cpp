@@ -63,11 +63,10 @@ Status derive_scoring(const Document& document, federation::FederationConfig& co
     evaluation.before = false;
   HIPPOCRYPT_TRY_VOID(check_evaluation(document, config));
   if (evaluation.clip == 0) derive_evaluation_clip(config);
-  const auto sigma = privacy::noise_multiplier_for(
-      {evaluation.epsilon, config.privacy.delta, 1, evaluation.count(config.training_rounds())},
-      privacy::Accountant::smaller);
+  const auto sigma = privacy::rounded_noise_multiplier(
+      {evaluation.epsilon, config.privacy.delta, 1, evaluation.count(config.training_rounds())});
   if (!sigma) return document.problem(evaluation.epsilon_key(), sigma.error().detail);
-  evaluation.noise_multiplier = std::ceil(*sigma * 1e4) / 1e4;
+  evaluation.noise_multiplier = *sigma;
   if (!evaluation.only) return {};
   // Scoring is local, so nothing is prepared for training and no blind server is needed.
   config.training.hidden_states = federation::StateKeeping::recompute;

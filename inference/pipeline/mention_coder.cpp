@@ -4,9 +4,9 @@
 
 #include <set>
 
+#include "base/local_cache.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
-#include "model/source/packed_cache.hpp"
 #include "notes/facts.hpp"
 #include "notes/words.hpp"
 #include "task/config/assertions.hpp"
@@ -65,9 +65,8 @@ std::string_view domains_of_kind(std::string_view kind) {
 Result<MentionCoder> MentionCoder::open(const ModelOptions& options,
                                         const std::vector<std::string>& kinds) {
   HIPPOCRYPT_TRY(const CodeLimits limits, read_code_limits(options.code_limits, kinds));
-  std::filesystem::path cache = model::default_packed_cache();
-  if (!cache.empty()) cache.replace_filename("codes");
-  HIPPOCRYPT_TRY(auto terminology, task::Terminology::open(options.codes, cache));
+  HIPPOCRYPT_TRY(auto terminology,
+                 task::Terminology::open(options.codes, cache_folder_named("codes")));
   MentionCoder coder{std::move(terminology)};
   for (const std::string& warning : coder.terminology_.warnings()) {
     if (options.on_notice) options.on_notice(Notice::warning("terminology", warning));

@@ -187,16 +187,6 @@ class CacheEntry {
 
 }  // namespace
 
-std::filesystem::path default_packed_cache() {
-  for (const auto& [variable, below] : {std::pair{"HIPPOCRYPT_CACHE", "packed"},
-                                        {"XDG_CACHE_HOME", "hippocrypt/packed"},
-                                        {"HOME", ".cache/hippocrypt/packed"}}) {
-    const char* const folder = std::getenv(variable);
-    if (folder != nullptr && *folder != '\0') return std::filesystem::path{folder} / below;
-  }
-  return {};
-}
-
 Result<PackedModel> open_packed_weights(const std::filesystem::path& place,
                                         const ModelConfig& config, const PackingOptions& options,
                                         const SequenceFrame& frame) {

@@ -9,6 +9,7 @@
 #include <functional>
 #include <string>
 
+#include "base/local_cache.hpp"
 #include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/linear/packed_model.hpp"
@@ -16,12 +17,8 @@
 
 namespace hippocrypt::model {
 
-/// Returns $HIPPOCRYPT_CACHE, $XDG_CACHE_HOME/hippocrypt or ~/.cache/hippocrypt, with "packed"
-/// behind it; empty if none of them is known.
-std::filesystem::path default_packed_cache();
-
 struct PackingOptions {
-  std::filesystem::path cache = default_packed_cache();
+  std::filesystem::path cache = cache_folder_named("packed");
   /// Is told what takes long and why, in sentences for people. It may be empty.
   OnNotice note = {};
   /// Is asked after each layer whether to give up. It may be empty.

@@ -3,9 +3,13 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <map>
+#include <mutex>
+#include <tuple>
 
 #include <fmt/core.h>
 
+#include "base/local_cache.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
 #include "privacy/accounting/infinity.hpp"
 
@@ -42,10 +46,24 @@ Error unreachable(const NoiseTarget& target) {
                       largest_noise, target.epsilon, target.delta)};
 }
 
-/// The least noise with which `epsilon_of` keeps to the target. Errors: out_of_range (none does).
-Result<double> least_noise(const NoiseTarget& target,
+/// Returns a power of two just below the noise that the central limit theorem predicts, and at
+/// least 1. Figures for far too little noise are the slowest to compute, so the search skips them.
+double first_noise_to_try(const NoiseTarget& target) {
+  const double rate = target.sampling_rate * (target.replaces ? 2.0 : 1.0);
+  // A Gaussian of sensitivity mu has an epsilon below mu^2 / 2 + mu * root, by about 30 %.
+  const double root = std::sqrt(-2.0 * std::log(target.delta));
+  const double mu = std::sqrt(root * root + 2.0 * target.epsilon) - root;
+  const double predicted = rate * std::sqrt(static_cast<double>(target.steps)) / mu;
+  return std::exp2(std::floor(std::log2(std::clamp(0.7 * predicted, 1.0, 1024.0))));
+}
+
+double to_four_decimals(double noise) { return std::ceil(noise * 1e4) / 1e4; }
+
+/// The least noise with which `epsilon_of` keeps to the target. With `is_rounded`, the search ends
+/// once to_four_decimals() of its result is certain. Errors: out_of_range (no noise is enough).
+Result<double> least_noise(const NoiseTarget& target, bool is_rounded,
                            const std::function<double(double)>& epsilon_of) {
-  double enough = 1.0;
+  double enough = first_noise_to_try(target);
   double at_enough = epsilon_of(enough);
   double too_little = 0.0;
   double at_too_little = infinity;
@@ -65,6 +83,7 @@ Result<double> least_noise(const NoiseTarget& target,
   }
   // log epsilon is nearly a straight line over log sigma.
   for (int tries = 0; enough - too_little > tolerance * enough; ++tries) {
+    if (is_rounded && to_four_decimals(too_little) == to_four_decimals(enough)) break;
     const double low = std::log(too_little);
     const double high = std::log(enough);
     const double rise = std::log(at_too_little / target.epsilon);
@@ -83,10 +102,8 @@ Result<double> least_noise(const NoiseTarget& target,
   return enough;
 }
 
-}  // namespace
-
-Result<double> noise_multiplier_for(const NoiseTarget& target, Accountant accountant,
-                                    std::span<const SampledGaussian> spent) {
+Result<double> search_noise(const NoiseTarget& target, Accountant accountant,
+                            std::span<const SampledGaussian> spent, bool is_rounded) {
   HIPPOCRYPT_TRY_VOID(check_target(target));
   if (accountant == Accountant::pld) {
     HIPPOCRYPT_TRY_VOID(pld_epsilon({}, target.delta));
@@ -107,7 +124,57 @@ Result<double> noise_multiplier_for(const NoiseTarget& target, Accountant accoun
     // A copy, which forgets the curve of this noise again.
     return RdpAccountant{rdp}.epsilon_with(event, 1, target.delta).epsilon;
   };
-  return least_noise(target, epsilon_of);
+  return least_noise(target, is_rounded, epsilon_of);
+}
+
+/// Returns whether `noise` has four decimals and keeps to the target, while the next lower such
+/// value does not. That takes two figures, where a search takes about ten.
+bool is_least_rounded_noise(const NoiseTarget& target, double noise) {
+  const double units = std::round(noise * 1e4);
+  if (!(noise > smallest_noise && noise <= largest_noise) || units / 1e4 != noise) return false;
+  PldAccountant account;
+  const auto epsilon_of = [&](double sigma) {
+    return account.epsilon_with({target.sampling_rate, sigma, target.steps, target.replaces}, 1,
+                                target.delta);
+  };
+  const Result<double> with = epsilon_of(noise), with_less = epsilon_of((units - 1) / 1e4);
+  return with && with_less && *with <= target.epsilon && *with_less > target.epsilon;
+}
+
+/// The cache only offers a guess, which is checked, so whoever changes it cannot lower the noise.
+Result<double> cached_or_searched_noise(const NoiseTarget& target) {
+  const CachedValue cached{"noise",
+                           fmt::format("{} {} {} {} {}", target.epsilon, target.delta,
+                                       target.sampling_rate, target.steps, target.replaces),
+                           std::chrono::days{30}};
+  const std::optional<double> guess = cached.load<double>();
+  if (guess && is_least_rounded_noise(target, *guess)) return *guess;
+  HIPPOCRYPT_TRY(const double noise, search_noise(target, Accountant::smaller, {}, true));
+  // Without sampling, epsilon has a closed form, and the search is faster than a file.
+  if (target.sampling_rate < 1.0) cached.store(to_four_decimals(noise));
+  return to_four_decimals(noise);
+}
+
+}  // namespace
+
+Result<double> noise_multiplier_for(const NoiseTarget& target, Accountant accountant,
+                                    std::span<const SampledGaussian> spent) {
+  return search_noise(target, accountant, spent, false);
+}
+
+Result<double> rounded_noise_multiplier(const NoiseTarget& target) {
+  HIPPOCRYPT_TRY_VOID(check_target(target));
+  // A command loads its settings several times, and all hospitals of a simulation ask the same.
+  constexpr std::size_t most_answers = 4096;
+  static std::mutex mutex;
+  static std::map<std::tuple<double, double, double, std::uint64_t, bool>, double> known;
+  const std::tuple key{target.epsilon, target.delta, target.sampling_rate, target.steps,
+                       target.replaces};
+  const std::lock_guard lock{mutex};
+  if (const auto found = known.find(key); found != known.end()) return found->second;
+  HIPPOCRYPT_TRY(const double noise, cached_or_searched_noise(target));
+  if (known.size() == most_answers) known.clear();
+  return known[key] = noise;
 }
 
 std::uint64_t steps_for(const SampledGaussian& step, double epsilon, double delta,

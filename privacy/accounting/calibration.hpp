@@ -31,6 +31,11 @@ enum class Accountant {
 Result<double> noise_multiplier_for(const NoiseTarget& target, Accountant accountant,
                                     std::span<const SampledGaussian> spent = {});
 
+/// Returns noise_multiplier_for(target, Accountant::smaller) rounded up to four decimals, because
+/// machines differ in the last digits and all parties need the same value. Later processes find it
+/// in the user's cache, and only check it. Errors: those of noise_multiplier_for.
+Result<double> rounded_noise_multiplier(const NoiseTarget& target);
+
 /// How many steps of (q, sigma) after everything in `spent` keep to `epsilon`; at most
 /// max_counted_rounds. Where the PLD cannot be computed the RDP figure counts. Needs delta in
 /// (0, 1).

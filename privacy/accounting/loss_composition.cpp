@@ -297,6 +297,7 @@ double ComposedLoss::rounding_at(double epsilon) const {
 struct ComposedLoss::Scan {
   const ComposedLoss& curve;
   std::size_t index;
+  double shrink = std::exp(-curve.spacing_), shrink_less_one = std::expm1(-curve.spacing_);
   double x = 0;
   double part = 0;    ///< sum of (1 - e^(x-l)) times mass
   double decay = 0;   ///< sum of e^(x-l) times mass
@@ -312,8 +313,7 @@ struct ComposedLoss::Scan {
   }
   void down() {
     const double mass = std::max(curve.tilted_[index], 0.0) * weight;
-    const double shrink = std::exp(-curve.spacing_);
-    part -= std::expm1(-curve.spacing_) * (decay + mass);
+    part -= shrink_less_one * (decay + mass);
     decay = shrink * (decay + mass);
     --index;
     locate();

@@ -18,6 +18,11 @@ namespace {
 constexpr double most_cells = 16777216;  // 2^24
 constexpr double rounding = std::numeric_limits<double>::epsilon();
 
+/// The loss a at a cell's lower end, with the exponentials that all of the cell's nodes need.
+struct CellStart {
+  double a, exp_a, expm1_a;
+};
+
 /// The step as a function of z.
 class StepLoss {
  public:
@@ -69,12 +74,12 @@ class StepLoss {
   }
 
   /// e^L(z) - e^a for the loss a of a cell's lower end, each form where it keeps its digits.
-  double ratio_above(double z, double a) const {
-    if (replacement_) return std::exp(a) * std::expm1(loss(z) - a);
+  double ratio_above(double z, const CellStart& start) const {
+    if (replacement_) return start.exp_a * std::expm1(loss(z) - start.a);
     const double u = exponent(z);
-    if (q_ == 1.0) return std::exp(a) * std::expm1(u - a);
-    if (a > -1.0) return q_ * std::expm1(u) - std::expm1(a);
-    return (1.0 - q_) + q_ * std::exp(u) - std::exp(a);
+    if (q_ == 1.0) return start.exp_a * std::expm1(u - start.a);
+    if (start.a > -1.0) return q_ * std::expm1(u) - start.expm1_a;
+    return (1.0 - q_) + q_ * std::exp(u) - start.exp_a;
   }
 
  private:
@@ -107,6 +112,7 @@ template <unsigned nodes>
 CellMass integrate_cell(const StepLoss& step, double a, double h, double from, double to) {
   using Rule = boost::math::quadrature::gauss<double, nodes>;
   const double ratio_at_a = std::exp(a);
+  const CellStart start{a, ratio_at_a, std::expm1(a)};
   const double growth = std::expm1(h);
   const auto pieces = static_cast<int>(std::ceil((to - from) / step.piece()));
   const double half = 0.5 * (to - from) / pieces;
@@ -119,7 +125,7 @@ CellMass integrate_cell(const StepLoss& step, double a, double h, double from, d
         const double mass = Rule::weights()[node] * half * step.density(z);
         // (e^(L-a) - 1) / (e^h - 1), with rounding errors of (|u| + |a|) / h ulps. Both shares are
         // biased by them towards the larger loss, so what rounding moves is moved to the safe side.
-        const double above = step.ratio_above(z, a);
+        const double above = step.ratio_above(z, start);
         const double part = above / (ratio_at_a * growth);
         const double bias = 4.0 * rounding * (step.exponent_size(z) + std::abs(a) + 2.0) / h;
         cell.added.add(mass, 1.0 - part + bias);

@@ -2,9 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <map>
-#include <mutex>
-#include <tuple>
 
 #include "hippocrypt/check.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
@@ -87,17 +84,8 @@ double capped_noise(const RunBound& run) {
   if (!raises_noise(run)) return 0;
   NoiseTarget target{run.capped_epsilon, run.delta, run.sampling_rate, 0, true};
   for (const auto& stretch : run.training) target.steps += stretch.second;
-  // The search is slow and all hospitals of a simulation ask the same, so answers are kept.
-  static std::mutex mutex;
-  static std::map<std::tuple<double, double, double, std::uint64_t>, double> known;
-  const std::lock_guard lock{mutex};
-  const auto [entry, is_new] =
-      known.try_emplace({target.epsilon, target.delta, target.sampling_rate, target.steps}, 0.0);
-  if (is_new) {
-    const auto sigma = noise_multiplier_for(target, Accountant::smaller);
-    if (sigma) entry->second = std::ceil(*sigma * 1e4) / 1e4;
-  }
-  if (entry->second > 0 || run.training.empty()) return entry->second;
+  if (const auto sigma = rounded_noise_multiplier(target)) return *sigma;
+  if (run.training.empty()) return 0;
   // The search has failed. With twice the noise, a replacement costs no more than a removal.
   return 2 * std::ranges::max(run.training).first;
 }
