@@ -7,14 +7,16 @@
 
 namespace hippocrypt::notes {
 
-ValueFinder::ValueFinder(std::string_view text) {
+ValueFinder::ValueFinder(std::string_view text) : key_(text.size(), ' '), origin_(text.size()) {
+  std::size_t size = 0;
+  char last = ' ';
   for (std::size_t i = 0; i < text.size(); ++i) {
     const char c = is_space(text[i]) ? ' ' : to_lower(text[i]);
-    if (c == ' ' && (key_.empty() || key_.back() == ' ')) continue;
-    key_.push_back(c);
-    origin_.push_back(i);
+    if (c == ' ' && last == ' ') continue;
+    key_[size] = last = c;
+    origin_[size++] = i;
   }
-  if (!key_.empty() && key_.back() == ' ') key_.pop_back();
+  key_.resize(size > 0 && last == ' ' ? size - 1 : size);
 }
 
 std::vector<TextPlace> ValueFinder::places_of(std::string_view value) const {

@@ -1,18 +1,16 @@
 #include "notes/facts.hpp"
 
 #include <map>
-#include <nlohmann/json.hpp>
 #include <set>
 #include <utility>
 
 #include "base/text.hpp"
 #include "notes/reading/json_fields.hpp"
+#include "notes/reading/json_string.hpp"
 #include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
-
-using Json = nlohmann::ordered_json;
 
 Error not_facts(const std::string& reason) {
   return Error{Errc::malformed,
@@ -41,9 +39,13 @@ std::vector<Mention> distinct_facts(const std::vector<Mention>& mentions) {
 }
 
 std::string print_facts(const std::vector<Mention>& facts) {
-  Json object = Json::object();
-  for (const auto& [kind, values] : values_by_kind(facts)) object[std::string{kind}] = values;
-  return object.dump();
+  std::string text = "{";
+  for (const auto& [kind, values] : values_by_kind(facts)) {
+    text.append(text.size() > 1 ? "," : "").append(json_string(kind)) += ":[";
+    for (const std::string_view value : values) text.append(json_string(value)) += ',';
+    text.back() = ']';
+  }
+  return text + '}';
 }
 
 std::string print_fact_lines(const std::vector<Mention>& facts) {

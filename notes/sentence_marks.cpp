@@ -67,6 +67,7 @@ bool ends_at_full_stop(std::string_view before, std::string_view after) {
 }  // namespace
 
 std::size_t leading_spaces(std::string_view text) {
+  if (text.empty() || (text[0] > ' ' && text[0] <= '~')) return 0;  // This is the usual case.
   for (std::size_t at = 0;; at += no_break_space.size()) {
     at = std::min(text.find_first_not_of(ascii_spaces, at), text.size());
     if (!text.substr(at).starts_with(no_break_space)) return at;

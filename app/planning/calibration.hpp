@@ -40,6 +40,7 @@ struct Calibration {
   /// the run's last phase.
   double token_seconds = 0, token_processor_seconds = 0;
   double head_seconds = 0, head_processor_seconds = 0;
+  bool is_reused = false;  ///< an earlier plan has measured all this (recent_timing.hpp)
 };
 
 /// Errors: those of opening the model, of OracleSession, LocalSite and LocalTrainer; limit_exceeded

@@ -8,6 +8,7 @@
 #include "app/planning/gpu_forecast.hpp"
 #include "app/planning/head_plan.hpp"
 #include "app/planning/planned_budgets.hpp"
+#include "app/planning/recent_timing.hpp"
 #include "app/planning/run_plan.hpp"
 #include "base/notice_texts.hpp"
 #include "base/text_table.hpp"
@@ -180,6 +181,10 @@ std::string machine_text(const RunPlan& plan) {
       calibration.share < 1
           ? fmt::format(", scaled up from {:.0f} % of its tokens", 100 * calibration.share)
           : std::string{});
+  if (calibration.is_reused) {
+    text += fmt::format("          these timings are reused from a plan of the last {} minutes\n",
+                        timing_lifetime.count());
+  }
   return text;
 }
 

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "app/planning/head_plan.hpp"
+#include "app/planning/recent_timing.hpp"
 #include "base/parallel.hpp"
 #include "base/phase_timer.hpp"
 #include "federation/adapter/adapter_factory.hpp"
@@ -83,12 +84,21 @@ class Outlook {
     return {};
   }
 
-  /// Times the first hospital. Call it after look().
+  /// Times the first hospital, unless that was done just now. Call it after look().
   Result<Calibration> time_steps() const {
+    const CachedValue recent = recent_timing(
+        options_.config, fmt::format("steps {} {} {}", to_hex(first_plan_->data.fingerprint),
+                                     out_.hospital_threads(), batch_tokens()));
+    if (auto known = recent.load<Calibration>()) {
+      known->is_reused = true;
+      return *known;
+    }
     HIPPOCRYPT_TRY(auto timed,
                    calibrate({options_.config, planned(options_).front(), *first_plan_,
                               out_.hospital_threads(), 8, options_.scratch, batch_tokens()}));
     timed.site_seconds += first_plan_seconds_;
+    // An engine is another program, whose changes would go unnoticed.
+    if (!options_.config.encryption.engine.is_external()) recent.store(timed);
     return timed;
   }
 

@@ -126,6 +126,19 @@ std::vector<Setting> run_settings(const FederationConfig& config, std::size_t in
   return settings;
 }
 
+std::vector<Setting> every_setting(const FederationConfig& config) {
+  std::vector<Setting> settings;
+  for (const Use use : {Use::result, Use::result_if_set, Use::other}) {
+    SettingList list = shared_settings(config, use);
+    list.add("encryption.engine", config.encryption.engine);
+    list.add("server", config.server);
+    list.add("rounds", config.rounds);
+    list.add("simulation", config.simulation);
+    settings.insert(settings.end(), list.found.begin(), list.found.end());
+  }
+  return settings;
+}
+
 std::vector<Setting> federation_settings(const FederationConfig& config) {
   std::vector<Setting> settings = shared_settings(config, Use::result).found;
   add_if_set(settings, shared_settings(config, Use::result_if_set));

@@ -35,6 +35,9 @@ std::vector<Setting> run_settings(const FederationConfig& config, std::size_t in
 /// the knobs of time, and what may change as above.
 std::vector<Setting> federation_settings(const FederationConfig& config);
 
+/// Returns also the settings that change no result, such as the backend and the threads.
+std::vector<Setting> every_setting(const FederationConfig& config);
+
 struct SettingDifference {
   std::string key, first, second;
 };

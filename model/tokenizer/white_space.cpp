@@ -11,9 +11,13 @@ constexpr std::array<std::string_view, 25> white_spaces{
     "\u2000", "\u2001", "\u2002", "\u2003", "\u2004", "\u2005", "\u2006", "\u2007", "\u2008",
     "\u2009", "\u200a", "\u2028", "\u2029", "\u202f", "\u205f", "\u3000"};
 
+/// Most bytes are such, which spares them the search of the list.
+constexpr bool is_visible_ascii(char c) { return c > ' ' && c <= '~'; }
+
 }  // namespace
 
 std::size_t white_space_prefix(std::string_view text) {
+  if (text.empty() || is_visible_ascii(text.front())) return 0;
   std::string_view rest = text;
   for (;;) {
     const auto* const space =
@@ -25,6 +29,7 @@ std::size_t white_space_prefix(std::string_view text) {
 }
 
 std::size_t white_space_suffix(std::string_view text) {
+  if (text.empty() || is_visible_ascii(text.back())) return 0;
   std::string_view rest = text;
   for (;;) {
     const auto* const space =

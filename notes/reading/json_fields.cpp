@@ -5,6 +5,8 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "notes/reading/json_string.hpp"
+
 namespace hippocrypt::notes {
 namespace {
 
@@ -31,7 +33,7 @@ class FieldSax final : public nlohmann::json_sax<nlohmann::json> {
   }
   bool string(string_t& value) override {
     if (!is_wanted_) return true;
-    return scalar(JsonType::string, depth_ > 1 ? nlohmann::json(value).dump() : std::move(value));
+    return scalar(JsonType::string, depth_ > 1 ? json_string(value) : std::move(value));
   }
   bool binary(binary_t&) override { return false; }
   bool start_object(std::size_t) override { return open(JsonType::object, "{"); }
@@ -43,7 +45,7 @@ class FieldSax final : public nlohmann::json_sax<nlohmann::json> {
       is_wanted_ = !wants_ || wants_(name);
       name_ = std::move(name);
     } else if (is_wanted_) {
-      append(nlohmann::json(name).dump() + ':');
+      append(json_string(name) + ':');
     }
     return true;
   }

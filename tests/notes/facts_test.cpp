@@ -18,6 +18,8 @@ TEST(Facts, StandByKindInAlphabeticalOrderAndEachOnce) {
   EXPECT_EQ(parse_facts(json).value(),
             (std::vector<Mention>{{"diagnosis", "say \"ah\""}, {"drug", "b"}, {"drug", "a"}}));
   EXPECT_EQ(print_facts({}), "{}");
+  EXPECT_EQ(print_facts({{"a\\b", "\t\x7f/µ"}, {"c", ""}}),
+            "{\"a\\\\b\":[\"\\t\x7f/µ\"],\"c\":[\"\"]}");
   EXPECT_EQ(parse_facts(R"({"drug":"a"})").value(), (std::vector<Mention>{{"drug", "a"}}));
   EXPECT_FALSE(
       parse_facts("{\"a\":" + std::string(100'000, '[') + std::string(100'000, ']') + "}"));

@@ -6,6 +6,7 @@
 
 #include "app/planning/placement/machine_speeds.hpp"
 #include "app/planning/placement/server_probe.hpp"
+#include "app/planning/recent_timing.hpp"
 #include "base/file.hpp"
 #include "base/machine_limits.hpp"
 #include "base/text.hpp"
@@ -55,6 +56,15 @@ std::string reason_against_server(const FederationConfig& config, const model::M
   return {};
 }
 
+Result<federation::Speeds> recent_speeds(const FederationConfig& config,
+                                         const model::ModelConfig& shape) {
+  const CachedValue timing = recent_timing(config, "speeds");
+  if (const auto speeds = timing.load<federation::Speeds>()) return *speeds;
+  HIPPOCRYPT_TRY(const federation::Speeds speeds, measure_speeds(config, shape));
+  timing.store(speeds);
+  return speeds;
+}
+
 std::string reason_of_choice(std::uint32_t server_blocks, const Survey& found) {
   if (!found.server_failure.empty()) return found.server_failure;
   if (server_blocks > found.circumstances.least_server_blocks)
@@ -86,7 +96,9 @@ Result<Survey> survey(const FederationConfig& config, const model::ModelConfig& 
   found.circumstances.least_server_blocks = least_server_blocks(config, shape);
   found.against_server = reason_against_server(config, shape, site);
   if (purpose == SurveyFor::choice && !found.against_server.empty()) return found;
-  HIPPOCRYPT_TRY(found.circumstances.speeds, measure_speeds(config, shape));
+  HIPPOCRYPT_TRY(found.circumstances.speeds, purpose == SurveyFor::table
+                                                 ? recent_speeds(config, shape)
+                                                 : measure_speeds(config, shape));
   if (site == nullptr) return found;
   found.circumstances.hint_cache_bytes = site->hospital.hint_cache_bytes;
   if (config.encryption.oracle != OracleKind::automatic || site->hospital.servers.empty())
