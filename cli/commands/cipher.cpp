@@ -11,6 +11,7 @@
 #include "cli/commands/read_input.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/notices.hpp"
+#include "cli/support/standard_output.hpp"
 #include "common/shipped_files.hpp"
 #include "inference/text/note_tokens.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
@@ -192,15 +193,16 @@ void add_cipher(CLI::App& app, int& exit_code) {
   CLI::App& encoding = *command.add_subcommand("encode", "Convert notes to substituted token IDs");
   auto& of_encoding = set_cipher_work(encoding, encode, exit_code);
   add_required(encoding, "--notes", of_encoding.notes, "Note file to encode");
-  add_required(encoding, "-o,--output,--out", of_encoding.out,
-               "File to write the substituted token IDs to");
+  allow_standard_output(add_required(encoding, "-o,--output,--out", of_encoding.out,
+                                     "File to write the substituted token IDs to"));
   add_note_flags(encoding, of_encoding.reading);
 
   CLI::App& decoding =
       *command.add_subcommand("decode", "Convert substituted token IDs back to notes");
   auto& of_decoding = set_cipher_work(decoding, decode, exit_code);
   add_required(decoding, "--in", of_decoding.in, "File that `cipher encode` wrote");
-  add_required(decoding, "-o,--output,--out", of_decoding.out, "Note file to write");
+  allow_standard_output(
+      add_required(decoding, "-o,--output,--out", of_decoding.out, "Note file to write"));
 
   command.footer(
       "`hippocrypt attack token-cipher` shows how easily this obfuscation is broken.\n"

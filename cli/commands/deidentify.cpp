@@ -7,6 +7,7 @@
 #include "cli/commands/open_session.hpp"
 #include "cli/support/flags.hpp"
 #include "cli/support/note_flags.hpp"
+#include "cli/support/standard_output.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -96,8 +97,9 @@ void add_deidentify(CLI::App& app, int& exit_code) {
   auto& flags = set_work<DeidentifyFlags>(command, run_deidentify, exit_code);
   command.add_option("input", flags.input,
                      "Notes in any format that 'notes check' reads, or - for standard input");
-  add_defaulted(command, "-o,--output,--out", flags.out,
-                "JSON Lines file to write; -: standard output");
+  allow_standard_output(add_defaulted(command, "-o,--output,--out", flags.out,
+                                      "JSON Lines file to write; -: standard output"),
+                        Messages::are_kept_apart_by_command);
   add_choice(command, "--mode", flags.mode,
              "Replacement for an identifier. tag: [NAME], [DATE 2021]; surrogate: invented "
              "values and shifted dates, consistent within a patient; mask: ***",

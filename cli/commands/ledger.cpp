@@ -18,6 +18,7 @@
 #include "base/utf8.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
+#include "cli/support/standard_output.hpp"
 #include "common/quantities.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "inference/writers/table_format.hpp"
@@ -265,8 +266,8 @@ void add_ledger(CLI::App& app, int& exit_code) {
   CLI::App* rows = add("export", "Write every row with its hashes as CSV or JSON", export_rows);
   add_choice(*rows, "--format", flags->format,
              "Output format; default: by the output's name, or else csv", {"csv", "json"});
-  rows->add_option("-o,--output,--out", flags->out,
-                   "Write to this file instead of standard output");
+  allow_standard_output(rows->add_option("-o,--output,--out", flags->out,
+                                         "Write to this file instead of standard output"));
   command.footer(
       "Examples:\n  hippocrypt ledger verify three_hospitals\n"
       "  hippocrypt ledger show data/cardiology.jsonl\n"

@@ -11,6 +11,7 @@
 #include "cli/support/flags.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
+#include "cli/support/standard_output.hpp"
 #include "federation/common/federation_config.hpp"
 #include "inference/writers/table_format.hpp"
 #include "notes/note_file.hpp"
@@ -156,7 +157,8 @@ void add_notes(CLI::App& app, int& exit_code) {
   CLI::App& convert =
       *command.add_subcommand("convert", "Convert notes of any supported format to JSON Lines");
   auto& of_convert = set_notes_work(convert, convert_notes, exit_code);
-  add_required(convert, "-o,--output,--out", of_convert.out, "JSON Lines file to write");
+  allow_standard_output(
+      add_required(convert, "-o,--output,--out", of_convert.out, "JSON Lines file to write"));
   add_note_flags(convert, of_convert.fields);
   command.footer(
       "Examples:\n"

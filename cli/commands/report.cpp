@@ -5,6 +5,7 @@
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
+#include "cli/support/standard_output.hpp"
 #include "cli/support/version.hpp"
 #include "hippocrypt/run.hpp"
 #include "records/runs/run_result.hpp"
@@ -64,10 +65,12 @@ void add_report(CLI::App& app, int& exit_code) {
       "report", "Write a run's losses, budgets, time and traffic as one HTML page");
   auto& flags = set_work<ReportFlags>(command, report, exit_code);
   add_required(command, "run", flags.run, "Name or folder of the run");
-  command.add_option(
-      "-o,--output,--out", flags.out,
-      "Output file, or - for standard output; default: report.html in the run folder, "
-      "or RUN.html here if that folder is read-only");
+  allow_standard_output(
+      command.add_option(
+          "-o,--output,--out", flags.out,
+          "Output file, or - for standard output; default: report.html in the run folder, "
+          "or RUN.html here if that folder is read-only"),
+      Messages::are_kept_apart_by_command);
   command.add_flag(
       "--shareable", flags.is_shareable,
       "Write only what the privacy guarantee covers, to report-shareable.html by default");

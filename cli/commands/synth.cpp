@@ -6,6 +6,7 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
+#include "cli/support/standard_output.hpp"
 #include "inference/writers/table_format.hpp"
 #include "notes/note_file.hpp"
 #include "notes/synth/synthesize.hpp"
@@ -69,7 +70,8 @@ void add_synth(CLI::App& app, int& exit_code) {
       command, "--invented", options.invented_share,
       "Fraction of extraction notes with made-up medical terms, which teach a model to copy")
       ->check(CLI::Range(0.0, 1.0));
-  add_required(command, "-o,--output,--out", flags.out, "Note file to write");
+  allow_standard_output(
+      add_required(command, "-o,--output,--out", flags.out, "Note file to write"));
   command.add_flag("--json", flags.json, "Print the counts as JSON");
   command.footer(
       "Example:\n"

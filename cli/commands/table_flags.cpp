@@ -10,6 +10,7 @@
 #include "cli/support/flags.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/notices.hpp"
+#include "cli/support/standard_output.hpp"
 #include "cli/support/text_output.hpp"
 #include "inference/tables/table_checks.hpp"
 #include "notes/report_warnings.hpp"
@@ -69,7 +70,9 @@ Result<TableCounts> write_table(const app::TableOptions& options, const notes::N
 
 void add_table_flags(CLI::App& command, app::TableOptions& options) {
   add_required(command, "notes", options.input, "Notes in any format that `notes check` reads");
-  add_defaulted(command, "-o,--output,--out", options.out, "File to write; -: standard output");
+  allow_standard_output(
+      add_defaulted(command, "-o,--output,--out", options.out, "File to write; -: standard output"),
+      Messages::are_kept_apart_by_command);
   command
       .add_option("--format", options.format,
                   "csv, tsv, jsonl or json; omop for NOTE_NLP; label-studio, doccano or brat for "

@@ -8,6 +8,7 @@
 #include "cli/commands/read_input.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
+#include "cli/support/standard_output.hpp"
 #include "model/tokenizer/bpe_trainer.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
 #include "notes/note_file.hpp"
@@ -63,7 +64,8 @@ void add_train_tokenizer(CLI::App& app, int& exit_code) {
       ->check(CLI::Range(byte_values, model::max_vocab_size));
   add_defaulted(command, "--special", flags.special,
                 "Special token; IDs are assigned from 0; repeatable");
-  add_required(command, "-o,--output,--out", flags.out, "Tokenizer file (tokenizer.json) to write");
+  allow_standard_output(add_required(command, "-o,--output,--out", flags.out,
+                                     "Tokenizer file (tokenizer.json) to write"));
   command.add_flag("--json", flags.json, "Print the result as JSON");
   add_note_flags(command, flags.reading);
   command.footer(

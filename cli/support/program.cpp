@@ -17,6 +17,7 @@
 #include "cli/support/help.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/overwrite_guard.hpp"
+#include "cli/support/standard_output.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -75,23 +76,6 @@ void add_help_all(CLI::App& command) {
   for (CLI::App* part : command.get_subcommands({})) add_help_all(*part);
 }
 
-/// `--output -` is standard output. A command that writes its file there prints all else to
-/// standard error, and one that writes a folder or reads its file again refuses.
-void prepare_standard_output(const CLI::App& program) {
-  const CLI::App* command = &program;
-  while (!command->get_subcommands().empty()) command = command->get_subcommands().front();
-  const CLI::Option* output = command->get_option_no_throw("--output");
-  if (output == nullptr || std::ranges::count(output->results(), "-") == 0) return;
-  const auto is_among = [name = command->get_name()](std::initializer_list<std::string_view> all) {
-    return std::ranges::count(all, name) > 0;
-  };
-  if (is_among({"extract", "classify", "deidentify", "report"})) return;  // They see to it.
-  if (!is_among({"convert", "synth", "encode", "decode", "export", "train-tokenizer"}))
-    throw CLI::ValidationError{
-        "this command cannot write to standard output; give --output a path"};
-  std::cout.rdbuf(std::cerr.rdbuf());
-}
-
 }  // namespace
 
 void prepare_process() {
@@ -111,7 +95,7 @@ int run_program(CLI::App& app, int argc, const char* const* argv, int& exit_code
   add_help_all(app);
   app.parse_complete_callback([&app, implied] {  // It runs before the command does.
     if (const auto cause = overwritten_input(app, implied)) throw CLI::ValidationError{*cause};
-    prepare_standard_output(app);
+    check_standard_output(app);
   });
   try {
     app.parse(argc, argv);
