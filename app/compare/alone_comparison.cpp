@@ -15,6 +15,7 @@
 #include "model/files/adapter_lora.hpp"
 #include "records/report/report_data.hpp"
 #include "records/runs/run_result.hpp"
+#include "records/runs/verdict.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {
@@ -58,7 +59,7 @@ Result<AdapterFolders> train_each_alone(const federation::FederationConfig& conf
     } else if (run.error().code == Errc::cancelled) {
       return alone_stopped();
     } else if (run.error().code != Errc::budget_exhausted) {
-      return Error{run.error().code, name + ": " + run.error().detail};
+      return run.error().with_detail(name + ": " + run.error().detail);
     }
     progress.advance(1, name);
   }
@@ -128,7 +129,7 @@ Result<double> own_note_score(federation::RunNotes& notes, std::size_t hospital,
 
 /// Returns a row for each hospital and one for their mean, after the header.
 std::vector<std::vector<std::string>> own_note_table(const AloneComparison& comparison) {
-  const bool is_loss = comparison.measure == "held-out loss";
+  const bool is_loss = comparison.measure == Verdict::loss_measure;
   const auto cell = [is_loss](double value) {
     return is_loss ? figure_text(value, 4) : figure_text(100 * value, 1);
   };
@@ -147,7 +148,7 @@ std::vector<std::vector<std::string>> own_note_table(const AloneComparison& comp
 }
 
 std::string own_note_sentence(const AloneComparison& comparison) {
-  const double sign = comparison.measure == "held-out loss" ? -1 : 1;
+  const double sign = comparison.measure == Verdict::loss_measure ? -1 : 1;
   const auto wins = std::ranges::count_if(comparison.own_notes, [sign](const OwnNoteScores& one) {
     return sign * (one.federated - one.without_noise) > 0;
   });
@@ -184,7 +185,7 @@ Result<AloneComparison> compare_with_alone(const federation::FederationConfig& c
   HIPPOCRYPT_TRY(auto comparison,
                  evaluate_adapters(config, read, run_folder / "adapter", adapters, stop));
   const char* measure = task_measure_name(config.task);
-  comparison.measure = measure != nullptr ? measure : "held-out loss";
+  comparison.measure = measure != nullptr ? measure : Verdict::loss_measure;
   federation::RunNotes notes{config, {.read = read}};
   for (std::size_t i = 0; i < adapters.size(); ++i) {
     OwnNoteScores& own = comparison.own_notes.emplace_back(OwnNoteScores{config.hospitals[i].name});

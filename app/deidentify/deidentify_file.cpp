@@ -42,7 +42,7 @@ Status for_each_note_line(std::istream& in, const std::string& name, const std::
   }};
   std::uint64_t number = 1;
   const auto here = [&](const Error& error, const char* way_out = "") {
-    return Error{error.code, fmt::format("{}:{}: {}{}", name, number, error.detail, way_out)};
+    return error.with_detail(fmt::format("{}:{}: {}{}", name, number, error.detail, way_out));
   };
   for (;; ++number) {
     if (stop.load()) return Error{Errc::cancelled, "interrupted"};
@@ -114,8 +114,8 @@ struct NoteLines {
         HIPPOCRYPT_TRY(const std::string line, print_note_line(note));
         const Result<bool> taken = visit(line, ++number);
         if (!taken) {
-          return Error{taken.error().code,
-                       fmt::format("{}:{}: {}", name, number, taken.error().detail)};
+          return taken.error().with_detail(
+              fmt::format("{}:{}: {}", name, number, taken.error().detail));
         }
         goes_on = *taken;
         if (!goes_on || stop) return Error{Errc::cancelled, "interrupted"};

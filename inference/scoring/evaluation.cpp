@@ -75,6 +75,10 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
     input.models.emplace_back(std::move(asked)).name = model.name;
   }
   HIPPOCRYPT_TRY(task::Report out, task.report(input));
+  for (std::size_t i = 0; i < plan.models.size(); ++i) {
+    if (const std::string& name = plan.models[i].json_name; !name.empty())
+      out.json["models"][i]["model"] = name;
+  }
   out.json["scored"] = plan.scored.are_heldout ? "heldout" : "all";
   out.json["notes_passed_over"] = plan.scored.passed_over;
   if (has_untrained_head) {

@@ -1,5 +1,7 @@
 // Decides which models an evaluation compares, and on which notes.
 
+#include <utility>
+
 #include <fmt/format.h>
 
 #include "base/file.hpp"
@@ -50,6 +52,8 @@ Status add_evaluated_run(const EvaluationOptions& options, ModelOptions& base,
   // The adapter's record comes first, since the file may name another model by now.
   if (base.model.empty() && !with_base_model(recorded)) base.model = config.model.path.string();
   add_evaluated_adapter("federated", (folder / "adapter").string(), base, plan);
+  if (config.hospitals.size() == 1 && invocation_of_run(folder))  // `join` records none.
+    plan.models.back().json_name = std::exchange(plan.models.back().name, "fine-tuned");
   for (const auto& hospital : config.hospitals) {
     const auto alone = folder / "alone" / hospital.name / "adapter";
     if (is_there(alone))

@@ -316,8 +316,8 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
   const std::size_t least = session.bundle().engine ? 4 * batch : 1;
   auto counts = table.write_pieces(least, batch, print, stop);
   if (!counts && table.done() > 0) {
-    return Error{counts.error().code, fmt::format("{}; {}, and the same command continues it",
-                                                  counts.error().detail, table.kept())};
+    return counts.error().with_detail(fmt::format("{}; {}, and the same command continues it",
+                                                  counts.error().detail, table.kept()));
   }
   if (!counts || counts->empty()) return counts;
   if (table.out) HIPPOCRYPT_TRY_VOID(table.finish_file((*counts)["records"]));

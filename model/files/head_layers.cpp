@@ -122,8 +122,8 @@ Json HeadLayers::settings() const {
 
 bool HeadLayers::works_in(TensorDtype dtype) const {
   if (dtype == TensorDtype::f16) return inner_path().empty();
-  // The outputs for assertions have a large offset, beside which bf16 would lose their biases.
-  if (dtype == TensorDtype::bf16 && shape_.has_assertions()) return false;
+  // Beside the large offset of assertions and links, bf16 would lose their biases.
+  if (dtype == TensorDtype::bf16 && shape_.has_offset_outputs()) return false;
   return dtype == TensorDtype::f32 || has_tags() || !is(EncoderFamily::modernbert);
 }
 

@@ -48,10 +48,11 @@ struct HeadShape {
   Kind kind = Kind::tags;
   std::vector<std::string> outputs = {};  ///< their names, such as "O" and "B-drug"
 
-  /// Returns whether outputs for assertions, such as "absent:after", follow the tags.
-  bool has_assertions() const {
-    return kind == Kind::tags && !outputs.empty() && outputs.back().ends_with(":after") &&
-           !outputs.back().starts_with("I-");
+  /// Returns whether outputs for assertions or links follow the tags. A stored head has only their
+  /// names, such as "absent:after", which are a part of its format.
+  bool has_offset_outputs() const {
+    if (kind != Kind::tags || outputs.empty() || outputs.back().starts_with("I-")) return false;
+    return outputs.back().ends_with(":after") || outputs.back().ends_with(":behind_pair");
   }
   friend bool operator==(const HeadShape&, const HeadShape&) = default;
 };

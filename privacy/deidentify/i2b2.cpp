@@ -183,7 +183,7 @@ Result<std::vector<GoldNote>> read_i2b2(const std::filesystem::path& folder) {
   for (const auto& file : files) {
     HIPPOCRYPT_TRY(const std::string xml, read_text_file(file, max_i2b2_bytes));
     auto note = parse_i2b2(xml);
-    if (!note) return Error{note.error().code, file.string() + ": " + note.error().detail};
+    if (!note) return note.error().with_detail(file.string() + ": " + note.error().detail);
     notes.push_back(std::move(note).value());
   }
   return notes;

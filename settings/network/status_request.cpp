@@ -5,7 +5,7 @@
 #include <condition_variable>
 #include <mutex>
 
-#include "actors/gateways/aggregator_gateway.hpp"
+#include "actors/gateways/link_protocol.hpp"
 #include "federation/common/run_settings.hpp"
 #include "net/identity/revoked.hpp"
 #include "net/link/hello.hpp"

@@ -116,6 +116,7 @@ void merge_patients(KnownLabels& known, std::span<const notes::Note> notes) {
     std::set<std::size_t> labels{one.truth.begin(), one.truth.end()};
     labels.insert(merged[one.patient].truth.begin(), merged[one.patient].truth.end());
     merged[one.patient] = {one.note, one.patient, {labels.begin(), labels.end()}};
+    merged[one.patient].unannotated = one.unannotated;  // A hospital annotates all notes alike.
     ++sizes[one.patient];
   }
   known.cases.clear();
