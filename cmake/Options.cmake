@@ -20,11 +20,11 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 endif()
 # HIPPOCRYPT_FOREIGN_KERNELS matches the sources for the other processor family.
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
-  set(HIPPOCRYPT_FOREIGN_KERNELS "_(avx2|avx512|vnni|amx)\\.cpp$")
+  set(HIPPOCRYPT_FOREIGN_KERNELS "_(avx2|avx512|vnni|amx)\\.cpp$" CACHE INTERNAL "")
   # Text must compare and hash as on x86-64. GCC's notes on the ABI are about versions before 10.
   target_compile_options(hippocrypt_options INTERFACE -fsigned-char -Wno-psabi)
 elseif(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
-  set(HIPPOCRYPT_FOREIGN_KERNELS "_neon(_dot|_i8mm)?\\.cpp$")
+  set(HIPPOCRYPT_FOREIGN_KERNELS "_neon(_dot|_i8mm)?\\.cpp$" CACHE INTERNAL "")
 else()
   message(FATAL_ERROR "Hippocrypt does not run on ${CMAKE_SYSTEM_PROCESSOR}, "
     "so use a system for x86-64 or 64-bit ARM.")

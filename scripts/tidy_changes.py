@@ -1,19 +1,26 @@
 #!/usr/bin/env python3
-"""Runs clang-tidy on the C++ lines that changed after a commit.
+"""Runs the checks of clang-tidy that find bugs on the C++ lines that changed after a commit.
 
-Sources that are built together are checked together, which reads their headers once.
+The changed sources of a library are checked together, which reads their headers once.
 """
 
 import argparse
 import concurrent.futures
+import functools
 import json
 import os
 import re
+import shlex
 import subprocess
 import sys
+import tempfile
+from dataclasses import dataclass
 from pathlib import Path
 
 Lines = dict[str, list[list[int]]]
+
+# These checks of .clang-tidy are about style or speed, so only scripts/tidy runs them.
+LEFT_OUT = ["readability-*", "google-*", "performance-*", "bugprone-reserved-identifier"]
 
 
 def code_of(hunk: str, sign: str) -> str:
@@ -45,14 +52,38 @@ def sources_of(unit: Path) -> list[str]:
     return [os.path.relpath(name) for name in re.findall(r'#include "(.*\.cpp)"', unit.read_text())]
 
 
-def units_to_check(build: Path, changed: Lines) -> list[str]:
-    """Sources of the build with changed ones, and changed headers in folders without any."""
-    entries = json.loads((build / "compile_commands.json").read_text())
-    units = {entry["file"]: sources_of(Path(entry["file"])) for entry in entries}
-    chosen = [unit for unit, sources in units.items() if not changed.keys().isdisjoint(sources)]
-    folders = {Path(path).parent for path in changed if path.endswith(".cpp")}
-    headers = [path for path in changed if path.endswith(".hpp")]
-    return chosen + [path for path in headers if Path(path).parent not in folders]
+@dataclass
+class Unit:
+    """A translation unit of the build, and the changed files that are checked with its flags."""
+
+    flags: list[str]
+    sources: list[str]
+    checked: list[str]
+
+    def nearness(self, path: str) -> tuple[int, bool]:
+        """Prefers a source in the same folder, and then a unit that is checked anyway."""
+        return (max(len(os.path.commonpath([path, source])) for source in self.sources),
+                bool(self.checked))
+
+
+def units_to_check(build: Path, changed: Lines) -> list[Unit]:
+    units = []
+    for entry in json.loads((build / "compile_commands.json").read_text()):
+        words = shlex.split(entry["command"])
+        sources = sources_of(Path(entry["file"]))
+        units.append(Unit(words[1:words.index("-o")], sources,
+                          [source for source in sources if source in changed]))
+    built = {source for unit in units for source in unit.sources}
+    folders = {Path(source).parent for source in built}
+    apart = []
+    for path in sorted(changed.keys() - built):
+        nearest = max(units, key=functools.partial(Unit.nearness, path=path))
+        if path.endswith(".hpp"):
+            nearest.checked.append(path)
+        elif Path(path).parent not in folders:  # Otherwise it is for another processor.
+            apart.append(Unit(nearest.flags, [path], [path]))
+    chosen = [unit for unit in units if unit.checked] + apart
+    return sorted(chosen, key=lambda unit: -len(unit.checked))
 
 
 def main() -> int:
@@ -65,16 +96,19 @@ def main() -> int:
     line_filter = [{"name": path, "lines": ranges} for path, ranges in changed.items()]
     command = [
         "clang-tidy",
-        "-p",
-        str(arguments.build),
         "-quiet",
-        "-header-filter=.*",
+        "-config-file=.clang-tidy",
+        "-checks=" + ",".join(f"-{check}" for check in LEFT_OUT),
         f"-line-filter={json.dumps(line_filter)}",
         "-extra-arg=-Wno-unknown-warning-option",  # GCC's own names mean nothing to clang
     ]
 
-    def check(unit: str) -> tuple[int, str]:
-        done = subprocess.run([*command, unit], capture_output=True, text=True, check=False)
+    def check(unit: Unit) -> tuple[int, str]:
+        with tempfile.NamedTemporaryFile("w", suffix=".cpp") as file:
+            file.writelines(f'#include "{Path(path).resolve()}"\n' for path in unit.checked)
+            file.flush()
+            done = subprocess.run([*command, file.name, "--", *unit.flags], capture_output=True,
+                                  text=True, check=False)
         return done.returncode, done.stdout + (done.stderr if done.returncode != 0 else "")
 
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
