@@ -17,7 +17,7 @@ hippocrypt_sources(sources .)
 add_executable(hippocrypt-bench ${sources})
 target_link_libraries(hippocrypt-bench PRIVATE hippocrypt_options actors_hospital aggregator_process server_process
   OpenMP::OpenMP_CXX)
-target_compile_definitions(hippocrypt-bench PRIVATE HIPPOCRYPT_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+hippocrypt_paths(hippocrypt-bench)
 if(OPENBLAS_FOUND)
   target_link_libraries(hippocrypt-bench PRIVATE PkgConfig::OPENBLAS)
   set_property(SOURCE plain_products.cpp APPEND PROPERTY COMPILE_DEFINITIONS HIPPOCRYPT_HAVE_OPENBLAS)

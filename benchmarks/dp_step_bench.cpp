@@ -15,6 +15,7 @@
 #include "privacy/dp_sgd/discrete_gaussian.hpp"
 #include "privacy/dp_sgd/privacy_engine.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::bench {
 namespace {
@@ -240,8 +241,7 @@ Section empty_section(const char* name, const char* model, const Options& option
 Section dp_step_section(const Options& options) {
   Section section = empty_section("dp_step", "the shipped model", options);
   measure_noise(section, options);
-  const Status done =
-      measure_model(section, "shipped", HIPPOCRYPT_SOURCE_DIR "/data/model", {12, 96}, options);
+  const Status done = measure_model(section, "shipped", in_source("data/model"), {12, 96}, options);
   if (!done) section.notes.push_back(to_string(done.error()));
   return section;
 }

@@ -9,6 +9,7 @@
 #include "federation/client/training/engine_gradients.hpp"
 #include "model/lora/unit_gradient.hpp"
 #include "privacy/dp_sgd/dp_sgd_params.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::bench {
 namespace {
@@ -51,12 +52,12 @@ Result<Json> engine_rows(const Options& options) {
   HIPPOCRYPT_TRY(const auto shape, model::open_config(spec));
   HIPPOCRYPT_TRY(const auto llama,
                  model::ModelConfig::create({128256, 4096, 32, 32, 8, 128, 14336, 8192}));
-  const std::string python = "'" HIPPOCRYPT_SOURCE_DIR "/build/torch/bin/python'";
-  ::setenv("PYTHONPATH", HIPPOCRYPT_SOURCE_DIR "/python", 1);
+  const std::string python = "'" + in_source() + "/build/torch/bin/python'";
+  ::setenv("PYTHONPATH", in_source("python").c_str(), 1);
   ::setenv("HIPPOCRYPT_PYTHON", python.c_str(), 1);
   HIPPOCRYPT_TRY(const auto real, federation::start_engine(torch, spec));
   ::setenv("HIPPOCRYPT_PYTHON",
-           (python + " '" HIPPOCRYPT_SOURCE_DIR "/benchmarks/idle_worker.py'").c_str(), 1);
+           (python + " '" + in_source() + "/benchmarks/idle_worker.py'").c_str(), 1);
   HIPPOCRYPT_TRY(const auto idle, federation::start_engine(torch, spec));
   Json rows;
   HIPPOCRYPT_TRY(rows[0], time_engine("all work", *real, shape, options));

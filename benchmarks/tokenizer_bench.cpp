@@ -9,6 +9,7 @@
 #include "benchmarks/sections.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
 #include "notes/synth/synthesize.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::bench {
 namespace {
@@ -41,7 +42,7 @@ std::string random_words(std::size_t size) {
 }
 
 Tokenizer shipped_tokenizer() {
-  auto tokenizer = model::read_tokenizer_json(HIPPOCRYPT_SOURCE_DIR "/data/model/tokenizer.json");
+  auto tokenizer = model::read_tokenizer_json(in_source("data/model/tokenizer.json"));
   HIPPOCRYPT_CHECK(tokenizer.has_value(), to_string(tokenizer.error()));
   return std::move(tokenizer).value();
 }

@@ -83,9 +83,24 @@ function(hippocrypt_program name)
   target_precompile_headers(${name} REUSE_FROM ${ARG_PRECOMPILED})
 endfunction()
 
-# hippocrypt_test(name SOURCES places LIBS libraries [COMPUTES] [LABELS ...] [TIMEOUT seconds] [RUNS MACRO=target ...]):
-# a GoogleTest program; every TEST is one CTest entry. Each MACRO is the path of a program that the tests run. Only a
-# program that COMPUTES much in its own code is optimized, because the others compile in half the time without.
+# hippocrypt_paths(name programs...): gives a program the paths of tests/support/paths.hpp, and builds those programs
+# before it. As options of the compiler, the paths would keep ccache from sharing objects between clones.
+function(hippocrypt_paths name)
+  set(lines "extern const char* const source = \"${PROJECT_SOURCE_DIR}\";\n")
+  foreach(program IN LISTS ARGN)
+    string(MAKE_C_IDENTIFIER ${program} variable)
+    string(APPEND lines "extern const char* const ${variable} = \"$<TARGET_FILE:${program}>\";\n")
+    add_dependencies(${name} ${program})
+  endforeach()
+  set(file ${CMAKE_CURRENT_BINARY_DIR}/${name}_paths.cpp)
+  file(GENERATE OUTPUT ${file} CONTENT "namespace test_paths {\n${lines}}\n")
+  set_source_files_properties(${file} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
+  target_sources(${name} PRIVATE ${file})
+endfunction()
+
+# hippocrypt_test(name SOURCES places LIBS libraries [COMPUTES] [LABELS ...] [TIMEOUT seconds] [RUNS programs]): a
+# GoogleTest program; every TEST is one CTest entry. Only a program that COMPUTES much in its own code is optimized,
+# because the others compile in half the time without.
 function(hippocrypt_test name)
   cmake_parse_arguments(ARG "COMPUTES" "TIMEOUT" "SOURCES;LIBS;LABELS;RUNS" ${ARGN})
   if(NOT ARG_LABELS)
@@ -104,12 +119,7 @@ function(hippocrypt_test name)
   if(GOLD_LINKER)  # It takes less than half the time.
     target_link_options(${name} PRIVATE -fuse-ld=gold)
   endif()
-  target_compile_definitions(${name} PRIVATE HIPPOCRYPT_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-  foreach(run IN LISTS ARG_RUNS)
-    string(REGEX MATCH "(.+)=(.+)" run ${run})
-    target_compile_definitions(${name} PRIVATE ${CMAKE_MATCH_1}="$<TARGET_FILE:${CMAKE_MATCH_2}>")
-    add_dependencies(${name} ${CMAKE_MATCH_2})
-  endforeach()
+  hippocrypt_paths(${name} ${ARG_RUNS})
   # Discovery would take a list apart. CTest looks for -L anywhere in a label, so that one is enough.
   list(JOIN ARG_LABELS "+" labels)
   gtest_discover_tests(${name} DISCOVERY_TIMEOUT 60

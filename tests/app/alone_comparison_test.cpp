@@ -3,6 +3,7 @@
 #include "app/api/resolve_config.hpp"
 #include "tests/app/study_fixture.hpp"
 #include "tests/support/errors.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -43,7 +44,7 @@ TEST_F(AloneTraining, DoesNotSpendThePatientsBudgetTwice) {
 }
 
 TEST_F(AloneTraining, RefusesAnAdapterOfAnotherModel) {
-  config_.model.path = HIPPOCRYPT_SOURCE_DIR "/data/model";
+  config_.model.path = in_source("data/model");
   config_.hospitals.resize(1);
   EXPECT_TRUE(fails_with(compared(), Errc::mismatch));
 }

@@ -12,6 +12,7 @@
 #include "model/files/adapter_lora.hpp"
 #include "model/files/open_weights.hpp"
 #include "tests/support/errors.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt {
@@ -19,7 +20,7 @@ namespace {
 
 class ApiModelTest : public testing::Test {
  protected:
-  static constexpr const char* toy = HIPPOCRYPT_SOURCE_DIR "/data/model";
+  static inline const std::string toy = in_source("data/model");
   static constexpr const char* prompt = "The patient presents with";
 
   /// Returns a copy of the toy model that has a chat template.

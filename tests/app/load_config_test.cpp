@@ -8,6 +8,7 @@
 #include "settings/config_text.hpp"
 #include "settings/suggest.hpp"
 #include "tests/app/config_fixture.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -137,7 +138,7 @@ TEST_F(ConfigTest, RefusesMoreHospitalsThanCanTakePart) {
 }
 
 TEST(ShippedConfigs, AreSound) {
-  const std::filesystem::path root{HIPPOCRYPT_SOURCE_DIR};
+  const std::filesystem::path root{in_source()};
   if (!std::filesystem::exists(root / "data" / "model")) {
     if (std::getenv("CI") != nullptr) FAIL() << "data/model is not there";
     GTEST_SKIP() << "data/model is not there";

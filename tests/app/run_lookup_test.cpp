@@ -6,6 +6,7 @@
 
 #include "records/runs/invocation.hpp"
 #include "settings/site_config.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::app {
@@ -27,12 +28,13 @@ class RunLookupTest : public testing::Test {
     return run ? *run : std::filesystem::path{};
   }
   std::filesystem::path write_federation(const std::string& privacy) const {
-    return write("federation.toml", "[model]\npath = '" HIPPOCRYPT_SOURCE_DIR
-                                    "/data/model'\n"
-                                    "[run]\nrounds = 1\n[training]\nrecipe = 1\n[secagg]\nenabled "
-                                    "= false\n[[hospital]]\nname = 'a'\n"
-                                    "[privacy]\npatients = 100\n" +
-                                        privacy);
+    return write("federation.toml",
+                 "[model]\npath = '" + in_source() +
+                     "/data/model'\n"
+                     "[run]\nrounds = 1\n[training]\nrecipe = 1\n[secagg]\nenabled "
+                     "= false\n[[hospital]]\nname = 'a'\n"
+                     "[privacy]\npatients = 100\n" +
+                     privacy);
   }
   std::filesystem::path write_site(const std::string& notes) const {
     write(notes);

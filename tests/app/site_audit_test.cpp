@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "app/audit/round_time.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/tiny_heads.hpp"
 
@@ -47,7 +48,7 @@ TEST_F(SiteAuditTest, TilesThatFollowTheLotAreCaught) {
 }
 
 TEST_F(SiteAuditTest, RoundsThatFollowTheirBatchesAreCaught) {
-  tiny_.config.model.path = std::filesystem::path{HIPPOCRYPT_SOURCE_DIR} / "data" / "model";
+  tiny_.config.model.path = std::filesystem::path{in_source("data/model")};
   tiny_.config.privacy.sampling_rate = 1;
   const SiteAuditOptions options{tiny_.config, 0, scratch_.path()};
   const auto result = check_round_time(options, open_local_steps(options).value()).value();

@@ -4,6 +4,7 @@
 #include "privacy/ledger/ledger.hpp"
 #include "tests/cli/simulate_fixture.hpp"
 #include "tests/support/child_process.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -23,7 +24,7 @@ class AccountProgramTest : public SimulateProgramTest {
   Outcome run_as_other(const Words& arguments, const std::string& home,
                        const std::string& ledger_home = {}) const {
     const auto program = folder() / "hippocrypt";  // the build folder may be closed to others
-    std::filesystem::copy_file(HIPPOCRYPT_PROGRAM, program,
+    std::filesystem::copy_file(test_paths::hippocrypt, program,
                                std::filesystem::copy_options::skip_existing);
     Words words{"/usr/bin/env",  "-C", folder().string(), "-u",
                 "XDG_DATA_HOME", "-u", "HIPPOCRYPT_HOME", "HOME=" + (folder() / home).string()};
@@ -99,7 +100,7 @@ TEST_F(AccountProgramTest, AContainerMadeAnewForgetsNothingOrRefusesToBegin) {
 
 TEST_F(AccountProgramTest, AccountsAreListedRunByRun) {
   const auto with_home = [&](Words words) {
-    words.insert(words.begin(), {"/usr/bin/env", "-C", folder().string(), HIPPOCRYPT_PROGRAM});
+    words.insert(words.begin(), {"/usr/bin/env", "-C", folder().string(), test_paths::hippocrypt});
     const auto log = folder() / "accounts.log";
     std::filesystem::remove(log);
     ChildProcess child{words, log, {{"HIPPOCRYPT_HOME", (folder() / "accounts").string()}}};

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "tests/cli/simulate_fixture.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -111,7 +112,7 @@ TEST_F(BadConfigProgramTest, BrokenOverridesAreRefused) {
 
 /// As `plan` refuses it, and not after every round without it.
 TEST_F(BadConfigProgramTest, AHospitalWhoseLotsCanNeverFitIsRefusedBeforeTheFirstRound) {
-  const std::string example = std::string{HIPPOCRYPT_SOURCE_DIR} + "/configs/three_hospitals.toml";
+  const std::string example = in_source("configs/three_hospitals.toml");
   expect_refused(run({"simulate", example, "--oracle", "plain-int8", "--runs", "out", "--set",
                       "privacy.ledger=run", "--set", "privacy.noise_multiplier=1", "--set",
                       "privacy.sampling_rate=0.1", "--set", "encryption.train_tiles=2"}),

@@ -4,6 +4,7 @@
 #include "base/file_lock.hpp"
 #include "cli/support/app_names.hpp"
 #include "tests/cli/simulate_fixture.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -172,8 +173,8 @@ TEST_F(CompareProgramTest, MistakesAndPatientsAreRefusedBeforeAnyRun) {
 TEST(ShippedComparisons, AllTheirArmsAreValid) {
   for (const char* name :
        {"adapter", "attention", "backward", "encryption", "epsilon", "federation"}) {
-    const auto comparison = compare::read_comparison(
-        std::string{HIPPOCRYPT_SOURCE_DIR "/configs/compare/"} + name + ".toml");
+    const auto comparison =
+        compare::read_comparison(std::string{in_source("configs/compare/")} + name + ".toml");
     ASSERT_TRUE(comparison) << comparison.error().detail;
     const auto all = compare::make_arms(*comparison);
     EXPECT_TRUE(all) << all.error().detail;

@@ -9,11 +9,12 @@
 #include "cli/support/app_names.hpp"
 #include "settings/schema.hpp"
 #include "tests/cli/program_runner.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
-const std::filesystem::path source{HIPPOCRYPT_SOURCE_DIR};
+const std::filesystem::path source{in_source()};
 
 TEST(ConfigReferenceTest, ThePageHoldsTheTables) {
   const std::string page = read_bytes(source / "docs" / "reference" / "configuration.md");

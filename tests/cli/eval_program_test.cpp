@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "tests/cli/simulate_fixture.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -126,8 +127,8 @@ TEST_F(EvalProgramTest, ChoiceShowsATableAndWhatDecided) {
 }
 
 TEST_F(EvalProgramTest, TheShippedQuestionsCanBeRead) {
-  const Outcome outcome = succeeded(
-      choice({"--data", HIPPOCRYPT_SOURCE_DIR "/data/questions/medical.jsonl", "--json"}));
+  const Outcome outcome =
+      succeeded(choice({"--data", in_source("data/questions/medical.jsonl"), "--json"}));
   EXPECT_EQ(json::parse(outcome.out).at("questions"), 20);
 }
 

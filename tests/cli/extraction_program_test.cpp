@@ -2,10 +2,12 @@
 
 #include "tests/cli/program_runner.hpp"
 
+#include "tests/support/paths.hpp"
+
 namespace hippocrypt::cli {
 namespace {
 
-const std::string extraction_model = std::string{HIPPOCRYPT_SOURCE_DIR} + "/data/extraction/model";
+const std::string extraction_model = in_source("data/extraction/model");
 
 using ExtractionProgramTest = ProgramRunner;
 

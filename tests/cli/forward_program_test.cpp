@@ -10,6 +10,7 @@
 #include "privacy/dp_forward/forward_account.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "tests/cli/simulate_fixture.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/testing_program/seeded_entropy.hpp"
 
 namespace hippocrypt::cli {
@@ -130,8 +131,7 @@ TEST_F(ForwardProgramTest, TrainsOnNoisyEmbeddingsAndShowsTwoAccounts) {
 TEST_F(ForwardProgramTest, LossRespondsToTheNoise) {
   const testing_program::SeededEntropy seeded;
   const auto loss = [&](const Words& more) {
-    const Words shipped =
-        overriding({"run.rounds=1", "model.path=" HIPPOCRYPT_SOURCE_DIR "/data/model"});
+    const Words shipped = overriding({"run.rounds=1", "model.path=" + in_source("data/model")});
     const json document = printed_json(run(training(more), concat({"--json"}, shipped)));
     return document.at("loss_before").get<double>();
   };

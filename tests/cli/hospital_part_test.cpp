@@ -15,6 +15,7 @@
 #include "model/source/write_model.hpp"
 #include "protocol/in_process_transport.hpp"
 #include "tests/cli/outcome.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/tiny_federation.hpp"
 #include "tests/testing_program/step_prf.hpp"
 
@@ -145,7 +146,7 @@ TEST_F(HospitalPartTest, TrainingAndEvaluationAreTheSameToTheLastBit) {
 }
 
 TEST_F(HospitalPartTest, TheShippedModelIsTheSameToo) {
-  const std::string shipped = std::string{HIPPOCRYPT_SOURCE_DIR} + "/data/model";
+  const std::string shipped = in_source("data/model");
   auto bundle = model::open_model(shipped).value();
   tiny_.config.run.steps_per_round = 1;
   const auto made =

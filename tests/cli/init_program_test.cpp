@@ -2,6 +2,8 @@
 
 #include "tests/cli/program_runner.hpp"
 
+#include "tests/support/paths.hpp"
+
 namespace hippocrypt::cli {
 namespace {
 
@@ -12,7 +14,7 @@ class InitProgramTest : public ProgramRunner {
     notes << "PATIENT,TEXT\n";
     for (int i = 0; i < 60; ++i) notes << i << ",Patient " << i << " went home after two days.\n";
   }
-  static std::string model() { return std::string{HIPPOCRYPT_SOURCE_DIR} + "/data/model"; }
+  static std::string model() { return in_source("data/model"); }
   /// `text` as a word for the shell that runs the program.
   static std::string word(const std::string& text) { return " '" + text + "'"; }
 };

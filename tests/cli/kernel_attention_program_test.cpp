@@ -2,6 +2,8 @@
 
 #include "tests/cli/program_runner.hpp"
 
+#include "tests/support/paths.hpp"
+
 namespace hippocrypt::cli {
 namespace {
 
@@ -13,7 +15,7 @@ class KernelAttentionTest : public ProgramRunner {
 };
 
 TEST_F(KernelAttentionTest, AModelKeepsItThroughTrainingAndMerging) {
-  output_of("pretrain --notes data/hospitals/lakeview.jsonl --tokenizer " HIPPOCRYPT_SOURCE_DIR
+  output_of("pretrain --notes data/hospitals/lakeview.jsonl --tokenizer " + in_source() +
             "/data/model/tokenizer.json --hidden 32 --blocks 1 --ffn 32 --steps 3 --attention "
             "gaussian --out made");
   output_of(

@@ -2,12 +2,14 @@
 
 #include "tests/cli/program_runner.hpp"
 
+#include "tests/support/paths.hpp"
+
 namespace hippocrypt::cli {
 namespace {
 
 class PreflightProgramTest : public ProgramRunner {
  protected:
-  static std::string source() { return HIPPOCRYPT_SOURCE_DIR; }
+  static std::string source() { return in_source(); }
 
   void SetUp() override {
     must("provision init --federation study --days 400 ca");

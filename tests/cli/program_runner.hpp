@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "tests/cli/outcome.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::cli {
 
@@ -14,8 +15,9 @@ namespace hippocrypt::cli {
 /// "env -u HOME" or "cat notes.jsonl |" may.
 inline Outcome run_in_shell(const std::filesystem::path& folder, const std::string& arguments,
                             const std::string& before = {}) {
-  const std::string command = fmt::format("cd '{}' && {} '{}' >out.txt 2>err.txt {}",
-                                          folder.string(), before, HIPPOCRYPT_PROGRAM, arguments);
+  const std::string command =
+      fmt::format("cd '{}' && {} '{}' >out.txt 2>err.txt {}", folder.string(), before,
+                  test_paths::hippocrypt, arguments);
   const int status = std::system(command.c_str());
   return {WIFEXITED(status) ? WEXITSTATUS(status) : -1, 0, read_bytes(folder / "out.txt"),
           read_bytes(folder / "err.txt")};

@@ -3,13 +3,14 @@
 
 #include "privacy/ledger/ledger.hpp"
 #include "tests/cli/simulate_fixture.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
 namespace fs = std::filesystem;
 
-const fs::path released{HIPPOCRYPT_SOURCE_DIR "/../shared/released/362f703"};
+const fs::path released{in_source("../shared/released/362f703")};
 
 /// The release's folder, copied to where the test may write; its files name /srv/study.
 class ReleasedProgramTest : public SimulateProgramTest {
@@ -28,8 +29,7 @@ class ReleasedProgramTest : public SimulateProgramTest {
     for (const auto& entry : fs::recursive_directory_iterator{folder() / "runs"}) {
       if (entry.path().extension() == ".json") move_paths(entry.path());
     }
-    fs::copy(fs::path{HIPPOCRYPT_SOURCE_DIR} / "data" / "model", folder() / "model",
-             fs::copy_options::recursive);
+    fs::copy(fs::path{in_source("data/model")}, folder() / "model", fs::copy_options::recursive);
     ::setenv("HIPPOCRYPT_HOME", home().c_str(), 1);
   }
   void move_paths(const fs::path& file) const {

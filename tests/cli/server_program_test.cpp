@@ -24,6 +24,7 @@
 #include "protocol/client/hint_store.hpp"
 #include "tests/net/link/federation_rig.hpp"
 #include "tests/support/child_process.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::cli {
@@ -58,7 +59,7 @@ class Server {
  private:
   static std::vector<std::string> words(const std::filesystem::path& site,
                                         const std::vector<std::string>& flags) {
-    std::vector<std::string> all{HIPPOCRYPT_SERVER_PROGRAM, site};
+    std::vector<std::string> all{test_paths::hippocrypt_server, site};
     all.insert(all.end(), flags.begin(), flags.end());
     return all;
   }

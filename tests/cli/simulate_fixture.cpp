@@ -13,6 +13,8 @@
 #include <sstream>
 #include <thread>
 
+#include "tests/support/paths.hpp"
+
 namespace hippocrypt::cli {
 namespace {
 
@@ -27,7 +29,7 @@ constexpr unsigned longest_run_s = 60;
       ::chdir(folder) == 0 ? ::open("out.txt", O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600) : -1;
   const bool ready =
       out >= 0 && ::dup2(out, STDOUT_FILENO) >= 0 && ::dup2(err_pipe, STDERR_FILENO) >= 0;
-  if (ready) ::execv(HIPPOCRYPT_PROGRAM, arguments.data());
+  if (ready) ::execv(test_paths::hippocrypt, arguments.data());
   ::_exit(127);
 }
 

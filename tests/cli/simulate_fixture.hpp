@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "tests/cli/program_runner.hpp"
+#include "tests/support/scoped_variable.hpp"
 #include "tests/support/tiny_federation.hpp"
 
 namespace hippocrypt::cli {

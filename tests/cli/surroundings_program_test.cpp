@@ -2,6 +2,8 @@
 
 #include "tests/cli/program_runner.hpp"
 
+#include "tests/support/paths.hpp"
+
 namespace hippocrypt::cli {
 namespace {
 
@@ -44,7 +46,7 @@ notes = "notes.jsonl"
 /// A ledger home on another kind of file system.
 TEST_F(SurroundingsTest, LedgersNeedALocalDiskButNoHardLinks) {
   std::ofstream{folder() / "c.toml"} << "[run]\nname = \"x\"\nrounds = 1\n[model]\npath = \""
-                                     << HIPPOCRYPT_SOURCE_DIR << "/data/model\"\n"
+                                     << in_source() << "/data/model\"\n"
                                      << R"([privacy]
 epsilon = 8
 patients = 2000
@@ -55,7 +57,8 @@ oracle = "plain-int8"
 name = "a"
 notes = "notes.jsonl"
 )";
-  const std::string before = "env LD_PRELOAD=" HIPPOCRYPT_ODD_FILE_SYSTEM " ODD_FILE_SYSTEM=";
+  const std::string before =
+      std::string{"env LD_PRELOAD="} + test_paths::odd_file_system + " ODD_FILE_SYSTEM=";
   expect_failure(run_after(before + "nfs", "train c.toml"), 1,
                  {"is on a network file system (NFS)"});
   EXPECT_FALSE(std::filesystem::exists(folder() / "home/registry.sqlite"));

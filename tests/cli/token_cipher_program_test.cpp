@@ -4,12 +4,13 @@
 
 #include "notes/note_file.hpp"
 #include "tests/cli/program_runner.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/testing_program/seeded_entropy.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
-const std::string root = HIPPOCRYPT_SOURCE_DIR;
+const std::string root = in_source();
 const std::string tokenizer = " --tokenizer '" + root + "/data/model/tokenizer.json'";
 const std::string notes_file = root + "/data/hospitals/northgate.jsonl";
 

@@ -17,6 +17,7 @@
 #include "federation/server/product_server.hpp"
 #include "model/linear/model_packer.hpp"
 #include "model/transformer/transformer.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/testing_program/step_prf.hpp"
 
@@ -120,7 +121,7 @@ class FeatureStoreTest : public testing::Test {
   }
 
   test_support::TemporaryFolder folder_;
-  model::ModelBundle bundle_ = model::open_model(HIPPOCRYPT_SOURCE_DIR "/data/encoder", 2).value();
+  model::ModelBundle bundle_ = model::open_model(in_source("data/encoder"), 2).value();
   SeededSequence random_{1, "windows"};
   FederationConfig config_;
   std::optional<model::LoraAdapter> adapter_;

@@ -14,6 +14,7 @@
 #include "model/transformer/decoder.hpp"
 #include "model/transformer/transformer.hpp"
 #include "tests/support/golden_bytes.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::model {
@@ -125,7 +126,7 @@ TEST(HomeBlocksFile, HasItsGoldenBytes) {
   const test_support::TemporaryFolder part;
   ASSERT_TRUE(save_home_blocks(part.path(), model, {1}, 1));
   test_support::expect_golden(
-      "federation/golden/home_blocks_v1.txt",
+      in_source("tests/federation/golden/home_blocks_v1.txt"),
       {{"one block", read_file(part.path() / "home_blocks.bin", 4096).value()}});
 }
 

@@ -15,7 +15,14 @@ add_test(NAME House.NoticeCodes
          COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/notice_codes_test.py)
 add_test(NAME House.GuaranteeWording
          COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/guarantee_wording_test.py)
+add_test(NAME House.NoCodeMatchesAMessage
+         COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/message_matching_test.py)
+add_test(NAME House.SlowGroups
+         COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/slow_groups_test.py)
+add_test(NAME House.EverydayTests
+         COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/everyday_test.py ${PROJECT_BINARY_DIR})
 set_tests_properties(House.GuaranteeWording House.NoticeCodes House.LinksInDocumentation House.BrokenDocumentationIsFound
+  House.NoCodeMatchesAMessage House.SlowGroups House.EverydayTests
   PROPERTIES LABELS unit TIMEOUT 60)
 if(TARGET hippocrypt)
   hippocrypt_tests_run(hippocrypt hippocrypt-server hippocrypt-aggregator actors_test)

@@ -17,11 +17,12 @@
 #include "model/linear/plain_oracle.hpp"
 #include "model/transformer/transformer.hpp"
 #include "tests/integration/agreement.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/shared_fixture.hpp"
 
 namespace hippocrypt::test_support {
 
-inline const std::filesystem::path models_folder = HIPPOCRYPT_SOURCE_DIR "/../shared/models";
+inline const std::filesystem::path models_folder = in_source("../shared/models");
 inline const std::filesystem::path real_model_path =
     models_folder / "SmolLM2-135M-Instruct.Q4_1.gguf";
 

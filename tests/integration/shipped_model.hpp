@@ -14,10 +14,11 @@
 #include "protocol/in_process_transport.hpp"
 #include "protocol/server/product_service.hpp"
 #include "tests/support/blind_service.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::test_support {
 
-inline const std::filesystem::path data_folder = HIPPOCRYPT_SOURCE_DIR "/data";
+inline const std::filesystem::path data_folder = in_source("data");
 
 /// The first sixteen training patients of a hospital, packed.
 inline model::Batch first_patients(const model::ModelConfig& config) {

@@ -7,6 +7,7 @@
 
 #include "actors/simulation.hpp"
 #include "settings/load_config.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/testing_program/step_prf.hpp"
 
@@ -23,8 +24,7 @@ Shipped run(std::vector<std::string> overrides) {
   overrides.insert(overrides.begin(), "privacy.ledger=run");
   std::map<std::string, double> losses;
   actors::SimulationOptions options;
-  options.config =
-      app::load_config(HIPPOCRYPT_SOURCE_DIR "/configs/three_hospitals.toml", overrides).value();
+  options.config = app::load_config(in_source("configs/three_hospitals.toml"), overrides).value();
   options.runs = folder.path() / "runs";
   options.random = testing_program::prf_factory(options.config.run.seed);
   options.on_event = [&losses](const Event& event) {

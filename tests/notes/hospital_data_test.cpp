@@ -7,12 +7,13 @@
 #include "notes/note_file.hpp"
 #include "notes/synth/synthesize.hpp"
 #include "tests/notes/note_files.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
 void expect_reproduced(const std::string& file, const SynthOptions& options) {
-  const auto path = std::filesystem::path{HIPPOCRYPT_SOURCE_DIR} / "data" / file;
+  const auto path = std::filesystem::path{in_source("data")} / file;
   const auto committed = value_of(read_notes(path));
   const auto made = value_of(synthesize(options));
   EXPECT_TRUE(committed.notes == made) << "generate " << file << " again, see data/README.md";

@@ -15,3 +15,4 @@ set_tests_properties(Packaging.parquet PROPERTIES LABELS slow TIMEOUT 900 SKIP_R
 add_test(NAME Packaging.setup
          COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/setup_test.py)
 set_tests_properties(Packaging.setup PROPERTIES LABELS unit TIMEOUT 60)
+hippocrypt_tests_run(hippocrypt hippocrypt-server hippocrypt-aggregator hippocrypt_shared)

@@ -9,6 +9,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/support/paths.hpp"
+
 namespace hippocrypt::privacy {
 
 using GoldenRow = std::map<std::string, std::string>;
@@ -30,7 +32,7 @@ inline std::vector<std::string> split_csv(const std::string& line, char separato
 
 /// The rows of ../shared/golden/`name`, none where the file is missing.
 inline std::vector<GoldenRow> read_golden(const std::string& name) {
-  std::ifstream file{std::string{HIPPOCRYPT_SOURCE_DIR} + "/../shared/golden/" + name};
+  std::ifstream file{in_source("../shared/golden/") + name};
   std::vector<GoldenRow> rows;
   std::string line;
   if (!std::getline(file, line)) return rows;

@@ -13,6 +13,7 @@
 #include "protocol/core/setup_layout.hpp"
 #include "tests/protocol/small_world.hpp"
 #include "tests/support/golden_bytes.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::protocol {
 namespace lying_server_test {
@@ -273,7 +274,7 @@ TEST_F(LyingServerTest, TheKeysFileHasItsGoldenBytes) {
   const auto path = folder.path() / check_key_name;
   ASSERT_TRUE(save_check_key(path, CheckKey::draw(base, weights, fixed, 1).value(), {7}));
   test_support::expect_golden(
-      "protocol/golden/check_key.v" + std::to_string(check_key_version) + ".txt",
+      in_source("tests/protocol/golden/check_key.v") + std::to_string(check_key_version) + ".txt",
       {{check_key_name, read_file(path, 1 << 20).value()}});
 }
 

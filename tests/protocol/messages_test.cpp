@@ -7,6 +7,7 @@
 #include "protocol/core/setup_layout.hpp"
 #include "tests/protocol/sample_messages.hpp"
 #include "tests/support/golden_frames.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/values.hpp"
 
 namespace hippocrypt::protocol {
@@ -255,7 +256,7 @@ TEST(MessagesTest, TheWireFormatHasNotChanged) {
 }
 
 TEST(MessagesTest, FramesHaveTheirGoldenBytes) {
-  test_support::expect_golden_frames("protocol/golden", sample_frames(), 1, 15);
+  test_support::expect_golden_frames(in_source("tests/protocol/golden"), sample_frames(), 1, 15);
 }
 
 TEST(SetupLayoutTest, PartsAreAlignedAndFollowEachOther) {

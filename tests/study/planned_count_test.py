@@ -24,7 +24,6 @@ class PlannedCountTest(StudyTest):
         return said
 
     def test_five_hospitals_count_and_train_with_shared_noise(self) -> None:
-        del self.environment["HIPPOCRYPT_VERBOSE"]
         self.at("centre", "study", "create", "heart", "--aggregator", free_address(), "--hospital", *FIVE, "--count",
                 f"--model={ENCODER}", "--kinds=drug", "--epsilon=8", "--patients=100", "--effort=quick", "--rounds=4",
                 "--noise=shared")

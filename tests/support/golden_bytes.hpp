@@ -43,9 +43,8 @@ inline std::map<std::string, std::string> read_golden_bytes(const std::string& p
   return all;
 }
 
-/// `file` is beside the tests, under tests/; its name holds the version of the format.
-inline void expect_golden(const std::string& file, const std::vector<GoldenMessage>& messages) {
-  const std::string path = std::string{HIPPOCRYPT_SOURCE_DIR} + "/tests/" + file;
+/// The name of the file at `path` holds the version of the format.
+inline void expect_golden(const std::string& path, const std::vector<GoldenMessage>& messages) {
   if (std::getenv("HIPPOCRYPT_WRITE_GOLDEN") != nullptr) {
     std::ofstream out{path};
     for (const auto& message : messages) out << message.name << '\n' << hex_lines(message.bytes);
@@ -55,13 +54,13 @@ inline void expect_golden(const std::string& file, const std::vector<GoldenMessa
   auto golden = read_golden_bytes(path);
   for (const auto& message : messages) {
     EXPECT_EQ(hex_lines(message.bytes), golden[message.name])
-        << message.name << " of " << file
+        << message.name << " of " << path
         << ": other bytes are another version of the format (docs/reference/versions.md); raise "
            "its number, "
            "and write a new file with HIPPOCRYPT_WRITE_GOLDEN=1";
     golden.erase(message.name);
   }
-  for (const auto& [name, lines] : golden) ADD_FAILURE() << file << " has " << name << ", no test";
+  for (const auto& [name, lines] : golden) ADD_FAILURE() << path << " has " << name << ", no test";
 }
 
 }  // namespace hippocrypt::test_support

@@ -8,7 +8,7 @@
 
 namespace hippocrypt::test_support {
 
-/// The golden file of this protocol version in `folder` under tests/ holds `frames`, and there is
+/// The golden file of this protocol version in `folder` holds `frames`, and there is
 /// one of every known type from `first` to `last`.
 inline void expect_golden_frames(const std::string& folder, const std::vector<Bytes>& frames,
                                  std::uint16_t first, std::uint16_t last) {

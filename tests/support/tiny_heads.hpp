@@ -5,6 +5,7 @@
 
 #include <array>
 
+#include "tests/support/paths.hpp"
 #include "tests/support/tiny_federation.hpp"
 
 namespace hippocrypt::test_support {
@@ -12,7 +13,7 @@ namespace hippocrypt::test_support {
 /// The first round trains the head, and the others LoRA. The longer notes have several windows.
 inline void use_encoder(TinyFederation& tiny, bool has_labels = false) {
   federation::FederationConfig& config = tiny.config;
-  config.model.path = std::filesystem::path{HIPPOCRYPT_SOURCE_DIR} / "data" / "encoder";
+  config.model.path = std::filesystem::path{in_source("data/encoder")};
   config.head = {.layer = 2, .rounds = 1, .learning_rate = 10};
   config.task = {.type = "extraction", .kinds = {"drug"}, .window = 16};
   if (has_labels)

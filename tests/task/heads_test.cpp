@@ -14,6 +14,7 @@
 #include "task/heads/tags.hpp"
 #include "task/heads/word_windows.hpp"
 #include "tests/protocol/small_world.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::task {
@@ -21,9 +22,7 @@ namespace heads_test {
 
 using testing::ElementsAre;
 
-std::string tiny_encoder(const char* name) {
-  return std::string{HIPPOCRYPT_SOURCE_DIR} + "/tests/terminal/encoders/" + name;
-}
+std::string tiny_encoder(const char* name) { return in_source("tests/terminal/encoders/") + name; }
 
 /// Tags the document "abc…", in which each letter is a word.
 class TagsTest : public testing::Test {

@@ -6,6 +6,7 @@
 #include "inference/scoring/evaluation.hpp"
 #include "task/task.hpp"
 #include "tests/app/config_fixture.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -84,7 +85,7 @@ class NewTask : public app::FolderTest {
   /// Writes the notes of two hospitals, and a configuration that declares the task.
   Config configure() {
     std::string text =
-        "[run]\nrounds = 3\nsteps_per_round = 12\n[model]\npath = '" HIPPOCRYPT_SOURCE_DIR
+        "[run]\nrounds = 3\nsteps_per_round = 12\n[model]\npath = '" + in_source() +
         "/data/model'\n"
         "[task]\ntype = 'laterality'\n[training]\nlearning_rate = 0.005\n"
         "[privacy]\nnoise_multiplier = 0\nsampling_rate = 1\nexpected_lot = 6\nledger = 'run'\n"

@@ -21,6 +21,7 @@
 #include "task/heads/head_tasks.hpp"
 #include "task/heads/row_memo.hpp"
 #include "task/heads/tag_paths.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::task {
 namespace trained_head_test {
@@ -117,7 +118,7 @@ TEST(HeadMentionsTest, KindsOverlapUnlessTheyContradictEachOther) {
 class TrainedHeadTest : public testing::Test {
  protected:
   TrainedHeadTest() {
-    config.model.path = HIPPOCRYPT_SOURCE_DIR "/tests/terminal/encoders/bert-tags";
+    config.model.path = in_source("tests/terminal/encoders/bert-tags");
     config.head.layer = 1;
     config.task = {.type = "extraction", .kinds = {"a", "b"}, .window = 12};
     open_with_head(1);
@@ -320,8 +321,7 @@ TEST_F(TrainedHeadTest, PrivateCountsFollowLoraAndSurviveAnOverflow) {
 }
 
 TEST(TaskApiTest, EncodersAndDecodersAnswerOnlyTheirOwnTask) {
-  Model labels =
-      Model::open({HIPPOCRYPT_SOURCE_DIR "/tests/terminal/encoders/bert-labels"}).value();
+  Model labels = Model::open({in_source("tests/terminal/encoders/bert-labels")}).value();
   double sum = 0;
   const auto found = labels.classify("no fever").value();
   for (const LabelProbability& one : found) sum += one.probability;
@@ -329,7 +329,7 @@ TEST(TaskApiTest, EncodersAndDecodersAnswerOnlyTheirOwnTask) {
   EXPECT_EQ(labels.extract("no fever").error().code, Errc::invalid_config);
   EXPECT_EQ(labels.generate("no").error().code, Errc::unsupported);
   EXPECT_EQ(labels.score("no fever").error().code, Errc::unsupported);
-  Model facts = Model::open({HIPPOCRYPT_SOURCE_DIR "/data/extraction/model"}).value();
+  Model facts = Model::open({in_source("data/extraction/model")}).value();
   EXPECT_THAT(
       facts.extract("This 51 year old woman came with a dry cough. We diagnosed empyema.").value(),
       testing::Contains(testing::FieldsAre("diagnosis", "empyema", 59, 66, testing::Gt(0.9))));

@@ -16,7 +16,6 @@ NAMES = ("st-anna", "riverside", "northgate")
 class ModelAtWorkTest(ProgramTest):
     def setUp(self) -> None:
         super().setUp()
-        del self.environment["HIPPOCRYPT_VERBOSE"]
         self.seed_entropy()
         for name in NAMES:
             notes: list[dict[str, Any]] = [

@@ -17,13 +17,16 @@ TESTING_PROGRAM = PROGRAM.parents[1] / "tests/testing_program/hippocrypt-testing
 
 
 class ProgramTest(unittest.TestCase):
+    is_verbose = False  # Tests see what users see, unless they check the lines of --verbose.
+
     def setUp(self) -> None:
         scratch = tempfile.TemporaryDirectory()
         self.addCleanup(scratch.cleanup)
         self.folder = Path(scratch.name).resolve()
         self.environment = {"PATH": os.environ["PATH"], "HOME": str(self.folder / "home"),
-                            "HIPPOCRYPT_HOME": str(self.folder / "accounts"), "OMP_WAIT_POLICY": "passive",
-                            "HIPPOCRYPT_VERBOSE": "1"}
+                            "HIPPOCRYPT_HOME": str(self.folder / "accounts"), "OMP_WAIT_POLICY": "passive"}
+        if self.is_verbose:
+            self.environment["HIPPOCRYPT_VERBOSE"] = "1"
         self.cache = self.folder / "home/.cache/huggingface/hub"
 
     def seed_entropy(self) -> None:

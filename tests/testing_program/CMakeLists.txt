@@ -4,11 +4,11 @@ hippocrypt_sources(seeded seeded_entropy.cpp)
 add_library(seeded_entropy MODULE ${seeded})
 target_link_libraries(seeded_entropy PRIVATE hippocrypt_options ${CMAKE_DL_LIBS})
 
-hippocrypt_test(federation_crash_test SOURCES federation_crash_test.cpp RUNS HIPPOCRYPT_TESTING_PROGRAM=hippocrypt-testing
+hippocrypt_test(federation_crash_test SOURCES federation_crash_test.cpp RUNS hippocrypt-testing
   LIBS cli_hospital LABELS slow federation TIMEOUT 600)
 hippocrypt_test(network_test SOURCES .
-  RUNS HIPPOCRYPT_PROGRAM=hippocrypt HIPPOCRYPT_AGGREGATOR=hippocrypt-aggregator HIPPOCRYPT_SERVER=hippocrypt-server
-       HIPPOCRYPT_TESTING_PROGRAM=hippocrypt-testing
+  RUNS hippocrypt hippocrypt-aggregator hippocrypt-server
+       hippocrypt-testing
   LIBS cli_hospital LABELS slow network TIMEOUT 1800)
 
 add_test(NAME Federation.RandomEvents

@@ -8,6 +8,7 @@
 #include "base/descriptor.hpp"
 #include "federation/common/run_record.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/testing_program/network_fixture.hpp"
 
 namespace hippocrypt::testing_program {
@@ -17,8 +18,8 @@ TEST_F(EventsTest, ASecondLookWithPreflightLeavesTheRunAlone) {
   aggregator();
   auto& first = join("cardiology");
   ASSERT_TRUE(says(first, "connected to the aggregator"));
-  auto& look =
-      start("preflight", {HIPPOCRYPT_PROGRAM, "preflight", network_.site("cardiology").string()});
+  auto& look = start("preflight",
+                     {test_paths::hippocrypt, "preflight", network_.site("cardiology").string()});
   EXPECT_TRUE(look.wait(patience).has_value());
   EXPECT_THAT(look.output(), HasSubstr("PASSED   settings of 127.0.0.1:"));
   EXPECT_THAT(look.output(), HasSubstr("'join' is running"));
@@ -36,9 +37,9 @@ TEST_F(EventsTest, AReplacedHospitalSaysByWhomAndEndsForGood) {
   aggregator();
   auto& first = join("cardiology");
   ASSERT_TRUE(says(first, "connected to the aggregator"));
-  auto& second =
-      start("second", {HIPPOCRYPT_PROGRAM, "join", (network_.folder() / "copy/site.toml").string(),
-                       "--set", "hospital.folder=\"elsewhere\""});
+  auto& second = start(
+      "second", {test_paths::hippocrypt, "join", (network_.folder() / "copy/site.toml").string(),
+                 "--set", "hospital.folder=\"elsewhere\""});
   ASSERT_TRUE(says(second, "connected to the aggregator"));
   EXPECT_EQ(first.wait(patience), 2) << "a unit does not start it again";
   EXPECT_THAT(first.output(), HasSubstr("from 127.0.0.1: another process takes part"));
@@ -48,7 +49,7 @@ TEST_F(EventsTest, ABrokenLineInOneHospitalsNotesEndsTheRunForNobody) {
   const fs::path notes = network_.folder() / "oncology.jsonl";
   const std::string whole = read_text_file(notes, 1 << 24).value();
   std::ofstream{notes, std::ios::app} << "{\"patient_id\": \"T1-9\", \"text\": \n";
-  auto& look = start("preflight", {HIPPOCRYPT_PROGRAM, "preflight", "--offline",
+  auto& look = start("preflight", {test_paths::hippocrypt, "preflight", "--offline",
                                    network_.site("oncology").string()});
   EXPECT_TRUE(ends(look, 1, "FAILED   notes"));
   running_.erase("preflight");
@@ -182,11 +183,11 @@ TEST_F(BlindEventsTest, AHospitalsPartOfAModelWritesTextThroughTheBlindServer) {
   server();
   const std::vector<std::string> question{"--prompt",     "The patient", "--greedy",
                                           "--max-tokens", "5",           "--json"};
-  std::vector<std::string> remote{HIPPOCRYPT_PROGRAM, "generate", "--site",
+  std::vector<std::string> remote{test_paths::hippocrypt, "generate", "--site",
                                   network_.site("oncology").string()};
-  std::vector<std::string> local{HIPPOCRYPT_PROGRAM, "generate",
-                                 "--oracle",         "plain-int8",
-                                 "--model",          (network_.folder() / "model").string()};
+  std::vector<std::string> local{
+      test_paths::hippocrypt, "generate", "--oracle",
+      "plain-int8",           "--model",  (network_.folder() / "model").string()};
   for (auto* words : {&remote, &local})
     words->insert(words->end(), question.begin(), question.end());
   auto& asked = start("remote", remote);
@@ -210,7 +211,7 @@ class LyingServerEventsTest : public EventsTest {
 TEST_F(LyingServerEventsTest, HospitalsNameItAndEndForGoodWithTheirLotCharged) {
   network_.leave_only_its_part("oncology");
   start("server",
-        {HIPPOCRYPT_TESTING_PROGRAM, "server", network_.site("server").string(), "--lie"});
+        {test_paths::hippocrypt_testing, "server", network_.site("server").string(), "--lie"});
   aggregator();
   all_hospitals();
   for (const auto& name : network_.hospitals()) {

@@ -6,6 +6,8 @@
 
 #include "federation/common/run_record.hpp"
 #include "tests/support/child_process.hpp"
+#include "tests/support/paths.hpp"
+#include "tests/support/scoped_variable.hpp"
 #include "tests/support/tiny_network.hpp"
 
 namespace hippocrypt::testing_program {
@@ -94,9 +96,10 @@ class EventsTest : public testing::Test {
     return {};
   }
 
-  Words aggregator_command_{HIPPOCRYPT_AGGREGATOR};
-  Words join_command_{HIPPOCRYPT_PROGRAM, "join"};
-  Words server_command_{HIPPOCRYPT_SERVER};
+  test_support::VerboseOutput verbose_;  // The tests follow a run by its lines for each round.
+  Words aggregator_command_{test_paths::hippocrypt_aggregator};
+  Words join_command_{test_paths::hippocrypt, "join"};
+  Words server_command_{test_paths::hippocrypt_server};
   TinyNetwork network_;
   std::map<std::string, std::unique_ptr<ChildProcess>> running_;
 
@@ -132,9 +135,9 @@ class NetworkRunTest : public EventsTest {
  protected:
   explicit NetworkRunTest(const std::string& sections = TinyNetwork::plain())
       : EventsTest{sections} {
-    aggregator_command_ = {HIPPOCRYPT_TESTING_PROGRAM, "aggregator"};
-    join_command_ = {HIPPOCRYPT_TESTING_PROGRAM, "join"};
-    server_command_ = {HIPPOCRYPT_TESTING_PROGRAM, "server"};
+    aggregator_command_ = {test_paths::hippocrypt_testing, "aggregator"};
+    join_command_ = {test_paths::hippocrypt_testing, "join"};
+    server_command_ = {test_paths::hippocrypt_testing, "server"};
   }
   std::filesystem::path run_folder() const {
     return only_in(network_.folder() / "aggregator/runs");
@@ -143,7 +146,7 @@ class NetworkRunTest : public EventsTest {
     return only_in(network_.folder() / hospital / "state");
   }
   Bytes simulated() const {
-    ChildProcess simulation{{HIPPOCRYPT_TESTING_PROGRAM, network_.federation().string(),
+    ChildProcess simulation{{test_paths::hippocrypt_testing, network_.federation().string(),
                              (network_.folder() / "simulated").string()},
                             network_.folder() / "simulation.log"};
     EXPECT_EQ(simulation.wait(patience), 0) << simulation.output();

@@ -5,6 +5,7 @@
 #include "federation/report/metrics_reader.hpp"
 #include "federation/report/reported_budgets.hpp"
 #include "settings/site_config.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/testing_program/network_fixture.hpp"
 
 namespace hippocrypt::testing_program {
@@ -215,8 +216,9 @@ TEST_F(NetworkRunTest, ASecondProcessLeavesTheFirstAlone) {
   aggregator();
   auto& first = join("cardiology");
   ASSERT_TRUE(says(first, "connected to the aggregator"));
-  ChildProcess second{{HIPPOCRYPT_TESTING_PROGRAM, "join", network_.site("cardiology").string()},
-                      network_.folder() / "second.log"};
+  ChildProcess second{
+      {test_paths::hippocrypt_testing, "join", network_.site("cardiology").string()},
+      network_.folder() / "second.log"};
   EXPECT_TRUE(ends(second, 1, "another process already takes part for this hospital"));
   join("oncology");
   join("neurology");
@@ -276,7 +278,7 @@ TEST_F(NetworkRunTest, PartiesOfAnotherFederationDoNotMeet) {
   ASSERT_TRUE(says(party("aggregator"), "listening at"));
   replace(other.site("oncology"), "port = " + std::to_string(other.port),
           "port = " + std::to_string(network_.port));
-  ChildProcess stranger{{HIPPOCRYPT_TESTING_PROGRAM, "join", other.site("oncology").string()},
+  ChildProcess stranger{{test_paths::hippocrypt_testing, "join", other.site("oncology").string()},
                         other.folder() / "stranger.log"};
   EXPECT_TRUE(says(stranger, "cannot be reached"));
   EXPECT_FALSE(stranger.wait(std::chrono::milliseconds{0}));

@@ -2,6 +2,8 @@
 
 #include "tests/testing_program/network_fixture.hpp"
 
+#include "tests/support/paths.hpp"
+
 namespace hippocrypt::testing_program {
 namespace {
 
@@ -19,7 +21,7 @@ class PlacementEventsTest : public EventsTest {
     output_of(flags);
   }
   std::string output_of(std::vector<std::string> words) {
-    words.insert(words.begin(), HIPPOCRYPT_PROGRAM);
+    words.insert(words.begin(), test_paths::hippocrypt);
     auto& program = start("command", words);
     EXPECT_TRUE(ends(program, 0));
     return program.output();

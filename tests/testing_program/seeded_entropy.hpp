@@ -1,7 +1,9 @@
 #pragma once
-// A test program that includes this needs RUNS HIPPOCRYPT_SEEDED_ENTROPY=seeded_entropy.
+// A test program that includes this needs RUNS seeded_entropy.
 
 #include <cstdlib>
+
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::testing_program {
 
@@ -9,7 +11,7 @@ namespace hippocrypt::testing_program {
 class SeededEntropy {
  public:
   SeededEntropy() {
-    ::setenv("LD_PRELOAD", HIPPOCRYPT_SEEDED_ENTROPY, 1);
+    ::setenv("LD_PRELOAD", test_paths::seeded_entropy, 1);
     // The address sanitizer would refuse a library that is loaded before its own.
     ::setenv("ASAN_OPTIONS", "verify_asan_link_order=0", 0);
   }

@@ -24,6 +24,7 @@
 #include "task/heads/head_rows.hpp"
 #include "tests/app/folder_test.hpp"
 #include "tests/model/files/head_fixture.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -146,14 +147,14 @@ void write_head_cases(const std::filesystem::path& folder) {
 class TorchEncodersTest : public app::FolderTest {};
 
 TEST_F(TorchEncodersTest, HiddenStatesAndLoraGradientsEqualThoseOfPeft) {
-  const std::string interpreter = HIPPOCRYPT_SOURCE_DIR "/build/torch/bin/python";
+  const std::string interpreter = in_source("build/torch/bin/python");
   if (!is_there(interpreter)) GTEST_SKIP() << "PyTorch is not there; run scripts/setup-torch";
   const std::filesystem::path cases = folder() / "cases";
   std::filesystem::create_directory(cases);
   write_head_cases(folder() / "heads");
   const std::string command = fmt::format(
       "'{}' -B '{}/tests/torch/encoder_reference.py' '{}' '{}' $HIPPOCRYPT_TEST_ENCODERS",
-      interpreter, HIPPOCRYPT_SOURCE_DIR, cases.string(), (folder() / "heads").string());
+      interpreter, in_source(), cases.string(), (folder() / "heads").string());
   ASSERT_EQ(std::system(command.c_str()), 0);
   ASSERT_FALSE(std::filesystem::is_empty(cases));
   for (const auto& one : folder_entries(cases)) compare_with_reference(one);

@@ -13,6 +13,7 @@
 #include "model/transformer/external_engine.hpp"
 #include "tests/app/folder_test.hpp"
 #include "tests/integration/real_model.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt {
 namespace {
@@ -20,13 +21,13 @@ namespace {
 using Gradients = std::vector<std::vector<float>>;
 using app::succeeded;
 
-constexpr const char* python = HIPPOCRYPT_SOURCE_DIR "/build/torch/bin/python";
+const std::string python = in_source("build/torch/bin/python");
 constexpr const char* smollm = "HuggingFaceTB/SmolLM2-135M";
 
 std::shared_ptr<GradientEngine> open_worker(const std::string& launcher = "") {
-  ::setenv("PYTHONPATH", HIPPOCRYPT_SOURCE_DIR "/python", 1);
+  ::setenv("PYTHONPATH", in_source("python").c_str(), 1);
   ::setenv("GLOO_SOCKET_IFNAME", "lo", 1);
-  ::setenv("HIPPOCRYPT_PYTHON", ('\'' + std::string{python} + "' -B " + launcher).c_str(), 1);
+  ::setenv("HIPPOCRYPT_PYTHON", ('\'' + python + "' -B " + launcher).c_str(), 1);
   return succeeded(
       GradientEngine::open({.model = smollm, .threads = 1, .engine = "torch", .device = "cpu"}));
 }

@@ -1,10 +1,11 @@
-#include "app/planning/placement/server_probe.hpp"
 #include "app/preflight/model_checks.hpp"
+#include "app/planning/placement/server_probe.hpp"
 
 #include <gtest/gtest.h>
 
 #include "model/files/open_weights.hpp"
 #include "protocol/core/messages.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -50,7 +51,7 @@ TEST(ModelChecksTest, SaysWhatTheServerAnswersInstead) {
 
 TEST(ModelChecksTest, AsksForTheTableOfTheBlock) {
   federation::FederationConfig config;
-  config.model.path = std::filesystem::path{HIPPOCRYPT_SOURCE_DIR} / "data/model";
+  config.model.path = std::filesystem::path{in_source("data/model")};
   const auto shape = model::open_config(config.model.path.string()).value();
   const auto question = model_question(config.encryption, shape, 3, hash(7)).value();
   const auto view = protocol::open_frame(*question.body).value();
@@ -65,7 +66,7 @@ TEST(ModelChecksTest, AsksForTheTableOfTheBlock) {
 
 TEST(ModelChecksTest, NamesItsOwnModelAsAServerDoes) {
   federation::FederationConfig config;
-  config.model.path = std::filesystem::path{HIPPOCRYPT_SOURCE_DIR} / "data/model";
+  config.model.path = std::filesystem::path{in_source("data/model")};
   const auto plain = own_fingerprint(config).value();
   EXPECT_EQ(own_fingerprint(config).value(), plain);
   config.encryption.blind_head = true;

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/support/paths.hpp"
+
 namespace hippocrypt::federation {
 namespace {
 
@@ -44,7 +46,7 @@ TEST(VersionedJson, TheVersionIsCheckedBeforeTheFields) {
 }
 
 TEST(VersionedJson, AFileBelowAFileIsAbsent) {
-  const auto file = HIPPOCRYPT_SOURCE_DIR "/LICENSE/counter.json";
+  const auto file = in_source("LICENSE/counter.json");
   EXPECT_EQ(load_json(file, counter_format, counter_in).value(), std::nullopt);
 }
 

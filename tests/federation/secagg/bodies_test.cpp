@@ -8,6 +8,7 @@
 #include "base/random.hpp"
 #include "federation/secagg/common/messages.hpp"
 #include "tests/support/golden_bytes.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::federation::secagg {
 namespace {
@@ -106,7 +107,8 @@ TEST(SecAggBodiesTest, BytesAreStable) {
   std::vector<test_support::GoldenMessage> messages;
   for (const Kind& kind : kinds(*session)) messages.push_back({to_string(kind.kind), kind.bytes});
   test_support::expect_golden(
-      "federation/secagg/golden/bodies.v" + std::to_string(body_version) + ".txt", messages);
+      in_source("tests/federation/secagg/golden/bodies.v") + std::to_string(body_version) + ".txt",
+      messages);
 }
 
 TEST(SecAggBodiesTest, LayoutIsAsDocumented) {

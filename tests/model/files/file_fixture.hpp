@@ -13,6 +13,7 @@
 #include "base/file.hpp"
 #include "model/files/json.hpp"
 #include "tests/support/errors.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::model {
@@ -48,7 +49,7 @@ inline void update_json(const std::filesystem::path& path, const Json& changes) 
 }
 
 inline std::filesystem::path reference_path(std::string_view name) {
-  return std::filesystem::path{HIPPOCRYPT_SOURCE_DIR} / "../shared/models/reference" / name;
+  return std::filesystem::path{in_source("../shared/models/reference")} / name;
 }
 
 }  // namespace hippocrypt::model

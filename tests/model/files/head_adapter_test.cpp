@@ -7,6 +7,7 @@
 #include "model/files/open_weights.hpp"
 #include "tests/app/folder_test.hpp"
 #include "tests/model/files/head_fixture.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -68,7 +69,7 @@ TEST_F(HeadAdapterTest, AnotherModelIsRefused) {
     for (const std::size_t other : {0U, 2U, 3U})
       EXPECT_THAT(refusal(bases[other]), testing::HasSubstr("another shape or family"));
   }
-  EXPECT_THAT(refusal(HIPPOCRYPT_SOURCE_DIR "/data/model"), testing::HasSubstr("is a decoder"));
+  EXPECT_THAT(refusal(in_source("data/model")), testing::HasSubstr("is a decoder"));
 }
 
 TEST_F(HeadAdapterTest, Version1OfTheDescriptionIsReadAndDamageIsRefused) {

@@ -3,13 +3,14 @@
 
 #include "base/random.hpp"
 #include "model/lora/lora_adapter.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::model {
 
 inline std::vector<std::string> tiny_encoder_folders() {
-  std::vector<std::string> folders{HIPPOCRYPT_SOURCE_DIR "/data/encoder"};
+  std::vector<std::string> folders{in_source("data/encoder")};
   for (const std::string family : {"distilbert", "xlm-roberta", "modernbert"})
-    folders.push_back(HIPPOCRYPT_SOURCE_DIR "/tests/terminal/encoders/" + family + "-labels");
+    folders.push_back(in_source("tests/terminal/encoders/") + family + "-labels");
   return folders;
 }
 

@@ -10,6 +10,7 @@
 #include "model/source/open_model.hpp"
 #include "tests/model/files/file_fixture.hpp"
 #include "tests/model/files/model_fixture.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::model::published_folder_test {
 
@@ -60,7 +61,7 @@ TEST(PublishedFolder, ATextConfigLeavesOutDefaults) {
 TEST(PublishedFolder, ErrorsNameTheCause) {
   const TemporaryFolder folder;
   const std::string name = folder.path().string();
-  std::filesystem::copy(HIPPOCRYPT_SOURCE_DIR "/data/model", name);
+  std::filesystem::copy(in_source("data/model"), name);
   update_json(folder / "config.json", {{"vocab_size", 300}});
   expect_error(open_model(name), Errc::mismatch, "config.json has vocab_size 300, but the weights");
   expect_error(open_model_text(name), Errc::mismatch, "config.json has vocab_size 300");

@@ -13,6 +13,7 @@
 #include "model/lora/unit_gradient.hpp"
 #include "model/transformer/transformer.hpp"
 #include "tests/model/files/file_fixture.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -20,8 +21,7 @@ namespace {
 /// Everything about one family.
 struct Reference {
   explicit Reference(const std::string& family)
-      : folder{std::filesystem::path{HIPPOCRYPT_SOURCE_DIR} / "tests/model/files/reference" /
-               family},
+      : folder{std::filesystem::path{in_source("tests/model/files/reference")} / family},
         model{load_model_folder(folder).value()},
         adapter{load_lora_adapter(folder / "adapter", model.config).value()},
         // Braces would make a list of it.

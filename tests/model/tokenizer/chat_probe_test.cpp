@@ -7,6 +7,7 @@
 #include "model/tokenizer/chat.hpp"
 #include "model/tokenizer/jinja/values.hpp"
 #include "tests/model/files/file_fixture.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::model::chat_probe_test {
 
@@ -17,7 +18,7 @@ ChatStyle style_with(ChatFormat format, std::string_view from, std::string_view 
 }
 
 TEST(ChatProbe, EveryFormatGivesWhatTransformersRendersWithAPublishedTemplate) {
-  const Json file = json_in(HIPPOCRYPT_SOURCE_DIR "/tests/model/tokenizer/chat_renderings.json");
+  const Json file = json_in(in_source("tests/model/tokenizer/chat_renderings.json"));
   for (std::size_t f = 0; f < chat_format_count; ++f) {
     ChatStyle style{static_cast<ChatFormat>(f)};
     const std::string name = to_string(style.format);

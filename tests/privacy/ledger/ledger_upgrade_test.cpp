@@ -5,6 +5,7 @@
 #include "privacy/ledger/guarantee.hpp"
 #include "tests/privacy/ledger/ledger_fixture.hpp"
 #include "tests/support/errors.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -14,7 +15,7 @@ class LedgerUpgradeTest : public LedgerTest {
   static constexpr std::uint64_t count = 3;
 
   void load_sample(const std::string& name) const {
-    const auto sql = read_text_file(HIPPOCRYPT_SOURCE_DIR "/tests/study/samples/" + name, 1U << 20);
+    const auto sql = read_text_file(in_source("tests/study/samples/") + name, 1U << 20);
     ASSERT_EQ(raw_sql(sql.value()), SQLITE_OK);
   }
 

@@ -6,6 +6,7 @@
 #include "model/tokenizer/tokenizer_json.hpp"
 #include "notes/synth/synthesize.hpp"
 #include "privacy/token_cipher/attack/experiment.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::privacy {
@@ -33,8 +34,7 @@ class Tokens {
 
  private:
   model::Tokenizer tokenizer_ =
-      model::read_tokenizer_json(std::string{HIPPOCRYPT_SOURCE_DIR} + "/data/model/tokenizer.json")
-          .value();
+      model::read_tokenizer_json(in_source("data/model/tokenizer.json")).value();
 };
 
 class AttackTest : public testing::Test {

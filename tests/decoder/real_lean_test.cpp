@@ -8,7 +8,7 @@
 #include "model/source/open_model.hpp"
 #include "model/transformer/decoder.hpp"
 #include "protocol/in_process_transport.hpp"
-#include "tests/integration/real_training.hpp"
+#include "tests/decoder/real_training.hpp"
 
 namespace hippocrypt {
 namespace {

@@ -1,6 +1,6 @@
 // What other software computes on the real model: logits, hidden states, greedy continuations.
 
-#include "real_model.hpp"
+#include "tests/integration/real_model.hpp"
 
 #include <cmath>
 #include <string>

@@ -5,7 +5,7 @@
 #include "inference/session/oracle_session.hpp"
 #include "model/inference/perplexity.hpp"
 #include "model/source/open_model.hpp"
-#include "real_model.hpp"
+#include "tests/integration/real_model.hpp"
 
 namespace hippocrypt {
 namespace real_encrypted_test {

@@ -7,7 +7,7 @@
 #include "model/source/gguf_text.hpp"
 #include "model/source/open_model.hpp"
 #include "model/tokenizer/tokenizer_gguf.hpp"
-#include "real_model.hpp"
+#include "tests/integration/real_model.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt {

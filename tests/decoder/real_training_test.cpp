@@ -1,7 +1,7 @@
 // LoRA training of the real model beside what PyTorch computes: losses, gradients, norms of
 // examples, ten AdamW steps; plain and through the blind server.
 
-#include "tests/integration/real_training.hpp"
+#include "tests/decoder/real_training.hpp"
 
 #include <cstdio>
 
