@@ -7,6 +7,7 @@
 #include <span>
 #include "base/progress_listener.hpp"
 #include "notes/mention.hpp"
+#include "notes/structure.hpp"
 #include "task/example.hpp"
 #include "task/sequences/token_sequence.hpp"
 
@@ -69,6 +70,8 @@ struct Prediction {
   double loss = 0;  ///< the mean of the learned tokens; NaN if it could not be computed
   /// Says that facts were sought in parts of the document, as it is longer than the window.
   bool is_divided = false;
+  /// A predictor that has found the document's structure passes it on with its mentions.
+  std::vector<notes::Sentence> sentences = {};
 };
 using Predictions = std::vector<Prediction>;
 

@@ -183,7 +183,8 @@ void Pipeline::finish_mentions(NoteResult& result) const {
         return as_in_table(mention.confidence) < least;
       });
   if (result.mentions.empty()) return;
-  const auto sentences = notes::find_structure(result.document);
+  if (result.sentences.empty()) result.sentences = notes::find_structure(result.document);
+  const std::vector<notes::Sentence>& sentences = result.sentences;
   for (const task::LinkType& rule : task::link_types(models_.rule_links))
     task::link_to_nearest(rule, result.document, sentences, result.mentions);
   const CharacterIndex characters{result.text};

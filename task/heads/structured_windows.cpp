@@ -157,7 +157,8 @@ class SentenceWindows {
 Result<WordWindows> cut_structured_windows(const model::Tokenizer& tokenizer,
                                            std::string_view document, std::size_t limit) {
   WordWindows cut;
-  for (const notes::Sentence& sentence : notes::find_structure(document)) {
+  cut.sentences = notes::find_structure(document);
+  for (const notes::Sentence& sentence : cut.sentences) {
     const FlowedSentence flowed{document, sentence};
     HIPPOCRYPT_TRY(const auto tokens, tokenizer.locate(flowed.text));
     SentenceWindows{document, flowed, tokens, cut}.add(limit);

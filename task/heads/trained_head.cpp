@@ -170,6 +170,7 @@ class HeadPredictor final : public Predictor {
     Prediction result{.mentions = std::move(found), .windows = cut.windows.size()};
     // A head for whole mentions reads every note by its sentences, however short it is.
     result.is_divided = result.windows > 1 && !layout_.scores_mentions();
+    if (!result.mentions.empty()) result.sentences = cut.sentences;
     if (layout_.links > 0 && document.note != nullptr && document.note->has_facts()) {
       result.linked_marks = marked_mentions(*document.note, model_.task());
       decide_links(model_.task(), cut, logits, 0, result.linked_marks);

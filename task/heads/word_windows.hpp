@@ -2,6 +2,7 @@
 // Cuts a document into words, and these into the windows that an encoder reads.
 
 #include <span>
+#include "notes/structure.hpp"
 #include "task/config/head_outputs.hpp"
 #include "task/sequences/text_codec.hpp"
 
@@ -46,6 +47,7 @@ struct WordWindows {
   std::vector<Word> words;
   /// Each is a range of words, of which at least one is not blank.
   std::vector<std::pair<std::size_t, std::size_t>> windows;
+  std::vector<notes::Sentence> sentences = {};  ///< of the document, if the cut needed them
 
   std::span<const Word> words_of(std::size_t window) const {
     const auto [begin, end] = windows[window];
