@@ -113,9 +113,9 @@ def main() -> int:
         print(f"Slow groups that are due: {due or 'none'}.", flush=True)
 
     command = ["ctest", "--test-dir", str(build.folder), *arguments.options]
-    if left_out:
-        names = sorted(re.escape(name) for group in left_out for name in group.tests)
-        command += ["--exclude-regex", f"^({'|'.join(names)})$"]
+    if left_out:  # CTest excludes the tests that match both.
+        folders = "|".join(group.name for group in left_out)
+        command += ["--label-exclude", "^long$", "--label-exclude", f"^tests/({folders})$"]
     with tempfile.TemporaryDirectory() as scratch:
         report = Path(scratch) / "tests.xml"
         if "--output-junit" not in command:

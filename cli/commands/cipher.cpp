@@ -1,6 +1,7 @@
 // hippocrypt cipher: keys for token ids, and notes as substituted ids. Obfuscation only.
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <fstream>
 #include <iostream>

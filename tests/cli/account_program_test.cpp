@@ -84,6 +84,7 @@ class AccountProgramTest : public SimulateProgramTest {
 };
 
 TEST_F(AccountProgramTest, AContainerMadeAnewForgetsNothingOrRefusesToBegin) {
+  const test_support::VerboseOutput verbose;
   mount_notes_read_only();
   const auto words = training({"--set", "hospital.cardiology.notes=mounted/notes.jsonl"});
   for (const char* container : {"first", "second"}) {
@@ -149,6 +150,7 @@ TEST_F(AccountProgramTest, WhoMayOnlyReadCanAudit) {
 }
 
 TEST_F(AccountProgramTest, ASnapshotOfAKilledRunShowsAllThatWasCharged) {
+  const test_support::VerboseOutput verbose;
   const auto words = training({"--set", "run.rounds=100000", "--set", "privacy.budget=inf", "--set",
                                "training.log_every=1"});
   RunningProgram child{folder(), words};
@@ -183,6 +185,7 @@ TEST_F(AccountProgramTest, ASnapshotOfAKilledRunShowsAllThatWasCharged) {
 }
 
 TEST_F(AccountProgramTest, TheWorstOfUnlimitedAccountsIsTheOneThatSpentMost) {
+  const test_support::VerboseOutput verbose;
   // The first hospital never takes part; the others have no limit.
   const Outcome outcome = succeeded(
       simulate_plain({"--set", "privacy.budget=inf", "--set", "hospital.cardiology.budget=0.001"}));

@@ -59,6 +59,7 @@ TEST_F(BadConfigProgramTest, NoNoiseUnderAFiniteBudgetSaysWhy) {
 }
 
 TEST_F(BadConfigProgramTest, NoNoiseWithoutABudgetRunsAndSaysInfinite) {
+  const test_support::VerboseOutput verbose;
   const Outcome outcome = succeeded(simulate_plain(
       overriding({"privacy.noise_multiplier=0", "privacy.budget=inf", "run.rounds=1"})));
   EXPECT_TRUE(contains_all(outcome.out, {"infinite", "unlimited"}));

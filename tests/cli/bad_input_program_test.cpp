@@ -56,6 +56,7 @@ TEST_F(BadInputProgramTest, AnEmptyNoteFileStopsOneHospitalOnly) {
 }
 
 TEST_F(BadInputProgramTest, TheTableNamesTheCauseOfAFailedHospital) {
+  const test_support::VerboseOutput verbose;
   write_bytes(notes_of(1), "\n\n");
   const Outcome outcome = succeeded(simulate_plain());
   EXPECT_EQ(lines_with(outcome.out, {"no notes"}), 2U) << outcome.out;
@@ -79,6 +80,7 @@ TEST_F(BadInputProgramTest, ABrokenLineIsNamedWithFileAndLine) {
 }
 
 TEST_F(BadInputProgramTest, ANoteBeyondTheContextIsCutAndCounted) {
+  const test_support::VerboseOutput verbose;
   const Outcome before = simulate_plain();
   std::string text;
   for (int i = 0; i < 2000; ++i) text += "chest pain at rest ";
@@ -94,6 +96,7 @@ TEST_F(BadInputProgramTest, ANoteBeyondTheContextIsCutAndCounted) {
 }
 
 TEST_F(BadInputProgramTest, BytesThatAreNotUtf8AreRepairedAndCounted) {
+  const test_support::VerboseOutput verbose;
   append_notes(0, note_line("latin", "Fi\xE8vre \xFF\xC0 depuis hier") +
                       note_line("cut", "caf\xC3") + note_line("plain", "febrile since yesterday"));
   const Outcome outcome = succeeded(simulate_plain({"--json"}));

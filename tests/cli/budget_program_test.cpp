@@ -107,6 +107,7 @@ TEST_F(BudgetProgramTest, AMissingLedgerIsNotARefund) {
 }
 
 TEST_F(BudgetProgramTest, AHospitalWithTooSmallABudgetSitsOutAndHasSpentNothing) {
+  const test_support::VerboseOutput verbose;
   const Outcome outcome = succeeded(simulate({"--set", "hospital.oncology.budget=0.01", "--json"}));
   EXPECT_EQ(lines_with(outcome.err, {"  oncology", "skips the round: round "}), 2U) << outcome.err;
   EXPECT_TRUE(contains(outcome.err, "the budget is 0.01")) << outcome.err;

@@ -84,6 +84,7 @@ TEST_F(BudgetViewProgramTest, TheStatementSaysWhatIsClaimedAndAssumed) {
 }
 
 TEST_F(BudgetViewProgramTest, WatchFollowsARunToItsEnd) {
+  const test_support::VerboseOutput verbose;
   RunningProgram training{folder(),
                           {"simulate", "federation.toml", "--runs", "out", "--oracle", "plain-int8",
                            "--set", "run.rounds=3"}};

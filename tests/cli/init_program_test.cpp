@@ -20,6 +20,7 @@ class InitProgramTest : public ProgramRunner {
 };
 
 TEST_F(InitProgramTest, FlagsWriteAFileThatTrains) {
+  const test_support::VerboseOutput verbose;
   const Outcome written = succeeded(run("init --epsilon 8 --patients 100 -o a.toml --model" +
                                         word(model()) + " --notes" + word("Köln 1.csv")));
   EXPECT_THAT(written.out, HasSubstr("hippocrypt train a.toml"));

@@ -40,6 +40,7 @@ TEST_F(PlacementProgramTest, EverySplitGivesTheLossOfInt8) {
 }
 
 TEST_F(PlacementProgramTest, ARunKeepsItsChoice) {
+  const test_support::VerboseOutput verbose;
   const Outcome first = with({"encryption.oracle=auto"});
   EXPECT_THAT(first.err,
               HasSubstr("all layers locally, because a blind server that shares this processor"));
@@ -62,6 +63,7 @@ TEST_F(PlacementProgramTest, SpillingChangesNoBit) {
 }
 
 TEST_F(PlacementProgramTest, HiddenStatesServeLaterRunsAndAreMadeAgainWhenDamaged) {
+  const test_support::VerboseOutput verbose;
   const double want = loss(with({"adapter.blocks=last:1", "training.hidden_states=recompute"}));
   const auto expect_computed = [&](std::size_t hospitals) {
     const Outcome outcome = with(kept_);
@@ -81,6 +83,7 @@ TEST_F(PlacementProgramTest, HiddenStatesServeLaterRunsAndAreMadeAgainWhenDamage
 }
 
 TEST_F(PlacementProgramTest, OtherNotesOrWeightsGetOtherHiddenStates) {
+  const test_support::VerboseOutput verbose;
   printed_json(with(kept_));
   for (const char* change : {"encryption.oracle=plain-fp32", "training.max_note_tokens=40"}) {
     const Words changed = concat(kept_, {change});

@@ -169,6 +169,7 @@ TEST_F(PlanProgramTest, SimulateComparesWithHospitalsAlone) {
 }
 
 TEST_F(PlanProgramTest, SimulateComparesUnderSecureAggregationAndWithEveryKindOfUpdate) {
+  const test_support::VerboseOutput verbose;
   const std::vector<Words> kinds{
       {},
       {"aggregation.strategy=\"scaffold\"", "training.optimizer=\"sgd\""},

@@ -67,6 +67,7 @@ TEST_F(ReleasedProgramTest, EveryRunAndLedgerOpens) {
 }
 
 TEST_F(ReleasedProgramTest, ATrainingThatWasCutGoesOn) {
+  const test_support::VerboseOutput verbose;
   const double before = budget_of("cut").at("epsilon").get<double>();
   RunningProgram child{folder(),
                        {"train", "solo.toml", "--resume", "cut", "--set", "run.name=cut", "--set",
@@ -79,6 +80,7 @@ TEST_F(ReleasedProgramTest, ATrainingThatWasCutGoesOn) {
 }
 
 TEST_F(ReleasedProgramTest, AFederationThatWasKilledGoesOn) {
+  const test_support::VerboseOutput verbose;
   const double before = budget_of("killed").at("epsilon").get<double>();
   RunningProgram child{folder(), {"simulate", "--resume", "killed"}};
   ASSERT_TRUE(child.wait_for_line("round 40/400: 3 contributed"));

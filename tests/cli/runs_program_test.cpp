@@ -57,6 +57,7 @@ TEST_F(RunsProgramTest, NoRunsIsSaidAndNoFolderIsAnError) {
 }
 
 TEST_F(RunsProgramTest, AKilledRunIsInterruptedAndARunningOneIsNot) {
+  const test_support::VerboseOutput verbose;
   const auto listed = [this](const char* status) {
     const Outcome runs = run({"runs", "--runs", "out"});
     return lines_with(runs.out, {"tiny ", status}) == 1;
@@ -75,6 +76,7 @@ TEST_F(RunsProgramTest, AKilledRunIsInterruptedAndARunningOneIsNot) {
 }
 
 TEST_F(RunsProgramTest, AnotherProcessMayStopARun) {
+  const test_support::VerboseOutput verbose;
   RunningProgram child{folder(), long_run("plain-int8")};
   ASSERT_TRUE(child.wait_for_line("round 1/100000: 3 contributed"));
   succeeded(run({"stop", "out/tiny"}));
@@ -83,6 +85,7 @@ TEST_F(RunsProgramTest, AnotherProcessMayStopARun) {
 }
 
 TEST_F(RunsProgramTest, ARefusedResumeLeavesTheRunAsItWas) {
+  const test_support::VerboseOutput verbose;
   RunningProgram child{folder(), long_run("plain-int8")};
   ASSERT_TRUE(child.wait_for_line("round 1/100000: 3 contributed"));
   child.interrupt();

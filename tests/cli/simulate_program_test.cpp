@@ -17,6 +17,7 @@ Words keys_of(const nlohmann::ordered_json& object) {
 }
 
 TEST_F(SimulateProgramTest, JsonIsOneDocumentAndProgressGoesToStandardError) {
+  const test_support::VerboseOutput verbose;
   const Outcome outcome = succeeded(simulate({"--json"}));
   const auto document = nlohmann::ordered_json::parse(outcome.out);  // one document, nothing else
   for (const char* key :
@@ -53,6 +54,7 @@ TEST_F(SimulateProgramTest, JsonIsOneDocumentAndProgressGoesToStandardError) {
 }
 
 TEST_F(SimulateProgramTest, HumanOutputShowsLossesAndEpsilons) {
+  const test_support::VerboseOutput verbose;
   const Outcome outcome = succeeded(simulate_plain());
   EXPECT_TRUE(contains_all(outcome.out,
                            {"held-out loss before", "after", "change", "epsilon", "budget",
@@ -122,6 +124,7 @@ TEST_F(SimulateProgramTest, AClosedStandardErrorDoesNotEndUpInTheRunsFiles) {
 }
 
 TEST_F(SimulateProgramTest, ARoundIsALineAndAHospitalsPartInItOneToo) {
+  const test_support::VerboseOutput verbose;
   const Outcome outcome = succeeded(simulate_plain());
   EXPECT_EQ(lines_with(outcome.err, {"round "}), 2U) << outcome.err;
   for (const auto& hospital : tiny_.config.hospitals) {
@@ -158,6 +161,7 @@ TEST_F(SimulateProgramTest, AFullStandardOutputIsAFailure) {
 }
 
 TEST_F(SimulateProgramTest, CtrlCEndsALongRunAndKeepsItsRounds) {
+  const test_support::VerboseOutput verbose;
   RunningProgram child{folder(), long_run("plain-int8")};
   ASSERT_TRUE(child.wait_for_line("round 1/100000: 3 contributed"));
   child.interrupt();
@@ -179,6 +183,7 @@ TEST_F(SimulateProgramTest, CtrlCEndsALongRunAndKeepsItsRounds) {
 }
 
 TEST_F(SimulateProgramTest, CtrlCEndsAnEncryptedRun) {
+  const test_support::VerboseOutput verbose;
   RunningProgram child{folder(), long_run("encrypted")};
   ASSERT_TRUE(child.wait_for_line("round 1/100000: 3 contributed"));
   child.interrupt();
@@ -188,6 +193,7 @@ TEST_F(SimulateProgramTest, CtrlCEndsAnEncryptedRun) {
 }
 
 TEST_F(SimulateProgramTest, CtrlCBeforeTheFirstRoundEndsTheRunToo) {
+  const test_support::VerboseOutput verbose;
   RunningProgram child{folder(), long_run("encrypted")};
   ASSERT_TRUE(child.wait_for_line("training units"));
   child.interrupt();

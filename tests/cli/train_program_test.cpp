@@ -20,6 +20,7 @@ class TrainProgramTest : public SimulateProgramTest {
 };
 
 TEST_F(TrainProgramTest, TrainsAndLeavesAnAdapterCheckpointsAndMetrics) {
+  const test_support::VerboseOutput verbose;
   const Outcome outcome = succeeded(train({"--json"}));
   const json document = json::parse(outcome.out);
   EXPECT_EQ(document.at("run"), "out/tiny");
@@ -56,6 +57,7 @@ TEST_F(TrainProgramTest, TrainsAndLeavesAnAdapterCheckpointsAndMetrics) {
 }
 
 TEST_F(TrainProgramTest, ThroughTheBlindServerItSendsBytesAndTrains) {
+  const test_support::VerboseOutput verbose;
   const Outcome outcome = succeeded(run({"train", "federation.toml", "--runs", "out", "--hospital",
                                          "oncology", "--json", "--set", "run.rounds=1"}));
   const json document = json::parse(outcome.out);
@@ -82,6 +84,7 @@ TEST_F(TrainProgramTest, ABlindHeadTrainsOnEveryOracle) {
 }
 
 TEST_F(TrainProgramTest, WithoutNoiseItSaysSo) {
+  const test_support::VerboseOutput verbose;
   const Outcome outcome = succeeded(train(plain()));
   EXPECT_EQ(lines_with(outcome.err, {"warning: ", "without differential privacy"}), 1U);
   EXPECT_TRUE(contains_all(outcome.out, {"without differential privacy", "held-out loss"}));
@@ -89,6 +92,7 @@ TEST_F(TrainProgramTest, WithoutNoiseItSaysSo) {
 }
 
 TEST_F(TrainProgramTest, LotsThatDoNotFitAreMentioned) {
+  const test_support::VerboseOutput verbose;
   const Outcome outcome =
       succeeded(train(plain({"--set", "privacy.sampling_rate=1.0", "--set",
                              "encryption.train_tiles=1", "--set", "run.rounds=1"})));
@@ -111,6 +115,7 @@ TEST_F(TrainProgramTest, ACheckpointGoesOnToTheSameBytes) {
 }
 
 TEST_F(TrainProgramTest, CtrlCKeepsACheckpointAndSaysHowToGoOn) {
+  const test_support::VerboseOutput verbose;
   RunningProgram child{
       folder(), training(plain({"--set", "run.rounds=600", "--set", "training.log_every=1"}))};
   ASSERT_TRUE(child.wait_for_line("step 3/1200"));

@@ -32,6 +32,8 @@ def replace_one_delta(q: float, sigma: float, epsilon: float) -> float:
 
 
 class AccountsTest(ProgramTest):
+    is_verbose = True
+
     def study(self, run: str, hospitals: dict[str, Rows | Path], privacy: str = "", hospital: str = "") -> str:
         """Writes a run of one step and its notes, and returns the name of its file."""
         text = (f'[run]\nname = "{run}"\nrounds = 1\nsteps_per_round = 1\n[model]\npath = "{MODEL}"\n'

@@ -36,6 +36,8 @@ def interrupt_after_a_step(test: ProgramTest, process: subprocess.Popen[str]) ->
 
 
 class ConstantTimeTest(ProgramTest):
+    is_verbose = True
+
     def setUp(self) -> None:
         super().setUp()
         for name, patients in (("many", 24), ("few", 2)):
@@ -128,6 +130,8 @@ class ConstantTimeTest(ProgramTest):
 
 
 class JoinedHospitalTest(FrontEndTest):
+    is_verbose = True
+
     def test_a_hospital_turns_it_on_for_itself_and_ctrl_c_ends_its_wait(self) -> None:
         self.write_notes("notes.csv")
         self.write_config("federation.toml", {"st-anna": "notes.csv"},

@@ -13,6 +13,8 @@ ROLE = ("init", "--role", "hospital", "--name", "st-anna", "--aggregator", "loca
 
 
 class InitTest(FrontEndTest):
+    is_verbose = True
+
     def setUp(self) -> None:
         super().setUp()
         self.write_notes("jan.csv", ward="anna")

@@ -18,6 +18,8 @@ def lines(*notes: dict[str, object]) -> str:
 
 
 class MarkedOutputTest(FrontEndTest):
+    is_verbose = True
+
     def test_run_folders_and_internal_files_are_private(self) -> None:
         self.addCleanup(os.umask, os.umask(0))
         for name in "ab":

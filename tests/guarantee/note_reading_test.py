@@ -32,6 +32,8 @@ class ReadingTest(FrontEndTest):
 
 
 class OptionsTest(ReadingTest):
+    is_verbose = True
+
     def test_every_command_that_reads_notes_has_every_option_of_the_configuration(self) -> None:
         schema = json.loads(self.succeed("config", "schema"))
         keys = schema["properties"]["hospital"]["items"]["properties"]["notes"]["properties"].keys() - {"path"}
@@ -100,6 +102,8 @@ class OptionsTest(ReadingTest):
 
 
 class BeforeChargingTest(ReadingTest):
+    is_verbose = True
+
     def test_the_patients_are_named_before_the_forecast_and_are_not_shared(self) -> None:
         for command in ("train", "simulate"):
             errors = self.finish(command, "federation.toml")
@@ -165,6 +169,7 @@ class EarlierReadingTest(ReadingTest):
 class FirstRulesTest(FrontEndTest):
     """Every text of this export is read differently with rules = "1"."""
 
+    is_verbose = True
     FIRST = ("--set", 'hospital.0.notes={path = "notes.hl7", rules = "1"}')
     HEADER = "MSH|^~\\&|LAB||||20240101||ORU^R01|m|P|2.5\r"
 

@@ -13,6 +13,8 @@ SHORT = ("--set", "run.steps_per_round=1", "--set", "head.rounds=2", "--set", "r
 
 
 class OwnModelTest(FrontEndTest):
+    is_verbose = True
+
     def read(self, file: str) -> dict[str, Any]:
         return dict(json.loads((self.folder / file).read_text()))
 

@@ -78,6 +78,8 @@ def draw_history(dice: random.Random) -> list[Run]:
 
 
 class History(ConsoleTest):
+    is_verbose = True
+
     def __init__(self, seed: int) -> None:
         super().__init__("play")
         self.seed = seed

@@ -34,6 +34,8 @@ class ReusedNotesTest(FrontEndTest):
 
 
 class OverlapTest(ReusedNotesTest):
+    is_verbose = True
+
     def test_an_allowed_overlap_reaches_later_statements_of_both_accounts(self) -> None:
         self.succeed("train", self.config("first"))
         self.assertEqual(self.statement("first")["status"], "private")

@@ -59,6 +59,8 @@ def journalled_sum(hospital: Path) -> array:
 
 
 class NeighboursTest(ProgramTest):
+    is_verbose = True
+
     def prepare(self, *settings: str, hidden: int = 32, ffn: int = 72) -> None:
         """Writes the model and the configuration, and has the program make the adapter that a run starts from."""
         write_model(self.folder / "model", hidden, ffn)

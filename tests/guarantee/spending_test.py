@@ -29,6 +29,8 @@ class SpendingTest(FrontEndTest):
 
 
 class ForecastTest(SpendingTest):
+    is_verbose = True
+
     def test_the_forecast_is_what_the_run_then_spends(self) -> None:
         self.write_config("federation.toml", {"st-anna": "notes.csv"}, f"{NOISE}\nbudget = 8", rounds=2)
         spent = 0.0
@@ -98,6 +100,8 @@ class CapRuleTest(SpendingTest):
 
 
 class ToyModelTest(SpendingTest):
+    is_verbose = True
+
     def test_anything_but_yes_stops_before_anything_is_charged(self) -> None:
         self.provision()
         self.write_site()

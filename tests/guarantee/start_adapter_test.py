@@ -13,6 +13,8 @@ LEARNING = ("--set", "training.learning_rate=0.02")
 
 
 class StartAdapter(FrontEndTest):
+    is_verbose = True
+
     def setUp(self) -> None:
         super().setUp()
         for name in ("open", "a", "b"):

@@ -18,6 +18,8 @@ def rounded(epsilon: float, decimals: int = 4) -> str:
 
 
 class TwoEpsilonsTest(FrontEndTest):
+    is_verbose = True
+
     def figures(self, *arguments: str) -> dict[str, Any]:
         return dict(json.loads(self.succeed(*arguments, "--json")))
 

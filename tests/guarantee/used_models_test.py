@@ -15,6 +15,8 @@ NO_NOISE = "noise_multiplier = 0\nsampling_rate = 1\n"
 
 
 class UsedModelsTest(FrontEndTest):
+    is_verbose = True
+
     def train(self, run: str, notes: str, privacy: str = NOISE, *flags: str) -> str:
         self.write_config(f"{run}.toml", {run: notes}, privacy)
         return self.finish("train", f"{run}.toml", *flags)

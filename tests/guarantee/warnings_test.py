@@ -16,6 +16,8 @@ WEAK = 'oracle = "encrypted"\nparams = "test512"\ninsecure_test = true\ntrain_ti
 
 
 class WarningsTest(FrontEndTest):
+    is_verbose = True
+
     def setUp(self) -> None:
         super().setUp()
         self.write_notes("notes.csv", patients=12)

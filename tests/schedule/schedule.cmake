@@ -5,7 +5,7 @@ execute_process(COMMAND nproc OUTPUT_VARIABLE processors OUTPUT_STRIP_TRAILING_W
 set(take_all_processors "^(Real(Training|Lean|Encrypted|Text|Model)|ShippedRunTest|TopGradientTest|TfheBootstrap)")
 
 # A test of so many seconds is `long`, and belongs to the slow group of its folder, unless its name is matched below.
-set(long_seconds 5)
+set(long_seconds 3)
 string(JOIN "|" everyday
   "^Guarantee\\." "^House\\."
   "^Released" "^Terminal\\.(adapter_record|help)$"  # samples of released formats and commands

@@ -14,6 +14,7 @@ from program import MODEL, PROGRAM, SOURCE
 
 
 class RunsTest(StudyTest):
+    is_verbose = True
     sampling = EVERY_PATIENT
 
     def test_nine_commands_give_every_party_the_same_adapter(self) -> None:

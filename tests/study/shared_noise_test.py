@@ -16,6 +16,8 @@ def roster_in(output: str) -> str:
 
 
 class SharedNoiseTest(StudyTest):
+    is_verbose = True
+
     def consent(self, roster: str, *names: str) -> None:
         for name in names:
             self.at(name, "study", "accept", f"../centre/{name}.answer")

@@ -12,6 +12,8 @@ ANSWERS = ("--epsilon=100", "--patients=100", "--practice", "--effort=quick", "-
 
 
 class AnnotatedTest(ProgramTest):
+    is_verbose = True
+
     def setUp(self) -> None:
         super().setUp()
         self.seed_entropy()

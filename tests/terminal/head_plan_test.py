@@ -9,6 +9,8 @@ from program import SOURCE, ProgramTest
 
 
 class HeadPlanTest(ProgramTest):
+    is_verbose = True
+
     def setUp(self) -> None:
         super().setUp()
         notes = (SOURCE / "data/extraction/st-anna.jsonl").read_text().splitlines(keepends=True)

@@ -228,6 +228,8 @@ class AgreementTest(MeasuresTest):
 
 
 class TablesTest(MeasuresTest):
+    is_verbose = True
+
     def write_labelled(self, patients: int, notes_each: int) -> list[Json]:
         """Writes notes of which three in four are benign, and returns rows that are wrong for every other patient."""
         keys = [(i, j, "benign" if i % 4 else "malignant") for i in range(patients) for j in range(notes_each)]

@@ -18,6 +18,8 @@ EXTRACTION = SOURCE / "data/extraction"
 
 
 class ProgressTest(ProgramTest):
+    is_verbose = True
+
     def on_terminal(self, *arguments: str | Path) -> str:
         """Returns all that a successful command writes to its terminal, which has 80 columns."""
         screen, terminal = pty.openpty()

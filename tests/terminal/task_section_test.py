@@ -39,6 +39,8 @@ class TaskTest(ProgramTest):
 
 
 class SectionTest(TaskTest):
+    is_verbose = True
+
     def declare(self, task: str) -> None:
         (self.folder / "study.toml").write_text(
             f'[run]\nrounds = 1\nsteps_per_round = 1\n[model]\npath = "{MODEL}"\n[task]\n{task}\n'
@@ -97,6 +99,8 @@ class SectionTest(TaskTest):
 
 
 class InitTest(TaskTest):
+    is_verbose = True
+
     def init(self, *flags: str | Path, notes: str = "notes.csv") -> dict[str, Any]:
         """Returns the [task] that is written, and keeps what is printed."""
         (self.folder / "study.toml").unlink(missing_ok=True)

@@ -35,6 +35,8 @@ notes = "notes.jsonl"
 
 
 class VerdictTest(ProgramTest):
+    is_verbose = True
+
     def prepare(self, notes: list[dict[str, Any]], heldout: int, model: object = MODEL, task: str = "") -> None:
         """Makes a patient of each note, and holds out the first ones."""
         rows = [note | {"patient_id": f"p{at}", "split": "heldout" if at < heldout else "train"}

@@ -32,6 +32,8 @@ def with_descendants(process: int) -> list[int]:
 
 
 class FailuresTest(TorchTest):
+    is_verbose = True
+
     def setUp(self) -> None:
         super().setUp()
         self.environment["HIPPOCRYPT_PYTHON"] = warm_worker.command()
