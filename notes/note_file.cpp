@@ -181,28 +181,34 @@ NoteColumns columns_of_notes(const std::filesystem::path& path, ReadOptions opti
 
 Result<std::vector<std::string>> read_texts(const std::filesystem::path& path,
                                             std::vector<Notice>* warnings,
-                                            const ReadOptions& options) {
+                                            const ReadOptions& options,
+                                            const InspectNotes& inspect) {
   ReadOptions for_texts = options;
   for_texts.needs_patients = false;
+  const auto texts_of = [&](Result<NoteFile> notes) -> Result<std::vector<std::string>> {
+    if (notes && inspect) HIPPOCRYPT_TRY_VOID(inspect(*notes));
+    return whole_texts(std::move(notes), path.string(), warnings);
+  };
   std::error_code failure;
-  if (std::filesystem::is_directory(path, failure)) {
-    return whole_texts(read_notes(path, for_texts), path.string(), warnings);
-  }
+  if (std::filesystem::is_directory(path, failure)) return texts_of(read_notes(path, for_texts));
   HIPPOCRYPT_TRY(const InputFile file, InputFile::from_path(path));
   HIPPOCRYPT_TRY(const Unwrapped input, unwrap(file));
+  const auto read = [&](NoteSource& source) {
+    return read_unwrapped(input, file.size().value_or(0), source);
+  };
   // Whoever names the field with the text has an export.
   if (input.content == Unwrapped::Content::text && options.text.empty()) {
     const std::string name = path.filename().string();
     HIPPOCRYPT_TRY(const FileSurvey survey, survey_file(input.file));
     if (survey.kind != FileSurvey::Kind::notes && !is_named_as_export(name)) {
+      if (inspect) {  // The rules for notes may divide or clean the document.
+        if (const auto notes = gather_notes(path, for_texts, FileNames::hidden, read))
+          HIPPOCRYPT_TRY_VOID(inspect(*notes));
+      }
       return read_one_document(input.file, options);
     }
   }
-  const auto read = [&](NoteSource& source) {
-    return read_unwrapped(input, file.size().value_or(0), source);
-  };
-  return whole_texts(gather_notes(path, for_texts, FileNames::hidden, read), path.string(),
-                     warnings);
+  return texts_of(gather_notes(path, for_texts, FileNames::hidden, read));
 }
 
 }  // namespace hippocrypt::notes

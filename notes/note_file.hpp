@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <functional>
 #include <iosfwd>
 #include <span>
 #include <string>
@@ -43,13 +44,17 @@ Result<NoteFile> read_notes(std::istream& pipe, const std::filesystem::path& nam
 /// The largest file that read_texts takes unless its name says that it holds notes.
 inline constexpr std::size_t max_text_file_bytes = std::size_t{256} << 20;
 
+using InspectNotes = std::function<Status(const NoteFile&)>;
+
 /// Returns texts to measure a model on: one for each note of whatever read_notes reads, or the
 /// whole of a plain text file. A file holds notes if its name ends in .jsonl, .ndjson, .json, .csv
-/// or .tsv, or if its content shows it. `warnings` receives what was left out or changed. Errors:
-/// those of read_notes; malformed (an empty file).
+/// or .tsv, or if its content shows it. `warnings` receives what was left out or changed. `inspect`
+/// sees the file as notes, if it can be read so. Errors: those of read_notes and of `inspect`;
+/// malformed (an empty file).
 Result<std::vector<std::string>> read_texts(const std::filesystem::path& path,
                                             std::vector<Notice>* warnings = nullptr,
-                                            const ReadOptions& options = {});
+                                            const ReadOptions& options = {},
+                                            const InspectNotes& inspect = {});
 
 struct NoteColumns {
   std::vector<std::string> names;  ///< in the file's order; none for texts, FHIR and the like

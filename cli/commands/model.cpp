@@ -95,11 +95,10 @@ Status smooth(const SmoothFlags& flags) {
   std::optional<model::ChannelMagnitudes> magnitudes;
   HIPPOCRYPT_TRY(auto history, federation::read_model_statement(flags.model));
   if (!flags.text.empty()) {
-    HIPPOCRYPT_TRY(const auto texts, read_input_texts(flags.text, flags.reading));
-    notes::ReadOptions reading = flags.reading;
-    reading.needs_patients = false;
-    if (const auto file = notes::read_notes(flags.text, reading))
-      HIPPOCRYPT_TRY_VOID(add_origins("smooth", flags.text, *file, history));
+    const auto note_origins = [&](const notes::NoteFile& file) {
+      return add_origins("smooth", flags.text, file, history);
+    };
+    HIPPOCRYPT_TRY(const auto texts, read_input_texts(flags.text, flags.reading, note_origins));
     HIPPOCRYPT_TRY(magnitudes, measure_activations(bundle, texts, flags.text, flags.window));
   }
   HIPPOCRYPT_TRY_VOID(

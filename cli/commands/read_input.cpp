@@ -16,10 +16,11 @@ Result<notes::NoteFile> read_input_notes(const std::string& path, notes::ReadOpt
 }
 
 Result<std::vector<std::string>> read_input_texts(const std::string& path,
-                                                  notes::ReadOptions options) {
+                                                  notes::ReadOptions options,
+                                                  const notes::InspectNotes& inspect) {
   options.needs_patients = false;
   std::vector<Notice> warnings;
-  auto texts = notes::read_texts(path, &warnings, options);
+  auto texts = notes::read_texts(path, &warnings, options, inspect);
   if (!texts) return with_renamed_flag(texts.error(), "text");
   print_notices(warnings);
   return texts;

@@ -14,7 +14,8 @@ namespace hippocrypt::cli {
 Result<notes::NoteFile> read_input_notes(const std::string& path, notes::ReadOptions options);
 /// Reads what a command's own --text names. Errors: those of read_texts.
 Result<std::vector<std::string>> read_input_texts(const std::string& path,
-                                                  notes::ReadOptions options);
+                                                  notes::ReadOptions options,
+                                                  const notes::InspectNotes& inspect = {});
 
 /// Adds what a model inherits from notes that `command` learns without noise. Notes that a privacy
 /// account knows make it not private. Errors: io, malformed.

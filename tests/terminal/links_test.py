@@ -58,6 +58,9 @@ class LinksTest(ProgramTest):
         (stored,) = self.folder.rglob("extraction.json")
         self.assertEqual(json.loads(stored.read_text())["models"][-1]["all_links"]["end_to_end"]["f1"], 1)
         self.assertIn("route", self.refusal("eval", "extraction", "--run=run", "--link=route:drug"))
+        self.assertIn("--dtype f32", self.refusal("merge", "--adapter=run", "--output=short", "--dtype=bf16"))
+        self.assertEqual(json.loads(stored.read_text())["models"][-1]["model"], "federated")
+        self.assertRegex(self.succeed("eval", "extraction", "--run=run"), r"(?m)^fine-tuned ")
         self.check_that_the_rule_is_scored_where_it_is_right()
         self.assertIn("link_dosage=5 mg", self.succeed("extract", "new.csv", "--run=run", "--format=omop"))
         for form, output in (("label-studio", "tasks.json"), ("doccano", "doccano.jsonl"), ("brat", "brat")):

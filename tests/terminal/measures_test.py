@@ -263,6 +263,14 @@ class TablesTest(MeasuresTest):
                          ["patient", 7, 14, 4])
         self.assertEqual(document["models"][0]["confusion"], [[2, 3], [0, 2]])
 
+    def test_a_table_of_patients_is_scored_only_on_annotated_labels(self) -> None:
+        self.write("notes.jsonl", [{"patient_id": f"P{i}", "note_id": "N0", "text": f"Report {i}.", "label": "a"}
+                                   for i in range(4)])
+        self.write("labels.csv", [{"patient": f"P{i}", "labels": "a;b"} for i in range(4)])
+        for flags, accuracy in (((), 0), (("--annotated=a",), 1)):
+            document = self.of_table("classification", "labels.csv", "--labels=a,b", "--multi-label", *flags)
+            self.assertEqual(document["models"][0]["accuracy"]["value"], accuracy)
+
     def test_a_table_that_does_not_fit_the_notes_is_refused(self) -> None:
         rows = self.write_labelled(4, 1)
         wrong: list[tuple[list[Json], str]] = [
