@@ -56,7 +56,8 @@ class Build:
         names = {name[1:-1] if name.startswith("'") else name for name in listed}
         for name in [name for name in names if name.endswith((".o", ".gch"))]:
             names.update(self.included[name])
-        paths = {os.path.relpath(self.folder / name, self.root) for name in names}
+        paths = {os.path.relpath(self.folder / name, self.root) for name in names
+                 if not name.startswith("/") or name.startswith(str(self.root))}
         # CMake writes embedded files, such as the console's page, into sources of its own.
         embedded = {path for path in paths - self.files
                     if path.endswith(".cpp") and not path.startswith("..")}
@@ -96,7 +97,7 @@ def is_page(path: str) -> bool:
 def is_named(page: str, text: str) -> bool:
     """Many files are called README.md, so those count only with their whole path."""
     if page.endswith("README.md"):
-        return re.search(rf"(?<![\w/]){re.escape(page)}", text) is not None
+        return page in text and re.search(rf"(?<![\w/]){re.escape(page)}", text) is not None
     return Path(page).name in text
 
 
