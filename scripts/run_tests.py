@@ -7,6 +7,7 @@ A slow group is the tests of one folder of tests/ that tests/schedule/ labels `l
 import argparse
 import json
 import re
+import signal
 import subprocess
 import sys
 import tempfile
@@ -126,7 +127,6 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    try:
-        sys.exit(main())
-    except KeyboardInterrupt:
-        sys.exit(130)
+    for number in (signal.SIGINT, signal.SIGPIPE):  # They end it without a traceback.
+        signal.signal(number, signal.SIG_DFL)
+    sys.exit(main())

@@ -32,7 +32,8 @@ if(TARGET hippocrypt)
                    docs/how-to/models.md docs/how-to/budgets.md docs/how-to/deidentify.md docs/reference/notes.md
                    docs/reference/patients.md docs/how-to/codes.md
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  set_tests_properties(House.ExamplesInDocumentation PROPERTIES LABELS slow TIMEOUT 600)
+  # CTest gives a folder's label only to the tests that run in it.
+  set_tests_properties(House.ExamplesInDocumentation PROPERTIES LABELS "slow;tests/house" TIMEOUT 600)
 endif()
 add_test(NAME House.SystemdUnits
          COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/systemd_units_test.py)

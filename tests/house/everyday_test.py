@@ -29,6 +29,7 @@ class EverydayTest(unittest.TestCase):
             return {label for labels in self.tests.values() if ("long" in labels) == is_long
                     for label in labels if label.startswith("tests/")}
 
+        self.assertEqual([name for name, labels in self.tests.items() if "tests/" not in " ".join(labels)], [])
         self.assertEqual(folders(True) - folders(False), set())
         self.assertNotIn("tests/guarantee", folders(True))
 
