@@ -52,18 +52,18 @@ if("cli" IN_LIST HIPPOCRYPT_FOLDERS AND NOT "app" IN_LIST HIPPOCRYPT_FOLDERS)
   list(APPEND HIPPOCRYPT_FOLDERS app)  # the same
 endif()
 
+find_program(CCACHE ccache)
+if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
+  # Build folders and clones share their objects: paths count from the sources, and -Werror changes no code. GCC never
+  # writes the same precompiled header twice, so those must come from ccache too, and no target may precede this.
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros
+    CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_IGNOREOPTIONS=-Werror ${CCACHE})
+endif()
+
 list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/cmake)
 include(Options)
 include(Library)
 include(Embed)
-
-find_program(CCACHE ccache)
-if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  # Build folders and clones share what needs no precompiled header: paths count from the sources, and -Werror changes
-  # no code.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros
-    CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_IGNOREOPTIONS=-Werror ${CCACHE})
-endif()
 
 find_package(Threads REQUIRED)
 find_package(OpenMP REQUIRED)
