@@ -19,7 +19,7 @@ std::string_view to_string(Role role) {
 bool Note::operator==(const Note& other) const {
   const auto content = [](const Note& note) {
     return std::tie(note.patient_id, note.note_id, note.speciality, note.text, note.split,
-                    note.prompt, note.turns);
+                    note.prompt, note.turns, note.case_id, note.is_uncoded);
   };
   return content(*this) == content(other) && known() == other.known();
 }
@@ -64,6 +64,19 @@ std::vector<std::vector<std::uint32_t>> positions_by_patient(std::span<const Not
     patients[entry->second].push_back(at);
   }
   return patients;
+}
+
+std::vector<std::vector<std::uint32_t>> positions_by_case(std::span<const Note> notes) {
+  std::vector<std::vector<std::uint32_t>> cases;
+  std::unordered_map<std::string, std::size_t> index_of;
+  for (std::uint32_t at = 0; at < notes.size(); ++at) {
+    std::size_t index = cases.size();
+    if (!notes[at].case_id.empty())
+      index = index_of.try_emplace(case_key(notes[at]), index).first->second;
+    if (index == cases.size()) cases.emplace_back();
+    cases[index].push_back(at);
+  }
+  return cases;
 }
 
 std::vector<Patient> group_by_patient(std::span<const Note> notes, Split split) {

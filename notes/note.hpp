@@ -56,6 +56,10 @@ struct Note {
   std::shared_ptr<const std::vector<std::string>> kept = {};
   /// Holds ReadOptions::annotated; null: that is empty.
   std::shared_ptr<const std::vector<std::string>> annotated_values = {};
+  /// A patient's notes with the same ID are one case, such as a stay. It is the patient's ID if the
+  /// patient is the case, and empty if the note is a case of its own.
+  std::string case_id = {};
+  bool is_uncoded = false;  ///< its labels are unknown, which differs from having none
 
   /// Compares all but the line and the two lists that reading options give.
   bool operator==(const Note& other) const;
@@ -91,6 +95,14 @@ std::vector<Patient> group_by_patient(std::span<const Note> notes, Split split);
 /// Returns the same patients as positions in `notes`, so that no note is copied.
 std::vector<std::vector<std::uint32_t>> positions_by_patient(std::span<const Note> notes,
                                                              Split split);
+
+/// Returns a text that exactly the notes of one case share, or none for a case of its own.
+inline std::string case_key(const Note& note) {
+  return note.case_id.empty() ? std::string{} : note.patient_id + '\n' + note.case_id;
+}
+
+/// Returns the cases as positions in `notes`, in the order of their first notes.
+std::vector<std::vector<std::uint32_t>> positions_by_case(std::span<const Note> notes);
 
 /// SHA-256 over the sorted pairs (patient_id, whole_text) of the train split: the same whatever the
 /// order of the lines and the held-out notes, so that copies of a data folder are recognised.

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 #include <vector>
+#include <utility>
 
 #include "notes/origin_marks.hpp"
 #include "notes/reading/encoding.hpp"
@@ -50,6 +51,18 @@ struct FindingCount {
   std::size_t count = 0;
 };
 
+/// Describes the cases that notes form, and how a label file was joined to them.
+struct CaseReport {
+  /// Is "note", "patient" or the notes' columns, as ReadOptions::case_field takes them.
+  std::string case_field = "note";
+  std::vector<std::string> fields = {};  ///< whose labels are "FIELD=VALUE"
+  std::vector<std::string> keys = {};    ///< on which the label file was joined
+  std::size_t cases = 0, rows = 0, rows_without_note = 0, notes_without_row = 0;
+  std::size_t uncoded = 0;  ///< cases about which ReadOptions::uncoded decides
+  /// Holds the code and the sentence of each warning about the join or the labels.
+  std::vector<std::pair<std::string, std::string>> warnings = {};
+};
+
 struct NoteFileReport {
   /// Of a folder or an archive, that of its exports; `folder` if it holds single texts.
   NoteFormat format = NoteFormat::json_lines;
@@ -86,6 +99,7 @@ struct NoteFileReport {
   /// Doubts about the patient; with ReadOptions::needs_patients the first is an error instead.
   std::vector<std::string> doubts;
   OriginMarks origins;  ///< that stand anywhere in the notes or their label file
+  CaseReport cases;
 
   /// Counts a finding, whose texts must be literals.
   void count(const Finding& finding, std::size_t times = 1);

@@ -6,6 +6,19 @@
 
 namespace hippocrypt::notes {
 
+/// Holds what a task publicly says about the labels that are read for it.
+struct AskedLabels {
+  std::vector<std::string> labels = {};  ///< a cell that holds one of them is not divided
+  std::vector<std::string> fields = {};  ///< the columns, unless ReadOptions::label names others
+  /// Is the default of ReadOptions::case_field where no label file gives the cases.
+  std::string case_field = {};
+  bool multi_label = false;  ///< some field may have several values, or none
+  /// The task is older than cases, so that labels are read and joined as in release 0.2.
+  bool is_by_note = false;
+
+  bool operator==(const AskedLabels&) const = default;
+};
+
 struct ReadOptions {
   // Fields, as the file calls them. The fields of a folder are "folder1", "folder2" and so on, and
   // "file". The value "none" says that there is no such field.
@@ -36,6 +49,14 @@ struct ReadOptions {
   std::vector<std::string> label_names = {};
   /// The kinds, assertions or labels that the notes are annotated for. Empty: all.
   std::vector<std::string> annotated = {};
+
+  /// "note", "patient", or the columns that name a patient's case; empty: as the label file joins.
+  std::string case_field = {};
+  std::string date = {};     ///< the columns of the dates that `within` compares
+  std::string within = {};   ///< a case takes the notes within so many days of its date
+  std::string uncoded = {};  ///< "unknown" or "none": what a case without any code has
+  std::vector<std::string> where = {};  ///< "COLUMN=VALUE": only such notes are read
+  AskedLabels asked = {};               ///< the caller sets it, never the user
 
   /// False where no guarantee rests on the patient: doubts about it are then remarks, not errors.
   /// The caller sets it, never the user.

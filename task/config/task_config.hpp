@@ -45,6 +45,12 @@ struct TaskConfig {
   Tagging tagging = Tagging::words;  ///< of extraction and assertion
   /// What a head on pairs of mentions learns (task/config/links.hpp); empty: no such head.
   std::vector<std::string> links = {};
+  /// The names of the fields (task/config/label_fields.hpp); empty: all labels are one field.
+  std::vector<std::string> fields = {};
+  std::vector<std::string> multi_label_fields = {};  ///< those that may have several values
+  /// What has labels: "note", "patient", or the column that names a patient's case. If it is empty,
+  /// each note is learned and scored alone.
+  std::string case_field = {};
 
   bool is_declared() const { return !type.empty(); }
   bool operator==(const TaskConfig&) const = default;
@@ -69,7 +75,8 @@ inline const std::string& label_name(const TaskConfig& task, std::size_t label) 
   return task.label_names.empty() ? task.labels[label] : task.label_names[label];
 }
 
-inline constexpr std::size_t most_task_values = 1000;  ///< kinds or labels
+inline constexpr std::size_t most_task_values = 1000;  ///< kinds, or the labels of a decoder
+inline constexpr std::size_t most_head_labels = 10'000;
 inline constexpr std::size_t most_task_value_bytes = 200;
 inline constexpr std::size_t most_template_bytes = 8192;
 
