@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "notes/case_report.hpp"
+#include "notes/reading/annotations/label_fields.hpp"
 #include "notes/reading/containers/unwrap.hpp"
 #include "notes/reading/file_formats.hpp"
 #include "notes/reading/folder_notes.hpp"
@@ -67,16 +69,17 @@ Result<LabelFile> read_label_file(const ReadOptions& options, NoteSource& notes)
   return labels;
 }
 
-Result<NoteFile> gather_notes(const std::filesystem::path& name, const ReadOptions& options,
+Result<NoteFile> gather_notes(const std::filesystem::path& name, ReadOptions options,
                               FileNames file_names, const ReadRecords& read_records,
                               bool may_be_empty = false, NoteBatches* batches = nullptr) {
+  index_asked_labels(options.asked);
   const bool has_label_file = !options.label_file.empty() && !is_switched_off(options.label);
   ReadOptions own = options;
   if (has_label_file) own.label.clear();
   NoteSource source{name, own};
   source.file_names = file_names;
   source.batches = batches;
-  std::optional<LabelFile> labels;
+  std::optional<LabelFile>& labels = source.cases.label_file;
   if (has_label_file) {
     HIPPOCRYPT_TRY(labels, read_label_file(options, source));
     if (labels->has_plain_ids()) source.side_fields.use_plain_ids();
@@ -85,9 +88,6 @@ Result<NoteFile> gather_notes(const std::filesystem::path& name, const ReadOptio
   Result<NoteFile> finished = read ? source.finish() : Result<NoteFile>{read.error()};
   if (!finished && may_be_empty && source.is_empty) return NoteFile{};
   HIPPOCRYPT_TRY(NoteFile file, std::move(finished));
-  if (labels) {
-    HIPPOCRYPT_TRY_VOID(in_file(options.label_file, labels->apply(file)));
-  }
   for (const Note& note : file.notes) {
     if (has_unreviewed_label(note.known().labels) && !options.is_verbatim) {
       return in_file(name, {Errc::malformed,
@@ -154,10 +154,32 @@ Result<NoteFile> read_notes(std::istream& pipe, const std::filesystem::path& nam
                       [&file](NoteSource& source) { return read_input_records(file, source); });
 }
 
+Result<NoteFile> survey_notes(const std::filesystem::path& path, const ReadOptions& options) {
+  std::error_code failure;
+  bool needs_texts = false;
+  auto file = gather_notes(path, options, FileNames::shown, [&](NoteSource& source) {
+    // A pipe cannot be read again.
+    source.keeps_texts = options.label_file.empty() || std::filesystem::is_other(path, failure) ||
+                         std::filesystem::is_other(options.label_file, failure);
+    Status read = read_path_records(source);
+    needs_texts = !source.keeps_texts && source.depends_on_texts();
+    return read;
+  });
+  if (needs_texts) return read_notes(path, options, FileNames::shown);
+  return file;
+}
+
 Result<NoteFile> read_in_batches(const std::filesystem::path& path, const ReadOptions& options,
                                  NoteBatches* batches) {
   return gather_notes(path, options, FileNames::hidden, read_path_records, options.is_verbatim,
                       batches);
+}
+
+std::vector<std::string> columns_of_label_file(const std::filesystem::path& path,
+                                               const ReadOptions& options) {
+  NoteSource notes{path, options};
+  const Result<LabelFile> labels = read_label_file(options, notes);
+  return labels ? labels->columns() : std::vector<std::string>{};
 }
 
 NoteColumns columns_of_notes(const std::filesystem::path& path, ReadOptions options) {

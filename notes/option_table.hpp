@@ -19,7 +19,8 @@ struct OptionRow {
   std::string ReadOptions::*word = nullptr;
   std::vector<std::string> choices = {};  ///< empty: any text
   std::vector<std::string> ReadOptions::*list = nullptr;
-  bool splits_at_commas = false;  ///< one flag may give several values of the list
+  bool splits_at_commas = false;   ///< one flag may give several values of the list
+  bool joins_with_commas = false;  ///< the word is a list, so its flag may be repeated
 
   /// Returns the flag without its dashes: "similar-ids", and "kind" for the list "kinds".
   std::string flag() const {
@@ -41,10 +42,41 @@ inline const std::vector<OptionRow>& option_rows() {
       {"split", "COLUMN", "Column or field that holds the split, such as train or heldout",
        &Options::split},
       {"line", "COLUMN", "Column that numbers the rows of a note that has several", &Options::line},
-      {"label", "COLUMN", "Column or field that holds a document's labels or spans",
-       &Options::label},
-      {"label_file", "FILE", "Table that gives labels to patients or notes; label names its column",
+      {"label",
+       "COLUMN",
+       "Column that holds labels or spans; several are fields, which FIELD=COLUMN names",
+       &Options::label,
+       {},
+       nullptr,
+       false,
+       true},
+      {"label_file", "FILE",
+       "Table that gives labels to patients, cases or notes; label names its columns",
        &Options::label_file},
+      {"case",
+       "COLUMN",
+       "What has labels: note, patient, or the ID of a stay or tumour, also as NOTES=TABLE",
+       &Options::case_field,
+       {},
+       nullptr,
+       false,
+       true},
+      {"within", "DAYS",
+       "Days around a label row's date from which it takes notes, or BEFORE,AFTER",
+       &Options::within},
+      {"date", "COLUMN", "Date column for within, or NOTES=TABLE; add :dmy or :mdy for the order",
+       &Options::date},
+      {"where",
+       "COLUMN=VALUE",
+       "Condition that chooses notes, such as note_type=pathology",
+       nullptr,
+       {},
+       &Options::where},
+      {"uncoded",
+       "",
+       "Whether a case without labels is not coded yet (unknown) or has no code (none)",
+       &Options::uncoded,
+       {"unknown", "none"}},
       {"patient_pattern", "REGEX", "Regular expression that finds the patient ID within its field",
        &Options::patient_pattern},
       {"similar_ids",

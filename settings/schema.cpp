@@ -81,6 +81,9 @@ ordered_json notes_schema(const ordered_json& path, const std::vector<std::strin
     property = std::visit(FieldSchema{}, row.field);
     property["description"] = row.help;
   }
+  for (const char* key : {"label", "case"})
+    schema["properties"][key].update({{"type", {"string", "array"}}, {"items", typed("string")}});
+  schema["properties"]["within"]["type"] = {"string", "integer"};
   return schema;
 }
 

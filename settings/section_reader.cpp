@@ -6,6 +6,7 @@
 #include <system_error>
 
 #include "base/plain_name.hpp"
+#include "notes/option_table.hpp"
 #include "settings/reading_rows.hpp"
 #include "settings/suggest.hpp"
 
@@ -183,11 +184,31 @@ struct SectionReader::ValueReader {
     if (const Status status = field.set(text); !status) complain(status.error().detail);
   }
 
+  /// Lets columns be a list, and days a number, although both are kept as a string.
+  static void accept_other_forms(const notes::OptionRow& option, const toml::node& given,
+                                 std::string& word, settings::Field& field) {
+    const auto add = [&word](const std::string& part) {
+      word += (word.empty() ? "" : ",") + part;
+      return Status{};
+    };
+    if (option.joins_with_commas && given.is_array()) field = settings::FormedList{add, ""};
+    if (option.word != &notes::ReadOptions::within || !given.is_integer()) return;
+    field = settings::Whole{
+        0, [&word](std::uint64_t days) { word = std::to_string(days); }, {0, UINT16_MAX}};
+  }
+
   void take_notes_table(const settings::Field& path, notes::ReadOptions& options) const {
     SectionReader inner{reader.document_, reader.name(row.key)};
     const char* meaning = row.meaning == nullptr ? "the notes' file or folder" : row.meaning;
     inner.read({{"path", path, row.use, row.help, settings::required, meaning}});
-    inner.read(reading_rows(options));
+    federation::SettingRows rows = reading_rows(options);
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      const notes::OptionRow& option = notes::option_rows()[i];
+      const toml::node* given = node.as_table()->get(option.key);
+      if (given != nullptr && option.word != nullptr)
+        accept_other_forms(option, *given, options.*option.word, rows[i].field);
+    }
+    inner.read(rows);
     if (!options.label_file.empty()) options.label_file = resolved(options.label_file).string();
     const Status status = inner.finish();
     if (!status && !reader.problem_) reader.problem_ = status.error();

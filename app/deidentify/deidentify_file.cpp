@@ -14,13 +14,14 @@
 #include "base/text.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/ledger_place.hpp"
-#include "notes/note_line.hpp"
+#include "notes/case_lines.hpp"
 #include "notes/note_stream.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/file_formats.hpp"
 #include "notes/reading/markup.hpp"
 #include "notes/reading/readers.hpp"
 #include "notes/reading/text_file.hpp"
+#include "notes/report_warnings.hpp"
 #include "privacy/registry/account_list.hpp"
 
 namespace hippocrypt::app {
@@ -107,11 +108,12 @@ struct NoteLines {
     }
     std::uint64_t number = 0;
     bool goes_on = true;
+    notes::CaseLines lines{report.cases};
     const Status read = stream->for_each_batch([&](std::span<const notes::Note> batch) -> Status {
       for (notes::Note note : batch) {
         if (drops_labels && note.prompt.empty() && !note.has_facts()) note.annotations.reset();
         if (!report.has_patients) note.patient_id.clear();
-        HIPPOCRYPT_TRY(const std::string line, print_note_line(note));
+        HIPPOCRYPT_TRY(const std::string line, lines.print(note));
         const Result<bool> taken = visit(line, ++number);
         if (!taken) {
           return taken.error().with_detail(
@@ -130,6 +132,7 @@ NoteLines as_lines(const DeidentifyJob& job, notes::NoteStream read, ProgressLis
   notes::NoteFileReport report = read.report();
   progress.note(Notice::info("notes_read",
                              fmt::format("{}: {}", job.input, fmt::join(describe(report), "; "))));
+  for (const Notice& warning : notes::case_warnings(report, job.input)) progress.note(warning);
   // A column that was only guessed to hold labels may hold names, and labels are not masked.
   const std::string column = report.fields.label;
   const bool drops_labels = job.reading.label.empty() && job.reading.label_file.empty() &&
@@ -240,7 +243,8 @@ Result<KnownAccount> account_of_input(const DeidentifyJob& job, NoteLines& lines
 }
 
 bool is_id_field(std::string_view name) {
-  return notes::rank_id_name(name).kind != notes::IdName::none ||
+  return name == notes::written_case_field ||
+         notes::rank_id_name(name).kind != notes::IdName::none ||
          notes::rank_plain_id_name(name) > 0;
 }
 

@@ -148,8 +148,9 @@ Status check_notes(const IntendedRun& run, RunChannel& channel) {
                                 .code = "notes_read",
                                 .is_highlight = has_counted_patients(own.file.report)});
     }
-    for (const Notice& warning : notes::reading_warnings(own.file.report, hospital.notes_name())) {
-      if (!run.is_training && warned.insert(warning.text).second) channel.note(warning);
+    const auto warnings_of = run.is_training ? notes::case_warnings : notes::reading_warnings;
+    for (const Notice& warning : warnings_of(own.file.report, hospital.notes_name())) {
+      if (warned.insert(warning.text).second) channel.note(warning);
     }
   }
   return check_overlap(run, readable, channel);

@@ -12,11 +12,13 @@ void add_note_flags(CLI::App& command, notes::ReadOptions& options) {
   for (const notes::OptionRow& row : notes::option_rows()) {
     const bool is_taken = command.get_option_no_throw("--" + row.flag()) != nullptr;
     const std::string name = (is_taken ? "--notes-" : "--") + row.flag();
-    const std::string help = std::string{row.help} + (row.list != nullptr ? "; repeatable" : "");
+    const std::string help = std::string{row.help} +
+                             (row.list != nullptr || row.joins_with_commas ? "; repeatable" : "");
     CLI::Option* option =
         row.list != nullptr ? add_repeatable(command, name.c_str(), options.*row.list, help.c_str())
                             : command.add_option(name, options.*row.word, help);
     if (row.splits_at_commas) option->delimiter(',');
+    if (row.joins_with_commas) option->join(',');
     option->group(note_flags_heading);
     if (row.choices.empty()) {
       option->type_name(row.value_name);

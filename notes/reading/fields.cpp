@@ -8,6 +8,7 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "notes/reading/cases/case_columns.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/option_help.hpp"
 #include "notes/words.hpp"
@@ -181,7 +182,8 @@ FieldRole FieldFinder::role_of(std::string_view name) const {
 
 bool FieldFinder::is_weak_column(std::string_view name) const {
   if (needs_text_) return is_abstract_name(name);
-  return rank_plain_id_name(name) > 0 || rank_id_name(name).kind <= IdName::personal;
+  return rank_plain_id_name(name) > 0 || case_id_kind(name) > 0 ||
+         rank_id_name(name).kind <= IdName::personal;
 }
 
 bool FieldFinder::is_better(FieldRole role, const std::string& name,

@@ -1,15 +1,20 @@
 #include "notes/reading/label_file.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <re2/re2.h>
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
+#include <set>
 #include <unordered_map>
 
-#include "base/trim.hpp"
 #include "base/utf8.hpp"
+#include "notes/case_report.hpp"
 #include "notes/reading/annotations/label_fields.hpp"
+#include "notes/reading/cases/case_columns.hpp"
+#include "notes/reading/cases/label_join.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/fields.hpp"
 #include "notes/reading/gathering/null_markers.hpp"
@@ -22,194 +27,237 @@ namespace {
 constexpr Finding notes_without_row{
     "without_label_row", "notes without labels, as the label file has no row for them", true};
 constexpr Finding rows_without_note{"unused_label_rows", "rows of the label file without a note"};
-
-int rank_patient_column(std::string_view name) {
-  const IdNameRank rank = rank_id_name(name);
-  if (rank.kind > IdName::personal) return 0;
-  return 1000 - 100 * static_cast<int>(rank.kind) - rank.place;
-}
-
-int rank_note_column(std::string_view name) {
-  if (FieldFinder{}.role_of(name) != FieldRole::note || simplified(name) == "orderid") return 0;
-  return simplified(name) == "rowid" ? 1 : 2;
-}
-
-int rank_label_column(std::string_view name) {
-  return FieldFinder{}.role_of(name) == FieldRole::label ? 100 : rank_label_name(name);
-}
-
-/// Returns the column that is named as the notes' field is, or else one with a usual name.
-std::optional<std::size_t> id_column(std::span<const std::string> names, const std::string& given,
-                                     int (*rank)(std::string_view)) {
-  if (is_switched_off(given)) return {};
-  const auto place = given.empty() ? std::nullopt : place_of_field(names, given);
-  return place ? place : best_name(names, rank);
-}
-
-std::string id_in_cell(std::string_view cell) {
-  return is_null_marker(cell, ValueKind::id) ? "" : std::string{without_outer_spaces(cell)};
-}
-
-void replace_labels(Note& note, std::vector<std::string> labels) {
-  Annotations known = note.known();
-  known.labels = std::move(labels);
-  note.annotate(std::move(known));
-}
-
-/// Holds the labels of all rows with one key.
-struct LabelGroup {
-  std::vector<std::string> labels;
-  std::size_t rows = 0;
-  bool has_note = false;
-
-  void add(std::span<const std::string> more) {
-    ++rows;
-    for (const std::string& label : more) {
-      const bool is_new = std::ranges::find(labels, label) == labels.end();
-      if (is_new && labels.size() < max_mention_parts) labels.push_back(label);
-    }
-  }
-};
+constexpr Finding undated_rows{
+    "undated_rows", "rows of the label file without a whole date such as 2024-03-31", true};
+constexpr Finding undated_notes{"undated_notes", "notes without a whole date such as 2024-03-31",
+                                true};
+constexpr Finding contested_notes{
+    "notes_in_two_windows", "notes within the days of several cases, given to the nearest", true};
 
 }  // namespace
 
-Status LabelFile::choose_columns(std::span<const std::string> names) {
-  last_names_.assign(names.begin(), names.end());
-  // The labels' own column names nobody, even if it is called patient_outcome.
-  std::vector<std::string> others = last_names_;
-  label_ = options_.label.empty() ? std::nullopt : place_of_field(names, options_.label);
-  if (label_) others[*label_].clear();
-  patient_ = id_column(others, options_.patient, rank_patient_column);
-  if (patient_) patient_column_ = std::exchange(others[*patient_], {});
-  note_ = id_column(others, options_.note, rank_note_column);
-  if (note_) note_column_ = std::exchange(others[*note_], {});
-  if (!patient_ && !note_) {
-    note_ = best_name(others, rank_plain_id_name);
-    if (!note_) {
-      return Error{Errc::invalid_config,
-                   "no column names the patient or the note; call it patient_id or note_id"};
-    }
-    plain_column_ = std::exchange(others[*note_], {});
+/// Groups the rows by their keys, and finds the group of each note.
+struct LabelFile::Matcher {
+  struct Group {
+    std::size_t first_row;
+    std::string id;  // of a case that is found by its date
+    bool has_note = false;
+  };
+  /// Holds the groups of one key by their day and ID, so that the order of the rows breaks no tie.
+  using Calendar = std::map<std::pair<int, std::string>, std::uint32_t>;
+
+  LabelFile& file;
+  LabelJoin join;
+  NoteFileReport& report;
+  const ReadOptions& options = file.options_;
+  const std::vector<std::string>& names = file.columns_.names();
+  JoinedLabels joined = {};
+  std::vector<Group> groups = {};
+  std::unordered_map<std::string, std::uint32_t> by_key = {};
+  std::unordered_map<std::string, Calendar> calendars = {};
+  std::set<std::string> merged_columns = {};
+  std::map<std::string_view, std::vector<std::size_t>> first_lines = {};
+
+  void count(const Finding& finding, std::size_t line) {
+    report.count(finding);
+    if (line > 0 && first_lines[finding.words].size() < 5)
+      first_lines[finding.words].push_back(line);
   }
-  if (options_.label.empty()) {
-    const auto rank_any = [](std::string_view name) { return name.empty() ? 0 : 1; };
-    label_ = best_name(others, rank_any);
-    if (!label_) label_ = best_name(others, rank_label_column);
-    // JSON objects may differ in their fields, and a missing label must not be guessed.
-    if (label_ && !label_column_.empty() && names[*label_] != label_column_) {
-      others.push_back(label_column_);
-      label_.reset();
+
+  /// Returns an empty key if an ID is missing.
+  std::string key_of(std::string_view patient, std::string_view note, std::string ids) const {
+    if ((join.patient && patient.empty()) || (join.note && note.empty()) ||
+        (!join.keys.empty() && ids.empty()))
+      return {};
+    std::string key = join.patient ? plain_id(patient) : "";
+    if (options.similar_ids == "same") {
+      key = canonical_id(key, report.format == NoteFormat::fhir);
+      ids = canonical_id(ids, false);
     }
-    std::erase(others, "");
-    if (!label_ && !others.empty()) {
-      return Error{Errc::invalid_config,
-                   fmt::format("the labels may be in the columns {}; name one with {}",
-                               list_names(others), how_to_set("label", shown(others.front())))};
+    return key + '\n' + (join.note ? plain_id(note) : ids);
+  }
+
+  void add_row(std::size_t index, const Cells& cells, const std::string& key) {
+    Row& row = file.rows_[index];
+    std::optional<int> day;
+    std::string id;
+    if (join.dates) {
+      calendars.try_emplace(key);  // The patient is listed, even if the date is unknown.
+      day = join.dates->of_rows.day_of(cells[join.dates->of_rows.place]);
+      if (!day) return count(undated_rows, row.line);
+      id = joined_ids(cells, join.own_ids);
+      if (id.empty()) id = iso_date(*day);
+    }
+    const auto [found, is_new] = by_key.try_emplace(day ? key + '\n' + id : key, groups.size());
+    row.group = found->second;
+    if (day) calendars[key][{*day, id}] = row.group;
+    if (is_new) {
+      groups.push_back({index, id});
+      joined.groups.emplace_back();
+    }
+    join.labels.read(cells, options, joined.groups[row.group], report);
+    if (is_new || join.unused.empty()) return;
+    const Cells first = file.cells_of(groups[row.group].first_row);
+    for (const std::size_t column : join.unused) {
+      if (first[column] != cells[column]) merged_columns.insert(names[column]);
     }
   }
-  if (label_) label_column_ = names[*label_];
-  return {};
-}
+
+  void group_rows() {
+    // Only a column that is named like the notes' field holds the same long form of the ID.
+    const bool has_pattern = !options.patient_pattern.empty() && join.patient &&
+                             simplified(names[*join.patient]) == simplified(report.fields.patient);
+    const RE2 pattern{options.patient_pattern, RE2::Quiet};
+    for (std::size_t i = 0; i < file.rows_.size(); ++i) {
+      const Cells cells = file.cells_of(i);
+      const auto id_in = [&](std::optional<std::size_t> place) {
+        return place && !is_null_marker(cells[*place], ValueKind::id) ? cells[*place] : "";
+      };
+      std::string_view patient = id_in(join.patient);
+      if (has_pattern) patient = id_by_pattern(pattern, patient).value_or(patient);
+      const std::string key = key_of(patient, id_in(join.note), joined_ids(cells, join.keys));
+      if (!key.empty()) add_row(i, cells, key);
+    }
+    std::ranges::for_each(joined.groups, drop_repeated_labels);
+  }
+
+  /// Returns the nearest case whose window holds the day; of two, that is the earlier.
+  std::uint32_t nearest(const Calendar& calendar, const LabelJoin::Dates& dates, int day,
+                        std::size_t line) {
+    const auto begin = calendar.lower_bound({day - dates.after, ""});
+    const auto end = calendar.lower_bound({day + dates.before + 1, ""});
+    if (begin == end) return no_number;
+    auto best = calendar.lower_bound({day, ""});
+    if (best != begin) {
+      const int earlier = std::prev(best)->first.first;
+      if (best == end || day - earlier <= best->first.first - day)
+        best = calendar.lower_bound({earlier, ""});
+    }
+    if (begin->second != best->second || std::prev(end)->second != best->second)
+      count(contested_notes, line);
+    return best->second;
+  }
+
+  std::uint32_t match(Note& note, const Cells& cells, std::size_t line) {
+    const std::string ids = joined_ids(cells, join.keys_of_notes);
+    note.case_id = join.note || !join.keys.empty() ? ids : note.patient_id;
+    if (join.dates) {
+      const auto calendar = calendars.find(key_of(note.patient_id, note.note_id, ids));
+      if (calendar == calendars.end()) return no_number;
+      const auto day = join.dates->of_notes.day_of(cells[join.dates->of_notes.place]);
+      if (!day) count(undated_notes, line);
+      const auto group = day ? nearest(calendar->second, *join.dates, *day, line) : no_number;
+      if (group == no_number) note.case_id = outside_every_case;
+      if (group != no_number && !join.note)
+        note.case_id = (ids.empty() ? "" : ids + '|') + groups[group].id;
+      return group;
+    }
+    auto found = by_key.find(key_of(note.patient_id, note.note_id, ids));
+    if (report.format == NoteFormat::folder) {
+      const std::filesystem::path path{note.note_id};
+      for (const auto& name : {path.filename(), path.stem()}) {
+        if (found == by_key.end()) found = by_key.find(key_of(note.patient_id, name.string(), ids));
+      }
+    }
+    return found == by_key.end() ? no_number : found->second;
+  }
+
+  void describe(const CellColumns& of_notes) {
+    const auto listed = [](const auto& all, const auto& places, const char* between) {
+      std::string text;
+      for (const std::size_t place : places) text += (text.empty() ? "" : between) + all[place];
+      return text;
+    };
+    report.cases.fields = join.labels.fields;
+    report.cases.case_field = join.note ? "note" : "patient";
+    if (!join.keys.empty())
+      report.cases.case_field = listed(of_notes.names(), join.keys_of_notes, ",");
+    if (!report.fields.label.empty()) {
+      report.remarks.push_back(fmt::format("labels come from the label file, and not from '{}'",
+                                           shown(report.fields.label)));
+    }
+    report.fields.label = shown(listed(names, join.labels.places, ", "), 200);
+    for (const auto& [words, lines] : first_lines) {
+      report.named_remarks.push_back(
+          fmt::format("first lines of the {}: {}", words, fmt::join(lines, ", ")));
+    }
+    if (merged_columns.empty()) return;
+    warn(report,
+         Notice::warning(
+             "doubtful_join",
+             fmt::format("rows of the label file that differ in {} were merged into one case; join "
+                         "on such an ID with --case NOTES_COLUMN=TABLE_COLUMN or on dates with "
+                         "--within DAYS, or confirm the join with {}",
+                         list_names(std::vector(merged_columns.begin(), merged_columns.end())),
+                         how_to_set("case", shown(report.cases.case_field)))));
+  }
+};
 
 Status LabelFile::add(std::span<const std::string> names, std::span<const std::string> values,
-                      NoteFileReport& report) {
+                      std::size_t line) {
   if (rows_.size() == max_notes) {
     return Error{Errc::limit_exceeded, fmt::format("more than {} rows; split the file", max_notes)};
   }
-  if (!std::ranges::equal(names, last_names_)) HIPPOCRYPT_TRY_VOID(choose_columns(names));
-  Row& row = rows_.emplace_back();
-  if (patient_) row.patient = id_in_cell(values[*patient_]);
-  if (note_) row.note = id_in_cell(values[*note_]);
-  if (label_) row.labels = labels_in_cell(values[*label_], options_, report);
+  cells_ += columns_.pack(names, values, [this](std::string_view name) {
+    return (options_.label.empty() && options_.asked.fields.empty()) ||
+           names_label_column(options_, name) || may_join_on(options_, name) ||
+           lists_column(options_.patient + ',' + options_.note, name) || is_numbering_name(name) ||
+           rank_date_name(name) + rank_plain_id_name(name) > 0 ||
+           rank_id_name(name).kind != IdName::none;
+  });
+  rows_.push_back({cells_.size(), static_cast<std::uint32_t>(line)});
   return {};
 }
 
-Result<LabelFile::Join> LabelFile::choose_join(const NoteFileReport& report) const {
-  const auto refuse = [](std::string detail) {
-    return Error{Errc::invalid_config, std::move(detail)};
-  };
-  if (rows_.empty()) return refuse("no labels; it needs a row of column names and rows below it");
-  if (label_column_.empty()) {
-    return refuse(fmt::format("there is no column {}; the columns are {}",
-                              options_.label.empty() ? "of labels" : shown(options_.label),
-                              list_names(last_names_)));
-  }
-  const bool is_folder = report.format == NoteFormat::folder;
-  const bool has_ids = is_folder || !report.fields.note.empty();
-  if (has_plain_ids()) {
-    const std::string name = simplified(plain_column_);
-    const bool is_note =
-        name == simplified(report.fields.note) || (is_folder && name.starts_with("file"));
-    if (is_note || (has_ids && !report.has_patients)) return Join{.by_note = true};
-    if (report.has_patients && !has_ids) return Join{.by_patient = true};
-    return refuse(fmt::format(
-        "it is unclear what the column '{}' names; give it the name of the notes' field for the "
-        "patient or the note",
-        shown(plain_column_)));
-  }
-  if (!note_column_.empty() && !has_ids) {
-    return refuse(fmt::format(
-        "the column '{}' names notes, but the notes have no IDs; name their field, or \"none\" to "
-        "label patients, with {}",
-        shown(note_column_), how_to_set("note", "NAME")));
-  }
-  if (note_column_.empty() && !report.has_patients) {
-    return refuse("it labels patients, but the notes name none; name their field with " +
-                  how_to_set("patient", "NAME"));
-  }
-  return Join{!patient_column_.empty() && report.has_patients, !note_column_.empty()};
+bool LabelFile::has_plain_ids() const { return has_only_plain_ids(columns_, options_); }
+
+Cells LabelFile::cells_of(std::size_t row) const {
+  const std::size_t begin = row == 0 ? 0 : rows_[row - 1].end;
+  return columns_.unpack(std::string_view{cells_}.substr(begin, rows_[row].end - begin));
 }
 
-Status LabelFile::apply(NoteFile& file) const {
-  NoteFileReport& report = file.report;
-  HIPPOCRYPT_TRY(const Join join, choose_join(report));
-  const auto key_of = [&](std::string_view patient, std::string_view note) {
-    std::string key = join.by_patient ? plain_id(patient) : "";
-    if ((join.by_patient && key.empty()) || (join.by_note && note.empty())) return std::string{};
-    if (options_.similar_ids == "same") key = canonical_id(key, report.format == NoteFormat::fhir);
-    return key + '\n' + (join.by_note ? plain_id(note) : "");
-  };
-  // Only a column that is named like the notes' field holds the same long form of the ID.
-  const bool has_pattern = !options_.patient_pattern.empty() &&
-                           simplified(patient_column_) == simplified(report.fields.patient);
-  const RE2 pattern{options_.patient_pattern, RE2::Quiet};
-  std::unordered_map<std::string, LabelGroup> groups;
-  for (const Row& row : rows_) {
-    std::string_view patient = has_plain_ids() ? row.note : row.patient;
-    if (has_pattern) patient = id_by_pattern(pattern, patient).value_or(patient);
-    groups[key_of(patient, row.note)].add(row.labels);
-  }
-  const auto group_of = [&](const Note& note, const std::string& id) -> LabelGroup* {
-    const auto found = groups.find(key_of(note.patient_id, id));
-    return found == groups.end() || found->first.empty() ? nullptr : &found->second;
-  };
-  std::size_t without_row = 0, used_rows = 0;
-  for (Note& note : file.notes) {
-    LabelGroup* group = group_of(note, note.note_id);
-    if (report.format == NoteFormat::folder) {
-      const std::filesystem::path path{note.note_id};
-      if (group == nullptr) group = group_of(note, path.filename().string());
-      if (group == nullptr) group = group_of(note, path.stem().string());
-    }
-    replace_labels(note, group == nullptr ? std::vector<std::string>{} : group->labels);
-    if (group == nullptr) ++without_row;
-    if (group != nullptr && !std::exchange(group->has_note, true)) used_rows += group->rows;
-  }
-  const char* by = !join.by_note ? "patient" : join.by_patient ? "patient and note" : "note";
-  if (used_rows == 0) {
+Result<JoinedLabels> LabelFile::join(GatheredNotes& gathered, const CellColumns& of_notes,
+                                     NoteFileReport& report) {
+  if (rows_.empty())
     return Error{Errc::invalid_config,
-                 fmt::format("none of its {} rows has the {} of a note; check that both files "
-                             "spell IDs alike, and see the options --patient, --note, "
-                             "--patient-pattern and --similar-ids",
-                             rows_.size(), join.by_note ? fmt::format("{} ID", by) : by)};
+                 "no labels; it needs a row of column names and rows below it"};
+  report.cases.rows = rows_.size();
+  HIPPOCRYPT_TRY(LabelJoin chosen, choose_join(columns_, of_notes, options_, report));
+  if (chosen.dates) {
+    DateColumn &rows = chosen.dates->of_rows, &notes = chosen.dates->of_notes;
+    for (std::size_t i = 0; i < rows_.size(); ++i)
+      rows.inspect(cells_of(i)[rows.place], rows_[i].line);
+    for (const NoteOrigin& origin : gathered.origins)
+      notes.inspect(of_notes.unpack(origin.cells)[notes.place], origin.line);
+    for (const DateColumn* dates : {&rows, &notes}) HIPPOCRYPT_TRY_VOID(dates->check_order());
   }
-  report.count(notes_without_row, without_row);
-  report.count(rows_without_note, rows_.size() - used_rows);
-  report.remarks.push_back(fmt::format(
-      "labels come from the label file, matched by {}{}", by,
-      report.fields.label.empty() ? "" : ", and not from '" + shown(report.fields.label) + "'"));
-  report.fields.label = label_column_;
-  return {};
+  Matcher matcher{*this, std::move(chosen), report};
+  matcher.group_rows();
+  std::string{}.swap(cells_);
+  for (std::size_t i = 0; i < gathered.notes.size(); ++i) {
+    const NoteOrigin& origin = gathered.origins[i];
+    const auto group = matcher.match(gathered.notes[i], of_notes.unpack(origin.cells), origin.line);
+    matcher.joined.group_of_note.push_back(group);
+    if (group == no_number) matcher.count(notes_without_row, origin.line);
+    if (group != no_number) matcher.groups[group].has_note = true;
+  }
+  for (const Row& row : std::exchange(rows_, {})) {
+    if (row.group == no_number || !matcher.groups[row.group].has_note)
+      matcher.count(rows_without_note, row.line);
+  }
+  CaseReport& cases = report.cases;
+  cases.notes_without_row = report.count_of(notes_without_row.key);
+  cases.rows_without_note = report.count_of(rows_without_note.key);
+  if (cases.rows_without_note == cases.rows && !gathered.notes.empty()) {
+    return Error{Errc::invalid_config,
+                 fmt::format("none of its {} rows matches a note in {}; check that both files "
+                             "spell IDs alike{}, and see the options --case, --patient, --note, "
+                             "--patient-pattern and --similar-ids",
+                             cases.rows, list_names(cases.keys),
+                             matcher.join.dates ? " and have whole dates such as 2024-03-31" : "")};
+  }
+  matcher.describe(of_notes);
+  return std::move(matcher.joined);
 }
 
 }  // namespace hippocrypt::notes

@@ -1,49 +1,52 @@
 #pragma once
-// Gives notes their labels from a second table, which has a row for each patient or note.
+// A second table with the labels of notes, cases or patients, and the rows that each note matches.
 
 #include <cstddef>
-#include <optional>
+#include <cstdint>
 #include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "hippocrypt/result.hpp"
-#include "notes/note_file.hpp"
+#include "notes/read_options.hpp"
+#include "notes/reading/cases/cell_columns.hpp"
+#include "notes/reading/gathering/gathered_notes.hpp"
 
 namespace hippocrypt::notes {
+
+struct JoinedLabels {
+  std::vector<std::vector<std::string>> groups;  ///< the labels of all rows with the same keys
+  std::vector<std::uint32_t> group_of_note;      ///< no_number: no row matches
+};
 
 class LabelFile {
  public:
   explicit LabelFile(ReadOptions options) : options_{std::move(options)} {}
 
-  /// Takes a row or an object. Its own names alone decide how it is read. Errors: invalid_config
-  /// (no column for the patient or the note, or no single one for the labels), limit_exceeded.
+  /// Takes a row or an object. Errors: limit_exceeded.
   Status add(std::span<const std::string> names, std::span<const std::string> values,
-             NoteFileReport& report);
+             std::size_t line);
+  const std::vector<std::string>& columns() const { return columns_.names(); }
   /// Returns whether rows are named by a column such as "id", which the notes may have too.
-  bool has_plain_ids() const { return !plain_column_.empty(); }
-  /// Replaces the labels of all notes, and counts what has no partner. Errors: invalid_config (no
-  /// row matches a note, or it is unclear what a column names).
-  Status apply(NoteFile& file) const;
+  bool has_plain_ids() const;
+  /// Gives the notes the IDs of their cases, and reports what has no partner. It frees the rows.
+  /// Errors: invalid_config (no row matches a note, or it is unclear what a column holds).
+  Result<JoinedLabels> join(GatheredNotes& gathered, const CellColumns& of_notes,
+                            NoteFileReport& report);
 
  private:
+  struct Matcher;
   struct Row {
-    std::string patient, note;  // a plain ID stands in `note`
-    std::vector<std::string> labels;
+    std::size_t end;  // in cells_
+    std::uint32_t line, group = no_number;
   };
-  /// Says which IDs rows and notes must share.
-  struct Join {
-    bool by_patient = false, by_note = false;
-  };
-  Status choose_columns(std::span<const std::string> names);
-  Result<Join> choose_join(const NoteFileReport& report) const;
+  Cells cells_of(std::size_t row) const;
 
   ReadOptions options_;
+  CellColumns columns_;
+  std::string cells_;
   std::vector<Row> rows_;
-  std::string patient_column_, note_column_, plain_column_, label_column_;
-  std::vector<std::string> last_names_;
-  std::optional<std::size_t> patient_, note_, label_;  // places among last_names_
 };
 
 }  // namespace hippocrypt::notes

@@ -10,8 +10,9 @@
 
 namespace hippocrypt::notes {
 
-SideFields::SideFields(const FieldFinder& finder)
+SideFields::SideFields(const FieldFinder& finder, CaseReader& cases)
     : finder_{&finder},
+      cases_{&cases},
       is_kept_found_(finder.names().kept_fields.size()),
       kept_(is_kept_found_.size()) {
   if (options().is_verbatim) use_plain_ids();
@@ -22,7 +23,7 @@ bool SideFields::wants(std::string_view name) const {
     return simplified(kept) == simplified(name);
   };
   return rank_label_name(name) > 0 || (uses_plain_ids_ && rank_plain_id_name(name) > 0) ||
-         std::ranges::any_of(options().kept_fields, is_kept);
+         std::ranges::any_of(options().kept_fields, is_kept) || cases_->wants(name);
 }
 
 void SideFields::find_places(std::span<const std::string> names) {
@@ -41,7 +42,7 @@ SideValues SideFields::read(std::span<const std::string> names, std::span<const 
                             const std::string& path) {
   if (!std::ranges::equal(names, last_names_)) find_places(names);
   has_paths_ |= !path.empty();
-  SideValues side;
+  SideValues side{.cells = cases_->pack(names, values)};
   if (id_) {
     side.id = without_outer_spaces(values[*id_]);
     side.id_field = names[*id_];

@@ -12,6 +12,7 @@
 
 #include "hippocrypt/result.hpp"
 #include "notes/note_report.hpp"
+#include "notes/reading/cases/case_reader.hpp"
 #include "notes/reading/fields.hpp"
 
 namespace hippocrypt::notes {
@@ -20,12 +21,13 @@ struct SideValues {
   std::string id = {}, label = {};
   std::string id_field = {}, label_field = {};  ///< their names
   std::vector<std::string> kept = {};           ///< one for each of ReadOptions::kept_fields
+  std::string cells = {};                       ///< for NoteOrigin::cells
 };
 
 class SideFields {
  public:
-  /// `finder` must outlive this.
-  explicit SideFields(const FieldFinder& finder);
+  /// Both must outlive this.
+  SideFields(const FieldFinder& finder, CaseReader& cases);
 
   /// Lets a field such as "id" name the notes that have no ID. Verbatim reading always does.
   void use_plain_ids() { uses_plain_ids_ = options().note.empty(); }
@@ -41,6 +43,7 @@ class SideFields {
   void find_places(std::span<const std::string> names);
 
   const FieldFinder* finder_;
+  CaseReader* cases_;
   bool uses_plain_ids_ = false, has_paths_ = false;
   std::vector<bool> is_kept_found_;
   std::vector<std::string> last_names_;  // which the places refer to

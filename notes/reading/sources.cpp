@@ -6,9 +6,11 @@
 #include <algorithm>
 
 #include "base/utf8.hpp"
+#include "notes/case_report.hpp"
 #include "notes/note_line.hpp"
 #include "notes/prompt_pair.hpp"
 #include "notes/reading/annotations/label_fields.hpp"
+#include "notes/reading/cases/case_columns.hpp"
 #include "notes/reading/chat_record.hpp"
 #include "notes/reading/gathering/note_rows.hpp"
 #include "notes/reading/gathering/splits.hpp"
@@ -126,6 +128,7 @@ Result<bool> NoteSource::prepare(Note& note, std::string split_word, NoteOrigin&
 
 void NoteSource::add_side_values(SideValues side, const FieldChoice& choice, Note& note,
                                  NoteOrigin& origin) {
+  origin.cells = std::move(side.cells);
   if (!side.kept.empty()) {
     note.kept = std::make_shared<const std::vector<std::string>>(std::move(side.kept));
   }
@@ -138,7 +141,10 @@ void NoteSource::add_side_values(SideValues side, const FieldChoice& choice, Not
   // Beside a prompt, such a field describes the question; the completion is the answer.
   if (side.label.empty() || choice[FieldRole::label] || !choice[FieldRole::text]) return;
   if (note.annotations || !note.prompt.empty()) return;
-  note.annotate({.labels = labels_in_cell(side.label, options(), report)});
+  if (cases.label_file && !reads_by_note(options())) return;
+  auto labels = labels_in_cell(side.label, options(), report);
+  origin.is_coded |= labels.has_value();
+  if (labels) note.annotate({.labels = std::move(*labels)});
   if (!note.annotations) return;
   origin.has_side_labels = true;
   if (side_names_.label.empty()) side_names_.label = side.label_field;
@@ -160,6 +166,9 @@ Status NoteSource::keep(Note note, NoteOrigin origin) {
   origin.line = is_whole_file ? 0 : static_cast<std::uint32_t>(note.line);
   origin.row = static_cast<std::uint32_t>(row);
   origin.record = records_++;
+  cases.take(note, origin);
+  if (!keeps_texts && !origin.is_row && note.is_plain() && !note.patient_id.empty())
+    digest_of_text(note.text).swap(note.text);
   gathered_.add(std::move(note), origin);
   return {};
 }
@@ -167,7 +176,8 @@ Status NoteSource::keep(Note note, NoteOrigin origin) {
 NoteSource::NoteSource(std::filesystem::path place, const ReadOptions& options, LabelFile* labels)
     : path{std::move(place)},
       catalogue{options, labels == nullptr},
-      side_fields{catalogue.finder()},
+      cases{catalogue.finder().names(), report},
+      side_fields{catalogue.finder(), cases},
       label_rows{labels},
       annotations{options, report},
       option_status_{check_source_options(options)} {
@@ -222,6 +232,9 @@ Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t l
       label && is_null_marker(record.values[*label], ValueKind::part)) {
     record.values[*label].clear();
   }
+  const auto label = choice[FieldRole::label];
+  origin.is_coded = record.marks.is_done || !choice[FieldRole::text] ||
+                    (label ? !is_blank(record.values[*label]) : record.marks.has_class_cells);
   if (options().is_verbatim) keep_own_text(choice, record);
   record.marks.is_cell = origin.is_cell && choice[FieldRole::text] && !choice[FieldRole::line] &&
                          !options().is_verbatim && !options().has_first_rules();

@@ -91,6 +91,10 @@ class NoteSource {
   }
   /// Numbers were among the patients' ids, so "1.0" means 1.
   void unify_ids() { are_ids_numbers_ = true; }
+  /// Returns whether digests in place of the texts would change what finish() reports.
+  bool depends_on_texts() const {
+    return annotations.depends_on_all_notes() || evidence_.holds_prose();
+  }
   /// Returns the error with the current file and the line before it; line 0 is left out.
   Error at(std::size_t line, const Error& error) const;
   Status at(std::size_t line, const Status& status) const {
@@ -108,11 +112,13 @@ class NoteSource {
   FileNames file_names = FileNames::hidden;
   FieldCatalogue catalogue;
   FirstColumnGuess first_column;
+  NoteFileReport report;
+  CaseReader cases;
   SideFields side_fields;
   LabelFile* label_rows;
-  std::size_t row = 0;     ///< of the record within its file, from 1; its reader counts
-  bool has_times = false;  ///< the start and end of this table are no offsets
-  NoteFileReport report;
+  std::size_t row = 0;      ///< of the record within its file, from 1; its reader counts
+  bool has_times = false;   ///< the start and end of this table are no offsets
+  bool keeps_texts = true;  ///< Otherwise digests replace the plain texts of known patients.
   AnnotationConverter annotations;
   std::unique_ptr<HealthExport> held_notes;  ///< wait for all files; finish() takes them first
   NoteBatches* batches = nullptr;  ///< Unless it is null, notes leave whenever a batch is full.
@@ -138,6 +144,7 @@ class NoteSource {
   Status doubt_patients(const NumberedPatients& patients);
   Status group();
   Status group_verbatim();
+  Status settle_cases();
   Error no_notes();
   Result<NoteFile> finished_file(std::size_t notes);
   // These are in gathering/note_batches.cpp.

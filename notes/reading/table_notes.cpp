@@ -106,6 +106,9 @@ Status take_text_rows(TextFile& file, const TextTable& table, NoteSource& source
     if (is_skipped) ++source.report.blank_lines;
     if (is_skipped || rows.line() <= table.header.line) continue;
     ++source.row;
+    const Result<bool> is_header = records.skips_header(rows.cells());
+    if (!is_header) return source.at(rows.line(), is_header.error());
+    if (*is_header) continue;
     if (!rows.is_blank()) HIPPOCRYPT_TRY_VOID(check.add(rows));
     rows.cells().resize(table.dialect.columns);
     HIPPOCRYPT_TRY_VOID(source.at(rows.line(), records.add(rows.cells(), rows.line(), *choice)));

@@ -60,6 +60,18 @@ class LabelFileTest(LabelTest):
             self.write("a.csv", table)
             self.assertEqual(self.labels("long.csv", *flags), [["a"], []])
 
+    def test_fields_and_cases_survive_masking_without_their_ids(self) -> None:
+        self.write("notes.csv", "mrn,accession,text\n1,S24-4711,One.\n1,S24-4711,Two.\n2,S24-4712,Three.\n")
+        self.write("a.csv", "accession,site,grade\nS24-4711,C18,\nS24-9,C50,G1\n")
+        flags = ("notes.csv", "--label-file", "a.csv", "--label", "site", "--label", "grade")
+        self.assertIn("first lines of the rows of the label file without a note: 3",
+                      self.succeed("notes", "check", *flags))
+        self.succeed("deidentify", *flags, "-o", "out.jsonl")
+        self.assertNotIn("4711", (self.folder / "out.jsonl").read_text())
+        cases = json.loads(self.succeed("notes", "check", "out.jsonl", "--json"))["cases"]
+        self.assertEqual((cases["case"], cases["cases"], cases["uncoded"]), ("accession", 2, 1))
+        self.assertEqual([(one["name"], one["blank"]) for one in cases["fields"]], [("site", 1), ("grade", 2)])
+
     def test_nothing_is_guessed(self) -> None:
         for table, flags, words in (
                 ("patient_id,y\n1,a\n", (), "none of its 1 rows"), ("patient_id,y\n", (), "no labels"),

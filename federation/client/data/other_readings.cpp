@@ -12,9 +12,24 @@ std::vector<privacy::NotesIdentity> other_readings(const FederationConfig& confi
   const HospitalConfig& hospital = config.hospitals[read.index];
   std::vector<privacy::NotesIdentity> readings;
   if (hospital.notes.empty()) return readings;
-  for (const auto& options : notes::other_ways_to_read(hospital.note_fields, read.file.report)) {
-    const auto file = notes::read_notes(hospital.notes, options);
+  // Another account may have chosen other notes of the same patients.
+  notes::ReadOptions unfiltered = hospital.note_fields;
+  unfiltered.where.clear();
+  auto ways = notes::other_ways_to_read(unfiltered, read.file.report);
+  std::set<std::string_view> chosen;
+  if (!hospital.note_fields.where.empty()) {
+    ways.push_back(unfiltered);
+    for (const notes::Note& note : read.file.notes) chosen.insert(note.patient_id);
+  }
+  for (auto& options : ways) {
+    // Tags do not depend on the join, which the further notes might stop.
+    if (!chosen.empty()) options.label_file = options.label = options.within = options.date = "";
+    if (!read.file.report.has_patients) options.where = hospital.note_fields.where;
+    auto file = notes::read_notes(hospital.notes, options);
     if (!file) continue;  // Nobody has trained on what cannot be read.
+    if (!chosen.empty() && file->report.has_patients)
+      std::erase_if(file->notes,
+                    [&](const auto& note) { return !chosen.contains(note.patient_id); });
     readings.push_back(
         {charged_tags(config, file->notes), {notes::dataset_fingerprint(file->notes)}});
   }

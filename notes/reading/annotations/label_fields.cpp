@@ -3,7 +3,9 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <utility>
 
@@ -12,6 +14,7 @@
 #include "base/trim.hpp"
 #include "notes/note_line.hpp"
 #include "notes/reading/annotations/tokens.hpp"
+#include "notes/reading/cases/case_columns.hpp"
 #include "notes/reading/gathering/null_markers.hpp"
 #include "notes/reading/json_fields.hpp"
 #include "notes/reading/patient_id.hpp"
@@ -23,6 +26,11 @@ namespace {
 
 constexpr Finding divided_labels{
     "divided_labels", "cells read as several labels (one label with a comma goes in [\"...\"])"};
+constexpr Finding undivided_labels{
+    "undivided_labels", "labels kept whole at a comma (separate several labels with ';')"};
+
+/// Stands before a value that waits for settle_commas. It is no byte of UTF-8.
+constexpr char undecided_mark = '\xFF';
 
 std::optional<std::vector<std::string>> labels_of_json(std::string_view json) {
   auto entries = split_json(json);
@@ -119,7 +127,7 @@ std::vector<std::string_view> divide_labels(std::string_view text, char separato
 }
 
 /// Reads "a; b", "a|b" and "a, b", also within the brackets of PostgreSQL, R or a Python set.
-std::vector<std::string> labels_of_words(std::string_view text, NoteFileReport& report) {
+std::vector<std::string> labels_of_words(std::string_view text) {
   const auto is_within = [](std::string_view part, std::string_view open, char close) {
     return part.size() > open.size() && part.starts_with(open) && part.ends_with(close);
   };
@@ -140,8 +148,45 @@ std::vector<std::string> labels_of_words(std::string_view text, NoteFileReport& 
     }
     if (!part.empty()) labels.emplace_back(part);
   }
-  if (labels.size() > 1) report.count(divided_labels);
   return labels;
+}
+
+bool is_undecided(const std::string& label) { return label.find(undecided_mark) != label.npos; }
+
+/// Holds both readings of a label with the undecided_mark.
+struct UndecidedLabel {
+  explicit UndecidedLabel(std::string_view label)
+      : prefix{cut_at(label, undecided_mark)}, text{label}, parts{labels_of_words(text)} {
+    if (parts.empty()) parts.push_back(text);
+    for (std::string& part : parts) part.insert(0, prefix);
+  }
+  std::string prefix, text;
+  std::vector<std::string> parts;
+};
+
+bool is_asked(const ReadOptions& options, const std::string& label) {
+  return std::ranges::binary_search(options.asked.labels, lower(label));
+}
+
+/// With a task, only its public list decides whether a cell is divided, and no other patient's
+/// cell.
+std::vector<std::string> labels_of_text(const std::string& text, const ReadOptions& options,
+                                        const std::string& prefix, NoteFileReport& report) {
+  std::vector<std::string> parts = labels_of_words(text);
+  if (parts.size() < 2) return parts;
+  if (!reads_by_note(options) && text.size() < max_name_bytes) {
+    if (is_asked(options, prefix + text)) return {text};
+    static const RE2 list{
+        R"([|;\n]|^(c\(|[\[{("'])|^(([^\s,]*\d[^\s,]*|true|false)\s*(,\s*|$))+$)"};
+    if (!RE2::PartialMatch(text, list)) {
+      if (options.asked.labels.empty()) return {undecided_mark + text};
+      if (std::ranges::none_of(parts,
+                               [&](const auto& part) { return is_asked(options, prefix + part); }))
+        return {text};
+    }
+  }
+  report.count(divided_labels);
+  return parts;
 }
 
 /// Turns a multi-hot list into the numbers of its classes, and numbers into their names.
@@ -178,17 +223,19 @@ bool are_token_tags(const std::vector<std::string>& words) {
 
 /// Returns nothing for a value that holds no labels, and counts it.
 std::optional<std::vector<std::string>> labels_of(const JsonField& cell, const ReadOptions& options,
-                                                  NoteFileReport& report) {
+                                                  NoteFileReport& report,
+                                                  const std::string& prefix = {}) {
   static const RE2 cut_spans{R"(^\[\s*[\[({])"};
-  auto labels = cell.is_nested() ? labels_of_json(cell.value) : labels_of_words(cell.value, report);
+  auto labels = cell.is_nested() ? labels_of_json(cell.value)
+                                 : labels_of_text(cell.value, options, prefix, report);
   if (labels && !options.has_first_rules()) {
     if (cell.type != JsonType::object)
       name_classes(*labels, cell.value.find('.') != cell.value.npos, options, report);
     if (cell.value.starts_with('[') && RE2::PartialMatch(cell.value, cut_spans)) labels.reset();
   }
   const auto is_long = [](const std::string& label) { return label.size() > max_name_bytes; };
-  if (labels && labels->size() <= max_mention_parts && std::ranges::none_of(*labels, is_long))
-    return labels;
+  const std::size_t most = reads_by_note(options) ? max_mention_parts : max_case_labels;
+  if (labels && labels->size() <= most && std::ranges::none_of(*labels, is_long)) return labels;
   report.count(unusable_labels);
   return {};
 }
@@ -255,8 +302,7 @@ std::vector<std::string> words_in(const JsonField& field) {
 
 std::vector<std::string> label_names_of(const ReadOptions& options) {
   if (options.label_names.size() != 1) return options.label_names;
-  NoteFileReport unused;
-  return labels_of_words(options.label_names.front(), unused);
+  return labels_of_words(options.label_names.front());
 }
 
 Status read_label_cell(std::string_view cell, Marks& marks, NoteSource& source,
@@ -280,11 +326,71 @@ Status read_label_cell(std::string_view cell, Marks& marks, NoteSource& source,
   return {};
 }
 
-std::vector<std::string> labels_in_cell(std::string_view cell, const ReadOptions& options,
-                                        NoteFileReport& report) {
-  if (is_null_marker(cell, ValueKind::part)) return {};
-  return labels_of(parsed_cell({{}, JsonType::string, std::string{cell}}), options, report)
-      .value_or(std::vector<std::string>{});
+std::optional<std::vector<std::string>> labels_in_cell(std::string_view cell,
+                                                       const ReadOptions& options,
+                                                       NoteFileReport& report,
+                                                       const std::string& prefix) {
+  if (is_blank(cell) || is_null_marker(cell, ValueKind::part)) return {};
+  // R writes NA for a blank field, whereas "None" may be one of its values.
+  if (!prefix.empty() && has_word("na n/a null .", lower(cell)) &&
+      !is_asked(options, prefix + std::string{cell}))
+    return {};
+  return labels_of(parsed_cell({{}, JsonType::string, std::string{cell}}), options, report, prefix);
+}
+
+std::optional<bool> class_in_cell(std::string_view cell, NoteFileReport& report) {
+  const std::string value = lower(cell);
+  if (has_word("1 1.0 true yes y x", value)) return true;
+  if (has_word("0 0.0 false no n", value)) return false;
+  if (!value.empty()) report.count(unusable_labels);
+  return {};
+}
+
+void index_asked_labels(AskedLabels& asked) {
+  for (std::string& label : asked.labels) label = lower(label);
+  std::ranges::sort(asked.labels);
+}
+
+void settle_commas(std::span<std::vector<std::string>> cases, NoteFileReport& report) {
+  const auto waits = [](const auto& labels) { return std::ranges::any_of(labels, is_undecided); };
+  if (std::ranges::none_of(cases, waits)) return;
+  std::set<std::string> leading, undecided;
+  for (const std::vector<std::string>& labels : cases) {
+    for (const std::string& label : labels) {
+      if (is_undecided(label)) undecided.insert(label);
+      leading.insert(is_undecided(label) ? UndecidedLabel{label}.parts.front() : label);
+    }
+  }
+  // A later part of a list also stands alone or first somewhere, whereas "upper lobe" never does.
+  std::map<std::string, int> votes;
+  for (const std::string& label : undecided) {
+    const UndecidedLabel cell{label};
+    const bool is_list = cell.text.find(", ") == std::string::npos ||
+                         std::any_of(cell.parts.begin() + 1, cell.parts.end(),
+                                     [&](const auto& part) { return leading.contains(part); });
+    votes[cell.prefix] += is_list ? 1 : -1;
+  }
+  for (std::vector<std::string>& labels : cases) {
+    for (std::string& label : std::exchange(labels, {})) {
+      if (!is_undecided(label)) {
+        labels.push_back(std::move(label));
+        continue;
+      }
+      UndecidedLabel cell{label};
+      if (votes[cell.prefix] < 0) cell.parts = {cell.prefix + cell.text};
+      report.count(cell.parts.size() > 1 ? divided_labels : undivided_labels);
+      labels.insert(labels.end(), cell.parts.begin(), cell.parts.end());
+    }
+  }
+}
+
+void drop_repeated_labels(std::vector<std::string>& labels) {
+  if (labels.size() < 2) return;
+  std::set<std::string> seen;
+  std::erase_if(labels, [&seen](const std::string& label) {
+    return seen.size() > max_case_labels + (seen.contains("") ? 1 : 0) ||
+           !seen.insert(label).second;
+  });
 }
 
 }  // namespace hippocrypt::notes

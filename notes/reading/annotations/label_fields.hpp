@@ -2,6 +2,7 @@
 // Fields and cells that hold a document's spans or labels, as doccano, spaCy, Prodigy, Label
 // Studio's JSON-MIN and our own files write them.
 
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -62,8 +63,21 @@ Result<bool> read_spans(const JsonField& field, const AttributeMeanings& meaning
 Status read_label_cell(std::string_view cell, Marks& marks, NoteSource& source,
                        const std::string& question = "label");
 /// Returns a word, a number, a list of them, or the keys of an object whose values are 1 or true.
-/// Other values are no error, and `report` counts them.
-std::vector<std::string> labels_in_cell(std::string_view cell, const ReadOptions& options,
-                                        NoteFileReport& report);
+/// Returns nothing for a blank cell, or for other values, which `report` counts. The task's labels
+/// for this cell begin with `prefix`.
+std::optional<std::vector<std::string>> labels_in_cell(std::string_view cell,
+                                                       const ReadOptions& options,
+                                                       NoteFileReport& report,
+                                                       const std::string& prefix = {});
+/// Returns whether the column of a class says yes or no, and counts cells that say something else.
+std::optional<bool> class_in_cell(std::string_view cell, NoteFileReport& report);
+
+/// Puts a task's labels into the form in which cells are looked up, before any is read.
+void index_asked_labels(AskedLabels& asked);
+/// Without a task, a cell such as "Lung, upper lobe" waits for this call, which decides for each
+/// field whether its commas separate labels.
+void settle_commas(std::span<std::vector<std::string>> cases, NoteFileReport& report);
+/// Keeps the first of equal labels, and at most one more than max_case_labels.
+void drop_repeated_labels(std::vector<std::string>& labels);
 
 }  // namespace hippocrypt::notes

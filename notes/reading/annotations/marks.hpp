@@ -10,8 +10,10 @@
 
 namespace hippocrypt::notes {
 
-/// The most pieces, attributes or events of one mention, and the most labels of one field.
+/// The most pieces, attributes or events of one mention.
 inline constexpr std::size_t max_mention_parts = 64;
+/// The most labels of a case. Merging keeps one more, so that the loss is counted in the end.
+inline constexpr std::size_t max_case_labels = 2000;
 
 /// Offsets [begin, end) into a document.
 struct Stretch {
@@ -53,7 +55,8 @@ struct Marks {
   std::set<std::string> relations = {}, groups = {};  ///< their names, which may be empty
   std::vector<MarkLink> links = {};
   std::string annotator = {};
-  std::size_t bytes = 0;  ///< that the mentions take
+  bool has_class_cells = false;  ///< a column of a class holds a 0 or a 1
+  std::size_t bytes = 0;         ///< that the mentions take
 
   /// Adds a copy, since one region may give many mentions. Errors: limit_exceeded (over 64 MiB).
   Status add(const Mark& mention);

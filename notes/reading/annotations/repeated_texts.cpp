@@ -1,6 +1,7 @@
 // Only notes with one patient, text and split merge, so no patient changes another's notes.
 
 #include <algorithm>
+#include <array>
 #include <tuple>
 
 #include "notes/reading/annotations/converter.hpp"
@@ -43,7 +44,7 @@ struct AnnotatorAnswer {
   /// Returns false if the row gives a place other kinds, which are not added.
   bool join(AnnotatorAnswer row) {
     for (const std::string& label : row.labels) {
-      if (labels.size() < max_mention_parts && std::ranges::count(labels, label) == 0)
+      if (labels.size() <= max_case_labels && std::ranges::count(labels, label) == 0)
         labels.push_back(label);
     }
     spans.merge(row.spans);
@@ -124,7 +125,7 @@ void merge_repeated_texts(GatheredNotes& gathered, const ReadOptions& options, b
   const std::vector<std::uint32_t> firsts = first_equals(
       notes.size(), [&](std::size_t i) { return hashes[i]; },
       [&](std::size_t a, std::size_t b) { return hashes[a] == hashes[b] && key(a) == key(b); });
-  using NoteKey = std::pair<std::string_view, std::string_view>;  // the patient and the note
+  using NoteKey = std::array<std::string_view, 3>;  // the patient, the case and the note
   std::map<std::uint32_t, std::map<NoteKey, std::vector<std::uint32_t>>> texts;
   for (std::uint32_t i = 0; i < notes.size(); ++i) {
     if (firsts[i] == i || annotated_text(notes[i]).empty()) continue;
@@ -132,8 +133,9 @@ void merge_repeated_texts(GatheredNotes& gathered, const ReadOptions& options, b
     // Beside an annotator, an ID may be that of the answer.
     const auto add = [&](std::uint32_t row) {
       const bool has_id = gathered.origins[row].annotator == 0;
-      by_id[{notes[row].patient_id, has_id ? notes[row].note_id : std::string_view{}}].push_back(
-          row);
+      by_id[{notes[row].patient_id, notes[row].case_id,
+             has_id ? notes[row].note_id : std::string_view{}}]
+          .push_back(row);
     };
     if (by_id.empty()) add(firsts[i]);
     add(i);

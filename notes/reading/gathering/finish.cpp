@@ -41,7 +41,7 @@ bool merge_duplicate(Note& first, Note& again) {
   if (!has_same_facts || first != again) return false;
   Annotations merged = own.mentions.empty() && own.labels.empty() ? added : own;
   for (const std::string& label : added.labels) {
-    if (merged.labels.size() >= max_mention_parts) break;  // which keeps the time linear
+    if (merged.labels.size() > max_case_labels) break;  // which keeps the time linear
     if (std::ranges::find(merged.labels, label) == merged.labels.end()) {
       merged.labels.push_back(label);
     }
@@ -144,6 +144,7 @@ Error NoteSource::no_notes() {
 }
 
 Status NoteSource::name_used_fields() {
+  name_fields({.label = cases.own_label_names()});
   name_fields(catalogue.used());
   name_fields(report.fields);
   name_fields(side_names_);
@@ -291,9 +292,28 @@ Status NoteSource::group_verbatim() {
   return {};
 }
 
+/// Notes are chosen only now, so that no choice changes an ID or a split.
+Status NoteSource::settle_cases() {
+  HIPPOCRYPT_TRY_VOID(in_file(path, cases.check()));
+  HIPPOCRYPT_TRY_VOID(cases.settle(gathered_));
+  if (options().where.empty()) return {};
+  NumberedPatients patients{gathered_.notes};
+  report.train_patients = report.heldout_patients = 0;
+  for (const std::uint32_t first : patients.first_note)
+    ++(gathered_.notes[first].split == Split::train ? report.train_patients
+                                                    : report.heldout_patients);
+  if (!gathered_.notes.empty()) {
+    count_notes_of_patients(std::move(patients.note_count), report);
+  } else if (!options().is_verbatim) {
+    return in_file(path, {Errc::invalid_config, std::string{no_chosen_note}});
+  }
+  return {};
+}
+
 Result<NoteFile> NoteSource::finished_file(std::size_t notes) {
   HIPPOCRYPT_TRY_VOID(in_file(path, side_fields.check_kept(report)));
   report.notes = notes;
+  cases.finish();
   return NoteFile{std::move(gathered_.notes), std::move(report)};
 }
 
@@ -311,6 +331,7 @@ Result<NoteFile> NoteSource::finish() {
   null_markers_.add_to(report);
   HIPPOCRYPT_TRY_VOID(settle_patients());
   HIPPOCRYPT_TRY_VOID(options().is_verbatim ? group_verbatim() : group());
+  HIPPOCRYPT_TRY_VOID(settle_cases());
   return finished_file(gathered_.notes.size());
 }
 

@@ -31,8 +31,11 @@ struct NoteOrigin {
   bool has_broken_spans = false;
   GivenSplit split = GivenSplit::none;
   bool has_plain_id = false, has_side_labels = false;  ///< they come from SideFields
-  bool is_row = false;   ///< it may be one of several rows, and its text is still as in the file
-  bool is_cell = false;  ///< it comes from a table, whose cells lose their outer spaces
+  bool is_row = false;    ///< it may be one of several rows, and its text is still as in the file
+  bool is_cell = false;   ///< it comes from a table, whose cells lose their outer spaces
+  bool is_coded = false;  ///< its own record says which labels it has, although they may be none
+  bool has_written_case = false;  ///< its record names its case as CaseLines does
+  std::string cells = {};         ///< those that CaseReader::pack keeps
 };
 
 class GatheredNotes {
@@ -50,7 +53,7 @@ class GatheredNotes {
       if (!keeps(i)) continue;
       if (kept != i) {
         notes[kept] = std::move(notes[i]);
-        origins[kept] = origins[i];
+        origins[kept] = std::move(origins[i]);
       }
       ++kept;
     }

@@ -45,6 +45,19 @@ bool have_one_id_form(std::string_view a, std::string_view b) {
          (has_same_words && (a.size() == b.size() || a.substr(0, prefix) == b.substr(0, prefix)));
 }
 
+/// Returns whether a cell is a code of letters and digits like `id`, which by chance has no digit.
+bool is_code_like(std::string_view cell, std::string_view id) {
+  constexpr std::size_t shortest = 4, prefix = 3;
+  const auto has_one_class = [](char a, char b) { return a == b || (is_alnum(a) && is_alnum(b)); };
+  if (id.size() < shortest || !std::ranges::equal(cell, id, has_one_class)) return false;
+  if (cell.substr(0, prefix) == id.substr(0, prefix) || !std::ranges::all_of(id, is_alnum))
+    return true;
+  // In "P0017", only digits follow the prefix.
+  if (std::none_of(std::ranges::find_if(id, is_digit), id.end(), is_letter)) return false;
+  return std::ranges::any_of(cell.substr(1), is_upper) ||
+         cell.find_first_not_of("abcdef") == cell.npos;
+}
+
 bool says_no_patient(std::string_view id) {
   constexpr std::string_view words[] = {"",       "null",   "\\n",  "na",  "n/a",    "#n/a",
                                         "<na>",   "nan",    "none", "nil", "-",      "?",
@@ -224,7 +237,8 @@ Status RowCheck::check_continuation(const TextRows& rows, std::size_t patient) {
     first_id_ = id;
     has_padded_cells_ = begins_with_space(cells, patient + 1);
   }
-  const bool is_like_id = have_one_id_form(id, first_id_);
+  const bool is_like_id =
+      have_one_id_form(id, first_id_) || (!is_short && is_code_like(id, first_id_));
   if (is_like_id) ++plain_ids_;
   if (!previous_.may_continue) return {};
   const auto keep_first = [&rows](std::size_t& line) { line = line == 0 ? rows.line() : line; };
@@ -274,7 +288,8 @@ Status RowCheck::add(const TextRows& rows) {
   HIPPOCRYPT_TRY_VOID(check_width(rows));
   if (dialect_.quotes == TableQuotes::doubled) return {};
   if (dialect_.quotes == TableQuotes::unsaid) remark_on_escapes(rows);
-  if (const auto patient = choice_[FieldRole::patient]) {
+  // A label file has no text that could go to another patient.
+  if (const auto patient = choice_[FieldRole::patient]; patient && source_.label_rows == nullptr) {
     HIPPOCRYPT_TRY_VOID(check_continuation(rows, *patient));
   }
   previous_ = {rows.cells().size(), !rows.quoting().ends_row,

@@ -52,6 +52,9 @@ class TableRecords {
 
   /// Finds the columns; the first call. Errors: those of FieldCatalogue::choose.
   Result<FieldChoice> choose();
+  /// Returns whether a row is the header again, as in files that were appended to each other, and
+  /// counts it. Errors: malformed (it has the columns in another order).
+  Result<bool> skips_header(const std::vector<std::string>& cells);
   /// Takes a row with one cell for each column.
   Status add(std::vector<std::string>& cells, std::size_t line, const FieldChoice& choice);
   Status flush() { return annotated_ ? annotated_->flush() : Status{}; }

@@ -170,6 +170,8 @@ Status take_sheet_rows(const Workbook& book, const SheetTable& table, const Fiel
     if (row.number <= table.header.line) return true;
     source.row = row.number - table.header.line;
     row.cells.resize(table.header.columns.size());
+    HIPPOCRYPT_TRY(const bool is_header, records.skips_header(row.cells));
+    if (is_header) return true;
     count_sheet_flaws(row, choice, source.report);
     const auto patient = choice[FieldRole::patient];
     const bool lacks_patient = patient && row.cells[*patient].empty();

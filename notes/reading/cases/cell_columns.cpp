@@ -1,0 +1,54 @@
+#include "notes/reading/cases/cell_columns.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "base/trim.hpp"
+#include "notes/limits.hpp"
+#include "notes/reading/field_names.hpp"
+#include "notes/reading/gathering/null_markers.hpp"
+#include "notes/reading/patient_id.hpp"
+
+namespace hippocrypt::notes {
+
+std::string CellColumns::pack(std::span<const std::string> names,
+                              std::span<const std::string> values, const Wants& wants) {
+  if (!std::ranges::equal(names, last_names_)) {
+    last_names_.assign(names.begin(), names.end());
+    places_.clear();
+    std::map<std::string, int> seen;
+    for (std::size_t i = 0; i < names.size(); ++i) {
+      const std::pair key{simplified(names[i]), seen[simplified(names[i])]++};
+      if (names_.size() == max_columns && !columns_.contains(key)) continue;
+      const auto [column, is_new] = columns_.try_emplace(key, names_.size());
+      if (is_new) names_.push_back(names[i]);
+      if (wants(names[i])) places_[column->second] = i;
+    }
+    records_.resize(names_.size());
+  }
+  std::string packed;
+  std::size_t last = 0;
+  for (const auto& [column, place] : places_) {
+    ++records_[column];
+    packed.append(column - std::exchange(last, column), '\0');
+    std::ranges::remove_copy(without_outer_spaces(values[place]), std::back_inserter(packed), '\0');
+  }
+  return packed;
+}
+
+Cells CellColumns::unpack(std::string_view packed) const {
+  Cells cells(names_.size());
+  for (std::string_view& cell : cells) cell = cut_at(packed, '\0');
+  return cells;
+}
+
+std::string joined_ids(const Cells& cells, std::span<const std::size_t> columns) {
+  std::string ids;
+  for (const std::size_t& column : columns) {
+    if (&column != columns.data()) ids += '|';
+    if (!is_null_marker(cells[column], ValueKind::id)) ids += plain_id(cells[column]);
+  }
+  return ids.size() < columns.size() ? std::string{} : ids;
+}
+
+}  // namespace hippocrypt::notes

@@ -1,0 +1,99 @@
+#include "notes/reading/cases/label_columns.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/trim.hpp"
+#include "base/utf8.hpp"
+#include "notes/reading/annotations/label_fields.hpp"
+#include "notes/reading/cases/case_columns.hpp"
+#include "notes/reading/field_names.hpp"
+#include "notes/reading/fields.hpp"
+
+namespace hippocrypt::notes {
+namespace {
+
+/// Takes a field and its column off a list. The name of a column may hold commas and '=' too.
+NamePair take_label_column(std::string_view& rest, std::span<const std::string> names) {
+  std::size_t longest = 0;
+  for (const std::string& name : names) longest = std::max(longest, name.size());
+  const std::size_t first = std::min(rest.find(','), rest.size());
+  for (std::size_t end = std::min(rest.size(), first + longest);; --end) {
+    if (end < rest.size() && rest[end] != ',') continue;
+    const std::string_view part = rest.substr(0, end);
+    NamePair pair{part};
+    if (place_of_field(names, part)) {
+      pair.left = pair.right = without_outer_spaces(part);
+      std::ranges::replace(pair.left, '=', '_');
+    } else if (end > first && (part.find('=') > first || !place_of_field(names, pair.right))) {
+      continue;
+    }
+    rest.remove_prefix(std::min(end + 1, rest.size()));
+    return pair;
+  }
+}
+
+}  // namespace
+
+LabelColumns::LabelColumns(std::string_view label, const ReadOptions& options,
+                           std::span<const std::string> names) {
+  const auto add = [&](const std::string& column, const std::string& prefix) {
+    const auto first = place_of_field(names, column);
+    for (std::size_t i = 0; first && i < names.size(); ++i) {
+      if (i != *first && (names[i] != names[*first] || reads_by_note(options))) continue;
+      places.push_back(i);
+      prefixes_.push_back(prefix);
+    }
+    return first.has_value();
+  };
+  const std::vector<std::string>& asked = options.asked.fields;
+  are_classes_ = label.empty() && asked.empty();
+  if (are_classes_) {
+    for (const std::string& name : label_names_of(options)) {
+      if (!add(name, name)) missing_ = name;
+    }
+    if (places.empty()) missing_.reset();  // The names are those of numbered classes.
+  }
+  while (!label.empty()) {
+    auto [field, column] = take_label_column(label, names);
+    if (const auto known = place_of_field(asked, field)) field = asked[*known];
+    if (field.empty() || !add(column, field + '=')) missing_ = column;
+    if (std::ranges::count(fields, field) == 0) fields.push_back(field);
+  }
+  for (const std::string& field : asked) {
+    if (std::ranges::count(fields, field) == 0 && add(field, field + '=')) fields.push_back(field);
+  }
+  if (fields.size() != 1 || !asked.empty()) return;
+  fields.clear();
+  std::ranges::fill(prefixes_, "");
+}
+
+void LabelColumns::read(const Cells& cells, const ReadOptions& options,
+                        std::vector<std::string>& labels, NoteFileReport& report) const {
+  bool has_zero = false;
+  for (std::size_t i = 0; i < places.size(); ++i) {
+    const std::string_view cell = cells[places[i]];
+    if (are_classes_) {
+      const auto is_set = class_in_cell(cell, report);
+      if (is_set == true) labels.push_back(prefixes_[i]);
+      has_zero |= is_set == false;
+    } else if (const auto values = labels_in_cell(cell, options, report, prefixes_[i])) {
+      if (values->empty()) labels.push_back(prefixes_[i]);
+      for (const std::string& value : *values) labels.push_back(prefixes_[i] + value);
+    }
+  }
+  if (has_zero) labels.emplace_back();
+}
+
+Status LabelColumns::check(std::span<const std::string> names) const {
+  if (!missing_) return {};
+  return Error{Errc::invalid_config, fmt::format("there is no column {}; the columns are {}",
+                                                 shown(*missing_), list_names(names, 40))};
+}
+
+bool names_label_column(const ReadOptions& options, std::string_view name) {
+  return lists_column(options.label, name) || place_of_field(options.asked.fields, name);
+}
+
+}  // namespace hippocrypt::notes
