@@ -89,6 +89,8 @@ TEST_F(Cases, SeveralColumnsAreFields) {
   EXPECT_EQ(cases(three, table, {.label = "dx=dx1,dx=dx2", .uncoded = "unknown"}), "1:a+b 2:a 3:?");
   EXPECT_EQ(cases(three, table, {.asked = {.fields = {"Site", "n"}}}),
             "1:Site=C18 2:Site=C50 3:? field_missing");
+  EXPECT_EQ(cases(three, "mrn,a,b\n1,2.0,428.0\n2,x\u00A0y,\u00A0\n", {.label = "a,b"}),
+            "1:a=2+b=428.0 2:a=x y 3:?");
   EXPECT_THAT(cases(three, table, {.label = "site,n"}), HasSubstr("there is no column n"));
   EXPECT_EQ(cases(three, "mrn,a,b\n1,1,0\n2,0,0\n3,,\n", {.label_names = {"a,b"}}), "1:a 2: 3:?");
 }

@@ -330,12 +330,20 @@ std::optional<std::vector<std::string>> labels_in_cell(std::string_view cell,
                                                        const ReadOptions& options,
                                                        NoteFileReport& report,
                                                        const std::string& prefix) {
-  if (is_blank(cell) || is_null_marker(cell, ValueKind::part)) return {};
-  // R writes NA for a blank field, whereas "None" may be one of its values.
-  if (!prefix.empty() && has_word("na n/a null .", lower(cell)) &&
-      !is_asked(options, prefix + std::string{cell}))
-    return {};
-  return labels_of(parsed_cell({{}, JsonType::string, std::string{cell}}), options, report, prefix);
+  std::string text{cell};
+  if (!reads_by_note(options) && !is_asked(options, prefix + text)) {
+    static const RE2 no_break{"\u00A0"};
+    if (text.find(no_break.pattern()) != text.npos) RE2::GlobalReplace(&text, no_break, " ");
+    // R writes NA for a blank field, whereas "None" may be one of its values.
+    if (!prefix.empty() && has_word("na n/a null .", lower(text))) return {};
+    // In a column with blanks, pandas writes 2 as 2.0. ICD-9 has two or three digits before a
+    // point.
+    static const RE2 whole{R"((\d|\d{4,})\.0)"};
+    if (!prefix.empty() && text.ends_with(".0") && RE2::FullMatch(text, whole))
+      text = plain_id(text);
+  }
+  if (is_blank(text) || is_null_marker(text, ValueKind::part)) return {};
+  return labels_of(parsed_cell({{}, JsonType::string, std::move(text)}), options, report, prefix);
 }
 
 std::optional<bool> class_in_cell(std::string_view cell, NoteFileReport& report) {
