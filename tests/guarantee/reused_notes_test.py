@@ -50,6 +50,21 @@ class OverlapTest(ReusedNotesTest):
         self.assert_warns_of("third", "account")
         self.assertNotIn("berta", json.dumps(self.statement("third")))
 
+    def test_other_notes_of_the_same_patients_overlap(self) -> None:
+        rows = "".join(f'{i},{i % 2},{kind},"{text.format(i)}"\n'
+                       for i in range(1, 61) for kind, text in (("ward", NOTE), ("clinic", LATER)))
+        (self.folder / "all.csv").write_text("patient_id,site,type,text\n" + rows)
+
+        def train(name: str, *where: str) -> list[str]:
+            return ["train", self.config(name, "all.csv", name), "--set",
+                    f'hospital.{name}.notes={{path = "all.csv", where = {json.dumps(where)}}}']
+
+        self.succeed(*train("anna", "site=0", "type=ward"))
+        for marker in self.folder.glob("all.csv?*"):
+            marker.unlink()
+        self.assertIn("'anna'", self.refusal(*train("berta", "site=0", "type=clinic")))
+        self.succeed(*train("clara", "site=1"))
+
     def test_scored_notes_belong_to_the_account(self) -> None:
         for name, side in (("scored", 0), ("trained", 1)):
             rows = "".join(f"{i},{LATER.format(i)},{'test' if i % 2 == side else 'train'}\n" for i in range(1, 21))

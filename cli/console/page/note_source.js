@@ -2,6 +2,7 @@
 
 import { action, busy, button, bytes, confirmed, element, field, fields, fill, fold, hint, listIn, named, paragraph, problem, row, select, table, textBox, warning, whole, widthOf } from "./elements.js";
 import { markedText } from "./marked_text.js";
+import { registryOptions, registryView } from "./registry.js";
 import { get, post, remove, upload } from "./server.js";
 
 export const practiceNotes = "data/hospitals/lakeview.jsonl";
@@ -71,6 +72,8 @@ export const shares = (rows) => element("div", { class: "shares" }, rows.map(([n
 const tally = (title, { distinct, top }) => distinct > 0 && element("div", {}, element("strong", {}, `${title}: ${whole(distinct)}`),
   shares(top.map(({ name, count }) => [name, count / top[0].count, whole(count)])), distinct > top.length && hint("These are the most frequent."));
 
+const withoutFlags = (sentence) => sentence.replace(/--[a-z-]+ ('[^']*'|\S+),[a-z ]* notes = \{.*?["'\]]\}/g, "$1 in the box above").replaceAll("NAME in the box", "the box");
+
 function summaryView(found, isInference) {
   const patients = found.names_patients ? ` of ${whole(found.patients)} patients` : "";
   return [element("div", { class: "charts" },
@@ -78,6 +81,7 @@ function summaryView(found, isInference) {
       found.names_patients && paragraph(`Notes per patient: ${whole(found.median_notes)} in the median, ${whole(found.most_notes)} at most.`),
       !isInference && paragraph(`Held out for evaluation: ${whole(found.heldout_patients)} ${found.names_patients ? "patients" : "notes"}.`)),
     histogram(found.lengths), tally("Labels", found.labels), tally("Kinds of fact", found.kinds)),
+  found.cases.warnings.filter(({ code }) => code !== "uncoded_cases").map(({ text }) => warning(withoutFlags(text))),
   found.losses.map(warning), fold("How the notes were read", found.remarks.map((text) => element("p", { class: "note user-text" }, text)))];
 }
 
@@ -94,19 +98,23 @@ const optionsIn = (sentence) => new Map([...sentence.matchAll(/notes = \{path = 
 /** Shows one source. `reading` holds its reading options, which several sources may share. */
 export class NoteSource {
   constructor(path, reading, { isInference = false, changed, removed }) {
-    Object.assign(this, { path, reading, isInference, changed, columns: [], found: null, asked: new Map(), turn: 0 });
+    Object.assign(this, { path, reading, isInference, changed, columns: [], found: null, asked: new Map(), turn: 0, registry: element("div") });
     [this.rows, this.choices, this.more, this.summary] = [element("div"), fields(), fields(), element("div", { "aria-live": "polite" })];
     this.view = element("section", { class: "card" },
       element("div", { class: "title" }, element("h3", { class: "user-text" }, path), button("Remove", removed, { "aria-label": `Remove ${path}` })),
-      this.rows, this.choices, this.summary, fold("More reading options", this.more));
+      this.rows, this.choices, this.registry, this.summary, fold("More reading options", this.more));
   }
 
   get request() {
     return { ...this.reading, path: this.path };
   }
 
+  get asksAboutUncoded() {
+    return this.found?.cases.warnings.some(({ code }) => code === "uncoded_cases");
+  }
+
   get isReady() {
-    return this.found !== null && (this.isInference || this.found.names_patients || this.reading.patient === "none");
+    return this.found !== null && !this.asksAboutUncoded && (this.isInference || this.found.names_patients || this.reading.patient === "none");
   }
 
   /** Reads the notes again if the options have changed, and calls `changed` before and after. */
@@ -135,7 +143,8 @@ export class NoteSource {
     return this.known;
   }
 
-  show(found, preview, options) {
+  show(found, preview, allOptions) {
+    const options = allOptions.filter(({ key }) => !registryOptions.includes(key) && !(key === "label" && this.reading.label_file));
     this.columns = preview.columns;
     this.found = found.question ? null : found;
     this.isFolder ||= found.format === "folder";
@@ -144,6 +153,10 @@ export class NoteSource {
     const focused = this.view.contains(document.activeElement) && document.activeElement.name;
     fill(this.rows, previewTable(preview, this.path));
     fill(this.choices, options.filter(isMain).map((option) => this.optionField(option)));
+    fill(this.registry, registryView(this, found, (changes) => {
+      Object.assign(this.reading, changes);
+      this.refresh();
+    }));
     fill(this.more, options.filter((option) => !isMain(option)).map((option) => this.optionField(option)));
     fill(this.summary, !this.isReady && element("p", { class: "notice warn user-text" }, this.question(found)),
       this.found && summaryView(found, this.isInference));
@@ -151,9 +164,11 @@ export class NoteSource {
   }
 
   question({ question }) {
+    if (this.asksAboutUncoded) return "Say above what a case without any label means.";
     if (!question) return "Choose the column with the patient ID, because the privacy guarantee is per patient.";
     if (this.known.needs_text && !this.reading.text && this.columns.length > 0) return "Choose the column with the text.";
-    return question.replace(/--[a-z-]+ ('[^']*'|\S+),[a-z ]* notes = \{.*?["'\]]\}/g, "$1 in the box above").replaceAll("NAME in the box", "the box");
+    if (this.reading.label_file && !this.reading.label && optionsIn(question).has("label")) return "Choose the registry's columns to learn.";
+    return withoutFlags(question);
   }
 
   columnsFor(key) {

@@ -4,6 +4,7 @@ import { hospitalQuestion } from "./accounts.js";
 import { button, choice, element, fill, hint, paragraph, part, problem, row } from "./elements.js";
 import { modelAdvice, modelChoice } from "./model_choice.js";
 import { isInvented, NoteSource, practiceNotes, sourcePicker } from "./note_source.js";
+import { withRegistry } from "./registry.js";
 import { get } from "./server.js";
 import { hasTask, tasks } from "./tasks.js";
 import { costStep } from "./wizard_cost.js";
@@ -29,7 +30,11 @@ function notesStep(answers, allow, { accounts }) {
     const names = answers.notes.map((notes) => notes.hospital).filter(Boolean);
     const isRepeated = new Set(names).size < names.length;
     const areRead = all.length > 0 && all.every((source) => source.isReady);
-    fill(remarks, all.length > 1 && hint("A column that you choose applies to all sources."),
+    fill(remarks, all.length > 1 && hint("A column or a registry that you choose applies to all sources."),
+      all.length > 1 && all.filter((source) => source.known?.needs_text && !source.found).map(({ path }) => row(button(`Use ${path} as the registry`, () => {
+        Object.assign(answers.reading, withRegistry(path));
+        drop(path);
+      }))),
       isRepeated && problem("Two sources name the same hospital. Remove one, or merge them into one file."));
     task.draw(areRead && all.map((source) => source.found), (summaries) => summaries && taskQuestion(answers, summaries));
     const areNamed = !isRepeated && names.length === all.length;

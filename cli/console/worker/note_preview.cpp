@@ -6,6 +6,7 @@
 #include "base/text_table.hpp"
 #include "base/utf8.hpp"
 #include "cli/console/worker/works.hpp"
+#include "notes/case_report.hpp"
 #include "notes/note_file.hpp"
 #include "records/report/chart.hpp"
 #include "task/example.hpp"
@@ -99,11 +100,13 @@ Json tally_json(const std::map<std::string, std::size_t>& tally) {
 
 Json annotation_summary(const notes::NoteFile& file, const notes::ReadOptions& options) {
   std::map<std::string, std::size_t> labels, kinds;
-  for (const notes::Note& note : file.notes) {
+  const std::vector<std::uint32_t> firsts = notes::first_notes_of_cases(file.notes);
+  for (std::size_t i = 0; i < firsts.size(); ++i) {
+    const notes::Note& note = file.notes[i];
     if (const auto found = task::facts_of(note, {})) {
       for (const notes::Mention& fact : found->facts) ++kinds[fact.kind];
     }
-    if (!note.annotations) continue;
+    if (!note.annotations || firsts[i] != i) continue;
     for (const std::string& label : note.annotations->labels) ++labels[label];
   }
   task::TaskSurvey survey;
@@ -113,6 +116,22 @@ Json annotation_summary(const notes::NoteFile& file, const notes::ReadOptions& o
   return {{"labels", tally_json(labels)},
           {"kinds", tally_json(kinds)},
           {"task", type_of(proposal ? proposal->task : task::TaskConfig{}).name}};
+}
+
+Json case_summary(const notes::NoteFile& file) {
+  Json fields = Json::array(), warnings = Json::array();
+  for (const notes::FieldCounts& field : count_fields(file)) {
+    fields.push_back({{"name", field.name},
+                      {"values", field.values.size()},
+                      {"blank", field.blank},
+                      {"several", field.several}});
+  }
+  for (const auto& [code, text] : file.report.cases.warnings)
+    warnings.push_back({{"code", code}, {"text", text}});
+  return {{"join", describe_join(file.report)},
+          {"fields", fields},
+          {"uncoded", file.report.cases.uncoded},
+          {"warnings", warnings}};
 }
 
 }  // namespace
@@ -149,7 +168,12 @@ Result<Json> summary_work(const Json& request) {
   options.needs_patients = !options.is_verbatim;
   const auto file = notes::read_notes(text_in(request, "path"), options, notes::FileNames::shown);
   if (!file && file.error().code == Errc::not_found) return file.error();
-  if (!file) return Json{{"question", file.error().detail}};
+  std::vector<std::string> columns;
+  if (!options.label_file.empty())
+    columns = notes::columns_of_label_file(text_in(request, "path"), options);
+  std::erase(columns, "");
+  if (!file) return Json{{"question", file.error().detail}, {"label_columns", columns}};
+  if (file->notes.empty()) return Json{{"question", "No note has the chosen values."}};
   const notes::NoteFileReport& report = file->report;
   Json summary{{"format", to_string(report.format)},
                {"fields",
@@ -163,6 +187,8 @@ Result<Json> summary_work(const Json& request) {
                {"median_notes", report.median_notes},
                {"most_notes", report.most_notes},
                {"lengths", length_histogram(*file)},
+               {"label_columns", columns},
+               {"cases", case_summary(*file)},
                {"losses", describe_losses(report)},
                {"remarks", describe(report, notes::FileNames::shown)}};
   summary.update(annotation_summary(*file, options));
