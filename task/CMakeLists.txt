@@ -1,5 +1,5 @@
 # Every party links this library, so it holds nothing that reads notes or tokens.
 hippocrypt_library(task_config COLD config LIBS base)
-hippocrypt_library(task HOT codes heads/assertion_pooling.cpp heads/head_loss.cpp heads/head_rows.cpp heads/link_pairs.cpp
-  heads/mention_chain.cpp
+hippocrypt_library(task HOT codes heads/assertion_pooling.cpp heads/head_loss.cpp heads/link_pairs.cpp
+  heads/case_head.cpp heads/head.cpp heads/word_head.cpp heads/mention_chain.cpp
   heads/mention_loss.cpp COLD . LIBS task_config model_text notes PRIVATE PkgConfig::RE2 PkgConfig::UTF8PROC)

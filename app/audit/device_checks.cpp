@@ -41,10 +41,10 @@ DevicePatients device_patients(const StepProbe& probe, std::size_t count) {
   std::size_t size = std::min<std::size_t>(probe.config().training.max_note_tokens,
                                            probe.base_model().config->max_context);
   const std::size_t shortest = std::min<std::size_t>(size, 15);
-  const auto layout = federation::TrainingPhases::of(probe.config()).layout;
+  const auto head = probe.config().has_head() ? task::make_head(probe.config().task) : nullptr;
   DevicePatients patients(count);
   for (std::size_t i = 0, next = 0; i <= count; ++i, size = std::max(shortest, size / 3)) {
-    federation::TokenSequence sequence = federation::dummy_sequence(size, layout);
+    federation::TokenSequence sequence = federation::dummy_sequence(size, head.get());
     for (std::uint32_t& token : sequence.tokens) token = text[next++ % text.size()];
     sequence.tokens.front() = text.front();  // Models expect their start token.
     sequence.document = i;

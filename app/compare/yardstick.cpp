@@ -12,7 +12,7 @@
 #include "model/inference/choice.hpp"
 #include "model/inference/question_file.hpp"
 #include "notes/prompt_pair.hpp"
-#include "task/heads/head_rows.hpp"
+#include "task/heads/head.hpp"
 #include "task/heads/trained_head.hpp"
 
 namespace hippocrypt::app::compare {
@@ -64,7 +64,7 @@ Result<PooledLoss> pooled_loss(ModelSession& session, const std::vector<task::Se
     if (session.trained_head() != nullptr) {
       HIPPOCRYPT_TRY(const double loss, task::summed_head_loss(session, sequences));
       sum += loss;
-      tokens += static_cast<double>(head_row_count(head_layout(session.task()), sequences));
+      tokens += static_cast<double>(make_head(session.task())->row_count(sequences));
       continue;
     }
     model::Batch batch;

@@ -6,6 +6,7 @@
 
 #include "hippocrypt/check.hpp"
 #include "task/config/assertion_outputs.hpp"
+#include "task/config/label_fields.hpp"
 #include "task/config/mention_outputs.hpp"
 #include "task/config/task_type.hpp"
 
@@ -54,7 +55,7 @@ bool takes_head(const TaskConfig& task) {
 HeadLayout head_layout(const TaskConfig& task) {
   HIPPOCRYPT_CHECK(takes_head(task));
   if (task.type != classification_type().name) return layout_of_tags(task);
-  return {task.multi_label ? HeadKind::several_labels : HeadKind::one_label, task.labels.size()};
+  return {HeadKind::labels, task.labels.size()};
 }
 
 std::vector<std::string> head_output_names(const TaskConfig& task) {
@@ -93,9 +94,11 @@ std::vector<float> initial_head_biases(const TaskConfig& task) {
   // spent on learning that.
   constexpr float outside_bias = 3;
   const HeadLayout layout = head_layout(task);
-  const bool has_sigmoids = layout.kind == HeadKind::several_labels;
-  std::vector<float> biases(layout.outputs(),
-                            has_sigmoids ? -std::log(static_cast<float>(layout.values)) : 0.0F);
+  std::vector<float> biases(layout.outputs());
+  for (const LabelField& field : label_fields(task)) {
+    if (field.multi_label)
+      std::ranges::fill(field.of(biases), -std::log(static_cast<float>(field.size)));
+  }
   if (layout.has_tags()) biases.front() = outside_bias;
   for (std::size_t kind = 0; layout.scores_mentions() && kind < layout.values; ++kind)
     std::ranges::fill(std::span{biases}.subspan(2 + kind * outputs_of_kind, mention_edges.size()),

@@ -13,8 +13,8 @@ enum class HeadKind : std::uint8_t {
   /// softmax with O, or those for whole mentions (task/config/mention_outputs.hpp). The outputs for
   /// assertions and links follow (task/config/assertion_outputs.hpp).
   tags,
-  one_label,      ///< a row is a document, and the labels share a softmax
-  several_labels  ///< a row is a document, and each label has a sigmoid
+  /// A row is a case. The labels of a field share a softmax, or each has a sigmoid.
+  labels
 };
 
 /// Has a bit for each kind at either end of a link.

@@ -55,7 +55,9 @@ float one_label_loss(std::span<const std::uint8_t> targets, std::span<float> log
   }
   const float loss = softmax_with_loss(logits, target);
   logits[target] -= 1;
-  return loss;
+  const float is_known = targets[target] == unannotated_target ? 0 : 1;
+  for (float& error : logits) error *= is_known;
+  return is_known * loss;
 }
 
 float several_labels_loss(std::span<const std::uint8_t> targets, std::span<float> logits) {
@@ -94,26 +96,32 @@ TagProbabilities tag_probabilities(std::span<const float> logits, std::size_t ki
   return own;
 }
 
-std::vector<double> label_probabilities(HeadLayout layout, std::span<const float> logits) {
+std::vector<double> label_probabilities(const TaskConfig& task, std::span<const float> logits) {
   std::vector<double> values(logits.begin(), logits.end());
-  if (layout.kind == HeadKind::one_label) {
-    softmax_with_loss<double>(values, 0);
-  } else {
-    for (double& value : values) value = 1 / (1 + std::exp(-value));
+  for (const LabelField& field : label_fields(task)) {
+    if (field.multi_label) {
+      for (double& value : field.of(values)) value = 1 / (1 + std::exp(-value));
+    } else {
+      softmax_with_loss<double>(field.of(values), 0);
+    }
   }
   return values;
 }
 
+double field_loss(const LabelField& field, std::span<const std::uint8_t> targets,
+                  std::span<float> logits) {
+  const auto loss = field.multi_label ? several_labels_loss : one_label_loss;
+  return static_cast<double>(loss(field.of(targets), field.of(logits)));
+}
+
 double head_loss(HeadLayout layout, std::span<const std::uint8_t> targets, MatrixView logits) {
-  HIPPOCRYPT_CHECK(logits.cols() == layout.outputs());
+  HIPPOCRYPT_CHECK(layout.has_tags() && logits.cols() == layout.outputs());
   HIPPOCRYPT_CHECK(targets.size() == logits.rows() * layout.targets());
-  const auto label_loss = layout.kind == HeadKind::one_label ? one_label_loss : several_labels_loss;
-  const auto row_loss = layout.has_tags() ? tags_loss : label_loss;
   double loss = assertion_loss(layout, targets, logits) + link_loss(layout, targets, logits);
   if (layout.scores_mentions()) return loss + mention_loss(layout, targets, logits);
   for (std::size_t row = 0; row < logits.rows(); ++row) {
     const auto own = targets.subspan(row * layout.targets(), layout.values);
-    loss += static_cast<double>(row_loss(own, logits.row(row)));
+    loss += static_cast<double>(tags_loss(own, logits.row(row)));
   }
   return loss;
 }

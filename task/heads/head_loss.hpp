@@ -6,6 +6,7 @@
 
 #include "base/matrix.hpp"
 #include "task/config/head_outputs.hpp"
+#include "task/config/label_fields.hpp"
 
 namespace hippocrypt::task {
 
@@ -26,9 +27,14 @@ inline std::array<float, 3> logits_of_kind(std::span<const float> logits, std::s
   return {logits[0], logits[2 * kind + begin_tag], logits[2 * kind + inside_tag]};
 }
 TagProbabilities tag_probabilities(std::span<const float> logits, std::size_t kind);
-std::vector<double> label_probabilities(HeadLayout layout, std::span<const float> logits);
+std::vector<double> label_probabilities(const TaskConfig& task, std::span<const float> logits);
 
-/// Returns the cross-entropy in nats, summed over all rows and their kinds or labels, and replaces
+/// Takes one case, returns the field's cross-entropy, and replaces its logits by their gradient. A
+/// field whose targets are all unannotated has neither.
+double field_loss(const LabelField& field, std::span<const std::uint8_t> targets,
+                  std::span<float> logits);
+
+/// Returns the cross-entropy in nats, summed over all words and their kinds, and replaces
 /// `logits` (rows, outputs) by its gradient. A word weighs more for the kinds that mark it, and a
 /// head for whole mentions has mention_loss() instead. A row's gradient depends on no other window,
 /// and may be NaN if a logit of its own is not finite.

@@ -6,9 +6,9 @@
 #include "base/text.hpp"
 #include "task/facts/marked_mentions.hpp"
 #include "task/heads/assertion_head.hpp"
+#include "task/heads/head.hpp"
 #include "task/heads/head_loss.hpp"
 #include "task/heads/head_mentions.hpp"
-#include "task/heads/head_rows.hpp"
 #include "task/heads/head_sequences.hpp"
 #include "task/heads/link_head.hpp"
 #include "task/heads/row_memo.hpp"
@@ -30,15 +30,15 @@ bool reads_states(const Matrix& head) {
 Result<HeadRows> rows_under_head(TaskModel& model, std::span<const TokenSequence> sequences) {
   model::Batch batch;
   for (const TokenSequence& one : sequences) model::append_sequence(batch, one.tokens, 0.0F);
-  const HeadLayout layout = head_layout(model.task());
+  const auto head = make_head(model.task());
   if (!reads_states(*model.trained_head()))
-    return pool_rows(layout, sequences, Matrix{model.config()->hidden, batch.tokens.size()});
+    return head->rows_of_states(sequences, Matrix{model.config()->hidden, batch.tokens.size()});
   HIPPOCRYPT_TRY(const Matrix states, model.hidden_states(batch));
-  return pool_rows(layout, sequences, states);
+  return head->rows_of_states(sequences, states);
 }
 
-Result<Matrix> finite_logits(const Matrix& head, const Matrix& features) {
-  Matrix logits = head_logits(head, features);
+Result<Matrix> finite_logits(const TaskModel& model, const HeadRows& rows) {
+  Matrix logits = make_head(model.task())->logits(*model.trained_head(), rows);
   if (std::ranges::all_of(logits.values(), [](float logit) { return std::isfinite(logit); }))
     return logits;
   return Error{Errc::not_finite,
@@ -105,7 +105,8 @@ class HeadPredictor final : public Predictor {
     // A text of invisible characters has no token, but it does not count as unread.
     if (layout_.has_tags()) return {.windows = after_spaces(document.text).empty() ? 0U : 1U};
     if (!document.needs_answer) return {};
-    return {.probabilities = label_probabilities(layout_, initial_head_biases(model_.task()))};
+    return {.probabilities =
+                label_probabilities(model_.task(), initial_head_biases(model_.task()))};
   }
 
   Sequences sequences_of(const WindowBatch& packed) const {
@@ -149,10 +150,10 @@ class HeadPredictor final : public Predictor {
     RowMemo* memo = reads_states(head) ? request_.memo : nullptr;
     const Hash256 key = memo != nullptr ? hash_of_windows(sequences) : Hash256{};
     if (const Matrix* kept = memo != nullptr ? memo->find(key) : nullptr)
-      return finite_logits(head, *kept);
+      return finite_logits(model_, {*kept});
     HIPPOCRYPT_TRY(const HeadRows rows, rows_under_head(model_, sequences));
     if (memo != nullptr) memo->keep(key, rows.features);
-    return finite_logits(head, rows.features);
+    return finite_logits(model_, rows);
   }
 
   Prediction facts(const Document& document, const WordWindows& cut, ConstMatrixView logits) const {
@@ -187,13 +188,13 @@ class HeadPredictor final : public Predictor {
       const auto words = cut.words_of(w);
       result.by_window.push_back({{words.front().place.begin, words.back().place.end},
                                   cut.tokens_of(w).size(),
-                                  label_probabilities(layout_, logits.row(w))});
+                                  label_probabilities(model_.task(), logits.row(w))});
       const auto own = static_cast<float>(cut.framed_tokens(tokenizer(), w).size());
       tokens += own;
       for (std::size_t i = 0; i < mean.size(); ++i)
         mean[i] = std::lerp(mean[i], logits(w, i), own / tokens);
     }
-    result.probabilities = label_probabilities(layout_, mean);
+    result.probabilities = label_probabilities(model_.task(), mean);
     return result;
   }
 
@@ -233,8 +234,8 @@ Status judge_assertions(TaskModel& model, const Request& request,
 
 Result<double> summed_head_loss(TaskModel& model, std::span<const TokenSequence> sequences) {
   HIPPOCRYPT_TRY(const HeadRows rows, rows_under_head(model, sequences));
-  HIPPOCRYPT_TRY(Matrix logits, finite_logits(*model.trained_head(), rows.features));
-  return head_loss(head_layout(model.task()), rows.targets, logits.view());
+  HIPPOCRYPT_TRY(Matrix logits, finite_logits(model, rows));
+  return make_head(model.task())->loss(rows.targets, logits.view());
 }
 
 }  // namespace hippocrypt::task

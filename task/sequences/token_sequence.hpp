@@ -21,7 +21,7 @@ struct TokenSequence {
   /// Holds, for each token, what is to be predicted in its place; empty: the tokens themselves.
   std::vector<std::uint32_t> targets = {};
 
-  // A sequence for an encoder's head learns no token, but has these (task/heads/head_rows.hpp).
+  // A sequence for an encoder's head learns no token, but has these (task/heads/head.hpp).
 
   /// Holds the words that are tagged, or for labels one range of all tokens.
   std::vector<TokenRange> rows = {};

@@ -112,7 +112,7 @@ class FeatureStoreTest : public testing::Test {
     model::PlainFp32Oracle exact{bundle_.model.base, 1};
     const Matrix states =
         model::Transformer{shape(), bundle_.model.client, exact}.hidden(batch, nullptr, 1).value();
-    const task::HeadRows raw = task::pool_rows(task::head_layout(config_.task), windows, states);
+    const task::HeadRows raw = task::make_head(config_.task)->rows_of_states(windows, states);
     const Matrix expected = store.whitening().apply(raw.features);
     EXPECT_EQ(stored.targets, raw.targets);
     ASSERT_EQ(stored.features.size(), expected.size());

@@ -153,7 +153,7 @@ TEST(UnannotatedTest, OneLabelIsLearnedAndChosenAmongTheAnnotated) {
   Matrix logits{1, 3};
   logits(0, 2) = 9;
   const std::vector<std::uint8_t> targets{0, 1, unannotated_target};
-  EXPECT_NEAR(head_loss({HeadKind::one_label, 3}, targets, logits.view()), std::log(2), 1e-6);
+  EXPECT_NEAR(field_loss({.size = 3}, targets, logits.row(0)), std::log(2), 1e-6);
   EXPECT_NEAR(logits(0, 2), 0, 1e-9F);
   LabelCase one{.chosen = {2}, .probabilities = {0.125, 0.375, 0.5}, .unannotated = {2}};
   one.leave_out_unannotated(false);

@@ -16,8 +16,8 @@
 #include "hippocrypt/model.hpp"
 #include "inference/scoring/unit_counts.hpp"
 #include "inference/session/model_session.hpp"
+#include "task/heads/head.hpp"
 #include "task/heads/head_mentions.hpp"
-#include "task/heads/head_rows.hpp"
 #include "task/heads/head_tasks.hpp"
 #include "task/heads/row_memo.hpp"
 #include "task/heads/tag_paths.hpp"
@@ -37,28 +37,36 @@ Matrix random_matrix(std::size_t rows, std::size_t cols, unsigned seed) {
 }
 
 TEST(HeadLossTest, GradientOfTheStatesMatchesFiniteDifferences) {
-  for (const HeadKind kind : {HeadKind::tags, HeadKind::one_label, HeadKind::several_labels}) {
-    const HeadLayout layout{kind, 2};
+  for (const TaskConfig& config :
+       {TaskConfig{"extraction", {"a", "b"}}, TaskConfig{"classification", {}, {"a", "b"}},
+        TaskConfig{"classification", {}, {"a", "b"}, {}, true},
+        TaskConfig{.type = "classification",
+        .labels = {"t=1", "t=2", "code=a", "n=0", "n=1"},
+        .fields = {"t", "code", "n"},
+        .multi_label_fields = {"code"}}}) {
+    const auto rules = make_head(config);
+    const HeadLayout layout = rules->layout();
     Sequences sequences{{TokenIds(5), {}}, {TokenIds(4), {}}, {TokenIds(4), {}}};
     for (TokenSequence& one : sequences) {
       one.rows = {{1, 2}, {3, 1}};
       one.row_targets = {0, 1, 1, 2};
-      one.row_targets.resize(layout.has_tags() ? 4 : 2);
+      if (layout.has_tags()) continue;
+      one.rows = rules->most_ranges(static_cast<std::uint32_t>(one.size()));
+      one.row_targets = {0, 1, 1, unannotated_target, unannotated_target};
+      one.row_targets.resize(layout.targets());
     }
     sequences.back().document = 1;
     Matrix head = random_matrix(layout.outputs(), 7, 1);
     if (layout.has_tags()) std::ranges::fill(head.row(0).first(6), 0.0F);  // O is constant.
     Matrix states = random_matrix(6, 13, 2), logits, gradient{6, 13};
     const auto loss = [&] {
-      const HeadRows rows = pool_rows(layout, sequences, states);
-      logits = head_logits(head, rows.features);
-      return head_loss(layout, rows.targets, logits.view());
+      const HeadRows rows = rules->rows_of_states(sequences, states);
+      logits = rules->logits(head, rows);
+      return rules->loss(rows.targets, logits.view());
     };
     loss();
     ASSERT_EQ(logits.rows(), layout.has_tags() ? 6U : 2U);
-    Matrix of_rows{logits.rows(), 6};
-    gemm<float>(Transpose::no, logits, Transpose::no, head.view().columns(0, 6), of_rows.view());
-    pool_rows_backward(layout, sequences, states, of_rows, gradient.view());
+    rules->pool_backward(sequences, states, rules->row_gradient(head, logits), gradient.view());
     EXPECT_GT(std::ranges::max(gradient.values()), 0.05F);
     for (std::size_t i = 0; i < states.size(); ++i) {
       float& state = states.values()[i];
@@ -276,7 +284,7 @@ TEST_F(TrainedHeadTest, ALongDocumentIsPredictedAsItIsLearned) {
   auto unit = unit_of({note(long_text, "a"), note(long_text + '.', "b")});
   unit.step_tokens = unit.token_count() - 1;
   for (std::uint64_t step = 0; step < 5; ++step)
-    EXPECT_EQ(head_row_count(head_layout(config.task), draw_windows(unit, 1, step).sequences), 2U);
+    EXPECT_EQ(make_head(config.task)->row_count(draw_windows(unit, 1, step).sequences), 2U);
 }
 
 TEST_F(TrainedHeadTest, KeptRowsServeAnotherHeadWithoutTheEncoder) {

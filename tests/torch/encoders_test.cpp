@@ -20,8 +20,8 @@
 #include "model/source/write_model.hpp"
 #include "model/transformer/transformer.hpp"
 #include "records/result/usage_passages.hpp"
+#include "task/heads/head.hpp"
 #include "task/heads/head_loss.hpp"
-#include "task/heads/head_rows.hpp"
 #include "tests/app/folder_test.hpp"
 #include "tests/model/files/head_fixture.hpp"
 #include "tests/support/paths.hpp"
@@ -110,7 +110,7 @@ Matrix own_head_logits(const std::string& base, const LoraAdapter& adapter,
     document.tokens = tokens;
     document.rows = {{0, static_cast<std::uint32_t>(tokens.size())}};
     document.row_targets = {1, 0, 0};
-    rows = task::pool_rows({task::HeadKind::one_label, 3}, {&document, 1}, states).features;
+    rows = task::make_head({"classification"})->rows_of_states({&document, 1}, states).features;
   }
   return task::head_logits(adapter.head(), rows);
 }

@@ -9,7 +9,7 @@
 #include "federation/client/features/feature_bounds.hpp"
 #include "model/core/model_fingerprint.hpp"
 #include "model/transformer/transformer.hpp"
-#include "task/heads/head_rows.hpp"
+#include "task/heads/head.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -52,20 +52,12 @@ Result<Matrix> encode_windows(const FeatureSource& source, const FeatureWindows&
     return {};
   };
   HIPPOCRYPT_TRY_VOID(oracle.run_whole(forward));
-  const task::HeadLayout layout = task::head_layout(source.config.task);
+  const auto head = task::make_head(source.config.task);
   Matrix rows = Matrix::for_overwrite(first_rows.back(), states.rows());
   run_pieces(windows.size(), source.threads, [&](std::size_t w, std::size_t) {
     const ConstMatrixView own = states.view().columns(batch.sequences[w].begin, lengths[w]);
-    task::RowPooler pooler{layout, states.rows()};
-    TokenSequence part;
-    for (const task::TokenRange& range : windows[w]->rows) {
-      // Each range is pooled like a document of its own.
-      part.tokens.resize(range.count);
-      part.rows = {{0, range.count}};
-      ++part.document;
-      pooler.add(part, own.columns(range.begin, range.count));
-    }
-    std::ranges::copy(pooler.take().features.values(), rows.data() + first_rows[w] * rows.cols());
+    for (std::size_t row = first_rows[w]; const task::TokenRange& range : windows[w]->rows)
+      head->pool(own.columns(range.begin, range.count), rows.row(row++));
   });
   return rows;
 }

@@ -40,7 +40,7 @@ class SealedFeatures final : public FeatureStore {
  public:
   explicit SealedFeatures(FeatureSource source)
       : source_{std::move(source)},
-        layout_{task::head_layout(source_.config.task)},
+        head_{task::make_head(source_.config.task)},
         hidden_{source_.shape->hidden},
         lora_{lora_update_hash(source_.adapter)},
         origin_{feature_origin(source_)},
@@ -122,9 +122,9 @@ class SealedFeatures final : public FeatureStore {
 
   Result<task::HeadRows> rows_of(std::size_t unit) const override {
     const PackedRows& loaded = entries_.at(unit).rows;
-    if (!loaded.empty()) return unpack_rows(loaded, windows_of(unit), layout_, hidden_);
+    if (!loaded.empty()) return head_->rows(windows_of(unit), unpack_rows(loaded, hidden_));
     HIPPOCRYPT_TRY(const PackedRows stored, read_entry(unit));
-    return unpack_rows(stored, windows_of(unit), layout_, hidden_);
+    return head_->rows(windows_of(unit), unpack_rows(stored, hidden_));
   }
   Result<task::HeadRows> heldout_rows() const override { return rows_of(source_.units.size()); }
 
@@ -295,7 +295,7 @@ class SealedFeatures final : public FeatureStore {
   }
 
   FeatureSource source_;
-  task::HeadLayout layout_;
+  std::unique_ptr<const task::Head> head_;
   std::size_t hidden_;
   Hash256 lora_, origin_;
   std::size_t pass_tokens_;

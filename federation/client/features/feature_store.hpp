@@ -10,7 +10,7 @@
 #include "federation/client/data/hospital_data.hpp"
 #include "federation/client/features/whitening.hpp"
 #include "model/lora/lora_adapter.hpp"
-#include "task/heads/head_rows.hpp"
+#include "task/heads/head.hpp"
 
 namespace hippocrypt::federation {
 

@@ -2,7 +2,7 @@
 // Whitened rows in bfloat16, without the constant at their end. Each window has rows of its own, so
 // a document may be spread over micro-batches.
 
-#include "task/heads/head_rows.hpp"
+#include "task/heads/head.hpp"
 
 namespace hippocrypt::federation {
 
@@ -11,8 +11,7 @@ using PackedRows = std::vector<std::uint16_t>;
 /// Takes z (rows, hidden + 1).
 PackedRows pack_rows(ConstMatrixView whitened);
 
-/// Returns z and the targets. For labels, the windows of each document are averaged.
-task::HeadRows unpack_rows(const PackedRows& packed, std::span<const task::TokenSequence> windows,
-                           task::HeadLayout layout, std::size_t hidden);
+/// Returns z again.
+Matrix unpack_rows(const PackedRows& packed, std::size_t hidden);
 
 }  // namespace hippocrypt::federation

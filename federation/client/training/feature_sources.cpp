@@ -65,7 +65,7 @@ class StoredFeatureSource final : public GradientSource {
         outcomes[worker] = rows.error();
         return;
       }
-      losses[unit] = head.loss(rows->features, rows->targets, gradients.row(worker));
+      losses[unit] = head.loss(*rows, gradients.row(worker));
       add_head_gradient(gradients.row(worker), sums[worker]);
     });
     for (const Status& outcome : outcomes) HIPPOCRYPT_TRY_VOID(outcome);
@@ -87,9 +87,10 @@ class FreshFeatureSource final : public MicroBatchSource {
     std::vector<float> gradient(sum.size());
     UnitLosses losses;
     for (std::size_t i = 0; i < batch.members.size(); ++i) {
-      const task::HeadRows rows = task::pool_rows(*local().phases.layout, batch.members[i],
-                                                  batch.columns_of(i, states.view()));
-      losses.push_back(head.loss(local().whitening().apply(rows.features), rows.targets, gradient));
+      task::HeadRows rows =
+          local().head->rows_of_states(batch.members[i], batch.columns_of(i, states.view()));
+      rows.features = local().whitening().apply(rows.features);
+      losses.push_back(head.loss(rows, gradient));
       const auto guard = lock();
       add_head_gradient(gradient, i < batch.units ? sum : discarded);
     }

@@ -13,7 +13,7 @@ DataUnit dummy_unit(std::size_t tokens, const LocalModel& local) {
   DataUnit unit;
   for (std::size_t done = 0; done < tokens; done += local.longest_sequence()) {
     const std::size_t size = std::min(local.longest_sequence(), tokens - done);
-    unit.sequences.push_back(dummy_sequence(size, local.phases.layout));
+    unit.sequences.push_back(dummy_sequence(size, local.head.get()));
   }
   return unit;
 }

@@ -4,7 +4,6 @@
 
 #include "base/gemm/gemm.hpp"
 #include "base/parallel.hpp"
-#include "task/heads/head_loss.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -16,84 +15,60 @@ double loss_without_rows(std::span<float> gradient) {
 }
 
 /// Returns the unit's mean loss. Adds to `state_gradient`, and writes a nonempty `head_gradient`.
-double unit_backward(task::HeadLayout layout, const Matrix& head,
+double unit_backward(const task::Head& head, const Matrix& weights,
                      std::span<const TokenSequence> sequences, ConstMatrixView states,
                      MatrixView state_gradient, std::span<float> head_gradient) {
-  const task::HeadRows rows = task::pool_rows(layout, sequences, states);
-  const std::size_t count = rows.features.rows(), hidden = states.rows();
+  const task::HeadRows rows = head.rows_of_states(sequences, states);
+  const std::size_t count = rows.features.rows();
   if (count == 0) return loss_without_rows(head_gradient);
-  Matrix logits = task::head_logits(head, rows.features);
-  const double sum = task::head_loss(layout, rows.targets, logits.view());
-  Matrix row_gradient = Matrix::for_overwrite(count, hidden);
-  gemm<float>(Transpose::no, logits, Transpose::no, head.view().columns(0, hidden),
-              row_gradient.view());
-  task::pool_rows_backward(layout, sequences, states, row_gradient, state_gradient);
+  Matrix errors = head.logits(weights, rows);
+  const double sum = head.loss(rows.targets, errors.view());
+  head.pool_backward(sequences, states, head.row_gradient(weights, errors), state_gradient);
   if (!head_gradient.empty()) {
-    HIPPOCRYPT_CHECK(head_gradient.size() == head.size());
-    const MatrixView out{head_gradient.data(), head.rows(), head.cols(), head.cols()};
-    const std::vector<float> ones(count, 1.0F);
-    gemm<float>(Transpose::yes, logits, Transpose::no, rows.features, out.columns(0, hidden));
-    gemm<float>(Transpose::yes, logits, Transpose::no, {ones.data(), count, 1},
-                out.columns(hidden, 1));
+    HIPPOCRYPT_CHECK(head_gradient.size() == weights.size());
+    head.weight_gradient(rows, errors,
+                         {head_gradient.data(), weights.rows(), weights.cols(), weights.cols()});
   }
   return sum / static_cast<double>(count);
 }
 
 }  // namespace
 
-std::vector<std::uint8_t> head_targets(task::HeadLayout layout,
-                                       std::span<const TokenSequence> sequences) {
-  std::vector<std::uint8_t> targets;
-  for (std::size_t s = 0; s < sequences.size(); ++s) {
-    const TokenSequence& own = sequences[s];
-    if (layout.has_tags() || s == 0 || own.document != sequences[s - 1].document)
-      targets.insert(targets.end(), own.row_targets.begin(), own.row_targets.end());
-  }
-  return targets;
-}
-
-TokenSequence dummy_sequence(std::size_t tokens, const std::optional<task::HeadLayout>& layout) {
-  TokenSequence dummy{std::vector<std::uint32_t>(tokens), std::vector<bool>(tokens, !layout)};
+TokenSequence dummy_sequence(std::size_t tokens, const task::Head* head) {
+  TokenSequence dummy{std::vector<std::uint32_t>(tokens),
+                      std::vector<bool>(tokens, head == nullptr)};
   dummy.learned.front() = false;
-  if (!layout) return dummy;
-  const auto width = static_cast<std::uint32_t>(layout->has_tags() ? 1 : tokens);
-  for (std::uint32_t at = 0; at < tokens; at += width) dummy.rows.push_back({at, width});
-  dummy.row_targets.resize(dummy.rows.size() * layout->targets());
+  if (head == nullptr) return dummy;
+  dummy.rows = head->most_ranges(static_cast<std::uint32_t>(tokens));
+  dummy.row_targets.resize(dummy.rows.size() * head->layout().targets());
   return dummy;
 }
 
-WhitenedHead::WhitenedHead(task::HeadLayout layout, const Matrix& raw, const Matrix& inverse,
+WhitenedHead::WhitenedHead(const task::Head& head, const Matrix& raw, const Matrix& inverse,
                            double scale)
-    : layout_{layout}, transposed_{raw.cols(), raw.rows()}, scale_{static_cast<float>(scale)} {
+    : head_{head}, transposed_{raw.cols(), raw.rows()}, scale_{static_cast<float>(scale)} {
   gemm<float>(Transpose::yes, inverse, Transpose::yes, raw, transposed_.view());
 }
 
-Matrix WhitenedHead::logits(ConstMatrixView rows) const {
-  Matrix out = Matrix::for_overwrite(rows.rows(), transposed_.cols());
-  gemm<float>(Transpose::no, rows, Transpose::no, transposed_, out.view());
-  return out;
-}
-
-double WhitenedHead::loss(ConstMatrixView rows, std::span<const std::uint8_t> targets,
-                          std::span<float> gradient) const {
+double WhitenedHead::loss(const task::HeadRows& rows, std::span<float> gradient) const {
   HIPPOCRYPT_CHECK(gradient.size() == transposed_.size());
-  if (rows.rows() == 0) return loss_without_rows(gradient);
+  if (rows.features.rows() == 0) return loss_without_rows(gradient);
   Matrix errors = logits(rows);
-  const double sum = task::head_loss(layout_, targets, errors.view());
+  const double sum = head_.loss(rows.targets, errors.view());
   for (float& value : errors.values()) value *= scale_;
-  gemm<float>(Transpose::yes, errors, Transpose::no, rows,
-              {gradient.data(), errors.cols(), rows.cols(), rows.cols()});
-  return sum / static_cast<double>(rows.rows());
+  head_.weight_gradient(rows, errors,
+                        {gradient.data(), errors.cols(), transposed_.rows(), transposed_.rows()});
+  return sum / static_cast<double>(errors.rows());
 }
 
-HeadBackward head_backward(task::HeadLayout layout, const Matrix& head, const MicroBatch& batch,
+HeadBackward head_backward(const task::Head& head, const Matrix& weights, const MicroBatch& batch,
                            const Matrix& states, bool is_trained, std::size_t threads) {
   const std::size_t members = batch.members.size();
   HeadBackward out{Matrix{states.rows(), states.cols()},
-                   Matrix{members, is_trained ? head.size() : 0}, std::vector<double>(members)};
+                   Matrix{members, is_trained ? weights.size() : 0}, std::vector<double>(members)};
   run_pieces(members, threads, [&](std::size_t i, std::size_t) {
     out.losses[i] =
-        unit_backward(layout, head, batch.members[i], batch.columns_of(i, states.view()),
+        unit_backward(head, weights, batch.members[i], batch.columns_of(i, states.view()),
                       batch.columns_of(i, out.state_gradient.view()), out.gradients.row(i));
   });
   return out;

@@ -5,7 +5,6 @@
 
 #include "base/flush_denormals.hpp"
 #include "federation/client/features/feature_encoder.hpp"
-#include "task/heads/head_loss.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -26,14 +25,14 @@ void count_loss(LocalModel& local, double loss, std::size_t tokens, LossSum& sum
 
 LossSum sum_document_losses(LocalModel& local, Matrix logits,
                             std::span<const TokenSequence> sequences) {
-  const task::HeadLayout layout = *local.phases.layout;
+  const task::Head& head = *local.head;
   LossSum sum;
   for (std::size_t row = 0; !sequences.empty();) {
     const auto next = std::ranges::find_if(
         sequences, [&](const auto& each) { return each.document != sequences.front().document; });
-    const std::vector<std::uint8_t> targets = head_targets(layout, {sequences.begin(), next});
-    const std::size_t rows = targets.size() / layout.targets();
-    const double loss = task::head_loss(layout, targets, logits.view().row_block(row, rows));
+    const std::vector<std::uint8_t> targets = head.targets({sequences.begin(), next});
+    const std::size_t rows = targets.size() / head.layout().targets();
+    const double loss = head.loss(targets, logits.view().row_block(row, rows));
     count_loss(local, loss, rows, sum);
     row += rows;
     sequences = {next, sequences.end()};
@@ -68,7 +67,7 @@ const Whitening& LocalModel::whitening() const {
 }
 
 WhitenedHead LocalModel::whitened_head() const {
-  return {*phases.layout, adapter.head(), whitening().inverse, params.clip / head_clip};
+  return {*head, adapter.head(), whitening().inverse, params.clip / head_clip};
 }
 
 std::size_t LocalModel::longest_sequence() const {
@@ -94,7 +93,7 @@ MicroBatch LocalModel::pack(std::span<const DataUnit> units,
 void LocalModel::add_dummies(MicroBatch& batch) const {
   while (batch.tokens() < room.pass_tokens) {
     const std::size_t tokens = std::min(longest_sequence(), room.pass_tokens - batch.tokens());
-    batch.append({dummy_sequence(tokens, phases.layout)}, 1.0F / static_cast<float>(tokens));
+    batch.append({dummy_sequence(tokens, head.get())}, 1.0F / static_cast<float>(tokens));
   }
 }
 
@@ -123,13 +122,13 @@ Result<LossSum> LocalModel::sum_losses(const std::vector<float>& values,
   HIPPOCRYPT_TRY_VOID(replace_inputs(batch));
   load(values);
   const FloatMode mode = flush_denormals();
-  if (phases.layout) {
+  if (head) {
     const auto encode = [&] {
       return transformer.hidden(batch.packed, &adapter, adapter.blocks());
     };
     HIPPOCRYPT_TRY(const Matrix states, compute_whole<Matrix>(backend, encode));
-    const task::HeadRows rows = task::pool_rows(*phases.layout, sequences, states);
-    return sum_document_losses(*this, task::head_logits(adapter.head(), rows.features), sequences);
+    const task::HeadRows rows = head->rows_of_states(sequences, states);
+    return sum_document_losses(*this, head->logits(adapter.head(), rows), sequences);
   }
   const auto decode = [&] { return transformer.evaluate(batch.packed, &adapter); };
   HIPPOCRYPT_TRY(const auto report, compute_whole<model::LossReport>(backend, decode));
@@ -145,7 +144,7 @@ Result<std::optional<LossSum>> LocalModel::stored_heldout_loss(
   if (!features_apply()) return std::optional<LossSum>{};
   const FloatMode mode = flush_denormals();
   HIPPOCRYPT_TRY(const task::HeadRows rows, features->heldout_rows());
-  return std::optional{sum_document_losses(*this, whitened_head().logits(rows.features), heldout)};
+  return std::optional{sum_document_losses(*this, whitened_head().logits(rows), heldout)};
 }
 
 }  // namespace hippocrypt::federation

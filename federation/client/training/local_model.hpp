@@ -51,8 +51,11 @@ struct LocalModel {
   /// DP-Forward's noisy ones, or by stored hidden states. It is not thread-safe.
   std::function<Status(model::Batch&, const HiddenStates::Sequences&)> inputs = {};
   std::unique_ptr<FeatureStore> features = {};  ///< Steps that train the head alone need them.
-  Status engine_status = {};                    ///< It has the error of an engine's last batch.
-  std::uint64_t rejected_heldout = 0;           ///< It counts the losses that were not finite.
+  /// A decoder has none.
+  std::unique_ptr<const task::Head> head =
+      config.has_head() ? task::make_head(config.task) : nullptr;
+  Status engine_status = {};           ///< It has the error of an engine's last batch.
+  std::uint64_t rejected_heldout = 0;  ///< It counts the losses that were not finite.
 
   void load(std::span<const float> values) { model::scatter(values, phases.trainable, adapter); }
   bool has_features_for(const model::LoraAdapter& other) const {

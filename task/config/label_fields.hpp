@@ -1,0 +1,54 @@
+#pragma once
+// The fields of a classification. With task.fields, each label is "FIELD=VALUE", and the labels of
+// a field stand together. Without, all labels are one field, which has no name.
+
+#include <span>
+
+#include "task/config/task_config.hpp"
+
+namespace hippocrypt::task {
+
+inline constexpr std::size_t most_fields = 64;
+/// More labels than this are not printed one by one.
+inline constexpr std::size_t many_labels = 50;
+
+struct LabelField {
+  std::string name = {};
+  std::size_t first = 0, size = 0;  ///< its places in task.labels
+  bool multi_label = false;
+
+  /// Takes one entry for each of task.labels, or none, and returns those of this field.
+  template <class Range>
+  auto of(Range&& all) const {
+    const std::span entries{all};
+    return entries.empty() ? entries : entries.subspan(first, size);
+  }
+  /// Returns what stands before the value in each of its labels.
+  std::string prefix() const { return name.empty() ? name : name + '='; }
+  std::string value_of(const std::string& label) const { return label.substr(prefix().size()); }
+  /// Returns the column of a table that holds its answer.
+  std::string column() const { return name.empty() ? "label" : name; }
+};
+
+/// Returns none for a task without labels.
+std::vector<LabelField> label_fields(const TaskConfig& task);
+
+/// Returns the task that has only this field.
+TaskConfig task_of_field(const TaskConfig& task, const LabelField& field);
+
+/// Returns whether any field may have several values, or none.
+inline bool has_multi_label(const TaskConfig& task) {
+  return task.multi_label || !task.multi_label_fields.empty();
+}
+
+/// Returns whether the field has so many codes that they are scored together, by micro F1.
+bool has_many_codes(const TaskConfig& task, const LabelField& field);
+
+/// Returns the values that a note's labels give the field. Case does not count in its name.
+std::vector<std::string> values_of_field(std::span<const std::string> labels,
+                                         std::string_view name);
+
+/// Returns what is wrong with the task's fields, with the remedy, or nothing.
+std::string field_fault(const TaskConfig& task);
+
+}  // namespace hippocrypt::task
