@@ -133,6 +133,13 @@ ScoreInterval f1_interval(const std::vector<CountsByKind>& patients, const std::
       counts[i] = found == patients[i].end() ? FactCounts{} : found->second;
     }
   }
+  FactCounts all;
+  for (const FactCounts& own : counts) all += own;
+  if (score_of(all, match).f1 >= 1) {
+    const auto with_facts =
+        std::ranges::count_if(counts, [](const FactCounts& own) { return own.there > 0; });
+    return wilson_interval(1, static_cast<double>(with_facts));
+  }
   return resample(counts.size(), [&](const std::vector<std::size_t>& drawn) {
     return f1_of(counts, drawn, match);
   });

@@ -17,6 +17,7 @@
 #include "settings/run_lookup.hpp"
 #include "settings/sections.hpp"
 #include "task/config/counted_value.hpp"
+#include "task/config/label_fields.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -86,9 +87,11 @@ Status derive_count_entries(const Document& document, federation::FederationConf
     return document.problem("evaluation.clip",
                             "is too small to count a patient fully; raise it to 2, or set it to 0");
   }
-  const std::size_t most =
-      std::min(counting.entries.size(),
-               has_labels && !config.task.multi_label ? full_single_labels : full_other_entries);
+  const std::size_t most = std::min(
+      counting.entries.size(),
+      std::max<std::size_t>(config.task.fields.size(), has_labels && !has_multi_label(config.task)
+                                                           ? full_single_labels
+                                                           : full_other_entries));
   // The clip is just above the largest norm, so that no rounding reduces a patient's counts.
   evaluation.clip = (std::floor(1000 * std::sqrt(counting.totals() + most)) + 1) / 1000;
   config.derived.push_back({"evaluation.clip", fmt::format("{:g}", evaluation.clip),

@@ -36,9 +36,14 @@ void derive_evaluation_clip(federation::FederationConfig& config) {
   constexpr std::array defaults{std::pair{10.0, "about the loss of a model that guesses"},
                                 std::pair{8.0, "a patient counts with about so many facts at most"},
                                 std::pair{1.0, "a patient counts as one note"},
-                                std::pair{2.0, "a note with four labels counts fully"}};
-  const auto [clip, reason] = defaults.at(static_cast<std::size_t>(count_layout(config.task).kind));
-  config.evaluation.clip = clip;
+                                std::pair{2.0, "a note with four labels counts fully"},
+                                std::pair{8.0, "a patient counts with about so many codes at most"},
+                                std::pair{0.0, "a case counts fully in every field"}};
+  const task::CountLayout layout = count_layout(config.task);
+  auto [clip, reason] = defaults.at(static_cast<std::size_t>(layout.kind));
+  for (const task::CountLayout& field : layout.fields)
+    clip = std::hypot(clip, defaults.at(static_cast<std::size_t>(field.kind)).first);
+  config.evaluation.clip = clip = std::ceil(10 * clip) / 10;
   config.derived.push_back({"evaluation.clip", fmt::format("{:g}", clip), reason});
 }
 

@@ -13,6 +13,7 @@
 #include "settings/head_recipe.hpp"
 #include "settings/sections.hpp"
 #include "task/config/annotated.hpp"
+#include "task/config/asked_labels.hpp"
 #include "task/config/assertions.hpp"
 #include "task/config/links.hpp"
 
@@ -20,11 +21,11 @@ namespace hippocrypt::app {
 namespace {
 
 /// Complains of a list that is too long, or whose entries are unusable or not distinct.
-void check_task_list(SectionReader& reader, const char* key,
-                     const std::vector<std::string>& values) {
-  if (values.size() > task::most_task_values) {
-    return reader.complain(key, fmt::format("has {} entries, but at most {} are allowed",
-                                            values.size(), task::most_task_values));
+void check_task_list(SectionReader& reader, const char* key, const std::vector<std::string>& values,
+                     std::size_t most = task::most_task_values) {
+  if (values.size() > most) {
+    return reader.complain(
+        key, fmt::format("has {} entries, but at most {} are allowed", values.size(), most));
   }
   const bool is_exact = std::string_view{key} == "kinds";
   std::map<std::string, std::string> seen;
@@ -45,13 +46,16 @@ void check_task_labels(SectionReader& reader, const task::TaskConfig& task) {
   if (task.labels.size() < (task.multi_label ? 1U : 2U)) {
     reader.complain("labels", "must list at least two labels, or one with multi_label = true");
   }
-  check_task_list(reader, "labels", task.labels);
+  check_task_list(reader, "labels", task.labels, most_labels(task));
+  if (const std::string fault = field_fault(task); !fault.empty()) reader.complain("fields", fault);
+  if (!task.case_field.empty() && !task::is_task_value(task.case_field))
+    reader.complain("case", R"(must be "note", "patient" or the name of a column)");
   if (reader.has("label_names") && task.label_names.size() != task.labels.size()) {
     reader.complain("label_names",
                     fmt::format("has {} names for {} labels; give one for each, in their order",
                                 task.label_names.size(), task.labels.size()));
   }
-  check_task_list(reader, "label_names", task.label_names);
+  check_task_list(reader, "label_names", task.label_names, most_labels(task));
 }
 
 void check_task_template(SectionReader& reader, std::string_view text) {
@@ -125,6 +129,33 @@ void derive_window(federation::FederationConfig& config, const SequenceLimit& li
   config.derived.push_back({"task.window", std::to_string(task.window), std::move(reason)});
 }
 
+/// Refuses the settings that only an encoder's head can learn.
+Status check_needs_encoder(const Document& document, const federation::FederationConfig& config) {
+  const task::TaskConfig& task = config.task;
+  const bool generates = !config.has_head();
+  if (generates && !(task.assertions.empty() && task.fields.empty())) {
+    const auto shape = model::open_config(config.model.path.string());
+    if (!shape) return document.problem("model.path", shape.error().detail);
+    if (!task.fields.empty()) {
+      return document.problem(
+          "task.fields",
+          "needs an encoder as model.path, such as sentence-transformers/all-MiniLM-L6-v2; a "
+          "decoder learns only one column of labels in a run");
+    }
+    return document.problem("task.assertions",
+                            "needs an encoder as model.path; a decoder learns assertions in an "
+                            "extraction task, as kinds such as \"absent_finding\"");
+  }
+  if (!task.links.empty() && task.tagging != task::Tagging::mentions) {
+    return document.problem("task.links",
+                            "needs an encoder as model.path, with training.recipe = 3; with other "
+                            "models, `hippocrypt extract --link` takes the nearest mention");
+  }
+  if (generates && task.tagging != task::Tagging::words)
+    return document.problem("task.tagging", "needs an encoder as model.path; leave it out");
+  return {};
+}
+
 }  // namespace
 
 Result<task::TaskConfig> read_task(const Document& document) {
@@ -162,6 +193,7 @@ Result<task::TaskConfig> read_task(const Document& document) {
   if (type.has_key("labels")) check_task_labels(reader, task);
   if (reader.has("template")) check_task_template(reader, task.prompt_template);
   HIPPOCRYPT_TRY_VOID(reader.finish());
+  if (!task.fields.empty() && task.case_field.empty()) task.case_field = "note";
   return task;
 }
 
@@ -186,22 +218,10 @@ std::string annotated_fault(const federation::FederationConfig& config,
 Status derive_from_task(const Document& document, federation::FederationConfig& config) {
   const task::TaskConfig& task = config.task;
   federation::TrainingConfig& training = config.training;
+  for (auto& hospital : config.hospitals) read_for_task(task, hospital.note_fields);
   if (!task.is_declared()) return {};
   const bool generates = !config.has_head();
-  if (generates && !task.assertions.empty()) {
-    const auto shape = model::open_config(config.model.path.string());
-    if (!shape) return document.problem("model.path", shape.error().detail);
-    return document.problem("task.assertions",
-                            "needs an encoder as model.path; a decoder learns assertions in an "
-                            "extraction task, as kinds such as \"absent_finding\"");
-  }
-  if (!task.links.empty() && task.tagging != task::Tagging::mentions) {
-    return document.problem("task.links",
-                            "needs an encoder as model.path, with training.recipe = 3; with other "
-                            "models, `hippocrypt extract --link` takes the nearest mention");
-  }
-  if (generates && task.tagging != task::Tagging::words)
-    return document.problem("task.tagging", "needs an encoder as model.path; leave it out");
+  HIPPOCRYPT_TRY_VOID(check_needs_encoder(document, config));
   if (generates && type_of(task).has_answers && document.find("training.loss") == nullptr) {
     training.loss = federation::LossTokens::completion;
     config.derived.push_back(

@@ -46,6 +46,22 @@ std::string_view annotated_document(std::string_view text, std::string_view form
   return inside_template(text, form.substr(0, kept)).value_or(text);
 }
 
+/// Returns the field's size if the value is not among its labels.
+std::size_t place_of_value(std::string_view value, const TaskConfig& task,
+                           const LabelField& field) {
+  const auto labels = field.of(task.labels);
+  const auto value_of = [skipped = field.prefix().size()](std::string_view label) {
+    return label.substr(skipped);
+  };
+  // Nearly all values are spelled as in the list, which may have thousands.
+  auto found = std::ranges::find(labels, value, value_of);
+  if (found == labels.end()) {
+    found = std::ranges::find(labels, label_key(value),
+                              [&](std::string_view label) { return label_key(value_of(label)); });
+  }
+  return static_cast<std::size_t>(found - labels.begin());
+}
+
 }  // namespace
 
 std::string_view document_of(const notes::Note& note, const TaskConfig& task) {
@@ -66,30 +82,41 @@ std::string completion_of(const notes::Note& note) {
   return note.is_plain() ? std::string{} : notes::prompt_pair(note).completion;
 }
 
-NoteLabels labels_of(const notes::Note& note, const TaskConfig& task) {
+NoteLabels labels_of(const notes::Note& note, const TaskConfig& task, const LabelField& field) {
   NoteLabels labels;
   const auto is_taken = [&](std::string_view value) {
-    const std::string key = label_key(value);
-    const auto found =
-        std::find_if(task.labels.begin(), task.labels.end(),
-                     [&key](const std::string& one) { return label_key(one) == key; });
-    if (found == task.labels.end()) return key.empty();
-    if (!is_annotated(note.annotated(), task, *found)) return false;
-    labels.known.push_back(static_cast<std::size_t>(found - task.labels.begin()));
+    const std::size_t place = place_of_value(value, task, field);
+    if (place == field.size) return after_spaces(value).empty();
+    if (!is_annotated(note.annotated(), task, task.labels[field.first + place])) return false;
+    labels.known.push_back(place);
     return true;
   };
-  const auto add = [&](std::string_view value) { labels.outside += is_taken(value) ? 0U : 1U; };
-  const std::vector<std::string>& values = note.known().labels;
-  if (values.empty()) {
-    add(completion_of(note));
-    return labels;
+  std::vector<std::string> values = values_of_field(note.known().labels, field.name);
+  if (values.empty() && (note.is_uncoded || !field.name.empty())) return labels;
+  if (values.empty()) values = {completion_of(note)};
+  // The reader may divide "Carcinoma, ductal" at its comma, but the list may have it as one label.
+  if (values.size() == 1 || !is_taken(fmt::format("{}", fmt::join(values, ", ")))) {
+    for (const std::string& value : values) labels.outside += is_taken(value) ? 0U : 1U;
   }
-  // The reader divides "Carcinoma, ductal" at its comma, but the list may have it as one label.
-  if (values.size() > 1 && is_taken(fmt::format("{}", fmt::join(values, ", ")))) return labels;
-  for (const std::string& value : values) add(value);
   std::sort(labels.known.begin(), labels.known.end());
   labels.known.erase(std::unique(labels.known.begin(), labels.known.end()), labels.known.end());
+  const auto is_taught = [&](const auto& label) {
+    return is_annotated(note.annotated(), task, label);
+  };
+  labels.is_usable = field.multi_label ? std::ranges::any_of(field.of(task.labels), is_taught)
+                                       : labels.known.size() == 1;
   return labels;
+}
+
+NoteLabels labels_of(const notes::Note& note, const TaskConfig& task) {
+  NoteLabels all;
+  for (const LabelField& field : label_fields(task)) {
+    const NoteLabels own = labels_of(note, task, field);
+    for (const std::size_t place : own.known) all.known.push_back(field.first + place);
+    all.outside += own.outside;
+    all.is_usable |= own.is_usable;
+  }
+  return all;
 }
 
 void keep_annotated(const notes::Note& note, std::vector<notes::Mention>& mentions) {

@@ -10,6 +10,7 @@
 #include "notes/fact_place.hpp"
 #include "notes/facts.hpp"
 #include "notes/note.hpp"
+#include "task/config/label_fields.hpp"
 #include "task/config/task_config.hpp"
 
 namespace hippocrypt::task {
@@ -32,13 +33,16 @@ struct NoteLabels {
   std::vector<std::size_t> known;  ///< places in task.labels, ascending and each once
   std::size_t outside = 0;         ///< values that are not in the list
 
-  /// Returns whether the note can be learned from or scored: it has exactly one label of the list,
-  /// or the task allows any number.
-  bool is_usable(const TaskConfig& task) const { return task.multi_label || known.size() == 1; }
+  /// The note can be learned from or scored: a field has exactly one label of the list, or it is
+  /// coded and allows any number.
+  bool is_usable = false;
 };
 
 /// Returns the note's labels. Without any, its completion is taken as its label.
 NoteLabels labels_of(const notes::Note& note, const TaskConfig& task);
+
+/// Does the same for one field, and counts the places from its first label.
+NoteLabels labels_of(const notes::Note& note, const TaskConfig& task, const LabelField& field);
 
 /// Leaves the mentions that the note is annotated for, without their other assertions.
 void keep_annotated(const notes::Note& note, std::vector<notes::Mention>& mentions);

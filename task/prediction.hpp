@@ -43,6 +43,8 @@ struct Document {
   bool needs_answer = false;  ///< a model guesses even if it finds nothing to read
   /// A task without answers is scored on these, instead of a note and its text.
   std::span<const TokenSequence> sequences = {};
+  /// The further notes of its case. A pipeline reads them too, and a Predictor does not.
+  std::vector<const notes::Note*> other_notes = {};
 };
 using Documents = std::vector<Document>;
 
@@ -61,8 +63,8 @@ struct Prediction {
   /// Windows that were asked about; 0 for a blank document, or a prompt that is too long.
   std::size_t windows = 0;
   bool is_cut_short = false;  ///< an answer reached its token limit, so facts may be missing
-  /// In the order of task.labels; none for a blank document. They sum to 1, except with
-  /// multi_label.
+  /// In the order of task.labels; none for a blank document. Those of a field sum to 1, except
+  /// with multi_label.
   std::vector<double> probabilities = {};
   std::vector<WindowLabels> by_window = {};
   /// A model with links also gives the marked mentions of an annotated note its own links.
@@ -72,6 +74,9 @@ struct Prediction {
   bool is_divided = false;
   /// A predictor that has found the document's structure passes it on with its mentions.
   std::vector<notes::Sentence> sentences = {};
+  /// A trained head's mean logits over so many tokens, from which those of a case are derived.
+  std::vector<float> logits = {};
+  std::size_t pooled_tokens = 0;
 };
 using Predictions = std::vector<Prediction>;
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <numeric>
 #include <utility>
 
 #include <nlohmann/json.hpp>
@@ -45,27 +46,35 @@ std::string tally_table(const char* noun, const TaskConfig& task,
                         const std::vector<std::string>& values,
                         const std::vector<ValueTally>& tallies) {
   TextTable table{{{noun}, {"notes", Align::right}, {"patients", Align::right}}};
-  for (std::size_t i = 0; i < values.size(); ++i) {
+  std::vector<std::size_t> printed(values.size());
+  std::iota(printed.begin(), printed.end(), 0);
+  if (task.labels.size() > many_labels) {
+    std::ranges::stable_sort(printed, std::greater{},
+                             [&](std::size_t i) { return tallies[i].notes; });
+    printed.resize(10);
+  }
+  for (const std::size_t i : printed) {
     std::string name = shown(values[i], most_task_value_bytes);
     if (!task.label_names.empty()) name += " (" + shown(task.label_names[i], 60) + ')';
     table.add_row(
         {std::move(name), std::to_string(tallies[i].notes),
          std::to_string(tallies[i].patients.size()) + (is_rare(tallies[i]) ? " (rare)" : "")});
   }
-  return table.str();
+  if (printed.size() == values.size()) return table.str();
+  return fmt::format("{}These are the most frequent of {} labels.\n", table.str(), values.size());
 }
 
 std::string rare_values_warning(const char* noun, const std::vector<std::string>& values,
                                 const std::vector<ValueTally>& tallies) {
   std::vector<std::string> rare;
   for (std::size_t i = 0; i < values.size(); ++i) {
-    if (is_rare(tallies[i])) rare.push_back('\'' + shown(values[i]) + '\'');
+    if (is_rare(tallies[i])) rare.push_back(values[i]);
   }
   if (rare.empty()) return {};
   return fmt::format(
       "fewer than {0} patients have {1}, and a rare {2} in the shared list can identify a patient; "
       "remove it from task.{2}s, unless the list was agreed on without looking at the notes",
-      few_patients, word_list(rare, "or"), noun);
+      few_patients, quoted_values(rare), noun);
 }
 
 }  // namespace
@@ -83,6 +92,9 @@ void TaskSurvey::add(const notes::NoteFile& file, bool counts_quotes) {
     }
   }
   first_patients_.push_back(patients_);
+  for (const std::string& field : file.report.cases.fields) {
+    if (std::ranges::count(fields_, label_key(field), label_key) == 0) fields_.push_back(field);
+  }
   has_categories_ |= lower(file.report.fields.label) == "category";
   for (const std::string& column : file.report.ignored) {
     if (lower(column).find("label") != std::string::npos) label_column_ = column;
@@ -93,6 +105,7 @@ void TaskSurvey::add_note(const notes::Note& note, std::size_t patient, bool cou
   const ValueTally once{1, {patient}};
   const std::string completion{note.has_facts() ? "" : without_outer_spaces(completion_of(note))};
   ++notes_;
+  uncoded_notes_ += note.is_uncoded ? 1U : 0U;
   if (note.has_facts() || !completion.empty()) {
     add_prompt(note);
     prompts_.add(once);
@@ -164,12 +177,14 @@ ValueTally TaskSurvey::with_several(const TaskConfig& task) const {
   return several;
 }
 
-Status TaskSurvey::list_labels(TaskConfig& task) const {
+Status TaskSurvey::list_labels(TaskConfig& task, bool has_head) const {
+  if (!task.fields.empty()) return list_fields(task);
   std::map<std::string, std::string> by_key;
-  std::size_t labelled = 0;
+  std::size_t labelled = 0, uses = 0;
   task.multi_label |= with_several(task).notes > 0;
   for (const auto& [cell, tally] : cells()) {
     labelled += tally.notes;
+    uses += tally.notes * cell.size();
     for (const std::string& value : cell) {
       if (is_task_value(value)) by_key.emplace(label_key(value), without_outer_spaces(value));
     }
@@ -181,8 +196,9 @@ Status TaskSurvey::list_labels(TaskConfig& task) const {
                  "--label-file FILE if it is in a table of its own"};
   }
   const std::size_t count = by_key.size();
-  const bool are_unique = count > 20 && 2 * count > labelled;
-  if (count > most_found_values || are_unique || count < (task.multi_label ? 1U : 2U)) {
+  const bool are_unique = count > 20 && 2 * count > uses;
+  if (count > (has_head ? most_labels(task) : most_found_values) || are_unique ||
+      count < (task.multi_label ? 1U : 2U)) {
     return Error{Errc::invalid_config,
                  fmt::format("{} notes have {} distinct label{}, which is too {} for a list of "
                              "labels; name another column with --label NAME, or list the labels to "
@@ -213,7 +229,7 @@ Status TaskSurvey::list_assertions(TaskConfig& task, const TaskConfig& given, bo
                "annotate that, or say what an attribute means with --attribute NAME=absent"};
 }
 
-TaskProposal TaskSurvey::recognise(TaskConfig task, bool prefers_labels) const {
+TaskProposal TaskSurvey::recognise(TaskConfig task, bool prefers_labels, bool has_head) const {
   const bool has_facts = 2 * fact_notes_ > notes_;
   const bool has_quotes = has_facts && !kinds_.empty() && kinds_.size() <= most_found_values &&
                           2 * quoted_facts_ > facts_;
@@ -222,7 +238,7 @@ TaskProposal TaskSurvey::recognise(TaskConfig task, bool prefers_labels) const {
   if (prefers_labels ? labelled_notes_ > 0 : has_labels && !has_quotes) {
     TaskConfig labelled = task;
     labelled.type = classification_type().name;
-    const Status listed = list_labels(labelled);
+    const Status listed = list_labels(labelled, has_head);
     if (listed) return {std::move(labelled)};
     remark = "The labels are not used: " + listed.error().detail + '.';
   } else if (labelled_notes_ > 0) {
@@ -245,12 +261,18 @@ Result<TaskProposal> TaskSurvey::propose(TaskConfig given, bool prefers_labels,
                                          bool has_head) const {
   // Assertions alone leave open whether mentions are also found.
   if (given.assertions.empty() || !given.kinds.empty()) given.type = implied_type(given);
-  if (!given.is_declared() && (!given.label_names.empty() || given.multi_label)) {
+  // An encoder cannot learn text instead, so it gets the reason why named labels are unusable.
+  const bool needs_labels = has_head && prefers_labels && labelled_notes_ > 0 && fact_notes_ == 0;
+  if (!given.is_declared() && (!given.label_names.empty() || given.multi_label ||
+                               !given.fields.empty() || !fields_.empty() || needs_labels)) {
     given.type = classification_type().name;
   }
-  if (given.type == classification_type().name) HIPPOCRYPT_TRY_VOID(list_labels(given));
+  if (given.type == classification_type().name) {
+    if (given.fields.empty()) given.fields = fields_;
+    HIPPOCRYPT_TRY_VOID(list_labels(given, has_head));
+  }
   TaskProposal proposal =
-      given.is_declared() ? TaskProposal{given} : recognise(given, prefers_labels);
+      given.is_declared() ? TaskProposal{given} : recognise(given, prefers_labels, has_head);
   TaskConfig& task = proposal.task;
   HIPPOCRYPT_TRY_VOID(list_assertions(task, given, has_head));
   if (task.type == extraction_type().name && task.kinds.empty()) {
@@ -268,7 +290,7 @@ Result<TaskProposal> TaskSurvey::propose(TaskConfig given, bool prefers_labels,
 }
 
 TaskSummary TaskSurvey::summary(const TaskConfig& task) const {
-  TaskSummary out = value_summary(task);
+  TaskSummary out = task.fields.empty() ? value_summary(task) : field_summary(task);
   out.text += link_summary(task);
   if (task.assertions.empty()) return out;
   std::vector<ValueTally> tallies;
@@ -300,11 +322,11 @@ TaskSummary TaskSurvey::value_summary(const TaskConfig& task) const {
     for (const auto& [cell, tally] : cells()) {
       const NoteLabels labels = labels_in(cell, task);
       outside += labels.outside * tally.notes;
-      if (!labels.is_usable(task)) continue;
+      if (!labels.is_usable) continue;
       unused -= tally.notes;
       for (const std::size_t label : labels.known) tallies[label].add(tally);
     }
-    if (task.multi_label) unused = 0;
+    if (task.multi_label) unused = uncoded_notes_;
   }
   std::string text = fmt::format("task: {}{}\n", task.type,
                                  task.multi_label ? ", with any number of labels for a note" : "");
@@ -314,8 +336,9 @@ TaskSummary TaskSurvey::value_summary(const TaskConfig& task) const {
                         outside, noun);
   }
   if (unused > 0) {
+    const char* wanted = task.multi_label ? "any code yet" : "exactly one of these labels";
     text += fmt::format("{} of the {} notes are left out, as they do not have {}.\n", unused,
-                        notes_, is_extraction ? "annotations" : "exactly one of these labels");
+                        notes_, is_extraction ? "annotations" : wanted);
   }
   if (!task.prompt_template.empty()) {
     const std::string quoted = nlohmann::json(task.prompt_template).dump();

@@ -28,6 +28,9 @@ struct ValueTally {
   bool is_rare() const { return patients.size() < few_patients; }
 };
 
+/// Returns words such as "'a', 'b' or 'c'", and of a long list its beginning and its length.
+std::string quoted_values(std::vector<std::string> values);
+
 struct TaskProposal {
   TaskConfig task;
   std::string remark = {};  ///< a sentence on annotations that the task does not use
@@ -85,8 +88,13 @@ class TaskSurvey {
   std::string link_summary(const TaskConfig& task) const;
   void add_prompt(const notes::Note& note);
   const Cells& cells() const { return labels_.empty() ? answers_ : labels_; }
-  TaskProposal recognise(TaskConfig task, bool prefers_labels) const;
-  Status list_labels(TaskConfig& task) const;
+  TaskProposal recognise(TaskConfig task, bool prefers_labels, bool has_head) const;
+  Status list_labels(TaskConfig& task, bool has_head) const;
+  /// Returns the survey of one field's values, as if they were the only labels.
+  TaskSurvey of_field(const std::string& name) const;
+  Status list_fields(TaskConfig& task) const;
+  Result<std::string> leave_out_rare_of_fields(TaskConfig& task, const TaskConfig& given) const;
+  TaskSummary field_summary(const TaskConfig& task) const;
   Status list_assertions(TaskConfig& task, const TaskConfig& given, bool has_head) const;
   const std::map<std::string, ValueTally>& kinds_for(const TaskConfig& task) const {
     return task.assertions.empty() ? kinds_ : bare_kinds_;
@@ -108,6 +116,8 @@ class TaskSurvey {
   /// Counts each link by its name, and by the kinds at its ends.
   std::map<std::string, std::map<std::pair<std::string, std::string>, ValueTally>> links_;
   std::map<std::string, std::size_t> mention_counts_;
+  std::vector<std::string> fields_;
+  std::size_t uncoded_notes_ = 0;
   Cells labels_, answers_;
   ValueTally prompts_;
   /// What all prompts begin and end with; nothing before the first prompt.

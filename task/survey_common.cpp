@@ -52,6 +52,7 @@ Result<std::string> TaskSurvey::leave_out_rare(TaskConfig& task, const TaskConfi
 
 Result<std::string> TaskSurvey::leave_out_rare_values(TaskConfig& task,
                                                       const TaskConfig& given) const {
+  if (!task.fields.empty()) return leave_out_rare_of_fields(task, given);
   const auto& list = type_of(task).list;
   if (list.key == nullptr || task.type == assertion_type().name) return std::string{};
   const bool has_labels = task.type == classification_type().name;
@@ -63,7 +64,7 @@ Result<std::string> TaskSurvey::leave_out_rare_values(TaskConfig& task,
     for (const std::string& value : std::exchange(values, {})) {
       if (has_labels ? !labels.contains(label_key(value))
                      : !kinds.contains(value) || kinds.at(value).is_rare()) {
-        rare.push_back('\'' + shown(value) + '\'');
+        rare.push_back(value);
       } else {
         values.push_back(has_labels ? labels.at(label_key(value)) : value);
       }
@@ -75,7 +76,7 @@ Result<std::string> TaskSurvey::leave_out_rare_values(TaskConfig& task,
   std::string text = fmt::format(
       "fewer than {0} patients have {1}, and such {2} are left out because they can identify a "
       "patient{3}; give --{2} if a list was agreed on without looking at the notes",
-      few_patients, word_list(rare, "or"), list.key, suffices ? "" : ", so too few remain");
+      few_patients, quoted_values(rare), list.key, suffices ? "" : ", so too few remain");
   if (suffices) return text;
   return Error{Errc::invalid_config, text + ", or --task text"};
 }

@@ -11,14 +11,16 @@
 #include "task/survey.hpp"
 
 namespace hippocrypt::task {
-namespace {
 
 std::string quoted_values(std::vector<std::string> values) {
   for (std::string& value : values) value = '\'' + shown(value) + '\'';
+  constexpr std::size_t most = 20;
+  if (values.size() > most + 1) {
+    values[most] = fmt::format("{} more", values.size() - most);
+    values.resize(most + 1);
+  }
   return word_list(values, "or");
 }
-
-}  // namespace
 
 std::vector<std::string> TaskSurvey::unmarked_values(std::size_t file,
                                                      const TaskConfig& task) const {
@@ -60,7 +62,10 @@ std::vector<Notice> TaskSurvey::annotation_warnings(std::size_t file, const Task
                              quoted_values(left_out) + ", which they neither teach nor score"));
   }
   // Where a note has exactly one label, a label that no note has is simply not true of them.
-  if (!task.labels.empty() && !task.multi_label) return warnings;
+  // Nor does any hospital use all of thousands of codes, and a field that it lacks is unknown.
+  if (!task.labels.empty() &&
+      (!task.multi_label || !task.fields.empty() || task.labels.size() > many_labels))
+    return warnings;
   std::vector<std::string> unmarked = unmarked_values(file, task), marked = task_values(task);
   std::erase_if(marked, [&](const auto& value) { return std::ranges::count(unmarked, value) > 0; });
   std::erase_if(unmarked, [&](const auto& value) { return !is_annotated(annotated, task, value); });

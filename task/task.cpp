@@ -17,7 +17,7 @@ std::vector<const Task*>& known_tasks() {
 }  // namespace
 
 double Task::measure(const TaskConfig& config, std::span<const double> counts) const {
-  return exact_measure(type().counts(config), counts, config.multi_label);
+  return exact_measure(type().counts(config), counts);
 }
 
 Result<Documents> Task::known_documents(std::span<const notes::Note> notes,

@@ -7,12 +7,14 @@
 #include <utility>
 
 #include "base/guarded_call.hpp"
+#include "inference/pipeline/case_labels.hpp"
 #include "inference/pipeline/pipeline.hpp"
 #include "inference/text/conversation.hpp"
 #include "inference/text/text_generator.hpp"
 #include "inference/text/text_scores.hpp"
 #include "inference/writers/result_rows.hpp"
 #include "task/generation/task_prompt.hpp"
+#include "task/labels/label_task.hpp"
 
 namespace hippocrypt {
 
@@ -142,6 +144,26 @@ Result<std::vector<LabelProbability>> Model::classify(std::string_view note) {
   for (std::size_t i = 0; i < labels.size(); ++i)
     labels[i] = {pipeline.task().labels.at(i), result.probabilities[i]};
   return labels;
+}
+
+Result<std::vector<FieldAnswer>> Model::classify_case(std::span<const std::string> notes) {
+  HIPPOCRYPT_TRY(const auto pipeline, state_->pipeline(task::classification_type()));
+  std::vector<notes::Note> asked(std::max<std::size_t>(notes.size(), 1));
+  for (std::size_t i = 0; i < notes.size(); ++i) asked[i].text = notes[i];
+  ProgressListener silent;
+  HIPPOCRYPT_TRY(const auto of_notes, pipeline.run(app::list_of(asked), silent));
+  const std::vector<double> all = combine_results(pipeline.task(), of_notes).probabilities;
+  std::vector<FieldAnswer> answers;
+  if (all.empty()) return answers;
+  for (const task::LabelField& field : label_fields(pipeline.task())) {
+    FieldAnswer answer{field.column(), {}, {}};
+    for (std::size_t i = field.first; i < field.first + field.size; ++i)
+      answer.probabilities.push_back({field.value_of(pipeline.task().labels[i]), all[i]});
+    for (const std::size_t i : task::chosen_labels(field.of(all), field.multi_label))
+      answer.values.push_back(answer.probabilities[i].label);
+    answers.push_back(std::move(answer));
+  }
+  return answers;
 }
 
 Result<Generation> Model::generate(std::string_view prompt, const GenerateOptions& options) {

@@ -7,6 +7,7 @@
 #include <span>
 
 #include "notes/supplied_notes.hpp"
+#include "task/config/label_fields.hpp"
 #include "task/config/task_type.hpp"
 
 namespace hippocrypt::app {
@@ -36,12 +37,24 @@ std::array<hippocrypt::Note, most_probe_units> coupled_notes() {
            {"second", "No fever." + course}}};
 }
 
-/// Gives every note the task's first label, or marks its first word with the first kind.
+/// Gives the first patient two cases, one of them with notes that are not neighbours. In one case,
+/// every second field is blank. Only the note itself decides, so no other patient changes it.
+std::vector<std::string> label_as_case(const task::TaskConfig& task, notes::Note& note) {
+  const bool is_second = note.text.starts_with("qorvath");
+  if (!task.case_field.empty()) note.case_id = is_second ? "second stay" : "first stay";
+  std::vector<std::string> labels;
+  const std::vector<task::LabelField> fields = label_fields(task);
+  for (std::size_t i = 0; i < fields.size(); i += is_second ? 2 : 1)
+    labels.push_back(task.labels[fields[i].first]);
+  return labels;
+}
+
+/// Gives every note the first label of its fields, or marks its first word with the first kind.
 void annotate_for(const task::TaskConfig& task, notes::NoteFile& file) {
   for (notes::Note& note : file.notes) {
     notes::Annotations known;
     if (!task.labels.empty()) {
-      known.labels = {task.labels.front()};
+      known.labels = label_as_case(task, note);
     } else {
       note.prompt = std::exchange(note.text, "{}");
       const std::string word = note.prompt.substr(0, note.prompt.find(' '));

@@ -7,6 +7,7 @@
 #include "federation/plan/budget_forecast.hpp"
 #include "records/runs/run_result.hpp"
 #include "settings/recipe.hpp"
+#include "task/config/asked_labels.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {
@@ -86,6 +87,7 @@ Status pool_hospitals(federation::FederationConfig& config, federation::RunNotes
   // The notes have been read with each hospital's options, and must come back as they are.
   config.hospitals.front().note_fields = {
       .patient = "patient_id", .similar_ids = "different", .markup = "keep"};
+  read_for_task(config.task, config.hospitals.front().note_fields);
   config.privacy.patients *= count;
   config.privacy.expected_lot *= static_cast<double>(count);
   config.training.accumulate *= static_cast<std::uint32_t>(count);

@@ -151,7 +151,8 @@ Result<std::unique_ptr<ModelSession>> Yardstick::open(const ModelOptions& flags,
   }
   HIPPOCRYPT_TRY(auto session, ModelSession::open(flags, stop, ModelUse::task));
   const auto outputs = [](const task::TaskConfig& task) {
-    return std::tie(task.kinds, task.assertions, task.labels, task.multi_label);
+    return std::tie(task.kinds, task.assertions, task.labels, task.multi_label, task.fields,
+                    task.multi_label_fields);
   };
   if (!session->has_head() || outputs(session->task()) == outputs(base_.task)) return session;
   return Error{Errc::mismatch,

@@ -90,6 +90,7 @@ std::string task_section(const StudyAnswers& answers) {
   namespace rows = federation::settings;
   if (!answers.task.is_declared()) return {};
   task::TaskConfig task = answers.task, unset;
+  if (!task.labels.empty() && task.case_field.empty()) task.case_field = "note";
   const auto written = federation::settings_of(task), defaults = federation::settings_of(unset);
   std::string text = "\n[task]\n";
   for (std::size_t i = 0; i < written.size(); ++i) {
@@ -186,6 +187,8 @@ task::TaskConfig StudyAnswers::given_task(std::string_view type) const {
   complete_list(given.links, setting("task.links"));
   complete_list(given.labels, setting("task.labels"));
   complete_list(given.label_names, setting("task.label_names"));
+  complete_list(given.fields, setting("task.fields"));
+  complete_list(given.multi_label_fields, setting("task.multi_label_fields"));
   given.multi_label |= setting("task.multi_label") == "true";
   given.prompt_template = task::typed_template(given.prompt_template);
   if (!setting("task.template").empty()) given.prompt_template = setting("task.template");

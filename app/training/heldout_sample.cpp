@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/sha256.hpp"
+#include "task/labels/cases.hpp"
 #include "task/task.hpp"
 
 namespace hippocrypt::app {
@@ -12,41 +13,57 @@ namespace {
 constexpr std::size_t usual_sample_tokens = 8'000, most_sample_tokens = 24'000;
 constexpr std::size_t least_sample_notes = 30, most_sample_notes = 200;
 
-/// Orders notes by their position within the patient, then by the hash of the patient's ID.
-using SampleCandidates = std::map<std::pair<std::size_t, std::string>, notes::Note>;
+/// Orders cases by their position within the patient, then by the hash of the patient's ID.
+using SampleCandidates = std::map<std::pair<std::size_t, std::string>, task::Document>;
 
-void add_sample_candidates(std::vector<notes::Note> heldout, const std::string& hospital,
+void add_sample_candidates(std::span<notes::Note> heldout, const std::string& hospital,
                            const task::TaskConfig& task, SampleCandidates& candidates) {
-  std::map<std::string, std::size_t> notes_of_patient;
-  for (notes::Note& note : heldout) {
-    if (!task::task_of(task).has_answer(note, task)) continue;
-    // Two hospitals may give the same ID to different patients.
-    note.patient_id = to_hex(Sha256{}.add_field(hospital).add_field(note.patient_id).finish());
-    const SampleCandidates::key_type key{notes_of_patient[note.patient_id]++, note.patient_id};
-    candidates.emplace(key, std::move(note));
-    if (candidates.size() > most_sample_notes) candidates.erase(std::prev(candidates.end()));
+  std::map<std::string, std::size_t> cases_of_patient;
+  for (const task::Document& one : task::case_documents(heldout, task)) {
+    if (!task::task_of(task).has_answer(*one.note, task)) continue;
+    const auto hash = to_hex(Sha256{}.add_field(hospital).add_field(one.note->patient_id).finish());
+    candidates.emplace(std::pair{cases_of_patient[hash]++, hash}, one);
   }
+  // Two hospitals may give the same ID to different patients.
+  for (notes::Note& note : heldout) note.patient_id.insert(0, hospital + '\n');
+}
+
+/// The limit counts operations and not seconds, so that the same run always scores the same cases.
+std::size_t most_labelled_tokens(const model::ModelConfig& shape) {
+  const std::size_t products = shape->is_encoder() ? 20'000'000'000'000 : 2'000'000'000'000;
+  const std::size_t weights = 12 * shape->hidden * shape->hidden * shape->blocks;
+  return std::max(most_sample_tokens, products / std::max<std::size_t>(weights, 5'000'000));
 }
 
 }  // namespace
 
-Result<std::vector<notes::Note>> sample_heldout_notes(federation::RunNotes& notes,
-                                                      std::span<const std::size_t> hospitals,
-                                                      const model::Tokenizer& tokenizer) {
+Result<HeldoutSample> sample_heldout_notes(federation::RunNotes& notes,
+                                           std::span<const std::size_t> hospitals,
+                                           const task::TaskModel& model) {
   const federation::FederationConfig& config = notes.config();
   SampleCandidates candidates;
+  std::vector<std::vector<notes::Note>> held(config.hospitals.size());
   for (const std::size_t at : hospitals) {
-    HIPPOCRYPT_TRY(auto held, notes.heldout(at));
-    add_sample_candidates(std::move(held), config.hospitals[at].name, config.task, candidates);
+    HIPPOCRYPT_TRY(held[at], notes.heldout(at));
+    add_sample_candidates(held[at], config.hospitals[at].name, config.task, candidates);
   }
-  std::vector<notes::Note> sample;
-  std::size_t tokens = 0;
-  for (auto& [key, note] : candidates) {
-    if (tokens >= usual_sample_tokens && sample.size() >= least_sample_notes) break;
-    HIPPOCRYPT_TRY(const auto ids, tokenizer.encode(task::document_of(note, config.task)));
-    if (tokens + ids.size() > most_sample_tokens) continue;
-    tokens += ids.size();
-    sample.push_back(std::move(note));
+  const bool has_labels = !config.task.labels.empty();
+  const std::size_t most = has_labels ? most_labelled_tokens(model.config()) : most_sample_tokens;
+  const std::size_t usual = has_labels ? most - most / 100 : usual_sample_tokens;
+  HeldoutSample sample{{}, 0, candidates.size()};
+  for (std::size_t tokens = 0, tried = 0; const auto& [key, one] : candidates) {
+    if (tokens >= usual && sample.cases >= least_sample_notes) break;
+    if (!has_labels && ++tried > most_sample_notes) break;
+    const task::Documents own = task::documents_of_notes({&one, 1}, config.task);
+    std::size_t with_it = tokens;
+    for (const task::Document& note : own) {
+      HIPPOCRYPT_TRY(const auto ids, model.bundle().tokenizer.encode(note.text));
+      with_it += ids.size();
+    }
+    if (with_it > most) continue;
+    tokens = with_it;
+    ++sample.cases;
+    for (const task::Document& note : own) sample.notes.push_back(*note.note);
   }
   return sample;
 }

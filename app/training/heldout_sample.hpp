@@ -8,15 +8,21 @@
 #include "federation/client/data/run_notes.hpp"
 #include "model/tokenizer/tokenizer.hpp"
 #include "notes/note.hpp"
+#include "task/task_model.hpp"
 
 namespace hippocrypt::app {
 
-/// Returns held-out notes of these hospitals that have an answer to config.task: about 8,000 tokens
-/// of documents, and up to 24,000 where that takes 30 notes. Every patient gives one note before
-/// any gives a second, in an order that depends only on the IDs. Errors: those of
-/// RunNotes::heldout and the tokenizer.
-Result<std::vector<notes::Note>> sample_heldout_notes(federation::RunNotes& notes,
-                                                      std::span<const std::size_t> hospitals,
-                                                      const model::Tokenizer& tokenizer);
+struct HeldoutSample {
+  std::vector<notes::Note> notes;
+  std::size_t cases = 0, available_cases = 0;
+};
+
+/// Returns whole held-out cases of these hospitals that have an answer to config.task. For labels,
+/// these are all that the model reads in a few minutes; otherwise about 8,000 tokens, and up to
+/// 24,000 where that takes 30 notes. Every patient gives one case before any gives a second, in an
+/// order that depends only on the IDs. Errors: those of RunNotes::heldout and the tokenizer.
+Result<HeldoutSample> sample_heldout_notes(federation::RunNotes& notes,
+                                           std::span<const std::size_t> hospitals,
+                                           const task::TaskModel& model);
 
 }  // namespace hippocrypt::app

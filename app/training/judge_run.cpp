@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <cmath>
+#include <map>
 #include <optional>
 
 #include "app/training/heldout_sample.hpp"
 #include "app/training/likely_cause.hpp"
+#include "base/text_table.hpp"
 #include "common/without_exceptions.hpp"
 #include "inference/scoring/evaluation.hpp"
 #include "model/files/hospital_part.hpp"
@@ -36,7 +38,7 @@ std::string change_clause(const Finding& finding, const std::string& before,
                      before, after, basis, is_clear ? "" : ", which is within the noise");
 }
 
-std::string heldout_count(std::uint64_t count, bool are_windows = false) {
+std::string heldout_count(std::uint64_t count, bool are_windows) {
   const char* ending = count == 1 ? "" : "s";
   return are_windows ? fmt::format("{} window{} of held-out notes", count, ending)
                      : fmt::format("{} held-out note{}", count, ending);
@@ -82,24 +84,23 @@ std::optional<Finding> compare_losses(const FinishedRun& run) {
 /// long the notes and the answers are.
 Result<task::TaskMeasure> measure_locally(const FinishedRun& run,
                                           const std::filesystem::path& adapter, const char* title,
-                                          std::vector<notes::Note>& sample, RunChannel& channel) {
+                                          HeldoutSample& sample, RunChannel& channel) {
   const federation::FederationConfig& config = run.config;
   if (channel.stop()) return Error{Errc::cancelled, "stopped by the user"};
   channel.monitor().show("opening the model");
   HIPPOCRYPT_TRY(const std::shared_ptr<ModelSession> session,
                  ModelSession::of_run(config, adapter, channel.stop(), run.resources.engine));
-  if (sample.empty()) {
-    HIPPOCRYPT_TRY(sample, sample_heldout_notes(*run.resources.notes, run.hospitals,
-                                                session->bundle().tokenizer));
+  if (sample.notes.empty()) {
+    HIPPOCRYPT_TRY(sample, sample_heldout_notes(*run.resources.notes, run.hospitals, *session));
   }
-  if (sample.empty()) {
+  if (sample.notes.empty()) {
     return Error{Errc::out_of_range, "no held-out note has an answer and is short enough"};
   }
   ProgressListener& progress = channel.monitor().stages();
-  progress.begin(fmt::format("{} {}", task_measure_name(config.task), title), sample.size());
+  progress.begin(fmt::format("{} {}", task_measure_name(config.task), title), sample.cases);
   ModelExamples examples;
-  HIPPOCRYPT_TRY(const auto measure,
-                 task_measure(session, config.task, sample, progress, channel.stop(), &examples));
+  HIPPOCRYPT_TRY(const auto measure, task_measure(session, config.task, sample.notes, progress,
+                                                  channel.stop(), &examples));
   if (adapter != run.first_adapter) {
     const Status saved = save_examples(run.result.run_folder, examples);
     if (!saved) channel.note(Notice::warning("not_saved", saved.error().detail));
@@ -112,19 +113,39 @@ bool began_with_new_head(const FinishedRun& run) {
   return run.config.has_head() && run.first_adapter.empty();
 }
 
-/// Beating an untrained head proves nothing, so a new head only gets its score.
-std::string score_clause(const federation::FederationConfig& config,
+/// Returns words such as "500 held-out notes", or "900 of 2000 held-out cases".
+std::string scored_count(const task::TaskConfig& task, const HeldoutSample& sample,
                          const task::TaskMeasure& score) {
+  const bool is_part = !task.labels.empty() && sample.cases < sample.available_cases;
+  const std::size_t all = is_part ? sample.available_cases : score.cases;
+  return fmt::format("{}{} held-out {}{}", is_part ? fmt::format("{} of ", score.cases) : "", all,
+                     score.cases < score.notes || !task.fields.empty() ? "case" : "note",
+                     all == 1 ? "" : "s");
+}
+
+void add_field_scores(const task::TaskMeasure& score, Finding& finding) {
+  std::map<std::string, std::vector<std::string>> clauses;
+  for (const task::FieldMeasure& one : score.fields) {
+    clauses[one.name].push_back(fmt::format("{:.1f} % for {}", 100 * one.value, one.field));
+    finding.fields[one.field] = {one.name, one.value};
+  }
+  for (const auto& [name, own] : clauses)
+    finding.sentence += fmt::format(". Its {} is {}", name, word_list(own, "and"));
+}
+
+/// Beating an untrained head proves nothing, so a new head only gets its score.
+std::string score_clause(const federation::FederationConfig& config, const task::TaskMeasure& score,
+                         const std::string& basis) {
   return fmt::format("The model's {} is {:.1f} % ({:.1f} to {:.1f}) on {}{}",
                      task_measure_name(config.task), 100 * score.value, 100 * score.low,
-                     100 * score.high, heldout_count(score.notes),
+                     100 * score.high, basis,
                      config.task.labels.empty()
                          ? ""
                          : fmt::format(", where guessing gives {:.1f} %", 100 * score.chance));
 }
 
 Result<Finding> compare_task_measures(const FinishedRun& run, RunChannel& channel) {
-  std::vector<notes::Note> sample;
+  HeldoutSample sample;
   // An untrained head finds no fact, and its one constant label would lose even to guessing.
   const bool has_new_head = began_with_new_head(run);
   task::TaskMeasure before;
@@ -142,16 +163,18 @@ Result<Finding> compare_task_measures(const FinishedRun& run, RunChannel& channe
   const task::TaskMeasure& lower = after.value > before.value ? before : after;
   const task::TaskMeasure& higher = after.value > before.value ? after : before;
   const double margin = std::hypot(lower.high - lower.value, higher.value - higher.low);
+  const std::string basis = scored_count(run.config.task, sample, after);
   if (has_new_head) {
-    finding.sentence = score_clause(run.config, after);
+    finding.sentence = score_clause(run.config, after, basis);
   } else {
     if (after.patients >= least_judged_patients)
       finding.outcome = outcome_of_gain(after.value - before.value, margin);
     const char* start = run.first_adapter.empty() ? "base model" : "starting adapter";
     finding.sentence =
         change_clause(finding, fmt::format("{:.1f} % ({})", 100 * before.value, start),
-                      fmt::format("{:.1f} %", 100 * after.value), heldout_count(after.notes));
+                      fmt::format("{:.1f} %", 100 * after.value), basis);
   }
+  add_field_scores(after, finding);
   const auto& record = run.result.record;
   const std::string hospital = record.hospitals.size() == 1 ? record.hospitals.front().name : "";
   channel.tell(events::MetricValue{hospital, 0, finding.measure, before.value});

@@ -69,6 +69,10 @@ void add_task_answer_flags(CLI::App& command, StudyAnswers& flags, std::string& 
                   "Labels to learn, which become public" + from_notes)
       ->type_name("LABEL");
   command
+      .add_option("--fields", flags.task.fields,
+                  "Fields that an encoder learns together; each of --labels is then FIELD=VALUE")
+      ->type_name("NAME");
+  command
       .add_option("--label-names", flags.task.label_names,
                   "Words that the model learns for numbers or codes, in the order of the labels")
       ->type_name("NAME");

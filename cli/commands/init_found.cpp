@@ -25,6 +25,7 @@ Status confirm_found_settings(const task::TaskConfig& task, const task::TaskConf
   add("assertions", "--assertions", &task::TaskConfig::assertions);
   add("labels", "--labels", &task::TaskConfig::labels);
   add("multi_label", "--multi-label", &task::TaskConfig::multi_label);
+  add("multi_label_fields", "--set task.multi_label_fields", &task::TaskConfig::multi_label_fields);
   add("template", "--template", &task::TaskConfig::prompt_template);
   if (found.empty()) return {};
   const std::string effect =

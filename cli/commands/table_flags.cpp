@@ -111,6 +111,7 @@ Status write_task_table(const TableFlags& flags) {
   app::TableOptions table = flags.table;
   while (table.format == "brat" && table.out.size() > 1 && table.out.ends_with('/'))
     table.out.pop_back();
+  print_notices(fit_table_to_model(flags.model, table));
   HIPPOCRYPT_TRY_VOID(check_table_options(table, type, is_table_file(table.out)));
   notes::ReadOptions reading = notes::verbatim_reading(table.reading);
   if (table.format == "omop" && reading.markup.empty()) reading.markup = "keep";

@@ -160,12 +160,14 @@ void add_extract(CLI::App& app, int& exit_code) {
 
 void add_classify(CLI::App& app, int& exit_code) {
   CLI::App& command = *app.add_subcommand(
-      "classify", "Classification: labels and probabilities of notes or patients as a table");
+      "classify", "Classification: labels and probabilities of notes or cases as a table");
   auto& flags = set_work<TableFlags>(command, write_task_table, exit_code);
   flags.request.flags.type = task::classification_type().name;
   add_model_flags(command, flags.model);
-  add_choice(command, "--per", flags.table.per, "What a row stands for",
-             {"note", "patient", "window"});
+  flags.table.per = "auto";
+  add_choice(command, "--per", flags.table.per,
+             "What a row stands for; auto: the cases that the model has learned, or else notes",
+             {"auto", "case", "note", "patient", "window"});
   add_classification_flags(command, flags.request.flags);
   add_table_flags(command, flags.table);
   command.footer(
@@ -173,6 +175,7 @@ void add_classify(CLI::App& app, int& exit_code) {
       "continues a file.\n"
       "Examples:\n"
       "  hippocrypt classify reports.csv --run pathology -o labels.csv\n"
+      "  hippocrypt classify notes.csv --run billing --case hadm_id -o codes.csv\n"
       "  hippocrypt classify reports.csv --model data/model --labels benign,malignant");
 }
 

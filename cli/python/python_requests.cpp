@@ -6,6 +6,7 @@
 #include "base/sha256.hpp"
 #include "cli/support/exit_codes.hpp"
 #include "common/json_output.hpp"
+#include "inference/pipeline/case_labels.hpp"
 #include "inference/pipeline/model_digest.hpp"
 #include "inference/session/adapter_source.hpp"
 #include "inference/writers/note_nlp.hpp"
@@ -54,6 +55,16 @@ PythonJson note_nlp_objects(const app::NoteResult& found, const app::NlpSource& 
   return objects;
 }
 
+/// Gives each note the result of its case. The cases follow each other, and have these sizes.
+void answer_by_case(const task::TaskConfig& task, const std::vector<std::size_t>& sizes,
+                    std::span<app::NoteResult> results) {
+  for (const std::size_t size : sizes) {
+    const auto own = results.first(std::min(size, results.size()));
+    if (own.size() > 1) std::ranges::fill(own, app::combine_results(task, own));
+    results = results.subspan(own.size());
+  }
+}
+
 /// Hashes stored weights only, so that all processors agree.
 std::string stored_model_fingerprint(const app::ModelSession& session, const std::string& spec) {
   Sha256 hash;
@@ -87,6 +98,8 @@ Result<PythonJson> PythonRequests::open() {
                     {"details", models_.details_digest()},
                     {"task", asked.type},
                     {"labels", asked.labels},
+                    {"fields", asked.fields},
+                    {"case", asked.case_field},
                     {"kinds", asked.kinds}};
 }
 
@@ -144,7 +157,9 @@ Result<PythonJson> PythonRequests::result_of(const PythonJson& request) {
   HIPPOCRYPT_TRY_VOID(prepare(request));
   HIPPOCRYPT_TRY(const auto input, notes_of(request));
   ProgressListener silent;
-  HIPPOCRYPT_TRY(const auto results, pipeline_->run(app::list_of(input), silent));
+  HIPPOCRYPT_TRY(auto results, pipeline_->run(app::list_of(input), silent));
+  if (pipeline_->classifies())
+    answer_by_case(pipeline_->task(), request.value("cases", std::vector<std::size_t>{}), results);
   if (std::ranges::any_of(results, &app::NoteResult::is_incomplete)) {
     note(Notice::warning("closed_early",
                          "some notes reached the model's token limit, so facts may be missing; "

@@ -73,7 +73,8 @@ Result<model::LoraLiteral> configured_lora(const FederationConfig& config,
 
 model::HeadShape head_shape_of(const task::TaskConfig& task, std::size_t layer) {
   using enum model::HeadShape::Kind;
-  const auto of_labels = task.multi_label ? several_labels : one_label;
+  // Other software must not put the labels of different fields into one softmax.
+  const auto of_labels = task.multi_label || !task.fields.empty() ? several_labels : one_label;
   return {layer, task::head_layout(task).has_tags() ? tags : of_labels,
           task::head_output_names(task)};
 }

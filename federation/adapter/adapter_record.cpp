@@ -11,6 +11,7 @@
 #include "model/files/ollama_store.hpp"
 #include "model/files/open_weights.hpp"
 #include "task/config/assertions.hpp"
+#include "task/config/label_fields.hpp"
 #include "task/config/links.hpp"
 
 namespace hippocrypt::federation {
@@ -20,7 +21,7 @@ using AdapterRecordJson = nlohmann::ordered_json;
 
 constexpr JsonFormat adapter_record_format{
     1,     8U << 20, 8, ": this record of the task and the base model is damaged; copy it again",
-    false, 2};
+    false, 3};
 constexpr std::uint64_t most_recorded_window = 1'000'000;
 
 /// Spells the template out, so that a later default cannot change what this adapter is asked.
@@ -37,6 +38,9 @@ AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
   if (!task.assertions.empty()) value["assertions"] = task.assertions;
   if (task.tagging != task::Tagging::words) value["tagging"] = to_string(task.tagging);
   if (!task.links.empty()) value["links"] = task.links;
+  if (!task.case_field.empty()) value["case"] = task.case_field;
+  if (!task.fields.empty())
+    value.update({{"fields", task.fields}, {"multi_label_fields", task.multi_label_fields}});
   return value;
 }
 
@@ -52,6 +56,10 @@ task::TaskConfig recorded_task_in(const nlohmann::json& value) {
   value.at("labels").get_to(task.labels);
   value.at("label_names").get_to(task.label_names);
   value.at("multi_label").get_to(task.multi_label);
+  task.case_field = value.value("case", task.case_field);
+  task.fields = value.value("fields", task.fields);
+  task.multi_label_fields = value.value("multi_label_fields", task.multi_label_fields);
+  require_json(field_fault(task).empty());
   const auto prompt = value.at("template").get<std::string>();
   if (prompt != task::template_of(task)) task.prompt_template = prompt;
   const auto answer = value.value("answer", std::string{to_string(task.answer)});
@@ -68,8 +76,8 @@ task::TaskConfig recorded_task_in(const nlohmann::json& value) {
   const auto window = value.at("window").get<double>();
   const bool is_valid =
       answer == to_string(task.answer) && window >= 1 && window <= most_recorded_window &&
-      task::is_template(prompt) &&
-      std::max(task.kinds.size(), task.labels.size()) <= task::most_task_values &&
+      task::is_template(prompt) && task.kinds.size() <= task::most_task_values &&
+      task.labels.size() <= most_labels(task) &&
       (task.label_names.empty() || task.label_names.size() == task.labels.size()) &&
       (!type_of(task).has_key("labels") || !task.labels.empty());
   require_json(is_valid);
@@ -94,16 +102,21 @@ AdapterRecord adapter_record_in(const nlohmann::json& value) {
   return record;
 }
 
+/// Earlier releases still read every record that has nothing new.
+std::uint64_t record_version(const task::TaskConfig& task) {
+  if (!task.fields.empty() || task.labels.size() > task::most_task_values || has_joint_cases(task))
+    return 3;
+  return task.tagging == task::Tagging::words ? 1 : 2;
+}
+
 Status save_adapter_record(const AdapterRecord& record, const std::filesystem::path& folder) {
   auto weights = AdapterRecordJson::object();
   for (const auto& [key, values] : record.base_sample.weights) {
     weights[key] = {{"bfloat16", to_hex(raw_bytes(values.bfloat16))},
                     {"quantised", values.is_quantised}};
   }
-  // Earlier releases still read every record that has nothing new.
-  const bool is_new = record.task.tagging != task::Tagging::words;
   AdapterRecordJson value{
-      {"version", is_new ? adapter_record_format.newest_version : adapter_record_format.version},
+      {"version", record_version(record.task)},
       {"task", recorded_task_json(record.task)},
       {"base_model",
        {{"name", record.base_name},

@@ -18,7 +18,25 @@ constexpr JsonFormat evaluation_format{1, 16U << 20, 6,
 /// Only a count of patients has version 2, so that earlier releases still read scores.
 constexpr JsonFormat patient_count_format{
     2, evaluation_format.max_bytes, evaluation_format.max_depth, evaluation_format.if_damaged};
-constexpr std::array count_kind_names{"loss", "facts", "confusion", "labels"};
+/// Only the scores of fields and of many codes have version 3.
+constexpr JsonFormat field_scores_format{3, evaluation_format.max_bytes, 8,
+                                         evaluation_format.if_damaged};
+constexpr std::array count_kind_names{"loss", "facts", "confusion", "labels", "codes", "fields"};
+
+task::CountKind count_kind_in(const nlohmann::json& json) {
+  for (std::size_t i = 0; i < count_kind_names.size(); ++i) {
+    if (json.at("layout") == count_kind_names[i]) return static_cast<task::CountKind>(i);
+  }
+  return task::CountKind::loss;
+}
+
+task::CountLayout field_layout_in(const nlohmann::json& json) {
+  task::CountLayout field{
+      count_kind_in(json), json.at("labels"), json.at("multi_label"), {}, json.at("name")};
+  require_json(field.kind >= task::CountKind::confusion && field.kind <= task::CountKind::codes &&
+               field.labels <= task::most_head_labels && field.size() > 0);
+  return field;
+}
 
 template <class Field, class Evaluation>
 void evaluation_setting_fields(const Field& field, Evaluation& result) {
@@ -45,11 +63,30 @@ void count_setting_fields(const Field& field, Evaluation& result) {
 }
 
 const JsonFormat& format_of_result(const EvaluationResult& result) {
+  if (result.layout.kind >= task::CountKind::codes) return field_scores_format;
   return result.settings.counts_patients() ? patient_count_format : evaluation_format;
 }
 
 EvaluationJson estimate_json(const task::Estimate& estimate) {
   return {{"value", estimate.value}, {"low", estimate.low}, {"high", estimate.high}};
+}
+
+/// Describes each field's counts, and gives its scores for the final adapter.
+EvaluationJson fields_json(const EvaluationResult& result) {
+  EvaluationJson fields;
+  for (const task::CountLayout& field : result.layout.fields) {
+    fields.push_back({{"name", field.name},
+                      {"layout", count_kind_names.at(static_cast<std::size_t>(field.kind))},
+                      {"labels", field.labels},
+                      {"multi_label", field.multi_label}});
+  }
+  if (result.after() == nullptr) return fields;
+  for (std::size_t i = 0; const auto& counts : counts_by_field(result.counts_of(*result.after()))) {
+    EvaluationJson& measures = fields[i++]["measures"];
+    for (const task::Estimate& one : {field_score(counts), estimates_of(counts).front()})
+      measures[one.name] = estimate_json(one);
+  }
+  return fields;
 }
 
 EvaluationJson patient_count_json(const EvaluationResult& result) {
@@ -87,10 +124,10 @@ EvaluationResult evaluation_settings_in(const nlohmann::json& document) {
     read_count_settings(document.at("count"), result);
   result.starts_untrained = document.value("starts_untrained", false);
   if (document.at("split") == "all") result.settings.split = ScoredSplit::all;
-  for (std::size_t i = 0; i < count_kind_names.size(); ++i) {
-    if (document.at("layout") == count_kind_names[i])
-      result.layout.kind = static_cast<task::CountKind>(i);
-  }
+  result.layout.kind = count_kind_in(document);
+  if (result.layout.kind != task::CountKind::fields) return result;
+  for (const auto& field : document.at("fields"))
+    result.layout.fields.push_back(field_layout_in(field));
   return result;
 }
 
@@ -148,6 +185,7 @@ EvaluationJson evaluation_json(const EvaluationResult& result) {
        is_count ? "patients" : count_kind_names.at(static_cast<std::size_t>(result.layout.kind))}};
   evaluation_setting_fields(JsonFieldWriter{document}, result);
   if (result.starts_untrained && !result.settings.only) document["starts_untrained"] = true;
+  if (!result.layout.fields.empty()) document["fields"] = fields_json(result);
   if (is_count) document["count"] = patient_count_json(result);
   EvaluationJson& rounds = document["evaluations"] = EvaluationJson::array();
   for (const EvaluatedRound& evaluated : result.history.rounds) {
@@ -181,9 +219,9 @@ Result<std::optional<EvaluationResult>> load_evaluation(const std::filesystem::p
   const auto read = [](const nlohmann::json& json) {
     return with_history_in(json, evaluation_settings_in(json));
   };
-  auto scores = load_json(adapter / evaluation_file, evaluation_format, read);
-  if (scores || scores.error().code != Errc::unsupported) return scores;
-  return load_json(adapter / evaluation_file, patient_count_format, read);
+  JsonFormat any = field_scores_format;
+  any.version = evaluation_format.version;
+  return load_json(adapter / evaluation_file, any, read);
 }
 
 }  // namespace hippocrypt::federation

@@ -79,6 +79,11 @@ std::string EvaluationResult::verdict() const {
           ? comparison_sentence(*this, *first, *last)
           : fmt::format("The adapter's {} is {} at {}.", measure_name(layout.kind),
                         estimate_text(layout.kind, measure_of(*last)), scoring_hospitals(*last));
+  for (const task::NoisyCounts& field : counts_by_field(counts_of(*last))) {
+    const task::Estimate own = field_score(field);
+    text += fmt::format(" The {} for {} is {}.", own.name, field.layout.name,
+                        estimate_text(layout.kind, own));
+  }
   const task::Estimate score = measure_of(*last);
   if (score.high - score.low > (layout.kind == task::CountKind::loss ? settings.clip : 1) / 2)
     text += " The noise hides this score, because too few patients were scored.";

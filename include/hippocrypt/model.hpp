@@ -197,6 +197,13 @@ struct LabelProbability {
   double probability = 0.0;
 };
 
+/// What a model answers for one field of a case.
+struct FieldAnswer {
+  std::string field;                            ///< "label" for a model without named fields
+  std::vector<std::string> values;              ///< one, unless the field allows several
+  std::vector<LabelProbability> probabilities;  ///< of all its values, in the task's order
+};
+
 /// What a conversation begins with.
 struct ChatOptions {
   /// One turn of a conversation.
@@ -246,6 +253,8 @@ class Model {
   /// generate or score. Errors: invalid_config (it was trained for another task); cancelled.
   Result<std::vector<FactMention>> extract(std::string_view note);
   Result<std::vector<LabelProbability>> classify(std::string_view note);
+  /// Answers each field from all these notes together, or none if they are blank. Errors: the same.
+  Result<std::vector<FieldAnswer>> classify_case(std::span<const std::string> notes);
 
   /// Continues `prompt`, without a chat template. If the adapter was trained for extraction or
   /// classification, a prompt that lacks the words of the task's template is put into it. Errors:

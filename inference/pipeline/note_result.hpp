@@ -21,6 +21,8 @@ struct NoteResult : task::Prediction {
   bool is_unanswered = false;  ///< the model takes too few tokens to read the document
   /// Holds the chosen labels for each of `by_window`.
   std::vector<std::vector<LabelProbability>> window_labels = {};
+  /// Holds all notes of a case or a patient, of which `note` is the first; empty for a single note.
+  std::vector<const notes::Note*> case_notes = {};
 
   bool is_incomplete() const { return is_cut_short || is_unanswered; }
 };

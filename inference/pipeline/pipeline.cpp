@@ -4,10 +4,12 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "inference/pipeline/case_labels.hpp"
 #include "inference/pipeline/parallel_documents.hpp"
 #include "notes/verbatim.hpp"
 #include "task/config/assertions.hpp"
 #include "task/facts/mention_links.hpp"
+#include "task/labels/cases.hpp"
 #include "task/labels/label_task.hpp"
 
 namespace hippocrypt::app {
@@ -146,10 +148,25 @@ task::TaskConfig Pipeline::learned() const {
 
 Result<task::Predictions> Pipeline::predict(std::span<const task::Document> documents,
                                             ProgressListener& progress) const {
+  if (std::ranges::any_of(documents, [](const auto& one) { return !one.other_notes.empty(); }))
+    return predict_cases(documents, progress);
   std::size_t threads = models_.session->document_threads();
   if (models_.judge) threads = std::min(threads, models_.judge->document_threads());
   if (threads == 1) return predictor_->predict(documents, progress, *stop_);
   return predict_in_parallel(*predictor_, documents, threads, progress, *stop_);
+}
+
+Result<task::Predictions> Pipeline::predict_cases(std::span<const task::Document> cases,
+                                                  ProgressListener& progress) const {
+  const task::Documents all = documents_of_notes(cases, task_);
+  GroupProgress by_case{progress, cases.size(), all.size()};
+  HIPPOCRYPT_TRY(const task::Predictions of_notes, predict(all, by_case));
+  task::Predictions predictions;
+  for (std::span rest{of_notes}; const task::Document& one : cases) {
+    predictions.push_back(combine_notes(task_, rest.first(1 + one.other_notes.size()), true));
+    rest = rest.subspan(1 + one.other_notes.size());
+  }
+  return predictions;
 }
 
 Result<std::vector<NoteResult>> Pipeline::run(const NoteList& input, ProgressListener& progress,
@@ -165,7 +182,7 @@ Result<std::vector<NoteResult>> Pipeline::run(const NoteList& input, ProgressLis
     result.is_unanswered =
         !classifies() && result.windows == 0 && !after_spaces(result.document).empty();
     finish_mentions(result);
-    choose_labels(result);
+    choose_labels(task_, result);
     results.push_back(std::move(result));
   }
   return results;
@@ -204,23 +221,6 @@ void Pipeline::finish_mentions(NoteResult& result) const {
     if (auto code = models_.coder->match(mention.kind, mention.value, &rivals))
       mention.code = std::make_shared<const CodeMatch>(std::move(*code));
     mention.rival_codes = fmt::to_string(fmt::join(rivals, ", "));
-  }
-}
-
-void Pipeline::choose_labels(NoteResult& result) const {
-  const auto chosen = task::chosen_labels(result.probabilities, task_.multi_label);
-  for (std::size_t i = 0; i < result.probabilities.size(); ++i) {
-    const bool is_chosen = std::ranges::binary_search(chosen, i);
-    if (!is_chosen && !task_.multi_label) continue;
-    const double probability = result.probabilities[i];
-    const double certainty = as_in_table(is_chosen ? probability : 1 - probability);
-    if (is_chosen) result.labels.push_back({task_.labels[i], certainty});
-    result.confidence = std::min(result.confidence, certainty);
-  }
-  for (const task::WindowLabels& window : result.by_window) {
-    auto& labels = result.window_labels.emplace_back();
-    for (const std::size_t i : task::chosen_labels(window.probabilities, task_.multi_label))
-      labels.push_back({task_.labels[i], as_in_table(window.probabilities[i])});
   }
 }
 

@@ -46,9 +46,6 @@ class Pipeline {
                                       std::size_t kept_fields = 0) const;
   Result<NoteResult> run(const notes::Note& note) const;
 
-  /// Fills in the labels of a result and of its windows, and its confidence.
-  void choose_labels(NoteResult& result) const;
-
   const PipelineModels& models() const { return models_; }
   const task::Request& request() const { return request_; }
   /// Returns what is asked, with the assertions of both models.
@@ -62,6 +59,8 @@ class Pipeline {
 
  private:
   Pipeline(PipelineModels models, task::Request request, const std::atomic<bool>& stop);
+  Result<task::Predictions> predict_cases(std::span<const task::Document> cases,
+                                          ProgressListener& progress) const;
   void finish_mentions(NoteResult& result) const;
 
   PipelineModels models_;

@@ -4,6 +4,7 @@
 #include "inference/pipeline/pipeline.hpp"
 #include "inference/scoring/error_list.hpp"
 #include "task/facts/link_scores.hpp"
+#include "task/labels/cases.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -67,7 +68,8 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
                    answering->question(*session, own, plan.scored.notes, input.request));
     progress.begin(model.name, asked.documents.size());
     HIPPOCRYPT_TRY_VOID(answer_question(models, asked, progress, stop));
-    progress.end(fmt::format("{} notes", asked.documents.size()));
+    progress.end(
+        fmt::format("{} notes", documents_of_notes(asked.documents, asked.request.task).size()));
     if (input.models.size() == input.detailed) {
       examples = examples_of(models, asked, plan.scored.notes, plan.scored.keys);
       HIPPOCRYPT_TRY_VOID(write_errors(options, plan, models, asked, examples, stop));
@@ -76,8 +78,11 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   }
   HIPPOCRYPT_TRY(task::Report out, task.report(input));
   for (std::size_t i = 0; i < plan.models.size(); ++i) {
-    if (const std::string& name = plan.models[i].json_name; !name.empty())
-      out.json["models"][i]["model"] = name;
+    const std::string& name = plan.models[i].json_name;
+    if (name.empty()) continue;
+    out.json["models"][i]["model"] = name;
+    if (!out.json.contains("fields")) continue;
+    for (auto& field : out.json["fields"]) field["models"][i]["model"] = name;
   }
   out.json["scored"] = plan.scored.are_heldout ? "heldout" : "all";
   out.json["notes_passed_over"] = plan.scored.passed_over;

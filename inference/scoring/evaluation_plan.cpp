@@ -11,6 +11,7 @@
 #include "records/runs/invocation.hpp"
 #include "records/runs/trained_notes.hpp"
 #include "settings/run_lookup.hpp"
+#include "task/config/asked_labels.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -84,7 +85,9 @@ Status settle_evaluated_models(const EvaluationOptions& options, EvaluationPlan&
                                model.task.type)};
     }
     if (!plan.task.is_declared()) plan.task = model.task;
-    if (model.task.labels != plan.task.labels || model.task.multi_label != plan.task.multi_label) {
+    if (model.task.labels != plan.task.labels || model.task.multi_label != plan.task.multi_label ||
+        model.task.fields != plan.task.fields ||
+        model.task.multi_label_fields != plan.task.multi_label_fields) {
       return Error{Errc::mismatch, fmt::format("'{}' has other labels than the first adapter; "
                                                "score the two one after the other",
                                                model.name)};
@@ -117,6 +120,7 @@ Result<EvaluationPlan> plan_evaluation(const EvaluationOptions& options) {
   }
   if (options.data.empty()) return plan;
   reading.needs_patients = false;
+  if (plan.task.is_declared()) read_for_task(plan.task, reading);
   reading.is_verbatim = !options.predictions.empty();
   std::vector<NoteFileSpec> sources;
   sources.reserve(options.data.size());

@@ -68,6 +68,7 @@ Result<task::ScoredNotes> read_scored_notes(const std::vector<NoteFileSpec>& sou
     scored.origins.insert(file.report.origins.begin(), file.report.origins.end());
     HIPPOCRYPT_TRY(const auto account, privacy::NotesMarker::read(path));
     if (account) scored.origins.insert(notes::account_mark(account->digest()));
+    if (scored.fields.empty()) scored.fields = file.report.cases.fields;
     add_scored_file(std::move(file), path, part, scored);
   }
   if (!scored.notes.empty()) return scored;

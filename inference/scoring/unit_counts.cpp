@@ -13,6 +13,7 @@
 #include "inference/scoring/count_details.hpp"
 #include "model/files/hospital_part.hpp"
 #include "task/heads/row_memo.hpp"
+#include "task/labels/cases.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -59,8 +60,7 @@ task::Predictions predict_unit(const federation::FederationConfig& config, const
                                const std::atomic<bool>& stop) {
   task::Predictions predictions;
   ProgressListener silent;
-  for (const notes::Note& note : unit) {
-    const task::Document document{&note, task::document_of(note, config.task)};
+  for (const task::Document& document : task::case_documents(unit, config.task)) {
     auto one = without_exceptions([&] { return pipeline.predict({&document, 1}, silent); });
     if (one) predictions.push_back(std::move(one->front()));
     if (stop) break;
@@ -143,6 +143,12 @@ task::Documents documents_to_score(const federation::FederationConfig& config,
                                    const model::Tokenizer& tokenizer,
                                    std::span<const notes::Note> unit) {
   if (!type_of(config.task).has_answers) return task::Documents(1);
+  if (!config.task.case_field.empty()) {  // The clip alone bounds what a patient's cases add.
+    task::Documents cases = task::case_documents(unit, config.task);
+    std::erase_if(
+        cases, [&](const auto& one) { return !task::labels_of(*one.note, config.task).is_usable; });
+    return cases;
+  }
   std::multimap<Hash256, const notes::Note*> answered;
   for (const notes::Note& note : unit) {
     if (task::task_of(config.task).has_answer(note, config.task))

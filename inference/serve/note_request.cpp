@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/characters.hpp"
+#include "inference/pipeline/case_labels.hpp"
 #include "notes/reading/gathering/null_markers.hpp"
 #include "notes/reading/markup.hpp"
 
@@ -19,7 +20,8 @@ bool is_served_id(const nlohmann::json& id) {
 }
 
 /// Returns the cells with which each row of the note begins.
-Result<nlohmann::ordered_json> served_note_ids(const nlohmann::json& note, std::size_t number) {
+Result<nlohmann::ordered_json> served_note_ids(const nlohmann::json& note, std::size_t number,
+                                               bool has_cases) {
   const auto mistake = [number](const std::string& words) {
     return Error{Errc::malformed, fmt::format("note {} {}", number, words)};
   };
@@ -28,16 +30,48 @@ Result<nlohmann::ordered_json> served_note_ids(const nlohmann::json& note, std::
   nlohmann::ordered_json ids{{"patient", ""}, {"note", std::to_string(number)}};
   for (const auto& [name, value] : note.items()) {
     if (name == "text") continue;
-    if (name != "patient_id" && name != "note_id")
-      return mistake("has an unknown field; send only text, patient_id and note_id");
+    if (name != "patient_id" && name != "note_id" && !(has_cases && name == "case_id")) {
+      return mistake(fmt::format("has an unknown field; send only text, patient_id{} and note_id",
+                                 has_cases ? ", case_id" : ""));
+    }
     if (value.is_null()) continue;
     if (!is_served_id(value)) {
       return mistake(fmt::format("has an invalid {}; send a 64-bit integer or up to {} characters",
                                  name, most_served_id_characters));
     }
-    ids[name == "note_id" ? "note" : "patient"] = value;
+    ids[name.substr(0, name.find('_'))] = value;
   }
   return ids;
+}
+
+/// Returns the positions of each case's notes: those with one case_id, or else as the task says.
+std::vector<std::vector<std::uint32_t>> served_cases(std::span<const nlohmann::ordered_json> ids,
+                                                     const task::TaskConfig& task) {
+  std::vector<notes::Note> named(ids.size());
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    named[i].patient_id = cell_text(ids[i]["patient"]);
+    if (task.case_field == "patient") named[i].case_id = named[i].patient_id;
+    if (ids[i].contains("case")) named[i].case_id = cell_text(ids[i]["case"]);
+  }
+  return notes::positions_by_case(named);
+}
+
+nlohmann::ordered_json served_rows(const ResultRows& table,
+                                   std::span<const nlohmann::ordered_json> ids,
+                                   const std::vector<NoteResult>& answers) {
+  auto rows = nlohmann::ordered_json::array();
+  for (const auto& positions : served_cases(ids, table.task())) {
+    nlohmann::ordered_json first = ids[positions.front()];
+    std::vector<NoteResult> own;
+    for (std::size_t i = 0; positions.size() > 1 && i < positions.size(); ++i) {
+      own.push_back(answers[positions[i]]);
+      first["notes"].push_back(ids[positions[i]]["note"]);
+    }
+    const auto found = own.empty() ? table.objects(answers[positions.front()])
+                                   : table.objects(combine_results(table.task(), own));
+    for (const nlohmann::ordered_json& row : found) rows.emplace_back(first).update(row);
+  }
+  return rows;
 }
 
 }  // namespace
@@ -74,7 +108,7 @@ Result<NoteRequest> read_table_request(const nlohmann::json& body, const ResultR
   std::vector<nlohmann::ordered_json> found;
   auto plain = nlohmann::ordered_json::array();
   for (const nlohmann::json& note : given) {
-    HIPPOCRYPT_TRY(auto own, served_note_ids(note, found.size() + 1));
+    HIPPOCRYPT_TRY(auto own, served_note_ids(note, found.size() + 1, !table.task().labels.empty()));
     auto text = note["text"].get<std::string>();
     if (notes::NoteFileReport report; !keeps_markup && !notes::convert_markup(text, report)) {
       return Error{Errc::malformed,
@@ -89,14 +123,13 @@ Result<NoteRequest> read_table_request(const nlohmann::json& body, const ResultR
   }
   request.reply = [&table, ids = std::move(found),
                    converted = std::move(plain)](const std::vector<NoteResult>& answers) {
-    auto rows = nlohmann::ordered_json::array(), incomplete = nlohmann::ordered_json::array();
+    auto incomplete = nlohmann::ordered_json::array();
     for (std::size_t i = 0; i < answers.size(); ++i) {
-      for (const nlohmann::ordered_json& row : table.objects(answers[i]))
-        rows.emplace_back(ids[i]).update(row);
       if (answers[i].is_incomplete()) incomplete.push_back(ids[i]["note"]);
     }
-    return nlohmann::ordered_json{
-        {"rows", std::move(rows)}, {"incomplete", std::move(incomplete)}, {"converted", converted}};
+    return nlohmann::ordered_json{{"rows", served_rows(table, ids, answers)},
+                                  {"incomplete", std::move(incomplete)},
+                                  {"converted", converted}};
   };
   return request;
 }

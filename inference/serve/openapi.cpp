@@ -60,19 +60,21 @@ ApiJson api_reference(const std::string& name) {
 
 ApiJson api_row_schema(const task::TaskConfig& task, const ResultRows& table) {
   const ApiJson fraction{{"type", "number"}, {"minimum", 0}, {"maximum", 1}};
-  const ApiJson name{{"type", "string"}, {"enum", suggested_values(task)}};
   ApiJson cells{{"patient", api_reference("Id")}, {"note", api_reference("Id")}};
   if (task.labels.empty()) {
     for (const MentionColumn& column : table.of_mentions())
       cells[column.name] = ApiJson::parse(column.schema);
-    cells["kind"] = name;
+    cells["kind"] = {{"type", "string"}, {"enum", suggested_values(task)}};
   } else {
     const auto add = [&cells](const std::string& column, const ApiJson& schema) {
       cells[column] = schema;
       cells[column].update({{"nullable", true}, {"description", "Null for a blank note."}});
     };
-    add("label", task.multi_label ? ApiJson{{"type", "array"}, {"items", name}} : name);
-    if (!task.multi_label) cells["label"]["enum"].push_back(nullptr);
+    for (const task::LabelField& field : label_fields(task)) {
+      ApiJson value{{"type", "string"}, {"enum", task::values_of_field(task.labels, field.name)}};
+      if (!field.multi_label) value["enum"].push_back(nullptr);
+      add(field.column(), field.multi_label ? ApiJson{{"type", "array"}, {"items", value}} : value);
+    }
     for (const std::string& label : task.labels) add("p_" + label, fraction);
   }
   ApiJson row{{"type", "object"}, {"properties", cells}};
@@ -89,6 +91,13 @@ ApiJson api_schemas(const task::TaskConfig& task, const ResultRows& table) {
   schemas["Notes"]["properties"]["notes"]["maxItems"] = most_served_notes;
   schemas["Tasks"]["properties"]["tasks"]["maxItems"] = most_served_notes;
   schemas["Row"] = api_row_schema(task, table);
+  if (task.labels.empty()) return schemas;
+  schemas["Note"]["properties"]["case_id"] = api_reference("Id");
+  schemas["Row"]["properties"]["case"] = api_reference("Id");
+  schemas["Row"]["properties"]["notes"] = {
+      {"type", "array"},
+      {"items", api_reference("Id")},
+      {"description", "The notes of a case that has several, which are answered together."}};
   return schemas;
 }
 

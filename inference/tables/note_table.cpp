@@ -12,8 +12,8 @@
 
 #include "base/file.hpp"
 #include "base/sha256.hpp"
+#include "inference/pipeline/case_labels.hpp"
 #include "inference/pipeline/model_digest.hpp"
-#include "inference/pipeline/patient_labels.hpp"
 #include "inference/tables/job_notes.hpp"
 #include "inference/tables/resumable_file.hpp"
 #include "inference/tables/table_checks.hpp"
@@ -44,7 +44,7 @@ struct NoteTableWriter {
   const Pipeline& pipeline;
   ProgressListener& progress;
   TableLines lines;
-  TableNotes chosen{input, is_per_patient()};
+  TableNotes chosen{input, options.per};
   std::size_t items = 0;
   std::optional<Notice> of_markup = {};
   std::uint64_t first_id = options.first_id;
@@ -54,7 +54,7 @@ struct NoteTableWriter {
 
   const TableFormat& format() const { return lines.format(); }
   bool is_per_patient() const { return options.per == "patient"; }
-  const char* unit() const { return is_per_patient() ? "patients" : "notes"; }
+  std::string unit() const { return chosen.has_groups() ? options.per + 's' : "notes"; }
 
   std::size_t done() const {
     if (!out || !out->counts().contains("items")) return 0;
@@ -143,7 +143,8 @@ struct NoteTableWriter {
   }
 
   Result<std::vector<NoteResult>> results(std::span<const NoteList> part) const {
-    if (is_per_patient()) return classify_patients(pipeline, part, progress);
+    const bool are_cases = !is_per_patient() || pipeline.task().case_field == "patient";
+    if (chosen.has_groups()) return classify_groups(pipeline, part, are_cases, progress);
     NoteList all;
     for (const NoteList& item : part) all.push_back(item.front());
     return pipeline.run(all, progress, options.reading.kept_fields.size());

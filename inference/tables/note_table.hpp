@@ -28,7 +28,9 @@ struct TableOptions {
   std::string state = {};      ///< the file of a recurring job; empty: all notes are processed
   std::uint64_t first_id = 1;  ///< the lowest note_nlp_id
   std::optional<double> min_uncertainty = {};  ///< notes below it are left out
-  std::string per = "note";  ///< what a row of labels stands for: also "patient" or "window"
+  /// What a row of labels stands for: also "case", "patient" or "window". fit_table_to_model
+  /// replaces "auto".
+  std::string per = "note";
 };
 
 /// Takes whole lines of a table that goes to no file. Returns false if its reader has had enough.

@@ -4,9 +4,11 @@
 
 #include <algorithm>
 
+#include "inference/session/adapter_source.hpp"
 #include "inference/tables/resumable_file.hpp"
 #include "inference/writers/suggested_spans.hpp"
 #include "notes/reading/markup.hpp"
+#include "task/config/asked_labels.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -14,6 +16,8 @@ namespace {
 const char* job_conflict(const TableOptions& options, const TableFormat& format, bool is_file) {
   if (!is_file) return "--state must know that the rows were stored; name a file with --output";
   if (format.is_for_annotators()) return "--state is for tables, not for suggestions; leave it out";
+  if (options.per == "case")
+    return "a case's row needs unchanged notes too; leave out --state, or give --per note";
   if (options.per == "patient")
     return "a patient's row needs unchanged notes too; leave out --state or --per";
   if (lies_within(options.state, options.input) || lies_within(options.out, options.input))
@@ -67,6 +71,30 @@ std::filesystem::path companion_path(const TableOptions& options) {
   if (options.state.empty()) return {};
   std::filesystem::path path{options.out};
   return path.replace_extension(".replaced" + path.extension().string());
+}
+
+std::vector<Notice> fit_table_to_model(const ModelOptions& model, TableOptions& options) {
+  // Whoever opens the model says what is wrong with it.
+  const auto recorded = recorded_task(model);
+  const task::TaskConfig task = recorded ? *recorded : task::TaskConfig{};
+  notes::ReadOptions& reading = options.reading;
+  read_for_task(task, reading);
+  if (options.per != "auto") return {};
+  options.per = "note";
+  if (!task.kinds.empty()) return {};
+  const bool is_joined = !task.case_field.empty() && !reading.label_file.empty();
+  if (reading.case_field.empty() ? !has_joint_cases(task) && !is_joined && reading.within.empty()
+                                 : reading.case_field == "note")
+    return {};
+  const auto format = table_format(options.format, options.out);
+  if (format && format->layout.empty() && options.state.empty() && !options.min_uncertainty) {
+    options.per = "case";
+    return {};
+  }
+  return {Notice::warning(
+      "answered_by_note",
+      "this output answers each note alone, and not with the other notes of its case; choose the "
+      "notes that state the labels with --where, and give --per note")};
 }
 
 Status check_table_options(const TableOptions& options, const task::TaskType& type, bool is_file) {

@@ -27,4 +27,8 @@ std::vector<Notice> table_warnings(const TableOptions& options, const TableForma
                                    const notes::NoteFileReport& report, std::size_t unnamed,
                                    const Pipeline& pipeline);
 
+/// Prepares the reading for the cases that the model records, and decides what a row stands for.
+/// Returns a warning if the output cannot have a row for each case.
+std::vector<Notice> fit_table_to_model(const ModelOptions& model, TableOptions& options);
+
 }  // namespace hippocrypt::app

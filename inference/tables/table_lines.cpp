@@ -25,6 +25,20 @@ std::string separated_cell(const nlohmann::ordered_json& cell, const TableFormat
   return text.find_first_of("\t\"\r\n") == std::string::npos ? written : '"' + written + '"';
 }
 
+/// Returns whether a row's patient and notes do not name its case already.
+bool names_cases(const TableOptions& options) {
+  const notes::ReadOptions& reading = options.reading;
+  const auto& field = reading.case_field.empty() ? reading.asked.case_field : reading.case_field;
+  return options.per == "case" && (field != "patient" || !reading.label_file.empty());
+}
+
+std::string note_ids(const NoteResult& result) {
+  std::string ids = result.note->note_id;
+  for (std::size_t i = 1; i < result.case_notes.size(); ++i)
+    ids += "; " + result.case_notes[i]->note_id;
+  return ids;
+}
+
 }  // namespace
 
 std::string RecordPrinter::header() const {
@@ -73,6 +87,7 @@ void TableLines::name_columns() {
     columns = {"patient_id", "note_id", "text", "label", notes::suggesting_model_field};
   } else {
     columns = {"patient"};
+    if (names_cases(options_)) columns.emplace_back("case");
     if (options_.per != "patient") columns.emplace_back("note");
     columns.insert(columns.end(), rows_.columns().begin(), rows_.columns().end());
   }
@@ -104,7 +119,8 @@ std::string TableLines::print(const NoteResult& result, TableCounts& counts) con
 std::string TableLines::plain_rows(const NoteResult& result, TableCounts& counts) const {
   std::string text;
   for (Cells& row : rows_.rows(result)) {
-    if (options_.per != "patient") row.emplace(row.begin(), result.note->note_id);
+    if (options_.per != "patient") row.emplace(row.begin(), note_ids(result));
+    if (names_cases(options_)) row.emplace(row.begin(), result.note->case_id);
     row.emplace(row.begin(), result.note->patient_id);
     for (std::size_t i = 0; i < kept_; ++i) row.emplace_back(result.note->kept->at(i));
     if (!origins_.empty()) row.emplace_back(origins_);

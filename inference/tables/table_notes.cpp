@@ -1,16 +1,28 @@
 #include "inference/tables/table_notes.hpp"
 
+#include <deque>
 #include "base/sha256.hpp"
-#include "inference/pipeline/patient_labels.hpp"
+#include "inference/pipeline/case_labels.hpp"
 #include "inference/tables/job_notes.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
-/// A patient's notes may lie anywhere, so the input is read once for each slice of this size.
-constexpr std::size_t patient_slice_bytes = std::size_t{48} << 20;
+/// A group's notes may lie anywhere, so the input is read once for each slice of this size.
+constexpr std::size_t group_slice_bytes = std::size_t{48} << 20;
+constexpr std::uint32_t no_group = UINT32_MAX;
 
 }  // namespace
+
+std::uint32_t TableNotes::add_to_group(const notes::Note& note) {
+  const std::string key = per_ == "patient" ? note.patient_id : notes::case_key(note);
+  if (key.empty() && per_ == "patient") return no_group;
+  auto group = static_cast<std::uint32_t>(group_bytes_.size());
+  if (!key.empty()) group = groups_.emplace(key, group).first->second;
+  if (group == group_bytes_.size()) group_bytes_.push_back(0);
+  group_bytes_[group] += sizeof note + note.text.size() + note.prompt.size();
+  return group;
+}
 
 Status TableNotes::survey(const Choose& choose) {
   Sha256 hash;
@@ -18,17 +30,14 @@ Status TableNotes::survey(const Choose& choose) {
     ++notes;
     add_table_note(hash, note);
     if (note.patient_id.empty()) ++without_patient;
-    if (note.patient_id.empty() || !is_per_patient_) return;
-    const auto [patient, is_new] =
-        patients_.emplace(note.patient_id, static_cast<std::uint32_t>(patients_.size()));
-    if (is_new) patient_bytes_.push_back(0);
-    patient_bytes_[patient->second] += sizeof note + note.text.size() + note.prompt.size();
+    if (per_ == "case") hash.add_field(note.case_id);
   };
   HIPPOCRYPT_TRY_VOID(input_.for_each_batch([&](std::span<const notes::Note> batch) -> Status {
     for (const notes::Note& note : batch) {
       HIPPOCRYPT_TRY(const bool is_chosen, choose(note, is_chosen_.size()));
       is_chosen_.push_back(is_chosen);
       if (is_chosen) add(note);
+      if (has_groups()) group_of_note_.push_back(is_chosen ? add_to_group(note) : no_group);
     }
     return {};
   }));
@@ -36,26 +45,27 @@ Status TableNotes::survey(const Choose& choose) {
   return {};
 }
 
-Status TableNotes::take_patients(std::size_t begin, std::size_t end, const TakeItems& take) const {
-  std::vector<notes::Note> slice;
+Status TableNotes::take_groups(std::size_t begin, std::size_t end, const TakeItems& take) const {
+  std::deque<notes::Note> slice;
+  std::vector<NoteList> groups(end - begin);
+  std::size_t position = 0;
   HIPPOCRYPT_TRY_VOID(input_.for_each_batch([&](std::span<const notes::Note> batch) -> Status {
     for (const notes::Note& note : batch) {
-      const auto patient = patients_.find(note.patient_id);
-      if (patient != patients_.end() && patient->second >= begin && patient->second < end)
-        slice.push_back(note);
+      const auto group = position < group_of_note_.size() ? group_of_note_[position++] : no_group;
+      if (group >= begin && group < end) groups[group - begin].push_back(&slice.emplace_back(note));
     }
     return {};
   }));
-  return take(notes_of_named_patients(slice));
+  return take(groups);
 }
 
 Status TableNotes::for_each_slice(std::size_t first, const TakeItems& take) const {
-  for (std::size_t begin = first, end = first; is_per_patient_ && begin < items(); begin = end) {
-    for (std::size_t bytes = 0; end < items() && bytes < patient_slice_bytes; ++end)
-      bytes += patient_bytes_[end];
-    HIPPOCRYPT_TRY_VOID(take_patients(begin, end, take));
+  for (std::size_t begin = first, end = first; has_groups() && begin < items(); begin = end) {
+    for (std::size_t bytes = 0; end < items() && bytes < group_slice_bytes; ++end)
+      bytes += group_bytes_[end];
+    HIPPOCRYPT_TRY_VOID(take_groups(begin, end, take));
   }
-  if (is_per_patient_ || first >= items()) return {};
+  if (has_groups() || first >= items()) return {};
   std::size_t position = 0, item = 0;
   return input_.for_each_batch([&](std::span<const notes::Note> batch) {
     std::vector<NoteList> slice;

@@ -14,21 +14,23 @@
 
 namespace hippocrypt::app {
 
-/// An item of a table is a note, or all notes of a named patient.
+/// An item of a table is a note, or all notes of a case or a named patient.
 class TableNotes {
  public:
   /// Takes each note with its position in the input, and returns whether the table gets it.
   using Choose = std::function<Result<bool>(const notes::Note& note, std::size_t position)>;
   using TakeItems = std::function<Status(std::span<const NoteList> items)>;
 
-  /// `input` must outlive it.
-  TableNotes(const notes::NoteStream& input, bool is_per_patient)
-      : input_{input}, is_per_patient_{is_per_patient} {}
+  /// `input` must outlive it, and `per` is TableOptions::per.
+  TableNotes(const notes::NoteStream& input, std::string per)
+      : input_{input}, per_{std::move(per)} {}
+
+  bool has_groups() const { return per_ == "patient" || per_ == "case"; }
 
   /// Reads the input, and is the first call. Errors: those of `choose` and of the input.
   Status survey(const Choose& choose);
 
-  std::size_t items() const { return is_per_patient_ ? patient_bytes_.size() : notes; }
+  std::size_t items() const { return has_groups() ? group_bytes_.size() : notes; }
   /// Gives the items from `first` on, in order. Errors: those of `take` and of the input.
   Status for_each_slice(std::size_t first, const TakeItems& take) const;
 
@@ -37,13 +39,16 @@ class TableNotes {
   std::string digest;
 
  private:
-  Status take_patients(std::size_t begin, std::size_t end, const TakeItems& take) const;
+  /// Returns the number of the note's group, which may be new.
+  std::uint32_t add_to_group(const notes::Note& note);
+  Status take_groups(std::size_t begin, std::size_t end, const TakeItems& take) const;
 
   const notes::NoteStream& input_;
-  bool is_per_patient_;
+  std::string per_;
   std::vector<bool> is_chosen_;
-  std::unordered_map<std::string, std::uint32_t> patients_;  // numbered by their first notes
-  std::vector<std::size_t> patient_bytes_;
+  std::unordered_map<std::string, std::uint32_t> groups_;  // numbered by their first notes
+  std::vector<std::uint32_t> group_of_note_;
+  std::vector<std::size_t> group_bytes_;
 };
 
 }  // namespace hippocrypt::app

@@ -45,7 +45,7 @@ std::string mention_summary(TableCounts& counts) {
 }
 
 std::string label_summary(TableCounts& counts, const std::string& per) {
-  const std::string items = per == "patient" ? "patients" : "notes";
+  const std::string items = per == "window" ? "notes" : per + 's';
   std::string text = fmt::format("{} {}, {} windows", counts["items"], items, counts["windows"]);
   if (counts["empty"] > 0) text += fmt::format("; {} {} without text", counts["empty"], items);
   if (counts["unlabelled"] > 0)

@@ -123,7 +123,7 @@ std::string label_studio_interface(const task::TaskConfig& task) {
   return fmt::format(
       "<View>\n  <{0}s name=\"label\" toName=\"text\"{1}>\n{2}  </{0}s>\n"
       "  <Text name=\"text\" value=\"$text\"/>\n{3}</View>\n",
-      tag, task.multi_label ? " choice=\"multiple\"" : "", entries,
+      tag, task.multi_label || !task.fields.empty() ? " choice=\"multiple\"" : "", entries,
       assertion_control(offered.assertions) + relation_control(task));
 }
 

@@ -10,7 +10,7 @@ ResultRows::ResultRows(const Pipeline& pipeline, bool per_window)
     : task_{pipeline.task()}, per_window_{per_window} {
   if (pipeline.classifies()) {
     if (per_window) names_ = {"begin", "end", "tokens"};
-    names_.emplace_back("label");
+    for (const task::LabelField& field : fields_) names_.push_back(field.column());
     for (const std::string& label : task_.labels) names_.push_back("p_" + label);
     return;
   }
@@ -27,13 +27,16 @@ bool ResultRows::remove_column(std::string_view name) {
   return std::erase(names_, name) > 0;
 }
 
-/// Appends the label and the probabilities to `cells`; without probabilities, they are null.
+/// Appends the fields and the probabilities to `cells`; without probabilities, they are null.
 Cells ResultRows::label_row(Cells cells, std::span<const LabelProbability> labels,
                             std::span<const double> probabilities) const {
-  if (!probabilities.empty()) {
+  for (const task::LabelField& field : fields_) {
+    if (probabilities.empty()) break;
     Cell chosen = Cell::array();
-    for (const LabelProbability& one : labels) chosen.push_back(one.label);
-    cells.push_back(task_.multi_label ? chosen : chosen.front());
+    for (const LabelProbability& one : labels) {
+      if (one.label.starts_with(field.prefix())) chosen.push_back(field.value_of(one.label));
+    }
+    cells.push_back(field.multi_label ? chosen : chosen.front());
   }
   for (const double probability : probabilities) cells.emplace_back(as_in_table(probability));
   cells.resize(names_.size());

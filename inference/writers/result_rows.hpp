@@ -3,6 +3,7 @@
 
 #include "inference/pipeline/pipeline.hpp"
 #include "inference/writers/mention_columns.hpp"
+#include "task/config/label_fields.hpp"
 
 namespace hippocrypt::app {
 
@@ -15,6 +16,7 @@ class ResultRows {
 
   /// Returns the columns, without those that identify the note.
   const std::vector<std::string>& columns() const { return names_; }
+  const task::TaskConfig& task() const { return task_; }
   /// Returns those of a table of mentions; none for labels.
   const std::vector<MentionColumn>& of_mentions() const { return of_mentions_; }
   /// Removes a column about mentions, and returns whether it was there.
@@ -29,6 +31,7 @@ class ResultRows {
                   std::span<const double> probabilities) const;
 
   task::TaskConfig task_;
+  std::vector<task::LabelField> fields_ = label_fields(task_);
   bool per_window_;
   std::vector<MentionColumn> of_mentions_;
   std::vector<std::string> names_;

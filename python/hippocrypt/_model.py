@@ -7,6 +7,7 @@ import time
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Iterable, Iterator, Optional, Union
 
+from hippocrypt._cases import Cases, positions_by_case
 from hippocrypt._loading import LoadedModel
 from hippocrypt._rows import GivenNotes, Rows, names_of
 from hippocrypt._run import Run
@@ -41,6 +42,8 @@ class Model:
         self._name: str = found["adapter"] or found["model"]
         self.task: str | None = found["task"] or None  #: "classification" or "extraction"
         self.labels: list[str] = found["labels"]
+        self.fields: list[str] = found["fields"]  #: with these, each label is "FIELD=VALUE"
+        self._case: str = found["case"]
         self.kinds: list[str] = found["kinds"]
 
     def __repr__(self) -> str:
@@ -56,22 +59,23 @@ class Model:
         """Frees the model's memory. A later call loads it again."""
         self._loaded.close()
 
-    def predict(self, notes: Texts, *, text: str | None = None) -> Any:  # noqa: ANN401
+    def predict(self, notes: Texts, *, text: str | None = None, case: Cases = None) -> Any:  # noqa: ANN401
         """Returns the label of a string, a list for a list, and a Series for a Series or a DataFrame.
 
         A blank note has None, and with multi_label each note has a list. `text` names the column of a DataFrame.
+        With fields, a note has a dict, and a Series becomes a DataFrame. Each note gets the answer for its whole case:
+        `case` is "note", "patient", a column or an ID for each note, and by default what the model has learned.
         """
-        given = self._given(notes, text=text)
-        found, _ = self._rows(given, ask="rows", task="classification")
+        given, found = self._classified(notes, text, case)
+        rows = given.result(found, self.fields or ["label"], {})
         if given.index is not None:
-            return given.result(found, ["label"], {}).to_pandas()["label"]
-        labels = [row["label"] for _, row in found]
+            return rows.to_pandas() if self.fields else rows.to_pandas()["label"]
+        labels = [row if self.fields else row["label"] for row in rows]
         return labels[0] if isinstance(notes, str) else labels
 
-    def predict_proba(self, notes: Texts, *, text: str | None = None) -> Any:  # noqa: ANN401
+    def predict_proba(self, notes: Texts, *, text: str | None = None, case: Cases = None) -> Any:  # noqa: ANN401
         """Returns each label's probability: a dict, a list of dicts, or a DataFrame with a column for each label."""
-        given = self._given(notes, text=text)
-        found, _ = self._rows(given, ask="rows", task="classification")
+        given, found = self._classified(notes, text, case)
         rows = given.result([(place, {label: row[f"p_{label}"] for label in self.labels}) for place, row in found],
                             list(self.labels), {})
         rows.dtypes = dict.fromkeys(self.labels, "float64")
@@ -118,7 +122,13 @@ class Model:
                 raise ValueError(f"the notes have no column '{named[role]}'")
         return given
 
-    def _rows(self, given: GivenNotes, threshold: float | None = None,
+    def _classified(self, notes: Texts, text: str | None,
+                    case: Cases) -> tuple[GivenNotes, list[tuple[int, dict[str, Any]]]]:
+        given = self._given(notes, text=text)
+        cases = positions_by_case(given, case, self._case)
+        return given, self._rows(given, cases=cases, ask="rows", task="classification")[0]
+
+    def _rows(self, given: GivenNotes, threshold: float | None = None, cases: list[list[int]] | None = None,
               **request: object) -> tuple[list[tuple[int, dict[str, Any]]], list[str]]:
         """Returns each row with the position of its note, and the columns."""
         if self.task not in (None, request["task"]):
@@ -128,11 +138,14 @@ class Model:
             if not 0 <= threshold <= 1:
                 raise ValueError("the threshold must be between 0 and 1")
             request["threshold"] = float(threshold)
-        by_note = []
-        for texts in pieces_of(given.texts()):
-            answer = self._loaded.ask({**request, "texts": texts, "are_prompts": "prompt" in given.fields})
-            by_note += answer["rows"]
-        return [(place, row) for place, rows in enumerate(by_note) for row in rows], answer["columns"]
+        texts = given.texts()
+        by_note: dict[int, list[dict[str, Any]]] = {}
+        for piece in pieces_of(texts, cases or [[place] for place in range(len(texts))]):
+            places = [place for case in piece for place in case]
+            answer = self._loaded.ask({**request, "texts": [texts[place] for place in places],
+                                       "cases": list(map(len, piece)), "are_prompts": "prompt" in given.fields})
+            by_note.update(zip(places, answer["rows"]))
+        return [(place, row) for place in range(len(texts)) for row in by_note[place]], answer["columns"]
 
 
 def flag_of(source: str | Path | Run, runs: str | Path) -> tuple[str, object]:
@@ -152,15 +165,16 @@ def flag_of(source: str | Path | Run, runs: str | Path) -> tuple[str, object]:
         raise
 
 
-def pieces_of(texts: list[str]) -> Iterator[list[str]]:
-    """Yields the texts of each request. There is always one, since its answer names the columns."""
-    begin = size = 0
-    for end, text in enumerate(texts):
-        if end - begin == REQUEST_NOTES or size >= REQUEST_CHARACTERS:
-            yield texts[begin:end]
-            begin, size = end, 0
-        size += len(text)
-    yield texts[begin:]
+def pieces_of(texts: list[str], cases: list[list[int]]) -> Iterator[list[list[int]]]:
+    """Yields the whole cases of each request. There is always one, since its answer names the columns."""
+    begin = notes = size = 0
+    for end, case in enumerate(cases):
+        if notes >= REQUEST_NOTES or size >= REQUEST_CHARACTERS:
+            yield cases[begin:end]
+            begin, notes, size = end, 0, 0
+        notes += len(case)
+        size += sum(len(texts[place]) for place in case)
+    yield cases[begin:]
 
 
 def in_form_of(given: GivenNotes, rows: Rows) -> Rows | pandas.DataFrame:

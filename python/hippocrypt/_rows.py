@@ -38,6 +38,8 @@ class Rows(Table[Dict[str, Any]]):
         for name in names:
             cells = [row.get(name) for row in self]
             dtype = "float64" if name.startswith("p_") else DTYPES.get(name, None if cells else object)
+            if any(isinstance(cell, (str, list)) for cell in cells):  # A field may have any name, such as p_stage.
+                dtype = None
             dtype = "Int64" if dtype == "int64" and None in cells else dtype
             columns[name] = pandas.Series(cells, dtype=self.dtypes.get(name, dtype))
         frame = pandas.DataFrame(columns)

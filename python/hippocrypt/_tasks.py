@@ -30,12 +30,12 @@ def classify(notes: Notes | Iterable[str], *, adapter: str | Path | Run | None =
              model: str | Path | None = None, output: str | Path | None = None,
              read_options: ReadOptions | None = None, runs: str | Path = "runs",
              **flags: object) -> Table[dict[str, Any]]:
-    """Returns the label of each note, and the probability of each label as p_LABEL.
+    """Returns the label or the fields of each note or case, and the probability of each label as p_LABEL.
 
     `notes` is a DataFrame, a Series, a list of texts or a path. Each call loads the model; a Model stays loaded.
     `adapter` knows its labels and its base model. Without one, give `model` and labels=[...].
     `output` keeps the rows as JSON Lines, and lets the same call continue after an interrupt.
-    Other keywords are flags of the command, such as per="patient" and keep=["ward"].
+    Other keywords are flags of the command, such as case="stay_id", per="note" and keep=["ward"].
     """
     return rows_of("classify", notes, output, {**model_flags(adapter, model, runs), **(read_options or {}), **flags})
 

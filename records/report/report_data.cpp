@@ -44,15 +44,22 @@ FactResults fact_results_in(const nlohmann::json& value) {
 }
 
 LabelResults label_results_in(const nlohmann::json& value) {
-  LabelResults results{value.at("notes"), value.at("patients"), {}};
+  LabelResults results;
+  if (value.contains("fields")) {
+    for (const auto& [name, field] : value.at("fields").items())
+      results.fields.emplace_back(label_results_in(field)).name = name;
+    return results;
+  }
+  results = {value.at("notes"), value.at("patients"), {}, value.value("cases", value.at("notes"))};
   const auto add = [&results](const nlohmann::json& model) {
     const auto estimate = [&model](const char* key) -> std::optional<LabelEstimate> {
-      const auto& one = model.at(key);
+      const auto one = model.value(key, nlohmann::json{});
       if (one.is_null()) return {};
       return LabelEstimate{one.at("value"), one.at("low"), one.at("high")};
     };
     results.adapters.push_back({model.at("model"), estimate("accuracy"), estimate("macro_f1"),
-                                estimate("auroc"), estimate("calibration_error")});
+                                estimate("auroc"), estimate("calibration_error"),
+                                estimate("micro_f1"), estimate("precision_at_5")});
   };
   add(value.at("majority"));
   for (const auto& model : value.at("models")) add(model);
@@ -103,8 +110,10 @@ Result<std::optional<FactResults>> load_fact_results(const std::filesystem::path
 }
 
 Result<std::optional<LabelResults>> load_label_results(const std::filesystem::path& run_folder) {
-  return load_json(run_folder / "classification.json", scores_format(task::report_version),
-                   label_results_in);
+  federation::JsonFormat format = scores_format(task::report_version);
+  format.newest_version = task::field_report_version;
+  format.max_bytes *= 8;  // Each of thousands of labels has its scores.
+  return load_json(run_folder / "classification.json", format, label_results_in);
 }
 
 }  // namespace hippocrypt::app

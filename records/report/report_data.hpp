@@ -63,11 +63,15 @@ struct LabelEstimate {
 struct LabelResult {
   std::string adapter;
   std::optional<LabelEstimate> accuracy, macro_f1, auroc, calibration_error;
+  std::optional<LabelEstimate> micro_f1 = {}, precision_at_5 = {};
 };
 
 struct LabelResults {
   std::uint64_t notes = 0, patients = 0;
   std::vector<LabelResult> adapters;  ///< the majority class first
+  std::uint64_t cases = notes;
+  std::string name = {};                  ///< of a field
+  std::vector<LabelResults> fields = {};  ///< with named fields, only these have scores
 };
 
 struct ReportData {

@@ -60,6 +60,17 @@ Passage measures_section(const federation::EvaluationResult& result) {
   return section;
 }
 
+Passage fields_section(const task::NoisyCounts& counts) {
+  Passage section{"Fields", {"Each field is scored on the cases in which it is known."}};
+  section.table.push_back({"field", "score", "its part of the mean F1"});
+  for (const task::NoisyCounts& field : counts_by_field(counts)) {
+    std::vector<std::string>& row = section.table.emplace_back(1, field.layout.name);
+    for (const task::Estimate& one : {field_score(field), estimates_of(field).front()})
+      row.push_back(one.name + ' ' + estimate_text(field.layout.kind, one));
+  }
+  return section;
+}
+
 Passage label_counts_section(const task::TaskConfig& task, const task::NoisyCounts& counts) {
   const bool is_matrix = counts.layout.kind == task::CountKind::confusion;
   Passage section{
@@ -102,6 +113,8 @@ std::vector<Passage> result_sections(const SharedResult& result) {
     const federation::EvaluatedRound* last = evaluation.after();
     if (last != nullptr && !task.labels.empty() && task.labels.size() == evaluation.layout.labels)
       sections.push_back(label_counts_section(task, evaluation.counts_of(*last)));
+    if (last != nullptr && !evaluation.layout.fields.empty())
+      sections.push_back(fields_section(evaluation.counts_of(*last)));
   }
   sections.push_back(model_passage(result.statement, result.history));
   if (!result.history.lacks_noise())

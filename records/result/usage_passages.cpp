@@ -83,15 +83,22 @@ Passage pipeline_lines(const task::TaskConfig& task, const model::HeadShape& hea
           ? R"(aggregation_strategy="average")"
           : fmt::format(R"(function_to_apply="{}", top_k=None, truncation=True)",
                         head.kind == model::HeadShape::Kind::one_label ? "softmax" : "sigmoid");
-  return {.heading = "With a pipeline of transformers",
-          .paragraphs = {fmt::format("These lines continue those above, and NOTE is a text. The "
-                                     "head was trained on windows of at most {} tokens. {}",
-                                     task.window, difference)},
-          .code = fmt::format(R"(from transformers import pipeline
+  Passage passage{
+      .heading = "With a pipeline of transformers",
+      .paragraphs = {fmt::format("These lines continue those above, and NOTE is a text. The "
+                                 "head was trained on windows of at most {} tokens. {}",
+                                 task.window, difference)},
+      .code = fmt::format(R"(from transformers import pipeline
 
 ask = pipeline("{}-classification", model.merge_and_unload(), tokenizer=BASE)
 answer = ask(NOTE, {}))",
-                              has_tags ? "token" : "text", options)};
+                          has_tags ? "token" : "text", options)};
+  if (!task.fields.empty()) {
+    passage.paragraphs.emplace_back(
+        "Each label is FIELD=VALUE. A field with one value takes its label with the highest score, "
+        "and a field with several all those above 0.5.");
+  }
+  return passage;
 }
 
 Passage script_lines() {

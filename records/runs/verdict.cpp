@@ -6,19 +6,22 @@
 namespace hippocrypt::app {
 namespace {
 
-constexpr federation::JsonFormat verdict_format{1, 16U << 10, 16, " is damaged; delete the file"};
+constexpr federation::JsonFormat verdict_format{1, 64U << 10, 16, " is damaged; delete the file"};
 
 }  // namespace
 
 nlohmann::ordered_json verdict_json(const Verdict& verdict) {
-  return {{"outcome", verdict.outcome},
-          {"measure", verdict.measure},
-          {"before", verdict.before},
-          {"after", verdict.after},
-          {"notes", verdict.notes},
-          {"sentence", verdict.sentence},
-          {"likely_cause", verdict.likely_cause},
-          {"evaluation", verdict.evaluation}};
+  nlohmann::ordered_json json{{"outcome", verdict.outcome},
+                              {"measure", verdict.measure},
+                              {"before", verdict.before},
+                              {"after", verdict.after},
+                              {"notes", verdict.notes},
+                              {"sentence", verdict.sentence},
+                              {"likely_cause", verdict.likely_cause},
+                              {"evaluation", verdict.evaluation}};
+  for (const auto& [field, score] : verdict.fields)
+    json["fields"][field] = {{"measure", score.first}, {"value", score.second}};
+  return json;
 }
 
 Status save_verdict(const std::filesystem::path& run_folder, const Verdict& verdict) {
@@ -30,9 +33,14 @@ Status save_verdict(const std::filesystem::path& run_folder, const Verdict& verd
 
 Result<std::optional<Verdict>> load_verdict(const std::filesystem::path& run_folder) {
   return load_json(run_folder / verdict_file, verdict_format, [](const nlohmann::json& json) {
-    return Verdict{json.at("outcome"),      json.at("measure"),   json.at("before"),
-                   json.at("after"),        json.at("notes"),     json.at("sentence"),
-                   json.at("likely_cause"), json.at("evaluation")};
+    Verdict verdict{json.at("outcome"),      json.at("measure"),   json.at("before"),
+                    json.at("after"),        json.at("notes"),     json.at("sentence"),
+                    json.at("likely_cause"), json.at("evaluation")};
+    const auto fields = json.value("fields", nlohmann::json::object());
+    for (const auto& [field, score] : fields.items())
+      verdict.fields[field] = {score.at("measure").get<std::string>(),
+                               score.at("value").get<double>()};
+    return verdict;
   });
 }
 

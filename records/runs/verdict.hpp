@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
@@ -20,12 +21,14 @@ struct Verdict {
   static constexpr const char* loss_measure = "held-out loss";
 
   std::string outcome = unclear;
-  std::string measure = {};  ///< "held-out loss", "strict F1" or "macro F1"
+  std::string measure = {};  ///< "held-out loss", or one of task::measure_name
   double before = 0, after = 0;
   std::uint64_t notes = 0;  ///< that it rests on; for the loss of a task, windows
   std::string sentence = {};
   std::string likely_cause = {};  ///< empty unless the outcome is worse
   std::string evaluation = {};    ///< the subcommand of `eval` for the task; empty: none
+  /// Holds the name and the value of each named field's score.
+  std::map<std::string, std::pair<std::string, double>> fields = {};
 
   /// Every other measure is a share from 0 to 1.
   bool is_of_loss() const { return measure == loss_measure; }
@@ -38,7 +41,8 @@ Result<std::optional<Verdict>> load_verdict(const std::filesystem::path& run_fol
 /// Returns the run's sentence, or an empty string if none can be read.
 std::string verdict_sentence(const std::filesystem::path& run_folder);
 
-/// Returns {outcome, measure, before, after, notes, sentence, likely_cause, evaluation}.
+/// Returns {outcome, measure, before, after, notes, sentence, likely_cause, evaluation}, and any
+/// fields.
 nlohmann::ordered_json verdict_json(const Verdict& verdict);
 
 }  // namespace hippocrypt::app

@@ -15,7 +15,11 @@ std::optional<std::string> annotated_kind(AnnotatedValues annotated, std::string
 
 bool is_annotated(AnnotatedValues annotated, const TaskConfig& task, const std::string& value) {
   if (task.labels.empty()) return annotated_kind(annotated, value) == value;
-  return annotated.empty() || std::ranges::count(annotated, label_key(value), label_key) > 0;
+  const auto is_listed = [annotated](std::string_view name) {
+    return std::ranges::count(annotated, label_key(name), label_key) > 0;
+  };
+  return annotated.empty() || is_listed(value) ||
+         (!task.fields.empty() && is_listed(value.substr(0, value.find('='))));
 }
 
 std::vector<std::string> task_values(const TaskConfig& task) {

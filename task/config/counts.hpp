@@ -4,6 +4,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
+#include <vector>
 
 namespace hippocrypt::task {
 
@@ -11,17 +13,24 @@ enum class CountKind : std::uint8_t {
   loss,       ///< a unit's mean loss up to the clip, and what that leaves of the clip
   facts,      ///< true, false and missed facts
   confusion,  ///< notes by true label (row) and predicted label (column)
-  labels      ///< true, false and missed predictions of each label in turn
+  labels,     ///< true, false and missed predictions of each label in turn
+  codes,      ///< those of all labels together
+  fields      ///< the counts of each field in turn
 };
 
 struct CountLayout {
   CountKind kind = CountKind::loss;
   std::size_t labels = 0;
+  bool multi_label = false;
+  std::vector<CountLayout> fields = {};  ///< of CountKind::fields
+  std::string name = {};                 ///< of a field
 
   std::size_t size() const {
     if (kind == CountKind::loss) return 2;
-    if (kind == CountKind::facts) return 3;
-    return labels * (kind == CountKind::confusion ? labels : 3);
+    if (kind == CountKind::facts || kind == CountKind::codes) return 3;
+    std::size_t sum = labels * (kind == CountKind::confusion ? labels : 3);
+    for (const CountLayout& field : fields) sum += field.size();
+    return sum;
   }
 };
 

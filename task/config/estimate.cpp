@@ -108,21 +108,57 @@ Estimate estimate_over_labels(const NoisyCounts& counts, double margin) {
   return estimate_proportion(is_matrix ? "accuracy" : "micro F1", all, margin);
 }
 
+/// The interval holds if the errors of all fields have one sign.
+Estimate estimate_mean_f1(const NoisyCounts& counts) {
+  Estimate mean{measure_name(CountKind::fields)};
+  const auto fields = static_cast<double>(counts.layout.fields.size());
+  for (const NoisyCounts& field : counts_by_field(counts)) {
+    const Estimate own = estimates_of(field).front();
+    mean.value += own.value / fields;
+    mean.low += own.low / fields;
+    mean.high += own.high / fields;
+  }
+  return mean;
+}
+
 }  // namespace
+
+std::vector<NoisyCounts> counts_by_field(const NoisyCounts& counts) {
+  std::vector<NoisyCounts> fields;
+  for (std::size_t first = 0; const CountLayout& field : counts.layout.fields) {
+    fields.push_back({field, counts.sums.subspan(first, field.size()), counts.deviation,
+                      counts.clip, counts.candidates});
+    first += field.size();
+  }
+  return fields;
+}
+
+Estimate field_score(const NoisyCounts& counts) {
+  Estimate score = estimate_over_labels(counts, squared_margin(counts));
+  if (!counts.layout.multi_label) score.name = "accuracy";  // It equals the micro F1.
+  return score;
+}
 
 const char* measure_name(CountKind kind) {
   if (kind == CountKind::loss) return "loss";
+  if (kind == CountKind::codes) return "micro F1";
+  if (kind == CountKind::fields) return "mean F1";
   return kind == CountKind::facts ? "strict F1" : "macro F1";
 }
 
-double exact_measure(const CountLayout& layout, std::span<const double> sums, bool averages_all) {
+double exact_measure(const CountLayout& layout, std::span<const double> sums) {
   if (layout.kind == CountKind::loss) return sums[0] / (sums[0] + sums[1]);
   double sum = 0, averaged = 0;
+  for (const NoisyCounts& field : counts_by_field({layout, sums})) {
+    sum += exact_measure(field.layout, field.sums);
+    if (std::ranges::max(field.sums) > 0) ++averaged;
+  }
+  if (layout.kind == CountKind::fields) return sum / std::max(averaged, 1.0);
   for (std::size_t label = 0; label < std::max<std::size_t>(layout.labels, 1); ++label) {
     const auto [part, rest] = f1_proportion({layout, sums}, label);
     const double whole = part.value + rest.value;
     if (whole > 0) sum += part.value / whole;
-    if (whole > 0 || averages_all) ++averaged;
+    if (whole > 0 || layout.multi_label) ++averaged;
   }
   return sum / std::max(averaged, 1.0);
 }
@@ -138,7 +174,8 @@ std::vector<Estimate> estimates_of(const NoisyCounts& counts) {
     for (double* figure : {&loss.value, &loss.low, &loss.high}) *figure *= counts.clip;
     return {loss};
   }
-  if (kind != CountKind::facts)
+  if (kind == CountKind::fields) return {estimate_mean_f1(counts)};
+  if (kind == CountKind::confusion || kind == CountKind::labels)
     return {estimate_macro_f1(counts, margin), estimate_over_labels(counts, margin)};
   return {estimate_proportion(measure_name(kind), f1_proportion(counts, 0), margin),
           first_against("precision", 1), first_against("recall", 2)};

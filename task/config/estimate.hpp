@@ -18,18 +18,24 @@ struct Estimate {
 struct NoisyCounts {
   CountLayout layout;
   std::span<const double> sums;  ///< layout.size() of them, all finite
-  double deviation = 0;          ///< of the independent noise on each; above 0
+  double deviation = 0;          ///< of the independent noise on each
   double clip = 1;
   /// The intervals hold for so many evaluations at once, and therefore for the best of them.
   std::uint32_t candidates = 1;
 };
 
-/// Returns "loss", "strict F1" or "macro F1".
+/// Returns "loss", "strict F1", "macro F1", "micro F1", or "mean F1" over the measures of fields.
 const char* measure_name(CountKind kind);
 
 /// Returns the measure of counts without noise, from 0 to 1; a loss is a share of its clip. Macro
-/// F1 leaves out the labels that are neither true nor predicted, unless it `averages_all`.
-double exact_measure(const CountLayout& layout, std::span<const double> sums, bool averages_all);
+/// F1 leaves out the labels that are neither true nor predicted, except with multi_label.
+double exact_measure(const CountLayout& layout, std::span<const double> sums);
+
+/// Returns the counts of each named field.
+std::vector<NoisyCounts> counts_by_field(const NoisyCounts& counts);
+
+/// Returns a named field's accuracy, or with multi_label its micro F1.
+Estimate field_score(const NoisyCounts& counts);
 
 /// Returns the task's measure, followed by those that the same counts give.
 std::vector<Estimate> estimates_of(const NoisyCounts& counts);

@@ -12,7 +12,7 @@ namespace hippocrypt::task {
 namespace {
 
 std::string field_name_fault(const TaskConfig& task, const std::string& name) {
-  constexpr std::array columns{"patient", "case", "note", "begin", "end", "tokens"};
+  constexpr std::array columns{"patient", "case", "note", "notes", "begin", "end", "tokens"};
   if (is_task_value(name) && name.find('=') == std::string::npos &&
       std::ranges::count(columns, name) == 0 &&
       std::ranges::count(task.fields, label_key(name), label_key) == 1)

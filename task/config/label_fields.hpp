@@ -41,6 +41,16 @@ inline bool has_multi_label(const TaskConfig& task) {
   return task.multi_label || !task.multi_label_fields.empty();
 }
 
+/// A field with one value has at most most_task_values, because they are compared in pairs.
+inline std::size_t most_labels(const TaskConfig& task) {
+  return task.multi_label || !task.fields.empty() ? most_head_labels : most_task_values;
+}
+
+/// Returns whether the model answers several notes together by default.
+inline bool has_joint_cases(const TaskConfig& task) {
+  return !task.case_field.empty() && task.case_field != "note";
+}
+
 /// Returns whether the field has so many codes that they are scored together, by micro F1.
 bool has_many_codes(const TaskConfig& task, const LabelField& field);
 

@@ -3,14 +3,36 @@
 #include <algorithm>
 #include "base/text_table.hpp"
 #include "hippocrypt/check.hpp"
+#include "task/config/label_fields.hpp"
 
 namespace hippocrypt::task {
 namespace {
 
+CountLayout field_layout(const TaskConfig& task, const LabelField& field) {
+  // Every cell gets noise, so more cells would drown the measure.
+  if (has_many_codes(task, field)) return {CountKind::codes, 0, true, {}, field.name};
+  const bool has_matrix = !field.multi_label && field.size <= 12;
+  return {has_matrix ? CountKind::confusion : CountKind::labels,
+          field.size,
+          field.multi_label,
+          {},
+          field.name};
+}
+
 CountLayout label_layout(const TaskConfig& task) {
-  // Every cell gets noise, so a larger confusion matrix would drown the measure.
-  const bool has_matrix = !task.multi_label && task.labels.size() <= 12;
-  return {has_matrix ? CountKind::confusion : CountKind::labels, task.labels.size()};
+  if (task.fields.empty()) return field_layout(task, {"", 0, task.labels.size(), task.multi_label});
+  CountLayout layout{CountKind::fields};
+  for (const LabelField& field : label_fields(task))
+    layout.fields.push_back(field_layout(task, field));
+  return layout;
+}
+
+/// Returns words such as "as benign or malignant", or "by site and grade".
+std::string label_words(const TaskConfig& task, const char* last) {
+  if (!task.fields.empty()) return "by " + word_list(task.fields, "and");
+  if (task.labels.size() <= many_labels || task.case_field.empty())
+    return "as " + word_list(task.labels, last);
+  return "with " + std::to_string(task.labels.size()) + " labels, such as " + task.labels.front();
 }
 
 }  // namespace
@@ -52,14 +74,14 @@ const TaskType& extraction_type() {
 const TaskType& classification_type() {
   static const TaskType type{
       .name = "classification",
-      .purpose = [](auto& task) { return "to label notes as " + word_list(task.labels, "or"); },
+      .purpose = [](auto& task) { return "to label notes " + label_words(task, "or"); },
       .description =
           [](auto& task) {
-            return "classification as " + word_list(task.labels, task.multi_label ? "and" : "or");
+            return "classification " + label_words(task, task.multi_label ? "and" : "or");
           },
       .counts = label_layout,
       .default_template = "{text}\nLabel:",
-      .keys = {"labels", "label_names", "multi_label"},
+      .keys = {"labels", "label_names", "multi_label", "fields", "multi_label_fields", "case"},
       .list = {"labels", &TaskConfig::labels, "Labels to learn",
                R"(the labels, for example ["benign", "malignant"])"},
       .lengths = {.window = 224},

@@ -13,7 +13,7 @@ class GeneratedLabels final : public LabelTask {
     const TaskConfig& config = builder.codec.task;
     const NoteLabels labels = labels_of(note, config);
     builder.report.outside_values += labels.outside;
-    if (!labels.is_usable(config)) return builder.unannotated();
+    if (!labels.is_usable) return builder.unannotated();
     return builder.windows(note, [&](notes::TextPlace, TokenSequence& sequence) -> Status {
       if (!config.multi_label) {
         HIPPOCRYPT_TRY_VOID(

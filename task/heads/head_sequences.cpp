@@ -166,13 +166,21 @@ Result<Sequences> labelled_sequences(const notes::Note& note, const SequenceBuil
   const TaskConfig& config = builder.codec.task;
   const NoteLabels labels = labels_of(note, config);
   builder.report.outside_values += labels.outside;
-  if (!labels.is_usable(config)) return builder.unannotated();
+  if (!labels.is_usable) return builder.unannotated();
   HIPPOCRYPT_TRY(const WordWindows cut, cut_for_head(document_of(note, config), builder));
   RowTargets targets(config.labels.size());
   for (const std::size_t label : labels.known) targets[label] = 1;
+  for (const LabelField& field : label_fields(config)) {
+    if (!labels_of(note, config, field).is_usable)
+      std::ranges::fill(field.of(targets), unannotated_target);
+  }
   mask_unannotated(note.annotated(), config, targets);
   Sequences sequences = head_windows(note, cut, builder, false);
-  for (TokenSequence& window : sequences) window.row_targets = targets;
+  const Hash256 name = sha256(as_bytes(notes::case_key(note)));
+  for (TokenSequence& window : sequences) {
+    window.row_targets = targets;
+    if (!note.case_id.empty()) std::memcpy(&window.document, name.data(), sizeof window.document);
+  }
   return sequences;
 }
 

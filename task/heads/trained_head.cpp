@@ -195,6 +195,8 @@ class HeadPredictor final : public Predictor {
         mean[i] = std::lerp(mean[i], logits(w, i), own / tokens);
     }
     result.probabilities = label_probabilities(model_.task(), mean);
+    result.logits = std::move(mean);
+    result.pooled_tokens = static_cast<std::size_t>(tokens);
     return result;
   }
 

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <limits>
 
+#include "task/config/label_fields.hpp"
 #include "task/labels/label_task.hpp"
 
 namespace hippocrypt::task {
@@ -48,6 +49,16 @@ std::vector<std::size_t> chosen_labels(std::span<const double> probabilities, bo
     if (multi_label ? probabilities[i] > 0.5 : i == static_cast<std::size_t>(likeliest)) {
       chosen.push_back(i);
     }
+  }
+  return chosen;
+}
+
+std::vector<std::size_t> chosen_labels(std::span<const double> probabilities,
+                                       const TaskConfig& task) {
+  std::vector<std::size_t> chosen;
+  for (const LabelField& field : label_fields(task)) {
+    for (const std::size_t place : chosen_labels(field.of(probabilities), field.multi_label))
+      chosen.push_back(field.first + place);
   }
   return chosen;
 }

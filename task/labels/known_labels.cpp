@@ -9,15 +9,15 @@
 
 #include "base/trim.hpp"
 #include "task/example.hpp"
+#include "task/labels/cases.hpp"
 
 namespace hippocrypt::task {
 namespace {
 
-constexpr std::size_t most_scored_labels = 1000;
 constexpr std::string_view probability_prefix = "p_";
 
-std::string_view label_cell(const PredictionTable& table, const PredictionRow& row) {
-  return table.cell(row, table.places.contains("label") ? "label" : "labels");
+std::string label_column(const PredictionTable& table, const LabelField& field) {
+  return field.name.empty() && !table.places.contains("label") ? "labels" : field.column();
 }
 
 std::vector<std::string_view> listed_labels(std::string_view cell) {
@@ -30,20 +30,22 @@ std::vector<std::string_view> listed_labels(std::string_view cell) {
 }
 
 std::vector<std::string> occurring_labels(const PredictionTable& table,
-                                          std::span<const notes::Note> notes) {
+                                          std::span<const notes::Note> notes,
+                                          const LabelField& field) {
   std::map<std::string, std::string> by_key;
   const auto add = [&](std::string_view label) { by_key.emplace(label_key(label), label); };
   for (const notes::Note& note : notes) {
     if (note.known().labels.empty()) add(without_outer_spaces(completion_of(note)));
-    for (const std::string& label : note.known().labels) add(label);
+    for (const std::string& label : values_of_field(note.known().labels, field.name)) add(label);
   }
   for (const PredictionRow& row : table.rows) {
-    for (const std::string_view label : listed_labels(label_cell(table, row))) add(label);
+    for (const std::string_view label : listed_labels(table.cell(row, label_column(table, field))))
+      add(label);
   }
   by_key.erase("");
   std::vector<std::string> labels;
   labels.reserve(by_key.size());
-  for (const auto& [key, label] : by_key) labels.emplace_back(label);
+  for (const auto& [key, label] : by_key) labels.push_back(field.prefix() + label);
   return labels;
 }
 
@@ -52,16 +54,16 @@ class PredictedLabels {
  public:
   PredictedLabels(const PredictionTable& table, std::span<const notes::Note> notes,
                   const TaskConfig& flags)
-      : table_{table} {
+      : field{flags.fields.empty() ? "" : flags.fields.front()}, table_{table} {
     for (const std::string& column : table.columns) {
-      if (!column.starts_with(probability_prefix)) continue;
+      if (!column.starts_with(std::string{probability_prefix} + field.prefix())) continue;
       labels.push_back(column.substr(probability_prefix.size()));
-      columns_[label_key(labels.back())] = column;
+      columns_[label_key(field.value_of(labels.back()))] = column;
     }
-    if (!flags.labels.empty()) labels = flags.labels;
-    if (labels.empty()) labels = occurring_labels(table, notes);
+    if (!flags.labels.empty() && field.name.empty()) labels = flags.labels;
+    if (labels.empty()) labels = occurring_labels(table, notes, field);
     for (std::size_t i = 0; i < labels.size(); ++i) {
-      keys_.push_back(label_key(labels[i]));
+      keys_.push_back(label_key(field.value_of(labels[i])));
       places_.emplace(keys_.back(), i);
     }
   }
@@ -77,7 +79,7 @@ class PredictedLabels {
       if (!p) return table_.error_at(row, "there is no probability p_" + labels[i]);
       one.probabilities.push_back(*p);
     }
-    const std::string_view cell = label_cell(table_, row);
+    const std::string_view cell = table_.cell(row, label_column(table_, field));
     std::set<std::size_t> chosen;
     for (const std::string_view label :
          places_.contains(label_key(cell)) ? std::vector{cell} : listed_labels(cell)) {
@@ -93,6 +95,7 @@ class PredictedLabels {
     return one;
   }
 
+  LabelField field;
   std::vector<std::string> labels;
 
  private:
@@ -145,52 +148,71 @@ Result<std::vector<std::optional<LabelCase>>> predictions_by_note(
   return predicted;
 }
 
+Status check_label_count(const std::vector<std::string>& labels, std::size_t most) {
+  if (labels.size() <= most) return {};
+  return Error{
+      Errc::limit_exceeded,
+      fmt::format("there are more than {} labels; list those to score with --labels", most)};
+}
+
 }  // namespace
 
-Result<KnownLabels> known_labels(std::span<const notes::Note> notes, const TaskConfig& task) {
+KnownLabels known_labels(std::span<const notes::Note> notes, const TaskConfig& task, bool by_case) {
   KnownLabels known{task};
-  bool has_any = false;
-  for (std::size_t i = 0; i < notes.size(); ++i) {
-    NoteLabels labels = labels_of(notes[i], task);
+  const LabelField field = label_fields(task).at(0);
+  const Documents cases = case_documents(notes, task);
+  for (const Document& one : by_case ? cases : documents_of_notes(cases, task)) {
+    NoteLabels labels = labels_of(*one.note, task, field);
     known.outside += labels.outside;
-    if (!labels.is_usable(task) || after_spaces(document_of(notes[i], task)).empty()) continue;
-    has_any = has_any || !labels.known.empty();
-    known.cases.push_back(
-        {i, 0, std::move(labels.known), {}, {}, unannotated_labels(notes[i], task)});
+    if (!labels.is_usable || after_spaces(one.text).empty()) continue;
+    known.cases.push_back({.note = static_cast<std::size_t>(one.note - notes.data()),
+                           .truth = std::move(labels.known),
+                           .unannotated = unannotated_labels(*one.note, task, field)});
+    known.notes += 1 + one.other_notes.size();
   }
-  known.notes = known.cases.size();
   known.unusable = notes.size() - known.notes;
   known.patients = number_patients(known.cases, notes);
-  if (has_any) return known;
-  return Error{Errc::invalid_config,
-               fmt::format("none of the {} notes has {} of the labels {:.200}; name the column of "
-                           "their labels with --label",
-                           notes.size(), task.multi_label ? "any" : "exactly one",
-                           fmt::format("{}", fmt::join(task.labels, ", ")))};
+  return known;
+}
+
+Status check_known_labels(std::span<const notes::Note> notes, const TaskConfig& task) {
+  for (const notes::Note& note : notes) {
+    const NoteLabels labels = labels_of(note, task);
+    if (labels.is_usable && !labels.known.empty() && !after_spaces(document_of(note, task)).empty())
+      return {};
+  }
+  return Error{
+      Errc::invalid_config,
+      fmt::format("none of the {} notes has {} of the labels {:.200}; name the column of "
+                  "their labels with --label",
+                  notes.size(), task.multi_label || !task.fields.empty() ? "any" : "exactly one",
+                  fmt::format("{}", fmt::join(task.labels, ", ")))};
 }
 
 Result<KnownLabels> labels_in_table(const PredictionTable& table,
                                     std::span<const notes::Note> notes, const TaskConfig& flags) {
   const PredictedLabels rows{table, notes, flags};
-  if (rows.labels.size() > most_scored_labels) {
-    return Error{Errc::limit_exceeded, fmt::format("there are more than {} labels; list those to "
-                                                   "score with --labels",
-                                                   most_scored_labels)};
-  }
+  HIPPOCRYPT_TRY_VOID(check_label_count(rows.labels, most_head_labels));
   HIPPOCRYPT_TRY(auto predicted, predictions_by_note(table, rows, notes));
   const bool is_multi = flags.multi_label || std::ranges::any_of(predicted, [](const auto& one) {
                           return one && needs_multi_label(*one);
                         });
-  HIPPOCRYPT_TRY(KnownLabels known, known_labels(notes, {.type = classification_type().name,
-                                                         .labels = rows.labels,
-                                                         .multi_label = is_multi}));
+  if (!is_multi) HIPPOCRYPT_TRY_VOID(check_label_count(rows.labels, most_task_values));
+  const TaskConfig task{.type = classification_type().name,
+                        .labels = rows.labels,
+                        .multi_label = is_multi,
+                        .fields = flags.fields};
+  const Status has_any = check_known_labels(notes, task);
+  if (!has_any)
+    return flags.fields.empty() ? Result<KnownLabels>{has_any.error()} : KnownLabels{task};
+  KnownLabels known = known_labels(notes, task, table.is_by_case);
   if (table.is_by_patient) merge_patients(known, notes);
   if (known.cases.empty()) {
     return Error{Errc::mismatch,
                  "the notes of every patient have several labels, but the table "
                  "has one row a patient; classify each note instead"};
   }
-  const bool has_labels = table.places.contains("label") || table.places.contains("labels");
+  const bool has_labels = table.places.contains(label_column(table, rows.field));
   std::size_t missing = 0;
   for (LabelCase& one : known.cases) {
     std::optional<LabelCase>& row = predicted[one.note];

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <map>
+#include <utility>
 #include "base/text_table.hpp"
 #include "task/scoring/report.hpp"
 
@@ -20,6 +22,7 @@ constexpr LabelMeasure label_measures[] = {
     {"accuracy", "accuracy", &LabelFigures::accuracy, true, false},
     {"macro_f1", "macro F1", &LabelFigures::macro_f1, true, false},
     {"micro_f1", "micro F1", &LabelFigures::micro_f1, true, true},
+    {"precision_at_5", "precision at 5", &LabelFigures::precision_at_5, true, true},
     {"hamming_loss", "Hamming loss", &LabelFigures::hamming_loss, true, true},
     {"auroc", "AUROC", &LabelFigures::auroc, true, false},
     {"calibration_error", "calibration error", &LabelFigures::calibration_error, true, false},
@@ -34,11 +37,35 @@ constexpr std::pair<const char*, double OneLabelFigures::*> one_label_measures[]
 
 std::size_t whole_count(double count) { return static_cast<std::size_t>(std::llround(count)); }
 
-Json estimate_json(const LabelScores& scores,
-                   const std::function<double(const LabelFigures&)>& figure) {
-  if (std::isnan(figure(scores.all))) return nullptr;
-  const notes::ScoreInterval interval = scores.interval(figure);
-  return {{"value", figure(scores.all)}, {"low", interval.low}, {"high", interval.high}};
+Json estimate_json(double value, notes::ScoreInterval interval) {
+  if (std::isnan(value)) return nullptr;
+  return {{"value", value}, {"low", interval.low}, {"high", interval.high}};
+}
+
+Json measure_json(const LabelScores& scores, const LabelMeasure& measure) {
+  const double value = scores.all.*measure.figure;
+  std::vector<double> draws = scores.drawn(measure.figure);
+  if (!measure.is_percent)
+    return estimate_json(value, notes::interval_around(value, std::move(draws)));
+  return estimate_json(
+      value, notes::share_interval(value, std::move(draws), static_cast<double>(scores.patients)));
+}
+
+Json one_label_json(const LabelScores& scores, std::size_t label, double OneLabelFigures::*figure) {
+  const OneLabelFigures& own = scores.all.labels[label];
+  const double value = own.*figure;
+  if (std::isnan(value)) return nullptr;
+  const double trials =
+      std::min(static_cast<double>(scores.patients),
+               figure == &OneLabelFigures::precision ? own.predicted : own.support);
+  if (scores.draws.front().labels.empty() || value == 0)
+    return estimate_json(value, notes::wilson_interval(value, trials));
+  auto draws = scores.drawn([&](const LabelFigures& draw) { return draw.labels[label].*figure; });
+  return estimate_json(value, notes::share_interval(value, std::move(draws), trials));
+}
+
+std::vector<std::string> values_of_task(const TaskConfig& task) {
+  return values_of_field(task.labels, label_fields(task).front().name);
 }
 
 /// Returns true labels by predicted ones, or with multi_label [[tn, fp], [fn, tp]] for each label.
@@ -64,15 +91,16 @@ Json label_model_json(const std::string& name, const std::vector<LabelCase>& cas
   Json model{{"model", name}};
   for (const LabelMeasure& measure : label_measures) {
     if (measure.is_multi_label && !task.multi_label) continue;
-    model[measure.key] = estimate_json(scores, measure.figure);
+    if (measure.figure == &LabelFigures::precision_at_5 && task.labels.size() <= 5) continue;
+    model[measure.key] = measure_json(scores, measure);
   }
+  const std::vector<std::string> values = values_of_task(task);
   for (std::size_t i = 0; i < task.labels.size(); ++i) {
-    Json& label = model["labels"][task.labels[i]];
+    Json& label = model["labels"][values[i]];
     label["support"] = whole_count(scores.all.labels[i].support);
     label["predicted"] = whole_count(scores.all.labels[i].predicted);
     for (const auto& measure : one_label_measures) {
-      label[measure.first] = estimate_json(
-          scores, [&](const LabelFigures& figures) { return figures.labels[i].*measure.second; });
+      label[measure.first] = one_label_json(scores, i, measure.second);
     }
   }
   model["confusion"] = confusion_json(cases, task, scores.all);
@@ -94,10 +122,22 @@ Json macro_f1_change(const LabelScores& before, const LabelScores& after) {
   for (std::size_t i = 0; i < after.draws.size(); ++i) {
     changes.push_back(after.draws[i].macro_f1 - before.draws[i].macro_f1);
   }
-  const notes::ScoreInterval interval = notes::interval_of(std::move(changes));
-  return {{"value", after.all.macro_f1 - before.all.macro_f1},
-          {"low", interval.low},
-          {"high", interval.high}};
+  const double change = after.all.macro_f1 - before.all.macro_f1;
+  return estimate_json(change, notes::interval_around(change, std::move(changes)));
+}
+
+/// Returns all labels in their order, or of many only the most frequent.
+std::vector<std::string> printed_labels(const Json& labels) {
+  constexpr std::size_t most_frequent = 20;
+  std::multimap<std::size_t, std::string, std::greater<>> by_support;
+  const bool are_many = labels.size() > many_labels;
+  for (const auto& [name, label] : labels.items())
+    by_support.emplace(are_many ? label["support"].get<std::size_t>() : 0, name);
+  std::vector<std::string> names;
+  for (const auto& [support, name] : by_support) {
+    if (!are_many || names.size() < most_frequent) names.push_back(name);
+  }
+  return names;
 }
 
 std::string figure_cell(const Json& figure, bool is_percent = true) {
@@ -120,12 +160,16 @@ std::string labels_table(const Json& model) {
                    {"recall", Align::right},
                    {"F1 (95 %)"},
                    {"AUROC (95 %)"}}};
-  for (const auto& [name, label] : model["labels"].items()) {
+  const std::vector<std::string> names = printed_labels(model["labels"]);
+  for (const std::string& name : names) {
+    const Json& label = model["labels"][name];
     table.add_row({without_controls(name), label["support"].dump(), label["predicted"].dump(),
                    figure_cell(label["precision"]["value"]), figure_cell(label["recall"]["value"]),
                    estimate_cell(label["f1"]), estimate_cell(label["auroc"])});
   }
-  return table.str();
+  if (names.size() == model["labels"].size()) return table.str();
+  return fmt::format("{}These are the {} most frequent of {} labels; --json has all.\n",
+                     table.str(), names.size(), model["labels"].size());
 }
 
 /// Numbers the labels, so that the columns stay narrow.
@@ -185,10 +229,11 @@ Json label_outcomes_json(const std::vector<LabelOutcome>& outcomes) {
   const std::vector<LabelCase> majority = majority_cases(known.cases, task);
   Json document{{"version", report_version},
                 {"notes", known.notes},
+                {"cases", known.cases.size()},
                 {"patients", known.patients},
                 {"notes_without_label", known.unusable},
                 {"values_outside_labels", known.outside},
-                {"labels", task.labels},
+                {"labels", values_of_task(task)},
                 {"multi_label", task.multi_label},
                 {"majority",
                  label_model_json("majority class", majority, task, score_labels(majority, task))}};
@@ -206,10 +251,30 @@ Json label_outcomes_json(const std::vector<LabelOutcome>& outcomes) {
   return document;
 }
 
+std::string fields_table(const Json& fields) {
+  std::vector<TextTable::Column> columns{
+      {"field"}, {"cases", Align::right}, {"measure (95 %)"}, {"majority class"}};
+  for (const Json& model : fields.front()["models"])
+    columns.push_back({without_controls(model["model"].get<std::string>())});
+  TextTable table{std::move(columns)};
+  for (const auto& [name, field] : fields.items()) {
+    std::vector<std::string> cells{without_controls(name), field["cases"].dump()};
+    // With multi_label, accuracy asks for all labels at once, and says little.
+    for (const LabelMeasure& measure :
+         std::span{label_measures}.first(4).subspan(field["multi_label"].get<bool>() ? 1 : 0)) {
+      if (!field["majority"].contains(measure.key)) continue;
+      cells.insert(cells.end(), {measure.title, estimate_cell(field["majority"][measure.key])});
+      for (const Json& model : field["models"]) cells.push_back(estimate_cell(model[measure.key]));
+      table.add_row(std::exchange(cells, std::vector<std::string>(2)));
+    }
+  }
+  return table.str();
+}
+
 std::string label_outcomes_text(const Json& document, std::size_t detailed) {
   const Json& model = document["models"][detailed];
   std::string text = labels_table(model) + '\n';
-  if (!document["multi_label"].get<bool>()) {
+  if (!document["multi_label"].get<bool>() && document["labels"].size() <= many_labels) {
     text += confusion_table(document["labels"], model["confusion"]) + '\n';
   }
   if (!model["calibration"].empty()) text += calibration_table(model["calibration"]) + '\n';

@@ -20,4 +20,7 @@ nlohmann::ordered_json label_outcomes_json(const std::vector<LabelOutcome>& outc
 /// Returns the tables of that document: details of the model `detailed`, then all models.
 std::string label_outcomes_text(const nlohmann::ordered_json& document, std::size_t detailed);
 
+/// Takes such a document for each of one or more fields, by name, and returns their main measures.
+std::string fields_table(const nlohmann::ordered_json& fields);
+
 }  // namespace hippocrypt::task

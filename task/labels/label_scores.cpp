@@ -17,6 +17,18 @@ bool has_label(const std::vector<std::size_t>& labels, std::size_t label) {
 
 double share_or_zero(double part, double whole) { return whole > 0 ? part / whole : 0; }
 
+/// Returns the share of the five likeliest labels that are true. Of equals, the first counts.
+double precision_at_5(const LabelCase& one) {
+  std::vector<std::pair<double, std::size_t>> ranked;
+  for (std::size_t label = 0; label < one.probabilities.size(); ++label) {
+    if (!has_label(one.unannotated, label)) ranked.emplace_back(-one.probabilities[label], label);
+  }
+  const auto end = ranked.begin() + std::min<std::ptrdiff_t>(5, std::ssize(ranked));
+  std::ranges::partial_sort(ranked, end);
+  const auto is_true = [&one](const auto& entry) { return has_label(one.truth, entry.second); };
+  return static_cast<double>(std::count_if(ranked.begin(), end, is_true)) / 5;
+}
+
 /// Computes the figures of cases whose patients each count a given number of times.
 class LabelTally {
  public:
@@ -25,7 +37,8 @@ class LabelTally {
     for (const LabelCase& one : cases) patients_ = std::max(patients_, one.patient + 1);
     if (cases.front().probabilities.empty()) return;
     losses_.resize(patients_);
-    ranked_.resize(labels_);
+    // The AUROC of thousands of codes would take minutes, and most have no case.
+    if (!has_many_codes(task, label_fields(task).front())) ranked_.resize(labels_);
     for (const LabelCase& one : cases) add_probabilities(one);
     for (auto& ranked : ranked_) std::ranges::sort(ranked, {}, &Forecast::probability);
   }
@@ -48,7 +61,7 @@ class LabelTally {
     }
     out.accuracy /= total;
     add_f1(decisions, out);
-    if (ranked_.empty()) return out;
+    if (losses_.empty()) return out;
     add_auroc(weights, out);
     add_calibration(weights, total, out);
     return out;
@@ -62,7 +75,7 @@ class LabelTally {
   };
   /// Holds the sums over one patient's cases.
   struct Losses {
-    double brier = 0, log_loss = 0;
+    double brier = 0, log_loss = 0, precision_at_5 = 0;
     decltype(LabelFigures::bins) bins = {};
 
     void add_to_bin(double confidence, bool is_correct) {
@@ -77,6 +90,7 @@ class LabelTally {
   void add_probabilities(const LabelCase& one) {
     constexpr double least = std::numeric_limits<double>::epsilon();
     Losses& losses = losses_[one.patient];
+    if (is_multi_) losses.precision_at_5 += precision_at_5(one);
     const auto annotated = static_cast<double>(labels_ - one.unannotated.size());
     const double share = is_multi_ || labels_ == 2 ? 1 / annotated : 1;
     for (std::size_t label = 0; label < labels_; ++label) {
@@ -85,7 +99,7 @@ class LabelTally {
       const bool is_true = has_label(one.truth, label);
       const double of_truth = is_true ? p : 1 - p;
       const double surprise = -std::log(std::clamp(of_truth, least, 1 - least));
-      ranked_[label].push_back({p, one.patient, is_true});
+      if (!ranked_.empty()) ranked_[label].push_back({p, one.patient, is_true});
       losses.brier += share * (1 - of_truth) * (1 - of_truth);
       if (is_multi_ || is_true) losses.log_loss += is_multi_ ? share * surprise : surprise;
       if (is_multi_ || has_label(one.chosen, label)) losses.add_to_bin(p, is_true);
@@ -127,7 +141,7 @@ class LabelTally {
 
   void add_auroc(const std::vector<double>& weights, LabelFigures& out) const {
     double sum = 0, defined = 0;
-    for (std::size_t label = 0; label < labels_; ++label) {
+    for (std::size_t label = 0; label < ranked_.size(); ++label) {
       const double area = out.labels[label].auroc = area_of(ranked_[label], weights);
       if (std::isnan(area)) continue;
       sum += area;
@@ -137,10 +151,11 @@ class LabelTally {
   }
 
   void add_calibration(const std::vector<double>& weights, double total, LabelFigures& out) const {
-    out.brier = out.log_loss = 0;
+    out.brier = out.log_loss = out.precision_at_5 = 0;
     for (std::size_t patient = 0; patient < patients_; ++patient) {
       const Losses& losses = losses_[patient];
       const double weight = weights[patient];
+      out.precision_at_5 += weight * losses.precision_at_5 / total;
       out.brier += weight * losses.brier / total;
       out.log_loss += weight * losses.log_loss / total;
       for (std::size_t bin = 0; bin < out.bins.size(); ++bin) {
@@ -166,6 +181,12 @@ class LabelTally {
 
 }  // namespace
 
+void LabelCase::predict(std::span<const double> predicted, bool multi_label) {
+  probabilities.assign(predicted.begin(), predicted.end());
+  chosen = chosen_labels(probabilities, multi_label);
+  leave_out_unannotated(multi_label);
+}
+
 void LabelCase::leave_out_unannotated(bool multi_label) {
   std::erase_if(chosen,
                 [&](std::size_t label) { return multi_label && has_label(unannotated, label); });
@@ -177,29 +198,34 @@ void LabelCase::leave_out_unannotated(bool multi_label) {
   chosen = chosen_labels(probabilities, false);
 }
 
-std::vector<std::size_t> unannotated_labels(const notes::Note& note, const TaskConfig& task) {
+std::vector<std::size_t> unannotated_labels(const notes::Note& note, const TaskConfig& task,
+                                            const LabelField& field) {
   std::vector<std::size_t> labels;
-  for (std::size_t label = 0; label < task.labels.size(); ++label) {
-    if (!is_annotated(note.annotated(), task, task.labels[label])) labels.push_back(label);
+  for (std::size_t label = 0; label < field.size && !note.annotated().empty(); ++label) {
+    if (!is_annotated(note.annotated(), task, task.labels[field.first + label]))
+      labels.push_back(label);
   }
   return labels;
 }
 
-notes::ScoreInterval LabelScores::interval(
+std::vector<double> LabelScores::drawn(
     const std::function<double(const LabelFigures&)>& figure) const {
   std::vector<double> figures;
   figures.reserve(draws.size());
   for (const LabelFigures& draw : draws) figures.push_back(figure(draw));
-  return notes::interval_of(std::move(figures));
+  return figures;
 }
 
 LabelScores score_labels(const std::vector<LabelCase>& cases, const TaskConfig& task) {
   const LabelTally scorer{cases, task};
-  LabelScores scores{scorer.figures(std::vector<double>(scorer.patients(), 1))};
+  LabelScores scores{
+      scorer.figures(std::vector<double>(scorer.patients(), 1)), {}, scorer.patients()};
+  const bool has_codes = has_many_codes(task, label_fields(task).front());
   notes::for_each_draw(scorer.patients(), [&](const std::vector<std::size_t>& drawn) {
     std::vector<double> weights(drawn.size());
     for (const std::size_t patient : drawn) ++weights[patient];
     scores.draws.push_back(scorer.figures(weights));
+    if (has_codes) scores.draws.back().labels = std::vector<OneLabelFigures>{};
   });
   return scores;
 }
@@ -210,11 +236,7 @@ std::vector<LabelCase> majority_cases(std::vector<LabelCase> cases, const TaskCo
     for (const std::size_t label : one.truth) ++shares[label];
   }
   for (double& share : shares) share /= static_cast<double>(cases.size());
-  for (LabelCase& one : cases) {
-    one.probabilities = shares;
-    one.chosen = chosen_labels(shares, task.multi_label);
-    one.leave_out_unannotated(task.multi_label);
-  }
+  for (LabelCase& one : cases) one.predict(shares, task.multi_label);
   return cases;
 }
 

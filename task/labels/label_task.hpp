@@ -36,5 +36,8 @@ void combine_windows(const TaskConfig& task, std::span<const Document> documents
 /// Returns the places of the chosen labels, ascending: the likeliest (of equals the first), or with
 /// multi_label all above one half. Returns none for no probabilities.
 std::vector<std::size_t> chosen_labels(std::span<const double> probabilities, bool multi_label);
+/// Does the same for each field of the task.
+std::vector<std::size_t> chosen_labels(std::span<const double> probabilities,
+                                       const TaskConfig& task);
 
 }  // namespace hippocrypt::task

@@ -25,27 +25,37 @@ TaskMeasure measure_of(const Task& task, const ScoredModel& answered) {
     task.count(answered.request, document, answered.predictions[i], counts);
   }
   const auto weighted = [&](const std::vector<double>& weights) {
-    std::vector<double> sums(layout.size());
+    std::vector<double> all(layout.size());
     auto weight = weights.begin();
     for (const auto& [patient, counts] : patients) {
-      for (std::size_t i = 0; i < sums.size(); ++i) sums[i] += *weight * counts[i];
+      for (std::size_t i = 0; i < all.size(); ++i) all[i] += *weight * counts[i];
       ++weight;
     }
-    return task.measure(config, sums);
+    return all;
   };
   std::vector<double> draws;
   notes::for_each_draw(patients.size(), [&](const std::vector<std::size_t>& drawn) {
     std::vector<double> weights(drawn.size());
     for (const std::size_t patient : drawn) ++weights[patient];
-    draws.push_back(weighted(weights));
+    draws.push_back(exact_measure(layout, weighted(weights)));
   });
-  const auto [low, high] = notes::interval_of(draws);
-  const double value = weighted(std::vector<double>(patients.size(), 1));
-  return {{measure_name(layout.kind), value, low, high},
-          answered.documents.size(),
-          patients.size(),
-          0,
-          std::move(draws)};
+  const std::vector<double> sums = weighted(std::vector<double>(patients.size(), 1));
+  const double value = exact_measure(layout, sums);
+  const auto [low, high] =
+      notes::share_interval(value, draws, static_cast<double>(patients.size()));
+  TaskMeasure measure{{measure_name(layout.kind), value, low, high},
+                      0,
+                      patients.size(),
+                      0,
+                      std::move(draws),
+                      answered.documents.size()};
+  for (const Document& one : answered.documents) measure.notes += 1 + one.other_notes.size();
+  for (const NoisyCounts& field : counts_by_field({layout, sums})) {
+    const Estimate score = field_score(field);
+    if (std::ranges::max(field.sums) > 0)
+      measure.fields.push_back({field.layout.name, score.name, score.value});
+  }
+  return measure;
 }
 
 }  // namespace hippocrypt::task

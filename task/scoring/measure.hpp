@@ -16,12 +16,19 @@ inline TaskConfig measured_task(const TaskConfig& task) {
   return type_of(task).has_answers ? task : TaskConfig{extraction_type().name};
 }
 
+struct FieldMeasure {
+  std::string field, name;  ///< "accuracy", or with multi_label "micro F1"
+  double value = 0;
+};
+
 /// Here the interval is the 95 % confidence interval over patients.
 struct TaskMeasure : Estimate {
   std::size_t notes = 0, patients = 0;  ///< that were scored
   double chance = 0;  ///< what guessing the same labels would score; set by task_measure
   /// Holds the measure on each draw of patients, which are the same for every model.
   std::vector<double> draws = {};
+  std::size_t cases = 0;
+  std::vector<FieldMeasure> fields = {};  ///< that are known in any of them
 };
 
 TaskMeasure measure_of(const Task& task, const ScoredModel& answered);

@@ -6,17 +6,21 @@
 #include <nlohmann/json.hpp>
 
 #include "base/csv_reader.hpp"
+#include "base/text.hpp"
 #include "base/trim.hpp"
 #include "notes/reading/text_file.hpp"
+#include "task/config/task_config.hpp"
 
 namespace hippocrypt::task {
 namespace {
 
+constexpr std::size_t most_prediction_columns = notes::max_columns + most_head_labels;
+
 Result<std::size_t> prediction_column(PredictionTable& table, const std::string& name) {
   const auto [place, is_new] = table.places.emplace(name, table.columns.size());
   if (is_new) table.columns.push_back(name);
-  if (table.columns.size() <= notes::max_columns) return place->second;
-  return Error{Errc::limit_exceeded, fmt::format("more than {} columns", notes::max_columns)};
+  if (table.columns.size() <= most_prediction_columns) return place->second;
+  return Error{Errc::limit_exceeded, fmt::format("more than {} columns", most_prediction_columns)};
 }
 
 std::string json_cell_text(const nlohmann::ordered_json& value) {
@@ -66,7 +70,7 @@ Status read_csv_predictions(notes::LineReader& lines, std::string_view start,
     line = lines.line();
     return has_line;
   };
-  CsvReader csv{read_line, {separator, notes::max_note_line_bytes, notes::max_columns}};
+  CsvReader csv{read_line, {separator, notes::max_note_line_bytes, most_prediction_columns}};
   for (;;) {
     HIPPOCRYPT_TRY(const bool has_row, csv.next());
     if (!has_row) return {};
@@ -112,8 +116,15 @@ Status join_predictions(const ScoredNotes& scored, PredictionTable& table) {
     }
   }
   for (PredictionRow& row : table.rows) {
-    const auto found = named.find(NoteKey{table.cell(row, patient), table.cell(row, note)});
-    if (found != named.end()) row.notes = found->second;
+    const auto add = [&](std::string_view id) {
+      const auto found = named.find(NoteKey{table.cell(row, patient), id});
+      if (found != named.end()) std::ranges::copy(found->second, std::back_inserter(row.notes));
+    };
+    std::string_view ids = table.cell(row, note);
+    add(ids);
+    if (!row.notes.empty()) continue;
+    while (!ids.empty()) add(after_spaces(cut_at(ids, list_separator.front())));
+    table.is_by_case |= row.notes.size() > 1;
   }
   table.other_rows =
       std::erase_if(table.rows, [](const PredictionRow& row) { return row.notes.empty(); });

@@ -16,8 +16,8 @@ namespace hippocrypt::task {
 struct PredictionRow {
   std::size_t line = 0;
   std::vector<std::string> cells;  ///< by column; it may end early
-  /// The places among the scored notes that the row is about. Only a table without the column note
-  /// gives a row several.
+  /// The places among the scored notes that the row is about. That of a case or a patient has
+  /// several.
   std::vector<std::size_t> notes = {};
 };
 
@@ -43,6 +43,7 @@ struct PredictionTable {
   std::vector<PredictionRow> rows = {};
   std::size_t other_rows = 0;  ///< that are about no scored note
   bool is_by_patient = false;  ///< the table has no column note
+  bool is_by_case = false;     ///< that column lists the notes of each case
 };
 
 }  // namespace hippocrypt::task

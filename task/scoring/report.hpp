@@ -52,5 +52,6 @@ struct Mistake {
 
 /// Is the version of the JSON of a Report, which a run keeps as TYPE.json.
 inline constexpr std::uint64_t report_version = 1;
+inline constexpr std::uint64_t field_report_version = 2;  ///< of a task with named fields
 
 }  // namespace hippocrypt::task

@@ -24,6 +24,7 @@ struct ScoredNotes {
   std::string remarks;  ///< lines that say which part of each file is scored
   std::vector<Notice> warnings;
   notes::OriginMarks origins = {};  ///< name the files' accounts, and the models that touched them
+  std::vector<std::string> fields = {};  ///< as which the labels were read
 };
 
 /// Sets the member `patient` of each item to the rank of its `note`'s patient among theirs, and

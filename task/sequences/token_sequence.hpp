@@ -26,7 +26,7 @@ struct TokenSequence {
   /// Holds the words that are tagged, or for labels one range of all tokens.
   std::vector<TokenRange> rows = {};
   std::vector<std::uint8_t> row_targets = {};  ///< (rows, kinds or labels)
-  std::uint64_t document = 0;                  ///< is the same in all windows of one note
+  std::uint64_t document = 0;                  ///< is the same in all windows of a note or case
 
   std::size_t size() const { return tokens.size(); }
   /// Returns the tokens that are learned, or the rows of a head.

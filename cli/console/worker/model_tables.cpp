@@ -6,6 +6,7 @@
 #include "common/interrupt.hpp"
 #include "inference/session/adapter_source.hpp"
 #include "inference/tables/note_table.hpp"
+#include "inference/tables/table_checks.hpp"
 #include "inference/writers/result_rows.hpp"
 #include "notes/report_warnings.hpp"
 #include "notes/verbatim.hpp"
@@ -60,8 +61,10 @@ Result<Json> answer_work(const Json& request) {
   if (result.is_cut_short)
     answer["warnings"].push_back("the answer was cut short, so facts may be missing");
   const task::TaskConfig& task = pipeline.task();
-  answer.update(
-      {{"kinds", task.kinds}, {"labels", task.labels}, {"label_names", task.label_names}});
+  answer.update({{"kinds", task.kinds},
+                 {"labels", task.labels},
+                 {"label_names", task.label_names},
+                 {"fields", task.fields}});
   return answer;
 }
 
@@ -69,13 +72,15 @@ Result<Json> table_work(const Json& request, const Job& job, JobProgress& progre
   const Json source = field_in(request, "notes");
   TableOptions options{text_in(source, "path"), reading_in(source), job.table_file().string()};
   options.reading.kept_fields = texts_in(request, "keep");
+  const auto warn = [&progress](const Notice& notice) { progress.note(notice); };
+  HIPPOCRYPT_TRY(const ModelOptions model, model_in(request, warn));
+  options.per = "auto";
+  std::ranges::for_each(fit_table_to_model(model, options), warn);
   options.reading = notes::verbatim_reading(options.reading);
   HIPPOCRYPT_TRY(const auto file,
                  notes::NoteStream::open(options.input, options.reading, interrupt_flag()));
   for (const Notice& warning : notes::reading_warnings(file.report(), options.input))
     progress.note(warning);
-  const auto warn = [&progress](const Notice& notice) { progress.note(notice); };
-  HIPPOCRYPT_TRY(const ModelOptions model, model_in(request, warn));
   HIPPOCRYPT_TRY(const auto pipeline,
                  Pipeline::open(model, {}, interrupt_flag(), file.first_batch()));
   progress.expect(file.report().notes);

@@ -1,6 +1,7 @@
 #include "federation/client/data/hospital_data.hpp"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -119,6 +120,14 @@ Result<std::vector<TokenSequence>> consume(notes::Note& note, const task::Sequen
   return (has_head ? head_task(asked) : task_of(asked)).sequences(taken, cut);
 }
 
+/// Puts the windows of each case together, and otherwise keeps their order.
+void gather_cases(std::vector<TokenSequence>& windows) {
+  std::map<std::uint64_t, std::size_t> ranks;
+  for (const TokenSequence& window : windows) ranks.emplace(window.document, ranks.size());
+  const auto rank = [&ranks](const TokenSequence& window) { return ranks.at(window.document); };
+  if (!std::ranges::is_sorted(windows, {}, rank)) std::ranges::stable_sort(windows, {}, rank);
+}
+
 /// Returns a unit for each of the `groups` that has anything to learn. Notes are consumed in the
 /// order of the file, so that tokens reuse the memory of neighbouring texts.
 Result<std::vector<DataUnit>> units_of(std::vector<notes::Note>& notes, const Positions& groups,
@@ -142,6 +151,7 @@ Result<std::vector<DataUnit>> units_of(std::vector<notes::Note>& notes, const Po
     for (auto& sequence : sequences) fittings[*unit].add(own, std::move(sequence));
   }
   std::erase_if(units, [](const DataUnit& unit) { return unit.sequences.empty(); });
+  for (DataUnit& unit : units) gather_cases(unit.sequences);
   return units;
 }
 
@@ -257,6 +267,7 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
       for (auto& sequence : sequences) evaluation.add(data.heldout, std::move(sequence));
     }
   }
+  gather_cases(data.heldout);
   if (data.train.empty()) return no_usable_note(name, notes::Split::train, cut);
   if (data.heldout.empty()) return no_usable_note(name, notes::Split::heldout, cut);
   return data;

@@ -85,7 +85,7 @@ std::vector<float> PatientCounter::of_predictions(std::span<const task::Predicti
       if (one.confidence >= threshold) add_entries_of(one, found);
     }
     if (prediction.probabilities.empty()) continue;
-    const auto labels = task::chosen_labels(prediction.probabilities, config_.task.multi_label);
+    const auto labels = task::chosen_labels(prediction.probabilities, config_.task);
     found.insert(labels.begin(), labels.end());
   }
   return bounded_counts(found);

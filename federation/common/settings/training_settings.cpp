@@ -83,8 +83,8 @@ SettingRows settings_of(task::TaskConfig& config) {
        "learned, each as `NAME=FROM:TO` with kinds, such as `dosage=dose:drug`",
        "none"},
       {"labels", Values{&config.labels}, Use::result_if_set,
-       "`classification` only: the labels as the notes write them, at most 1,000. Other values "
-       "are counted and left out",
+       "`classification` only: the labels as the notes write them: at most 1,000, or 10,000 with "
+       "`multi_label` or `fields`. Other values are counted and left out",
        "none"},
       {"label_names", Values{&config.label_names}, Use::result_if_set,
        "the words that the model learns for each label; they help where labels are numbers or "
@@ -92,6 +92,17 @@ SettingRows settings_of(task::TaskConfig& config) {
        "the labels"},
       {"multi_label", flag(config.multi_label), Use::result_if_set,
        "a document may have several labels, or none"},
+      {"fields", Values{&config.fields}, Use::result_if_set,
+       "`classification` with an encoder only: the [fields](how-to/registry.md) that are learned "
+       "together. Each label is then `FIELD=VALUE`, in the order of the fields",
+       "none"},
+      {"multi_label_fields", Values{&config.multi_label_fields}, Use::result_if_set,
+       "the fields that may have several values, or none", "none"},
+      {"case", text(config.case_field), Use::result_if_set,
+       "the notes that are answered together where no label file gives the cases: each `note`, "
+       "those of a `patient`, or those with one value in this column. Without it, a label file is "
+       "joined by patient and note only, and each note is learned alone",
+       "none; `note` with `fields`"},
       {"template", text(config.prompt_template), Use::result_if_set,
        "the prompt, in which `{text}` stands for a window of the document",
        R"(`"{text}"`, `"{text}\nFacts:"` or `"{text}\nLabel:"`)"},

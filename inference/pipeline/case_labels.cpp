@@ -1,0 +1,56 @@
+#include "inference/pipeline/case_labels.hpp"
+
+#include <algorithm>
+
+#include "task/config/label_fields.hpp"
+#include "task/labels/cases.hpp"
+#include "task/labels/label_task.hpp"
+
+namespace hippocrypt::app {
+
+void choose_labels(const task::TaskConfig& task, NoteResult& result) {
+  for (const task::LabelField& field : label_fields(task)) {
+    const auto probabilities = field.of(result.probabilities);
+    const auto chosen = task::chosen_labels(probabilities, field.multi_label);
+    for (std::size_t i = 0; i < probabilities.size(); ++i) {
+      const bool is_chosen = std::ranges::binary_search(chosen, i);
+      if (!is_chosen && !field.multi_label) continue;
+      const double certainty = as_in_table(is_chosen ? probabilities[i] : 1 - probabilities[i]);
+      if (is_chosen) result.labels.push_back({task.labels[field.first + i], certainty});
+      result.confidence = std::min(result.confidence, certainty);
+    }
+  }
+  for (const task::WindowLabels& window : result.by_window) {
+    auto& labels = result.window_labels.emplace_back();
+    for (const std::size_t i : task::chosen_labels(window.probabilities, task))
+      labels.push_back({task.labels[i], as_in_table(window.probabilities[i])});
+  }
+}
+
+NoteResult combine_results(const task::TaskConfig& task, std::span<const NoteResult> results,
+                           bool are_one_case) {
+  const task::Predictions of_notes(results.begin(), results.end());
+  NoteResult all{combine_notes(task, of_notes, are_one_case), results.front().note};
+  for (const NoteResult& result : results) all.case_notes.push_back(result.note);
+  choose_labels(task, all);
+  return all;
+}
+
+Result<std::vector<NoteResult>> classify_groups(const Pipeline& pipeline,
+                                                std::span<const NoteList> groups, bool are_cases,
+                                                ProgressListener& progress) {
+  NoteList all;
+  for (const NoteList& own : groups) all.insert(all.end(), own.begin(), own.end());
+  GroupProgress by_group{progress, groups.size(), all.size()};
+  HIPPOCRYPT_TRY(const auto of_notes, pipeline.run(all, by_group));
+  std::vector<NoteResult> results;
+  results.reserve(groups.size());
+  std::span rest{of_notes};
+  for (const NoteList& own : groups) {
+    results.push_back(combine_results(pipeline.task(), rest.first(own.size()), are_cases));
+    rest = rest.subspan(own.size());
+  }
+  return results;
+}
+
+}  // namespace hippocrypt::app

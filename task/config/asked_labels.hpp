@@ -1,0 +1,15 @@
+#pragma once
+// Tells the readers of notes what a task says about labels and cases.
+
+#include "notes/read_options.hpp"
+#include "task/config/label_fields.hpp"
+
+namespace hippocrypt::task {
+
+inline void read_for_task(const TaskConfig& task, notes::ReadOptions& options) {
+  if (task.labels.empty() && options.label_file.empty()) return;
+  options.asked = {task.labels, task.fields, task.case_field, has_multi_label(task),
+                   task.case_field.empty()};
+}
+
+}  // namespace hippocrypt::task

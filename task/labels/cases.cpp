@@ -1,0 +1,82 @@
+#include "task/labels/cases.hpp"
+
+#include <cmath>
+
+#include "base/trim.hpp"
+#include "task/example.hpp"
+#include "task/heads/head_loss.hpp"
+#include "task/labels/label_task.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+void pool_logits(const Prediction& note, Prediction& all) {
+  all.pooled_tokens += note.pooled_tokens;
+  all.logits.resize(note.logits.size());
+  const float share =
+      static_cast<float>(note.pooled_tokens) / static_cast<float>(all.pooled_tokens);
+  for (std::size_t i = 0; i < all.logits.size(); ++i)
+    all.logits[i] = std::lerp(all.logits[i], note.logits[i], share);
+}
+
+std::vector<double> combine_field(const LabelField& field, std::span<const Prediction> notes) {
+  std::vector<WindowLabels> parts;
+  for (const Prediction& note : notes) {
+    const auto own = field.of(note.probabilities);
+    WindowLabels whole{{}, 0, {own.begin(), own.end()}};
+    for (const WindowLabels& window : note.by_window) whole.tokens += window.tokens;
+    if (whole.tokens > 0) parts.push_back(std::move(whole));
+  }
+  return combine(parts, field.multi_label);
+}
+
+}  // namespace
+
+Documents case_documents(std::span<const notes::Note> notes, const TaskConfig& task) {
+  Documents documents;
+  if (task.labels.empty()) {
+    for (const notes::Note& note : notes) documents.push_back({&note, document_of(note, task)});
+    return documents;
+  }
+  for (const auto& positions : notes::positions_by_case(notes)) {
+    Document& document = documents.emplace_back();
+    for (const std::uint32_t at : positions) {
+      const std::string_view text = document_of(notes[at], task);
+      if (after_spaces(document.text).empty()) {
+        document = {&notes[at], text};
+      } else if (!after_spaces(text).empty()) {
+        document.other_notes.push_back(&notes[at]);
+      }
+    }
+  }
+  return documents;
+}
+
+Documents documents_of_notes(std::span<const Document> cases, const TaskConfig& task) {
+  Documents documents;
+  for (const Document& one : cases) {
+    documents.emplace_back(one).other_notes.clear();
+    for (const notes::Note* note : one.other_notes)
+      documents.push_back({note, document_of(*note, task)});
+  }
+  return documents;
+}
+
+Prediction combine_notes(const TaskConfig& task, std::span<const Prediction> notes,
+                         bool are_one_case) {
+  Prediction all;
+  for (const Prediction& note : notes) {
+    all.windows += note.windows;
+    if (are_one_case && note.pooled_tokens > 0) pool_logits(note, all);
+  }
+  if (all.windows == 0) return notes.front();
+  if (all.pooled_tokens > 0) {
+    all.probabilities = label_probabilities(task, all.logits);
+    return all;
+  }
+  for (const LabelField& field : label_fields(task))
+    std::ranges::copy(combine_field(field, notes), std::back_inserter(all.probabilities));
+  return all;
+}
+
+}  // namespace hippocrypt::task
