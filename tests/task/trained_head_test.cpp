@@ -21,6 +21,7 @@
 #include "task/heads/head_tasks.hpp"
 #include "task/heads/row_memo.hpp"
 #include "task/heads/tag_paths.hpp"
+#include "task/labels/cases.hpp"
 #include "tests/support/paths.hpp"
 
 namespace hippocrypt::task {
@@ -268,6 +269,33 @@ TEST_F(TrainedHeadTest, AResumedRunNoticesOtherTags) {
   EXPECT_NE(hash(R"({"a":["pain"]})"), hash(R"({"b":["pain"]})"));
 }
 
+TEST_F(TrainedHeadTest, ACaseIsPredictedAsItIsLearnedAndBlankFieldsHaveNoLoss) {
+  config.task = {.type = "classification",
+                 .labels = {"t=1", "t=2", "code=a", "n=0", "n=1"},
+                 .window = 8,
+                 .fields = {"t", "code", "n"},
+                 .multi_label_fields = {"code"},
+                 .case_field = "stay"};
+  open_with_head(2);
+  const auto of_stay = [&](const std::string& text, const char* stay,
+                           std::vector<std::string> labels) {
+    notes::Note one = note(text, "");
+    one.case_id = stay;
+    one.annotate({.labels = std::move(labels)});
+    return one;
+  };
+  // The second stay has two values of t, which is therefore unknown.
+  const auto unit = unit_of({of_stay(long_text, "1", {"T=2.0", "code="}),
+                             of_stay("pain", "2", {"t=1", "t=2", "n=0"}),
+                             of_stay("no fever", "1", {"T=2.0", "code="})});
+  EXPECT_EQ(make_head(config.task)->row_count(unit.sequences), 2U);
+  const Predictions of_notes{predict(long_text).value()[1], predict("no fever").value()[1]};
+  const auto first = combine_notes(config.task, of_notes, true).probabilities;
+  const auto second = predict("pain").value()[1].probabilities;
+  EXPECT_NEAR(summed_head_loss(*session, unit.sequences).value(),
+              -std::log(first[1] * (1 - first[2]) * second[3]), 1e-4);
+}
+
 TEST_F(TrainedHeadTest, ALongDocumentIsPredictedAsItIsLearned) {
   EXPECT_EQ(session->config()->blocks, 1U);
   for (const bool several : {false, true}) {
@@ -332,6 +360,12 @@ TEST(TaskApiTest, EncodersAndDecodersAnswerOnlyTheirOwnTask) {
   Model labels = Model::open({in_source("tests/terminal/encoders/bert-labels")}).value();
   double sum = 0;
   const auto found = labels.classify("no fever").value();
+  const auto answers =
+      labels.classify_case(std::vector<std::string>{"no fever", " ", "no fever"}).value();
+  ASSERT_EQ(answers.size(), 1U);
+  EXPECT_EQ(answers[0].field, "label");
+  EXPECT_NEAR(answers[0].probabilities.at(1).probability, found.at(1).probability, 1e-6);
+  EXPECT_THAT(labels.classify_case({}).value(), ElementsAre());
   for (const LabelProbability& one : found) sum += one.probability;
   EXPECT_NEAR(sum, 1, 1e-6);
   EXPECT_EQ(labels.extract("no fever").error().code, Errc::invalid_config);

@@ -1,0 +1,15 @@
+#pragma once
+// The part of `init` that shows how notes and labels are joined.
+
+#include "app/planning/study_file.hpp"
+#include "notes/note_file.hpp"
+
+namespace hippocrypt::cli {
+
+/// Reads the notes for the labels and fields that the user has `given`, and prints the join. If it
+/// matters what cases without a code mean, a user at a terminal says so, and `source` keeps the
+/// answer. Errors: those of read_notes and ask.
+Result<notes::NoteFile> read_and_show_cases(app::NotesSource& source,
+                                            const task::TaskConfig& given);
+
+}  // namespace hippocrypt::cli
