@@ -10,12 +10,22 @@
 
 namespace hippocrypt::notes {
 
-/// Returns the doubts that were no errors, and the losses, each behind the `name` of the notes.
+/// Returns the warnings about cases and their labels, each behind the `name` of the notes.
+inline std::vector<Notice> case_warnings(const NoteFileReport& report, const std::string& name) {
+  const std::string prefix = name + ": ";
+  std::vector<Notice> warnings;
+  warnings.reserve(report.cases.warnings.size());
+  for (const auto& [code, text] : report.cases.warnings)
+    warnings.push_back(Notice::warning(code, prefix + text));
+  return warnings;
+}
+
+/// Returns those, the doubts that were no errors, and the losses, each behind the `name` of the
+/// notes.
 inline std::vector<Notice> reading_warnings(const NoteFileReport& report, const std::string& name) {
   const std::string prefix = name + ": ";
   const std::vector<std::string> losses = describe_losses(report);
-  std::vector<Notice> warnings;
-  warnings.reserve(report.doubts.size() + losses.size());
+  std::vector<Notice> warnings = case_warnings(report, name);
   for (const auto& doubt : report.doubts)
     warnings.push_back(Notice::warning("notes_doubt", prefix + doubt));
   for (const auto& loss : losses)

@@ -86,11 +86,15 @@ bool writes_json_facts(const std::string& model) {
 }
 
 /// Returns [task] without the keys that `settings` will add; empty where there is no task.
-std::string task_section(const StudyAnswers& answers) {
+std::string task_section(const StudyAnswers& answers, const std::vector<NotesSource>& sources) {
   namespace rows = federation::settings;
   if (!answers.task.is_declared()) return {};
   task::TaskConfig task = answers.task, unset;
-  if (!task.labels.empty() && task.case_field.empty()) task.case_field = "note";
+  if (!task.labels.empty()) {
+    const bool are_alike = std::ranges::adjacent_find(sources, std::not_equal_to{},
+                                                      &NotesSource::case_field) == sources.end();
+    task.case_field = are_alike && !sources.empty() ? sources.front().case_field : "note";
+  }
   const auto written = federation::settings_of(task), defaults = federation::settings_of(unset);
   std::string text = "\n[task]\n";
   for (std::size_t i = 0; i < written.size(); ++i) {
@@ -216,7 +220,7 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
       output.filename().string(), toml_string(plain_name_of(output.stem().string())),
       toml_string(model_from_folder(answers.model, folder)), epsilon_line(answers),
       toml_number(answers.patients), rounds,
-      weight_scale_line(answers) + tokenizer_line(answers) + task_section(answers) +
+      weight_scale_line(answers) + tokenizer_line(answers) + task_section(answers, sources) +
           recipe_section(answers));
   const auto lacks_patients = [](const NotesSource& source) {
     return lower(source.fields.patient) == "none";

@@ -15,6 +15,7 @@ namespace hippocrypt::app {
 struct NotesSource {
   std::string path;
   notes::ReadOptions fields;
+  std::string case_field = "note";  ///< as reading has found it
 };
 
 struct HospitalName {

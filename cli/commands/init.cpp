@@ -15,6 +15,7 @@
 #include "base/utf8.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/init_answers.hpp"
+#include "cli/commands/init_cases.hpp"
 #include "cli/commands/init_found.hpp"
 #include "cli/commands/init_hospital.hpp"
 #include "cli/commands/init_party.hpp"
@@ -58,8 +59,8 @@ constexpr Question patient_question{"--patient",
                                     "Which field holds the patient ID? (empty: take another file)"};
 /// Adds usable notes to `survey`. Errors: those of read_notes, invalid_config (no field names the
 /// patient), unsupported (a folder does not say whose the texts are).
-Status check_source(const NotesSource& source, task::TaskSurvey& survey) {
-  HIPPOCRYPT_TRY(const auto file, notes::read_notes(source.path, source.fields));
+Status check_source(NotesSource& source, task::TaskSurvey& survey) {
+  HIPPOCRYPT_TRY(const auto file, read_and_show_cases(source));
   if (file.report.has_patients || notes::is_switched_off(source.fields.patient)) {
     survey.add(file);
     if (const std::size_t count = file.report.count_of(notes::unreviewed_suggestions.key)) {
@@ -242,6 +243,8 @@ Status init(InitFlags flags) {
     return Error{Errc::invalid_config,
                  flags.output + " exists already; remove it, or choose another name with --output"};
   }
+  task::TaskConfig given = flags.given_task(flags.task_type);
+  flags.fields.asked = {given.labels, given.fields, flags.setting("task.case"), given.multi_label};
   if (flags.model.empty()) {
     HIPPOCRYPT_TRY(flags.model, ask_for_model());
   } else {
@@ -249,7 +252,6 @@ Status init(InitFlags flags) {
   }
   task::TaskSurvey survey;
   HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags, survey));
-  task::TaskConfig given = flags.given_task(flags.task_type);
   const task::TaskConfig of_start = task_of_start(flags);
   if (given.assertions.empty() && (!given.is_declared() || type_of(given).has_key("assertions")))
     given.assertions = of_start.assertions;

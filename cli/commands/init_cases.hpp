@@ -6,10 +6,9 @@
 
 namespace hippocrypt::cli {
 
-/// Reads the notes for the labels and fields that the user has `given`, and prints the join. If it
+/// Reads the notes, and prints the join. If it
 /// matters what cases without a code mean, a user at a terminal says so, and `source` keeps the
 /// answer. Errors: those of read_notes and ask.
-Result<notes::NoteFile> read_and_show_cases(app::NotesSource& source,
-                                            const task::TaskConfig& given);
+Result<notes::NoteFile> read_and_show_cases(app::NotesSource& source);
 
 }  // namespace hippocrypt::cli

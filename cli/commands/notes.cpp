@@ -14,7 +14,10 @@
 #include "cli/support/standard_output.hpp"
 #include "federation/common/federation_config.hpp"
 #include "inference/writers/table_format.hpp"
+#include "notes/case_lines.hpp"
+#include "notes/case_report.hpp"
 #include "notes/note_file.hpp"
+#include "notes/report_warnings.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -34,7 +37,26 @@ std::size_t count_long(const notes::NoteFile& file) {
   const std::size_t most = bytes_of_a_token * federation::TrainingConfig{}.max_note_tokens;
   return static_cast<std::size_t>(
       std::count_if(file.notes.begin(), file.notes.end(),
-                    [most](const notes::Note& note) { return whole_text(note).size() > most; }));
+                    [most](const notes::Note& note) { return surveyed_bytes(note) > most; }));
+}
+
+nlohmann::ordered_json cases_json(const notes::NoteFile& file) {
+  const notes::CaseReport& cases = file.report.cases;
+  auto fields = nlohmann::ordered_json::array();
+  for (const notes::FieldCounts& field : count_fields(file)) {
+    fields.push_back({{"name", field.name},
+                      {"values", field.values.size()},
+                      {"blank", field.blank},
+                      {"several", field.several}});
+  }
+  return {{"case", cases.case_field},
+          {"keys", cases.keys},
+          {"cases", cases.cases},
+          {"uncoded", cases.uncoded},
+          {"rows", cases.rows},
+          {"rows_without_note", cases.rows_without_note},
+          {"notes_without_row", cases.notes_without_row},
+          {"fields", fields}};
 }
 
 nlohmann::ordered_json summary_json(const NotesFlags& flags, const notes::NoteFile& file) {
@@ -73,6 +95,7 @@ nlohmann::ordered_json summary_json(const NotesFlags& flags, const notes::NoteFi
       {"without_text", report.without_text},
       {"without_patient", report.without_patient},
       {"repeated", report.repeated},
+      {"cases", cases_json(file)},
       {"findings", findings},
       {"remarks", describe(report, notes::FileNames::shown)}};
   if (!flags.out.empty()) json["out"] = flags.out;
@@ -80,6 +103,7 @@ nlohmann::ordered_json summary_json(const NotesFlags& flags, const notes::NoteFi
 }
 
 void print_notes_summary(const NotesFlags& flags, const notes::NoteFile& file) {
+  print_notices(case_warnings(file.report, flags.input));
   if (flags.json) return print_result(summary_json(flags, file));
   const notes::NoteFileReport& report = file.report;
   std::cout << fmt::format("{}: {} notes of {} patients, {} of them held out\n", flags.input,
@@ -87,6 +111,8 @@ void print_notes_summary(const NotesFlags& flags, const notes::NoteFile& file) {
                            report.heldout_patients);
   for (const std::string& sentence : describe(report, notes::FileNames::shown))
     std::cout << "  " << sentence << '\n';
+  for (const notes::FieldCounts& field : count_fields(file))
+    std::cout << "  " << field.describe() << '\n';
   if (const std::size_t count = count_long(file); count > 0) {
     std::cout << fmt::format(
         "  {} notes probably have more than {} tokens; training truncates them there, unless "
@@ -115,7 +141,9 @@ Status check_note_files(const NotesFlags& flags) {
         "and redirections"};
   }
   HIPPOCRYPT_TRY(const notes::NoteFile file,
-                 notes::read_notes(flags.input, flags.fields, notes::FileNames::shown));
+                 flags.examples
+                     ? notes::read_notes(flags.input, flags.fields, notes::FileNames::shown)
+                     : notes::survey_notes(flags.input, flags.fields));
   print_notes_summary(flags, file);
   if (flags.examples) print_examples(file);
   return {};
@@ -129,7 +157,7 @@ Status convert_notes(const NotesFlags& flags) {
     // With the ids that stand in for them, the new file would seem to name its patients.
     for (notes::Note& note : file.notes) note.patient_id.clear();
   }
-  HIPPOCRYPT_TRY_VOID(notes::write_notes(flags.out, file.notes, file.report.origins));
+  HIPPOCRYPT_TRY_VOID(notes::write_note_file(flags.out, file));
   print_notes_summary(flags, file);
   if (!flags.json) std::cout << "written: " << flags.out << '\n';
   return {};
@@ -163,6 +191,7 @@ void add_notes(CLI::App& app, int& exit_code) {
   command.footer(
       "Examples:\n"
       "  hippocrypt notes check export.csv --examples\n"
+      "  hippocrypt notes check reports.csv --label-file registry.csv --label site --label grade\n"
       "  hippocrypt notes convert export.csv --text BEFUND --patient PATNR -o notes.jsonl");
 }
 

@@ -151,11 +151,11 @@ Result<SideValues> read_side_fields(const std::vector<JsonField>& fields, NoteSo
   return side.read(cells.names, cells.values, source.file().path);
 }
 
-Status take_label_object(std::string_view json, NoteSource& source) {
+Status take_label_object(std::string_view json, std::size_t line, NoteSource& source) {
   HIPPOCRYPT_TRY(const std::vector<JsonField> fields, split_json(json));
   JsonCells cells;
   for (const JsonField& field : fields) cells.add(field.name, field);
-  return source.label_rows->add(cells.names, cells.values, source.report);
+  return source.label_rows->add(cells.names, cells.values, line);
 }
 
 /// Gathers the fields of an object as a record.
@@ -324,7 +324,7 @@ Status FieldRecords::add_object(std::string_view json, std::size_t line) {
     return Error{Errc::malformed, "an array, not a JSON object"};
   }
   find_origin_marks(json, source.report.origins);
-  if (source.label_rows != nullptr) return take_label_object(json, source);
+  if (source.label_rows != nullptr) return take_label_object(json, line, source);
   ++source.row;
   FieldCatalogue& catalogue = source.catalogue;
   // The catalogue lists all names that it meets as ignored, so it meets these only if they are.

@@ -206,12 +206,11 @@ Status RecordMarks::read_row_span(std::vector<JsonField>& fields, Marks& marks) 
 
 void RecordMarks::read_class_columns(std::vector<JsonField>& fields, Marks& marks) {
   for (const std::string& name : label_names_of(source_->options())) {
-    const std::string value = lower(value_named(fields, name));
-    if (has_word("1 1.0 true yes y x", value)) {
+    const auto is_set = class_in_cell(value_named(fields, name), source_->report);
+    marks.has_class_cells |= is_set.has_value();
+    if (is_set == true) {
       marks.labels.push_back(name);
       marks.questions.insert("the named columns");
-    } else if (!value.empty() && !has_word("0 0.0 false no n", value)) {
-      source_->report.count(unusable_labels);
     }
     if (!has_role({name}) &&
         std::erase_if(fields, [&](const JsonField& f) { return f.name == name; }) > 0)

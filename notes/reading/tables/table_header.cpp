@@ -17,6 +17,8 @@
 namespace hippocrypt::notes {
 namespace {
 
+constexpr Finding repeated_headers{"repeated_headers", "repeated header rows skipped", false, true};
+
 void trim_cell(std::string& cell) { cell = without_outer_spaces(cell); }
 
 bool is_token_column(const std::string& name) { return has_word(token_fields, simplified(name)); }
@@ -130,12 +132,31 @@ Result<FieldChoice> TableRecords::choose() {
   return choice ? choice : catalogue.choose(columns_);
 }
 
+Result<bool> TableRecords::skips_header(const std::vector<std::string>& cells) {
+  if (columns_.size() < 2 || cells.size() < columns_.size() || source_->options().has_first_rules())
+    return false;
+  const auto is_same = [](std::string_view a, std::string_view b) {
+    // The byte order mark of an appended file keeps the quotes behind it from being removed.
+    constexpr std::string_view around = " \t\r\"\xEF\xBB\xBF";
+    return std::ranges::equal(without_outer_spaces(a, around), without_outer_spaces(b, around), {},
+                              to_lower, to_lower);
+  };
+  if (!std::is_permutation(columns_.begin(), columns_.end(), cells.begin(), is_same)) return false;
+  if (!std::equal(columns_.begin(), columns_.end(), cells.begin(), is_same)) {
+    return Error{Errc::malformed,
+                 "the header is repeated with its columns in another order; put the tables into a "
+                 "folder as separate files"};
+  }
+  source_->report.count(repeated_headers);
+  return true;
+}
+
 Status TableRecords::add(std::vector<std::string>& cells, std::size_t line,
                          const FieldChoice& choice) {
   NoteSource& source = *source_;
   const std::vector<std::string>& names = columns_;
   for (const std::string& cell : cells) find_origin_marks(cell, source.report.origins);
-  if (source.label_rows != nullptr) return source.label_rows->add(names, cells, source.report);
+  if (source.label_rows != nullptr) return source.label_rows->add(names, cells, line);
   // Some programs write a blank after every separator, which offsets do not count.
   const auto is_padded = [](const std::string& cell) { return cell.starts_with(' '); };
   if (annotated_ && cells.size() > 2 && std::all_of(cells.begin() + 1, cells.end(), is_padded)) {
