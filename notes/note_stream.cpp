@@ -9,8 +9,10 @@ namespace hippocrypt::notes {
 Result<NoteStream> NoteStream::open(const std::filesystem::path& path, const ReadOptions& options,
                                     const std::atomic<bool>& stop, std::size_t batch_bytes) {
   std::error_code failure;
-  const bool may_stream = !std::filesystem::is_other(path, failure) && options.label_file.empty() &&
-                          options.heldout.empty();
+  const bool may_stream =
+      !std::filesystem::is_other(path, failure) && options.label_file.empty() &&
+      options.heldout.empty() &&
+      (options.is_verbatim || (options.where.empty() && options.case_field.empty()));
   // The first reading takes its traits from the first batch, and is repeated if they were wrong.
   std::optional<FileTraits> traits;
   for (int reading = 0; reading < 3 && may_stream; ++reading) {

@@ -12,7 +12,7 @@
 #include "model/inference/choice.hpp"
 #include "model/inference/question_file.hpp"
 #include "notes/prompt_pair.hpp"
-#include "task/heads/head_rows.hpp"
+#include "task/heads/head.hpp"
 #include "task/heads/trained_head.hpp"
 
 namespace hippocrypt::app::compare {
@@ -64,7 +64,7 @@ Result<PooledLoss> pooled_loss(ModelSession& session, const std::vector<task::Se
     if (session.trained_head() != nullptr) {
       HIPPOCRYPT_TRY(const double loss, task::summed_head_loss(session, sequences));
       sum += loss;
-      tokens += static_cast<double>(head_row_count(head_layout(session.task()), sequences));
+      tokens += static_cast<double>(make_head(session.task())->row_count(sequences));
       continue;
     }
     model::Batch batch;
@@ -151,7 +151,8 @@ Result<std::unique_ptr<ModelSession>> Yardstick::open(const ModelOptions& flags,
   }
   HIPPOCRYPT_TRY(auto session, ModelSession::open(flags, stop, ModelUse::task));
   const auto outputs = [](const task::TaskConfig& task) {
-    return std::tie(task.kinds, task.assertions, task.labels, task.multi_label);
+    return std::tie(task.kinds, task.assertions, task.labels, task.multi_label, task.fields,
+                    task.multi_label_fields);
   };
   if (!session->has_head() || outputs(session->task()) == outputs(base_.task)) return session;
   return Error{Errc::mismatch,

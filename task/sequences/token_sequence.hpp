@@ -21,12 +21,12 @@ struct TokenSequence {
   /// Holds, for each token, what is to be predicted in its place; empty: the tokens themselves.
   std::vector<std::uint32_t> targets = {};
 
-  // A sequence for an encoder's head learns no token, but has these (task/heads/head_rows.hpp).
+  // A sequence for an encoder's head learns no token, but has these (task/heads/head.hpp).
 
   /// Holds the words that are tagged, or for labels one range of all tokens.
   std::vector<TokenRange> rows = {};
   std::vector<std::uint8_t> row_targets = {};  ///< (rows, kinds or labels)
-  std::uint64_t document = 0;                  ///< is the same in all windows of one note
+  std::uint64_t document = 0;                  ///< is the same in all windows of a note or case
 
   std::size_t size() const { return tokens.size(); }
   /// Returns the tokens that are learned, or the rows of a head.

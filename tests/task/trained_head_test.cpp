@@ -16,11 +16,12 @@
 #include "hippocrypt/model.hpp"
 #include "inference/scoring/unit_counts.hpp"
 #include "inference/session/model_session.hpp"
+#include "task/heads/head.hpp"
 #include "task/heads/head_mentions.hpp"
-#include "task/heads/head_rows.hpp"
 #include "task/heads/head_tasks.hpp"
 #include "task/heads/row_memo.hpp"
 #include "task/heads/tag_paths.hpp"
+#include "task/labels/cases.hpp"
 #include "tests/support/paths.hpp"
 
 namespace hippocrypt::task {
@@ -37,28 +38,36 @@ Matrix random_matrix(std::size_t rows, std::size_t cols, unsigned seed) {
 }
 
 TEST(HeadLossTest, GradientOfTheStatesMatchesFiniteDifferences) {
-  for (const HeadKind kind : {HeadKind::tags, HeadKind::one_label, HeadKind::several_labels}) {
-    const HeadLayout layout{kind, 2};
+  for (const TaskConfig& config :
+       {TaskConfig{"extraction", {"a", "b"}}, TaskConfig{"classification", {}, {"a", "b"}},
+        TaskConfig{"classification", {}, {"a", "b"}, {}, true},
+        TaskConfig{.type = "classification",
+        .labels = {"t=1", "t=2", "code=a", "n=0", "n=1"},
+        .fields = {"t", "code", "n"},
+        .multi_label_fields = {"code"}}}) {
+    const auto rules = make_head(config);
+    const HeadLayout layout = rules->layout();
     Sequences sequences{{TokenIds(5), {}}, {TokenIds(4), {}}, {TokenIds(4), {}}};
     for (TokenSequence& one : sequences) {
       one.rows = {{1, 2}, {3, 1}};
       one.row_targets = {0, 1, 1, 2};
-      one.row_targets.resize(layout.has_tags() ? 4 : 2);
+      if (layout.has_tags()) continue;
+      one.rows = rules->most_ranges(static_cast<std::uint32_t>(one.size()));
+      one.row_targets = {0, 1, 1, unannotated_target, unannotated_target};
+      one.row_targets.resize(layout.targets());
     }
     sequences.back().document = 1;
     Matrix head = random_matrix(layout.outputs(), 7, 1);
     if (layout.has_tags()) std::ranges::fill(head.row(0).first(6), 0.0F);  // O is constant.
     Matrix states = random_matrix(6, 13, 2), logits, gradient{6, 13};
     const auto loss = [&] {
-      const HeadRows rows = pool_rows(layout, sequences, states);
-      logits = head_logits(head, rows.features);
-      return head_loss(layout, rows.targets, logits.view());
+      const HeadRows rows = rules->rows_of_states(sequences, states);
+      logits = rules->logits(head, rows);
+      return rules->loss(rows.targets, logits.view());
     };
     loss();
     ASSERT_EQ(logits.rows(), layout.has_tags() ? 6U : 2U);
-    Matrix of_rows{logits.rows(), 6};
-    gemm<float>(Transpose::no, logits, Transpose::no, head.view().columns(0, 6), of_rows.view());
-    pool_rows_backward(layout, sequences, states, of_rows, gradient.view());
+    rules->pool_backward(sequences, states, rules->row_gradient(head, logits), gradient.view());
     EXPECT_GT(std::ranges::max(gradient.values()), 0.05F);
     for (std::size_t i = 0; i < states.size(); ++i) {
       float& state = states.values()[i];
@@ -260,6 +269,33 @@ TEST_F(TrainedHeadTest, AResumedRunNoticesOtherTags) {
   EXPECT_NE(hash(R"({"a":["pain"]})"), hash(R"({"b":["pain"]})"));
 }
 
+TEST_F(TrainedHeadTest, ACaseIsPredictedAsItIsLearnedAndBlankFieldsHaveNoLoss) {
+  config.task = {.type = "classification",
+                 .labels = {"t=1", "t=2", "code=a", "n=0", "n=1"},
+                 .window = 8,
+                 .fields = {"t", "code", "n"},
+                 .multi_label_fields = {"code"},
+                 .case_field = "stay"};
+  open_with_head(2);
+  const auto of_stay = [&](const std::string& text, const char* stay,
+                           std::vector<std::string> labels) {
+    notes::Note one = note(text, "");
+    one.case_id = stay;
+    one.annotate({.labels = std::move(labels)});
+    return one;
+  };
+  // The second stay has two values of t, which is therefore unknown.
+  const auto unit = unit_of({of_stay(long_text, "1", {"T=2.0", "code="}),
+                             of_stay("pain", "2", {"t=1", "t=2", "n=0"}),
+                             of_stay("no fever", "1", {"T=2.0", "code="})});
+  EXPECT_EQ(make_head(config.task)->row_count(unit.sequences), 2U);
+  const Predictions of_notes{predict(long_text).value()[1], predict("no fever").value()[1]};
+  const auto first = combine_notes(config.task, of_notes, true).probabilities;
+  const auto second = predict("pain").value()[1].probabilities;
+  EXPECT_NEAR(summed_head_loss(*session, unit.sequences).value(),
+              -std::log(first[1] * (1 - first[2]) * second[3]), 1e-4);
+}
+
 TEST_F(TrainedHeadTest, ALongDocumentIsPredictedAsItIsLearned) {
   EXPECT_EQ(session->config()->blocks, 1U);
   for (const bool several : {false, true}) {
@@ -276,7 +312,7 @@ TEST_F(TrainedHeadTest, ALongDocumentIsPredictedAsItIsLearned) {
   auto unit = unit_of({note(long_text, "a"), note(long_text + '.', "b")});
   unit.step_tokens = unit.token_count() - 1;
   for (std::uint64_t step = 0; step < 5; ++step)
-    EXPECT_EQ(head_row_count(head_layout(config.task), draw_windows(unit, 1, step).sequences), 2U);
+    EXPECT_EQ(make_head(config.task)->row_count(draw_windows(unit, 1, step).sequences), 2U);
 }
 
 TEST_F(TrainedHeadTest, KeptRowsServeAnotherHeadWithoutTheEncoder) {
@@ -324,6 +360,12 @@ TEST(TaskApiTest, EncodersAndDecodersAnswerOnlyTheirOwnTask) {
   Model labels = Model::open({in_source("tests/terminal/encoders/bert-labels")}).value();
   double sum = 0;
   const auto found = labels.classify("no fever").value();
+  const auto answers =
+      labels.classify_case(std::vector<std::string>{"no fever", " ", "no fever"}).value();
+  ASSERT_EQ(answers.size(), 1U);
+  EXPECT_EQ(answers[0].field, "label");
+  EXPECT_NEAR(answers[0].probabilities.at(1).probability, found.at(1).probability, 1e-6);
+  EXPECT_THAT(labels.classify_case({}).value(), ElementsAre());
   for (const LabelProbability& one : found) sum += one.probability;
   EXPECT_NEAR(sum, 1, 1e-6);
   EXPECT_EQ(labels.extract("no fever").error().code, Errc::invalid_config);

@@ -132,13 +132,16 @@ Status NoteSource::finish_batch() {
   if (held_notes || annotations.depends_on_all_notes()) return give_up_batches(*batches);
   gathered_.close();
   HIPPOCRYPT_TRY_VOID(complete_batch());
+  report.has_patients = batches->assumed.value_or(batches->found).has_patients;
+  HIPPOCRYPT_TRY_VOID(cases.settle(gathered_));
   batches->notes += gathered_.notes.size();
   for (const Note& note : gathered_.notes) {
     batches->digest =
         31 * batches->digest + key_of_note(note) + std::hash<std::string>{}(note.text);
   }
-  if (batches->visit) HIPPOCRYPT_TRY_VOID(batches->visit(gathered_.notes));
-  if (!batches->first) batches->first = std::move(gathered_);
+  if (batches->visit && !gathered_.notes.empty())
+    HIPPOCRYPT_TRY_VOID(batches->visit(gathered_.notes));
+  if (!batches->first || batches->first->notes.empty()) batches->first = std::move(gathered_);
   gathered_ = {};
   is_file_listed_ = false;
   batches->held_bytes = 0;
@@ -166,6 +169,8 @@ Result<NoteFile> NoteSource::finish_batches() {
   }
   if (std::ranges::count(gathered_.notes, "", &Note::patient_id) == 0 && found == batches->assumed)
     HIPPOCRYPT_TRY_VOID(doubt_patients(NumberedPatients{gathered_.notes}));
+  HIPPOCRYPT_TRY_VOID(in_file(path, cases.check()));
+  report.cases.cases = report.cases.uncoded = 0;  // A case may lie in several batches.
   return finished_file(batches->notes);
 }
 
