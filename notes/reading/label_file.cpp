@@ -34,6 +34,39 @@ constexpr Finding undated_notes{"undated_notes", "notes without a whole date suc
 constexpr Finding contested_notes{
     "notes_in_two_windows", "notes within the days of several cases, given to the nearest", true};
 
+/// Numbers keys in their order. They share one buffer, because the nodes of a map miss the cache.
+class KeyNumbers {
+ public:
+  /// Returns no_number for an unknown key.
+  std::uint32_t find(std::string_view key) const { return slots_[slot_of(key)]; }
+
+  std::uint32_t add(std::string_view key) {
+    if (const std::uint32_t known = find(key); known != no_number) return known;
+    const auto number = static_cast<std::uint32_t>(starts_.size() - 1);
+    starts_.push_back(keys_.append(key).size());
+    if (2 * starts_.size() > slots_.size()) {
+      slots_.assign(4 * slots_.size(), no_number);
+      for (std::uint32_t i = 0; i < number; ++i) slots_[slot_of(key_at(i))] = i;
+    }
+    return slots_[slot_of(key)] = number;
+  }
+
+ private:
+  std::string_view key_at(std::size_t i) const {
+    return std::string_view{keys_}.substr(starts_[i], starts_[i + 1] - starts_[i]);
+  }
+  std::size_t slot_of(std::string_view key) const {
+    for (std::size_t slot = std::hash<std::string_view>{}(key);; ++slot) {
+      slot &= slots_.size() - 1;
+      if (slots_[slot] == no_number || key_at(slots_[slot]) == key) return slot;
+    }
+  }
+
+  std::string keys_;
+  std::vector<std::size_t> starts_{0};
+  std::vector<std::uint32_t> slots_{no_number};
+};
+
 }  // namespace
 
 /// Groups the rows by their keys, and finds the group of each note.
@@ -41,7 +74,6 @@ struct LabelFile::Matcher {
   struct Group {
     std::size_t first_row;
     std::string id;  // of a case that is found by its date
-    bool has_note = false;
   };
   /// Holds the groups of one key by their day and ID, so that the order of the rows breaks no tie.
   using Calendar = std::map<std::pair<int, std::string>, std::uint32_t>;
@@ -53,7 +85,7 @@ struct LabelFile::Matcher {
   const std::vector<std::string>& names = file.columns_.names();
   JoinedLabels joined = {};
   std::vector<Group> groups = {};
-  std::unordered_map<std::string, std::uint32_t> by_key = {};
+  KeyNumbers by_key = {};
   std::unordered_map<std::string, Calendar> calendars = {};
   std::set<std::string> merged_columns = {};
   std::map<std::string_view, std::vector<std::size_t>> first_lines = {};
@@ -88,12 +120,12 @@ struct LabelFile::Matcher {
       id = joined_ids(cells, join.own_ids);
       if (id.empty()) id = iso_date(*day);
     }
-    const auto [found, is_new] = by_key.try_emplace(day ? key + '\n' + id : key, groups.size());
-    row.group = found->second;
+    row.group = by_key.add(day ? key + '\n' + id : key);
+    const bool is_new = row.group == groups.size();
     if (day) calendars[key][{*day, id}] = row.group;
     if (is_new) {
       groups.push_back({index, id});
-      joined.groups.emplace_back();
+      joined.groups.emplace_back().reserve(join.labels.fields.size());
     }
     join.labels.read(cells, options, joined.groups[row.group], report);
     if (is_new || join.unused.empty()) return;
@@ -156,10 +188,10 @@ struct LabelFile::Matcher {
     if (report.format == NoteFormat::folder) {
       const std::filesystem::path path{note.note_id};
       for (const auto& name : {path.filename(), path.stem()}) {
-        if (found == by_key.end()) found = by_key.find(key_of(note.patient_id, name.string(), ids));
+        if (found == no_number) found = by_key.find(key_of(note.patient_id, name.string(), ids));
       }
     }
-    return found == by_key.end() ? no_number : found->second;
+    return found;
   }
 
   void describe(const CellColumns& of_notes) {
@@ -234,16 +266,16 @@ Result<JoinedLabels> LabelFile::join(GatheredNotes& gathered, const CellColumns&
   Matcher matcher{*this, std::move(chosen), report};
   matcher.group_rows();
   std::string{}.swap(cells_);
+  std::vector<bool> has_note(matcher.groups.size());
   for (std::size_t i = 0; i < gathered.notes.size(); ++i) {
     const NoteOrigin& origin = gathered.origins[i];
     const auto group = matcher.match(gathered.notes[i], of_notes.unpack(origin.cells), origin.line);
     matcher.joined.group_of_note.push_back(group);
     if (group == no_number) matcher.count(notes_without_row, origin.line);
-    if (group != no_number) matcher.groups[group].has_note = true;
+    if (group != no_number) has_note[group] = true;
   }
   for (const Row& row : std::exchange(rows_, {})) {
-    if (row.group == no_number || !matcher.groups[row.group].has_note)
-      matcher.count(rows_without_note, row.line);
+    if (row.group == no_number || !has_note[row.group]) matcher.count(rows_without_note, row.line);
   }
   CaseReport& cases = report.cases;
   cases.notes_without_row = report.count_of(notes_without_row.key);

@@ -5,7 +5,7 @@ import tomllib
 import unittest
 from pathlib import Path
 
-from console import PROGRAM, SOURCE, Browser, Console, need_a_browser
+from console import PROGRAM, Browser, Console, need_a_browser
 from screens import check_screen
 from seeded import seeded_entropy
 
@@ -24,7 +24,7 @@ class RegistryTest(unittest.TestCase):
                     rows.append(f"{patient},{tumour},03/04/202{tumour},{site},{('', 'a', 'a;b')[patient % 3]}")
         (self.files / "notes.csv").write_text("\n".join(notes))
         (self.files / "registry.csv").write_text("\n".join(rows))
-        self.console = Console(PROGRAM, "--allow", str(SOURCE / "data"), environment=seeded_entropy(PROGRAM))
+        self.console = Console(PROGRAM, environment=seeded_entropy(PROGRAM))
         self.addCleanup(self.console.close)
         self.browser = Browser()
         self.addCleanup(self.browser.close)
@@ -32,6 +32,10 @@ class RegistryTest(unittest.TestCase):
 
     def test_from_a_registry_to_its_scores(self) -> None:
         self.join_the_registry()
+        self.train()
+        self.use_the_model()
+        # The browser logs the refusal that leads to the question about public labels.
+        self.assertEqual([one for one in self.browser.complaints() if "/api/drafts - " not in one], [])
 
     def join_the_registry(self) -> None:
         browser = self.browser
@@ -56,6 +60,50 @@ class RegistryTest(unittest.TestCase):
         browser.answer("one of these values", "biopsy, scan")
         browser.see("160 notes")
         check_screen(browser, "wizard-registry")
+
+    def train(self) -> None:
+        browser = self.browser
+        browser.fill("hospital", "north")
+        browser.click("Next")
+        browser.click("for trying things out")
+        browser.see("Several fields need an encoder")
+        browser.click("toy encoder")
+        browser.see("a head is trained on it")
+        browser.click("Next")
+        for name, value in (("patients", "40"), ("epsilon", "8")):
+            browser.fill(name, value)
+        browser.click("They identify nobody")
+        browser.see("Epsilon after each round")
+        written = tomllib.loads((self.console.folder / "training.toml").read_text())
+        self.assertEqual(written["task"]["case"], "tumour_id")
+        notes = written["hospital"][0]["notes"]
+        self.assertEqual([notes[key] for key in ("within", "uncoded", "where")],
+                         ["10", "unknown", ["type=biopsy", "type=scan"]])
+        browser.click("Next")
+        browser.see("Memory")
+        browser.click("Start")
+        browser.click("Use the model")
+
+    def use_the_model(self) -> None:
+        browser = self.browser
+        browser.fill("note", "The biopsy of the lung.")
+        browser.click("Classify")
+        browser.see("<b>codes</b>")
+        self.assertCountEqual(browser.texts(".shares .user-text"), ["lung", "colon", "a", "b"])
+        check_screen(browser, "note-fields")
+        browser.click("A whole file")
+        browser.fill("path", "notes/notes.csv")
+        browser.click("Add")
+        browser.click("Run the file")
+        browser.see("Rows 1 to 50 of 80")
+        self.assertLessEqual({"case", "site", "<b>codes</b>"}, set(browser.texts(".rows th")))
+        browser.click("Use a model")
+        browser.click("Evaluation")
+        browser.click("Evaluate on the held-out notes")
+        self.assertRegex(browser.see("Mean F1 of the fields"), r"scored on \d+ cases")
+        browser.click("site")
+        browser.see("Confusion matrix")
+        check_screen(browser, "evaluation-fields")
 
 
 if __name__ == "__main__":

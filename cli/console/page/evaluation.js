@@ -1,6 +1,6 @@
 // The scores of an evaluation. Each count of errors filters the table of errors below them.
 
-import { button, element, hint, named, paragraph, percent, row, table, warning, whole } from "./elements.js";
+import { button, element, fill, hint, named, paragraph, percent, row, table, warning, whole } from "./elements.js";
 
 const numbers = (...names) => names.map((name) => ({ name, css: "number" }));
 const errorColumns = numbers("Known", "Right", "False negatives", "False positives", "Precision", "Recall", "F1");
@@ -34,25 +34,46 @@ function confusionMatrix(labels, counts, filter) {
       { class: "confusion", "aria-label": "Confusion matrix" })];
 }
 
+const manyLabels = 50;
+
 function labelScores({ models: [base, tuned], labels, majority, multi_label: isMultiLabel, untrained_base: isUntrained }, filter) {
   const card = (title, key) => score(title, isUntrained ? null : base[key].value, tuned[key]);
-  const rows = labels.map((label) => {
+  const areMany = labels.length > manyLabels;
+  const listed = areMany ? [...labels].sort((a, b) => tuned.labels[b].support - tuned.labels[a].support).slice(0, 20) : labels;
+  const rows = listed.map((label) => {
     const { support, predicted, precision, recall, f1 } = tuned.labels[label];
-    const right = Math.round(recall.value * support);
-    return [named(label), ...[support, right, support - right, predicted - right].map(whole), ...[precision, recall, f1].map((one) => percent(one.value))];
+    const right = Math.round((recall?.value ?? 0) * support);
+    return [named(label), ...[support, right, support - right, predicted - right].map(whole), ...[precision, recall, f1].map((one) => percent(one?.value))];
   });
-  return [element("div", { class: "answers" }, card("Macro F1", "macro_f1"), card("Accuracy", "accuracy")),
+  return [element("div", { class: "answers" }, areMany && isMultiLabel ? [card("Micro F1", "micro_f1"), card("Precision at 5", "precision_at_5")]
+    : [card("Macro F1", "macro_f1"), card("Accuracy", "accuracy")]),
     hint(`Always giving the most frequent answer has an accuracy of ${percent(majority.accuracy.value)}.`),
     table([{ name: "Label" }, ...errorColumns], rows, { class: "rows", "aria-label": "Scores by label" }),
-    !isMultiLabel && confusionMatrix(labels, tuned.confusion, filter)];
+    areMany ? hint(`These are the most frequent of ${whole(labels.length)} labels.`) : !isMultiLabel && confusionMatrix(labels, tuned.confusion, filter)];
 }
+
+function fieldScores({ fields, models: [base, tuned], untrained_base: isUntrained }, filter) {
+  const details = element("div");
+  const show = (name) => {
+    const within = (changes) => filter({ "is.kind": name, "is.expected": "", "is.predicted": "", ...changes });
+    fill(details, element("h2", {}, "Field ", named(name)), labelScores({ ...fields[name], untrained_base: isUntrained }, within));
+    within();
+  };
+  const rows = Object.entries(fields).map(([name, { cases, models: [, own], majority }]) => [button(named(name), () => show(name)), whole(cases),
+    ...[own.accuracy, majority.accuracy, own.macro_f1, own.micro_f1].map((one) => percent(one?.value))]);
+  return [element("div", { class: "answers" }, score("Mean F1 of the fields", isUntrained ? null : base.mean_f1.value, tuned.mean_f1)),
+    hint("Each field is scored on the cases in which it is known. Click a field to see its values and errors."),
+    table([{ name: "Field" }, ...numbers("Cases", "Accuracy", "Most frequent answer", "Macro F1", "Micro F1")], rows, { class: "rows confusion", "aria-label": "Scores by field" }), details];
+}
+
+const scoredUnits = ({ cases, notes, fields, unit }) => (fields || unit === "case" ? `${whole(cases)} cases` : `${whole(notes)} notes`);
 
 const leftOut = { notes_without_label: "notes without a usable label", notes_without_facts: "notes without annotations", facts_of_other_kinds: "facts of other kinds" };
 
 export const scoresView = (scores, filter) => [
-  paragraph(`${scores.untrained_base ? "The model was" : "The base model and the fine-tuned one were"} scored on ${whole(scores.notes)} notes of ${whole(scores.patients)} ${scores.scored === "heldout" ? "held-out " : ""}patients.`),
+  paragraph(`${scores.untrained_base ? "The model was" : "The base model and the fine-tuned one were"} scored on ${scoredUnits(scores)} of ${whole(scores.patients)} ${scores.scored === "heldout" ? "held-out " : ""}patients.`),
   scores.scored === "all" && hint("Notes that the model was trained on flatter it."),
   Object.entries(leftOut).map(([key, what]) => scores[key] > 0 && warning(`${whole(scores[key])} ${what} are left out.`)),
-  (scores.labels ? labelScores : factScores)(scores, filter), element("h2", {}, "Errors of the fine-tuned model"),
+  (scores.fields ? fieldScores : scores.labels ? labelScores : factScores)(scores, filter), element("h2", {}, "Errors of the fine-tuned model"),
   row(Object.entries(scores.errors ?? {}).sort(([, a], [, b]) => b - a)
-    .map(([error, count]) => button(`${error}: ${whole(count)}`, () => filter({ "is.kind": "", "is.error": error }))))];
+    .map(([error, count]) => button(`${error}: ${whole(count)}`, () => filter({ "is.kind": "", "is.expected": "", "is.predicted": "", "is.error": error }))))];

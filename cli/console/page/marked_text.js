@@ -28,7 +28,7 @@ function errorItem({ patient, note, error, kind, value, expected, predicted, cou
   const [from, to] = [Number(offset), Number(offset) + Number(end) - Number(begin)];
   const piece = (...range) => letters.slice(...range).join("");
   return element("li", { class: "user-text" },
-    element("strong", {}, `${count} × ${error}: `), value ? `${value} (${kind})` : expected || "no label", predicted && `, predicted as ${predicted}`,
+    element("strong", {}, `${count} × ${error}: `), value ? `${value} (${kind})` : [kind, expected || "no label"].filter(Boolean).join(" = "), predicted && `, predicted as ${predicted}`,
     element("span", { class: "soft" }, ` · ${[patient, note].filter(Boolean).join(", note ")}`),
     element("p", { class: "passage" }, piece(0, from), to > from && element("mark", { class: "k1" }, piece(from, to)), piece(to)));
 }

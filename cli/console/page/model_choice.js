@@ -29,9 +29,9 @@ function downloadForm(suggestion, downloaded) {
 
 /**
  * Sets `answers.model`, and tells `allow` whether that model can be used, or null while that is checked.
- * `writesText` rules out encoders, and `suggestion` is offered for download.
+ * `writesText` rules out encoders, `hasFields` decoders, and `suggestion` is offered for download.
  */
-export function modelChoice(answers, allow, { writesText = false, suggestion = suggested[writesText ? "decoder" : "encoder"] } = {}) {
+export function modelChoice(answers, allow, { writesText = false, hasFields = false, suggestion = suggested[writesText ? "decoder" : "encoder"] } = {}) {
   const [list, result] = [element("div"), element("div", { "aria-live": "polite" })];
   const check = async (model) => {
     answers.model = model;
@@ -41,6 +41,7 @@ export function modelChoice(answers, allow, { writesText = false, suggestion = s
       const shape = await post("/api/models/check", { model });
       if (model !== answers.model) return;
       if (shape.is_encoder && writesText) throw new Error("This model is an encoder, which cannot write text. Choose a decoder, or another task.");
+      if (!shape.is_encoder && hasFields) throw new Error("Several fields need an encoder. Choose one, or only one column of labels.");
       fill(result, facts([["Kind", shape.is_encoder ? "Encoder: a head is trained on it" : "Decoder: it learns to write its answers"],
         ["Parameters", `${number(shape.parameters / 1e6, 1)} million`], ["Layers", shape.blocks], ["Context", `${shape.max_context} tokens`]]));
       allow(true);

@@ -17,10 +17,17 @@ function factsView(text, facts, kinds, title) {
       table(columns, facts.map(cells), { class: "rows", "aria-label": `${title}: facts` }))];
 }
 
-function labelsView(found, { labels, label_names: names }) {
-  const nameOf = (label) => (names.length > 0 ? `${label} (${names[labels.indexOf(label)]})` : label);
-  const rows = labels.map((label) => [nameOf(label), found[`p_${label}`], percent(found[`p_${label}`])]).sort(([, a], [, b]) => b - a);
-  return [element("p", { class: "figure user-text" }, [found.label].flat().map(nameOf).join(", ") || "None of the labels"), shares(rows)];
+function labelsView(found, { labels, label_names: names, fields }) {
+  const mostValues = fields.length > 0 ? 5 : 50;
+  const values = (column, prefix) => {
+    const nameOf = (value) => (names.length > 0 ? `${value} (${names[labels.indexOf(prefix + value)]})` : value);
+    const all = labels.filter((label) => label.startsWith(prefix)).map((label) => [label.slice(prefix.length), found[`p_${label}`]]).sort(([, a], [, b]) => b - a);
+    return [element("p", { class: "figure user-text" }, [found[column]].flat().map(nameOf).join(", ") || "None of the labels"),
+      shares(all.slice(0, mostValues).map(([value, share]) => [nameOf(value), share, percent(share)])),
+      all.length > mostValues && hint(`These are the likeliest of ${all.length}.`)];
+  };
+  return fields.length === 0 ? values("label", "") : element("div", { class: "beside" },
+    fields.map((name) => element("section", {}, element("h3", { class: "user-text" }, name), values(name, `${name}=`))));
 }
 
 export function noteView({ run, task, has_head: hasHead }, details) {

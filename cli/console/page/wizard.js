@@ -14,6 +14,7 @@ import { privacyStep } from "./wizard_privacy.js";
 function taskQuestion(answers, summaries) {
   const isPossible = (task) => !tasks[task].list || summaries.some((found) => found.task === task || found[tasks[task].list].distinct > 0);
   const recognised = (answers.recognised = summaries[0].task);
+  answers.hasFields = summaries[0].cases.fields.length > 1;
   if (answers.task && !isPossible(answers.task)) answers.task = "";
   if (recognised === "assertion" || summaries.some((found) => found.task !== summaries[0].task)) answers.task ||= recognised;
   return element("fieldset", {}, element("legend", {}, "What should the model learn?"), Object.entries(tasks).map(([task, { title, needs }]) => choice(
@@ -69,9 +70,10 @@ function notesStep(answers, allow, { accounts }) {
 
 function modelStep(answers, allow) {
   const writesText = !hasTask({ task: answers.task || answers.recognised });
+  const hasFields = answers.hasFields && (answers.task || answers.recognised) === "classification";
   if (!answers.model && (writesText || answers.notes.every(isInvented))) answers.model = "data/model";
   return [element("h2", {}, "Which base model?"), !writesText && paragraph(modelAdvice),
-    paragraph("These are the suitable models in the Hugging Face cache, in Ollama and in the console's folders."), modelChoice(answers, allow, { writesText })];
+    paragraph("These are the suitable models in the Hugging Face cache, in Ollama and in the console's folders."), modelChoice(answers, allow, { writesText, hasFields })];
 }
 
 const steps = [["Notes and task", notesStep, "To continue, add notes, name their hospital, and answer any question above."],

@@ -80,15 +80,24 @@ class GatheredNotes {
 std::string file_and_line(std::string_view file, std::size_t line);
 
 /// Returns for each of `count` things the position of the first that equals it. `hash` and
-/// `are_equal` take positions. It needs a fifth of the memory of a std::unordered_map.
+/// `are_equal` take positions. It needs a fraction of the memory of a std::unordered_map.
 template <class Hash, class Equal>
 std::vector<std::uint32_t> first_equals(std::size_t count, const Hash& hash,
                                         const Equal& are_equal) {
   std::vector<std::uint32_t> slots(std::bit_ceil(2 * count + 1), no_number), firsts(count);
   const std::size_t mask = slots.size() - 1;
+  // With all hashes known, slots are fetched ahead, and a collision touches no distant thing.
+  constexpr std::size_t ahead = 16;
+  std::vector<std::uint32_t> hashes(count + ahead);
+  for (std::uint32_t i = 0; i < count; ++i) hashes[i] = static_cast<std::uint32_t>(hash(i));
   for (std::uint32_t i = 0; i < count; ++i) {
-    std::size_t slot = hash(i) & mask;
-    while (slots[slot] != no_number && !are_equal(slots[slot], i)) slot = (slot + 1) & mask;
+    __builtin_prefetch(&slots[hashes[i + ahead] & mask]);
+    if (const auto soon = slots[hashes[i + ahead / 2] & mask]; soon != no_number)
+      __builtin_prefetch(&hashes[soon]);
+    std::size_t slot = hashes[i] & mask;
+    while (slots[slot] != no_number &&
+           (hashes[slots[slot]] != hashes[i] || !are_equal(slots[slot], i)))
+      slot = (slot + 1) & mask;
     if (slots[slot] == no_number) slots[slot] = i;
     firsts[i] = slots[slot];
   }
