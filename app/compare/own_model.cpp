@@ -15,6 +15,7 @@
 #include "settings/recipe.hpp"
 #include "settings/run_lookup.hpp"
 #include "settings/shared_settings.hpp"
+#include "task/labels/cases.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {
@@ -135,7 +136,7 @@ Result<OwnModelComparison> compare_own_model(const std::filesystem::path& study_
   HIPPOCRYPT_TRY(const FederationConfig config, config_of_run(alone_run, {}));
   HIPPOCRYPT_TRY(const auto heldout, federation::RunNotes{config}.heldout(0));
   std::vector<task::TaskMeasure> scores;
-  progress.begin("comparing three models", 3 * heldout.size());
+  progress.begin("comparing three models", 3 * task::case_documents(heldout, config.task).size());
   for (const auto& run : {study_run, alone_run, own_run}) {
     HIPPOCRYPT_TRY(scores.emplace_back(),
                    measure_adapter(config, run / "adapter", heldout, progress, stop));

@@ -265,7 +265,7 @@ Status init(InitFlags flags) {
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(flags));
   auto config = write_study(flags, hospitals, names);
   if (!config && flags.task.is_declared() && given == task::TaskConfig{} &&
-      !model::is_encoder(flags.model)) {
+      flags.task.fields.empty() && !model::is_encoder(flags.model)) {
     proposal.remark = "The file declares no task, because its other settings do not allow " +
                       std::string{flags.task.type} + ": " + config.error().detail;
     flags.task = {};

@@ -84,6 +84,7 @@ std::string errors_text(const ModelExamples& examples) {
     std::vector<std::string> examples_shown;
     for (const ModelError* one : group.distinct) {
       std::string words = one_line(one->value.empty() ? one->expected : one->value, 20);
+      if (one->value.empty() && !one->kind.empty()) words.insert(0, one_line(one->kind, 20) + ": ");
       if (!one->predicted.empty()) words += " -> " + one_line(one->predicted, 20);
       examples_shown.push_back(fmt::format("{} ({})", words, one->count));
     }

@@ -65,7 +65,8 @@ class HeadPredictor final : public Predictor {
     Predictions results;
     for (const Document& document : documents) results.push_back(without_words(document));
     const auto answer = [&](std::size_t d, const WordWindows& cut, ConstMatrixView logits) {
-      results[d] = layout_.has_tags() ? facts(documents[d], cut, logits) : labels(cut, logits);
+      results[d] =
+          layout_.has_tags() ? facts(documents[d], cut, logits) : labels(documents[d], cut, logits);
     };
     HIPPOCRYPT_TRY_VOID(read_documents(documents, answer, progress, stop));
     return results;
@@ -180,15 +181,19 @@ class HeadPredictor final : public Predictor {
   }
 
   /// The head is linear, so the mean of the windows' logits is the logits of the document's row.
-  Prediction labels(const WordWindows& cut, ConstMatrixView logits) const {
+  Prediction labels(const Document& document, const WordWindows& cut,
+                    ConstMatrixView logits) const {
     Prediction result{.windows = cut.windows.size()};
     std::vector<float> mean(logits.cols());
     float tokens = 0;
     for (std::size_t w = 0; w < result.windows; ++w) {
       const auto words = cut.words_of(w);
-      result.by_window.push_back({{words.front().place.begin, words.back().place.end},
-                                  cut.tokens_of(w).size(),
-                                  label_probabilities(model_.task(), logits.row(w))});
+      result.by_window.push_back(
+          {{words.front().place.begin, words.back().place.end}, cut.tokens_of(w).size()});
+      // Scores need only the document's labels, and thousands for each window would fill the
+      // memory.
+      if (!document.needs_answer)
+        result.by_window.back().probabilities = label_probabilities(model_.task(), logits.row(w));
       const auto own = static_cast<float>(cut.framed_tokens(tokenizer(), w).size());
       tokens += own;
       for (std::size_t i = 0; i < mean.size(); ++i)

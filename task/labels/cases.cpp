@@ -57,7 +57,7 @@ Documents documents_of_notes(std::span<const Document> cases, const TaskConfig& 
   for (const Document& one : cases) {
     documents.emplace_back(one).other_notes.clear();
     for (const notes::Note* note : one.other_notes)
-      documents.push_back({note, document_of(*note, task)});
+      documents.push_back({note, document_of(*note, task), {}, one.needs_answer});
   }
   return documents;
 }

@@ -9,6 +9,7 @@
 #include "task/config/assertion_outputs.hpp"
 #include "task/config/mention_outputs.hpp"
 #include "task/heads/assertion_head.hpp"
+#include "task/heads/head.hpp"
 #include "task/heads/head_mentions.hpp"
 #include "task/heads/mention_loss.hpp"
 #include "task/labels/label_scores.hpp"
@@ -138,9 +139,9 @@ TEST(UnannotatedTest, SuchAKindOrLabelHasNoGradientAndChangesNoOther) {
     const HeadLayout layout = head_layout(task);
     Matrix all = varied_logits(task, 1, 3), masked = all;
     std::vector<std::uint8_t> targets(layout.targets(), 1);
-    head_loss(layout, targets, all.view());
+    make_head(task)->loss(targets, all.view());
     targets.front() = unannotated_target;
-    head_loss(layout, targets, masked.view());
+    make_head(task)->loss(targets, masked.view());
     const std::vector<bool> taught = taught_outputs(task, std::vector<std::string>{"b"});
     ASSERT_EQ(taught.size(), all.cols());
     EXPECT_NE(all(0, layout.has_tags() ? 1 : 0), 0);

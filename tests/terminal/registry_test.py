@@ -18,6 +18,7 @@ GRADES = {"1": "Takes aspirin.", "2": "Fever and rash overnight."}
 FIELDS = ("--label-file", "registry.csv", "--label", "site", "--label", "grade", "--label", "codes")
 INIT = ("init", "--notes", "notes.csv", "--patients", "100", "--effort", "quick", "--backend", "plain-int8")
 ENCODER = ("--model", SOURCE / "data/encoder")
+SAMPLE = SOURCE / "tests/terminal/adapter_fields"  # record 3, evaluation 3 and classification 2
 PYTHON_USER = """
 import json, sys, hippocrypt
 texts, cases = json.load(sys.stdin)
@@ -106,7 +107,7 @@ class Registry(ProgramTest):
     def check_python(self, notes: list[dict[str, str]], by_case: dict[str, Any]) -> None:
         cases = [note["stay_id"] for note in notes]
         variables = {"PYTHONPATH": str(SOURCE / "python"), "HIPPOCRYPT_PROGRAM": str(PROGRAM)}
-        printed = subprocess.check_output([sys.executable, "-B", "-c", PYTHON_USER], cwd=self.folder, text=True,
+        printed = subprocess.check_output([sys.executable, "-BWignore", "-c", PYTHON_USER], cwd=self.folder, text=True,
                                           env=self.environment | variables,
                                           input=json.dumps([[note["text"] for note in notes], cases]))
         for case, answer, probabilities in zip(cases, *json.loads(printed)):
@@ -115,7 +116,7 @@ class Registry(ProgramTest):
 
     def test_the_private_evaluation_counts_each_field_where_it_is_known(self) -> None:
         self.succeed(*INIT, *ENCODER, *FIELDS, "--practice", "--epsilon", "8", "--rounds", "2",
-                     "--set", "evaluation.epsilon=1000", "--set", "evaluation.clip=4", "--set", "privacy.budget=2000")
+                     "--set", "evaluation.epsilon=1000", "--set", "evaluation.clip=5", "--set", "privacy.budget=2000")
         self.succeed("train", "study.toml")
         evaluation = self.stored("adapter/evaluation.json")
         self.assertEqual([field["name"] for field in evaluation["fields"]], ["site", "grade", "codes"])
@@ -125,6 +126,11 @@ class Registry(ProgramTest):
         for noisy, count in zip(counts, exact):
             self.assertAlmostEqual(noisy, count, delta=1)
         self.assertIn("accuracy for grade", (self.folder / "runs/study/adapter/README.md").read_text())
+        shutil.copy(SAMPLE / "evaluation.json", self.folder / "runs/study/adapter")
+        shutil.copy(SAMPLE / "classification.json", self.folder / "runs/study")
+        self.succeed("report", "study", "-o", "report.html")
+        for words in ("The accuracy for grade is", "The field codes is known in 40 cases"):
+            self.assertIn(words, (self.folder / "report.html").read_text())
 
     def test_thousands_of_codes_get_micro_f1_and_a_short_table(self) -> None:
         self.write("billing.csv", [{"stay_id": f"s{row // 20}", "icd_code": f"K{row % 1200}"} for row in range(3000)])
@@ -157,7 +163,7 @@ class Registry(ProgramTest):
                                                           "--internal"))
 
     def test_a_stored_adapter_with_fields_gives_its_rows(self) -> None:
-        shutil.copytree(SOURCE / "tests/terminal/adapter_fields", self.folder / "adapter")
+        shutil.copytree(SAMPLE, self.folder / "adapter")
         table = self.succeed("classify", "notes.csv", "--adapter", "adapter", *ENCODER)
         self.assertEqual({row["case"]: row["site"] for row in csv.DictReader(io.StringIO(table))},
                          {row["stay_id"]: row["site"] for row in self.registry})
