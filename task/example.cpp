@@ -103,8 +103,9 @@ NoteLabels labels_of(const notes::Note& note, const TaskConfig& task, const Labe
   const auto is_taught = [&](const auto& label) {
     return is_annotated(note.annotated(), task, label);
   };
-  labels.is_usable = field.multi_label ? std::ranges::any_of(field.of(task.labels), is_taught)
-                                       : labels.known.size() == 1;
+  labels.is_usable = field.multi_label
+                         ? std::ranges::any_of(field.of(task.labels), is_taught)
+                         : labels.known.size() == 1 && (field.name.empty() || labels.outside == 0);
   return labels;
 }
 

@@ -31,7 +31,7 @@ struct Measure {
 
 inline constexpr std::array<Measure, 6> all_measures{{
     {MeasureKind::loss, "loss", "held-out loss", 1, 4},
-    {MeasureKind::f1, "f1", "strict extraction F1 in %", 100, 1},
+    {MeasureKind::f1, "f1", "the task's F1 in %", 100, 1},
     {MeasureKind::accuracy, "accuracy", "accuracy in %", 100, 1},
     {MeasureKind::epsilon, "epsilon", "epsilon spent", 1, 2},
     {MeasureKind::bytes, "bytes", "MB to and from the blind server", 1e-6, 1},

@@ -90,11 +90,7 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
   namespace rows = federation::settings;
   if (!answers.task.is_declared()) return {};
   task::TaskConfig task = answers.task, unset;
-  if (!task.labels.empty()) {
-    const bool are_alike = std::ranges::adjacent_find(sources, std::not_equal_to{},
-                                                      &NotesSource::case_field) == sources.end();
-    task.case_field = are_alike && !sources.empty() ? sources.front().case_field : "note";
-  }
+  if (!task.labels.empty()) task.case_field = sources.empty() ? "note" : sources.front().case_field;
   const auto written = federation::settings_of(task), defaults = federation::settings_of(unset);
   std::string text = "\n[task]\n";
   for (std::size_t i = 0; i < written.size(); ++i) {

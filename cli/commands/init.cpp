@@ -244,6 +244,11 @@ Status init(InitFlags flags) {
                  flags.output + " exists already; remove it, or choose another name with --output"};
   }
   task::TaskConfig given = flags.given_task(flags.task_type);
+  const task::TaskConfig of_start = task_of_start(flags);
+  if (given == task::TaskConfig{} && flags.fields.label.empty()) {
+    given.fields = of_start.fields;
+    given.multi_label_fields = of_start.multi_label_fields;
+  }
   flags.fields.asked = {given.labels, given.fields, flags.setting("task.case"), given.multi_label};
   if (flags.model.empty()) {
     HIPPOCRYPT_TRY(flags.model, ask_for_model());
@@ -252,7 +257,6 @@ Status init(InitFlags flags) {
   }
   task::TaskSurvey survey;
   HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags, survey));
-  const task::TaskConfig of_start = task_of_start(flags);
   if (given.assertions.empty() && (!given.is_declared() || type_of(given).has_key("assertions")))
     given.assertions = of_start.assertions;
   if (given.links.empty() && given.kinds.empty() &&

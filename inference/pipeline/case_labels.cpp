@@ -1,12 +1,27 @@
 #include "inference/pipeline/case_labels.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "task/config/label_fields.hpp"
 #include "task/labels/cases.hpp"
 #include "task/labels/label_task.hpp"
 
 namespace hippocrypt::app {
+namespace {
+
+/// Takes the notes of one patient.
+task::Predictions predictions_by_case(const task::TaskConfig& task,
+                                      std::span<const NoteResult> results) {
+  task::Predictions cases;
+  std::map<std::string_view, task::Predictions> named;
+  for (const NoteResult& one : results)
+    (one.note->case_id.empty() ? cases : named[one.note->case_id]).push_back(one);
+  for (const auto& [id, own] : named) cases.push_back(combine_notes(task, own, true));
+  return cases;
+}
+
+}  // namespace
 
 void choose_labels(const task::TaskConfig& task, NoteResult& result) {
   for (const task::LabelField& field : label_fields(task)) {
@@ -29,8 +44,9 @@ void choose_labels(const task::TaskConfig& task, NoteResult& result) {
 
 NoteResult combine_results(const task::TaskConfig& task, std::span<const NoteResult> results,
                            bool are_one_case) {
-  const task::Predictions of_notes(results.begin(), results.end());
-  NoteResult all{combine_notes(task, of_notes, are_one_case), results.front().note};
+  const task::Predictions parts = are_one_case ? task::Predictions(results.begin(), results.end())
+                                               : predictions_by_case(task, results);
+  NoteResult all{combine_notes(task, parts, are_one_case), results.front().note};
   for (const NoteResult& result : results) all.case_notes.push_back(result.note);
   choose_labels(task, all);
   return all;

@@ -143,8 +143,7 @@ struct NoteTableWriter {
   }
 
   Result<std::vector<NoteResult>> results(std::span<const NoteList> part) const {
-    const bool are_cases = !is_per_patient() || pipeline.task().case_field == "patient";
-    if (chosen.has_groups()) return classify_groups(pipeline, part, are_cases, progress);
+    if (chosen.has_groups()) return classify_groups(pipeline, part, !is_per_patient(), progress);
     NoteList all;
     for (const NoteList& item : part) all.push_back(item.front());
     return pipeline.run(all, progress, options.reading.kept_fields.size());

@@ -4,6 +4,7 @@
 #include "base/sha256.hpp"
 #include "inference/pipeline/case_labels.hpp"
 #include "inference/tables/job_notes.hpp"
+#include "notes/case_report.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -16,7 +17,7 @@ constexpr std::uint32_t no_group = UINT32_MAX;
 
 std::uint32_t TableNotes::add_to_group(const notes::Note& note) {
   const std::string key = per_ == "patient" ? note.patient_id : notes::case_key(note);
-  if (key.empty() && per_ == "patient") return no_group;
+  if (per_ == "patient" ? key.empty() : note.case_id == notes::outside_every_case) return no_group;
   auto group = static_cast<std::uint32_t>(group_bytes_.size());
   if (!key.empty()) group = groups_.emplace(key, group).first->second;
   if (group == group_bytes_.size()) group_bytes_.push_back(0);

@@ -5,6 +5,8 @@ from __future__ import annotations
 import warnings
 from typing import TYPE_CHECKING, Hashable, Iterable, Union
 
+from hippocrypt._program import HippocryptWarning
+
 if TYPE_CHECKING:
     from hippocrypt._rows import GivenNotes
 
@@ -42,5 +44,5 @@ def id_columns(given: GivenNotes, names: str, *, is_required: bool) -> list[list
         raise ValueError(f"the notes have no column '{names}' for their cases")
     if "patient" in given.ids:
         warnings.warn(f"the notes lack the column '{names}' that named the model's cases, so each is answered alone; "
-                      "name their cases with case=", stacklevel=5)
+                      "name their cases with case=", HippocryptWarning, stacklevel=5)
     return []

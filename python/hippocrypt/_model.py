@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import os
 import time
+import warnings
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Iterable, Iterator, Optional, Union
 
 from hippocrypt._cases import Cases, positions_by_case
 from hippocrypt._loading import LoadedModel
+from hippocrypt._program import HippocryptWarning
 from hippocrypt._rows import GivenNotes, Rows, names_of
 from hippocrypt._run import Run
 from hippocrypt._tasks import with_assertion_folder
@@ -126,7 +128,11 @@ class Model:
                     case: Cases) -> tuple[GivenNotes, list[tuple[int, dict[str, Any]]]]:
         given = self._given(notes, text=text)
         cases = positions_by_case(given, case, self._case)
-        return given, self._rows(given, cases=cases, ask="rows", task="classification")[0]
+        found, columns = self._rows(given, cases=cases, ask="rows", task="classification")
+        if "hippocrypt_origin" in columns:
+            warnings.warn("these labels come from a model without noise and cannot carry its mark, so train no private "
+                          "model on them; hippocrypt.classify keeps the mark", HippocryptWarning, stacklevel=3)
+        return given, found
 
     def _rows(self, given: GivenNotes, threshold: float | None = None, cases: list[list[int]] | None = None,
               **request: object) -> tuple[list[tuple[int, dict[str, Any]]], list[str]]:

@@ -148,6 +148,8 @@ def rows_of(command: str, notes: Notes | Iterable[str], output: str | Path | Non
     sources = {role: name for role, name in given.ids.items() if role in columns}
     if flags.get("patient_pattern"):  # The patient is only a part of the caller's value.
         sources.pop("patient", None)
+    if "note" in sources and command == "classify" and any("; " in row["note"] for row in rows):
+        del sources["note"]  # The row of a case lists all its notes.
     sources.update((column, name) for column, name in zip(reversed(columns), reversed(keep)) if given.has(name))
     return given.result([(int(row.pop(last)), row) for row in rows], columns, sources, indexed="note" in columns)
 
@@ -157,6 +159,8 @@ def words_of(flags: Mapping[str, object]) -> list[str]:
     words: list[str] = []
     for key, value in flags.items():
         flag = "--" + SINGULAR.get(key, key).replace("_", "-")
+        if is_frame(value):
+            raise TypeError(f"{key} must be the path of a file; save the DataFrame with to_csv")
         if value is True:
             words.append(flag)
         elif isinstance(value, Iterable) and not isinstance(value, str):

@@ -92,7 +92,8 @@ const TaskType& classification_type() {
           "no note has exactly one of task.labels; correct the list, or name the column with notes "
           "= {path = \"...\", label = \"NAME\"}",
       .missing_answer =
-          "no label of task.labels, or several; complete the list, or set task.multi_label"};
+          "no label of task.labels, or several; unless they are not coded, complete the list, or "
+          "set task.multi_label"};
   return type;
 }
 

@@ -10,6 +10,12 @@
 namespace hippocrypt::task {
 namespace {
 
+std::size_t tokens_read(const Prediction& note) {
+  std::size_t tokens = 0;
+  for (const WindowLabels& window : note.by_window) tokens += window.tokens;
+  return tokens;
+}
+
 void pool_logits(const Prediction& note, Prediction& all) {
   all.pooled_tokens += note.pooled_tokens;
   all.logits.resize(note.logits.size());
@@ -23,8 +29,7 @@ std::vector<double> combine_field(const LabelField& field, std::span<const Predi
   std::vector<WindowLabels> parts;
   for (const Prediction& note : notes) {
     const auto own = field.of(note.probabilities);
-    WindowLabels whole{{}, 0, {own.begin(), own.end()}};
-    for (const WindowLabels& window : note.by_window) whole.tokens += window.tokens;
+    WindowLabels whole{{}, tokens_read(note), {own.begin(), own.end()}};
     if (whole.tokens > 0) parts.push_back(std::move(whole));
   }
   return combine(parts, field.multi_label);
@@ -70,6 +75,8 @@ Prediction combine_notes(const TaskConfig& task, std::span<const Prediction> not
     if (are_one_case && note.pooled_tokens > 0) pool_logits(note, all);
   }
   if (all.windows == 0) return notes.front();
+  WindowLabels& whole = all.by_window.emplace_back();
+  for (const Prediction& note : notes) whole.tokens += tokens_read(note);
   if (all.pooled_tokens > 0) {
     all.probabilities = label_probabilities(task, all.logits);
     return all;

@@ -45,8 +45,11 @@ Json estimate_json(double value, notes::ScoreInterval interval) {
 Json measure_json(const LabelScores& scores, const LabelMeasure& measure) {
   const double value = scores.all.*measure.figure;
   std::vector<double> draws = scores.drawn(measure.figure);
-  if (value == 0 && measure.is_percent)
-    return estimate_json(value, notes::wilson_interval(0, static_cast<double>(scores.patients)));
+  // Patients who all score alike give equal draws. Only the AUROC of a constant answer is exact.
+  const bool are_alike = std::ranges::count(draws, value) == std::ssize(draws);
+  if (are_alike && measure.is_percent && measure.figure != &LabelFigures::auroc)
+    return estimate_json(value,
+                         notes::wilson_interval(value, static_cast<double>(scores.patients)));
   if (!measure.is_percent)
     return estimate_json(value, notes::interval_around(value, std::move(draws)));
   return estimate_json(

@@ -69,6 +69,10 @@ class Registry(ProgramTest):
                              (known["site"], known["codes"][1], known["codes"].split("; ")))
         self.assertCountEqual(by_case["s7"]["note"].split("; "), ["n7-0", "n7-1", "n7-2"])
         self.assertEqual(self.succeed("classify", "notes.csv", "--run", "study", "--per", "note").count("\n"), 481)
+        for line in self.succeed("classify", "notes.csv", "--run=study", "--per=patient", "--format=jsonl").splitlines():
+            patient = json.loads(line)
+            self.assertEqual(set(patient["codes"]),
+                             {code for row in rows if row["patient"] == patient["patient"] for code in row["codes"]})
         some = [note for note in self.notes if note["patient_id"] == "p3"]
         self.check_service(some, by_case)
         self.check_python(some, by_case)
@@ -161,6 +165,14 @@ class Registry(ProgramTest):
         self.assertIn("FIELD=VALUE", self.refusal(*INIT, *ENCODER, *FIELDS, "--internal", "--labels", "a,b"))
         self.assertIn("--label NAME=COLUMN", self.refusal(*INIT, *ENCODER, *FIELDS[:4], "--label", "case=grade",
                                                           "--internal"))
+
+    def test_unlisted_values_are_counted_and_cases_never_join_privacy_units(self) -> None:
+        self.succeed(*INIT, *ENCODER, *FIELDS, "--practice", "--epsilon=8", "--rounds=1", "--case=stay_id")
+        self.write("registry.csv", self.registry + [row | {"site": "kidney"} for row in self.registry[:10]])
+        self.assertIn("10 of 160 cases have a value of site", self.start("train", "study.toml").communicate()[1])
+        scores = json.loads(self.succeed("eval", "classification", "--run", "study", "--json"))
+        self.assertEqual(scores["fields"]["site"]["cases"], 30)
+        self.assertIn("share their labels", self.refusal("train", "study.toml", "--set", "privacy.unit=note"))
 
     def test_a_stored_adapter_with_fields_gives_its_rows(self) -> None:
         shutil.copytree(SAMPLE, self.folder / "adapter")

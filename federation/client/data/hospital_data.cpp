@@ -230,13 +230,6 @@ Status check_privacy_unit(const notes::NoteFileReport& report, const std::string
                      ", so with privacy.unit = \"note\" one note could decide whether several "
                      "others are trained on; give every note a split"};
   }
-  if (unit == PrivacyUnit::note && report.cases.keys.empty() && report.cases.case_field != "note") {
-    return Error{Errc::invalid_config,
-                 name +
-                     ": the notes of a case share their labels, so with privacy.unit = \"note\" "
-                     "one note could change what others teach; protect patients, or read the notes "
-                     "with case = \"note\""};
-  }
   if (unit != PrivacyUnit::patient || report.has_patients) return {};
   return Error{Errc::invalid_config,
                name +

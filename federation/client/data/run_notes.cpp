@@ -16,6 +16,18 @@ notes::NoteFile heldout_part(const notes::NoteFile& file) {
   return part;
 }
 
+/// A row of a label file reaches each note by itself, but other cases pool their notes' labels.
+Status check_cases_of_notes(const HospitalConfig& hospital, const notes::CaseReport& cases) {
+  if (cases.case_field == "note" ||
+      (!cases.keys.empty() && hospital.note_fields.case_field.empty()))
+    return {};
+  return Error{Errc::invalid_config,
+               hospital.notes_name() +
+                   ": the notes of a case share their labels, so with privacy.unit = \"note\" one "
+                   "note could change what others teach; protect patients, or read the notes with "
+                   "case = \"note\""};
+}
+
 }  // namespace
 
 Result<notes::NoteFile> RunNotes::read(std::size_t hospital) {
@@ -36,6 +48,8 @@ Result<HospitalNotes> RunNotes::load(std::size_t hospital) {
   HIPPOCRYPT_TRY(own.file, read(hospital));
   HIPPOCRYPT_TRY_VOID(check_privacy_unit(own.file.report, config_.hospitals[hospital].notes_name(),
                                          config_.privacy.unit));
+  if (config_.privacy.unit == PrivacyUnit::note)
+    HIPPOCRYPT_TRY_VOID(check_cases_of_notes(config_.hospitals[hospital], own.file.report.cases));
   if (config_.evaluation.is_enabled()) {
     HIPPOCRYPT_TRY(own.scored, scored_units(config_, hospital, own.file));
   }

@@ -14,7 +14,9 @@
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/common/shared_noise.hpp"
 #include "privacy/accounting/overflow.hpp"
+#include "task/example.hpp"
 #include "task/heads/head_tasks.hpp"
+#include "task/labels/cases.hpp"
 #include "task/survey.hpp"
 
 namespace hippocrypt::federation {
@@ -64,12 +66,32 @@ Result<privacy::DpSgdParams> dp_params(const FederationConfig& config, std::size
   return params;
 }
 
+/// A value that is spelled otherwise than in the study's list can silence a whole field.
+void warn_of_unlisted_labels(const task::TaskConfig& task, std::span<const notes::Note> all,
+                             std::vector<Notice>& warnings) {
+  if (task.labels.empty()) return;
+  const task::Documents cases = task::case_documents(all, task);
+  for (const task::LabelField& field : label_fields(task)) {
+    const auto count = std::ranges::count_if(cases, [&](const task::Document& one) {
+      return one.note->annotated().empty() && labels_of(*one.note, task, field).outside > 0;
+    });
+    if (count == 0) continue;
+    warnings.push_back(Notice::warning(
+        "labels_left_out",
+        fmt::format("{} of {} cases have a value{} that task.labels does not list, which is left "
+                    "out; unless that is intended, spell it as the list does",
+                    count, cases.size(), field.name.empty() ? "" : " of " + field.name)));
+  }
+}
+
 std::vector<Notice> annotation_notices(const FederationConfig& config, const HospitalNotes& own) {
   if (!type_of(config.task).has_answers) return {};
   task::TaskSurvey survey;
   survey.add(own.file, /*counts_quotes=*/false);
-  return survey.annotation_warnings(
+  std::vector<Notice> notices = survey.annotation_warnings(
       0, config.task, config.hospitals[own.index].note_fields.annotated, config.has_head());
+  warn_of_unlisted_labels(config.task, own.file.notes, notices);
+  return notices;
 }
 
 void add_hospital_warnings(const FederationConfig& config, const HospitalNotes& own,
