@@ -1,6 +1,7 @@
 #include "app/preflight/site_preflight.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <string>
 #include <vector>
@@ -32,6 +33,7 @@
 #include "inference/scoring/count_details.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/source/open_model.hpp"
+#include "notes/case_report.hpp"
 #include "settings/network/site_endpoints.hpp"
 #include "settings/network/status_request.hpp"
 #include "settings/site_config.hpp"
@@ -65,15 +67,29 @@ Result<federation::HospitalData> read_data(federation::RunNotes& notes, std::siz
   return std::move(plan.data);
 }
 
+/// Shows the join with a label file, which needs attention if anything has found no partner.
+std::vector<Check> check_cases(const notes::NoteFileReport& report) {
+  constexpr const char* name = "cases";
+  std::vector<Check> checks;
+  const std::string join = fmt::to_string(fmt::join(notes::describe_join(report), "; "));
+  const bool is_whole = report.cases.rows_without_note + report.cases.notes_without_row == 0;
+  if (!join.empty()) checks.push_back(is_whole ? passed(name, join) : warning(name, join));
+  for (const auto& [code, text] : report.cases.warnings) checks.push_back(warning(name, text));
+  return checks;
+}
+
 /// The notes of the hospital `index`, tokenised and cut, and the privacy constants that follow.
 std::vector<Check> check_notes(federation::RunNotes& notes, std::size_t index,
                                FeatureWork& features) {
   constexpr const char* name = "notes";
+  const auto own = notes.of(index);
+  const auto of_cases = own ? check_cases((*own)->file.report) : std::vector<Check>{};
   const auto data = read_data(notes, index);
   if (!data) return {failed(name, data.error().detail)};
   count_features(notes.config(), *data, 1, features);
   std::vector<Check> checks{passed(name, federation::describe(data->report, data->train.size()))};
   for (const Notice& one : data->report.warnings) checks.push_back(warning(name, one.text));
+  checks.insert(checks.end(), of_cases.begin(), of_cases.end());
   return checks;
 }
 

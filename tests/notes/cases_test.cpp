@@ -73,6 +73,28 @@ TEST_F(Cases, MergedRowsAreDoubtedUnlessConfirmed) {
   }
 }
 
+TEST_F(Cases, OneRecordsFurtherIdDoesNotChangeTheJoin) {
+  const std::string first =
+      R"([{"mrn":1,"stay_id":5,"text":"A."},{"mrn":2,"stay_id":6,"text":"B.")";
+  const std::string table = "mrn,stay_id,accession,y\n1,5,S1,a\n2,6,S2,b\n";
+  EXPECT_EQ(cases(first + "}]", table), "5:a 6:b");
+  for (const std::string more : {R"(,"accession":"S2"}])", R"(,"hadm_id":7}])"}) {
+    EXPECT_THAT(cases(first + more, table), HasSubstr("only some records of the notes"));
+    EXPECT_EQ(cases(first + more, table, {.case_field = "stay_id"}), "5:a 6:b");
+  }
+  EXPECT_THAT(cases(first + R"(,"hadm_id":7}])", "", {.asked = {.case_field = "hadm_id"}}),
+              HasSubstr("only some records"));
+  EXPECT_THAT(cases(stays, R"([{"mrn":1,"y":"a"},{"mrn":2,"hadm_id":11,"y":"b"}])"),
+              HasSubstr("only some records of the label file"));
+}
+
+TEST_F(Cases, OtherCasesThanTheTasksAreDoubted) {
+  for (const std::string asked : {"note", "patient", "encounter_id"}) {
+    EXPECT_EQ(cases(stays, billing, {.asked = {.case_field = asked}}).ends_with("doubtful_join"),
+              asked != "encounter_id");
+  }
+}
+
 TEST_F(Cases, ATaskWithoutCasesKeepsItsJoin) {
   EXPECT_EQ(cases(stays, "mrn,hadm_id,y\n1,11,\"x, z\"\n1,12,b\n",
                   {.label = "y", .asked = {.is_by_note = true}}),

@@ -135,6 +135,16 @@ Status CaseReader::check() const {
     return refuse(fmt::format("--case {}: the notes have no such column; theirs are {}",
                               shown(options_.case_field), list_names(names, 40)));
   }
+  // A rare synonym would replace, or make ambiguous, the column that the other records have.
+  for (const NamePair& column : case_columns(case_field())) {
+    const int kind = case_id_kind(column.left);
+    if (kind == 0 || std::ranges::count(names, kind, case_id_kind) < 2) continue;
+    const auto named = place_of_field(columns_.names(), column.left);
+    for (std::size_t i = 0; i < columns_.names().size() && !options_.is_verbatim; ++i) {
+      if (named ? named == i : case_id_kind(names[i]) == kind)
+        HIPPOCRYPT_TRY_VOID(columns_.check_complete(i, "the notes"));
+    }
+  }
   return own_labels_ && !options_.is_verbatim ? own_labels_->check(names) : Status{};
 }
 
@@ -251,6 +261,7 @@ void CaseReader::label_cases(GatheredNotes& gathered, JoinedLabels joined) {
       note.annotations = first.annotations;
     }
     note.is_uncoded = first.is_uncoded;
+    has_joint_notes_ |= &first != &note;
   }
 }
 
@@ -291,6 +302,25 @@ void CaseReader::warn_of_uncoded() {
                        is_by_note && label_file ? fmt::format("; or {}", enable_cases) : "")));
 }
 
+void CaseReader::warn_of_other_cases() {
+  const std::string &asked = options_.asked.case_field, &found = report_.cases.case_field;
+  if (!label_file || asked.empty() || asked == found || !has_joint_notes_ ||
+      !options_.case_field.empty())
+    return;
+  const auto is_same = [this](const NamePair& a, const NamePair& b) {
+    return place_of_case_id(columns_.names(), a.left) == place_of_case_id(columns_.names(), b.left);
+  };
+  const std::vector<NamePair> columns = case_columns(asked);
+  if (!columns.empty() && std::ranges::is_permutation(columns, case_columns(found), is_same))
+    return;
+  warn(report_,
+       Notice::warning("doubtful_join",
+                       fmt::format("the label file gives cases by {0}, but task.case is '{1}', so "
+                                   "classify will group notes differently unless it gets --case "
+                                   "{0}; change task.case, or confirm the cases with {2}",
+                                   shown(found), shown(asked), how_to_set("case", shown(found)))));
+}
+
 void CaseReader::finish() {
   CaseReport& cases = report_.cases;
   std::erase_if(report_.ignored, [&](const std::string& name) {
@@ -312,6 +342,7 @@ void CaseReader::finish() {
   if (const auto join = describe_join(report_); !join.empty()) report_.remarks.push_back(join[0]);
   if (options_.is_verbatim || is_switched_off(options_.label)) return;
   warn_of_uncoded();
+  warn_of_other_cases();
   for (const std::string& field : options_.asked.fields) {
     if (std::ranges::count(cases.fields, field) > 0) continue;
     warn(report_,

@@ -53,12 +53,14 @@ class CaseReader {
   /// Completes the labels of a case, and returns whether they are unknown.
   bool settle_labels(Labels& labels, bool is_blank_unknown);
   void warn_of_uncoded();
+  void warn_of_other_cases();
 
   const ReadOptions& options_;
   NoteFileReport& report_;
   CellColumns columns_;
   std::optional<LabelColumns> own_labels_;
-  bool has_written_cases_ = false, has_labels_ = false, has_several_ = false;
+  bool has_written_cases_ = false, has_labels_ = false, has_several_ = false,
+       has_joint_notes_ = false;
 };
 
 }  // namespace hippocrypt::notes

@@ -1,9 +1,12 @@
 #include "notes/reading/cases/cell_columns.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <iterator>
 
 #include "base/trim.hpp"
+#include "base/utf8.hpp"
 #include "notes/limits.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/gathering/null_markers.hpp"
@@ -26,6 +29,7 @@ std::string CellColumns::pack(std::span<const std::string> names,
     }
     records_.resize(names_.size());
   }
+  ++all_records_;
   std::string packed;
   std::size_t last = 0;
   for (const auto& [column, place] : places_) {
@@ -34,6 +38,16 @@ std::string CellColumns::pack(std::span<const std::string> names,
     std::ranges::remove_copy(without_outer_spaces(values[place]), std::back_inserter(packed), '\0');
   }
   return packed;
+}
+
+Status CellColumns::check_complete(std::size_t column, std::string_view owner) const {
+  if (!is_partial(column)) return {};
+  return Error{
+      Errc::invalid_config,
+      fmt::format(
+          "only some records of {} have '{}', so one patient could decide the cases of all; give "
+          "it to every record, as null where it is unknown, or name the cases with --case",
+          owner, shown(names_[column]))};
 }
 
 Cells CellColumns::unpack(std::string_view packed) const {

@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "hippocrypt/result.hpp"
+
 namespace hippocrypt::notes {
 
 using Cells = std::vector<std::string_view>;  ///< one for each of CellColumns::names
@@ -26,12 +28,15 @@ class CellColumns {
   Cells unpack(std::string_view packed) const;
 
   const std::vector<std::string>& names() const { return names_; }
-  /// Returns how many records had a wanted column.
-  std::size_t records_with(std::size_t column) const { return records_[column]; }
+  /// Returns whether some records lacked a wanted column.
+  bool is_partial(std::size_t column) const { return records_[column] < all_records_; }
+  /// Errors: invalid_config (it is partial, so that one record could decide how all are read).
+  Status check_complete(std::size_t column, std::string_view owner) const;
 
  private:
   std::vector<std::string> names_, last_names_;
   std::vector<std::size_t> records_;
+  std::size_t all_records_ = 0;
   /// Finds a column by its simplified name, and by how many such names precede it in a record.
   std::map<std::pair<std::string, int>, std::size_t> columns_;
   std::map<std::size_t, std::size_t> places_;  // of each wanted column among last_names_

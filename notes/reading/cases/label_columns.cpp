@@ -88,8 +88,12 @@ void LabelColumns::read(const Cells& cells, const ReadOptions& options,
 
 Status LabelColumns::check(std::span<const std::string> names) const {
   if (!missing_) return {};
-  return Error{Errc::invalid_config, fmt::format("there is no column {}; the columns are {}",
-                                                 shown(*missing_), list_names(names, 40))};
+  return Error{Errc::invalid_config,
+               fmt::format("there is no column {}; the columns are {}{}", shown(*missing_),
+                           list_names(names, 40),
+                           fields.empty() ? ""
+                                          : "; if a hospital lacks this field, list the fields "
+                                            "with --fields or task.fields instead of --label")};
 }
 
 bool names_label_column(const ReadOptions& options, std::string_view name) {

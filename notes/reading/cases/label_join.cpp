@@ -48,6 +48,7 @@ struct JoinChooser {
   std::vector<std::string> free = names;  // A column that has a use loses its name here.
   LabelJoin join = {};
   std::optional<std::size_t> plain = {};
+  bool are_keys_inferred = false;
 
   /// Takes the column that is named as the notes' field is, or else one with a usual name.
   std::optional<std::size_t> take_id(const std::string& given, const std::string& of_notes,
@@ -107,8 +108,9 @@ struct JoinChooser {
     // Each table of a database may number its own rows.
     const bool is_row_id =
         join.note && options.note.empty() && rank_note_column(names[*join.note]) == 1;
-    if (join.note && !is_row_id && !report.fields.note.empty()) return {};
+    if (join.note && !is_row_id) return {};
     take_shared_keys(of_notes);
+    are_keys_inferred = true;
     if (reads_by_note(options) && !join.keys.empty()) {
       if (join.keys.front() != plain) {
         warn(report, Notice::warning("doubtful_join",
@@ -183,12 +185,12 @@ struct JoinChooser {
     return {};
   }
 
-  Status guess_labels(std::size_t rows) {
+  Status guess_labels() {
     std::vector<std::string> others = free;
     std::erase(others, "");
     auto place = options.asked.fields.empty() ? best_name(free, rank_label_column) : std::nullopt;
     // JSON objects may differ in their fields, and a missing label must not be guessed.
-    if (place && others.size() > 1 && table.records_with(*place) < rows) place.reset();
+    if (place && others.size() > 1 && table.is_partial(*place)) place.reset();
     if (options.is_verbatim && (!place || rank_label_column(names[*place]) == 1)) return {};
     if (place) {
       join.labels = LabelColumns{std::exchange(free[*place], {}), options, names};
@@ -201,6 +203,32 @@ struct JoinChooser {
         "the labels may be in the columns {}; name one with {}; repeat --label for several "
         "fields, or list columns of 0 and 1 with --label-name",
         list_names(others), how_to_set("label", shown(field + others.front()))));
+  }
+
+  /// JSON records may differ in their fields. One with a further ID or date may stop the reading,
+  /// but must not change how the others are joined.
+  Status check_records(const CellColumns& notes) const {
+    const std::vector<std::string>& of_notes = notes.names();
+    const auto may_pair = [](const std::string& name, const std::vector<std::string>& others) {
+      return case_id_kind(name) > 0 &&
+             std::ranges::count(others, case_id_kind(name), case_id_kind) > 0;
+    };
+    const auto is_rival_date = [&](std::size_t i, const std::vector<std::string>& all) {
+      return !lists_column(options.date, all[i]) && std::ranges::count_if(all, rank_date_name) > 1;
+    };
+    for (std::size_t i = 0; i < of_notes.size(); ++i) {
+      if ((are_keys_inferred && may_pair(of_notes[i], names)) ||
+          (join.dates && join.dates->of_notes.place == i && is_rival_date(i, of_notes)))
+        HIPPOCRYPT_TRY_VOID(notes.check_complete(i, "the notes"));
+    }
+    for (std::size_t i = 0; i < names.size(); ++i) {
+      if ((are_keys_inferred && may_pair(names[i], of_notes)) ||
+          std::ranges::count(join.keys, i) > 0 || rank_note_column(names[i]) > 0 ||
+          join.note == i || join.patient == i ||
+          (join.dates && join.dates->of_rows.place == i && is_rival_date(i, names)))
+        HIPPOCRYPT_TRY_VOID(table.check_complete(i, "the label file"));
+    }
+    return {};
   }
 
   void sort_other_columns(const std::vector<std::string>& of_notes) {
@@ -236,7 +264,9 @@ Result<LabelJoin> choose_join(const CellColumns& table, const CellColumns& notes
   HIPPOCRYPT_TRY_VOID(chooser.take_keys(notes.names(), report));
   HIPPOCRYPT_TRY_VOID(chooser.settle_ids(report));
   if (!options.within.empty()) HIPPOCRYPT_TRY_VOID(chooser.take_dates(notes.names()));
-  if (join.labels.places.empty()) HIPPOCRYPT_TRY_VOID(chooser.guess_labels(report.cases.rows));
+  if (join.labels.places.empty()) HIPPOCRYPT_TRY_VOID(chooser.guess_labels());
+  if (!options.is_verbatim && !reads_by_note(options))
+    HIPPOCRYPT_TRY_VOID(chooser.check_records(notes));
   chooser.sort_other_columns(report.ignored);
   const auto add_key = [&](const std::string& own, std::size_t place) {
     const std::string& name = table.names()[place];
