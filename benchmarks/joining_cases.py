@@ -2,6 +2,7 @@
 """Measures time and peak memory of `notes check` on an export with a table of its cases."""
 
 import argparse
+import os
 import random
 import statistics
 import tempfile
@@ -16,6 +17,7 @@ TABLES = {"registry": ("site,t,n,grade,side,type", 1), "billing": ("icd_code", 1
 
 def write_export(folder: Path, notes: int, cases: int) -> None:
     """Gives each patient two stays. The notes of a stay lie far apart, and the tables have another order."""
+    folder.mkdir()
     draw = random.Random(1)
     ids = [f"P{case // 2:07},{20_000_000 + case}" for case in range(cases)]
     with (folder / "notes.csv").open("w") as file:
@@ -36,13 +38,17 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=3, help="runs whose median is printed")
     arguments = parser.parse_args()
     print("| table | notes | cases | time | peak memory |\n|---|---|---|---|---|")
-    for notes in arguments.notes:
-        cases = 3 * notes // 10
-        with tempfile.TemporaryDirectory() as folder:
-            write_export(Path(folder), notes, cases)
-            for name, (columns, _) in TABLES.items():
-                runs = [measure(arguments.program, "notes", "check", "--json", f"{folder}/notes.csv", "--label-file",
-                                f"{folder}/{name}.csv", "--label", columns) for _ in range(arguments.runs)]
+    with tempfile.TemporaryDirectory() as folder:
+        sizes = [(Path(folder, str(notes)), notes, 3 * notes // 10) for notes in arguments.notes]
+        for size in sizes:
+            write_export(*size)
+        os.sync()
+        for name, (columns, _) in TABLES.items():
+            # The sizes take turns, so that a change in the machine's load affects all of them.
+            turns = [[measure(arguments.program, "notes", "check", "--json", place / "notes.csv", "--label-file",
+                              place / f"{name}.csv", "--label", columns) for place, _, _ in sizes]
+                     for _ in range(arguments.runs)]
+            for (_place, notes, cases), *runs in zip(sizes, *turns, strict=True):
                 found = runs[0].result()["cases"]
                 if found["cases"] != cases or found["rows_without_note"] or found["notes_without_row"]:
                     raise SystemExit(f"{name}: the join is wrong: {found}")

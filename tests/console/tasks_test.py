@@ -162,7 +162,7 @@ class TasksTest(unittest.TestCase):
         browser.click("Earlier uploads")
         browser.find("[aria-label='Use Befunde März.csv']").click()
         browser.choose("text", "Beurteilung")
-        browser.find("input[value=Station]").click()
+        browser.find("input[value=Station]:not([name])").click()
         self.screen("use-file", "Run the file")
         browser.click("Run the file")
         table = browser.download("Download the whole table", "befunde-table.csv").read_text(encoding="utf-8-sig")
