@@ -392,13 +392,4 @@ void settle_commas(std::span<std::vector<std::string>> cases, NoteFileReport& re
   }
 }
 
-void drop_repeated_labels(std::vector<std::string>& labels) {
-  if (labels.size() < 2) return;
-  std::set<std::string> seen;
-  std::erase_if(labels, [&seen](const std::string& label) {
-    return seen.size() > max_case_labels + (seen.contains("") ? 1 : 0) ||
-           !seen.insert(label).second;
-  });
-}
-
 }  // namespace hippocrypt::notes

@@ -77,7 +77,5 @@ void index_asked_labels(AskedLabels& asked);
 /// Without a task, a cell such as "Lung, upper lobe" waits for this call, which decides for each
 /// field whether its commas separate labels.
 void settle_commas(std::span<std::vector<std::string>> cases, NoteFileReport& report);
-/// Keeps the first of equal labels, and at most one more than max_case_labels.
-void drop_repeated_labels(std::vector<std::string>& labels);
 
 }  // namespace hippocrypt::notes

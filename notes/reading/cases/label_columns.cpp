@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
@@ -98,6 +99,15 @@ Status LabelColumns::check(std::span<const std::string> names) const {
 
 bool names_label_column(const ReadOptions& options, std::string_view name) {
   return lists_column(options.label, name) || place_of_field(options.asked.fields, name);
+}
+
+void drop_repeated_labels(std::vector<std::string>& labels) {
+  if (labels.size() < 2) return;
+  std::set<std::string> seen;
+  std::erase_if(labels, [&seen](const std::string& label) {
+    return seen.size() > max_case_labels + (seen.contains("") ? 1 : 0) ||
+           !seen.insert(label).second;
+  });
 }
 
 }  // namespace hippocrypt::notes

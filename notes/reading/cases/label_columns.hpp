@@ -41,4 +41,7 @@ class LabelColumns {
 /// Returns whether ReadOptions::label or the task's fields name a column.
 bool names_label_column(const ReadOptions& options, std::string_view name);
 
+/// Keeps the first of equal labels, and at most one more than max_case_labels.
+void drop_repeated_labels(std::vector<std::string>& labels);
+
 }  // namespace hippocrypt::notes
