@@ -4,6 +4,7 @@ import { hospitalQuestion } from "./accounts.js";
 import { button, choice, element, fill, hint, paragraph, part, problem, row } from "./elements.js";
 import { modelAdvice, modelChoice } from "./model_choice.js";
 import { isInvented, NoteSource, practiceNotes, sourcePicker } from "./note_source.js";
+import { withRegistry } from "./registry.js";
 import { get } from "./server.js";
 import { hasTask, tasks } from "./tasks.js";
 import { costStep } from "./wizard_cost.js";
@@ -13,6 +14,7 @@ import { privacyStep } from "./wizard_privacy.js";
 function taskQuestion(answers, summaries) {
   const isPossible = (task) => !tasks[task].list || summaries.some((found) => found.task === task || found[tasks[task].list].distinct > 0);
   const recognised = (answers.recognised = summaries[0].task);
+  answers.hasFields = summaries[0].cases.fields.length > 1;
   if (answers.task && !isPossible(answers.task)) answers.task = "";
   if (recognised === "assertion" || summaries.some((found) => found.task !== summaries[0].task)) answers.task ||= recognised;
   return element("fieldset", {}, element("legend", {}, "What should the model learn?"), Object.entries(tasks).map(([task, { title, needs }]) => choice(
@@ -29,7 +31,11 @@ function notesStep(answers, allow, { accounts }) {
     const names = answers.notes.map((notes) => notes.hospital).filter(Boolean);
     const isRepeated = new Set(names).size < names.length;
     const areRead = all.length > 0 && all.every((source) => source.isReady);
-    fill(remarks, all.length > 1 && hint("A column that you choose applies to all sources."),
+    fill(remarks, all.length > 1 && hint("A column or a registry that you choose applies to all sources."),
+      all.length > 1 && all.filter((source) => source.known?.needs_text && !source.found).map(({ path }) => row(button(`Use ${path} as the registry`, () => {
+        Object.assign(answers.reading, withRegistry(path));
+        drop(path);
+      }))),
       isRepeated && problem("Two sources name the same hospital. Remove one, or merge them into one file."));
     task.draw(areRead && all.map((source) => source.found), (summaries) => summaries && taskQuestion(answers, summaries));
     const areNamed = !isRepeated && names.length === all.length;
@@ -64,9 +70,10 @@ function notesStep(answers, allow, { accounts }) {
 
 function modelStep(answers, allow) {
   const writesText = !hasTask({ task: answers.task || answers.recognised });
+  const hasFields = answers.hasFields && (answers.task || answers.recognised) === "classification";
   if (!answers.model && (writesText || answers.notes.every(isInvented))) answers.model = "data/model";
   return [element("h2", {}, "Which base model?"), !writesText && paragraph(modelAdvice),
-    paragraph("These are the suitable models in the Hugging Face cache, in Ollama and in the console's folders."), modelChoice(answers, allow, { writesText })];
+    paragraph("These are the suitable models in the Hugging Face cache, in Ollama and in the console's folders."), modelChoice(answers, allow, { writesText, hasFields })];
 }
 
 const steps = [["Notes and task", notesStep, "To continue, add notes, name their hospital, and answer any question above."],
