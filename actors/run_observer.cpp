@@ -68,6 +68,7 @@ Status RunObserver::keep_adapter(const federation::FederationConfig& config,
                                  model::LoraAdapter start, federation::StatedRun run) {
   const auto folder = run_folder_ / "adapter";
   HIPPOCRYPT_TRY(auto statement, federation::read_origin(run_folder_));
+  add_planned_count(config, statement);
   statement.add(std::move(run));
   HIPPOCRYPT_TRY_VOID(write_adapter(config, std::move(start), *final_, statement, folder));
   record_.adapter = folder.string();

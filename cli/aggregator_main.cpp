@@ -6,6 +6,7 @@
 
 #include "base/plain_name.hpp"
 #include "base/resident_memory.hpp"
+#include "base/text_table.hpp"
 #include "cli/support/flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/program.hpp"
@@ -15,11 +16,14 @@
 #include "cli/support/version.hpp"
 #include "common/interrupt.hpp"
 #include "common/stop_request.hpp"
+#include "common/text_wrap.hpp"
+#include "federation/adapter/statement_json.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "federation/evaluation/evaluation_file.hpp"
 #include "federation/report/prometheus_page.hpp"
 #include "federation/secagg/common/configured.hpp"
+#include "privacy/statement/wording.hpp"
 #include "records/result/result_files.hpp"
 #include "settings/network/aggregator_options.hpp"
 
@@ -46,6 +50,7 @@ std::string plain_name(const std::string& text) {
 Status print(const actors::RunResult& result, const AggregatorFlags& flags) {
   HIPPOCRYPT_TRY(const auto evaluation, federation::load_evaluation(result.run_folder / "adapter"));
   const auto& record = result.record;
+  const auto model = federation::stored_statement(result.run_folder / "adapter");
   if (flags.json) {
     print_result({{"run", record.run},
                   {"folder", result.run_folder.string()},
@@ -53,6 +58,7 @@ Status print(const actors::RunResult& result, const AggregatorFlags& flags) {
                   {"rounds", record.rounds},
                   {"seconds", record.seconds},
                   {"adapter", record.adapter},
+                  {"privacy", model ? federation::headline_json(*model) : nullptr},
                   {"evaluation", evaluation ? evaluation_json(*evaluation) : nullptr}});
     return {};
   }
@@ -62,6 +68,7 @@ Status print(const actors::RunResult& result, const AggregatorFlags& flags) {
       has_rounds ? fmt::format(", {} of {} rounds", record.rounds, record.rounds_planned) : "",
       record.seconds, has_rounds ? "adapter: " + record.adapter + '\n' : "",
       result.run_folder.string());
+  if (model) std::cout << wrap_text(without_controls(headline(*model)), "privacy: ");
   std::cout << (evaluation ? result_lines(*evaluation, result.run_folder)
                            : "(losses and ledgers are with the hospitals; evaluation.epsilon gives "
                              "a run a result for all)\n");
@@ -148,7 +155,8 @@ int run(int argc, const char* const* argv) {
                  "Adapter that a new run starts from: a run's name or an adapter's folder")
       ->excludes(resume);
   app.add_flag("--allow-not-private", flags.options.allow_not_private,
-               "Admit a hospital that uses a model without noise; the result is then not private");
+               "Hand out a start without noise, or admit a hospital that uses such a model; the "
+               "result is then not private");
   add_defaulted(app, "--farewell", flags.farewell_s,
                 "Time that hospitals have to fetch the final adapter, in seconds");
   add_metrics_port(app, flags.metrics_port);

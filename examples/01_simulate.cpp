@@ -23,7 +23,7 @@ hc::Status run_example() {
 
   HIPPOCRYPT_TRY(const auto budget, run.budget());
   for (const hc::RoundBudget& row : budget) {
-    std::printf("%-10s round %lu: epsilon %.2f of %g\n", row.hospital.c_str(), row.round,
+    std::printf("%-10s round %lu: epsilon %.2f of %g spent\n", row.hospital.c_str(), row.round,
                 row.epsilon, row.budget);
   }
   HIPPOCRYPT_TRY(const auto adapter, run.adapter());

@@ -57,7 +57,7 @@ hc::Status train_on(sqlite3* database, const hc::Result<hc::Config>& loaded) {
   HIPPOCRYPT_TRY(const auto run, hc::train(config, options));
   HIPPOCRYPT_TRY(const auto results, run.hospitals());
   std::cout << hospital << ": loss " << results[0].loss_before << " -> " << results[0].loss_after
-            << ", epsilon " << results[0].epsilon << '\n';
+            << ", epsilon " << results[0].epsilon << " spent\n";
   return {};
 }
 

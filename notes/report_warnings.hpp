@@ -7,6 +7,7 @@
 #include "hippocrypt/notice.hpp"
 #include "notes/note_report.hpp"
 #include "notes/read_options.hpp"
+#include "notes/suggestions.hpp"
 
 namespace hippocrypt::notes {
 
@@ -20,6 +21,7 @@ inline std::vector<Notice> reading_warnings(const NoteFileReport& report, const 
     warnings.push_back(Notice::warning("notes_doubt", prefix + doubt));
   for (const auto& loss : losses)
     warnings.push_back(Notice::warning("notes_left_out", prefix + loss));
+  if (auto dropped = dropped_marks_warning(report, name)) warnings.push_back(std::move(*dropped));
   return warnings;
 }
 

@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include <optional>
+#include "hippocrypt/notice.hpp"
 #include "notes/note_report.hpp"
 
 namespace hippocrypt::notes {
@@ -21,6 +23,26 @@ inline constexpr Finding unreviewed_suggestions{
     "its "
     "mark UNREVIEWED_SUGGESTIONS; see docs/how-to/annotation.md)",
     true};
+
+inline constexpr Finding short_export{"short_export", "records in Label Studio's JSON-MIN or CSV"};
+
+/// Counts a row of a label file that has the columns of such an export.
+inline void count_short_export(std::span<const std::string> names, NoteFileReport& report) {
+  if (std::ranges::count(names, "annotation_id") > 0 && std::ranges::count(names, "annotator") > 0)
+    report.count(short_export);
+}
+
+/// Returns a warning if the notes or their labels are in a format that has no room for marks.
+inline std::optional<Notice> dropped_marks_warning(const NoteFileReport& report,
+                                                   const std::string& name) {
+  const bool is_short = report.count_of(short_export.key) > 0;
+  if (!is_short && report.format != NoteFormat::conll) return std::nullopt;
+  return Notice::warning(
+      "marks_dropped",
+      name + (is_short ? ": Label Studio's JSON-MIN and CSV drop" : ": CoNLL drops") +
+          " relations and the marks of a model's suggestions, so no privacy statement can count "
+          "that model; if annotators saw suggestions, export the tasks as JSON");
+}
 
 /// An export may join several labels in one cell.
 inline bool has_unreviewed_label(std::span<const std::string> labels) {

@@ -4,13 +4,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <set>
 
 #include "base/file.hpp"
 #include "base/text_table.hpp"
-#include "federation/adapter/planned_bound.hpp"
+#include "federation/adapter/adapter_output.hpp"
 #include "federation/evaluation/patient_counts.hpp"
 #include "settings/noise_limits.hpp"
 #include "settings/recipe.hpp"
@@ -115,15 +114,14 @@ federation::PlannedTraining planned_training(const federation::FederationConfig&
 }
 
 /// Refuses a count after which the budget would not cover the training that it is meant to prepare.
-Status plan_training_after_count(const Document& document,
-                                 const federation::FederationConfig& training,
+Status plan_training_after_count(const Document& document, federation::FederationConfig training,
                                  federation::FederationConfig& config) {
   if (training.evaluation.only || !federation::is_private(training.privacy)) return {};
   federation::PlannedTraining& planned = config.evaluation.counting.training;
   planned = planned_training(training);
   if (config.privacy.ledger == federation::LedgerPlace::run) return {};
-  const std::array runs{federation::planned_bound(config), federation::planned_bound(training)};
-  planned.epsilon = std::ceil(10 * privacy::bound_epsilon(runs, config.privacy.delta)) / 10;
+  training.evaluation.counting = {.epsilon = config.evaluation.epsilon, .comes_first = true};
+  planned.epsilon = std::ceil(10 * planned_statement(training).epsilon.value_or(HUGE_VAL)) / 10;
   const auto is_short = [&](const federation::HospitalConfig& hospital) {
     return !(hospital.budget > 0) && config.privacy.budget < planned.epsilon;
   };

@@ -10,6 +10,7 @@
 #include "federation/common/spare_steps.hpp"
 #include "privacy/accounting/calibration.hpp"
 #include "privacy/accounting/overflow.hpp"
+#include "privacy/statement/spending.hpp"
 #include "settings/sections.hpp"
 
 namespace hippocrypt::app {
@@ -106,9 +107,9 @@ class Derivation {
                                            rounded));
     }
     set("privacy.noise_multiplier", privacy.noise_multiplier, rounded,
-        fmt::format("{} steps at sampling_rate {:g}, and {} that crashes may cost, then cost at "
-                    "most epsilon {:g}",
-                    steps_, privacy.sampling_rate, spare_steps, privacy.epsilon));
+        fmt::format(
+            "{} steps at sampling_rate {:g}, and {} that crashes may waste, then come {} at most",
+            steps_, privacy.sampling_rate, spare_steps, privacy::cost_text(privacy.epsilon)));
     privacy.final_noise_multiplier = privacy.noise_multiplier;
     return {};
   }

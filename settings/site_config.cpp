@@ -4,6 +4,9 @@
 #include <cmath>
 
 #include "base/file.hpp"
+#include "base/text.hpp"
+#include "net/http/exchange.hpp"
+#include "net/identity/certificate.hpp"
 #include "settings/load_config.hpp"
 #include "settings/section_reader.hpp"
 #include "settings/sections.hpp"
@@ -14,6 +17,19 @@ namespace {
 
 using federation::PartyRole;
 using federation::SiteFile;
+
+/// No other machine is meant to reach a party whose certificate names only this one.
+void narrow_to_loopback(const federation::TlsConfig& tls, federation::ListenConfig& listen) {
+  const auto pem = read_file(tls.certificate, max_config_bytes);
+  const auto facts = pem ? net::facts_of_bytes(*pem) : pem.error();
+  if (!facts || facts->hosts.empty()) return;  // The listener says what is wrong.
+  const auto is_local = [](const std::string& host) {
+    return host == "::1" || net::is_this_machine(lower(host));
+  };
+  if (!std::ranges::all_of(facts->hosts, is_local)) return;
+  const std::string host = lower(facts->hosts.front());
+  listen.address = host == "localhost" ? "127.0.0.1" : host;
+}
 
 std::vector<std::string> sections_of(PartyRole role) {
   switch (role) {
@@ -106,6 +122,10 @@ Result<SiteFile> load_site(const std::filesystem::path& path,
     HIPPOCRYPT_TRY_VOID(read_server_site(document, site.server));
   } else {
     HIPPOCRYPT_TRY_VOID(read_section(document, "listen", settings_of(site.aggregator.listen)));
+  }
+  if (site.role != PartyRole::hospital && document.find("listen.address") == nullptr) {
+    narrow_to_loopback(
+        site.tls, site.role == PartyRole::server ? site.server.listen : site.aggregator.listen);
   }
   return site;
 }

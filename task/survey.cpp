@@ -321,12 +321,6 @@ TaskSummary TaskSurvey::value_summary(const TaskConfig& task) const {
     const std::string quoted = nlohmann::json(task.prompt_template).dump();
     text += "template: " + shown(quoted, most_template_bytes) + '\n';
   }
-  const bool has_numbers = !is_extraction && is_digit(label_name(task, 0).front());
-  text += fmt::format(
-      "The {0}s{1} will be shared as they are with every party and with whoever gets the "
-      "adapter; the counts stay here.\n--{0}s gives another list{2}.\n",
-      noun, task.prompt_template.empty() ? "" : " and the template",
-      has_numbers ? ", and --label-names gives words that the model learns more easily" : "");
   return {std::move(text), rare_values_warning(noun, values, tallies)};
 }
 

@@ -41,6 +41,7 @@ struct Start {
   model::ModelConfig model_config;
   model::LoraAdapter adapter;
   Members members;
+  std::vector<Notice> notices;  ///< about the models that it descends from
 };
 
 Result<Members> members_of(const AggregatorProcessOptions& options) {
@@ -50,10 +51,14 @@ Result<Members> members_of(const AggregatorProcessOptions& options) {
 }
 
 Result<Start> make_start(const AggregatorProcessOptions& options) {
+  const std::string& name = options.run.empty() ? options.config.run.name : options.run;
+  const auto begun =
+      options.resume ? options.resume : federation::newest_run_of(options.runs, name);
+  HIPPOCRYPT_TRY(auto notices, admit_start(options.config, options.continues, begun));
   HIPPOCRYPT_TRY(auto members, members_of(options));
   HIPPOCRYPT_TRY(auto model_config, model::open_config(options.config.model.path.string()));
   HIPPOCRYPT_TRY(auto adapter, federation::make_initial_adapter(options.config, model_config));
-  return Start{std::move(model_config), std::move(adapter), std::move(members)};
+  return Start{std::move(model_config), std::move(adapter), std::move(members), std::move(notices)};
 }
 
 using CertificateTimes =
@@ -97,7 +102,7 @@ class Aggregation {
     HIPPOCRYPT_TRY(std::shared_ptr<federation::LedgerWitnesses> witnesses,
                    federation::LedgerWitnesses::open(options.runs));
     HIPPOCRYPT_TRY(origin_, federation::StudyOrigin::open(config, result.run_folder));
-    HIPPOCRYPT_TRY_VOID(tell_origin(options));
+    for (const Notice& notice : start.notices) tell(notice);
     ingress_ = std::make_shared<HospitalIngress>(HospitalIngress::Parts{
         system_, aggregator_, frame_of(welcome), observer_, std::move(witnesses), origin_});
     status_.emplace(result, options.offered_settings);
@@ -149,16 +154,6 @@ class Aggregation {
   void tell(const Notice& notice) { tell_note(observer_, "aggregator", notice); }
 
  private:
-  /// The aggregator charges nothing, so it leaves a refusal to the hospitals.
-  Status tell_origin(const AggregatorProcessOptions& options) {
-    HIPPOCRYPT_TRY(const auto models,
-                   federation::initial_dependencies(options.config, options.continues));
-    HIPPOCRYPT_TRY(const auto notices,
-                   privacy::admit_dependencies(models, privacy::NotPrivate::accepted));
-    for (const Notice& notice : notices) tell(notice);
-    return {};
-  }
-
   bool refresh_status() {
     const auto origin = origin_->document();
     return status_->update(ingress_->connected(), ingress_->done(), allowed_->shut_out(),

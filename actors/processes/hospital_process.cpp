@@ -103,6 +103,7 @@ Result<RunResult> open_own_run(const Own& own, const std::string& run) {
   auto record = federation::start_record(own.options.config, {&own.hospital, 1}, folder);
   const auto before = federation::load_run_record(folder);
   if (!before && before.error().code != Errc::not_found) return before.error();
+  if (!before) HIPPOCRYPT_TRY_VOID(own.options.may_begin);
   if (before && before->status == federation::RunStatus::finished)
     return RunResult{folder, *before};
   if (before) {

@@ -35,6 +35,7 @@ struct HospitalProcessOptions : RunSetup {
   std::shared_ptr<std::atomic<bool>> connected = std::make_shared<std::atomic<bool>>(false);
   federation::CrashHook on_point;
   privacy::ModelHistory inherited;  ///< from the models that this hospital uses
+  Status may_begin;  ///< Its error refuses a run that this hospital has not begun yet.
 };
 
 /// Takes part until the run is over. The folder of the run, folder/RUN, is laid out as a

@@ -12,6 +12,7 @@
 #include "inference/text/text_generator.hpp"
 #include "inference/text/text_scores.hpp"
 #include "inference/writers/result_rows.hpp"
+#include "notes/origin_marks.hpp"
 #include "task/generation/task_prompt.hpp"
 
 namespace hippocrypt {
@@ -130,6 +131,8 @@ Result<std::vector<FactMention>> Model::extract(std::string_view note) {
     }
     for (std::size_t column = 0; column < rows[i].size(); ++column)
       mentions.back().columns[table.columns()[column]] = app::cell_text(rows[i][column]);
+    if (const std::string& mark = pipeline.models().row_mark; !mark.empty())
+      mentions.back().columns[notes::origin_field] = mark;
   }
   return mentions;
 }

@@ -8,8 +8,9 @@
 
 #include "app/compare/statistics.hpp"
 #include "base/text_table.hpp"
-#include "federation/adapter/planned_bound.hpp"
+#include "federation/adapter/adapter_output.hpp"
 #include "federation/common/collusion_fields.hpp"
+#include "privacy/statement/spending.hpp"
 #include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::app::compare {
@@ -19,11 +20,13 @@ using Json = nlohmann::ordered_json;
 
 /// Returns the second epsilon of all steps that the arm's settings allow.
 std::optional<privacy::Collusion> arm_collusion(const Arm& arm) {
-  if (arm.hospitals != Hospitals::federated) return std::nullopt;
-  return privacy::bound_collusion(federation::planned_bound(arm.config));
+  if (arm.hospitals != Hospitals::federated || !arm.config.shares_noise()) return std::nullopt;
+  return planned_statement(arm.config).collusion;
 }
 
 std::string number_text(const Measure& measure, double value) {
+  if (measure.kind == MeasureKind::epsilon && std::isfinite(value))
+    return privacy::spent_cell({value}, measure.digits);
   constexpr double rounding_error = 1e-12;
   const double scaled = value * measure.scale, size = std::abs(scaled);
   const bool would_vanish = size > rounding_error && size < std::pow(10.0, -measure.digits) / 2;
@@ -112,7 +115,7 @@ std::string findings_legend(const Findings& findings) {
       "seed by seed; p is corrected for the number of arms. Where a finding is unclear, the table "
       "says\n"
       "what difference this many seeds would show nine times in ten.\n"
-      "Epsilon is that of one run with secretly sampled batches, {}.\n{}",
+      "Epsilon is what one run spends with secretly sampled batches, {}.\n{}",
       findings.comparison.seeds,
       privacy::claim_terms(fmt::format("{:g}", fmt::join(deltas, " or ")),
                            fmt::format("{}", fmt::join(units, " or "))),

@@ -25,6 +25,7 @@
 #include "privacy/accounting/analytic_gaussian.hpp"
 #include "privacy/dp_forward/embedding_release.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "privacy/registry/hospital_account.hpp"
 #include "privacy/statement/dependencies.hpp"
 #include "privacy/statement/wording.hpp"
 #include "records/runs/forward_accounts.hpp"
@@ -101,6 +102,7 @@ Result<std::optional<ReleaseHistory>> open_release_history(privacy::NoteTags tag
   };
   const auto home = federation::ledger_home({});
   if (!home) return without_home(home.error());
+  if (const auto doubt = privacy::HospitalAccount::home_warning(*home)) tell(*doubt);
   const auto store = privacy::TagStore::of_embeddings(*home);
   auto lock = store.lock();
   if (!lock && store.is_empty()) return without_home(lock.error());
@@ -233,12 +235,11 @@ std::string release_text(const EmbedOptions& flags, const privacy::EmbeddingRele
           : fmt::format("already paid for in row {} of the ledger", release.ledger_row());
   return fmt::format(
       "{} sequences in {} ({} {})\n"
-      "epsilon {} at delta {:g} for any pair of sequences in this release, {} with all\n"
-      "releases of these notes on record; budget {}; {}\n"
+      "{}; budget {}; {}\n"
       "{}\n"
       "guarantee: {}\n",
       release.sequences(), flags.out, files.size(), files.size() == 1 ? "file" : "files",
-      epsilon_text(own_epsilon(flags, release)), flags.delta, epsilon_text(release.epsilon()),
+      privacy::embedding_figures(own_epsilon(flags, release), release.epsilon(), flags.delta),
       budget_text(flags.budget), charged, noise_sentence(release.params()),
       privacy::embedding_claim());
 }

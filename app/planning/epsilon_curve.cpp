@@ -32,9 +32,9 @@ ChartSeries planned_epsilon_series(const federation::FederationConfig& config, c
 std::string epsilon_curve(const federation::FederationConfig& config) {
   const auto& settings = config.privacy;
   LineChart chart;
-  chart.title = "Epsilon after each round";
+  chart.title = "Epsilon spent after each round";
   chart.x_label = "round";
-  chart.y_label = "epsilon";
+  chart.y_label = "epsilon spent";
   chart.series = {planned_epsilon_series(config, "epsilon", settings.noise_multiplier)};
   if (config.shares_noise()) {
     const double share = config.noise_sharing().share_multiplier(settings.noise_multiplier);

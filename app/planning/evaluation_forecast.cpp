@@ -8,6 +8,7 @@
 #include "common/text_wrap.hpp"
 #include "federation/evaluation/patient_counts.hpp"
 #include "inference/scoring/unit_counts.hpp"
+#include "privacy/statement/spending.hpp"
 
 namespace hippocrypt::app {
 
@@ -50,17 +51,17 @@ std::string EvaluationForecast::text() const {
     return wrap_text(
         fmt::format("{} Each 95 % interval will be about ±{:.0f} {}s.",
                     count_terms(planned_.settings), std::ceil(half_width()), planned_.unit),
-        "private count: ");
+        "count with noise: ");
   }
   const bool is_loss = planned_.layout.kind == task::CountKind::loss;
   const double width = half_width();
   const std::uint32_t count = planned_.settings.count(planned_.rounds_planned);
   std::string text = fmt::format(
-      "{} evaluation{} on {} {}s, at epsilon {:g} in all. The 95 % interval of the {} will be "
+      "{} evaluation{} on {} {}s, {} in all. The 95 % interval of the {} will be "
       "about "
       "±{}{}. The time below leaves the scoring out.",
-      count, count == 1 ? "" : "s", units_, planned_.unit, planned_.settings.epsilon,
-      measure_name(planned_.layout.kind),
+      count, count == 1 ? "" : "s", units_, planned_.unit,
+      privacy::cost_text(planned_.settings.epsilon), measure_name(planned_.layout.kind),
       is_loss ? fmt::format("{:.3f}", width) : fmt::format("{:.1f} points", 100 * width),
       added_ < hospitals_ ? ", if the other hospitals are like this one" : "");
   if (width > (is_loss ? 0.25 : 0.1)) {
@@ -68,7 +69,7 @@ std::string EvaluationForecast::text() const {
         " That hides all but large gains; evaluate less often, raise evaluation.epsilon, or hold "
         "out more patients.";
   }
-  return wrap_text(text, "private evaluation: ");
+  return wrap_text(text, "evaluation with noise: ");
 }
 
 nlohmann::ordered_json EvaluationForecast::json() const {

@@ -5,10 +5,11 @@
 #include <algorithm>
 #include <array>
 
+#include <cmath>
 #include "base/text_table.hpp"
 #include "common/quantities.hpp"
 #include "common/text_wrap.hpp"
-#include "federation/adapter/planned_bound.hpp"
+#include "federation/adapter/adapter_output.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/secagg/common/configured.hpp"
 #include "privacy/statement/collusion_wording.hpp"
@@ -50,13 +51,13 @@ Result<FederationConfig> switched_to_shared_noise(FederationConfig config) {
 }
 
 NoiseOption noise_option(const FederationConfig& config, bool is_chosen) {
-  const privacy::RunBound bound = federation::planned_bound(config);
+  const privacy::Statement stated = planned_statement(config);
   return {.name = config.hospitals.size() == 1 ? "alone" : to_string(config.privacy.noise),
           .is_chosen = is_chosen,
           .outlook = learning_outlook(config),
           .remaining_noise = run_noise(config),
-          .epsilon = privacy::bound_epsilon({&bound, 1}, bound.delta),
-          .collusion = privacy::bound_collusion(bound)};
+          .epsilon = stated.epsilon.value_or(HUGE_VAL),
+          .collusion = stated.collusion};
 }
 
 /// A hospital with its own noise has the same epsilon, whoever colludes.
@@ -133,7 +134,7 @@ std::string NoiseAdvice::text() const {
   TextTable table{{{"training"},
                    {"outlook"},
                    {"remaining noise", Align::right},
-                   {"epsilon", Align::right},
+                   {"this run spends", Align::right},
                    {"relies on"},
                    {privacy::collusion_heading, Align::right}}};
   std::string change;

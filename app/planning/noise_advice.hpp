@@ -17,7 +17,7 @@ struct NoiseOption {
   bool is_chosen = false;
   LearningOutlook outlook = LearningOutlook::good;
   double remaining_noise = 0;
-  double epsilon = 0;  ///< It bounds this run alone, after any crashes.
+  double epsilon = 0;  ///< It bounds this run and its count, after any crashes.
   std::optional<privacy::Collusion> collusion = {};
 };
 

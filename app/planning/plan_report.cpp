@@ -14,6 +14,8 @@
 #include "base/text_table.hpp"
 #include "common/json_output.hpp"
 #include "common/quantities.hpp"
+#include "common/text_wrap.hpp"
+#include "federation/adapter/statement_json.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "privacy/statement/wording.hpp"
 
@@ -300,7 +302,8 @@ std::string plan_text(const RunPlan& plan) {
         plan.command == PlannedFor::join ? ", unless it computes them" : "");
   }
   text += '\n' + planned_budgets_text(plan);
-  text += privacy::claim_line(to_string(plan.config.privacy.unit)) + "nothing was charged\n\n";
+  text += privacy::claim_line(to_string(plan.config.privacy.unit)) +
+          wrap_text(without_controls(planned_headline(plan.statement))) + "nothing was charged\n\n";
   if (plan.evaluation) text += plan.evaluation->text() + '\n';
   if (plan.placement) text += placement_text(*plan.placement, plan.calibration.has_value()) + '\n';
   return text + rounds_text(plan) + network_text(plan) + machine_text(plan) + gpu_text(plan);
@@ -344,6 +347,7 @@ ordered_json plan_json(const RunPlan& plan) {
           {"network", network_json(plan)},
           {"placement", plan.placement ? placement_json(*plan.placement) : nullptr},
           {"evaluation", plan.evaluation ? plan.evaluation->json() : nullptr},
+          {"privacy", federation::headline_json(plan.statement)},
           {"quorum", plan.quorum()},
           {"secagg", secagg_json(plan)},
           {"budgets_suffice", plan.budgets_suffice()},

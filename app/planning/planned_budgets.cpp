@@ -2,12 +2,17 @@
 
 #include <fmt/format.h>
 
+#include <cmath>
 #include "base/text_table.hpp"
 #include "common/json_output.hpp"
 #include "common/quantities.hpp"
 #include "common/text_wrap.hpp"
+#include "federation/adapter/adapter_output.hpp"
 #include "federation/common/collusion_fields.hpp"
+#include "federation/common/ledger_place.hpp"
+#include "privacy/registry/overlap_record.hpp"
 #include "privacy/statement/collusion_wording.hpp"
+#include "privacy/statement/spending.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -51,7 +56,7 @@ ordered_json planned_epsilon_json(const privacy::SpentEpsilon& spent,
 
 std::string planned_budgets_text(const RunPlan& plan) {
   TextTable table{{{"hospital"},
-                   {"epsilon now", Align::right},
+                   {"epsilon now spent", Align::right},
                    {"at the end", Align::right},
                    {"RDP", Align::right},
                    {"PLD", Align::right},
@@ -72,8 +77,8 @@ std::string planned_budgets_text(const RunPlan& plan) {
       table.add_row(planned_collusion_row(budget));
     if (!budget.collusion_at_most || budget.collusion_at_most->epsilon <= highest) continue;
     highest = budget.collusion_at_most->epsilon;
-    remark = wrap_text(fmt::format("{}: epsilon will be at most {}{}", hospital.name,
-                                   budget_figure(budget.at_most),
+    remark = wrap_text(fmt::format("{} will have at most {}{}", hospital.name,
+                                   privacy::spent_text({budget.at_most}),
                                    privacy::collusion_condition(budget.collusion_at_most)));
   }
   return table.str() + remark;
@@ -93,6 +98,33 @@ ordered_json planned_budget_json(const BudgetForecast& budget) {
   if (budget.collusion_at_most) out["collusion_at_most"] = budget.collusion_at_most->epsilon;
   if (budget.short_collusion_budget) out["short_collusion_budget"] = *budget.short_collusion_budget;
   return out;
+}
+
+privacy::Statement forecast_statement(const RunPlan& plan, privacy::ModelHistory inherited) {
+  const federation::PrivacyConfig& settings = plan.config.privacy;
+  std::vector<privacy::StatedHospital> ledgers;
+  if (plan.hospitals.size() < plan.config.hospitals.size())
+    return planned_statement(plan.config, std::move(inherited));
+  for (const HospitalPlan& hospital : plan.hospitals) {
+    const BudgetForecast& budget = hospital.budget;
+    privacy::StatedHospital& stated = ledgers.emplace_back(
+        privacy::StatedHospital{.name = hospital.name,
+                                .epsilon = budget.at_most,
+                                .delta = budget.delta_total,
+                                .relation = budget.is_replace_one ? "replace_one" : "add_remove",
+                                .no_noise = std::isinf(budget.before.epsilon),
+                                .collusion = budget.collusion_at_most});
+    if (settings.ledger == federation::LedgerPlace::run) {
+      stated.seeded =
+          plan.command == PlannedFor::simulate && settings.sampling_rate < 1 && budget.steps > 0;
+      continue;
+    }
+    const auto known = privacy::known_overlaps_of_ledger(ledger_of(settings, hospital.name));
+    stated.accounts_overlap =
+        !known.accounts.empty() || (hospital.account && !hospital.account->overlapping.empty());
+    stated.notes_declared_public = !known.public_runs.empty();
+  }
+  return planned_statement(plan.config, std::move(inherited), std::move(ledgers));
 }
 
 }  // namespace hippocrypt::app

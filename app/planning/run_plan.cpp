@@ -7,11 +7,13 @@
 #include <tuple>
 
 #include "app/planning/head_plan.hpp"
+#include "app/planning/planned_budgets.hpp"
 #include "app/planning/recent_timing.hpp"
+#include "app/planning/run_dependencies.hpp"
 #include "base/parallel.hpp"
 #include "base/phase_timer.hpp"
 #include "federation/adapter/adapter_factory.hpp"
-#include "federation/adapter/planned_bound.hpp"
+#include "federation/adapter/adapter_output.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
 #include "federation/client/backend/run_engine.hpp"
 #include "federation/client/data/window_draw.hpp"
@@ -62,6 +64,7 @@ class Outlook {
 
   Status look() {
     const auto& config = options_.config;
+    const auto models = find_dependencies(notes_, planned(options_));
     const std::string model_path = config.model.path.string();
     HIPPOCRYPT_TRY(const auto text, model::open_model_text(model_path));
     HIPPOCRYPT_TRY(const auto shape, model::open_config(model_path));
@@ -81,6 +84,8 @@ class Outlook {
         federation::forecast_memory(config, shape, largest_pass_, out_.features.most_rows);
     HIPPOCRYPT_TRY(const auto accounts, federation::inspect_accounts(notes_, planned(options_)));
     for (std::size_t i = 0; i < accounts.size(); ++i) out_.hospitals[i].account = accounts[i];
+    out_.statement = forecast_statement(
+        out_, models ? inherited_history(models->all) : privacy::ModelHistory{{}, true});
     return {};
   }
 
@@ -191,9 +196,12 @@ Result<std::optional<PlacementTable>> plan_placement(PlanInputs& options) {
 
 /// The reason for a derived noise multiplier ends with the first epsilon.
 void add_second_epsilon_to_reason(federation::FederationConfig& config) {
+  if (!config.shares_noise()) return;
+  federation::FederationConfig training = config;
+  training.evaluation = {};
   for (federation::DerivedSetting& row : config.derived) {
     if (row.key != "privacy.noise_multiplier") continue;
-    row.reason += privacy::collusion_suffix(privacy::bound_collusion(planned_bound(config)), 2);
+    row.reason += privacy::collusion_suffix(planned_statement(training).collusion, 2);
   }
 }
 

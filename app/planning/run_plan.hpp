@@ -22,6 +22,7 @@
 #include "federation/plan/server_traffic.hpp"
 #include "federation/secagg/common/params.hpp"
 #include "hippocrypt/result.hpp"
+#include "privacy/statement/statement.hpp"
 
 namespace hippocrypt::app {
 
@@ -69,6 +70,7 @@ struct RunPlan {
   std::optional<PlacementTable> placement;            ///< none with --no-calibration
   std::vector<federation::FederationConfig> efforts;  ///< as in PlanInputs
   std::optional<LearningAdvice> advice;
+  privacy::Statement statement;  ///< that the model will have at worst
 
   bool is_alone() const { return command == PlannedFor::train; }
   /// Returns the held-out losses between rounds that take notes through the model.

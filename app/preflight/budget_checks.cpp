@@ -6,8 +6,10 @@
 #include "app/planning/toy_model.hpp"
 #include "common/quantities.hpp"
 #include "federation/client/state/account_check.hpp"
+#include "federation/common/ledger_place.hpp"
 #include "inference/scoring/unit_counts.hpp"
-#include "privacy/statement/collusion_wording.hpp"
+#include "privacy/registry/hospital_account.hpp"
+#include "privacy/statement/spending.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -29,10 +31,10 @@ Check judge_budget(federation::RunNotes& notes, std::size_t hospital,
   }
   const auto& limit = forecast->short_collusion_budget;
   const char* key = limit ? "collusion_budget" : "budget";
-  const std::string spent = fmt::format("epsilon {} of the {} of {} is spent",
-                                        epsilon_text(forecast->before.epsilon) +
-                                            privacy::collusion_suffix(forecast->collusion_before),
-                                        key, budget_text(limit.value_or(forecast->budget)));
+  const std::string spent =
+      fmt::format("the account has {} with a {} of {}",
+                  privacy::spent_text({forecast->before.epsilon, forecast->collusion_before}), key,
+                  budget_text(limit.value_or(forecast->budget)));
   const std::string remedy =
       fmt::format("agree on fewer steps or more noise, or have a larger hospital.{} approved", key);
   if (!forecast->covers_first_round()) {
@@ -51,6 +53,11 @@ std::vector<Check> check_spending(federation::RunNotes& notes, std::size_t hospi
                                   const std::filesystem::path& folder) {
   const federation::FederationConfig& config = notes.config();
   std::vector<Check> checks{judge_budget(notes, hospital, folder)};
+  const auto home = federation::ledger_home(config.privacy.ledger_home);
+  if (home && config.privacy.ledger == federation::LedgerPlace::dataset) {
+    if (const auto doubt = privacy::HospitalAccount::home_warning(*home))
+      checks.push_back(warning("ledger home", doubt->text));
+  }
   const auto accounts = federation::inspect_accounts(notes, {&hospital, 1});
   if (accounts && !accounts->empty() && !accounts->front().refusal.empty()) {
     checks.push_back(warning("other accounts", accounts->front().refusal));

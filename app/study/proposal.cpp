@@ -268,7 +268,7 @@ Result<Proposal> Proposal::review(StudyOffer offer, const PartyChoices& choices)
   proposal.changes = offered_changes(own, proposal.offer.settings);
   HIPPOCRYPT_TRY(proposal.checks.emplace_back(), check_study_model(proposal));
   if (is_hospital) HIPPOCRYPT_TRY_VOID(review_hospital(proposal));
-  proposal.terms = study_terms(proposal);
+  add_study_terms(proposal);
   return proposal;
 }
 
@@ -295,6 +295,7 @@ Status Proposal::accept(std::string_view consent) const {
     HIPPOCRYPT_TRY_VOID(
         write_file_atomically(party.folder / kept_invitation_file, offer.invitation_bytes));
   }
+  if (spending) HIPPOCRYPT_TRY_VOID(save_consent(settings, *spending));
   HIPPOCRYPT_TRY_VOID(save_toml(settings.path(), settings.root()));
   HIPPOCRYPT_TRY_VOID(save_toml(site.path(), own));
   return write_file_atomically(party.folder / accepted_terms_file, as_bytes(terms_text(*this)));

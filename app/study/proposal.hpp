@@ -8,6 +8,7 @@
 #include "app/study/party.hpp"
 #include "federation/common/federation_config.hpp"
 #include "privacy/statement/dependencies.hpp"
+#include "privacy/statement/spending.hpp"
 #include "settings/shared_settings.hpp"
 
 namespace hippocrypt::app {
@@ -66,6 +67,7 @@ struct Proposal {
   bool needs_consent = false;  ///< The hospital has not consented to that fingerprint yet.
   std::optional<federation::EvaluationConfig> count = {};  ///< that comes before the training
   std::vector<StudyTerm> terms = {};
+  std::optional<privacy::Spending> spending = {};  ///< that the terms allow the account to reach
 
   /// Errors: invalid_config, mismatch (another model).
   static Result<Proposal> review(StudyOffer offer, const PartyChoices& choices);

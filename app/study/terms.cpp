@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "app/planning/run_dependencies.hpp"
+#include "app/training/consent.hpp"
 #include "base/file.hpp"
 #include "common/json_output.hpp"
 #include "common/quantities.hpp"
@@ -17,6 +18,7 @@
 #include "federation/evaluation/patient_counts.hpp"
 #include "federation/plan/budget_forecast.hpp"
 #include "privacy/registry/overlap_record.hpp"
+#include "privacy/statement/spending.hpp"
 #include "privacy/statement/wording.hpp"
 #include "settings/suggest.hpp"
 
@@ -37,18 +39,18 @@ std::string collusion_words(const federation::BudgetForecast& forecast) {
 }
 
 /// Takes epsilon from the accountant, because a given noise_multiplier wins over privacy.epsilon.
-std::string spending_words(const federation::FederationConfig& config,
+std::string spending_words(const Proposal& proposal,
                            const Result<federation::BudgetForecast>& forecast) {
+  const auto& config = proposal.config;
   if (!federation::is_private(config.privacy) && !config.evaluation.only)
     return privacy::clause("no_noise", "All privacy").sentence();
   if (!forecast) return "This cannot be computed: " + forecast.error().detail;
   const privacy::RunBound bound = federation::planned_bound(config);
   const bool has_account = config.privacy.ledger == federation::LedgerPlace::dataset;
   return fmt::format(
-      "This run takes epsilon from {} to {} at most, {}. {}{}",
-      epsilon_text(forecast->before.epsilon) +
-          privacy::collusion_suffix(forecast->collusion_before),
-      epsilon_text(forecast->at_most),
+      "{} {} at most, {}. {}{}", proposal.count ? "The count and the run take" : "This run takes",
+      privacy::spending_range({forecast->before.epsilon, forecast->collusion_before},
+                              forecast->at_most),
       privacy::claim_terms(delta_text(forecast->delta_total + bound.overflow_delta),
                            to_string(config.privacy.unit)),
       has_account
@@ -68,11 +70,11 @@ std::string model_terms(const StudyOffer& offer, federation::RunNotes& notes,
   inherited.depend_on(inherited_history(offer.models));
   std::vector<std::string> earlier = inherited.public_runs;
   for (const auto* run : inherited.charged()) earlier.push_back(run->run);
-  const auto statement = state_model(federation::planned_history(notes.config(), inherited));
+  const auto statement = planned_statement(notes.config(), inherited);
   std::string words =
       earlier.empty() ? ""
                       : fmt::format("It descends from these runs: {}. ", fmt::join(earlier, ", "));
-  words += "Its statement will read: " + headline(statement);
+  words += planned_headline(statement);
   if (offer.models.empty()) {
     words +=
         " If the aggregator continues an earlier adapter, or other hospitals use earlier "
@@ -109,14 +111,9 @@ void add_scope_terms(const federation::PrivacyConfig& settings, const std::strin
   terms.back().text += term("", "docs/reference/guarantee.md adds the technical assumptions.");
 }
 
-/// The figures of "You spend" are those of the training alone.
 std::string first_count_words(federation::EvaluationConfig count) {
-  const double both = std::exchange(count.counting.training.epsilon, 0);
-  return federation::count_terms(count) +
-         (both > 0 ? fmt::format(" This adds to the figures above: the count and the run together "
-                                 "cost epsilon {:g} at most, on the same conditions.",
-                                 both)
-                   : "");
+  count.counting.training.epsilon = 0;  // "You spend" has the total.
+  return federation::count_terms(count);
 }
 
 std::string aggregator_words(const Proposal& proposal) {
@@ -146,11 +143,11 @@ std::string evaluation_words(const federation::FederationConfig& config) {
   if (config.evaluation.counts_patients()) return federation::count_terms(config.evaluation);
   const std::uint32_t count = config.evaluation.count(config.training_rounds());
   return fmt::format(
-      "You score the adapter {} on {} patients, and send totals with noise, at epsilon {:g} in "
-      "all. All parties get {}, and may publish it.",
+      "You score the adapter {} on {} patients, and send totals with noise, {} in all. All parties "
+      "get {}, and may publish it.",
       count == 1 ? "once" : fmt::format("{} times", count),
       config.evaluation.split == federation::ScoredSplit::all ? "all your" : "your held-out",
-      config.evaluation.epsilon,
+      privacy::cost_text(config.evaluation.epsilon),
       config.hospitals.size() == 1 ? "this hospital's result" : "the joint result");
 }
 
@@ -170,27 +167,30 @@ std::string outgoing_terms(const Proposal& proposal) {
 
 }  // namespace
 
-std::vector<StudyTerm> study_terms(const Proposal& proposal) {
+void add_study_terms(Proposal& proposal) {
   const auto& config = proposal.config;
-  std::vector<StudyTerm> terms{
-      {term("Study:", fmt::format("{}, with {}", proposal.offer.study,
-                                  word_list(config.hospital_names(), "and")))},
-      {term("Purpose:", fmt::format("The run {} {} the base model \"{}\" {}.", config.run.name,
-                                    purpose_verb(config.evaluation), proposal.offer.model(),
-                                    type_of(config.task).purpose(config.task)))}};
+  std::vector<StudyTerm>& terms = proposal.terms;
+  terms = {{term("Study:", fmt::format("{}, with {}", proposal.offer.study,
+                                       word_list(config.hospital_names(), "and")))},
+           {term("Purpose:", fmt::format("The run {} {} the base model \"{}\" {}.", config.run.name,
+                                         purpose_verb(config.evaluation), proposal.offer.model(),
+                                         type_of(config.task).purpose(config.task)))}};
   if (proposal.party.role == net::Role::server) {
     terms.push_back({term("You provide:",
                           "This machine multiplies the hospitals' encrypted activations by the "
                           "model's weights. It gets no notes, keys or adapters.")});
-    return terms;
+    return;
   }
   federation::RunNotes notes{config};
   const auto own = static_cast<std::size_t>(
       std::ranges::find(config.hospitals, proposal.party.name, &federation::HospitalConfig::name) -
       config.hospitals.begin());
   const std::string of_model = model_terms(proposal.offer, notes, own);
-  const auto forecast = federation::forecast_account(notes, own);
-  terms.push_back({term("You spend:", spending_words(config, forecast))});
+  const auto forecast = federation::forecast_account(
+      notes, own, {.count = proposal.count ? &*proposal.count : nullptr});
+  if (forecast)
+    proposal.spending = privacy::Spending{forecast->at_most, forecast->collusion_at_most};
+  terms.push_back({term("You spend:", spending_words(proposal, forecast))});
   if (proposal.count) terms.push_back({term("Count first:", first_count_words(*proposal.count))});
   terms.push_back({of_model});
   terms.push_back({outgoing_terms(proposal)});
@@ -200,7 +200,6 @@ std::vector<StudyTerm> study_terms(const Proposal& proposal) {
     add_scope_terms(config.privacy, proposal.party.name, forecast && forecast->collusion_at_most,
                     terms);
   }
-  return terms;
 }
 
 std::string terms_text(const Proposal& proposal) {

@@ -5,14 +5,12 @@
 #include <vector>
 
 #include "app/study/proposal.hpp"
+#include "app/training/consent.hpp"
 
 namespace hippocrypt::app {
 
-/// A party's folder keeps the terms that it has last accepted under this name.
-inline constexpr const char* accepted_terms_file = "accepted_terms.txt";
-
-/// Reads the hospital's notes and account.
-std::vector<StudyTerm> study_terms(const Proposal& proposal);
+/// Fills in `terms` and `spending`, for which it reads the hospital's notes and account.
+void add_study_terms(Proposal& proposal);
 /// Returns all of proposal.terms in full.
 std::string terms_text(const Proposal& proposal);
 /// Returns the summaries of those terms that the party has not accepted before.

@@ -9,6 +9,7 @@
 #include "app/planning/placement/choice.hpp"
 #include "app/planning/remaining_run.hpp"
 #include "app/training/before_charging.hpp"
+#include "app/training/consent.hpp"
 #include "app/training/evaluate_metrics.hpp"
 #include "app/training/internal_run.hpp"
 #include "app/training/judge_run.hpp"
@@ -21,7 +22,6 @@
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/client/backend/run_engine.hpp"
 #include "federation/client/state/first_adapter.hpp"
-#include "federation/client/state/own_account.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "inference/scoring/count_details.hpp"
 #include "inference/scoring/unit_counts.hpp"
@@ -98,7 +98,9 @@ class RunStarter {
     if (request_.kind == RunKind::join) HIPPOCRYPT_TRY_VOID(check_joining_account());
     HIPPOCRYPT_TRY(CountDetails count, check_count_details(config()));
     resources_.scorer = unit_scorer(std::move(count.coder));
-    HIPPOCRYPT_TRY_VOID(announce_run(intended(), count.warnings, channel_));
+    IntendedRun announced = intended();
+    if (!may_begin_) announced.hospitals.clear();  // No account will pay for a new run.
+    HIPPOCRYPT_TRY_VOID(announce_run(announced, count.warnings, channel_));
     HIPPOCRYPT_TRY_VOID(config().encryption.engine.is_external() ? start_engine()
                                                                  : choose_backend());
     channel_.monitor().show(preparing_activity);
@@ -224,6 +226,8 @@ class RunStarter {
           "--first-use is no longer needed: " + config().hospitals[hospital].name +
               " has a privacy account; leave it out, so that a lost account is noticed"));
     }
+    // The refusal waits for the aggregator, whose settings or run may not be those expected.
+    may_begin_ = check_accepted_terms(intended(), *request_.site, channel_);
     return {};
   }
 
@@ -317,6 +321,7 @@ class RunStarter {
     engine.report_budget = site.hospital.report_budget;
     engine.inherited = inherited_history(dependencies_.all);
     engine.run = options_.resume;
+    engine.may_begin = may_begin_;
     engine.reload = channel_.monitor().reload;
     engine.connected = channel_.monitor().connected;
     engine.on_run_folder = [this](const std::filesystem::path& folder) -> Status {
@@ -371,6 +376,7 @@ class RunStarter {
   RunChannel channel_;
   RunDependencies dependencies_;
   PublicNotes public_notes_;
+  Status may_begin_;
   federation::HospitalResources resources_{.tokens = request_.tokens};
   std::vector<std::size_t> hospitals_;  ///< that this process trains for
   std::optional<std::filesystem::path> resumed_;

@@ -14,6 +14,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
+#include "federation/adapter/statement_json.hpp"
 #include "federation/client/state/ledger_statement.hpp"
 #include "records/plot/cairo_plot.hpp"
 #include "records/plot/terminal_plot.hpp"
@@ -41,7 +42,7 @@ struct RunView {
   federation::RunRecord record;
   std::vector<HospitalBudget> budgets;
   std::vector<HospitalForward> forward;
-  privacy::Statement model = {};  ///< only with --statement
+  privacy::Statement model = {};
 };
 
 Result<RunView> read_view(const std::filesystem::path& folder,
@@ -135,7 +136,10 @@ Status show_reported(const std::filesystem::path& folder, const BudgetFlags& fla
   };
   if (flags.watch) return watch(look);
   HIPPOCRYPT_TRY(const auto view, read_reported(folder));
-  print_either(flags.json, reported_json(view), reported_text(view));
+  const privacy::Statement model = statement_of_run(view.record, folder);
+  auto document = reported_json(view);
+  document["privacy"] = federation::headline_json(model);
+  print_either(flags.json, document, reported_text(view) + headline_lines(model, view.record));
   return {};
 }
 
@@ -146,6 +150,7 @@ Status show_view(const RunView& view, const BudgetFlags& flags) {
   if (flags.json) {
     auto document = flags.statement ? statement_json(view.model, view.record, view.budgets)
                                     : to_json(view.record.delta, view.budgets);
+    document["privacy"] = federation::headline_json(view.model);
     if (!flags.statement) document["dp_forward"] = forward_json(view.forward);
     if (asks) document["what_if"] = answers.json;
     print_result(document);
@@ -186,9 +191,12 @@ Status show_budget(const BudgetFlags& flags) {
   if (flags.statement) {
     HIPPOCRYPT_TRY(const auto history, federation::history_of_run(record, folder));
     view.model = state_model(history);
+  } else {
+    view.model = statement_of_run(record, folder);
   }
   HIPPOCRYPT_TRY_VOID(show_view(view, flags));
-  if (!flags.json && !flags.statement) std::cout << early_stop_lines(record, folder);
+  if (!flags.json && !flags.statement && !flags.what_if.asks())
+    std::cout << '\n' << headline_lines(view.model, record);
   return {};
 }
 

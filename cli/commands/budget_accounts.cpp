@@ -129,7 +129,7 @@ std::string accounts_text(const std::filesystem::path& home, const std::vector<A
                    {"run"},
                    {"rounds", Align::right},
                    {"steps", Align::right},
-                   {"epsilon after it", Align::right},
+                   {"epsilon spent after it", Align::right},
                    {"last charge (UTC)"}}};
   std::string remarks;
   for (const Account& account : accounts) {
@@ -143,18 +143,17 @@ std::string accounts_text(const std::filesystem::path& home, const std::vector<A
     name_all("these internal models are as confidential as its notes:",
              account.overlaps.internal_runs);
     if (!account.report.evaluation.rows.empty()) {
-      remarks += fmt::format("{}: epsilon is {} in all; {}\n", account.hospital,
-                             app::epsilon_text(account.report.spent.epsilon),
+      remarks += fmt::format("{}: {} in all; {}\n", account.hospital,
+                             privacy::spent_text({account.report.spent.epsilon}),
                              account.report.evaluation_remark());
     }
     if (account.report.collusion)
       remarks +=
           fmt::format("{}: {}\n", account.hospital, collusion_remark(*account.report.collusion));
     for (const AccountRun& run : account.runs) {
-      table.add_row(
-          {account.hospital, run.run, std::to_string(run.rounds), std::to_string(run.steps),
-           app::epsilon_text(run.epsilon) + privacy::collusion_suffix(run.collusion_epsilon),
-           utc_text(run.last_charge)});
+      table.add_row({account.hospital, run.run, std::to_string(run.rounds),
+                     std::to_string(run.steps), spent_cell(federation::spending_in(run)),
+                     utc_text(run.last_charge)});
     }
   }
   return table.str() + remarks +

@@ -139,7 +139,7 @@ std::string of_hospital(const federation::RunRecord& record, const HospitalBudge
                      run.value("roster", ""))});
   }
   table.add_row({"clip", fmt::format("{:g} (in the last row)", last.clip)});
-  table.add_row({"epsilon",
+  table.add_row({"epsilon spent",
                  fmt::format("{} at delta {:g}", epsilon_text(report.spent.epsilon), report.delta) +
                      privacy::collusion_condition(report.collusion)});
   table.add_row({"by RDP", fmt::format("{} (order {:g})", epsilon_text(report.spent.rdp.epsilon),

@@ -7,7 +7,7 @@
 
 #include "cli/commands/budget.hpp"
 #include "privacy/accounting/calibration.hpp"
-#include "privacy/statement/figures.hpp"
+#include "privacy/statement/spending.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -44,8 +44,8 @@ std::string add_collusion_after(privacy::SampledGaussian more, const federation:
   const double epsilon = std::max(account.spent(record.delta).epsilon, report.evaluation.epsilon);
   json[key] = epsilon;
   const bool is_over = report.collusion && epsilon > report.collusion->budget;
-  return fmt::format("; if all other hospitals collude, epsilon is then {}{}",
-                     privacy::epsilon_text(epsilon),
+  return fmt::format("; if all other hospitals collude, that makes {}{}",
+                     privacy::spent_text({epsilon}),
                      is_over ? ", which collusion_budget does not allow" : "");
 }
 

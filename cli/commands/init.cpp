@@ -50,6 +50,10 @@ struct InitFlags : StudyAnswers {
   }
 };
 
+struct NotesSurvey : task::TaskSurvey {
+  std::size_t most_patients = 0;  ///< of one hospital
+};
+
 constexpr Question notes_question{
     "--notes", "Notes of a hospital: an exported file, an archive or a folder (empty: no more)"};
 constexpr Question text_question{"--text",
@@ -58,10 +62,14 @@ constexpr Question patient_question{"--patient",
                                     "Which field holds the patient ID? (empty: take another file)"};
 /// Adds usable notes to `survey`. Errors: those of read_notes, invalid_config (no field names the
 /// patient), unsupported (a folder does not say whose the texts are).
-Status check_source(const NotesSource& source, task::TaskSurvey& survey) {
+Status check_source(const NotesSource& source, NotesSurvey& survey) {
   HIPPOCRYPT_TRY(const auto file, notes::read_notes(source.path, source.fields));
   if (file.report.has_patients || notes::is_switched_off(source.fields.patient)) {
     survey.add(file);
+    survey.most_patients =
+        std::max(survey.most_patients, file.report.train_patients + file.report.heldout_patients);
+    if (const auto dropped = notes::dropped_marks_warning(file.report, source.path))
+      print_notice(*dropped);
     if (const std::size_t count = file.report.count_of(notes::unreviewed_suggestions.key)) {
       print_notice(Notice::warning(
           "notes_left_out",
@@ -88,7 +96,7 @@ Status check_source(const NotesSource& source, task::TaskSurvey& survey) {
 
 /// Asks for the fields without which `source` cannot be read, and returns whether it is usable.
 /// Errors: those of ask.
-Result<bool> ask_for_fields(NotesSource& source, task::TaskSurvey& survey) {
+Result<bool> ask_for_fields(NotesSource& source, NotesSurvey& survey) {
   Status checked = check_source(source, survey);
   for (const auto& [cause, question, field] :
        {std::tuple{Errc::malformed, text_question, &source.fields.text},
@@ -103,7 +111,7 @@ Result<bool> ask_for_fields(NotesSource& source, task::TaskSurvey& survey) {
   return checked.has_value();
 }
 
-Result<std::vector<NotesSource>> notes_of(const InitFlags& flags, task::TaskSurvey& survey) {
+Result<std::vector<NotesSource>> notes_of(const InitFlags& flags, NotesSurvey& survey) {
   std::vector<NotesSource> all;
   for (const std::string& path : flags.notes) {
     all.push_back({path, flags.fields});
@@ -140,12 +148,12 @@ Result<federation::FederationConfig> write_study(const StudyAnswers& answers,
   return config;
 }
 
-/// Adds head.tokens for a blind server. It is taken from real notes only with the user's consent.
+/// Adds head.tokens for a blind server. For real notes, the user must enter it.
 Status add_token_bound(InitFlags& flags, const federation::FederationConfig& config) {
   // If the notes cannot be planned, `plan` says why.
   const auto found = suggest_token_bound(config);
   const std::uint64_t suggested = found ? *found : 0;
-  if (flags.charges_account() && !flags.accepts_found) return ask_for_token_bound(flags, suggested);
+  if (!flags.is_practice) return ask_for_token_bound(flags, suggested);
   if (suggested == 0) return {};
   flags.settings.push_back(fmt::format("head.tokens={}", suggested));
   print_notice(Notice::info(
@@ -219,8 +227,10 @@ void report_task(const federation::FederationConfig& config, const task::TaskSur
                  const std::string& remark) {
   if (config.task.is_declared()) {
     const task::TaskSummary summary = survey.summary(config.task);
-    print_task_summary(summary.text);
-    if (!summary.warning.empty()) print_notice(Notice::warning("rare_values", summary.warning));
+    const bool is_shared = !config.privacy.is_internal;
+    print_task_summary(summary.text + list_advice(config.task, is_shared));
+    if (is_shared && !summary.warning.empty())
+      print_notice(Notice::warning("rare_values", summary.warning));
   }
   for (std::size_t i = 0; i < config.hospitals.size(); ++i) {
     const federation::HospitalConfig& hospital = config.hospitals[i];
@@ -247,7 +257,7 @@ Status init(InitFlags flags) {
   } else {
     HIPPOCRYPT_TRY_VOID(model::open_config(flags.model));
   }
-  task::TaskSurvey survey;
+  NotesSurvey survey;
   HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags, survey));
   task::TaskConfig given = flags.given_task(flags.task_type);
   const task::TaskConfig of_start = task_of_start(flags);
@@ -260,6 +270,9 @@ Status init(InitFlags flags) {
   flags.task = proposal.task;
   HIPPOCRYPT_TRY_VOID(check_model_for_task(flags.model, flags.task, survey.quoted_share()));
   HIPPOCRYPT_TRY(const auto names, name_hospitals(hospitals, flags.hospitals, charged_home(flags)));
+  // Only a blind server would learn anything about an internal run.
+  if (flags.is_internal && flags.patients.empty() && !flags.oracle.starts_with("encrypted"))
+    flags.patients = std::to_string(survey.most_patients);
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(flags));
   auto config = write_study(flags, hospitals, names);
   if (!config && flags.task.is_declared() && given == task::TaskConfig{} &&
@@ -363,10 +376,9 @@ void add_init(CLI::App& app, int& exit_code) {
                    "the notes");
   add_party_flags(command, flags->party);
   add_task_answer_flags(command, *flags, flags->task_type, true);
-  command.add_flag("--accept-found", flags->accepts_found,
-                   "Use the labels, kinds, template and rounded token count found in the notes "
-                   "without asking; they "
-                   "become public");
+  command.add_flag(
+      "--accept-found", flags->accepts_found,
+      "Use the labels, kinds and template found in the notes without asking; they become public");
   add_note_flags(command, flags->fields);
   command.footer(
       "Asks for whatever the flags leave open. With --role it writes site.toml, server.toml or "

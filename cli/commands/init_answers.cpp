@@ -38,7 +38,7 @@ void add_run_answer_flags(CLI::App& command, StudyAnswers& flags) {
   command.add_option("--rounds", flags.rounds, "Number of training rounds; default: by --effort");
   add_defaulted(command, "--backend,--oracle", flags.oracle,
                 "Compute backend for the frozen base model: plain-int8 (local), encrypted (a blind "
-                "server), or auto (the faster)");
+                "server), or auto (local, unless a blind server is much faster)");
   add_repeatable(command, "--set", flags.settings,
                  "Another setting for the file, such as training.learning_rate=1e-4; repeatable");
   command.add_flag("--practice", flags.is_practice,
@@ -120,11 +120,13 @@ Status ask_for_token_bound(StudyAnswers& flags, std::uint64_t suggested) {
   if (!has_terminal_user()) return {};
   const std::string question = fmt::format(
       "The blind server gets as many tokens from every hospital, whatever its notes hold.\n"
-      "Public upper bound on a hospital's training tokens, about twice its words (empty: {})",
-      suggested == 0 ? "the most that its patients may have, which is much more"
-                     : fmt::format("{}, which is rounded up from these notes", suggested));
-  HIPPOCRYPT_TRY(std::string bound, ask({"--set head.tokens=N", question.c_str()}));
-  if (bound.empty() && suggested > 0) bound = std::to_string(suggested);
+      "Public upper bound on a hospital's training tokens, about twice its words (empty: the most "
+      "that its patients may have, which is much more){}",
+      suggested == 0
+          ? ""
+          : fmt::format("\nThese notes need {}, which the server learns if you enter it.",
+                        suggested));
+  HIPPOCRYPT_TRY(const std::string bound, ask({"--set head.tokens=N", question.c_str()}));
   if (!bound.empty()) flags.settings.push_back("head.tokens=" + bound);
   return {};
 }

@@ -18,8 +18,8 @@ Result<std::string> ask_for_model();
 /// Asks for epsilon and the patients where they are open. Errors: invalid_config.
 Status ask_for_privacy(StudyAnswers& flags);
 
-/// Asks for head.tokens, and adds it to the settings. An empty answer takes `suggested`, unless
-/// that is 0. Without a terminal it asks nothing. Errors: those of ask.
+/// Asks for head.tokens, and adds it to the settings. It shows `suggested`, unless that is 0, but
+/// takes only what the user enters. It does nothing without a terminal. Errors: those of ask.
 Status ask_for_token_bound(StudyAnswers& flags, std::uint64_t suggested = 0);
 
 }  // namespace hippocrypt::cli

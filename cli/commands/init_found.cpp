@@ -46,4 +46,17 @@ Status confirm_found_settings(const task::TaskConfig& task, const task::TaskConf
                "the settings were not confirmed, so no file was written; " + remedy};
 }
 
+std::string list_advice(const task::TaskConfig& task, bool is_shared) {
+  if (task.kinds.empty() && task.labels.empty()) return {};
+  const char* list = task.kinds.empty() ? "labels" : "kinds";
+  const std::string sharing = fmt::format(
+      "The {}{} will be shared as they are with every party and with whoever gets the adapter; the "
+      "counts stay here.\n",
+      list, task.prompt_template.empty() ? "" : " and the template");
+  const bool has_numbers = task.kinds.empty() && is_digit(label_name(task, 0).front());
+  return fmt::format(
+      "{}--{} gives another list{}.\n", is_shared ? sharing : "", list,
+      has_numbers ? ", and --label-names gives words that the model learns more easily" : "");
+}
+
 }  // namespace hippocrypt::cli

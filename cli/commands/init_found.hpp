@@ -10,4 +10,7 @@ namespace hippocrypt::cli {
 /// invalid_config (there is no terminal, or the user declines).
 Status confirm_found_settings(const task::TaskConfig& task, const task::TaskConfig& given);
 
+/// Says who will see the task's kinds or labels, and how to change them.
+std::string list_advice(const task::TaskConfig& task, bool is_shared);
+
 }  // namespace hippocrypt::cli

@@ -14,7 +14,7 @@
 #include "notes/reading/containers/unwrap.hpp"
 #include "privacy/registry/account_list.hpp"
 #include "privacy/registry/registry_file.hpp"
-#include "privacy/statement/collusion_wording.hpp"
+#include "privacy/statement/spending.hpp"
 #include "settings/suggest.hpp"
 
 namespace hippocrypt::cli {
@@ -120,9 +120,8 @@ void offer_accounts(const std::filesystem::path& home) {
   if (!accounts || accounts->empty()) return;
   std::cerr << "These hospitals have a privacy account in " << home.string() << ":\n";
   for (const privacy::AccountSummary& account : *accounts) {
-    std::cerr << fmt::format("  {} (epsilon spent: {}{})\n", account.hospital,
-                             epsilon_text(account.epsilon),
-                             privacy::collusion_suffix(account.collusion));
+    std::cerr << fmt::format("  {} ({})\n", account.hospital,
+                             privacy::spent_text({account.epsilon, account.collusion}));
   }
 }
 

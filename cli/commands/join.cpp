@@ -36,7 +36,7 @@ void print_participation(const StoredResult& result) {
               << summary_table(budgets);
   }
   std::cout << caveat_lines(budgets) << '\n'
-            << end_summary(record, budgets)
+            << end_summary(result)
             << fmt::format("adapter: {}\nrun:     {}\n", record.adapter, result.folder.string())
             << verdict_lines(result);
   if (record.rounds_planned == 0) return;

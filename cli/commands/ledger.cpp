@@ -26,6 +26,7 @@
 #include "privacy/ledger/ledger.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
 #include "privacy/statement/collusion_wording.hpp"
+#include "privacy/statement/spending.hpp"
 #include "records/runs/ledger_target.hpp"
 
 namespace hippocrypt::cli {
@@ -182,7 +183,7 @@ Status show(const LedgerFlags& flags) {
     std::cout << fmt::format("{}\n{}head {} ({} rows)\n", path.string(),
                              table_of(ledger.rows(), flags.all), head, ledger.rows().size());
     if (spent.collusion) {
-      std::cout << fmt::format("epsilon {} at delta {:g}{}\n", epsilon_text(spent.epsilon),
+      std::cout << fmt::format("{} at delta {:g}{}\n", privacy::spent_text({spent.epsilon}),
                                spent.delta, privacy::collusion_condition(spent.collusion));
     }
   }

@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "app/hub/download.hpp"
+#include "base/owner_only.hpp"
 #include "base/parallel.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/dtype_flag.hpp"
@@ -104,6 +105,7 @@ Status smooth(const SmoothFlags& flags) {
   HIPPOCRYPT_TRY_VOID(
       model::smooth_model(bundle.model, flags.strength, magnitudes ? &*magnitudes : nullptr));
   HIPPOCRYPT_TRY(const auto after, report_matrices(bundle.model));
+  const OwnerOnly confidential{history.lacks_noise()};
   HIPPOCRYPT_TRY_VOID(model::write_model(bundle, flags.out, {.dtype = dtype}));
   if (!history.empty()) HIPPOCRYPT_TRY_VOID(federation::write_statement(history, flags.out));
   const double error_before = summarise(before).relative_frobenius;
@@ -131,6 +133,9 @@ Status write_part(const PartFlags& flags) {
   if (flags.two_trips) HIPPOCRYPT_TRY_VOID(model::offer_composed(bundle.model, machine_threads()));
   HIPPOCRYPT_TRY(const auto part, make_hospital_part(bundle.model, flags.exact_channels, 2,
                                                      model::frame_of(bundle.tokenizer)));
+  HIPPOCRYPT_TRY(const auto history,
+                 federation::read_model_statement(flags.model, federation::Binding::unchecked));
+  const OwnerOnly confidential{history.lacks_noise()};
   HIPPOCRYPT_TRY(const auto texts, model::write_hospital_part(bundle, part, flags.out));
   HIPPOCRYPT_TRY_VOID(federation::copy_model_statement(flags.model, flags.out));
   HIPPOCRYPT_TRY_VOID(federation::copy_head_record(flags.model, flags.out));

@@ -10,11 +10,13 @@
 #include "cli/commands/commands.hpp"
 #include "cli/support/flags.hpp"
 #include "cli/support/note_flags.hpp"
+#include "cli/support/notices.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/standard_output.hpp"
 #include "federation/common/federation_config.hpp"
 #include "inference/writers/table_format.hpp"
 #include "notes/note_file.hpp"
+#include "notes/suggestions.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -80,6 +82,8 @@ nlohmann::ordered_json summary_json(const NotesFlags& flags, const notes::NoteFi
 }
 
 void print_notes_summary(const NotesFlags& flags, const notes::NoteFile& file) {
+  if (const auto dropped = notes::dropped_marks_warning(file.report, flags.input))
+    print_notice(*dropped);
   if (flags.json) return print_result(summary_json(flags, file));
   const notes::NoteFileReport& report = file.report;
   std::cout << fmt::format("{}: {} notes of {} patients, {} of them held out\n", flags.input,

@@ -4,6 +4,7 @@
 
 #include <iostream>
 
+#include "base/owner_only.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/read_input.hpp"
 #include "cli/support/note_flags.hpp"
@@ -143,6 +144,7 @@ Status pretrain(const PretrainFlags& flags) {
                  model::pretrain(*config, corpus.train, flags.options, on_progress));
   progress.end(fmt::format("loss {:.4f}", last.loss));
   HIPPOCRYPT_TRY(const double heldout, heldout_loss(trained, corpus));
+  const OwnerOnly confidential{corpus.history.lacks_noise()};
   HIPPOCRYPT_TRY_VOID(model::save_model_folder(trained, flags.out, {.tokens = {*bos, *eos}}));
   HIPPOCRYPT_TRY(const auto final_tokenizer, beginning_with(tokenizer, *bos));
   HIPPOCRYPT_TRY_VOID(model::write_tokenizer_json(

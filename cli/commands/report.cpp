@@ -7,6 +7,7 @@
 #include "cli/support/output.hpp"
 #include "cli/support/standard_output.hpp"
 #include "cli/support/version.hpp"
+#include "federation/client/state/ledger_statement.hpp"
 #include "hippocrypt/run.hpp"
 #include "records/runs/run_result.hpp"
 
@@ -23,7 +24,10 @@ struct ReportFlags {
 Result<std::filesystem::path> write_page(const std::filesystem::path& folder,
                                          const ReportFlags& flags, const std::string& page) {
   const std::string ending = flags.is_shareable ? "-shareable.html" : ".html";
-  const Readers readers = flags.is_shareable ? Readers::usual : Readers::owner;
+  HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder));
+  const auto history = federation::history_of_run(record, folder);
+  const bool may_leave = flags.is_shareable && history && !history->lacks_noise();
+  const Readers readers = may_leave ? Readers::usual : Readers::owner;
   const std::filesystem::path file =
       flags.out.empty() ? folder / ("report" + ending) : std::filesystem::path{flags.out};
   const Status written = write_file_atomically(file, as_bytes(page), readers);

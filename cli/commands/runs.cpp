@@ -14,11 +14,14 @@
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
 #include "common/quantities.hpp"
+#include "federation/adapter/adapter_statement.hpp"
+#include "federation/adapter/statement_json.hpp"
 #include "federation/client/backend/hidden_states.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/report/metrics_reader.hpp"
-#include "privacy/statement/collusion_wording.hpp"
+#include "privacy/statement/spending.hpp"
+#include "privacy/statement/wording.hpp"
 #include "records/runs/run_budgets.hpp"
 #include "records/runs/run_summary.hpp"
 #include "records/runs/trained_notes.hpp"
@@ -41,18 +44,17 @@ struct RunSummary {
   std::filesystem::path folder;
   std::string damage;  ///< why there is no more to say, or empty
   federation::RunRecord record;
-  std::string started;  ///< UTC; empty where the metrics do not say
-  std::string verdict;  ///< empty: none
+  std::string started;                      ///< UTC; empty where the metrics do not say
+  std::string verdict;                      ///< empty: none
+  std::optional<privacy::Statement> model;  ///< of a finished run
 };
 
-/// Returns the account that is nearest to its budget, or null.
+/// Returns the account that has spent the most, or null.
 const federation::HospitalRecord* worst_of(const federation::RunRecord& record) {
   const federation::HospitalRecord* worst = nullptr;
   for (const auto& hospital : record.hospitals) {
     if (hospital.ledger.empty()) continue;  // an aggregator's record: the account is elsewhere
-    const double share = budget_share(hospital.epsilon, hospital.budget);
-    if (worst && share <= budget_share(worst->epsilon, worst->budget)) continue;
-    worst = &hospital;
+    if (worst == nullptr || hospital.epsilon > worst->epsilon) worst = &hospital;
   }
   return worst;
 }
@@ -122,6 +124,8 @@ RunSummary read_run(const std::filesystem::path& folder) {
   const auto status = run.record.status;
   const bool has_ended =
       status == federation::RunStatus::finished || status == federation::RunStatus::failed;
+  if (status == federation::RunStatus::finished)
+    run.model = federation::stored_statement(folder / "adapter");
   if (!has_ended) follow(run, metrics);
   const auto* worst = worst_of(run.record);
   if (!has_ended && worst && (worst->epsilon == 0 || !federation::is_claimed(folder)))
@@ -185,6 +189,7 @@ ordered_json to_json(const RunSummary& run) {
           {"hospitals", record.hospitals.size()},
           {"oracle", record.oracle},
           {"worst_account", std::move(worst)},
+          {"privacy", run.model ? federation::headline_json(*run.model) : nullptr},
           {"started", run.started},
           {"seconds", record.seconds},
           {"verdict", run.verdict},
@@ -198,14 +203,15 @@ std::string table_of(const std::vector<RunSummary>& runs) {
                    {"rounds", Align::right},
                    {"hospitals", Align::right},
                    {"backend"},
-                   {"worst epsilon", Align::right},
+                   {"epsilon spent", Align::right},
                    {"budget", Align::right},
                    {"started (UTC)"},
                    {"took", Align::right},
-                   {"release"}}};
+                   {"release"},
+                   {"model"}}};
   for (const auto& run : runs) {
     if (!run.damage.empty()) {
-      table.add_row({run.name, "damaged", "-", "-", "-", "-", "-", "-", "-", "-"});
+      table.add_row({run.name, "damaged", "-", "-", "-", "-", "-", "-", "-", "-", "-"});
       continue;
     }
     const auto& record = run.record;
@@ -216,11 +222,11 @@ std::string table_of(const std::vector<RunSummary>& runs) {
         {run.name, to_string(record.status),
          fmt::format("{}/{}", record.rounds, record.rounds_planned),
          std::to_string(record.hospitals.size()), record.oracle,
-         worst ? epsilon_text(worst->epsilon) + privacy::collusion_suffix(worst->collusion)
-               : std::string{"-"},
+         worst ? privacy::spent_cell({worst->epsilon, worst->collusion}) : std::string{"-"},
          worst ? budget_text(worst->budget) : std::string{"-"}, started.empty() ? "-" : started,
          record.seconds > 0 ? duration_text(record.seconds) : std::string{"-"},
-         record.release.empty() ? "-" : record.release});
+         record.release.empty() ? "-" : record.release,
+         run.model ? short_headline(*run.model) : "-"});
   }
   std::string text = table.str();
   for (const auto& run : runs) {

@@ -12,6 +12,7 @@
 #include "cli/commands/run_terminal.hpp"
 #include "cli/support/output.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
+#include "federation/client/state/account_check.hpp"
 #include "federation/secagg/common/configured.hpp"
 #include "privacy/statement/wording.hpp"
 #include "records/runs/brief_summary.hpp"
@@ -72,7 +73,7 @@ void print_simulation(const StoredResult& result) {
       << fmt::format(
              "\n{}{} rounds in {:.1f} s, backend {}; {:.1f} MB to the blind server, {:.1f} MB back"
              "\nadapter: {}\nrun:     {}\n",
-             end_summary(record, budgets), record.rounds, record.seconds, record.oracle,
+             end_summary(result), record.rounds, record.seconds, record.oracle,
              static_cast<double>(record.bytes_up) / 1e6,
              static_cast<double>(record.bytes_down) / 1e6, record.adapter, result.folder.string());
 }
@@ -109,7 +110,8 @@ Status run_simulate(const SimulateFlags& flags) {
     if (alone) document["compared"] = compare::alone_json(*alone);
     print_result(document);
   } else if (!flags.run.verbose) {
-    const bool is_practice = terminal.config().privacy.ledger == federation::LedgerPlace::run;
+    const bool is_practice =
+        terminal.config().task.is_declared() && federation::are_practice_notes(terminal.config());
     if (alone) std::cout << compare::alone_text(*alone) << '\n';
     std::cout << brief_summary(result, {}, is_practice);
   } else {

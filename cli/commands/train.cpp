@@ -15,7 +15,9 @@
 #include "common/interrupt.hpp"
 #include "common/quantities.hpp"
 #include "common/shipped_files.hpp"
+#include "federation/common/collusion_fields.hpp"
 #include "privacy/statement/collusion_wording.hpp"
+#include "privacy/statement/wording.hpp"
 #include "records/runs/brief_summary.hpp"
 #include "records/runs/run_result.hpp"
 #include "records/runs/run_summary.hpp"
@@ -70,10 +72,7 @@ class TrainTerminal final : public RunTerminal {
   std::string interval_line(const events::LogInterval& interval) const {
     std::string line = fmt::format("step {}/{}: loss {}, learning rate {:.3g}, ", interval.step,
                                    steps_, figure_text(interval.loss, 4), interval.learning_rate);
-    if (is_private_)
-      line +=
-          fmt::format("epsilon {}, ", epsilon_text(interval.epsilon) +
-                                          privacy::collusion_suffix(interval.collusion_epsilon));
+    if (is_private_) line += spent_text(federation::spending_in(interval)) + ", ";
     line += fmt::format("{:.0f} tokens/s", interval.tokens_per_second);
     if (interval.rejected_units == 0) return line;
     return line + fmt::format(", {} gradients were NaN or infinite and were left out",
@@ -95,8 +94,12 @@ void print_training(const StoredResult& result, bool verbose) {
                            hospital.name, figure_text(hospital.loss_before, 4),
                            figure_text(hospital.loss_after, 4), hospital.steps,
                            100 * (hospital.loss_after / hospital.loss_before - 1));
-  std::cout << claim_text(record, result.unit);
-  if (federation::is_private(record)) std::cout << caveat_lines(result.budgets);
+  if (federation::is_private(record)) {
+    std::cout << privacy::spent_text({hospital.epsilon, hospital.collusion, hospital.budget})
+              << '\n'
+              << privacy::claim_line(result.unit) << caveat_lines(result.budgets);
+  }
+  std::cout << headline_lines(result.statement, record);
   std::cout << forward_text(record, result.forward);
   std::cout << fmt::format(
       "{:.1f} s, backend {}; {:.1f} MB to the blind server, {:.1f} MB back\n"

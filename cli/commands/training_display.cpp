@@ -32,7 +32,7 @@ TrainingDisplay::TrainingDisplay(Progress& progress, std::size_t hospitals, std:
 void TrainingDisplay::hear(const federation::WorkReport& report) {
   const std::lock_guard lock{mutex_};
   if (report.kind == WorkKind::scoring) {
-    return progress_.show({"private evaluation",
+    return progress_.show({"evaluation with noise",
                            static_cast<double>(report.done) / static_cast<double>(report.total),
                            fmt::format("{}/{}", report.done, report.total)});
   }

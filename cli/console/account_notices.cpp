@@ -10,8 +10,7 @@
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "federation/plan/budget_forecast.hpp"
-#include "privacy/statement/collusion_wording.hpp"
-#include "privacy/statement/figures.hpp"
+#include "privacy/statement/spending.hpp"
 
 namespace hippocrypt::cli {
 
@@ -42,10 +41,9 @@ Result<Json> account_notices(federation::FederationConfig loaded) {
          {"before", forecast.before.epsilon},
          {"after", forecast.after.epsilon},
          {"at_most", forecast.at_most},
-         {"before_text", privacy::epsilon_text(forecast.before.epsilon, 2) +
-                             privacy::collusion_suffix(forecast.collusion_before, 2)},
-         {"after_text", privacy::epsilon_text(forecast.at_most, 2) +
-                            privacy::collusion_suffix(forecast.collusion_at_most, 2)},
+         {"before_text",
+          privacy::spent_cell({forecast.before.epsilon, forecast.collusion_before}, 2)},
+         {"after_text", privacy::spent_cell({forecast.at_most, forecast.collusion_at_most}, 2)},
          {"budget", forecast.budget},
          {"left", forecast.left()},
          {"covers_run", forecast.covers_run()},

@@ -12,6 +12,7 @@
 #include "cli/support/version.hpp"
 #include "common/scratch_folder.hpp"
 #include "common/without_exceptions.hpp"
+#include "federation/adapter/adapter_statement.hpp"
 #include "hippocrypt/run.hpp"
 #include "records/report/run_report.hpp"
 
@@ -27,7 +28,7 @@ Result<std::string> shareable_report_in(const std::filesystem::path& folder) {
 
 /// Sends those of the files that exist as a zip archive, without holding one in memory.
 void send_zip(net::HttpExchange& exchange, const std::string& name,
-              const std::vector<std::filesystem::path>& files) {
+              const std::vector<std::filesystem::path>& files, mode_t mode) {
   const auto send = [](archive*, void* client, const void* bytes, std::size_t size) -> la_ssize_t {
     const bool is_sent =
         static_cast<net::HttpExchange*>(client)->send({static_cast<const char*>(bytes), size});
@@ -44,7 +45,7 @@ void send_zip(net::HttpExchange& exchange, const std::string& name,
     const std::unique_ptr<archive_entry, void (*)(archive_entry*)> entry{archive_entry_new(),
                                                                          archive_entry_free};
     archive_entry_set_pathname(entry.get(), (name / path.filename()).c_str());
-    archive_entry_set_mode(entry.get(), S_IFREG | 0644);
+    archive_entry_set_mode(entry.get(), S_IFREG | mode);
     archive_entry_set_mtime(entry.get(), std::time(nullptr), 0);
     archive_entry_set_size(entry.get(), file.tellg());
     if (archive_write_header(zip.get(), entry.get()) != ARCHIVE_OK) return;
@@ -81,7 +82,9 @@ Status send_adapter(net::HttpCall& call, const Workplace& workplace) {
         {"adapter", "export", "--adapter=" + adapter.string(), "--gguf=" + files.back().string()},
         call.exchange));
   }
-  send_zip(call.exchange, run + '-' + format, files);
+  const auto history = federation::read_statement(adapter);
+  send_zip(call.exchange, run + '-' + format, files,
+           history && !history->lacks_noise() ? 0644 : 0600);
   return {};
 }
 

@@ -21,24 +21,12 @@ Json with_epsilon_texts(Json value) {
 }
 
 std::string planned_claim(const Json& plan, std::string_view unit) {
-  double epsilon = 0, delta = 0;
-  std::optional<privacy::Collusion> collusion;
-  for (const Json& hospital : field_in(plan, "hospitals")) {
-    const Json forecast = field_in(hospital, "privacy");
-    const Json end = field_in(forecast, "at_most");
-    if (!end.is_number()) return privacy::odds_sentences({}, unit);
-    epsilon = std::max(epsilon, end.get<double>());
-    delta = std::max(delta, forecast.value("delta_total", 0.0));
-    const auto second = federation::read_collusion(field_in(forecast, "end"));
-    if (!second) continue;
-    if (!collusion) collusion = second;
-    const Json most = field_in(forecast, "collusion_at_most");
-    collusion->epsilon =
-        std::max(collusion->epsilon, most.is_number() ? most.get<double>() : HUGE_VAL);
-    collusion->colluders = std::min(collusion->colluders, second->colluders);
-  }
-  if (collusion) collusion->epsilon = std::max(collusion->epsilon, epsilon);
-  return privacy::odds_sentences({epsilon, delta, collusion}, unit);
+  const Json stated = field_in(plan, "privacy"), epsilon = field_in(stated, "epsilon");
+  if (!epsilon.is_number()) return text_in(stated, "headline");
+  return text_in(stated, "headline") + ' ' +
+         privacy::odds_sentences({epsilon.get<double>(), stated.value("delta", 0.0),
+                                  federation::read_collusion(stated)},
+                                 unit);
 }
 
 }  // namespace hippocrypt::cli

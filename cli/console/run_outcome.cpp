@@ -3,8 +3,9 @@
 #include "base/file.hpp"
 #include "cli/console/files.hpp"
 #include "federation/adapter/adapter_statement.hpp"
-#include "federation/adapter/weights_hash.hpp"
+#include "federation/adapter/statement_json.hpp"
 #include "federation/client/state/first_adapter.hpp"
+#include "privacy/statement/wording.hpp"
 #include "records/runs/own_model.hpp"
 #include "records/runs/verdict.hpp"
 
@@ -30,29 +31,6 @@ Json shown_verdict(const std::filesystem::path& folder, const app::Verdict& verd
   return json;
 }
 
-/// Returns null for a statement that was written for other weights.
-Json bound_statement(const std::filesystem::path& adapter) {
-  Json statement = stored_json(adapter / "privacy_statement.json");
-  if (statement.is_null()) return statement;
-  const auto hash = federation::hash_of_adapter(adapter);
-  return hash && *hash == text_in(statement, "adapter_sha256") ? statement : Json{};
-}
-
-Json own_stated_run(const Json& statement, const std::string& name) {
-  Json runs = field_in(statement, "evaluations");
-  if (runs.empty() || text_in(runs.back(), "run") != name) runs = field_in(statement, "runs");
-  return runs.empty() ? Json{} : runs.back();
-}
-
-/// The planned epsilon of an earlier release is no bound, so a ledger's may be larger.
-Json epsilon_of_own_run(const Json& run) {
-  Json epsilon = field_in(run, "planned_epsilon");
-  if (run.contains("bound")) return epsilon;
-  for (const Json& hospital : field_in(run, "hospitals"))
-    epsilon = std::max(epsilon, field_in(hospital, "epsilon"));
-  return epsilon;
-}
-
 }  // namespace
 
 std::string task_of_run(const std::filesystem::path& folder) {
@@ -71,25 +49,26 @@ bool run_has_head(const std::filesystem::path& folder) {
 
 Json run_outcome(const std::filesystem::path& folder) {
   const auto verdict = app::load_verdict(folder);
-  const Json statement = bound_statement(folder / "adapter");
 
-  const Json own = own_stated_run(statement, folder.filename().string());
+  const auto model = federation::stored_statement(folder / "adapter");
+  const Json stated = model ? Json(federation::headline_json(*model)) : Json{};
   Json outcome{
       {"task", task_of_run(folder)},
       {"has_head", run_has_head(folder)},
       {"result", verdict && *verdict ? shown_verdict(folder, **verdict) : Json{}},
       {"study_result", study_result_in(folder / "adapter")},
       {"own_model", stored_json(folder / app::own_model_file)},
-      {"is_private", text_in(statement, "status") != "not_private"},
+      {"is_private", model && model->status != privacy::StatementStatus::not_private},
       {"has_result_page", is_there(folder / "adapter/result.html")},
-      {"planned_epsilon", epsilon_of_own_run(own)},
-      {"model_epsilon", statement.contains("headline") ? field_in(statement, "epsilon") : Json{}},
-      {"privacy_headline", text_in(statement, "headline")},
-      {"privacy_warnings", texts_in(statement, "warnings")}};
-  if (own.contains("collusion_epsilon"))
-    outcome["planned_collusion_epsilon"] = own.at("collusion_epsilon");
-  if (statement.contains("collusion_epsilon"))
-    outcome["model_collusion_epsilon"] = statement.at("collusion_epsilon");
+      {"planned_epsilon", field_in(stated, "epsilon")},
+      {"model_epsilon", field_in(stated, "epsilon")},
+      {"privacy_headline", text_in(stated, "headline")},
+      {"privacy_figure", model ? short_headline(*model) : ""},
+      {"privacy_warnings", clause_texts(model ? model->reservations : privacy::Clauses{})}};
+
+  if (stated.contains("collusion_epsilon"))
+    outcome["planned_collusion_epsilon"] = outcome["model_collusion_epsilon"] =
+        stated.at("collusion_epsilon");
   return outcome;
 }
 

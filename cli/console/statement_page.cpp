@@ -6,6 +6,7 @@
 #include "cli/support/app_names.hpp"
 #include "common/quantities.hpp"
 #include "federation/common/collusion_fields.hpp"
+#include "privacy/statement/spending.hpp"
 #include "records/page/svg_text.hpp"
 #include "records/report/html_parts.hpp"
 #include "records/result/passage_formats.hpp"
@@ -54,9 +55,9 @@ std::string steps_in_figures(const Json& account) {
 
 std::string evaluations_in_figures(const Json& evaluation) {
   if (evaluation.is_null()) return "";
-  return fmt::format("; {:.0f} of evaluation at epsilon {} in all, by {} composition",
-                     figure_in(evaluation, "count"), epsilon_text(figure_in(evaluation, "epsilon")),
-                     text_in(evaluation, "composition"));
+  return fmt::format(
+      "; {:.0f} of evaluation with {} in all, by {} composition", figure_in(evaluation, "count"),
+      privacy::spent_text({figure_in(evaluation, "epsilon")}), text_in(evaluation, "composition"));
 }
 
 std::string statement_appendix(const Json& account) {
@@ -68,7 +69,7 @@ std::string statement_appendix(const Json& account) {
   std::vector<std::vector<std::string>> rows{
       {"Privacy unit",
        privacy::unit_text(text("unit")) + "; neighbouring datasets: " + text("relation")},
-      {"Epsilon of the ledger",
+      {"Epsilon spent on the ledger",
        fmt::format(
            "{} (RDP accountant: {}; PLD accountant: {}; without amplification by sampling: {})",
            epsilon("epsilon"), epsilon("epsilon_rdp"), epsilon("epsilon_pld"),
@@ -107,7 +108,7 @@ Result<std::string> statement_page(const Json& statement, const std::string& hos
         "run {}. This statement counts all training on the same record up to {}.",
         hospital, text_in(statement, "run"), text_in(account, "last_charge")));
     const Json model = field_in(statement, "model");
-    body += reservation_notices(account, model);
+    body += html_paragraph(text_in(model, "headline")) + reservation_notices(account, model);
     body += passages_html(
         {lay_passage(loss_in(model), loss_in(account), budget_text(figure_in(account, "budget")),
                      text_in(account, "unit"))});

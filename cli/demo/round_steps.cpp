@@ -12,6 +12,7 @@
 #include "common/shipped_files.hpp"
 #include "hippocrypt/run.hpp"
 #include "privacy/statement/figures.hpp"
+#include "privacy/statement/spending.hpp"
 #include "privacy/statement/wording.hpp"
 #include "records/runs/run_result.hpp"
 #include "records/runs/run_summary.hpp"
@@ -76,15 +77,16 @@ Result<Shown> show_round(Tour& tour) {
 Result<Shown> show_budget(Tour& tour) {
   HIPPOCRYPT_TRY(const StoredResult held, round_of(tour));
   Shown shown{
-      "Epsilon limits what the result can reveal about one patient; lower is more private.\n"
+      "Epsilon measures how much of its patients' privacy a hospital has spent.\n"
       "A hospital writes each step into its ledger first, and stops at its budget.\n",
       to_json(held.record.delta, held.budgets)};
   shown.figures["unit"] = to_string(held.budgets.front().report.unit);
   shown.figures["relation"] = relation_of(held.budgets);
   for (const HospitalBudget& budget : held.budgets) {
-    shown.text += fmt::format("  {:10} epsilon {} of {:g} is spent; {} more rounds fit\n",
-                              budget.name, privacy::epsilon_text(budget.report.spent.epsilon, 2),
-                              budget.report.budget, budget.report.rounds_that_fit);
+    shown.text +=
+        fmt::format("  {:10} {}; {} more rounds fit\n", budget.name,
+                    privacy::spent_text({budget.report.spent.epsilon, {}, budget.report.budget}, 2),
+                    budget.report.rounds_that_fit);
   }
   shown.text +=
       fmt::format("The first round costs the most. The figures are\n{}.\n",

@@ -11,6 +11,7 @@
 #include "inference/writers/note_nlp.hpp"
 #include "inference/writers/result_rows.hpp"
 #include "model/files/model_sample.hpp"
+#include "notes/origin_marks.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/fields.hpp"
 #include "notes/reading/gathering/null_markers.hpp"
@@ -154,7 +155,14 @@ Result<PythonJson> PythonRequests::result_of(const PythonJson& request) {
   if (asked == "rows") {
     const app::ResultRows table{*pipeline_};
     for (const app::NoteResult& result : results) answers.push_back(table.objects(result));
-    return PythonJson{{"columns", table.columns()}, {"rows", answers}};
+    std::vector<std::string> columns = table.columns();
+    if (!models_.row_mark.empty()) {
+      columns.emplace_back(notes::origin_field);
+      for (auto& rows : answers) {
+        for (auto& row : rows) row[notes::origin_field] = models_.row_mark;
+      }
+    }
+    return PythonJson{{"columns", columns}, {"rows", answers}};
   }
   if (version_.empty()) {
     HIPPOCRYPT_TRY(version_, app::model_version(*models_.session));

@@ -16,8 +16,12 @@
 #include "cli/commands/init_answers.hpp"
 #include "cli/study/study_commands.hpp"
 #include "cli/support/notices.hpp"
+#include "common/text_wrap.hpp"
+#include "federation/adapter/adapter_output.hpp"
+#include "federation/adapter/start_adapter.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "model/files/open_weights.hpp"
+#include "privacy/statement/wording.hpp"
 #include "records/runs/run_summary.hpp"
 #include "settings/suggest.hpp"
 
@@ -101,6 +105,15 @@ void report_roster(const federation::FederationConfig& config) {
                      "are known.\n");
 }
 
+void report_total(const federation::FederationConfig& config) {
+  const auto models = federation::initial_dependencies(config, {});
+  const auto statement = planned_statement(
+      config, models ? inherited_history(*models) : privacy::ModelHistory{{}, true});
+  print_advice(wrap_text(
+      without_controls(asked_and_planned(config.evaluation.only ? 0 : config.privacy.epsilon,
+                                         config.evaluation.counting.comes_first, statement))));
+}
+
 void report_invitation(const Invited& invited) {
   print_notices(federation::setting_warnings(invited.config));
   if (!invited.config.masks_sums()) {
@@ -109,6 +122,7 @@ void report_invitation(const Invited& invited) {
                         "the aggregator sees each hospital's noisy update; secure aggregation "
                         "needs three hospitals and secagg.enabled = true"));
   }
+  report_total(invited.config);
   if (const auto advice = learning_advice(invited.config)) print_advice(advice->text + '\n');
   std::cout << fmt::format("wrote {}\n  fingerprint {}\n", invited.invitation.string(),
                            invited.fingerprint);

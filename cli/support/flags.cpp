@@ -36,7 +36,8 @@ void add_oracle(CLI::App& command, std::optional<std::string>& oracle) {
   command.add_option(
       "--backend,--oracle", oracle,
       "Compute backend for the frozen base model: plain-int8 or plain-fp32 (local), encrypted (a "
-      "blind server), auto (the faster of local and encrypted), or encrypted-lwe (a slower "
+      "blind server), auto (local, unless a blind server is much faster), or encrypted-lwe (a "
+      "slower "
       "encryption scheme, for comparison); default: the configuration's. --oracle is an older "
       "name");
 }

@@ -11,7 +11,7 @@
 #include "cli/support/app_names.hpp"
 #include "cli/support/notices.hpp"
 #include "common/quantities.hpp"
-#include "privacy/statement/collusion_wording.hpp"
+#include "federation/common/collusion_fields.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -44,9 +44,9 @@ std::string line_of(const metrics::Hospital& part, std::size_t name_columns) {
   if (std::isfinite(part.seconds)) line += "  " + duration_text(part.seconds);
   if (part.bytes_up > 0) line += "  " + bytes_text(static_cast<double>(part.bytes_up)) + " up";
   if (std::isfinite(part.epsilon)) {
-    line += fmt::format("  eps {}/{}", epsilon_text(part.epsilon, 2),
-                        figure_text(part.budget, 2, "unlimited"));
-    line += privacy::collusion_suffix(part.collusion_epsilon, 2);
+    privacy::Spending spent = federation::spending_in(part);
+    spent.budget = part.budget;
+    line += "  " + spent_text(spent, 2);
   }
   if (!contributed && !part.detail.empty() && part.detail != part.status) {
     line += "  " + part.detail;

@@ -9,6 +9,7 @@
 #include "federation/adapter/planned_bound.hpp"
 #include "federation/common/round_vector.hpp"
 #include "model/files/adapter_lora.hpp"
+#include "privacy/accounting/calibration.hpp"
 
 namespace hippocrypt::federation {
 
@@ -23,9 +24,11 @@ StatedRun planned_run(const FederationConfig& config, const std::string& run,
                    settings.delta};
   for (const auto& hospital : config.hospitals) stated.hospitals.push_back({hospital.name});
   privacy::RunBound& bound = stated.bound.emplace(planned_bound(config));
-  // A run that an earlier release began may have had less noise above the cap.
+  // A run that an earlier release began may have had less noise above the cap, and a larger delta.
   if (const auto plan = read_run_plan(run_folder)) {
-    if (plan->runs.back().bound.value_or(bound).capped_epsilon == 0) bound.capped_epsilon = 0;
+    const privacy::RunBound begun = plan->runs.back().bound.value_or(bound);
+    if (begun.capped_epsilon == 0) bound.capped_epsilon = 0;
+    if (begun.overflow_delta > 0) bound.overflow_delta = planned_overflow_delta(config);
   }
   return stated;
 }
@@ -35,11 +38,17 @@ Status keep_run_plan(const FederationConfig& config, const std::filesystem::path
   StatedRun& run = plan.runs.emplace_back(planned_run(config, config.run.name, run_folder));
   const bool began_without_plan =
       !read_run_plan(run_folder) && is_there(run_folder / "metrics.jsonl");
-  if (run.bound && began_without_plan) run.bound->capped_epsilon = 0;
+  if (run.bound && began_without_plan) {
+    run.bound->capped_epsilon = 0;
+    run.bound->overflow_delta = planned_overflow_delta(config);
+  }
+  add_planned_count(config, plan);
   return write_run_plan(plan, run_folder);
 }
 
-StatedRun concluded_run(StatedRun run) {
+namespace {
+
+StatedRun with_fitted_bound(StatedRun run) {
   if (!run.bound) return run;
   privacy::RunBound& bound = *run.bound;
   std::uint64_t planned = 0, charged = 0;
@@ -51,19 +60,46 @@ StatedRun concluded_run(StatedRun run) {
   const auto is_below_cap = [](const StatedHospital& one) { return one.relation == "add_remove"; };
   if (bound.capped_epsilon == 0 && std::ranges::all_of(run.hospitals, is_below_cap))
     bound.has_cap = false;
-  if (!bound.is_valid()) {
-    run.bound.reset();
-  } else if (const double epsilon = privacy::bound_epsilon({&bound, 1}, bound.delta);
-             std::isfinite(epsilon)) {
+  if (!bound.is_valid()) run.bound.reset();
+  return run;
+}
+
+}  // namespace
+
+StatedRun concluded_run(StatedRun run) {
+  run = with_fitted_bound(std::move(run));
+  if (!run.bound) return run;
+  const privacy::RunBound& bound = *run.bound;
+  if (const double epsilon = privacy::bound_epsilon({&bound, 1}, bound.delta);
+      std::isfinite(epsilon)) {
     run.planned_epsilon = epsilon;
     run.collusion = privacy::bound_collusion(bound);
   }
   return run;
 }
 
-AdapterStatement planned_history(const FederationConfig& config, AdapterStatement inherited) {
-  inherited.add(concluded_run(planned_run(config, config.run.name, {})));
-  return inherited;
+void add_planned_count(const FederationConfig& config, AdapterStatement& history) {
+  const PatientCountConfig& counting = config.evaluation.counting;
+  if (!counting.comes_first) return;
+  StatedRun count = planned_run(config, "count-" + config.run.name, {});
+  // Without any noise that fits, the bound is infinite.
+  const auto noise = privacy::rounded_noise_multiplier({counting.epsilon, count.delta, 1, 1});
+  count.bound = privacy::RunBound{
+      .delta = count.delta, .evaluation_noise = noise ? *noise : 0, .evaluations = 1};
+  history.add(concluded_run(std::move(count)));
+}
+
+privacy::Statement planned_statement(const FederationConfig& config, AdapterStatement inherited,
+                                     std::vector<StatedHospital> hospitals) {
+  if (config.privacy.is_public) {
+    inherited.public_runs.push_back(config.run.name);
+    return state_model(inherited);
+  }
+  StatedRun run = planned_run(config, config.run.name, {});
+  if (!hospitals.empty()) run.hospitals = std::move(hospitals);
+  add_planned_count(config, inherited);
+  inherited.add(with_fitted_bound(std::move(run)));
+  return state_model(inherited);
 }
 
 Status write_adapter(const FederationConfig& config, const model::LoraAdapter& adapter,

@@ -22,8 +22,14 @@ StatedRun planned_run(const FederationConfig& config, const std::string& run,
 /// Fits the run's bound to what is known of its hospitals, and derives its planned epsilon.
 StatedRun concluded_run(StatedRun run);
 
-/// Returns the history that a new run will give its model, as far as the settings tell.
-AdapterStatement planned_history(const FederationConfig& config, AdapterStatement inherited);
+/// Adds the count of evaluation.count_first, which one consent covers together with the training.
+void add_planned_count(const FederationConfig& config, AdapterStatement& history);
+
+/// Returns the statement that a new run will give its model, as far as the settings tell, and the
+/// forecast ledgers of `hospitals` if any are given.
+privacy::Statement planned_statement(const FederationConfig& config,
+                                     AdapterStatement inherited = {},
+                                     std::vector<StatedHospital> hospitals = {});
 
 /// Writes an adapter in PEFT's layout, with the runs of its base model and then those of
 /// `statement` as its statement. Errors: those of save_lora_adapter, read_model_statement and

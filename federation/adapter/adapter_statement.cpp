@@ -101,6 +101,20 @@ Result<AdapterStatement> read_statement(const std::filesystem::path& adapter) {
   return read_statement_file(adapter / adapter_statement_file, hash);
 }
 
+std::optional<privacy::Statement> stored_statement(const std::filesystem::path& adapter) {
+  const auto history = read_statement(adapter);
+  if (!history) return std::nullopt;
+  const auto read = [&history](const nlohmann::json& value) {
+    // The figure of a release that wrote no headline is no bound.
+    if (!value.contains("headline") || value.at("epsilon").is_null()) return state_model(*history);
+    return state_model(
+        *history, privacy::PrivacyLoss{value.at("epsilon").get<double>(),
+                                       value.at("delta").get<double>(), read_collusion(value)});
+  };
+  const auto stated = load_json(adapter / adapter_statement_file, statement_format, read);
+  return stated ? *stated : std::nullopt;
+}
+
 bool has_statement(const std::filesystem::path& model) {
   return !model.empty() && is_there(place_of_model(model) / adapter_statement_file);
 }

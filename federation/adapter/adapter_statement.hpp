@@ -35,6 +35,10 @@ Status write_statement(const AdapterStatement& statement, const std::filesystem:
 /// was written for other weights. Errors: io, malformed, unsupported (a newer version).
 Result<AdapterStatement> read_statement(const std::filesystem::path& adapter);
 
+/// States a finished adapter quickly, for lists, with the figure that its file holds. Returns
+/// nothing if there is no readable statement.
+std::optional<privacy::Statement> stored_statement(const std::filesystem::path& adapter);
+
 bool has_statement(const std::filesystem::path& model);
 
 /// Checking reads all of a model's weights, which a mere warning is not worth.

@@ -29,6 +29,13 @@ std::map<double, std::uint64_t> steps_by_noise(const PrivacyConfig& given, std::
 
 }  // namespace
 
+double planned_overflow_delta(const FederationConfig& config) {
+  const std::uint64_t steps = std::uint64_t{config.training_rounds()} * config.run.steps_per_round;
+  if (steps == 0) return 0;
+  return privacy::overflow_delta(privacy::charged_overflow(config.privacy.delta, steps),
+                                 steps + spare_steps);
+}
+
 privacy::RunBound planned_bound(const FederationConfig& config) {
   const PrivacyConfig& given = config.privacy;
   privacy::RunBound bound{.sampling_rate = given.sampling_rate,
@@ -39,8 +46,7 @@ privacy::RunBound planned_bound(const FederationConfig& config) {
   if (steps == 0) return bound;
   const auto counts = steps_by_noise(given, steps);
   bound.training.assign(counts.begin(), counts.end());
-  bound.overflow_delta =
-      privacy::overflow_delta(privacy::charged_overflow(given.delta, steps), steps + spare_steps);
+  if (given.sampling_rate < 1) bound.overflow_delta = planned_overflow_delta(config);
   bound.sharing = config.noise_sharing();
   // With shared noise, a hospital above the cap is refused.
   bound.has_cap = given.patients > 0 && !config.shares_noise();

@@ -106,7 +106,7 @@ nlohmann::ordered_json clauses_json(const privacy::Clauses& clauses) {
   return list;
 }
 
-nlohmann::ordered_json statement_json(const privacy::Statement& statement) {
+nlohmann::ordered_json headline_json(const privacy::Statement& statement) {
   nlohmann::ordered_json value;
   const JsonFieldWriter write{value};
   write("status", to_string(statement.status));
@@ -115,6 +115,12 @@ nlohmann::ordered_json statement_json(const privacy::Statement& statement) {
   write_collusion(value, statement.collusion);
   write("delta", statement.delta);
   write("unit", statement.unit);
+  return value;
+}
+
+nlohmann::ordered_json statement_json(const privacy::Statement& statement) {
+  nlohmann::ordered_json value = headline_json(statement);
+  const JsonFieldWriter write{value};
   write("relation", statement.relation);
   write("warnings", clause_texts(statement.reservations));
   write("reservations", clauses_json(statement.reservations));

@@ -10,6 +10,8 @@ inline constexpr JsonFormat statement_format{
     1, 64U << 20, 8, ": this privacy statement is damaged; copy it again", false, 2};
 
 nlohmann::ordered_json clauses_json(const privacy::Clauses& clauses);
+/// Returns the status, the headline and its figures, with which statement_json begins.
+nlohmann::ordered_json headline_json(const privacy::Statement& statement);
 nlohmann::ordered_json statement_json(const privacy::Statement& statement);
 
 nlohmann::ordered_json history_json(const privacy::ModelHistory& history);

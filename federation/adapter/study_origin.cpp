@@ -70,6 +70,20 @@ Status StudyOrigin::add_report(ByteView report) {
   return {};
 }
 
+Result<std::vector<Notice>> admit_start(const FederationConfig& config,
+                                        const std::filesystem::path& first_adapter,
+                                        const std::optional<std::filesystem::path>& begun) {
+  HIPPOCRYPT_TRY(auto models, initial_dependencies(config, first_adapter));
+  if (begun) {
+    HIPPOCRYPT_TRY(auto kept, read_kept_origin(*begun));
+    if (kept.lacks_noise())
+      models.push_back({"the adapter that " + begun->string() + " began with", std::move(kept)});
+  }
+  return admit_dependencies(models, config.privacy.allows_not_private
+                                        ? privacy::NotPrivate::accepted
+                                        : privacy::NotPrivate::needs_flag);
+}
+
 Status check_report(const AdapterStatement& report, bool takes_not_private) {
   if (takes_not_private || !report.lacks_noise()) return {};
   return Error{Errc::invalid_config,
@@ -110,9 +124,7 @@ std::vector<Notice> ReceivedOrigin::news(const FederationConfig& config,
   if (told == before) return notices;
   const auto admitted = admit_dependencies(dependencies(), privacy::NotPrivate::accepted);
   notices.insert(notices.end(), admitted->begin(), admitted->end());
-  notices.push_back(Notice::info(
-      "composed",
-      "the statement will read: " + headline(state_model(planned_history(config, told)))));
+  notices.push_back(Notice::info("composed", planned_headline(planned_statement(config, told))));
   return notices;
 }
 

@@ -35,6 +35,13 @@ class StudyOrigin {
   std::shared_ptr<const Bytes> document_;
 };
 
+/// The hospitals get the exact weights of the start, so the aggregator must refuse one without
+/// noise, whatever they would accept. `begun` is the folder of a run that resumes. Errors: those of
+/// admit_dependencies and read_statement.
+Result<std::vector<Notice>> admit_start(const FederationConfig& config,
+                                        const std::filesystem::path& first_adapter,
+                                        const std::optional<std::filesystem::path>& begun);
+
 /// One hospital must not take the guarantee from all others unless the coordinator allows it.
 /// Errors: invalid_config.
 Status check_report(const AdapterStatement& report, bool takes_not_private);

@@ -9,6 +9,7 @@
 #include "hippocrypt/events.hpp"
 #include "privacy/accounting/collusion.hpp"
 #include "privacy/accounting/noise_sharing.hpp"
+#include "privacy/statement/spending.hpp"
 
 namespace hippocrypt::federation {
 
@@ -57,5 +58,12 @@ std::string reported_collusion(const std::optional<privacy::Collusion>& collusio
 /// Reads it from such a unit. A figure that cannot be read counts as infinite.
 std::optional<privacy::Collusion> collusion_in_unit(const std::string& unit);
 std::string unit_without_collusion(const std::string& unit);
+
+/// Returns what an event says that its hospital has spent.
+template <class Event>
+privacy::Spending spending_in(const Event& event) {
+  if (std::isnan(event.collusion_epsilon)) return {event.epsilon};
+  return {event.epsilon, privacy::Collusion{event.collusion_epsilon}};
+}
 
 }  // namespace hippocrypt::federation

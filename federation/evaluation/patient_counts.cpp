@@ -7,6 +7,7 @@
 #include <array>
 #include <cmath>
 #include <span>
+#include "privacy/statement/spending.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -140,10 +141,10 @@ std::string count_explanation(const EvaluationResult& result) {
 std::string count_terms(const EvaluationConfig& settings) {
   const PatientCountConfig& counting = settings.counting;
   std::string text = fmt::format(
-      "You count all your patients in this study{} once, and send the counts with noise, at "
-      "epsilon {:g}. All "
+      "You count all your patients in this study{} once, and send the counts with noise, {}. All "
       "parties get the sums, and may publish them.",
-      settings.counts_annotations() ? " and those that training can use" : "", settings.epsilon);
+      settings.counts_annotations() ? " and those that training can use" : "",
+      privacy::cost_text(settings.epsilon));
   if (!counting.entries.empty()) {
     text +=
         fmt::format(" This includes the patients {} each of these: {}.",

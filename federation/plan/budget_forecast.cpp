@@ -9,7 +9,7 @@
 #include "privacy/dp_sgd/dp_account.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "privacy/statement/collusion_wording.hpp"
-#include "privacy/statement/figures.hpp"
+#include "privacy/statement/spending.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -161,6 +161,10 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
   out.collusion_before = account.collusion();
   out.steps_before = account.steps();
   out.is_replace_one = params.relation == privacy::NeighbouringRelation::replace_one;
+  if (const EvaluationConfig* count = progress.count) {
+    const privacy::DpAccount counting = account_with(evaluation_params(*count, params));
+    HIPPOCRYPT_TRY_VOID(ledger.charge(counting.entry(1, 0, 1, count->clip)));
+  }
   if (!evaluation.only)
     HIPPOCRYPT_TRY_VOID(forecast_training(run, progress.steps, account, ledger, out));
   if (evaluation.is_enabled()) {
@@ -207,17 +211,19 @@ Result<BudgetForecast> forecast_account(RunNotes& run_notes, std::size_t hospita
 }
 
 std::string spending_sentence(const std::string& hospital, const BudgetForecast& forecast) {
-  const std::string worst = privacy::epsilon_text(forecast.at_most);
-  const std::string planned = privacy::epsilon_text(forecast.after.epsilon);
-  std::string text = fmt::format("{}: this run takes its epsilon from {} to ", hospital,
-                                 privacy::epsilon_text(forecast.before.epsilon) +
-                                     privacy::collusion_suffix(forecast.collusion_before));
+  const auto takes = [&](double after) {
+    return fmt::format(
+        "{}: this run takes its {}", hospital,
+        privacy::spending_range({forecast.before.epsilon, forecast.collusion_before}, after));
+  };
   if (!forecast.limits_waste && std::isfinite(forecast.after.epsilon)) {
-    return text + planned + privacy::collusion_suffix(forecast.collusion_after) +
+    return takes(forecast.after.epsilon) + privacy::collusion_suffix(forecast.collusion_after) +
            "; an earlier release began it, so every further crash may add a batch";
   }
-  text += worst;
-  if (worst != planned) text += fmt::format(" at most ({} if it goes as planned)", planned);
+  std::string text = takes(forecast.at_most);
+  const std::string planned = privacy::spent_cell({forecast.after.epsilon});
+  if (planned != privacy::spent_cell({forecast.at_most}))
+    text += fmt::format(" at most ({} if it goes as planned)", planned);
   if (forecast.is_replace_one) text += ", charged as replace_one";
   text += std::isinf(forecast.budget)
               ? ", and it has no budget that limits this"

@@ -60,6 +60,7 @@ struct RunProgress {
   std::uint32_t scored_round = 0;                    ///< the last round with an evaluation
   /// Counts the batches that further crashes may waste. An earlier release set no limit.
   std::optional<std::uint64_t> repeats = spare_steps;
+  const EvaluationConfig* count = nullptr;  ///< that is still to be charged before the run
 };
 
 /// Plays the rest of the run, after `before`. Errors: mismatch (rows of another

@@ -40,6 +40,7 @@ Result<PipelineModels> PipelineModels::open(const ModelOptions& options,
   PipelineModels models{.has_adapter = !options.adapter.empty() || !options.run.empty()};
   HIPPOCRYPT_TRY(models.session, ModelSession::open(options, stop, use));
   HIPPOCRYPT_TRY_VOID(models.open_details(options, models.session->task(), stop));
+  models.row_mark = models.find_row_mark();
   return models;
 }
 
@@ -54,6 +55,13 @@ Status PipelineModels::open_details(const ModelOptions& options, const task::Tas
     HIPPOCRYPT_TRY(coder, MentionCoder::open(options, learned.kinds));
   }
   return {};
+}
+
+std::string PipelineModels::find_row_mark() const {
+  notes::OriginMarks marks{not_private_mark(session->source())};
+  if (judge) marks.insert(not_private_mark(judge->source()));
+  marks.erase("");
+  return notes::joined_marks(marks);
 }
 
 Result<std::string> PipelineModels::origin_mark(const std::string& version) const {

@@ -18,6 +18,7 @@ struct PipelineModels {
   std::optional<MentionCoder> coder = {};
   bool has_adapter = false;                  ///< the user has named one
   std::vector<std::string> rule_links = {};  ///< They lead to the nearest mention.
+  std::string row_mark = {};                 ///< `open` keeps find_row_mark() here.
 
   /// `stop` must outlive the result. Errors: those of ModelSession::open and of open_details.
   static Result<PipelineModels> open(const ModelOptions& options, const std::atomic<bool>& stop,
@@ -32,6 +33,8 @@ struct PipelineModels {
   /// Identifies the judge, the coder and the rules in the same way on every machine; empty without
   /// them.
   std::string details_digest() const;
+  /// Returns the mark that every row must carry if either model is not private; else nothing.
+  std::string find_row_mark() const;
   /// Returns the mark for their outputs. Errors: those of mark_of_models.
   Result<std::string> origin_mark(const std::string& version = {}) const;
 };

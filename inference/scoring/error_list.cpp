@@ -109,17 +109,29 @@ ModelExamples examples_of(const PipelineModels& models, const task::ScoredModel&
   return examples;
 }
 
-std::string error_table(const ModelExamples& examples, const TableFormat& format) {
-  const RecordPrinter printer{format,
-                              {"patient", "note", "error", "kind", "value", "expected", "predicted",
-                               "count", "begin", "end", "offset", "passage"}};
+std::string error_table(const ModelExamples& examples, const TableFormat& format,
+                        const std::string& mark) {
+  RecordPrinter printer{format,
+                        {"patient", "note", "error", "kind", "value", "expected", "predicted",
+                         "count", "begin", "end", "offset", "passage"}};
+  if (!mark.empty()) printer.columns.emplace_back(notes::origin_field);
   TableCounts counts;
   std::string table = printer.header();
   for (const ModelError& one : examples.errors) {
-    table += printer.line({one.patient, one.note, one.error, one.kind, one.value, one.expected,
-                           one.predicted, one.count, one.begin, one.end,
-                           count_characters(one.before), one.before + one.marked + one.after},
-                          counts);
+    Cells cells{one.patient,
+                one.note,
+                one.error,
+                one.kind,
+                one.value,
+                one.expected,
+                one.predicted,
+                one.count,
+                one.begin,
+                one.end,
+                count_characters(one.before),
+                one.before + one.marked + one.after};
+    if (!mark.empty()) cells.emplace_back(mark);
+    table += printer.line(cells, counts);
   }
   return table + printer.footer();
 }

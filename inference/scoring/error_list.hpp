@@ -17,7 +17,8 @@ ModelExamples examples_of(const PipelineModels& models, const task::ScoredModel&
                           std::span<const task::NoteKey> keys = {});
 
 /// Returns a row for each error. The column `offset` counts the characters of `passage` before it.
-std::string error_table(const ModelExamples& examples, const TableFormat& format);
+std::string error_table(const ModelExamples& examples, const TableFormat& format,
+                        const std::string& mark);
 
 /// Writes the notes that have errors for an annotation tool, each with the model's suggestions and
 /// the field "errors". Errors: those of Pipeline::for_task and write_note_table.

@@ -93,6 +93,7 @@ class RunningService final : public ModelService {
   std::optional<ServiceToken> token_;
   task::TaskConfig task_;
   std::optional<ResultRows> table_;
+  std::string row_mark_;
   std::string version_, origin_, last_warning_;
   std::unique_ptr<NoteQueue> queue_;
   std::mutex parsing_, warning_;
@@ -124,6 +125,7 @@ Status RunningService::load() {
   for (const Notice& warning : pipeline->warnings()) warn(warning);
   task_ = pipeline->task();
   table_.emplace(*pipeline);
+  row_mark_ = models.row_mark;
   HIPPOCRYPT_TRY(version_, model_version(*models.session));
   std::string asked = models.details_digest();
   const task::Request& request = options_.request;
@@ -156,7 +158,8 @@ void RunningService::add_routes() {
   get("/", served_json({{"post", table_route(task_)}, {"openapi", "/openapi.json"}}));
   get("/health", up);
   get("/openapi.json",
-      {200, "application/json", openapi_description(task_, *table_, token_.has_value())});
+      {200, "application/json",
+       openapi_description(task_, *table_, !row_mark_.empty(), token_.has_value())});
   get("/labeling-interface", {.body = label_studio_interface(task_)});
   add("GET", "/ready", [this, up](auto&, auto&) { return gate_.is_closed() ? unavailable() : up; });
   add("GET", "/metrics", [this](auto&, auto&) -> net::HttpAnswer {
@@ -164,7 +167,7 @@ void RunningService::add_routes() {
             metrics_.page(*queue_, gate_.requests())};
   });
   post(table_route(task_), [this](const nlohmann::json& body) {
-    return read_table_request(body, *table_, options_.markup == "keep");
+    return read_table_request(body, *table_, options_.markup == "keep", row_mark_);
   });
   const std::string own = table_route(task_);
   add("POST", own == "/v1/extract" ? "/v1/classify" : "/v1/extract", [own](auto&, auto&) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/characters.hpp"
+#include "notes/origin_marks.hpp"
 #include "notes/reading/gathering/null_markers.hpp"
 #include "notes/reading/markup.hpp"
 
@@ -63,7 +64,7 @@ const nlohmann::json& request_field(const nlohmann::json& object, const std::str
 }
 
 Result<NoteRequest> read_table_request(const nlohmann::json& body, const ResultRows& table,
-                                       bool keeps_markup) {
+                                       bool keeps_markup, const std::string& mark) {
   std::span<const nlohmann::json> given{&body, 1};
   if (body.contains("notes")) {
     if (body.size() > 1 || !body["notes"].is_array())
@@ -87,12 +88,14 @@ Result<NoteRequest> read_table_request(const nlohmann::json& body, const ResultR
     HIPPOCRYPT_TRY_VOID(request.add(text));
     found.push_back(std::move(own));
   }
-  request.reply = [&table, ids = std::move(found),
+  request.reply = [&table, mark, ids = std::move(found),
                    converted = std::move(plain)](const std::vector<NoteResult>& answers) {
     auto rows = nlohmann::ordered_json::array(), incomplete = nlohmann::ordered_json::array();
     for (std::size_t i = 0; i < answers.size(); ++i) {
-      for (const nlohmann::ordered_json& row : table.objects(answers[i]))
+      for (const nlohmann::ordered_json& row : table.objects(answers[i])) {
         rows.emplace_back(ids[i]).update(row);
+        if (!mark.empty()) rows.back()[notes::origin_field] = mark;
+      }
       if (answers[i].is_incomplete()) incomplete.push_back(ids[i]["note"]);
     }
     return nlohmann::ordered_json{

@@ -6,6 +6,7 @@
 
 #include "inference/serve/labeling_interface.hpp"
 #include "inference/serve/note_request.hpp"
+#include "notes/origin_marks.hpp"
 #include "task/config/task_type.hpp"
 
 namespace hippocrypt::app {
@@ -58,7 +59,7 @@ ApiJson api_reference(const std::string& name) {
   return {{"$ref", "#/components/schemas/" + name}};
 }
 
-ApiJson api_row_schema(const task::TaskConfig& task, const ResultRows& table) {
+ApiJson api_row_schema(const task::TaskConfig& task, const ResultRows& table, bool is_marked) {
   const ApiJson fraction{{"type", "number"}, {"minimum", 0}, {"maximum", 1}};
   const ApiJson name{{"type", "string"}, {"enum", suggested_values(task)}};
   ApiJson cells{{"patient", api_reference("Id")}, {"note", api_reference("Id")}};
@@ -75,12 +76,13 @@ ApiJson api_row_schema(const task::TaskConfig& task, const ResultRows& table) {
     if (!task.multi_label) cells["label"]["enum"].push_back(nullptr);
     for (const std::string& label : task.labels) add("p_" + label, fraction);
   }
+  if (is_marked) cells[notes::origin_field] = {{"type", "string"}};
   ApiJson row{{"type", "object"}, {"properties", cells}};
   for (const auto& cell : cells.items()) row["required"].push_back(cell.key());
   return row;
 }
 
-ApiJson api_schemas(const task::TaskConfig& task, const ResultRows& table) {
+ApiJson api_schemas(const task::TaskConfig& task, const ResultRows& table, bool is_marked) {
   ApiJson schemas = ApiJson::parse(api_fixed_schemas);
   schemas["Id"]["oneOf"][0]["maxLength"] = most_served_id_characters;
   schemas["Note"]["properties"]["text"]["description"] =
@@ -88,7 +90,7 @@ ApiJson api_schemas(const task::TaskConfig& task, const ResultRows& table) {
                   most_served_note_characters);
   schemas["Notes"]["properties"]["notes"]["maxItems"] = most_served_notes;
   schemas["Tasks"]["properties"]["tasks"]["maxItems"] = most_served_notes;
-  schemas["Row"] = api_row_schema(task, table);
+  schemas["Row"] = api_row_schema(task, table, is_marked);
   return schemas;
 }
 
@@ -127,7 +129,7 @@ std::string table_route(const task::TaskConfig& task) {
 }
 
 std::string openapi_description(const task::TaskConfig& task, const ResultRows& table,
-                                bool has_token) {
+                                bool is_marked, bool has_token) {
   ApiJson paths;
   paths[table_route(task)] =
       api_path(type_of(task).command, api_body("The rows of one note or many.", "Table"), has_token,
@@ -152,7 +154,7 @@ std::string openapi_description(const task::TaskConfig& task, const ResultRows& 
   ApiJson all{{"openapi", "3.0.3"},
               {"info", {{"title", "Hippocrypt: " + type_of(task).name}, {"version", "1"}}},
               {"paths", paths},
-              {"components", {{"schemas", api_schemas(task, table)}}}};
+              {"components", {{"schemas", api_schemas(task, table, is_marked)}}}};
   if (has_token) {
     for (const char* scheme : {"bearer", "basic"})
       all["components"]["securitySchemes"][scheme] = {{"type", "http"}, {"scheme", scheme}};

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <cctype>
 #include "base/file.hpp"
 #include "base/utf8.hpp"
 #include "federation/adapter/statement_json.hpp"
@@ -14,6 +15,9 @@ namespace hippocrypt::app {
 namespace {
 
 constexpr std::size_t most_marked_name_bytes = 100, most_kept_mark_bytes = std::size_t{1} << 20;
+
+/// The name of a run follows this. No packed document begins so.
+constexpr std::string_view not_private_start = "hippocrypt-model:not-private-";
 
 struct MarkedModel {
   std::string name = "whose mark is damaged", version;
@@ -30,6 +34,10 @@ std::string public_name_of(const std::string& spec) {
 }
 
 MarkedModel model_in_mark(std::string_view mark) {
+  if (mark.starts_with(not_private_start)) {
+    const std::string run{mark.substr(not_private_start.size(), most_marked_name_bytes)};
+    return {run, {}, {.runs = {privacy::StatedRun{run, "patient", "run"}}}};
+  }
   const auto read = [](const nlohmann::json& value) {
     return MarkedModel{shown(value.at("name").get<std::string>(), most_marked_name_bytes),
                        value.at("model_version").get<std::string>(), federation::history_in(value)};
@@ -86,6 +94,22 @@ Result<std::string> mark_of_models(std::span<const ModelOptions> models,
       document.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace));
 }
 
+std::string not_private_mark(const privacy::ModelHistory& history) {
+  const auto run = std::ranges::find_if(history.runs, &privacy::StatedRun::lacks_noise);
+  if (run == history.runs.end()) return {};
+  std::string name = run->run.substr(0, most_marked_name_bytes);
+  std::ranges::replace_if(
+      name, [](unsigned char c) { return std::isalnum(c) == 0 && c != '_'; }, '-');
+  return std::string{not_private_start} + name;
+}
+
+std::string not_private_mark(const ModelOptions& model) {
+  auto history = federation::read_model_statement(model.model, federation::Binding::unchecked);
+  const bool has_own = federation::has_statement(model.adapter) || is_run_checkpoint(model.adapter);
+  if (history && !history->lacks_noise() && has_own) history = statement_of_adapter(model);
+  return history ? not_private_mark(*history) : std::string{notes::model_mark_start};
+}
+
 Status remember_model_mark(const std::string& version, const std::string& mark) {
   HIPPOCRYPT_TRY(const auto file, kept_mark_file(version));
   HIPPOCRYPT_TRY_VOID(create_private_folder(file.parent_path().parent_path()));
@@ -113,7 +137,8 @@ std::vector<privacy::Dependency> models_of_marks(const notes::OriginMarks& marks
   found.reserve(models.size());
   for (MarkedModel& model : models) {
     found.push_back(
-        {fmt::format("the model {} (it suggested, chose or masked notes in {})", model.name, file),
+        {fmt::format("the model {} (it suggested, labelled, chose or masked notes in {})",
+                     model.name, file),
          std::move(model.history)});
   }
   return found;

@@ -18,6 +18,12 @@ Result<privacy::ModelHistory> history_of_model(const ModelOptions& model);
 Result<std::string> mark_of_models(std::span<const ModelOptions> models,
                                    const std::string& version = {});
 
+/// Returns a mark that is short enough for every row of a table, and says only that the history
+/// lacks noise. It is empty for any other history.
+std::string not_private_mark(const privacy::ModelHistory& history);
+/// Returns the same for a model, or a damaged mark if its statement cannot be read.
+std::string not_private_mark(const ModelOptions& model);
+
 /// Keeps a mark in the ledger home, for exports that have nothing but the version. Errors: io,
 /// those of ledger_home.
 Status remember_model_mark(const std::string& version, const std::string& mark);

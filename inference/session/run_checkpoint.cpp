@@ -197,6 +197,8 @@ Result<federation::AdapterStatement> checkpoint_statement(const std::filesystem:
   if (auto plan = federation::read_run_plan(folder); plan && statement.empty()) {
     plan->runs.pop_back();
     statement = std::move(*plan);
+  } else if (plan && !plan->evaluations.empty() && plan->evaluations.back().id.empty()) {
+    statement.add(plan->evaluations.back());  // The base's runs have IDs, so this is the count.
   }
   HIPPOCRYPT_TRY(const auto origin, round_in_name(file) ? federation::read_origin(folder)
                                                         : federation::read_start_statement(folder));

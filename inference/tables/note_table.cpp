@@ -14,6 +14,7 @@
 #include "base/sha256.hpp"
 #include "inference/pipeline/model_digest.hpp"
 #include "inference/pipeline/patient_labels.hpp"
+#include "inference/session/model_origin.hpp"
 #include "inference/tables/job_notes.hpp"
 #include "inference/tables/resumable_file.hpp"
 #include "inference/tables/table_checks.hpp"
@@ -73,10 +74,15 @@ struct NoteTableWriter {
             ? "--per " + options.per
             : fmt::format("{} {}{}", pipeline.request().is_free, pipeline.threshold(),
                           pipeline.models().details_digest());
+    // A nightly job that began without the mark does not repeat its notes because of it.
+    std::vector<std::string> columns = lines.printer().columns;
+    if (syntax.empty() && !options.min_uncertainty && !lines.origins().empty() &&
+        format().layout.empty())
+      columns.pop_back();
     std::string text =
         fmt::format("{} {} {}{} {} {} {} {} {} {} {}", type_of(task).command, asked, syntax,
-                    format().layout, lines.printer().columns, task.kinds, task.labels,
-                    task.label_names, task.multi_label, task.window, task::template_of(task));
+                    format().layout, columns, task.kinds, task.labels, task.label_names,
+                    task.multi_label, task.window, task::template_of(task));
     if (options.min_uncertainty) text += fmt::format(" {}", *options.min_uncertainty);
     return text;
   }
@@ -264,10 +270,14 @@ Status check_suggestions(const TableFormat& format, const task::TaskConfig& task
 }
 
 /// Suggestions and chosen notes may be trained on, so they name their models and keep their marks.
+/// Other tables say only whether a model without noise has touched them or their notes.
 Result<std::string> table_origins(const TableOptions& options, const TableFormat& format,
                                   notes::OriginMarks marks, const Pipeline& pipeline,
                                   const std::string& version) {
-  if (!format.is_for_annotators() && !options.min_uncertainty) return std::string{};
+  if (!format.is_for_annotators() && !options.min_uncertainty) {
+    const std::string& own = pipeline.models().row_mark;
+    return own.empty() ? not_private_mark(inherited_history(models_of_marks(marks, {}))) : own;
+  }
   HIPPOCRYPT_TRY(std::string mark, pipeline.models().origin_mark(version));
   marks.insert(std::move(mark));
   if (options.input.empty()) return notes::joined_marks(marks);
@@ -303,6 +313,11 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
         opened = table.open_file(model);
     }
     HIPPOCRYPT_TRY_VOID(opened);
+    if (table.lines.origins() != origins) {
+      progress.note(Notice::warning("marks_dropped",
+                                    "an earlier release began this table without the model's mark; "
+                                    "give --restart if anybody may train on it"));
+    }
   }
   for (const Notice& warning :
        table_warnings(options, format, input.report(), table.chosen.without_patient, pipeline))

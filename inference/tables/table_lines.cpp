@@ -62,6 +62,7 @@ TableLines::TableLines(const TableOptions& options, TableFormat format, const Pi
       printer_{std::move(format)},
       model_version_{std::move(model_version)},
       origins_{std::move(origins)} {
+  if (!options.min_uncertainty) source_.mark = origins_;
   name_columns();
 }
 

@@ -1,6 +1,7 @@
 #include "inference/weights/adapter_export.hpp"
 
 #include "base/file.hpp"
+#include "base/owner_only.hpp"
 #include "federation/evaluation/evaluation_file.hpp"
 #include "inference/session/adapter_source.hpp"
 #include "inference/session/run_checkpoint.hpp"
@@ -91,6 +92,7 @@ Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportT
   HIPPOCRYPT_TRY(const auto files, open_adapter(found));
   HIPPOCRYPT_TRY(const auto adapter, model::expect_lora_adapter(files, found.adapter, config));
   HIPPOCRYPT_TRY(const auto statement, history_with_base(found));
+  const OwnerOnly confidential{statement.lacks_noise()};
   const std::string family = config->is_encoder() ? "encoder" : to_string(model::family_of(config));
   ExportedAdapter exported{{},
                            to.architecture.empty() ? family : to.architecture,
@@ -131,6 +133,7 @@ Result<MergedModel> merge_adapter(const ModelOptions& source, const std::string&
                  "merge_and_unload"};
   }
   HIPPOCRYPT_TRY(const auto statement, history_with_base(found));
+  const OwnerOnly confidential{statement.lacks_noise()};
   const auto merge = model::is_encoder(found.model) ? merge_into_encoder : merge_into_decoder;
   HIPPOCRYPT_TRY(MergedModel merged, merge(found, out, dtype));
   HIPPOCRYPT_TRY_VOID(copy_adapter_record(found, out));

@@ -10,6 +10,7 @@
 #include "base/sha256.hpp"
 #include "base/utf8.hpp"
 #include "inference/writers/link_columns.hpp"
+#include "notes/origin_marks.hpp"
 #include "task/config/counted_value.hpp"
 #include "task/facts/assertion.hpp"
 
@@ -99,7 +100,7 @@ std::string nlp_system(const Pipeline& pipeline, const std::string& model_versio
 
 NlpSource nlp_source(const Pipeline& pipeline, const std::string& model_version) {
   return {nlp_system(pipeline, model_version), pipeline.learned(),
-          pipeline.models().has_concept_ids()};
+          pipeline.models().has_concept_ids(), pipeline.models().row_mark};
 }
 
 std::vector<NoteNlpRow> note_nlp_rows(const NoteResult& note, std::int64_t note_id,
@@ -107,13 +108,15 @@ std::vector<NoteNlpRow> note_nlp_rows(const NoteResult& note, std::int64_t note_
                                       std::int64_t unix_time_s) {
   const std::string time =
       fmt::format("{:%Y-%m-%d %H:%M:%S}", fmt::gmtime(static_cast<std::time_t>(unix_time_s)));
+  const std::string origin =
+      source.mark.empty() ? "" : fmt::format(";{}={}", notes::origin_field, source.mark);
   std::vector<NoteNlpRow> rows;
   const auto add = [&](const nlohmann::ordered_json& snippet, const nlohmann::ordered_json& offset,
                        const std::string& term, const TermStatus& status) {
     rows.push_back({first_id + rows.size(), note_id, nullptr, snippet, offset, nlp_text_cell(term),
                     status.standard_concept, status.source_concept, source.system,
                     time.substr(0, time.find(' ')), time, status.exists, status.temporal,
-                    status.modifiers});
+                    status.modifiers + origin});
   };
   const CharacterIndex characters{note.text};
   const std::vector<MentionColumn> links = link_columns(source.learned);

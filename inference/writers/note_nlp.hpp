@@ -23,6 +23,7 @@ struct NlpSource {
   std::string system;             ///< see nlp_system
   task::TaskConfig learned = {};  ///< by all models together; nothing else is claimed
   bool has_concepts = false;      ///< the mentions were looked up among OMOP's concepts
+  std::string mark = {};  ///< of a model that is not private, which term_modifiers then carries
 };
 
 /// Returns the model's version with an ending that tells apart jobs which ask it different things.

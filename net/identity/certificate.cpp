@@ -54,6 +54,8 @@ Result<CertificateFacts> facts_of(const x509_st& certificate) {
   CertificateFacts facts;
   facts.identity = std::move(names.identity);
   facts.signing_key = names.signing_key;
+  facts.hosts = names.dns_names;
+  facts.hosts.insert(facts.hosts.end(), names.addresses.begin(), names.addresses.end());
   if (!names.dns_names.empty()) facts.dns_name = std::move(names.dns_names.front());
   facts.serial = serial_of(certificate);
   HIPPOCRYPT_TRY(facts.not_before, time_of(X509_get0_notBefore(&certificate)));

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include <vector>
 #include "base/bytes.hpp"
 #include "net/identity/identity.hpp"
 
@@ -22,6 +23,7 @@ struct CertificateFacts {
   std::string serial;    ///< hex
   std::chrono::system_clock::time_point not_before, not_after;
   bool may_be_client = false, may_be_server = false;  ///< extended key usage
+  std::vector<std::string> hosts = {};                ///< all names and addresses of the SAN
 };
 
 /// Of a parsed certificate; does not check any signature or date. Errors: malformed (no identity,

@@ -13,6 +13,7 @@
 #include "notes/reading/json_fields.hpp"
 #include "notes/reading/patient_id.hpp"
 #include "notes/reading/sources.hpp"
+#include "notes/suggestions.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -155,6 +156,7 @@ Status take_label_object(std::string_view json, NoteSource& source) {
   HIPPOCRYPT_TRY(const std::vector<JsonField> fields, split_json(json));
   JsonCells cells;
   for (const JsonField& field : fields) cells.add(field.name, field);
+  count_short_export(cells.names, source.report);
   return source.label_rows->add(cells.names, cells.values, source.report);
 }
 

@@ -8,7 +8,7 @@
 #include "base/byte_reader.hpp"
 #include "hippocrypt/check.hpp"
 #include "privacy/dp_forward/forward_account.hpp"
-#include "privacy/statement/figures.hpp"
+#include "privacy/statement/refusals.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -75,16 +75,8 @@ Status check_budget(std::span<const LedgerRow> rows, const LedgerEntry& planned,
   account.add(planned.noise_multiplier, planned.steps);
   const double after = account.epsilon(planned.delta);
   if (after <= budget) return {};
-  return Error{
-      Errc::budget_exhausted,
-      fmt::format(
-          "releasing these embeddings would bring each sequence's epsilon to {} at delta {:g}; "
-          "earlier releases that may include these notes have already spent {} and the budget "
-          "is {:.6g}; "
-          "use more noise or a larger budget, release only the notes of new patients from a file "
-          "of their own (with `embed --hospital NAME` if another source uses the same IDs), or "
-          "repeat the earlier release with its seed",
-          epsilon_text(after), planned.delta, epsilon_text(spent), budget)};
+  return Error{Errc::budget_exhausted,
+               over_embedding_budget({spent, {}, budget}, after, planned.delta)};
 }
 
 /// Errors: out_of_range, mismatch.

@@ -7,8 +7,7 @@
 
 #include "hippocrypt/check.hpp"
 #include "privacy/ledger/budget_report.hpp"
-#include "privacy/statement/collusion_wording.hpp"
-#include "privacy/statement/figures.hpp"
+#include "privacy/statement/refusals.hpp"
 
 namespace hippocrypt::privacy {
 
@@ -67,12 +66,9 @@ Status DpAccount::check_collusion_fits(const LedgerEntry& planned, const std::st
   const SampledGaussian event = planned.collusion_event();
   if (account.fits(event, params_.delta, params_.collusion_budget)) return {};
   return Error{Errc::budget_exhausted,
-               fmt::format("{} would bring the epsilon if all other hospitals collude to {} at "
-                           "delta {:g}; {} is already spent and collusion_budget is {:.6g}; use "
-                           "fewer steps, more noise or a larger collusion_budget, or stop here",
-                           what, epsilon_text(account.spent_with(event, 1, params_.delta).epsilon),
-                           params_.delta, epsilon_text(account.spent(params_.delta).epsilon),
-                           params_.collusion_budget)};
+               over_collusion_budget(
+                   what, {account.spent(params_.delta).epsilon, {}, params_.collusion_budget},
+                   account.spent_with(event, 1, params_.delta).epsilon, params_.delta)};
 }
 
 Status DpAccount::check_fits(const LedgerEntry& planned, const std::string& what) {
@@ -80,17 +76,9 @@ Status DpAccount::check_fits(const LedgerEntry& planned, const std::string& what
   if (account.fits(planned.event(), params_.delta, params_.budget))
     return check_collusion_fits(planned, what);
   const SpentEpsilon after = account.spent_with(planned.event(), 1, params_.delta);
-  const std::string bounds =
-      after.pld.has_value()
-          ? fmt::format("RDP {}, PLD {}", epsilon_text(after.rdp.epsilon), epsilon_text(*after.pld))
-          : fmt::format("RDP {}, no PLD", epsilon_text(after.rdp.epsilon));
-  return Error{
-      Errc::budget_exhausted,
-      fmt::format("{} would bring epsilon to {} at delta {:g} ({}); {} is already spent{} and the "
-                  "budget is {:.6g}; use fewer steps, more noise or a larger budget, or stop here",
-                  what, epsilon_text(after.epsilon), params_.delta, bounds,
-                  epsilon_text(account.spent(params_.delta).epsilon),
-                  collusion_suffix(accountant_.collusion(params_.delta)), params_.budget)};
+  const Spending before{account.spent(params_.delta).epsilon, accountant_.collusion(params_.delta),
+                        params_.budget};
+  return Error{Errc::budget_exhausted, over_budget(what, before, after, params_.delta)};
 }
 
 Result<RoundPermit> DpAccount::permit(std::uint64_t round, std::uint64_t first_step,

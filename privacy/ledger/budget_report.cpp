@@ -8,7 +8,7 @@
 #include "privacy/accounting/overflow.hpp"
 #include "privacy/ledger/ledger_accountant.hpp"
 #include "privacy/statement/collusion_wording.hpp"
-#include "privacy/statement/figures.hpp"
+#include "privacy/statement/spending.hpp"
 #include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::privacy {
@@ -119,8 +119,8 @@ std::vector<std::string> BudgetReport::caveats() const {
 std::string BudgetReport::evaluation_remark() const {
   const std::size_t count = evaluation.rows.size();
   if (count == 0) return {};
-  std::string text = fmt::format("{} evaluation{} cost epsilon {}", count, count == 1 ? "" : "s",
-                                 epsilon_text(evaluation.epsilon));
+  std::string text = fmt::format("{} on {} evaluation{}", spent_text({evaluation.epsilon}), count,
+                                 count == 1 ? "" : "s");
   if (rows.empty()) return text;
   if (!evaluation.is_parallel) return text + composition_remark(std::nullopt);
   return text + composition_remark(evaluation.sequential_epsilon) +

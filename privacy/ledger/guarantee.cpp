@@ -17,7 +17,9 @@ StepCounts count_steps(std::span<const LedgerRow> rows) {
     const LedgerEntry& entry = row.entry;
     if (!is_dp_sgd(entry)) continue;
     counts.all += entry.steps;
-    if (entry.sampler != secret || entry.noise_source != secret) counts.seeded += entry.steps;
+    // With every unit in every batch, the sampler has no secret to keep.
+    const bool shows_batches = entry.sampler != secret && entry.sampling_rate < 1;
+    if (shows_batches || entry.noise_source != secret) counts.seeded += entry.steps;
     if (entry.relation == NeighbouringRelation::replace_one) counts.replace_one += entry.steps;
     if (entry.noise_multiplier == 0) counts.without_noise += entry.steps;
   }

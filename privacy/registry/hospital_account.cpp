@@ -234,14 +234,21 @@ Status HospitalAccount::note_head(std::uint64_t rows, const Hash256& hash) {
   return place_.head.empty() ? Status{} : write_head(place_.head, head);
 }
 
+std::optional<Notice> HospitalAccount::home_warning(const std::filesystem::path& home) {
+  if (is_known_local(home)) return std::nullopt;
+  const std::string network = network_file_system(home);
+  return Notice::warning(
+      "account_on_network",
+      fmt::format(
+          "the ledger home {}, where two machines could charge it at once: move {} to a local disk",
+          network.empty() ? "may be on a shared file system, such as GPFS"
+                          : "is on a network file system (" + network + ")",
+          home.string()));
+}
+
 std::vector<Notice> HospitalAccount::warnings() const {
   std::vector<Notice> found;
-  if (const std::string network = network_file_system(place_.home); !network.empty()) {
-    found.push_back(Notice::warning(
-        "account_on_network", fmt::format("{} is on a network file system ({}), where two machines "
-                                          "could charge it at once: move it to a local disk",
-                                          place_.home.string(), network)));
-  }
+  if (auto doubt = home_warning(place_.home)) found.push_back(std::move(*doubt));
   const KnownOverlaps known = known_overlaps(place_.home, place_.hospital);
   if (!known.public_runs.empty()) {
     found.push_back(

@@ -61,6 +61,8 @@ class HospitalAccount {
   /// Whether a home may begin there; one that is there already goes on, with a warning in
   /// warnings(). Errors: unsupported (a network file system).
   static Status check_home(const std::filesystem::path& home);
+  /// Returns a warning unless the home is on a file system that is known to be local.
+  static std::optional<Notice> home_warning(const std::filesystem::path& home);
   /// The file of a hospital's ledger in `home`.
   static std::filesystem::path ledger_file(const std::filesystem::path& home,
                                            const std::string& hospital);

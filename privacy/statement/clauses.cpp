@@ -24,8 +24,8 @@ const Clauses& covered() {
 const Clauses& not_covered() {
   static const Clauses all{
       {"task_settings",
-       "epsilon does not cover the task's labels, kinds of fact and prompt template, which are "
-       "published as they are, even if they were taken from notes"},
+       "epsilon does not cover settings that were taken from the notes, such as labels, kinds, the "
+       "template, head.tokens or annotated, which other parties can see or infer"},
       {"internal_files",
        "the notes, the hospital's run folder and internal report, and tables that the model makes "
        "from notes hold exact data, so they must stay in the hospital"},
@@ -80,8 +80,8 @@ const Clauses& own_noise_assumptions() {
        "annotations than those that are stated, which are known by the marks in their outputs"},
       {"fixed_settings",
        "no settings or checkpoints were chosen by trying them on these patients without a charge, "
-       "or by looking at the results of an earlier run; if a private count guided them, its "
-       "privacy cost adds to the model's"},
+       "or by looking at the results of an earlier run; if a private count that the statement does "
+       "not list guided them, its privacy cost adds to the model's"},
       {"public_count_values",
        "the values and codes that a count asks for, and its terminology, are public and were not "
        "taken from these patients' notes"},

@@ -105,11 +105,12 @@ bool ModelHistory::has_shared_noise(bool with_local) const {
   });
 }
 
+bool StatedRun::lacks_noise() const {
+  return noise_multiplier <= 0 || std::ranges::any_of(hospitals, &StatedHospital::no_noise);
+}
+
 bool ModelHistory::lacks_noise() const {
-  return std::ranges::any_of(runs, [](const StatedRun& run) {
-    return run.noise_multiplier <= 0 ||
-           std::ranges::any_of(run.hospitals, &StatedHospital::no_noise);
-  });
+  return std::ranges::any_of(runs, &StatedRun::lacks_noise);
 }
 
 }  // namespace hippocrypt::privacy

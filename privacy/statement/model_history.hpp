@@ -50,6 +50,8 @@ struct StatedRun {
   std::string id = {};
 
   bool operator==(const StatedRun&) const = default;
+  /// Returns whether its training, or any on a ledger that it charged, had no noise.
+  bool lacks_noise() const;
 };
 
 /// The default value describes weights that no run has touched.

@@ -167,12 +167,17 @@ Clauses named_assumptions(const ModelHistory& history) {
   return found;
 }
 
-Statement state_model(const ModelHistory& history) {
+Statement state_model(const ModelHistory& history, const std::optional<PrivacyLoss>& composed) {
   const StatedRuns runs = history.charged();
   const std::string unit = common_unit(runs);
   const bool is_bounded = !unit.empty() && !history.has_unknown_origin && !history.lacks_noise() &&
                           std::ranges::all_of(runs, is_bounded_everywhere);
-  Statement statement{is_bounded ? loss_of(runs) : PrivacyLoss{}};
+  PrivacyLoss loss;
+  if (is_bounded) loss = composed ? *composed : loss_of(runs);
+  Statement statement{loss};
+  for (const StatedRun& run : history.runs) {
+    if (run.lacks_noise()) statement.runs_without_noise.push_back(run.run);
+  }
   statement.unit = unit;
   statement.has_shared_noise = history.has_shared_noise();
   statement.reservations = reservations_of(history);

@@ -27,11 +27,14 @@ struct Statement : PrivacyLoss {
   /// Is "replace_one" if a ledger was charged so, which also bounds "add_remove".
   std::string relation = "add_remove";
   Clauses reservations = {};
-  bool has_shared_noise = false;     ///< It selects the assumptions.
-  Clauses further_assumptions = {};  ///< of named_assumptions
+  bool has_shared_noise = false;                     ///< It selects the assumptions.
+  Clauses further_assumptions = {};                  ///< of named_assumptions
+  std::vector<std::string> runs_without_noise = {};  ///< They make it not private.
 };
 
-Statement state_model(const ModelHistory& history);
+/// Is the only function that decides whether a model is private, and at which epsilon. `composed`
+/// is what an earlier call gave for the same history, which saves the time of composing it again.
+Statement state_model(const ModelHistory& history, const std::optional<PrivacyLoss>& composed = {});
 
 /// Returns the statement's reservations without composing its figure, which is slow.
 Clauses reservations_of(const ModelHistory& history);

@@ -53,8 +53,12 @@ std::vector<std::vector<std::string>> figures_behind(const ModelHistory& history
 }  // namespace
 
 std::string headline(const Statement& statement) {
-  if (statement.status == StatementStatus::not_private)
-    return "The model is not private. It is as confidential as the notes.";
+  if (statement.status == StatementStatus::not_private) {
+    return fmt::format(
+        "The model is not private, because its patients were trained on without noise (run {}). It "
+        "is as confidential as the notes.",
+        fmt::join(statement.runs_without_noise, ", "));
+  }
   const bool is_confirmed = statement.status == StatementStatus::confirmed;
   if (!statement.epsilon) {
     return is_confirmed
@@ -67,6 +71,25 @@ std::string headline(const Statement& statement) {
       epsilon_text(*statement.epsilon), delta_text(statement.delta), statement.unit,
       collusion_condition(statement.collusion),
       is_confirmed ? "" : " This is not confirmed, because of its reservations.");
+}
+
+std::string short_headline(const Statement& statement) {
+  if (statement.status == StatementStatus::not_private) return "not private";
+  const bool is_confirmed = statement.status == StatementStatus::confirmed;
+  if (!statement.epsilon) return is_confirmed ? "public data" : "no bound";
+  return fmt::format("ε {} per {}{}{}", epsilon_text(*statement.epsilon, 2), statement.unit,
+                     collusion_suffix(statement.collusion, 2), is_confirmed ? "" : ", unconfirmed");
+}
+
+std::string planned_headline(const Statement& statement) {
+  return "The model's statement will read: " + headline(statement);
+}
+
+std::string asked_and_planned(double asked, bool counts_first, const Statement& statement) {
+  if (!(asked > 0) || !statement.epsilon) return planned_headline(statement);
+  return fmt::format("You asked for epsilon {:g} for the training{}. {}", asked,
+                     counts_first ? ", to which the count and any evaluation add" : "",
+                     planned_headline(statement));
 }
 
 Passage model_passage(const Statement& statement, const ModelHistory& history) {
@@ -93,7 +116,8 @@ std::vector<Passage> scope_passages(bool with_technical, bool has_shared_noise) 
 std::vector<Passage> scope_summaries(bool has_shared_noise) {
   std::vector<Passage> passages = scope_passages(false, has_shared_noise);
   passages[1].items = {
-      "Labels and kinds are published as they are. Run folders, internal reports and extracted "
+      clause("task_settings").sentence(),
+      "Run folders, internal reports and extracted "
       "tables hold exact data. The aggregator sees timing, and can learn that you have more "
       "patients than declared. The model can reveal what is true of patients in general."};
   passages[2].items = {
@@ -134,8 +158,8 @@ std::string sharing_line(StatementStatus status, std::string_view page) {
 Passage lay_passage(const PrivacyLoss& model, const PrivacyLoss& account, std::string_view budget,
                     std::string_view unit) {
   const std::string spent = fmt::format(
-      "All training on the hospital's record has used epsilon {}, and its budget is {}. Deleting a "
-      "model gives none of it back.",
+      "All training on the hospital's record has spent epsilon {}, and its budget is {}. "
+      "Deleting a model gives none of it back.",
       epsilon_text(account.epsilon.value_or(HUGE_VAL)) + collusion_suffix(account.collusion),
       budget);
   if (!model.epsilon) {
@@ -151,9 +175,7 @@ Passage lay_passage(const PrivacyLoss& model, const PrivacyLoss& account, std::s
                "before any update left the hospital. This method is called differential privacy. "
                "It measures the loss of privacy by a number, epsilon; lower is more private.",
                unit),
-           fmt::format("The model as a whole has at most epsilon {}. {}",
-                       epsilon_text(*model.epsilon) + collusion_suffix(model.collusion), spent),
-           odds_sentences(model, unit)}};
+           spent, odds_sentences(model, unit)}};
 }
 
 std::string odds_sentences(const PrivacyLoss& loss, std::string_view unit) {
@@ -181,17 +203,9 @@ std::string claim_sentence(std::string_view unit) {
 
 std::string claim_line(std::string_view unit) {
   return fmt::format(
-      "epsilon bounds the effect of adding or removing one {}, over all runs on\n"
-      "the hospital's ledger (`hippocrypt budget RUN --statement` states the guarantee and "
-      "assumptions)\n",
+      "a ledger's epsilon is what all its runs have spent, for adding or removing one {}\n"
+      "(`hippocrypt budget RUN --statement` states the model's guarantee and assumptions)\n",
       whole_unit(unit));
-}
-
-std::string claim_summary(std::string_view delta, std::string_view unit) {
-  return fmt::format(
-      "It bounds the effect of adding or removing one {}, at delta {}, over all runs on the "
-      "ledger.",
-      unit, delta);
 }
 
 std::string claim_terms(std::string_view delta, std::string_view unit) {
@@ -238,6 +252,13 @@ std::string composition_remark(std::optional<double> sequential) {
   return " on patients who were never trained on, so the larger epsilon counts; if a patient's ID "
          "changed between runs, the bound is " +
          epsilon_text(*sequential);
+}
+
+std::string embedding_figures(double release, double all, double delta) {
+  return fmt::format(
+      "epsilon {} at delta {:g} for any pair of sequences in this release, {} with all\n"
+      "releases of these notes on record",
+      epsilon_text(release), delta, epsilon_text(all));
 }
 
 const char* embedding_scope() {

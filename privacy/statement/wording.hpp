@@ -17,6 +17,12 @@ struct Passage {
 
 /// Returns the figure of a model, or says that it has none.
 std::string headline(const Statement& statement);
+/// Returns the same for a cell of a table, such as "ε 8.00 per patient" or "not private".
+std::string short_headline(const Statement& statement);
+/// Returns the headline of a model that is not trained yet.
+std::string planned_headline(const Statement& statement);
+/// Puts the epsilon that was `asked` for the training before that headline.
+std::string asked_and_planned(double asked, bool counts_first, const Statement& statement);
 /// Returns the headline, its meaning, the figures behind it and its reservations.
 Passage model_passage(const Statement& statement, const ModelHistory& history);
 /// Returns what is covered, not covered and assumed.
@@ -39,8 +45,7 @@ std::string odds_sentences(const PrivacyLoss& loss, std::string_view unit);
 std::string claim_sentence(std::string_view unit);
 /// Returns the lines that stand under a table of ledgers.
 std::string claim_line(std::string_view unit);
-/// Says what the epsilon before it means.
-std::string claim_summary(std::string_view delta, std::string_view unit);
+
 /// Returns "at delta ..., for" the neighbouring datasets, which follows an epsilon.
 std::string claim_terms(std::string_view delta, std::string_view unit);
 std::string unit_text(std::string_view unit);
@@ -52,6 +57,8 @@ std::vector<std::string> step_caveats(std::uint64_t all, std::uint64_t without_n
 /// Says how evaluations enter a ledger's figure. `sequential` is given if they compose in parallel.
 std::string composition_remark(std::optional<double> sequential);
 
+/// Returns the figures of one `release` of noisy embeddings, and of `all` on record.
+std::string embedding_figures(double release, double all, double delta);
 /// Returns the claim of noisy embeddings, without a full stop.
 const char* embedding_claim();
 /// Returns the lines that stand under a table of their accounts.

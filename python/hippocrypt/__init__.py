@@ -55,6 +55,7 @@ class Plan:
     notices: tuple[dict[str, str], ...] = field(default=(), compare=False, repr=False)
     epsilon_at_most: float = float("inf")  #: the same after any crashes
     collusion_epsilon: float | None = None  #: with shared noise: `epsilon_at_most` if all other hospitals collude
+    headline: str = ""  #: what the model's statement will say; the epsilons above are what ledgers will have spent
 
 
 def print_round(found: Round) -> None:
@@ -67,7 +68,7 @@ def print_round(found: Round) -> None:
     if found.loss is not None:
         parts.append(f"training loss {found.loss:.4f}")
     if found.epsilon is not None:
-        parts.append(f"epsilon {found.epsilon_text or found.epsilon}")
+        parts.append(f"epsilon {found.epsilon_text or found.epsilon} spent")
     if found.collusion_epsilon is not None:
         parts.append(f"{found.collusion_epsilon_text} if all other hospitals collude")
     print("; ".join([*parts, f"{found.seconds:.0f} s"]), flush=True)
@@ -179,7 +180,8 @@ def plan(config: str | Path | None = None, *, notes: HospitalNotes | None = None
                 tuple(forecast.get("notices", ())),
                 max((number(one["privacy"]["at_most"]) for one in hospitals), default=0.0),
                 max((number(one["privacy"]["collusion_at_most"]) for one in hospitals
-                     if "collusion_at_most" in one["privacy"]), default=None))
+                     if "collusion_at_most" in one["privacy"]), default=None),
+                forecast["privacy"]["headline"])
 
 
 def download(name: str) -> Path:

@@ -7,6 +7,7 @@
 
 #include <fmt/core.h>
 #include "privacy/statement/figures.hpp"
+#include "privacy/statement/spending.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -142,7 +143,7 @@ class Drawing {
       std::string line = fmt::format("{} {}: ", letter(i), curve.hospital);
       line += curve.epsilon.empty()
                   ? std::string{"nothing spent"}
-                  : fmt::format("epsilon {} (RDP {})", privacy::epsilon_text(curve.epsilon.back()),
+                  : fmt::format("{} (RDP {})", privacy::spent_text({curve.epsilon.back()}),
                                 privacy::epsilon_text(curve.rdp.back()));
       if (std::isfinite(curve.budget)) {
         line += fmt::format(" of {:g}{}", curve.budget,

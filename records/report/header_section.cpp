@@ -8,6 +8,7 @@
 #include "common/quantities.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "privacy/statement/collusion_wording.hpp"
+#include "privacy/statement/spending.hpp"
 #include "records/page/svg_text.hpp"
 #include "records/report/html_parts.hpp"
 #include "records/result/passage_formats.hpp"
@@ -33,30 +34,30 @@ std::string time_text(const std::string& time) {
   return time.substr(0, 10) + " " + time.substr(11, 5) + " UTC";
 }
 
-/// Of what hospitals chose to report and have signed.
-std::string worst_reported(const ReportedView& view) {
-  const federation::BudgetStatement* worst = nullptr;
-  const auto latest = view.latest();
-  for (const auto& reported : latest) {
+/// An aggregator knows only what hospitals chose to report and have signed.
+std::string spending_answer(const ReportData& data) {
+  std::vector<privacy::Spending> accounts;
+  accounts.reserve(data.privacy.size());
+  for (const PrivacyRow& row : data.privacy)
+    accounts.push_back({row.epsilon, row.collusion, row.budget, row.hospital});
+  if (!data.reported)
+    return accounts.empty() ? "Nothing is on record."
+                            : "Ledgers: " + worst_spending(accounts) + '.';
+  for (const auto& reported : data.reported->latest()) {
     const auto& said = reported.statement;
-    if (reported.is_signed && (worst == nullptr || said.epsilon > worst->epsilon)) worst = &said;
+    if (reported.is_signed)
+      accounts.push_back(
+          {said.epsilon, federation::collusion_in_unit(said.unit), HUGE_VAL, said.hospital});
   }
-  if (worst == nullptr) return html_paragraph("No hospital has reported its epsilon.");
-  return html_paragraph(
-      fmt::format("The largest privacy loss is ε {} ({}, as reported){}.",
-                  epsilon_text(worst->epsilon, 2), worst->hospital,
-                  privacy::collusion_condition(federation::collusion_in_unit(worst->unit), 2)));
+  return accounts.empty() ? "No hospital has reported its epsilon."
+                          : "As reported: " + worst_spending(accounts) + '.';
 }
 
-std::string worst_privacy(const ReportData& data) {
-  if (data.reported) return worst_reported(*data.reported);
-  const auto worst = std::ranges::max_element(data.privacy, {}, &PrivacyRow::epsilon);
-  if (worst == data.privacy.end()) return html_paragraph("Nothing is on record.");
-  std::string text =
-      "This is the largest privacy loss (" + worst->hospital + "), over all runs on its ledger.";
-  for (const std::string& remark : worst->remarks) text += " Remark: " + remark + '.';
-  return fmt::format("<p class=\"figure\">ε {} of {}</p>\n{}", epsilon_text(worst->epsilon, 2),
-                     budget_text(worst->budget), html_paragraph(text));
+std::string cost_answer(const ReportData& data) {
+  if (!data.statement) return html_paragraph(spending_answer(data));
+  return fmt::format(
+      "<p class=\"figure\">{}</p>\n{}{}", markup_text(short_headline(*data.statement)),
+      html_paragraph(headline(*data.statement)), html_paragraph(spending_answer(data)));
 }
 
 std::string facts(const ReportData& data) {
@@ -103,7 +104,7 @@ std::string next_answer(const federation::RunRecord& record) {
 
 std::string answer_cards(const ReportData& data) {
   return "<div class=\"answers\">\n" + answer_card("Did it help?", benefit_answer(data)) +
-         answer_card("What did it cost?", worst_privacy(data)) +
+         answer_card("What did it cost?", cost_answer(data)) +
          answer_card("What next?", next_answer(data.record)) + "</div>\n";
 }
 

@@ -109,7 +109,7 @@ std::string loss_section(const ReportData& data) {
   if (!heldout.series.empty())
     figures += html_figure("Held-out loss by round", line_chart(heldout));
   figures += html_figure("Held-out loss before and after", before_and_after(data));
-  figures += html_figure("Epsilon", epsilon_chart(data)) + collusion_figure(data);
+  figures += html_figure("Epsilon spent", epsilon_chart(data)) + collusion_figure(data);
   return html_section(
       "Loss and epsilon",
       html_figures(figures) + html_paragraph("Held-out loss is measured by each hospital on its "

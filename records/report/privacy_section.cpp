@@ -7,6 +7,7 @@
 
 #include "federation/common/collusion_fields.hpp"
 #include "privacy/statement/collusion_wording.hpp"
+#include "privacy/statement/spending.hpp"
 #include "records/page/svg_text.hpp"
 #include "records/report/chart.hpp"
 #include "records/report/html_parts.hpp"
@@ -25,14 +26,14 @@ std::string account_table(const ReportData& data) {
                    [&](const auto& a, const auto& b) { return share(a) > share(b); });
   for (const auto& row : accounts) {
     const bool endless = has_no_limit(row.budget, row.collusion);
-    rows.push_back(
-        {row.hospital, epsilon_text(row.epsilon) + privacy::collusion_suffix(row.collusion),
-         budget_text(row.budget), endless ? "unlimited" : std::to_string(row.rounds_left),
-         fmt::format("{:.6g}", row.delta_total)});
+    rows.push_back({row.hospital, privacy::spent_cell({row.epsilon, row.collusion}),
+                    budget_text(row.budget),
+                    endless ? "unlimited" : std::to_string(row.rounds_left),
+                    fmt::format("{:.6g}", row.delta_total)});
   }
   return html_long_table("accounts, the closest to its budget first",
                          {{"hospital", "name"},
-                          {"epsilon", "number"},
+                          {"epsilon spent", "number"},
                           {"budget", "number"},
                           {"more rounds that fit", "number"},
                           {"total delta", "number"}},
@@ -49,7 +50,8 @@ void add_epsilon_series(LineChart& chart, const std::string& hospital,
 }
 
 std::string reported_chart(const ReportedView& view) {
-  LineChart chart{"Reported epsilon against rounds, for each hospital", "round", "epsilon", {}};
+  LineChart chart{
+      "Reported epsilon against rounds, for each hospital", "round", "epsilon spent", {}};
   chart.from_zero = true;
   for (const auto& reported : view.budgets.statements) {
     if (!reported.is_signed) continue;
@@ -62,8 +64,9 @@ std::string reported_chart(const ReportedView& view) {
 }
 
 const std::vector<HtmlColumn> reported_columns{
-    {"hospital", "name"}, {"round", "number"}, {"epsilon", "number"}, {"delta", "number"},
-    {"steps", "number"},  {"unit", "text"},    {"mark", "text"}};
+    {"hospital", "name"}, {"round", "number"}, {"epsilon spent", "number"},
+    {"delta", "number"},  {"steps", "number"}, {"unit", "text"},
+    {"mark", "text"}};
 
 /// Of an aggregator's run: it has no ledgers.
 std::string reported_section(const ReportedView& view) {
@@ -91,7 +94,7 @@ std::string reported_section(const ReportedView& view) {
 std::string epsilon_chart(const ReportData& data) {
   LineChart chart{"Epsilon spent against rounds, for each hospital",
                   "rounds on record for the hospital's patients",
-                  "epsilon",
+                  "epsilon spent",
                   {}};
   chart.from_zero = true;
   for (const EpsilonCurve& curve : data.epsilon.curves)
@@ -104,7 +107,7 @@ std::string epsilon_chart(const ReportData& data) {
 
 std::string collusion_figure(const ReportData& data) {
   constexpr const char* title = "Epsilon if all other hospitals collude";
-  LineChart chart{title, "rounds on record for the hospital's patients", "epsilon", {}};
+  LineChart chart{title, "rounds on record for the hospital's patients", "epsilon spent", {}};
   chart.from_zero = true;
   for (const EpsilonCurve& curve : data.epsilon.curves)
     add_epsilon_series(chart, curve.hospital, curve.collusion);

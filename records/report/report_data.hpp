@@ -86,6 +86,7 @@ struct ReportData {
   std::optional<Verdict> verdict;
   std::string private_evaluation;  ///< its verdict; empty without one
   bool has_shared_noise = false;   ///< in the model or in an account
+  std::optional<privacy::Statement> statement;
   std::optional<privacy::Passage> model_privacy;
   std::string software;
 };

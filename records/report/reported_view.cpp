@@ -10,7 +10,7 @@
 #include "base/text_table.hpp"
 #include "common/quantities.hpp"
 #include "federation/common/collusion_fields.hpp"
-#include "privacy/statement/collusion_wording.hpp"
+#include "privacy/statement/spending.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -73,8 +73,7 @@ std::vector<std::vector<std::string>> reported_rows(
   for (const auto& reported : statements) {
     const auto& said = reported.statement;
     rows.push_back({said.hospital, std::to_string(said.round),
-                    epsilon_text(said.epsilon) +
-                        privacy::collusion_suffix(federation::collusion_in_unit(said.unit)),
+                    privacy::spent_cell({said.epsilon, federation::collusion_in_unit(said.unit)}),
                     fmt::format("{:g}", said.delta), std::to_string(said.steps),
                     federation::unit_without_collusion(said.unit), mark_of(reported)});
   }
@@ -84,7 +83,7 @@ std::vector<std::vector<std::string>> reported_rows(
 std::string reported_text(const ReportedView& view) {
   TextTable table{{{"hospital"},
                    {"round", Align::right},
-                   {"epsilon", Align::right},
+                   {"epsilon spent", Align::right},
                    {"delta", Align::right},
                    {"steps", Align::right},
                    {"unit"},

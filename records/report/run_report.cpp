@@ -62,7 +62,7 @@ Result<std::string> internal_report_of(const std::filesystem::path& folder,
   HIPPOCRYPT_TRY(const auto evaluation, federation::load_evaluation(folder / "adapter"));
   if (evaluation) data.private_evaluation = evaluation->verdict();
   if (const auto history = federation::history_of_run(data.record, folder)) {
-    data.model_privacy = model_passage(state_model(*history), *history);
+    data.model_privacy = model_passage(data.statement.emplace(state_model(*history)), *history);
     data.has_shared_noise |= history->has_shared_noise();
   }
   data.software = software;

@@ -9,6 +9,7 @@
 #include "base/text_table.hpp"
 #include "common/text_wrap.hpp"
 #include "federation/evaluation/patient_counts.hpp"
+#include "privacy/statement/spending.hpp"
 #include "records/page/html_page.hpp"
 #include "records/page/svg_text.hpp"
 
@@ -92,8 +93,8 @@ std::string count_table(const federation::EvaluationResult& result) {
 }
 
 std::string count_lines(const federation::EvaluationResult& result, const std::string& sharing) {
-  std::string text = fmt::format("\n{}, at epsilon {:g}:\n{}\n", count_title(result),
-                                 result.settings.epsilon, count_table(result));
+  std::string text = fmt::format("\n{}, {}:\n{}\n", count_title(result),
+                                 privacy::cost_text(result.settings.epsilon), count_table(result));
   for (const std::string& paragraph : count_passage(result).paragraphs)
     text += wrap_text(paragraph);
   return fmt::format("{}{}\n{}", text, sharing, wrap_text(without_controls(result.verdict())));

@@ -7,6 +7,7 @@
 #include "federation/common/run_record.hpp"
 #include "federation/evaluation/evaluation_file.hpp"
 #include "model/files/hub_cache.hpp"
+#include "privacy/statement/spending.hpp"
 #include "records/page/html_page.hpp"
 #include "records/page/svg_text.hpp"
 #include "records/result/count_views.hpp"
@@ -33,8 +34,9 @@ Result<SharedResult> read_shared_result(const std::filesystem::path& run_folder)
 }
 
 std::string opening_sentence(const SharedResult& result) {
-  return result.evaluation ? result.evaluation->verdict()
-                           : "This run had no private evaluation, so it has no score to publish.";
+  return result.evaluation
+             ? result.evaluation->verdict()
+             : "This run had no evaluation with noise, so it has no score to publish.";
 }
 
 }  // namespace
@@ -77,9 +79,11 @@ Status write_result_files(const std::filesystem::path& run_folder) {
   const auto adapter = run_folder / "adapter";
   if (!is_there(adapter)) return {};
   HIPPOCRYPT_TRY(const auto result, read_shared_result(run_folder));
-  HIPPOCRYPT_TRY_VOID(write_file_atomically(adapter / "README.md", as_bytes(model_card(result))));
+  const Readers readers = result.history.lacks_noise() ? Readers::owner : Readers::usual;
+  HIPPOCRYPT_TRY_VOID(
+      write_file_atomically(adapter / "README.md", as_bytes(model_card(result)), readers));
   if (!result.evaluation) return {};
-  return write_file_atomically(adapter / result_page_file, as_bytes(result_page(result)));
+  return write_file_atomically(adapter / result_page_file, as_bytes(result_page(result)), readers);
 }
 
 std::string result_sharing_line(const std::filesystem::path& run_folder) {
@@ -94,9 +98,9 @@ std::string result_lines(const federation::EvaluationResult& evaluation,
                          const std::filesystem::path& run_folder) {
   const std::string sharing = result_sharing_line(run_folder);
   if (evaluation.settings.counts_patients()) return count_lines(evaluation, sharing);
-  return fmt::format(
-      "\nPrivate evaluation at epsilon {:g}, with 95 % intervals for its noise:\n{}\n{}",
-      evaluation.settings.epsilon, evaluation.verdict(), sharing);
+  return fmt::format("\nJoint evaluation {}, with 95 % intervals for its noise:\n{}\n{}",
+                     privacy::cost_text(evaluation.settings.epsilon), evaluation.verdict(),
+                     sharing);
 }
 
 }  // namespace hippocrypt::app

@@ -2,9 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <cmath>
-
+#include <set>
 #include "base/replace_all.hpp"
 #include "base/text.hpp"
 #include "base/text_table.hpp"
@@ -40,32 +38,39 @@ std::string outcome_entries(const federation::RunRecord& record) {
 
 std::string result_entries(const StoredResult& result) {
   const std::string local = result.verdict ? result.verdict->sentence : "";
-  const std::string stopped = early_stop_lines(result.record, result.folder);
-  if (!result.evaluation) return entry("result:", local) + stopped;
+  if (!result.evaluation) return entry("result:", local);
   const auto& shared = *result.evaluation;
   const std::string sharing = "         " + result_sharing_line(result.folder);
   if (shared.settings.counts_patients())
     return count_table(shared) + entry("result:", shared.verdict()) + sharing;
   return entry("result:", "Jointly, with noise: " + shared.verdict()) +
-         entry("", local.empty() ? "" : "Locally, exactly: " + local) + sharing + stopped;
+         entry("", local.empty() ? "" : "Locally, exactly: " + local) + sharing;
+}
+
+/// Names each kind of reservation once, since `budget` lists the runs and hospitals.
+std::string reservation_lines(const StoredResult& result) {
+  if (result.statement.status == privacy::StatementStatus::not_private) return {};
+  std::set<std::string> codes;
+  std::string text;
+  for (const privacy::Clause& one : result.statement.reservations) {
+    if (codes.insert(one.code).second) text += privacy::clause(one.code).sentence() + '\n';
+  }
+  for (const auto& [name, report, last, head] : result.budgets) {
+    for (const std::string& caveat :
+         privacy::step_caveats(report.counts.all, 0, 0, report.counts.replace_one))
+      text += fmt::format("{}: {}\n", name, caveat);
+  }
+  return text;
 }
 
 std::string privacy_entries(const StoredResult& result) {
-  const auto share = [](const HospitalBudget& one) {
-    return budget_share(one.report.spent.epsilon, one.report.budget);
-  };
-  const auto worst = std::ranges::max_element(result.budgets, {}, share);
-  if (worst == result.budgets.end() || std::isinf(worst->report.spent.epsilon))
-    return entry("privacy:", privacy::clause("no_noise").text);
-  const auto& report = worst->report;
-  std::string text =
-      fmt::format("worst epsilon {} of {} at {}. {}", epsilon_text(report.spent.epsilon, 2),
-                  std::isfinite(report.budget) ? fmt::format("{:g}", report.budget) : "no limit",
-                  worst->name, privacy::claim_summary(delta_text(report.delta_total), result.unit));
-  text = entry("privacy:", text);
-  const std::string caveats = caveat_lines(result.budgets, false);
-  for (std::string_view rest = caveats; !rest.empty();)
-    text += entry("", std::string{cut_at(rest, '\n')});
+  const std::string spent = spending_line(result);
+  const std::string lines = (spent.empty() ? "" : spent + ", over all its runs.\n") +
+                            headline_lines(result.statement, result.record) +
+                            reservation_lines(result);
+  std::string text;
+  for (std::string_view rest = lines; !rest.empty();)
+    text += entry(text.empty() ? "privacy:" : "", std::string{cut_at(rest, '\n')});
   return text + forward_text(result.record, result.forward);
 }
 

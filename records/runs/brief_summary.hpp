@@ -1,5 +1,5 @@
 #pragma once
-// How a run ended, in a few lines: its result, one epsilon with its meaning, and the next step.
+// How a run ended, in a few lines: its result, its cost and headline, and the next step.
 
 #include <string>
 

@@ -41,7 +41,7 @@ std::string forward_text(const federation::RunRecord& record,
   if (accounts.empty()) return {};
   TextTable table{{{"hospital"},
                    {"releases of a sequence", Align::right},
-                   {"epsilon", Align::right},
+                   {"epsilon spent", Align::right},
                    {"budget", Align::right},
                    {"left", Align::right},
                    {"delta", Align::right}}};

@@ -202,7 +202,7 @@ std::string round_table(const std::vector<HospitalBudget>& budgets) {
 
 std::string summary_table(const std::vector<HospitalBudget>& budgets) {
   std::vector<TextTable::Column> columns{{"hospital"},
-                                         {"epsilon", Align::right},
+                                         {"epsilon spent", Align::right},
                                          {"RDP", Align::right},
                                          {"PLD", Align::right},
                                          {"budget", Align::right},

@@ -4,6 +4,8 @@
 
 #include "base/file.hpp"
 #include "base/format_version.hpp"
+#include "federation/adapter/statement_json.hpp"
+#include "federation/client/state/ledger_statement.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "records/runs/run_summary.hpp"
 
@@ -39,6 +41,16 @@ Result<federation::metrics::Metrics> read_run_metrics(const std::filesystem::pat
   return metrics;
 }
 
+privacy::Statement statement_of_run(const federation::RunRecord& record,
+                                    const std::filesystem::path& folder) {
+  if (record.status == federation::RunStatus::finished) {
+    if (auto stored = federation::stored_statement(folder / "adapter"); stored && stored->epsilon)
+      return std::move(*stored);
+  }
+  const auto history = federation::history_of_run(record, folder);
+  return state_model(history ? *history : privacy::ModelHistory{{}, true});
+}
+
 Result<StoredResult> read_result(const std::filesystem::path& folder) {
   StoredResult result;
   result.folder = folder;
@@ -48,6 +60,7 @@ Result<StoredResult> read_result(const std::filesystem::path& folder) {
   HIPPOCRYPT_TRY(result.verdict, load_verdict(folder));
   HIPPOCRYPT_TRY(result.evaluation, federation::load_evaluation(folder / "adapter"));
   HIPPOCRYPT_TRY(const auto metrics, read_run_metrics(folder));
+  result.statement = statement_of_run(result.record, folder);
   std::set<std::string> seen;
   for (const federation::metrics::Line& line : metrics.lines) {
     if (const auto* start = std::get_if<events::RunStart>(&line.event)) result.unit = start->unit;
@@ -81,6 +94,7 @@ nlohmann::ordered_json result_json(const StoredResult& result) {
                               {"hospitals", std::move(hospitals)},
                               {"dp_forward", forward_json(result.forward)},
                               {"warnings", result.warnings},
+                              {"privacy", federation::headline_json(result.statement)},
                               {"verdict", nullptr}};
   if (result.verdict) json["verdict"] = verdict_json(*result.verdict);
   json["evaluation"] = result.evaluation ? evaluation_json(*result.evaluation) : nullptr;

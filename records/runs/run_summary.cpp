@@ -11,15 +11,12 @@
 #include "base/text_table.hpp"
 #include "common/quantities.hpp"
 #include "privacy/ledger/guarantee.hpp"
+#include "privacy/statement/spending.hpp"
 #include "privacy/statement/wording.hpp"
 #include "records/result/result_files.hpp"
 #include "settings/suggest.hpp"
 
 namespace hippocrypt::app {
-
-double budget_share(double epsilon, double budget) {
-  return std::isfinite(budget) ? epsilon / budget : epsilon * 1e-9;
-}
 
 std::string loss_table(const federation::RunRecord& record) {
   TextTable table{{{"hospital"},
@@ -54,14 +51,13 @@ std::string large_summary(const federation::RunRecord& record) {
       count, before / all, after / all);
 }
 
-std::string claim_text(const federation::RunRecord& record, const std::string& unit) {
-  if (!federation::is_private(record)) return privacy::clause("no_noise").text + '\n';
-  const auto& hospital = record.hospitals.front();
-  return fmt::format("epsilon {} at delta {:.6g}{}; budget {}\n", epsilon_text(hospital.epsilon),
-                     record.delta + hospital.delta_overflow,
-                     privacy::collusion_condition(hospital.collusion),
-                     budget_text(hospital.budget)) +
-         privacy::claim_line(unit);
+std::string spending_line(const StoredResult& result) {
+  if (!federation::is_private(result.record) && result.record.rounds_planned > 0) return {};
+  std::vector<privacy::Spending> accounts;
+  accounts.reserve(result.budgets.size());
+  for (const auto& [name, report, last, head] : result.budgets)
+    accounts.push_back({report.spent.epsilon, report.collusion, report.budget, name});
+  return worst_spending(accounts);
 }
 
 std::string rounds_or_where(const federation::RunRecord& record,
@@ -73,8 +69,8 @@ std::string rounds_or_where(const federation::RunRecord& record,
   return fmt::format("({} rows of rounds; to see them: hippocrypt budget {})\n", rows, record.run);
 }
 
-std::string end_summary(const federation::RunRecord& record,
-                        const std::vector<HospitalBudget>& budgets) {
+std::string end_summary(const StoredResult& result) {
+  const federation::RunRecord& record = result.record;
   std::vector<std::string> failing;
   for (const auto& hospital : record.hospitals) {
     if (hospital.failure.empty()) continue;
@@ -84,21 +80,14 @@ std::string end_summary(const federation::RunRecord& record,
                                  to_string(record.status), record.rounds, record.rounds_planned,
                                  record.hospitals.size() - failing.size(), record.hospitals.size());
   for (const auto& line : failing) text += line;
-  const auto share = [](const HospitalBudget& budget) {
-    return budget_share(budget.report.spent.epsilon, budget.report.budget);
-  };
-  const auto worst = std::ranges::max_element(budgets, {}, share);
-  if (worst == budgets.end()) return text;
-  const auto& report = worst->report;
-  const bool endless = !std::isfinite(report.budget);
-  const std::string rounds = has_no_limit(report.budget, report.collusion)
-                                 ? "infinitely many"
-                                 : std::to_string(report.rounds_that_fit);
-  return text + fmt::format("privacy: worst epsilon {} of {} at {}{}{}\n",
-                            epsilon_text(report.spent.epsilon, 2),
-                            endless ? "no limit" : fmt::format("{:g}", report.budget), worst->name,
-                            privacy::collusion_suffix(report.collusion, 2),
-                            record.rounds_planned == 0 ? "" : "; " + rounds + " more rounds fit");
+  std::optional<std::uint64_t> fit;
+  for (const auto& [name, report, last, head] : result.budgets) {
+    if (record.rounds_planned > 0 && !has_no_limit(report.budget, report.collusion))
+      fit = std::min(fit.value_or(UINT64_MAX), report.rounds_that_fit);
+  }
+  std::string spent = spending_line(result);
+  if (!spent.empty()) spent += fit ? fmt::format("; {} more rounds fit\n", *fit) : "\n";
+  return text + "privacy: " + spent + headline_lines(result.statement, record);
 }
 
 std::string_view relation_of(const std::vector<HospitalBudget>& budgets) {
@@ -107,13 +96,10 @@ std::string_view relation_of(const std::vector<HospitalBudget>& budgets) {
   return to_string(all.relation());
 }
 
-std::string caveat_lines(const std::vector<HospitalBudget>& budgets, bool with_evaluations) {
+std::string caveat_lines(const std::vector<HospitalBudget>& budgets) {
   std::map<std::string, std::vector<std::string>> hospitals_of;
   for (const auto& budget : budgets) {
-    for (const auto& caveat : budget.report.caveats()) {
-      if (with_evaluations || caveat != budget.report.evaluation_remark())
-        hospitals_of[caveat].push_back(budget.name);
-    }
+    for (const auto& caveat : budget.report.caveats()) hospitals_of[caveat].push_back(budget.name);
   }
   constexpr std::size_t most_named = 12;
   std::string text;
@@ -125,19 +111,18 @@ std::string caveat_lines(const std::vector<HospitalBudget>& budgets, bool with_e
   return text;
 }
 
-std::string early_stop_lines(const federation::RunRecord& record,
-                             const std::filesystem::path& folder) {
-  if (record.status != federation::RunStatus::finished || record.rounds >= record.rounds_planned)
-    return {};
-  const auto history = federation::read_statement(folder / "adapter");
-  if (!history || history->lacks_noise()) return {};
-  return fmt::format("\n{}\n{}\n", privacy::clause("stopped_early").sentence(),
-                     without_controls(headline(state_model(*history))));
+std::string headline_lines(const privacy::Statement& statement,
+                           const federation::RunRecord& record) {
+  const bool stopped_early = statement.epsilon &&
+                             record.status == federation::RunStatus::finished &&
+                             record.rounds < record.rounds_planned;
+  return without_controls(headline(statement)) + '\n' +
+         (stopped_early ? privacy::clause("stopped_early").sentence() + '\n' : "");
 }
 
 std::string verdict_lines(const StoredResult& result) {
   std::string shared = result.evaluation ? result_lines(*result.evaluation, result.folder) : "";
-  shared.insert(0, early_stop_lines(result.record, result.folder));
+
   if (!result.verdict) return shared;
   std::string text = "\n";
   if (!result.verdict->evaluation.empty()) {

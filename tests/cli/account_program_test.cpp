@@ -189,7 +189,7 @@ TEST_F(AccountProgramTest, TheWorstOfUnlimitedAccountsIsTheOneThatSpentMost) {
   // The first hospital never takes part; the others have no limit.
   const Outcome outcome = succeeded(
       simulate_plain({"--set", "privacy.budget=inf", "--set", "hospital.cardiology.budget=0.001"}));
-  EXPECT_EQ(lines_with(outcome.out, {"privacy: worst epsilon", "of no limit"}), 1U) << outcome.out;
+  EXPECT_EQ(lines_with(outcome.out, {"privacy: worst epsilon", "spent at"}), 1U) << outcome.out;
   EXPECT_EQ(lines_with(outcome.out, {"privacy: worst epsilon 0.00"}), 0U) << outcome.out;
 }
 

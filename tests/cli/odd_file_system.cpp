@@ -30,5 +30,6 @@ extern "C" int statfs(const char* path, struct statfs* found) noexcept {
   static const auto real = reinterpret_cast<Statfs>(dlsym(RTLD_NEXT, "statfs"));
   const int result = real(path, found);
   if (result == 0 && is("nfs")) found->f_type = 0x6969;
+  if (result == 0 && is("gpfs")) found->f_type = 0x47504653;
   return result;
 }

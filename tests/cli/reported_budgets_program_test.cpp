@@ -111,7 +111,7 @@ TEST_F(ReportedBudgetsProgramTest, TheReportShowsThemLikewise) {
   const std::string page = read(run_folder() / "report.html");
   EXPECT_TRUE(contains_all(
       page, {"reported (signed)", "NOT SIGNED", "northgate has not reported its budget",
-             "ε 2.28 (st-anna, as reported)", "Losses stay with the hospitals",
+             "As reported: worst epsilon 2.28 spent at st-anna", "Losses stay with the hospitals",
              "Every round&#39;s reports", "Ledgers stay with the hospitals"}));
 }
 

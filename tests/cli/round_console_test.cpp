@@ -56,8 +56,8 @@ TEST_F(RoundConsoleTest, OneLineARoundAndAHospital) {
   close({{"h2", {"late", "40 s after the deadline"}}});
   EXPECT_EQ(text(),
             "round 7/20: 2 contributed, 1 absent; training loss 1.2840; 4 m 12 s; 147 MB up\n"
-            "  h0  ok    3 m 58 s  21.0 MB up  eps 1.92/8.00\n"
-            "  h1  ok    3 m 58 s  21.0 MB up  eps 2.00/unlimited\n"
+            "  h0  ok    3 m 58 s  21.0 MB up  epsilon 1.92 of 8 spent\n"
+            "  h1  ok    3 m 58 s  21.0 MB up  epsilon 2.00 spent\n"
             "  h2  late  40 s after the deadline\n");
 }
 
@@ -87,7 +87,8 @@ TEST_F(RoundConsoleTest, OfManyHospitalsOnlyTheRemarkableGetALine) {
   close({{"h99", {"silent", ""}}});
   EXPECT_EQ(std::ranges::count(text(), '\n'), 3) << text();
   EXPECT_TRUE(text().ends_with('\n')) << text();
-  EXPECT_NE(text().find("\n  h98  ok    3 m 58 s  21.0 MB up  eps 7.50/8.00\n"), std::string::npos);
+  EXPECT_NE(text().find("\n  h98  ok    3 m 58 s  21.0 MB up  epsilon 7.50 of 8 spent\n"),
+            std::string::npos);
   EXPECT_NE(text().find("\n  h99  silent\n"), std::string::npos);
 }
 

@@ -66,6 +66,7 @@ notes = "notes.jsonl"
   const Outcome moved = run_after(before + "nfs", "train c.toml");
   EXPECT_EQ(moved.exit_code, 3) << "an account that is there goes on, and counts: " << moved.err;
   EXPECT_THAT(moved.err, HasSubstr("warning: "));
+  EXPECT_THAT(run_after(before + "gpfs", "train c.toml").err, HasSubstr("shared file system"));
 }
 
 TEST_F(SurroundingsTest, AReaderThatHasHadEnoughIsNoError) {

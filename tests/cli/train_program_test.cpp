@@ -87,7 +87,7 @@ TEST_F(TrainProgramTest, WithoutNoiseItSaysSo) {
   const test_support::VerboseOutput verbose;
   const Outcome outcome = succeeded(train(plain()));
   EXPECT_EQ(lines_with(outcome.err, {"warning: ", "without differential privacy"}), 1U);
-  EXPECT_TRUE(contains_all(outcome.out, {"without differential privacy", "held-out loss"}));
+  EXPECT_TRUE(contains_all(outcome.out, {"The model is not private", "held-out loss"}));
   EXPECT_FALSE(contains(outcome.err, "epsilon")) << outcome.err;
 }
 

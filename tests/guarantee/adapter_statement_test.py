@@ -42,7 +42,7 @@ class AdapterStatementTest(FrontEndTest):
         for view in (self.succeed("budget", "first", "--statement"), self.succeed("report", "first", "-o", "-"),
                      self.succeed("report", "first", "--shareable", "-o", "-"),
                      (self.folder / "runs/first/adapter/README.md").read_text()):
-            for part in (first["headline"], "two or more hospitals", "labels, kinds of fact and prompt template"):
+            for part in (first["headline"], "two or more hospitals", "settings that were taken from the notes"):
                 self.assertIn(part, view)
         second = self.run_study("simulate", "second", NOISE, "--continue", "first")
         self.assertEqual([run["run"] for run in second["runs"]], ["first", "second"])

@@ -93,7 +93,7 @@ class InitTest(FrontEndTest):
         terminal.answer("\n")
         terminal.answer("st-anna\n")
         self.assertEqual(terminal.wait(), 0, terminal.shown)
-        self.assertRegex(terminal.shown, r"(?s)st-anna \(epsilon spent: [1-8]\.\d+\).*Which hospital.*needs a name")
+        self.assertRegex(terminal.shown, r"(?s)st-anna \(epsilon [1-8]\.\d+ spent\).*Which hospital.*needs a name")
         self.assertEqual(self.names(), ["st-anna"])
         self.assertNotIn("is new", terminal.shown)
 

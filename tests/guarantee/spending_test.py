@@ -82,8 +82,9 @@ class ForecastTest(SpendingTest):
         self.assertIn("charged as replace_one", self.succeed("train", "federation.toml"))
 
     def test_a_simulation_calls_only_a_practice_run_seeded(self) -> None:
-        self.assertNotIn("seed", self.succeed("simulate", "federation.toml"))
-        self.assertIn("seeded", self.succeed("simulate", "federation.toml", "--set", "privacy.ledger=run"))
+        sampled = ("--set=privacy.sampling_rate=0.5", "--set=privacy.noise_multiplier=2")
+        self.assertNotIn("seed", self.succeed("simulate", "federation.toml", *sampled))
+        self.assertIn("seeded", self.succeed("simulate", "federation.toml", "--set", "privacy.ledger=run", *sampled))
 
 
 class CapRuleTest(SpendingTest):

@@ -85,7 +85,7 @@ class TwoEpsilonsTest(FrontEndTest):
         (self.folder / "start/privacy_statement.json").write_text(json.dumps(sample))
         self.write_config("next.toml", {"d": "d.csv"}, NOISE)
         self.assertNotIn("collusion_epsilon", self.figures("train", "next.toml", "--set", "adapter.start=start"))
-        self.assertNotIn("collu", self.succeed("budget", "next"))
+        self.assertNotIn("collusion_epsilon", self.figures("budget", "next")["hospitals"][0])
         self.assertGreater(self.statement("next")["collusion_epsilon"], self.statement("first")["collusion_epsilon"])
 
 

@@ -112,7 +112,7 @@ class UsedModelsTest(FrontEndTest):
         self.assertIn("allow_not_private", self.refusal("train", "federation.toml"))
         self.write_config("federation.toml", {"st-anna": "a.csv"}, NOISE + "[evaluation]\nepsilon = 2")
         self.provision()
-        port, log = self.serve("aggregator", "--from-adapter", str(self.folder / "runs/open"))
+        port, log = self.serve("aggregator", "--from-adapter", str(self.folder / "runs/open"), "--allow-not-private")
         self.write_site(port, notes="a.csv")
         self.assertIn("site file", self.refusal("study", "accept", "--yes"))
         self.assertIn("site file", self.refusal("join", "site.toml", "--first-use"))

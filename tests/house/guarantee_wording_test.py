@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Only privacy/statement words the guarantee, and one page of the manual repeats its clauses."""
 
+import functools
 import re
 import unittest
 from pathlib import Path
@@ -19,6 +20,37 @@ WORDING = re.compile(
 MESSAGE_WORDING = re.compile(r"differential(ly)? priva|adding or removing one", re.IGNORECASE)
 OWN_ROUNDING = re.compile(r"\b(epsilon|eps|ε) (is |from )?\{[\w.]*:\.\df\}|figure_text\([\w.>-]*epsilon\b"
                           r"|\$\{number\([\w.]*epsilon\b|epsilon\.to(Fixed|Precision)")
+# A source states an epsilon of its own if it puts a value behind the word, calls a result private, or composes bounds.
+OWN_FIGURE = re.compile(r"\b(epsilon|eps|ε):?( (is|of|from|to|then|will|be|at|most|least|spent:?))* "
+                        r"(\$?\{|%\.|\" *(\+|<<))"
+                        r"|\b(model|result|run|adapter) is (not )?private\b"
+                        r"|\bbound_(epsilon|collusion)\(", re.IGNORECASE)
+ROUNDED_CELL = re.compile(r"\b(epsilon_text|budget_figure)\(")
+# These are all the exceptions. None of them states the guarantee of a model.
+OTHER_FIGURES = {
+    "the arithmetic, and each run's entry in a history": (
+        "privacy/accounting/run_bound.cpp privacy/accounting/run_bound.hpp federation/adapter/adapter_output.cpp"),
+    "a target that the user has typed": (
+        "app/compare/arms.cpp cli/commands/budget_plan.cpp cli/commands/budget_what_if.cpp "
+        "privacy/accounting/calibration.cpp"),
+    "an audit's measurement": "privacy/audit/canaries.cpp app/audit/audit_report.hpp app/audit/run_audit.cpp",
+    "what is spent, in users' programs": "examples/01_simulate.cpp examples/03_sqlite_notes.cpp",
+    "the help of a setting": "federation/common/settings/site_settings.cpp",
+    "what is spent, in the text that the program has sent": (
+        "cli/console/page/accounts.js cli/console/page/answers.js cli/console/page/budget.js "
+        "python/hippocrypt/__init__.py"),
+    "another meaning of the word": "model/training/optimizer.cpp app/hub/hub_client.cpp",
+}
+CELLS = {
+    "tables and plots of what ledgers have spent or will spend": (
+        "app/planning/planned_budgets.cpp cli/commands/budget_statement.cpp cli/console/statement_page.cpp "
+        "records/plot/cairo_plot.cpp records/plot/terminal_plot.cpp records/runs/forward_accounts.cpp "
+        "records/runs/run_budgets.cpp common/quantities.cpp common/quantities.hpp"),
+    "a table of planned statements": "app/planning/noise_advice.cpp",
+    "the calculator and the audit": "cli/commands/budget_plan.cpp app/audit/audit_report.cpp",
+    "fields for other programs": (
+        "cli/console/privacy_texts.cpp federation/common/collusion_fields.cpp federation/report/metrics_json.cpp"),
+}
 
 
 def without_comments(source: str) -> str:
@@ -27,8 +59,15 @@ def without_comments(source: str) -> str:
     return re.sub(r'"\s*\n\s*"', "", code).replace("\\n", " ")
 
 
-def offences(source: str) -> list[str]:
-    code = without_comments(source)
+@functools.cache
+def other_sources() -> dict[str, str]:
+    folders = {file.parent for file in SOURCE.glob("*/README.md")}
+    return {str(file.relative_to(SOURCE)): without_comments(file.read_text(encoding="utf-8"))
+            for folder in folders if folder.name not in {"tests", "benchmarks"} for file in folder.rglob("*")
+            if file.suffix in {".cpp", ".hpp", ".js", ".html", ".py"} and file.parent != STATEMENT}
+
+
+def offences(code: str) -> list[str]:
     return [found[0] for rule in (WORDING, MESSAGE_WORDING, OWN_ROUNDING) for found in rule.finditer(code)]
 
 
@@ -41,11 +80,15 @@ def clause_rows(function: str) -> list[str]:
 
 class GuaranteeWordingTest(unittest.TestCase):
     def test_no_other_source_file_words_or_rounds_a_guarantee(self) -> None:
-        folders = {file.parent for file in SOURCE.glob("*/README.md")}
-        files = [file for folder in folders if folder.name not in {"tests", "benchmarks"} for file in folder.rglob("*")
-                 if file.suffix in {".cpp", ".hpp", ".js", ".html", ".py"} and file.parent != STATEMENT]
-        self.assertGreater(len(files), 500)
-        self.assertFalse({str(file): found for file in files if (found := offences(file.read_text(encoding="utf-8")))})
+        self.assertGreater(len(other_sources()), 500)
+        self.assertFalse({file: found for file, code in other_sources().items() if (found := offences(code))})
+
+    def test_every_other_place_that_prints_an_epsilon_is_listed(self) -> None:
+        for rule, listed in ((OWN_FIGURE, OTHER_FIGURES), (ROUNDED_CELL, CELLS)):
+            found = {file for file, code in other_sources().items()
+                     if any(word in code for word in ("eps", "Eps", "ε", "private", "budget_figure"))
+                     and rule.search(code)}
+            self.assertEqual(found, set(" ".join(listed.values()).split()), "take the text from privacy/statement")
 
     def test_no_other_page_words_it(self) -> None:
         pages = {*SOURCE.glob("*.md"), *SOURCE.glob("docs/**/*.md")} - {PAGE}
@@ -61,8 +104,11 @@ class GuaranteeWordingTest(unittest.TestCase):
     def test_planted_wordings_are_found(self) -> None:
         for source in ('say("Epsilon does not "\n    "cover time");', 'format("epsilon {:.2f}", spent);',
                        "`ε ${number(run.epsilon)}`", 'print("It is differentially private.")'):
-            self.assertTrue(offences(source), source)
-        self.assertFalse(offences("int steps;  // Epsilon bounds them."))
+            self.assertTrue(offences(without_comments(source)), source)
+        self.assertFalse(offences(without_comments("int steps;  // Epsilon bounds them.")))
+        for source in ('format("worst epsilon {} of {}")', '"epsilon is " + text', "`ε ${text}`",
+                       '"The model is private."'):
+            self.assertRegex(source, OWN_FIGURE)
 
 
 if __name__ == "__main__":

@@ -86,7 +86,7 @@ class Library(Scratch):
         text = self.example("01_simulate")
         self.assertRegex(text, r"round 2: training loss \d")
         for hospital in ("st-anna", "riverside", "northgate"):
-            first, second = map(float, re.findall(rf"^{hospital} +round \d: epsilon (\S+) of 8$", text, re.M))
+            first, second = map(float, re.findall(rf"^{hospital} +round \d: epsilon (\S+) of 8 spent$", text, re.M))
             self.assertTrue(0 < first < second < 8, text)
 
     def test_a_strategy_of_under_40_lines_moves_the_adapter(self) -> None:

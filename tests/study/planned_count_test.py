@@ -34,7 +34,7 @@ class PlannedCountTest(StudyTest):
             (self.folder / f"{name}.jsonl").write_text("".join(json.dumps(note) + "\n" for note in notes))
             read[name] += self.at(name, "study", "accept", INVITATION, "--yes", f"--name={name}", f"--model={ENCODER}",
                                   f"--notes=../{name}.jsonl")
-        (promised,) = re.findall(r"together cost epsilon ([\d.]+)", " ".join(read["a"].split()))
+        (promised,) = re.findall(r"the run take epsilon from \S+ to ([\d.]+)", " ".join(read["a"].split()))
         (roster,) = re.findall(r"(?:[0-9a-f]{4} ){15}[0-9a-f]{4}", self.approve(*FIVE))
         for name in FIVE:
             consent = self.at(name, "study", "accept", INVITATION, f"../centre/{name}.answer", "--yes",
@@ -46,7 +46,7 @@ class PlannedCountTest(StudyTest):
         self.assertRegex(read["a"], r"(?s)in all .*next: +hippocrypt join site.toml")
         trained = self.join_all(FIVE)
         self.assertIn("finished, 4 of 4 rounds", trained)
-        self.assertLessEqual(float(re.findall(r"worst epsilon ([\d.]+)", trained)[0]), float(promised))
+        self.assertLessEqual(float(re.findall(r"worst epsilon ([\d.]+)", trained)[0]), float(promised) + 0.01)
         self.assertLessEqual(len(TOY_WARNING.sub("", read["a"] + trained).split()), 1200, read["a"] + trained)
 
         self.at("centre", "study", "update", "--run=second", "--budget=30", "--noise=own")

@@ -44,7 +44,7 @@ class ModelAtWorkTest(ProgramTest):
         self.assertRegex(self.simulate("--practice"), r"note: +Takes .*\nfacts: +drug +(aspirin|warfarin)")
         evaluation = json.loads((self.folder / "runs/drugs/adapter/evaluation.json").read_text())
         self.assertEqual([one["round"] for one in evaluation["evaluations"]], [evaluation["rounds_planned"]])
-        self.assertIn("1 evaluation cost epsilon", self.succeed("budget", "drugs"))
+        self.assertIn("spent on 1 evaluation", self.succeed("budget", "drugs"))
 
         sample = (SOURCE / "tests/study/samples/examples_1.json").read_text()
         (self.folder / "runs/drugs/examples.json").write_text(sample)
@@ -87,11 +87,11 @@ class ModelAtWorkTest(ProgramTest):
         for shared in [shareable, *(self.folder / "runs/drugs/adapter").iterdir()]:
             self.assertNotIn(b"warfarin", shared.read_bytes(), shared)
 
-    def test_the_bound_of_tokens_comes_from_the_notes_only_when_asked(self) -> None:
+    def test_the_bound_of_tokens_comes_from_the_notes_only_if_they_are_synthetic(self) -> None:
         self.init("--backend=encrypted")
         self.assertNotRegex((self.folder / "drugs.toml").read_text(), r"\btokens =")
         (self.folder / "drugs.toml").unlink()
-        self.init("--backend=encrypted", "--accept-found")
+        self.init("--backend=encrypted", "--practice")
         self.assertRegex((self.folder / "drugs.toml").read_text(), r"\btokens = \d\d?0+\b")
 
 

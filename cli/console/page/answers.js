@@ -1,6 +1,6 @@
 // The three answers at the top of a run's page: whether it helped, what it cost, and what comes next.
 
-import { action, duration, element, fold, hint, ifAllCollude, link, named, newTab, number, pageOf, paragraph, percent, row, select, table } from "./elements.js";
+import { action, duration, element, hint, ifAllCollude, link, named, newTab, number, pageOf, paragraph, percent, row, select, table } from "./elements.js";
 import { download, post, runPath } from "./server.js";
 import { hasTask } from "./tasks.js";
 
@@ -20,10 +20,10 @@ export function changeText(result) {
   return [result.is_of_new_head ? null : before, after].filter((value) => value !== null).map(text).join(" → ");
 }
 
-/** Returns the account on this machine that is nearest to its budget, if there is one. */
+/** Returns the account on this machine that has spent the most, if there is one. */
 export function worstAccount({ hospitals }) {
-  const share = ({ epsilon, budget }) => (typeof epsilon === "number" ? epsilon / budget || 0 : Infinity);
-  return hospitals.filter((one) => one.budget !== null).sort((a, b) => share(b) - share(a) || b.epsilon - a.epsilon)[0];
+  const spent = ({ epsilon }) => (typeof epsilon === "number" ? epsilon : Number.MAX_VALUE);
+  return hospitals.filter((one) => one.budget !== null).sort((a, b) => spent(b) - spent(a))[0];
 }
 
 export function benefitAnswer(state) {
@@ -55,25 +55,21 @@ export function progressAnswer(state) {
     paragraph(outlook(state)), hint(`${state.rounds} of ${state.rounds_planned} rounds are done.`)];
 }
 
-export function costAnswer(state) {
+function spendingView(state) {
   const account = worstAccount(state);
-  const title = heading("What did it cost?");
-  if (!account) {
-    return [title, state.model_epsilon_text && figure(`ε ${state.model_epsilon_text}`),
-      paragraph(state.privacy_headline, " Each hospital keeps its own account and budget.")];
-  }
+  if (!account) return [paragraph("Each hospital keeps its own account and budget.")];
   const { epsilon, budget } = account;
-  if (typeof epsilon !== "number") return [title, figure("No guarantee", "bad"), paragraph(state.privacy_headline)];
-  if (epsilon === 0 && state.status !== "finished") return [title, paragraph("The spent budget is shown after the first round.")];
-  const isLimited = typeof budget === "number";
-  return [title, figure(`ε ${spentText(account)}`),
-    isLimited && element("progress", { max: budget, value: Math.min(epsilon, budget), "aria-label": "Part of the budget that is spent" }),
-    paragraph("Up to and including this run, ", named(account.title || account.name), " has spent this much of its budget",
-      state.hospitals.length > 1 ? ", the largest share of any hospital." : ".",
-      account.collusion_epsilon_text && " It relies on the other hospitals' shares of the noise."),
-    state.privacy_headline && fold("Other epsilons",
-      account.collusion_epsilon_text && paragraph(`The account has ${accountText(account)}.`), hint(state.privacy_headline)),
+  if (typeof epsilon !== "number") return [!state.privacy_headline && paragraph("The ledger holds steps without noise.")];
+  if (epsilon === 0 && state.status !== "finished") return [paragraph("The spent budget is shown after the first round.")];
+  return [typeof budget === "number" && element("progress", { max: budget, value: Math.min(epsilon, budget), "aria-label": "Part of the budget that is spent" }),
+    paragraph("Up to and including this run, ", named(account.title || account.name), ` has spent ε ${accountText(account)}`,
+      state.hospitals.length > 1 ? ", the most of any hospital." : "."),
     epsilon > 0 && paragraph(element("a", { href: pageOf("budget", state.run) }, "The statement to sign"))];
+}
+
+export function costAnswer(state) {
+  const model = state.privacy_headline ? [figure(state.privacy_figure, state.is_private ? "" : "bad"), hint(state.privacy_headline)] : [];
+  return [heading("What did it cost?"), ...model, ...spendingView(state)];
 }
 
 /** Offers `train --internal` for each hospital whose notes are on this machine. */

@@ -3,7 +3,7 @@
 import { button, element, field, fill, hint, ifAllCollude, named, newTab, number, problem, select, table } from "./elements.js";
 import { get, getText, runPath } from "./server.js";
 
-const columns = [{ name: "Hospital", css: "name" }, { name: "Epsilon", css: "number" }, { name: "Budget", css: "number" },
+const columns = [{ name: "Hospital", css: "name" }, { name: "Epsilon spent", css: "number" }, { name: "Budget", css: "number" },
   { name: "Spent" }, { name: "Rounds that still fit", css: "number" }, { name: "Delta", css: "number" }];
 
 const epsilons = (one) => (one.epsilon_text ?? "unlimited") + ifAllCollude(one.collusion_epsilon_text);
@@ -70,7 +70,7 @@ async function showRunBudget(place, run) {
 }
 
 const accountColumns = [{ name: "Hospital", css: "name" }, { name: "Run", css: "name" }, { name: "Rounds", css: "number" },
-  { name: "Epsilon after it", css: "number" }, { name: "Last charge (UTC)" }];
+  { name: "Epsilon spent after it", css: "number" }, { name: "Last charge (UTC)" }];
 
 /** Accounts outlive run folders: this is what counts for the next training. */
 async function accounts() {

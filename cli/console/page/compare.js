@@ -1,7 +1,7 @@
 // Runs side by side: their results, their costs, and the settings in which they differ.
 
 import { accountText, changeText, resultOf, worstAccount } from "./answers.js";
-import { badge, duration, element, fill, hint, ifAllCollude, pageOf, table } from "./elements.js";
+import { badge, duration, element, fill, hint, pageOf, table } from "./elements.js";
 import { picture } from "./picture.js";
 import { post } from "./server.js";
 
@@ -10,7 +10,7 @@ const figures = {
   Task: (run) => run.task,
   Measure: (run) => resultOf(run)?.measure,
   "Before and after": (run) => resultOf(run) && element("strong", {}, changeText(resultOf(run))),
-  "Epsilon of the run": (run) => (run.planned_epsilon_text ?? "-") + ifAllCollude(run.planned_collusion_epsilon_text),
+  "Privacy of the model": (run) => run.privacy_figure || "-",
   "Budget spent": (run) => worstAccount(run) && accountText(worstAccount(run)),
   Hospitals: (run) => run.hospitals.map((one) => one.name).join(", "),
   Steps: (run) => String(run.step),

@@ -5,7 +5,8 @@ import { errorsView } from "./marked_text.js";
 import { get, jobPath } from "./server.js";
 
 function rowsView({ columns, rows }, keptColumns) {
-  const isShare = columns.map((name, i) => i < columns.length - keptColumns && (name === "confidence" || name.startsWith("p_")));
+  const ownColumns = columns.length - keptColumns - Number(columns.at(-1) === "hippocrypt_origin");
+  const isShare = columns.map((name, i) => i < ownColumns && (name === "confidence" || name.startsWith("p_")));
   const cssOf = (i) => (isShare[i] ? "number" : widthOf(rows, i));
   return table(columns.map((name, i) => ({ name, css: cssOf(i) })),
     rows.map((cells) => cells.map((cell, i) => (isShare[i] && cell !== "" ? percent(Number(cell)) : cell))), { class: "rows", "aria-label": "Rows" });

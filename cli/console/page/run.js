@@ -7,7 +7,7 @@ import { Report } from "./run_report.js";
 import { get, remove, runPath } from "./server.js";
 
 const columns = [{ name: "Hospital", css: "name" }, { name: "Last round" }, { name: "Loss", css: "number" },
-  { name: "Epsilon of budget" }, { name: "Spent" }];
+  { name: "Epsilon spent" }, { name: "Part of budget" }];
 const connectionColumns = [{ name: "Hospital", css: "name" }, { name: "Now" }, { name: "Since" },
   { name: "Rounds contributed", css: "number" }, { name: "Last absence" }];
 const mostListed = 30;
@@ -89,7 +89,7 @@ export function showRun(content, run) {
     if (!state.hospitals) return;
     warnings.draw([...state.warnings, ...state.privacy_warnings], (all) => all.map(warning));
     benefit.draw(state, state.status === "finished" ? benefitAnswer : progressAnswer);
-    cost.draw([state.hospitals, state.planned_epsilon, state.study_result, state.status], () => costAnswer(state));
+    cost.draw([state.hospitals, state.privacy_headline, state.study_result, state.status], () => costAnswer(state));
     next.draw([state.status, state.adapter, state.task], () => nextAnswer(state, failures));
     own.draw(state.own_model, (comparison) => comparison && ownModelView(comparison));
     hospitals.draw(state.hospitals, (all) => (all.length > 1 || state.federated) && hospitalTable(all));

@@ -1,16 +1,16 @@
 // All runs of the folder, the newest first.
 
 import { accountText, changeText, resultOf } from "./answers.js";
-import { action, badge, button, checkbox, choice, element, ifAllCollude, link, moment, pageOf, part, polling, row, table } from "./elements.js";
+import { action, badge, button, checkbox, choice, element, link, moment, pageOf, part, polling, row, table } from "./elements.js";
 import { get, post } from "./server.js";
 
 const columns = [{ name: "Run", css: "name" }, { name: "Status" }, { name: "Measure" }, { name: "Before and after", css: "number" },
-  { name: "Epsilon of the run", css: "number" }, { name: "Budget spent", css: "number" }, { name: "Rounds", css: "number" }, { name: "Started" }];
+  { name: "Privacy of the model", css: "number" }, { name: "Budget spent", css: "number" }, { name: "Rounds", css: "number" }, { name: "Started" }];
 
 function runRow(run, box) {
   const result = resultOf(run);
   return [choice(box, element("a", { href: pageOf("runs", run.run), class: "user-text" }, run.run)), badge(run.status),
-    result?.measure ?? "-", result ? changeText(result) : "-", (run.planned_epsilon_text ?? "-") + ifAllCollude(run.planned_collusion_epsilon_text),
+    result?.measure ?? "-", result ? changeText(result) : "-", run.privacy_figure || "-",
     run.worst_account ? accountText(run.worst_account) : "-",
     run.rounds_planned ? `${run.rounds}/${run.rounds_planned}` : "-", run.started ? moment(Date.parse(run.started) / 1000) : "-"];
 }

@@ -115,7 +115,7 @@ const sharesNoise = (options) => options.some((one) => one.is_chosen && one.name
 
 /** The claim about a run with shared noise already says what a hospital must trust. */
 function noiseView({ options, text, trust }, hasClaim = false) {
-  const columns = [{ name: "Training" }, { name: "Outlook" }, { name: "Remaining noise", css: "number" }, { name: "Epsilon", css: "number" },
+  const columns = [{ name: "Training" }, { name: "Outlook" }, { name: "Remaining noise", css: "number" }, { name: "Epsilon that this run spends", css: "number" },
     { name: "Relies on" }, { name: "Epsilon if all others collude", css: "number" }];
   const rows = options.map((one) => [one.is_chosen ? element("strong", {}, one.title) : one.title, one.expectation, number(one.remaining_noise),
     one.epsilon_text, one.relies_on, one.colluders ? one.collusion_epsilon_text : one.epsilon_text]);
@@ -133,7 +133,7 @@ export const cautions = ({ warnings, plan }) => [warnings.map(warning), plan.adv
 function effect({ plan, curve, claim }) {
   const spent = ({ end }) => end.epsilon ?? Infinity;
   const end = plan.hospitals.map((one) => one.privacy).reduce((most, one) => (spent(one) > spent(most) ? one : most));
-  if (typeof end.end.epsilon !== "number") return [element("p", { class: "notice warn" }, claim)];
+  if (typeof end.end.epsilon !== "number" || plan.privacy.status === "not_private") return [element("p", { class: "notice warn" }, claim)];
   const [second] = plan.hospitals.map((one) => one.privacy.end).filter((one) => one.colluders).sort((a, b) => b.collusion_epsilon - a.collusion_epsilon);
   const budget = plan.hospitals.some((one) => one.privacy.short_collusion_budget) ? "collusion_budget" : "budget";
   const noise = plan.derived.find((setting) => setting.key.endsWith("noise_multiplier"));
@@ -141,8 +141,8 @@ function effect({ plan, curve, claim }) {
   return [element("p", {}, claim),
     plan.budgets_suffice ? null : element("p", { class: "error" }, `The remaining ${budget} does not cover this run. Lower its epsilon, or raise the ${budget}.`),
     plan.advice ? adviceView(plan.advice) : null, plan.advice?.noise && noiseView(plan.advice.noise, true),
-    ...warnings, fold("Epsilon after each round",
-      facts([["Epsilon at the end, without crashes", end.end.epsilon_text], ["If all other hospitals collude", second?.collusion_epsilon_text ?? null],
+    ...warnings, fold("Epsilon after each round, as spent",
+      facts([["Epsilon spent at the end, without crashes", end.end.epsilon_text], ["If all other hospitals collude", second?.collusion_epsilon_text ?? null],
         ["Budget", end.budget ?? "unlimited"], ["Noise multiplier, at least", noise ? Number(noise.value).toPrecision(3) : null]]), picture(curve),
       element("p", { class: "soft" }, "The curve shows this run alone, at a hospital that does not exceed the number of patients."))];
 }

@@ -164,4 +164,16 @@ std::string bypassed_account_warning(const FederationConfig& config, std::size_t
           : "for a model that stays in the hospital, use `train --internal`");
 }
 
+bool are_practice_notes(const FederationConfig& config) {
+  if (config.privacy.ledger != LedgerPlace::run || config.privacy.is_internal) return false;
+  RunNotes run_notes{config};
+  return std::ranges::all_of(config.all_hospitals(), [&](std::size_t hospital) {
+    if (bypassed_account(config, hospital)) return false;
+    const auto own = run_notes.take(hospital);
+    if (!own || !own->file.report.origins.empty()) return false;
+    const auto account = account_of_notes(own->file.notes);
+    return account && !*account;
+  });
+}
+
 }  // namespace hippocrypt::federation

@@ -55,4 +55,8 @@ std::optional<std::string> bypassed_account(const FederationConfig& config, std:
 /// Returns the same as a sentence with its remedy; empty if no account is bypassed.
 std::string bypassed_account_warning(const FederationConfig& config, std::size_t hospital);
 
+/// Returns whether nothing says that the run's notes are real: no account is charged, the model is
+/// not internal, and the notes carry no mark and are not known to an account. It reads them.
+bool are_practice_notes(const FederationConfig& config);
+
 }  // namespace hippocrypt::federation

@@ -25,7 +25,8 @@ namespace {
 Result<double> overflow_of(const privacy::DpSgdParams& params, double probability,
                            std::uint64_t steps) {
   if (!is_private(params)) return probability;  // without noise no delta is claimed
-  const double charged = privacy::charged_overflow(params.delta, steps);
+  const double charged =
+      params.sampling_rate < 1 ? privacy::charged_overflow(params.delta, steps) : 0;
   if (probability <= charged) return charged;
   return Error{
       Errc::invalid_config,

@@ -117,7 +117,8 @@ SettingRows settings_of(TlsConfig& config) {
 SettingRows settings_of(ListenConfig& config) {
   return {
       {"address", text(config.address), Use::other,
-       "the address to listen on; `::` is every address of the machine, IPv6 and IPv4"},
+       "the address to listen on; `::` is every address of the machine, IPv6 and IPv4",
+       "`::`, or loopback if the certificate names only `localhost`"},
       {"port", whole(config.port, {0, 65535}), Use::other,
        "the port to listen on; 0 means any free one", required,
        "the port to listen on (0: any free one)"},

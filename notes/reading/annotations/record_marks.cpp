@@ -299,6 +299,7 @@ Result<bool> RecordMarks::read_flat_task(std::vector<JsonField>& fields, Marks& 
     source_->report.count(further_annotators);
     return false;
   }
+  source_->report.count(short_export);
   marks.is_done = !annotation.empty();
   marks.annotator = annotation;
   HIPPOCRYPT_TRY_VOID(read_fields(fields, true, marks));

@@ -12,6 +12,7 @@
 #include "notes/reading/annotations/phrase_rows.hpp"
 #include "notes/reading/annotations/tokens.hpp"
 #include "notes/reading/patient_id.hpp"
+#include "notes/suggestions.hpp"
 #include "notes/words.hpp"
 
 namespace hippocrypt::notes {
@@ -135,7 +136,10 @@ Status TableRecords::add(std::vector<std::string>& cells, std::size_t line,
   NoteSource& source = *source_;
   const std::vector<std::string>& names = columns_;
   for (const std::string& cell : cells) find_origin_marks(cell, source.report.origins);
-  if (source.label_rows != nullptr) return source.label_rows->add(names, cells, source.report);
+  if (source.label_rows != nullptr) {
+    count_short_export(names, source.report);
+    return source.label_rows->add(names, cells, source.report);
+  }
   // Some programs write a blank after every separator, which offsets do not count.
   const auto is_padded = [](const std::string& cell) { return cell.starts_with(' '); };
   if (annotated_ && cells.size() > 2 && std::all_of(cells.begin() + 1, cells.end(), is_padded)) {

@@ -1,0 +1,23 @@
+#pragma once
+// Holds a hospital's run to the figures in the terms that it has accepted.
+
+#include "app/training/before_charging.hpp"
+#include "federation/common/site_config.hpp"
+#include "privacy/statement/spending.hpp"
+#include "settings/document.hpp"
+
+namespace hippocrypt::app {
+
+/// A party's folder keeps the terms that it has last accepted under this name.
+inline constexpr const char* accepted_terms_file = "accepted_terms.txt";
+
+/// Keeps, beside the accepted settings, the most that their terms let the account reach. Errors:
+/// io.
+Status save_consent(const Document& settings, const privacy::Spending& most);
+
+/// Refuses a new run that could exceed those figures. They do not bind settings that the hospital
+/// has written itself. Errors: mismatch, io, malformed, unsupported (a newer format).
+Status check_accepted_terms(const IntendedRun& run, const federation::SiteFile& site,
+                            RunChannel& channel);
+
+}  // namespace hippocrypt::app
