@@ -60,7 +60,7 @@ std::string evaluations_in_figures(const Json& evaluation) {
       privacy::spent_text({figure_in(evaluation, "epsilon")}), text_in(evaluation, "composition"));
 }
 
-std::string statement_appendix(const Json& account) {
+std::string statement_appendix(const Json& account, const Json& model) {
   const auto text = [&account](const char* key) { return text_in(account, key); };
   const auto epsilon = [&account](const char* key) {
     return field_in(account, key).is_number() ? epsilon_text(figure_in(account, key)) : "none";
@@ -91,7 +91,8 @@ std::string statement_appendix(const Json& account) {
   const std::vector<std::string> remarks = texts_in(account, "remarks");
   return html_section(
       "Appendix: technical terms",
-      html_paragraph(privacy::claim_sentence(text("unit"))) +
+      html_paragraph(text_in(model, "headline")) +
+          html_paragraph(privacy::claim_sentence(text("unit"))) +
           html_table({{"term"}, {"value", "text"}}, rows) +
           (remarks.empty() ? "" : passages_html({{.heading = "Remarks", .items = remarks}}, 3)) +
           passages_html({privacy::technical_assumptions()}, 3));
@@ -108,7 +109,8 @@ Result<std::string> statement_page(const Json& statement, const std::string& hos
         "run {}. This statement counts all training on the same record up to {}.",
         hospital, text_in(statement, "run"), text_in(account, "last_charge")));
     const Json model = field_in(statement, "model");
-    body += html_paragraph(text_in(model, "headline")) + reservation_notices(account, model);
+    if (!loss_in(model).epsilon) body += html_paragraph(text_in(model, "headline"));
+    body += reservation_notices(account, model);
     body += passages_html(
         {lay_passage(loss_in(model), loss_in(account), budget_text(figure_in(account, "budget")),
                      text_in(account, "unit"))});
@@ -120,7 +122,7 @@ Result<std::string> statement_page(const Json& statement, const std::string& hos
     body +=
         "<p class=\"signature\"><span>Name and role</span><span>Place and "
         "date</span><span>Signature</span></p>\n";
-    body += "<div class=\"appendix\">" + statement_appendix(account) + "</div></article>\n";
+    body += "<div class=\"appendix\">" + statement_appendix(account, model) + "</div></article>\n";
     return html_page("Privacy statement of " + hospital, body, text_in(statement, "software"));
   }
   return Error{Errc::not_found, "no ledger of this run has a charge of '" + hospital +

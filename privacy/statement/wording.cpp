@@ -175,7 +175,9 @@ Passage lay_passage(const PrivacyLoss& model, const PrivacyLoss& account, std::s
                "before any update left the hospital. This method is called differential privacy. "
                "It measures the loss of privacy by a number, epsilon; lower is more private.",
                unit),
-           spent, odds_sentences(model, unit)}};
+           fmt::format("The model as a whole has at most epsilon {}. {}",
+                       epsilon_text(*model.epsilon) + collusion_suffix(model.collusion), spent),
+           odds_sentences(model, unit)}};
 }
 
 std::string odds_sentences(const PrivacyLoss& loss, std::string_view unit) {

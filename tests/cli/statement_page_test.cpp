@@ -13,8 +13,8 @@ TEST(StatementPage, ClaimsTheFigureOfTheModelAndNotThatOfTheLedger) {
       "headline": "Its headline."},
       "hospitals": [{"name": "ward", "ledger_head": "00", "epsilon": 1, "steps": []}]})");
   std::string page = statement_page(statement, "ward").value();
-  for (const char* part :
-       {"Its headline.", "spent epsilon 1.0000", "7.4 times", "two or more hospitals"})
+  for (const char* part : {"at most epsilon 2.0001", "Its headline.", "spent epsilon 1.0000",
+                           "7.4 times", "two or more hospitals"})
     EXPECT_THAT(page, testing::HasSubstr(part));
   statement["model"] = Json::parse(R"({"reservations": [{"code": "no_noise", "text": "a <b>"}]})");
   page = statement_page(statement, "ward").value();

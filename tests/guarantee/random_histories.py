@@ -30,7 +30,7 @@ CAP = 30
 STEPS = 3
 JOURNAL_HEADER = 80
 FORECAST = r"(\S+): this run takes its epsilon from [\d.]+ to (\d+\.\d+)"
-MODEL_FIGURE = r"Epsilon (\d+\.\d+)"
+MODEL_FIGURE = r"(?:Epsilon|at most epsilon) (\d+\.\d+)"
 SEEN: Counter[str] = Counter()
 
 
