@@ -10,6 +10,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/support/flags.hpp"
 #include "cli/support/note_flags.hpp"
+#include "cli/support/notices.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/standard_output.hpp"
 #include "federation/common/federation_config.hpp"
@@ -18,6 +19,7 @@
 #include "notes/case_report.hpp"
 #include "notes/note_file.hpp"
 #include "notes/report_warnings.hpp"
+#include "notes/suggestions.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -104,6 +106,8 @@ nlohmann::ordered_json summary_json(const NotesFlags& flags, const notes::NoteFi
 
 void print_notes_summary(const NotesFlags& flags, const notes::NoteFile& file) {
   print_notices(case_warnings(file.report, flags.input));
+  if (const auto dropped = notes::dropped_marks_warning(file.report, flags.input))
+    print_notice(*dropped);
   if (flags.json) return print_result(summary_json(flags, file));
   const notes::NoteFileReport& report = file.report;
   std::cout << fmt::format("{}: {} notes of {} patients, {} of them held out\n", flags.input,
