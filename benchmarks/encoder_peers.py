@@ -81,11 +81,17 @@ def sorted_windows(folder: Path, texts: list[str]) -> list[torch.Tensor]:
     return sorted(windows, key=len, reverse=True)
 
 
-def trained_head(adapter: Path, texts: list[str]) -> tuple[PreTrainedModel, list[torch.Tensor]]:
-    """Returns the layers and the head of one of our adapters, and the windows that it reads."""
+def trained_head(adapter: Path, texts: list[str], are_plain: bool) -> tuple[PreTrainedModel, list[torch.Tensor]]:
+    """Returns the layers and the head of one of our adapters, and the windows that it reads, or else plain ones."""
     sys.path.insert(0, str(adapter))
     finder = importlib.import_module("mentions").MentionFinder(adapter)
     model, windows = finder.model.merge_and_unload(), []
+    if are_plain:
+        size = finder.task["window"]
+        windows = [torch.tensor([first, *ids[begin:begin + size], last])
+                   for first, *ids, last in finder.tokenizer(texts, verbose=False)["input_ids"]
+                   for begin in range(0, len(ids), size)]
+        return model, sorted(windows, key=len, reverse=True)
 
     def record(input_ids: torch.Tensor) -> types.SimpleNamespace:
         windows.append(input_ids[0])

@@ -22,6 +22,7 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
     parser.add_argument("table", type=Path, help="CSV with a note in the column text")
     parser.add_argument("--adapter", type=Path, help=f"a trained head, which is measured instead of {BERT}")
+    parser.add_argument("--plain", action="store_true", help="give the peers full windows, and not the head's own")
     parser.add_argument("--notes", type=int, default=20, help="number of notes")
     parser.add_argument("--repeats", type=int, default=3, help="number of alternating runs")
     parser.add_argument("--threads", type=int, default=2, help="number of processors")
@@ -72,7 +73,8 @@ def main() -> None:
     with arguments.table.open(encoding="utf-8", newline="") as file:
         texts = [row["text"] for row in itertools.islice(csv.DictReader(file), arguments.notes)]
     if arguments.adapter:
-        compare(["--adapter", arguments.adapter], *peers.trained_head(arguments.adapter, texts), texts, arguments)
+        model, windows = peers.trained_head(arguments.adapter, texts, arguments.plain)
+        compare(["--adapter", arguments.adapter], model, windows, texts, arguments)
     else:
         folder = Path(hf_hub_download(BERT, "config.json", local_files_only=True)).parent
         compare(["--model", folder], peers.load(folder), peers.sorted_windows(folder, texts), texts, arguments)

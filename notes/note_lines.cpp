@@ -12,7 +12,6 @@
 #include "notes/words.hpp"
 
 namespace hippocrypt::notes {
-namespace {
 
 std::string_view behind_marker(std::string_view line) {
   static const RE2 marker{
@@ -23,6 +22,13 @@ std::string_view behind_marker(std::string_view line) {
     return line;
   return line.substr(parts[0].size() - parts[1].size() - parts[2].size());
 }
+
+bool begins_with_box(std::string_view line) {
+  static const RE2 box{R"(^(?:\[[ xX]?\]|\([-+ ]\)|[☐☑☒]))"};
+  return RE2::PartialMatch({line.data(), line.size()}, box);
+}
+
+namespace {
 
 std::vector<NoteLine> split_lines(std::string_view note) {
   std::vector<NoteLine> lines;
@@ -116,12 +122,14 @@ void drop_lone_markers(std::span<NoteLine> lines, std::span<const LineFit> fits)
 /// Returns whether `next` continues the item that reaches from `first` to `last`. The widths were
 /// chosen on development splits (benchmarks/layouts.py).
 bool continues_item(const NoteLine& first, const NoteLine& last, const NoteLine& next, LineFit fit,
-                    bool is_fixed) {
+                    bool is_fixed, StructureRules rules) {
   if (last.paragraph != next.paragraph || next.has_marker()) return false;
+  if (rules != StructureRules::first && begins_with_box(next.text)) return false;
   const bool is_regular = fit.is_prose && is_fixed, looks_new = is_capitalised(next.text);
   const bool is_ended = last.text.ends_with('.');
   const bool turns_lower = begins_lower(next.text) && begins_upper(first.body) && !is_ended;
-  if (!leading_label(next.text).empty() && !turns_lower && (!is_regular || is_ended)) return false;
+  if (!leading_label(next.text, rules).empty() && !turns_lower && (!is_regular || is_ended))
+    return false;
   if (ends_open(last.text)) return true;
   if (last.text.ends_with(':') || (ends_with_any(last, ";)") && looks_new)) return is_regular;
   const std::array hanging{next.indent > first.indent, fit.is_full, !looks_new};
@@ -133,14 +141,14 @@ bool continues_item(const NoteLine& first, const NoteLine& last, const NoteLine&
 
 }  // namespace
 
-std::vector<NoteLine> note_lines(std::string_view note) {
+std::vector<NoteLine> note_lines(std::string_view note, StructureRules rules) {
   std::vector<NoteLine> lines = split_lines(note);
   const std::vector<LineFit> fits = fits_of(lines);
   const bool is_fixed = has_fixed_width(lines, fits);
   if (is_fixed) drop_lone_markers(lines, fits);
   for (std::size_t i = 1, first = 0; i < lines.size(); ++i) {
     lines[i].continues =
-        continues_item(lines[first], lines[i - 1], lines[i], fits[i - 1], is_fixed);
+        continues_item(lines[first], lines[i - 1], lines[i], fits[i - 1], is_fixed, rules);
     if (!lines[i].continues) first = i;
   }
   return lines;

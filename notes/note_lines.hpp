@@ -4,6 +4,8 @@
 #include <string_view>
 #include <vector>
 
+#include "notes/structure_rules.hpp"
+
 namespace hippocrypt::notes {
 
 struct NoteLine {
@@ -17,6 +19,11 @@ struct NoteLine {
 };
 
 /// Returns the lines that hold text.
-std::vector<NoteLine> note_lines(std::string_view note);
+std::vector<NoteLine> note_lines(std::string_view note, StructureRules rules);
+
+/// Returns the line without its bullet or number.
+std::string_view behind_marker(std::string_view line);
+/// Returns whether a check box or a sign such as "(-)" comes first.
+bool begins_with_box(std::string_view line);
 
 }  // namespace hippocrypt::notes

@@ -8,6 +8,7 @@
 #include <optional>
 #include <span>
 #include <utility>
+#include <vector>
 
 #include "notes/note_file.hpp"
 #include "notes/reading/gathering/file_traits.hpp"
@@ -25,7 +26,8 @@ class NoteStream {
   explicit NoteStream(NoteFile held) : first_{std::move(held)} {}
 
   /// Reads and checks all notes. With options.is_verbatim, an export that holds nothing gives none.
-  /// `stop` must outlive the stream. Errors: those of read_notes; cancelled.
+  /// `stop` must outlive the stream. Errors: those of read_notes; cancelled; io (the input has
+  /// changed).
   static Result<NoteStream> open(const std::filesystem::path& path, const ReadOptions& options,
                                  const std::atomic<bool>& stop,
                                  std::size_t batch_bytes = default_batch_bytes);
@@ -34,6 +36,7 @@ class NoteStream {
   std::span<const Note> first_batch() const { return first_.notes; }
   bool holds_all() const { return !traits_; }
 
+  /// Visits no batch that differs from what open has read.
   /// Errors: those of `visit` and of open; io (the input has changed).
   Status for_each_batch(const Visitor& visit) const;
 
@@ -43,7 +46,8 @@ class NoteStream {
   std::filesystem::path path_;
   ReadOptions options_;
   const std::atomic<bool>* stop_ = nullptr;
-  std::size_t batch_bytes_ = 0, digest_ = 0;
+  std::size_t batch_bytes_ = 0;
+  std::vector<std::size_t> digests_;
 };
 
 }  // namespace hippocrypt::notes

@@ -6,6 +6,7 @@
 
 #include "base/characters.hpp"
 #include "base/text.hpp"
+#include "base/visible_ascii.hpp"
 #include "notes/words.hpp"
 
 namespace hippocrypt::notes {
@@ -67,7 +68,7 @@ bool ends_at_full_stop(std::string_view before, std::string_view after) {
 }  // namespace
 
 std::size_t leading_spaces(std::string_view text) {
-  if (text.empty() || (text[0] > ' ' && text[0] <= '~')) return 0;  // This is the usual case.
+  if (text.empty() || is_visible_ascii(text[0])) return 0;  // This is the usual case.
   for (std::size_t at = 0;; at += no_break_space.size()) {
     at = std::min(text.find_first_not_of(ascii_spaces, at), text.size());
     if (!text.substr(at).starts_with(no_break_space)) return at;
@@ -129,13 +130,15 @@ bool is_abbreviation(std::string_view word) {
   return word.size() <= 6 && has_word(known, lower(word));
 }
 
-std::string_view leading_label(std::string_view text) {
+std::string_view leading_label(std::string_view text, StructureRules rules) {
   constexpr std::size_t most_words = 5;
   const std::size_t end = text.find_first_of(":.,;()\t\r\n");
   if (end == text.npos || text[end] != ':' || !begins_with_letter(text)) return {};
   const std::string_view label = text.substr(0, end + 1), next = text.substr(end + 1, 2);
-  const bool is_label = (next.empty() || leading_spaces(next) > 0) && !label.ends_with(" :") &&
-                        label.find("  ") == label.npos && count_words(label) <= most_words;
+  const bool is_first = rules == StructureRules::first;
+  const bool is_label = (next.empty() || leading_spaces(next) > 0) &&
+                        !(is_first && label.ends_with(" :")) && label.find("  ") == label.npos &&
+                        count_words(is_first ? label : text.substr(0, end)) <= most_words;
   return is_label ? label : std::string_view{};
 }
 

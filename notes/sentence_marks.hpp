@@ -3,6 +3,8 @@
 
 #include <string_view>
 
+#include "notes/structure_rules.hpp"
+
 namespace hippocrypt::notes {
 
 /// Returns the bytes of the white space that `text` begins with. No-break spaces count.
@@ -24,12 +26,12 @@ bool is_in_capitals(std::string_view text);
 bool is_abbreviation(std::string_view word);
 
 /// Returns the few words and the colon that `text` begins with, as in "Fever: no", or nothing.
-std::string_view leading_label(std::string_view text);
+std::string_view leading_label(std::string_view text, StructureRules rules);
 
 /// Returns whether the text has a mark that can end a sentence.
 bool has_stop(std::string_view text);
 
-/// Returns the first sentence of an item, which must not begin with white space.
+/// Applies the first rules to an item, which must not begin with white space.
 std::string_view first_sentence(std::string_view item);
 
 }  // namespace hippocrypt::notes

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "notes/fact_place.hpp"
+#include "notes/structure_rules.hpp"
 
 namespace hippocrypt::notes {
 
@@ -21,12 +22,15 @@ struct Sentence {
   Opening opens = Opening::sentence;
   TextPlace heading = {};  ///< governs the sentence, as "Denies:" does its list; it may be empty
   TextPlace section = {};  ///< the title of the sentence's section; it may be empty
-  bool is_listed = false;  ///< Its item has a bullet or a number.
+  /// It says more about the item before it, as a further sentence of a list item, a sub-item or
+  /// "Dose: 5 mg" does. A link reaches across its beginning.
+  bool is_detail = false;
 };
 
 /// Returns the sentences in order. They hold all of the note but white space, list markers and
 /// lines such as "-----".
-std::vector<Sentence> find_structure(std::string_view note);
+std::vector<Sentence> find_structure(std::string_view note,
+                                     StructureRules rules = StructureRules::newest);
 
 /// Returns whether a cell of a table begins at `word`, which follows `before` in one sentence.
 bool begins_cell(std::string_view note, TextPlace before, TextPlace word);

@@ -53,7 +53,7 @@ LAYERS: dict[str, list[str]] = {
     "model/engine": ["base", *MODEL_MATH, "model/files"],
     "model/source": ["base", *MODEL_MATH, "model/files", "model/tokenizer"],
     "notes": ["base"],
-    "task": ["base", "model", "notes", "task/config"],
+    "task": ["base", "model", "notes", "task/config", "privacy/deidentify/lexicon.hpp"],
     "task/config": ["base"],
     "privacy/accounting": ["base", "privacy/ledger/dp_sgd_choices.hpp"],
     "privacy/statement": ["base", "privacy/accounting"],

@@ -134,6 +134,11 @@ void continue_task_of_start(const Document& document, FederationConfig& config) 
     task.tagging = learned.tagging;
     config.derived.push_back({"task.tagging", to_string(task.tagging), "that of adapter.start"});
   }
+  if (learned.tagging == task::Tagging::mentions && learned.structure != task.structure) {
+    task.structure = learned.structure;
+    config.derived.push_back(
+        {"task.structure", std::to_string(task.structure), "that of adapter.start"});
+  }
   if (task.kinds.empty()) return;
   if (!is_third || config.evaluation.only || config.evaluation.counts_patients()) return;
   const std::vector<std::string> listed = task::task_values(task);

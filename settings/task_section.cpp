@@ -187,6 +187,8 @@ Status derive_from_task(const Document& document, federation::FederationConfig& 
   const task::TaskConfig& task = config.task;
   federation::TrainingConfig& training = config.training;
   if (!task.is_declared()) return {};
+  // A file of `init` may be run with another recipe or model, which reads no structure.
+  if (task.tagging != task::Tagging::mentions) config.task.structure = 1;
   const bool generates = !config.has_head();
   if (generates && !task.assertions.empty()) {
     const auto shape = model::open_config(config.model.path.string());

@@ -98,6 +98,10 @@ class TaskSurvey {
   std::map<std::string, std::string> common_labels() const;
   /// Returns the task's values that a file never marks.
   std::vector<std::string> unmarked_values(std::size_t file, const TaskConfig& task) const;
+  bool is_in_file(const ValueTally& tally, std::size_t file) const;
+  /// Warns of each link that a file is annotated for, but never marks between the link's kinds.
+  std::vector<Notice> link_warnings(std::size_t file, const TaskConfig& task,
+                                    AnnotatedValues annotated) const;
   /// Counts the notes that have several of the task's labels.
   ValueTally with_several(const TaskConfig& task) const;
 

@@ -7,6 +7,7 @@
 
 #include "base/text_table.hpp"
 #include "base/utf8.hpp"
+#include "task/config/links.hpp"
 #include "task/example.hpp"
 #include "task/survey.hpp"
 
@@ -20,30 +21,53 @@ std::string quoted_values(std::vector<std::string> values) {
 
 }  // namespace
 
+bool TaskSurvey::is_in_file(const ValueTally& tally, std::size_t file) const {
+  const auto first = tally.patients.lower_bound(first_patients_.at(file));
+  return first != tally.patients.end() && *first < first_patients_.at(file + 1);
+}
+
+std::vector<Notice> TaskSurvey::link_warnings(std::size_t file, const TaskConfig& task,
+                                              AnnotatedValues annotated) const {
+  std::vector<Notice> warnings;
+  for (const LinkType& type : link_types(task.links)) {
+    std::set<std::string> names;  // of the links between its kinds
+    for (const auto& [name, pairs] : links_) {
+      for (const auto& [kinds, tally] : pairs) {
+        const bool fits = (type.leads_from(kinds.first) && type.leads_to(kinds.second)) ||
+                          (type.leads_from(kinds.second) && type.leads_to(kinds.first));
+        if (fits && is_in_file(tally, file)) names.insert(name);
+      }
+    }
+    if (names.contains(type.name) || !is_annotated(annotated, task, type.name)) continue;
+    const std::string remedy =
+        names.empty() ? "take it out of task.links and use `extract --link`, or leave it out of "
+                        "the notes' option `annotated`"
+                      : "they call such links " + quoted_values({names.begin(), names.end()}) +
+                            ", so give that name in NAME=FROM:TO";
+    warnings.push_back(Notice::warning(
+        "never_marked", fmt::format("the notes never mark the link '{}' between its kinds, so they "
+                                    "teach the model to link nothing; {}",
+                                    type.name, remedy)));
+  }
+  return warnings;
+}
+
 std::vector<std::string> TaskSurvey::unmarked_values(std::size_t file,
                                                      const TaskConfig& task) const {
-  const auto is_in_file = [&](const ValueTally& tally) {
-    const auto first = tally.patients.lower_bound(first_patients_.at(file));
-    return first != tally.patients.end() && *first < first_patients_.at(file + 1);
-  };
   std::set<std::string> marked;
   for (const auto* tallies : {&kinds_for(task), &assertions_}) {
     for (const auto& [value, tally] : *tallies) {
-      if (is_in_file(tally)) marked.insert(value);
-    }
-  }
-  for (const auto& [name, pairs] : links_) {
-    for (const auto& [kinds, tally] : pairs) {
-      if (is_in_file(tally)) marked.insert(name);
+      if (is_in_file(tally, file)) marked.insert(value);
     }
   }
   notes::Note note;
   for (const auto& [cell, tally] : cells()) {
-    if (!is_in_file(tally)) continue;
+    if (!is_in_file(tally, file)) continue;
     note.annotate({.labels = cell});
     for (const std::size_t label : labels_of(note, task).known) marked.insert(task.labels[label]);
   }
   std::vector<std::string> values = task_values(task);
+  values.resize(values.size() - link_types(task.links).size());  // See link_warnings.
   std::erase_if(values, [&marked](const std::string& value) { return marked.contains(value); });
   return values;
 }
@@ -53,6 +77,7 @@ std::vector<Notice> TaskSurvey::annotation_warnings(std::size_t file, const Task
                                                     bool has_head) const {
   std::vector<Notice> warnings;
   if (file + 1 >= first_patients_.size()) return warnings;
+  warnings = link_warnings(file, task, annotated);
   const std::vector<std::string> left_out = unannotated_values(annotated, task);
   if (!left_out.empty()) {
     warnings.push_back(Notice::info(

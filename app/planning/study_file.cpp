@@ -98,13 +98,21 @@ std::string task_section(const StudyAnswers& answers) {
     if (value == rows::value_text(defaults[i].field)) continue;
     if (!answers.setting(std::string{"task."} + row.key).empty()) continue;
     const bool is_list = std::holds_alternative<rows::Values>(row.field);
-    const bool is_bare = is_list || std::holds_alternative<rows::Flag>(row.field);
+    const bool is_bare = is_list || std::holds_alternative<rows::Whole>(row.field) ||
+                         std::holds_alternative<rows::Flag>(row.field);
     text += fmt::format("{} = {}{}\n", row.key, is_bare ? value : toml_string(value),
-                        is_list ? "  # public: every party and the adapter get this list" : "");
+                        is_list && !answers.is_internal
+                            ? "  # public: every party and the adapter get this list"
+                            : "");
   }
   const bool is_open = answers.setting("task.answer").empty() && answers.start.empty();
   if (type_of(task).has_key("answer") && is_open && writes_json_facts(answers.model)) {
     text += "answer = \"json\"  # the model has already learned this format\n";
+  }
+  if (type_of(task).has_key("structure") && answers.setting("task.structure").empty() &&
+      answers.start.empty() && model::is_encoder(answers.model)) {
+    text += fmt::format("structure = {}  # the version of the rules for sentences and headings\n",
+                        task::newest_structure);
   }
   return text;
 }
@@ -209,12 +217,12 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
       "{6}\n"
       "[privacy]\n"
       "{3}\n"
-      "patients = {4}  # public upper bound on the patients per hospital\n",
+      "patients = {4}  # {7}upper bound on the patients per hospital\n",
       output.filename().string(), toml_string(plain_name_of(output.stem().string())),
       toml_string(model_from_folder(answers.model, folder)), epsilon_line(answers),
       toml_number(answers.patients), rounds,
       weight_scale_line(answers) + tokenizer_line(answers) + task_section(answers) +
-          recipe_section(answers));
+          recipe_section(answers), answers.is_internal ? "" : "public ");
   const auto lacks_patients = [](const NotesSource& source) {
     return lower(source.fields.patient) == "none";
   };

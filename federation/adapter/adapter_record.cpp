@@ -20,7 +20,7 @@ using AdapterRecordJson = nlohmann::ordered_json;
 
 constexpr JsonFormat adapter_record_format{
     1,     8U << 20, 8, ": this record of the task and the base model is damaged; copy it again",
-    false, 2};
+    false, 3};
 constexpr std::uint64_t most_recorded_window = 1'000'000;
 
 /// Spells the template out, so that a later default cannot change what this adapter is asked.
@@ -37,6 +37,7 @@ AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
   if (!task.assertions.empty()) value["assertions"] = task.assertions;
   if (task.tagging != task::Tagging::words) value["tagging"] = to_string(task.tagging);
   if (!task.links.empty()) value["links"] = task.links;
+  if (task.structure > 1) value["structure"] = task.structure;
   return value;
 }
 
@@ -60,6 +61,10 @@ task::TaskConfig recorded_task_in(const nlohmann::json& value) {
     task.tagging = task::Tagging::mentions;
     require_json(value.at("tagging") == to_string(task.tagging) &&
                  type_of(task).has_key("tagging"));
+    const nlohmann::json structure = value.value("structure", nlohmann::json(1U));
+    require_json(structure.is_number_unsigned() && structure >= 1 &&
+                 structure <= task::newest_structure);
+    structure.get_to(task.structure);
   }
   task.links = value.value("links", task.links);
   require_json(task::link_fault(task.links, task.kinds).empty() &&
@@ -101,9 +106,9 @@ Status save_adapter_record(const AdapterRecord& record, const std::filesystem::p
                     {"quantised", values.is_quantised}};
   }
   // Earlier releases still read every record that has nothing new.
-  const bool is_new = record.task.tagging != task::Tagging::words;
+  const int of_mentions = record.task.structure > 1 ? 3 : 2;
   AdapterRecordJson value{
-      {"version", is_new ? adapter_record_format.newest_version : adapter_record_format.version},
+      {"version", record.task.tagging == task::Tagging::words ? 1 : of_mentions},
       {"task", recorded_task_json(record.task)},
       {"base_model",
        {{"name", record.base_name},

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <map>
 #include <string_view>
 #include <utility>
 
@@ -84,14 +85,19 @@ nlohmann::ordered_json label_studio_prediction(const NoteResult& note,
     ids.back() = results.back()["id"];
     if (has_attributes) results.push_back(choices_of_region(results.back(), mention.kind));
   }
+  // Label Studio's editor drops a second relation between the same regions.
+  std::map<std::pair<std::size_t, std::size_t>, std::size_t> relations;
   for (const auto& [name, from, to] : numbered_links(note.mentions)) {
     const auto offered = project.links.find(name);
     if (offered == project.links.end() || ids[from].is_null() || ids[to].is_null()) continue;
-    results.push_back({{"type", "relation"},
-                       {"from_id", ids[from]},
-                       {"to_id", ids[to]},
-                       {"direction", "right"},
-                       {"labels", nlohmann::ordered_json::array({offered->second})}});
+    const auto [relation, is_new] = relations.try_emplace({from, to}, results.size());
+    if (is_new) {
+      results.push_back({{"type", "relation"},
+                         {"from_id", ids[from]},
+                         {"to_id", ids[to]},
+                         {"direction", "right"}});
+    }
+    results[relation->second]["labels"].push_back(offered->second);
   }
   auto choices = nlohmann::ordered_json::array();
   for (const LabelProbability& label : note.labels) {

@@ -2,6 +2,8 @@
 
 #include <fmt/ranges.h>
 
+#include <algorithm>
+#include <cctype>
 #include <map>
 #include <set>
 
@@ -42,7 +44,42 @@ Cell links_cell(const notes::Mention& mention, const NoteResult& /*result*/) {
   return all;
 }
 
+/// A percent sign stays as it is, unless a decoder would take it for an escape.
+std::string escaped_modifier(const std::string& text) {
+  const auto is_hex = [&text](std::size_t at) {
+    return std::isxdigit(static_cast<unsigned char>(text[at])) != 0;
+  };
+  std::string escaped;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char c = text[at];
+    if (c == ';' || c == '=' || (c == '%' && is_hex(at + 1) && is_hex(at + 2))) {
+      escaped += fmt::format("%{:02X}", int{c});
+    } else {
+      escaped += c == '\n' || c == '\r' || c == '\0' ? ' ' : c;
+    }
+  }
+  return escaped;
+}
+
 }  // namespace
+
+void add_link_modifiers(std::span<const MentionColumn> columns, const notes::Mention& mention,
+                        const NoteResult& note, std::string& modifiers) {
+  constexpr std::string_view cut_mark = ";links_cut=true";
+  constexpr std::size_t most_bytes = 2000 - cut_mark.size();
+  bool is_cut = false;
+  for (const MentionColumn& column : columns) {
+    const Cell cell = column.cell(mention, note);
+    if (!cell.is_string()) continue;
+    const std::string entry = ';' + column.name + '=' + escaped_modifier(cell.get<std::string>());
+    const std::size_t room = most_bytes - std::min(most_bytes, modifiers.size());
+    // A part of a value, such as the "7" of "75 mg", would be another value.
+    const std::size_t kept = entry.size() <= room ? entry.size() : entry.rfind("%3B ", room);
+    if (kept != entry.npos) modifiers.append(entry, 0, kept);
+    is_cut |= kept != entry.size();
+  }
+  if (is_cut) modifiers += cut_mark;
+}
 
 std::vector<MentionColumn> link_columns(const task::TaskConfig& task) {
   if (task.links.empty()) return {};

@@ -18,4 +18,9 @@ struct NumberedLink {
 /// Returns the links whose ends are both among the mentions, which must outlive the result.
 std::vector<NumberedLink> numbered_links(std::span<const notes::Mention> mentions);
 
+/// Appends the text cells of link_columns to NOTE_NLP's term_modifiers, with ';' and '=' in
+/// percent-encoding. Values that its 2,000 bytes cannot hold give way to "links_cut=true".
+void add_link_modifiers(std::span<const MentionColumn> columns, const notes::Mention& mention,
+                        const NoteResult& note, std::string& modifiers);
+
 }  // namespace hippocrypt::app

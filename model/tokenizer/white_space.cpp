@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "base/visible_ascii.hpp"
+
 namespace hippocrypt::model {
 namespace {
 
@@ -10,9 +12,6 @@ constexpr std::array<std::string_view, 25> white_spaces{
     "\t",     "\n",     "\v",     "\f",     "\r",     " ",      "\u0085", "\u00a0", "\u1680",
     "\u2000", "\u2001", "\u2002", "\u2003", "\u2004", "\u2005", "\u2006", "\u2007", "\u2008",
     "\u2009", "\u200a", "\u2028", "\u2029", "\u202f", "\u205f", "\u3000"};
-
-/// Most bytes are such, which spares them the search of the list.
-constexpr bool is_visible_ascii(char c) { return c > ' ' && c <= '~'; }
 
 }  // namespace
 

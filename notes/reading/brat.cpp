@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -74,6 +75,12 @@ class BratFile {
   const char* read_line(std::string_view line);
   bool read_event(std::string_view id, std::string_view rest);
   bool read_attribute(std::string_view rest);
+  void add_relation(std::string_view name, std::string_view from, std::string_view to) {
+    report_->count(marked_relations);
+    // One line may repeat these many times.
+    relations_.push_back(
+        {name.substr(0, max_name_bytes + 1), from, to.substr(0, 2 * max_name_bytes)});
+  }
   void add_attributes_of(const Event& event, Mark& mention) const;
   std::vector<MarkLink> links() const;
 
@@ -89,6 +96,11 @@ class BratFile {
 bool BratFile::read_event(std::string_view id, std::string_view rest) {
   std::vector<std::string_view> parts = brat_words(rest);
   if (parts.empty() || parts.front().find(':') == std::string_view::npos) return false;
+  for (const std::string_view argument : std::span{parts}.subspan(1)) {
+    // brat numbers the repetitions of a role, as in Dose2.
+    const std::string_view role = argument.substr(0, argument.rfind(':'));
+    add_relation(role.substr(0, role.find_last_not_of("0123456789") + 1), argument, parts.front());
+  }
   for (std::string_view& part : parts) part.remove_prefix(part.rfind(':') + 1);
   std::vector<Event>& events = events_[parts.front()];
   parts.erase(parts.begin());
@@ -132,10 +144,11 @@ const char* BratFile::read_line(std::string_view line) {
     if (!read_event(id, rest)) return "look like 'E1<tab>Drug:T1', with at most 64 for one trigger";
   } else if (id.starts_with('A') || id.starts_with('M')) {
     if (!read_attribute(rest)) return "look like 'A1<tab>Negation T1', with at most 64 for one id";
-  } else if (id.starts_with('R')) {
-    report_->count(marked_relations);
-    const std::vector<std::string_view> parts = brat_words(rest);  // Has_value Arg1:T1 Arg2:T2
-    if (parts.size() == 3) relations_.push_back({parts[0], parts[1], parts[2]});
+  } else if (id.starts_with('R') || id == "*") {
+    // These read "Has_value Arg1:T1 Arg2:T2" and "Equiv T1 T2 T3".
+    std::vector<std::string_view> parts = brat_words(rest);
+    parts.resize(std::max<std::size_t>(parts.size(), 3));
+    for (std::size_t i = 2; i < parts.size(); ++i) add_relation(parts[0], parts[i - 1], parts[i]);
   }
   return nullptr;
 }

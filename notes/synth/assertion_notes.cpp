@@ -40,6 +40,12 @@ constexpr std::array assertion_templates{
     "[[her|his|the patient's] |]{relative} [has|had|died of|with] <family:few>.",
     "family history [of|is positive for|is significant for] <family:list>."};
 
+constexpr std::array contrast_templates{
+    "{denies} <absent:few>[ but|, but|, although|, however] [|has |a |mild |severe |some |there is "
+    "]<:one>.",
+    "[{denies} <absent:one>|no complaints|no symptoms|negative] [except|except for|other "
+    "than|apart from] <:few>."};
+
 const Facts no_facts;
 
 const Lists& assertion_words() {
@@ -121,9 +127,12 @@ class AssertionNoteWriter {
 
 }  // namespace
 
-Note assertion_note(std::size_t index, std::string_view kind) {
+Note assertion_note(std::size_t index, std::string_view kind, StructureRules rules) {
+  const std::size_t usual = assertion_templates.size();
+  const std::size_t form =
+      index % (usual + (rules == StructureRules::first ? 0 : contrast_templates.size()));
   Note note = AssertionNoteWriter{index, kind}.write(
-      assertion_templates.at(index % assertion_templates.size()));
+      form < usual ? assertion_templates.at(form) : contrast_templates.at(form - usual));
   note.patient_id = std::to_string(index);
   return note;
 }

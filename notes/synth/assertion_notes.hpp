@@ -3,6 +3,7 @@
 #pragma once
 
 #include "notes/note.hpp"
+#include "notes/structure_rules.hpp"
 
 namespace hippocrypt::notes {
 
@@ -10,7 +11,8 @@ namespace hippocrypt::notes {
 inline constexpr std::string_view synthetic_assertions[] = {"absent", "possible", "family"};
 
 /// Returns the same note for the same index on every machine. Its mentions have the kind `kind`,
-/// with the prefixes of their assertions.
-Note assertion_note(std::size_t index, std::string_view kind);
+/// with the prefixes of their assertions. The second rules add notes with contrasts.
+Note assertion_note(std::size_t index, std::string_view kind,
+                    StructureRules rules = StructureRules::first);
 
 }  // namespace hippocrypt::notes

@@ -14,7 +14,7 @@ enum class Repair : std::uint8_t { none, remove, to_blank, blank_before };
 
 void join_lines(std::string_view text, std::vector<Repair>& repairs) {
   const auto offset = [text](const char* at) { return at - text.data(); };
-  const std::vector<notes::NoteLine> lines = notes::note_lines(text);
+  const std::vector<notes::NoteLine> lines = notes::note_lines(text, notes::StructureRules::first);
   for (std::size_t i = 1; i < lines.size(); ++i) {
     const std::string_view last = lines[i - 1].text, next = lines[i].text;
     const bool is_divided = lines[i].paragraph == lines[i - 1].paragraph && last.size() > 1 &&
@@ -42,6 +42,9 @@ void separate_words(std::string_view text, std::vector<Repair>& repairs) {
       repairs[begin] = Repair::blank_before;
     if (is_number && at + 1 < text.size() && is_letter(text[at]) && is_letter(text[at + 1]))
       repairs[at] = Repair::blank_before;
+    // The names of files have underscores in place of blanks.
+    if (is_number && begin > 0 && text[begin - 1] == '_') repairs[begin - 1] = Repair::to_blank;
+    if (is_number && at < text.size() && text[at] == '_') repairs[at] = Repair::to_blank;
   }
 }
 

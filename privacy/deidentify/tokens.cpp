@@ -55,7 +55,9 @@ void describe_run(Token& token, std::string_view written, const Lexicon& lexicon
   token.kind = digits == 0 ? TokenKind::word : TokenKind::mixed;
   token.letter_case = case_of(written);
   token.word = lower(written);
-  if (digits > 0 && letters >= 3 && letters >= 2 * digits) {
+  // The digit of HbA1c and HgbA1C is no misread letter.
+  const bool is_test = token.word.ends_with("a1c");
+  if (digits > 0 && letters >= 3 && letters >= 2 * digits && !is_test) {
     std::string meant = token.word;
     std::transform(meant.begin(), meant.end(), meant.begin(), letter_for);
     // No letter looks like the digit of SpO2, and 5mith is a name where 5mcg is a dose.

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "base/text.hpp"
+#include "task/codes/term_meaning.hpp"
 #include "task/codes/term_stems.hpp"
 #include "task/codes/term_words.hpp"
 
@@ -17,7 +18,7 @@ constexpr double least_agreement = 0.75;
 constexpr double variant_score = 0.99, respelled_score = 0.9;
 // These bound the work.
 constexpr std::size_t most_partial_stems = 12, most_subsets = 100, most_read_terms = 300;
-constexpr std::size_t most_examples = 24, most_compared_terms = 40;
+constexpr std::size_t most_examples = 24, most_compared_terms = 40, most_bracketed_terms = 2000;
 
 using TermNumbers = std::span<const std::uint32_t>;
 
@@ -42,8 +43,12 @@ bool differ_only_in_values(const std::vector<std::string>& a, const std::vector<
 
 class TermSearch {
  public:
-  TermSearch(const TermIndex& index, std::string_view folded, const std::vector<bool>& groups)
-      : index_{index}, groups_{groups}, folded_{folded}, words_{term_stems(folded)} {
+  TermSearch(const TermIndex& index, std::string_view mention, const std::vector<bool>& groups)
+      : index_{index},
+        groups_{groups},
+        mention_{mention},
+        folded_{fold_term(mention)},
+        words_{term_stems(folded_)} {
     for (std::string& word : words_) {
       if (terms_with(word).empty()) respell(word);
       stems_.push_back({stem_key(word), word.size() + 1, terms_with(word), is_negated_stem(word)});
@@ -51,9 +56,11 @@ class TermSearch {
   }
 
   std::optional<FoundTerm> run() {
+    if (stems_.empty()) return {};
     std::uint64_t key = 0;
     for (const MentionStem& stem : stems_) key += stem.key;
     std::optional<FoundTerm> found = best_with_key(key, true);
+    if (!found) found = best_of(terms_with_optional_words(), true);
     if (!found) return stems_.size() <= most_partial_stems ? best_part() : std::nullopt;
     const std::string term = fold_term(index_.terms.texts.text(found->term));
     if (std::ranges::is_permutation(split_term(term), split_term(folded_))) found->score = 1;
@@ -79,6 +86,9 @@ class TermSearch {
       known = std::move(other);
     }
     if (known.empty()) return;
+    for (const std::string_view written : split_term(folded_)) {
+      if (term_stems(written).front() == word && is_other_word(written, word, known)) return;
+    }
     word = std::move(known);
     most_score_ = respelled_score;
   }
@@ -92,17 +102,47 @@ class TermSearch {
     return static_cast<std::uint32_t>(std::ranges::lower_bound(keys, key) - keys.begin());
   }
 
-  // Among the terms with one key, a standard concept wins, then the mention's own spelling, and
-  // then the greater weight.
+  // Returns the terms that have all of the mention's stems, and others only in brackets.
+  std::vector<std::uint32_t> terms_with_optional_words() const {
+    const auto count = [](const MentionStem& stem) { return stem.terms.size(); };
+    const auto is_mentioned = [this](const std::string& stem) {
+      return std::ranges::count(words_, stem) > 0;
+    };
+    std::vector<std::uint32_t> terms;
+    for (const std::uint32_t term :
+         first_terms(std::ranges::min(stems_, {}, count).terms, most_bracketed_terms)) {
+      const auto has_it = [term](const MentionStem& stem) {
+        return std::ranges::binary_search(stem.terms, term);
+      };
+      const std::string_view text = index_.terms.texts.text(term);
+      if (text.find_first_of("([") == text.npos || !std::ranges::all_of(stems_, has_it)) continue;
+      const auto needed = term_stems(fold_term(without_optional_words(text)));
+      if (!needed.empty() && needed.size() < words_.size() &&
+          std::ranges::all_of(needed, is_mentioned))
+        terms.push_back(term);
+    }
+    return terms;
+  }
+
   std::optional<FoundTerm> best_with_key(std::uint64_t key, bool is_whole = false) const {
     const auto keys = index_.terms.keys;
     const std::uint32_t first = first_term_from(key);
+    std::vector<std::uint32_t> terms;
+    for (auto i = first; i < keys.size() && keys[i] == key && i < first + most_read_terms; ++i)
+      terms.push_back(i);
+    return best_of(terms, is_whole);
+  }
+
+  // A standard concept wins, then the mention's own spelling, and then the greater weight.
+  std::optional<FoundTerm> best_of(TermNumbers terms, bool is_whole) const {
     using Merit = std::tuple<bool, bool, std::uint32_t>;
     std::map<std::string_view, std::pair<Merit, FoundTerm>> by_code;
-    for (auto i = first; i < keys.size() && keys[i] == key && i < first + most_read_terms; ++i) {
+    for (const std::uint32_t i : terms) {
       const auto own = concept_of_term(index_, i, groups_);
       const std::string term = own && is_whole ? fold_term(index_.terms.texts.text(i)) : "";
       if (!own || (is_whole && differ_only_in_values(term_stems(term), words_))) continue;
+      if (is_whole && term != folded_ && reverses_meaning(mention_, index_.terms.texts.text(i)))
+        continue;
       auto& [merit, found] =
           by_code.try_emplace(index_.codes.text(*own), Merit{}, FoundTerm{i, *own, most_score_})
               .first->second;
@@ -196,6 +236,7 @@ class TermSearch {
     }
     if (!found || has_unknown) found = term_despite_any_word(part, std::move(found));
     if (!found || code_of(*found).empty()) return {};
+    if (reverses_meaning(mention_, index_.terms.texts.text(found->term))) return {};
     const TermNumbers synonyms = terms_of_code(code_of(*found));
     for (std::size_t s = 0; s < stems_.size(); ++s) {
       MentionStem& stem = stems_[s];
@@ -243,7 +284,8 @@ class TermSearch {
 
   const TermIndex& index_;
   const std::vector<bool>& groups_;
-  std::string_view folded_;
+  std::string_view mention_;
+  std::string folded_;
   std::vector<std::string> words_;
   std::vector<MentionStem> stems_;
   double most_score_ = variant_score;
@@ -260,10 +302,9 @@ std::optional<std::uint32_t> concept_of_term(const TermIndex& index, std::uint32
   return {};
 }
 
-std::optional<FoundTerm> find_term(const TermIndex& index, std::string_view folded,
+std::optional<FoundTerm> find_term(const TermIndex& index, std::string_view mention,
                                    const std::vector<bool>& groups) {
-  if (folded.empty()) return {};
-  return TermSearch{index, folded, groups}.run();
+  return TermSearch{index, mention, groups}.run();
 }
 
 }  // namespace hippocrypt::task

@@ -22,7 +22,7 @@ std::optional<std::uint32_t> concept_of_term(const TermIndex& index, std::uint32
 
 // Finds a term with the stems of the mention. Other words may differ only where the table itself
 // shows that they do not change the code.
-std::optional<FoundTerm> find_term(const TermIndex& index, std::string_view folded,
+std::optional<FoundTerm> find_term(const TermIndex& index, std::string_view mention,
                                    const std::vector<bool>& groups);
 
 }  // namespace hippocrypt::task

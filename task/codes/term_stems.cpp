@@ -31,7 +31,19 @@ std::string_view without_ending(std::string_view word) {
   return word;
 }
 
+// In "t(9;22)", "HER2 (+)" and "(R)-warfarin", the brackets hold what matters.
+bool opens_optional_words(std::string_view term, std::size_t at, bool follows_optional) {
+  if ((term[at] != '(' && term[at] != '[') || at + 1 == term.size() || !is_letter(term[at + 1]))
+    return false;
+  if (follows_optional || (at > 0 && term[at - 1] == ' ')) return true;
+  const std::string_view start = term.substr(at + 1, 4);
+  return (at > 0 && start.starts_with("s)")) ||
+         (start.size() == 4 && std::ranges::all_of(start.substr(1), is_lower));
+}
+
 }  // namespace
+
+bool is_filler(std::string_view word) { return notes::look_up_word<word_meanings>(word) == ' '; }
 
 std::vector<std::string> term_stems(std::string_view folded) {
   std::vector<std::string> stems;
@@ -57,7 +69,7 @@ std::vector<std::string> term_stems(std::string_view folded) {
 
 std::string without_optional_words(std::string_view term) {
   std::string kept;
-  for (std::size_t at = 0, depth = 0; at < term.size(); ++at) {
+  for (std::size_t at = 0, depth = 0, closed = term.npos; at < term.size(); ++at) {
     if (term[at] == ',' && depth == 0) {
       const std::string clause = lower(after_spaces(term.substr(at + 1, 24)));
       if (clause.starts_with("unspecified") || clause.starts_with("not otherwise spec") ||
@@ -65,12 +77,12 @@ std::string without_optional_words(std::string_view term) {
         at = term.find(',', at + 1);
       if (at == term.npos) break;
     }
-    // In "t(9;22)" and "HER2 (+)", the brackets hold what matters.
-    const bool opens = (term[at] == '(' || term[at] == '[') && at > 0 && term[at - 1] == ' ' &&
-                       at + 1 < term.size() && is_letter(term[at + 1]);
-    depth += opens ? 1 : 0;
+    if (opens_optional_words(term, at, at == closed)) ++depth;
     if (depth == 0) kept += term[at];
-    if (depth > 0 && (term[at] == ')' || term[at] == ']')) --depth;
+    if (depth > 0 && (term[at] == ')' || term[at] == ']')) {
+      --depth;
+      closed = at + 1;
+    }
   }
   return kept;
 }

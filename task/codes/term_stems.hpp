@@ -11,6 +11,9 @@ namespace hippocrypt::task {
 // number are cut off, numbers are written in digits, and a negation is joined to its word.
 std::vector<std::string> term_stems(std::string_view folded);
 
+// Returns whether term_stems leaves the word out.
+bool is_filler(std::string_view word);
+
 inline bool is_negated_stem(std::string_view stem) { return stem.starts_with('!'); }
 
 // Returns the term without what stands in brackets, and without a clause such as ", unspecified

@@ -88,7 +88,7 @@ std::optional<CodeMatch> Terminology::match(std::string_view mention, const Code
   HIPPOCRYPT_CHECK(filter.groups.empty() || filter.groups.size() == index.is_standard.size(),
                    "a filter belongs to its terminology");
   if (mention.size() > max_term_bytes) return {};
-  const auto term = find_term(index, fold_term(mention), filter.groups);
+  const auto term = find_term(index, mention, filter.groups);
   if (!term || term->score < threshold) return {};
   if (rivals != nullptr) *rivals = term->rivals;
   if (!term->rivals.empty()) return {};

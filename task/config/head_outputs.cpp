@@ -19,6 +19,9 @@ std::size_t outputs_of_value(const HeadLayout& layout) {
 
 HeadLayout layout_of_tags(const TaskConfig& task) {
   HeadLayout layout{HeadKind::tags, task.kinds.size(), task.assertions.size(), task.tagging};
+  layout.structure = task.structure;
+  layout.negation = static_cast<std::size_t>(std::ranges::find(task.assertions, "absent") -
+                                             task.assertions.begin());
   for (const LinkType& type : link_types(task.links)) {
     if (!layout.scores_mentions() || layout.values > most_linked_kinds) break;
     LinkedKinds& kinds = layout.link_kinds.at(layout.links++);

@@ -31,6 +31,8 @@ struct HeadLayout {
   Tagging tagging = Tagging::words;
   std::size_t links = 0;
   std::array<LinkedKinds, most_links> link_kinds = {};
+  std::uint32_t structure = 1;
+  std::size_t negation = 0;  ///< the number of "absent" among the assertions, or else their count
 
   bool has_tags() const { return kind == HeadKind::tags; }
   bool scores_mentions() const { return tagging == Tagging::mentions; }

@@ -26,6 +26,8 @@ inline const char* to_string(Tagging tagging) {
   return tagging == Tagging::words ? "words" : "mentions";
 }
 
+inline constexpr std::uint32_t newest_structure = 2;
+
 /// Marks the place of the document in a template.
 inline constexpr std::string_view text_placeholder = "{text}";
 
@@ -45,6 +47,8 @@ struct TaskConfig {
   Tagging tagging = Tagging::words;  ///< of extraction and assertion
   /// What a head on pairs of mentions learns (task/config/links.hpp); empty: no such head.
   std::vector<std::string> links = {};
+  /// The version of the rules by which a head for whole mentions reads a note.
+  std::uint32_t structure = 1;
 
   bool is_declared() const { return !type.empty(); }
   bool operator==(const TaskConfig&) const = default;

@@ -33,7 +33,7 @@ const TaskType& extraction_type() {
           [](auto& task) { return "information extraction of " + word_list(task.kinds, "and"); },
       .counts = [](auto&) { return CountLayout{CountKind::facts}; },
       .default_template = "{text}\nFacts:",
-      .keys = {"kinds", "answer", "assertions", "tagging", "links"},
+      .keys = {"kinds", "answer", "assertions", "tagging", "structure", "links"},
       .list = {"kinds", &TaskConfig::kinds, "Kinds of facts to extract",
                R"(the kinds of facts, for example ["diagnosis", "drug"])"},
       // The bundled model misses facts in longer windows, and invents some in shorter ones.
@@ -85,7 +85,7 @@ const TaskType& assertion_type() {
           [](auto& task) { return "assertion of mentions as " + word_list(task.assertions, "or"); },
       .counts = extraction_type().counts,
       .default_template = extraction_type().default_template,
-      .keys = {"assertions", "tagging"},
+      .keys = {"assertions", "tagging", "structure"},
       .list = {"assertions", &TaskConfig::assertions, "Assertions to learn",
                R"(what a mention can be, for example ["absent", "past"])"},
       .lengths = extraction_type().lengths,

@@ -240,8 +240,10 @@ Result<Report> FactTask::report(const ReportInput& input) const {
 
 std::vector<Mistake> FactTask::mistakes(const Request& request, const Document& document,
                                         const Prediction& prediction) const {
-  return fact_mistakes(document.text, placed_facts_in(document, request.task),
-                       scored_facts(document, prediction, request));
+  std::vector<Mistake> all = fact_mistakes(document.text, placed_facts_in(document, request.task),
+                                           scored_facts(document, prediction, request));
+  for (Mistake& one : link_mistakes(request, document, prediction)) all.push_back(std::move(one));
+  return all;
 }
 
 }  // namespace hippocrypt::task

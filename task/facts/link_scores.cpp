@@ -49,7 +49,8 @@ void link_by_rules(std::span<const std::string> rules, ScoredModel& model) {
     };
     std::vector<notes::Mention> linkable;
     std::ranges::copy_if(found, std::back_inserter(linkable), is_linkable);
-    const auto sentences = notes::find_structure(document.text);
+    auto sentences = model.predictions[i].sentences;
+    if (sentences.empty()) sentences = notes::find_structure(document.text);
     for (const LinkType& rule : link_types(rules)) {
       link_to_nearest(rule, document.text, sentences, marked);
       link_to_nearest(rule, document.text, sentences, linkable);
@@ -59,6 +60,32 @@ void link_by_rules(std::span<const std::string> rules, ScoredModel& model) {
       if (is_linkable(one)) one.links = std::move(linked++->links);
     }
   }
+}
+
+std::vector<Mistake> link_mistakes(const Request& request, const Document& document,
+                                   const Prediction& prediction) {
+  std::vector<Mistake> mistakes;
+  if (request.task.links.empty()) return mistakes;
+  const std::vector<notes::Mention> marked = marked_mentions(*document.note, request.task);
+  for (const LinkType& type : link_types(request.task.links)) {
+    if (!is_annotated(document.note->annotated(), request.task, type.name)) continue;
+    const auto add = [&](const char* error, const LinkedPlaces& these, const LinkedPlaces& others) {
+      for (const auto& link : these) {
+        if (others.contains(link)) continue;
+        const notes::TextPlace from{link[0], link[1]}, to{link[2], link[3]};
+        mistakes.push_back({.error = error,
+                            .kind = type.name,
+                            .value = fmt::format("{} → {}", text_at(document.text, from),
+                                                 text_at(document.text, to)),
+                            .place = from});
+      }
+    };
+    const LinkedPlaces right = marked_links(type, marked),
+                       found = predicted_links(type, prediction.mentions);
+    add("missed link", right, found);
+    add("spurious link", found, right);
+  }
+  return mistakes;
 }
 
 Report link_report(const ScoredModel& model) {

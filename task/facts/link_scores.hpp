@@ -13,4 +13,9 @@ void link_by_rules(std::span<const std::string> rules, ScoredModel& model);
 /// the F1 between the model's own mentions. Both ends of a right link have their exact offsets.
 Report link_report(const ScoredModel& model);
 
+/// Returns the missed and the spurious links, as the F1 between the model's own mentions counts
+/// them.
+std::vector<Mistake> link_mistakes(const Request& request, const Document& document,
+                                   const Prediction& prediction);
+
 }  // namespace hippocrypt::task

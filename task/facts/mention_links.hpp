@@ -16,15 +16,17 @@ namespace hippocrypt::task {
 using LinkedPlaces = std::set<std::array<std::size_t, 4>>;
 
 /// Returns the annotated links of a type. Their kinds give their direction, whichever way they
-/// were drawn.
-LinkedPlaces marked_links(const LinkType& type, std::span<const notes::Mention> mentions);
+/// were drawn. `misfits` counts the links of its name whose ends do not have its kinds.
+LinkedPlaces marked_links(const LinkType& type, std::span<const notes::Mention> mentions,
+                          std::size_t* misfits = nullptr);
 
 /// Returns the links of a type that a model or the rule has given the mentions.
 LinkedPlaces predicted_links(const LinkType& type, std::span<const notes::Mention> mentions);
 
-/// Gives each mention of type.from a link to the nearest one of type.to in its sentence or list
-/// item, in place of its other links of that name. Commas count more than words, the words of
-/// mentions do not count, and the earlier of two wins.
+/// Gives each mention of type.from a link to the nearest one of type.to in its sentence or
+/// item, in place of its other links of that name. Commas count more than "and", and that more than
+/// other words; those of mentions do not count. The mentions of one kind are assigned together, so
+/// that a drug rarely gets doses from both sides. The earlier of two wins.
 void link_to_nearest(const LinkType& type, std::string_view document,
                      const std::vector<notes::Sentence>& sentences,
                      std::span<notes::Mention> mentions);

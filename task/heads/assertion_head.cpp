@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <optional>
 #include <tuple>
 #include <utility>
 
@@ -52,10 +53,23 @@ MentionRows rows_of_mention(const std::vector<bool>& continues, std::size_t begi
 }
 
 PooledLogit assertion_logit(HeadLayout layout, std::size_t assertion, MentionRows rows,
-                            ConstMatrixView logits) {
+                            std::span<const std::uint8_t> marks, ConstMatrixView logits) {
+  // A negation ends at a contrast, while "her mother" still holds behind it.
+  for (std::size_t row = rows.sentence_begin; assertion == layout.negation && row < rows.begin;
+       ++row) {
+    if ((marks[row] & contrast_mark) != 0) rows.sentence_begin = row + 1;
+  }
   const std::size_t zones = assertion_zones.size();
   const auto outputs = logits.columns(layout.first_assertion_output() + assertion * zones, zones);
   return layout.scores_mentions() ? pool_by_scope(outputs, rows) : pool_by_distance(outputs, rows);
+}
+
+/// Returns whether a check box or a sign denies the mention, if one decides about it.
+std::optional<bool> denial_by_sign(const WordWindows& cut, notes::TextPlace mention) {
+  const auto sign = std::ranges::partition_point(
+      cut.signs, [&](const notes::SignedPlace& one) { return one.place.end < mention.end; });
+  if (sign == cut.signs.end() || sign->place.begin >= mention.end) return {};
+  return sign->is_denied;
 }
 
 AssertionSet listed_assertion(const TaskConfig& task, std::size_t index) {
@@ -114,8 +128,11 @@ double assertion_loss(HeadLayout layout, std::span<const std::uint8_t> targets, 
     return targets[row * width + layout.values + which];
   };
   std::vector<bool> continues(logits.rows());
-  for (std::size_t row = 0; row < logits.rows(); ++row)
+  std::vector<std::uint8_t> marks(logits.rows());
+  for (std::size_t row = 0; row < logits.rows(); ++row) {
     continues[row] = (target(row, continues_target) & 1U) != 0;
+    if (layout.scores_mentions()) marks[row] = targets[(row + 1) * width - 1];
+  }
   Matrix gradient{logits.rows(), layout.assertions * assertion_zones.size()};
   const float weight = layout.scores_mentions() ? weight_beside_mentions : 1;
   double loss = 0;
@@ -125,7 +142,7 @@ double assertion_loss(HeadLayout layout, std::span<const std::uint8_t> targets, 
     for (std::size_t i = 0; i < layout.assertions; ++i) {
       if ((target(row, continues_target) & 2U << i) != 0) continue;
       const float sign = (target(row, asserted_target) >> i & 1U) != 0 ? -1 : 1;
-      const PooledLogit pooled = assertion_logit(layout, i, rows, logits);
+      const PooledLogit pooled = assertion_logit(layout, i, rows, marks, logits);
       // The bound keeps subnormal numbers, which are slow, out of the gradients.
       const float wrong = std::max(sign * pooled.logit, -30.0F);
       loss += static_cast<double>(std::max(wrong, 0.0F) + std::log1p(std::exp(-std::abs(wrong))));
@@ -145,6 +162,7 @@ void decide_assertions(const TaskConfig& task, std::string_view document, const 
   const HeadLayout layout = head_layout(task);
   const std::vector<Word> words = cut.visible_words();
   const std::vector<bool> continues = continued_words(layout, document, cut, words);
+  const std::vector<std::uint8_t> marks = cut.row_marks();
   for (notes::Mention& one : facts) {
     if (!one.place) continue;
     const auto [begin, end] = touched_words(words, *one.place);
@@ -154,7 +172,12 @@ void decide_assertions(const TaskConfig& task, std::string_view document, const 
     AssertionSet decided = assertions_of_kind(one.kind) & ~assertion_set(task.assertions);
     double confidence = 1;
     for (std::size_t i = 0; i < layout.assertions; ++i) {
-      const float logit = assertion_logit(layout, i, rows, logits).logit;
+      if (const auto denied =
+              i == layout.negation ? denial_by_sign(cut, *one.place) : std::nullopt) {
+        if (*denied) decided |= listed_assertion(task, i);
+        continue;
+      }
+      const float logit = assertion_logit(layout, i, rows, marks, logits).logit;
       if (logit > 0) decided |= listed_assertion(task, i);
       confidence /= 1 + std::exp(-std::abs(static_cast<double>(logit)));
     }

@@ -99,7 +99,9 @@ Sequences windows_with_tags(const notes::Note& note, const WordWindows& cut,
   if (layout.scores_mentions()) {
     const std::vector<std::uint8_t> marks = cut.row_marks();
     for (std::size_t w = 0; w < marks.size(); ++w) tags.at((w + 1) * width - 1) = marks[w];
-    set_link_targets(builder.codec.task, note.annotated(), cut, spans, tags);
+    for (const auto& [name, count] :
+         set_link_targets(builder.codec.task, note.annotated(), cut, spans, tags))
+      builder.report.unlearned_links[name] += count;
   }
   Sequences sequences = head_windows(note, cut, builder, true);
   std::span rest{tags};

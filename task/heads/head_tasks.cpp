@@ -6,6 +6,8 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "model/files/json.hpp"
+#include "model/files/open_weights.hpp"
 #include "task/config/head_outputs.hpp"
 #include "task/heads/tags.hpp"
 #include "task/heads/window_batch.hpp"
@@ -22,6 +24,22 @@ void warn_of_tokenizer(const model::ModelBundle& bundle, const OnNotice& note) {
                       "encoders need; use the tokenizer that the model was trained with"));
   }
   if (const auto doubt = case_warning(bundle.name, bundle.tokenizer)) note(*doubt);
+}
+
+/// Without do_lower_case, BERT's classes in transformers lowercase whatever tokenizer.json says.
+bool keeps_case_unlike_transformers(const std::string& name, const model::Tokenizer& tokenizer) {
+  const auto keeps_case = [](const model::NormalizerStep& step) {
+    return step.kind == model::NormalizerStep::Kind::bert && !step.bert.lowercases;
+  };
+  if (std::ranges::none_of(tokenizer.parts().pieces.normalizer, keeps_case)) return false;
+  const auto folder = model::locate_model(name);
+  if (!folder) return false;
+  const auto config = model::JsonObject::read(*folder / "tokenizer_config.json", 16U << 20);
+  if (!config) return true;
+  const auto family = config->text_or("tokenizer_class", "");
+  const bool is_generic =
+      family && (family->starts_with("PreTrained") || *family == "TokenizersBackend");
+  return !is_generic && config->find("do_lower_case") == nullptr;
 }
 
 }  // namespace
@@ -52,6 +70,13 @@ bool lowercases_text(const model::Tokenizer& tokenizer) {
 }
 
 std::optional<Notice> case_warning(const std::string& name, const model::Tokenizer& tokenizer) {
+  if (keeps_case_unlike_transformers(name, tokenizer)) {
+    return Notice::warning(
+        "case_unclear",
+        name +
+            ": the case of text is kept, as tokenizer.json says, but transformers lowercases it; "
+            "set do_lower_case in tokenizer_config.json to what the model was trained with");
+  }
   const std::vector<std::string>& tokens = tokenizer.parts().tokens;
   const auto capitalised = std::ranges::count_if(
       tokens, [](const std::string& token) { return !token.empty() && is_upper(token.front()); });

@@ -17,11 +17,13 @@ constexpr std::uint8_t unannotated_link = 255;
 constexpr float link_loss_weight = 10;
 constexpr double least_link_probability = 0.45;
 
-/// Returns, for each row, an end that has this one row and its window.
+/// Returns, for each row, an end that has this one row and the windows that its links reach.
 std::vector<LinkEnd> row_ends(std::span<const std::uint8_t> marks) {
   std::vector<LinkEnd> rows(marks.size());
   for (std::size_t begin = 0, end = 1; begin < marks.size(); begin = end++) {
-    while (end < marks.size() && (marks[end] & opens_window_mark) == 0) ++end;
+    while (end < marks.size() &&
+           (marks[end] & (opens_window_mark | detail_mark)) != opens_window_mark)
+      ++end;
     for (std::size_t row = begin; row < end; ++row) rows[row] = {row, row + 1, begin, end};
   }
   return rows;
@@ -74,29 +76,40 @@ View outputs_of_link(const HeadLayout& layout, std::size_t link, View logits) {
 
 }  // namespace
 
-void set_link_targets(const TaskConfig& task, AnnotatedValues annotated, const WordWindows& cut,
-                      std::span<const notes::Mention> mentions, std::span<std::uint8_t> targets) {
-  if (task.links.empty()) return;
+std::map<std::string, std::size_t> set_link_targets(const TaskConfig& task,
+                                                    AnnotatedValues annotated,
+                                                    const WordWindows& cut,
+                                                    std::span<const notes::Mention> mentions,
+                                                    std::span<std::uint8_t> targets) {
+  std::map<std::string, std::size_t> unlearned;
+  if (task.links.empty()) return unlearned;
   const HeadLayout layout = head_layout(task);
   const std::vector<Word> words = cut.visible_words();
   const TaggedEnds tagged{layout, targets};
   for (std::size_t link = 0; const LinkType& type : link_types(task.links)) {
     std::set<std::pair<std::size_t, std::size_t>> linked;  // by the first rows of both ends
-    for (const auto& [from, from_end, to, to_end] : marked_links(type, mentions))
+    std::size_t misfits = 0;
+    for (const auto& [from, from_end, to, to_end] : marked_links(type, mentions, &misfits))
       linked.emplace(touched_words(words, {from, from_end}).begin,
                      touched_words(words, {to, to_end}).begin);
+    auto left = linked;
     for (const LinkChoice& choice : tagged.choices(link)) {
       unsigned bits = 0;
-      for (const LinkCandidate& one : choice.candidates)
+      for (const LinkCandidate& one : choice.candidates) {
+        left.erase({choice.from.begin, one.to.begin});
         bits |= linked.contains({choice.from.begin, one.to.begin}) ? 1U << one.slot : 0;
+      }
       targets[tagged.target_of(choice.from.begin, link)] =
           static_cast<std::uint8_t>(std::min<unsigned>(bits, unannotated_link - 1));
     }
     for (std::size_t row = 0; row < words.size() && !is_annotated(annotated, task, type.name);
          ++row)
       targets[tagged.target_of(row, link)] = unannotated_link;
+    if (misfits + left.size() > 0 && is_annotated(annotated, task, type.name))
+      unlearned[type.name] = misfits + left.size();
     ++link;
   }
+  return unlearned;
 }
 
 double link_loss(const HeadLayout& layout, std::span<const std::uint8_t> targets,
@@ -109,7 +122,10 @@ double link_loss(const HeadLayout& layout, std::span<const std::uint8_t> targets
     Matrix gradient{outputs.rows(), outputs.cols()};
     for (const LinkChoice& choice : tagged.choices(link)) {
       const unsigned bits = targets[tagged.target_of(choice.from.begin, link)];
-      if (bits == unannotated_link) continue;
+      unsigned slots = 0;
+      for (const LinkCandidate& one : choice.candidates) slots |= 1U << one.slot;
+      // A step that draws some of a patient's windows may lack the other end.
+      if (bits == unannotated_link || (layout.structure > 1 && (bits & ~slots) != 0)) continue;
       const LinkOdds odds = link_odds(choice, outputs);
       loss += odds.log_partition - (bits == 0 ? unlinked_score : 0);
       for (std::size_t c = 0; c < choice.candidates.size(); ++c) {

@@ -1,4 +1,4 @@
-// Decides to which mentions of its window a mention belongs, as a dose does to its drug.
+// Decides to which mentions of its sentence or item a mention belongs, as a dose does to its drug.
 //
 // A pair's score is linear in the mean features of both mentions, of the words between them and of
 // the two words around them, so this head is only further outputs for each word. A fixed term
@@ -6,6 +6,8 @@
 // as the exponential of their summed scores, but the empty set is rare. Each mention has at most
 // eight candidates.
 #pragma once
+
+#include <map>
 
 #include "base/matrix.hpp"
 #include "task/heads/word_windows.hpp"
@@ -16,8 +18,12 @@ namespace hippocrypt::task {
 // The functions below take a row for each visible word, and do nothing without links.
 
 /// Fills in the targets for links. The tags and the marks of the rows must be there.
-void set_link_targets(const TaskConfig& task, AnnotatedValues annotated, const WordWindows& cut,
-                      std::span<const notes::Mention> mentions, std::span<std::uint8_t> targets);
+/// Returns, by name, how many marked links of the task they cannot express.
+std::map<std::string, std::size_t> set_link_targets(const TaskConfig& task,
+                                                    AnnotatedValues annotated,
+                                                    const WordWindows& cut,
+                                                    std::span<const notes::Mention> mentions,
+                                                    std::span<std::uint8_t> targets);
 
 /// Returns the negative log-likelihood of the links between the marked mentions, and replaces the
 /// links' logits by its gradient.

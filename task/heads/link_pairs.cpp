@@ -13,6 +13,8 @@ namespace {
 // All numbers were chosen on a development split.
 constexpr double pair_prior = -0.8, farther_cost = 1.05, distance_cost = 0.6, adjacent_gain = 0.35;
 constexpr double overlap_cost = 1.2, bracket_cost = 2.4, clause_cost = 0.8;
+/// A link into another sentence of the item is rarer, above all into a later one.
+constexpr double earlier_sentence_cost = 0.5, later_sentence_cost = 3;
 constexpr float end_weight = 0.27F, between_weight = 0.36F, around_weight = 0.22F;
 
 /// These are in the order of link_zones. The name of a mention's zone says whether it is the
@@ -45,6 +47,16 @@ double prior_of_pair(const LinkEnd& a, const LinkEnd& b, std::span<const std::ui
   return pair_prior - distance_cost * std::log1p(static_cast<double>(gap)) -
          (count(opens_bracket_mark) != count(closes_bracket_mark) ? bracket_cost : 0) -
          (count(clause_mark) > 0 ? clause_cost : 0);
+}
+
+double cost_of_sentences(const LinkEnd& from, const LinkEnd& to,
+                         std::span<const std::uint8_t> marks) {
+  for (std::size_t row = std::min(from.begin, to.begin); row < std::max(from.begin, to.begin);
+       ++row) {
+    if ((marks[row + 1] & detail_mark) != 0)
+      return to.begin < from.begin ? earlier_sentence_cost : later_sentence_cost;
+  }
+  return 0;
 }
 
 void sort_ends(std::vector<LinkEnd>& ends) {
@@ -105,7 +117,7 @@ std::vector<LinkChoice> link_choices(std::vector<LinkEnd> from, std::vector<Link
       const std::ptrdiff_t gap = gap_between(choice.from, one.to);
       const std::ptrdiff_t rival = nearest_to[first_of(choice.from) + one.slot - link_reach];
       one.prior = prior_of_pair(choice.from, one.to, marks) - (gap > nearest ? farther_cost : 0) -
-                  (gap > rival ? farther_cost : 0);
+                  (gap > rival ? farther_cost : 0) - cost_of_sentences(choice.from, one.to, marks);
     }
   }
   return choices;

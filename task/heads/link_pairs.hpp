@@ -9,7 +9,7 @@
 
 namespace hippocrypt::task {
 
-/// Holds the rows of a mention, and those of its window.
+/// Holds the rows of a mention, and those of the windows that its links reach.
 struct LinkEnd {
   std::size_t begin = 0, end = 0, window_begin = 0, window_end = 0;
   std::size_t mention = 0;  ///< The caller knows it by this number.

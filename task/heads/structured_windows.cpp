@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.hpp"
+#include "notes/line_breaks.hpp"
 #include "notes/sentence_marks.hpp"
 #include "notes/structure.hpp"
 
@@ -17,8 +18,9 @@ constexpr std::size_t most_heading_words = 24;
 /// Holds a sentence as the encoder reads it, however it was wrapped.
 struct FlowedSentence {
   std::string text;
-  notes::TextPlace own;              ///< in `text`, between the heading and an added full stop
-  std::vector<std::size_t> origins;  ///< for each byte of `own`, that of the document
+  notes::TextPlace own;                ///< in `text`, between the heading and an added full stop
+  std::vector<std::size_t> origins;    ///< for each byte of `own`, that of the document
+  std::vector<std::size_t> contrasts;  ///< where words such as "but" end in `text`
 
   FlowedSentence(std::string_view document, const notes::Sentence& sentence) {
     std::string_view heading = text_at(document, sentence.heading);
@@ -93,7 +95,8 @@ class SentenceWindows {
       : document_{document}, sentence_{sentence}, tokens_{tokens}, cut_{cut} {}
 
   /// The heading takes up to a quarter of a window. In the later windows of a long sentence, its
-  /// first words fill that quarter, so that "denies" reaches to the end of any list.
+  /// first words fill that quarter, so that "denies" reaches to the end of any list. Behind a
+  /// contrast, the words from there on fill it.
   void add(std::size_t limit) {
     const std::size_t reserve = limit / 4;
     const std::vector<Word> all =
@@ -106,15 +109,21 @@ class SentenceWindows {
     const std::size_t taken = tokens_of_words(heading);
     if (taken + tokens_of_words(own) <= limit) return add_window(heading, own);
     Words lead = heading;
+    const Word* start = heading.data();
     for (const Words run : halved_runs(sentence_.text, own, limit - reserve)) {
       add_window(lead, run);
-      lead = {first - std::ssize(heading), run.end() - own.begin() + first};
+      for (const Word& word : run) start = is_contrast(word) ? &word : start;
+      lead = {start, run.data() + run.size()};
       lead = lead.first(std::min(lead.size(), reserve));
       while (tokens_of_words(lead) > reserve) lead = lead.first(lead.size() - 1);
     }
   }
 
  private:
+  bool is_contrast(const Word& word) const {
+    return !word.is_blank() && std::ranges::binary_search(sentence_.contrasts, word.place.end);
+  }
+
   bool is_own(const Word& word) const {
     return !word.is_blank() && word.place.begin < sentence_.own.end;
   }
@@ -143,7 +152,8 @@ class SentenceWindows {
     const std::size_t first = cut_.tokens.size();
     for (std::size_t t = word.token; t < word.token_end; ++t) cut_.tokens.push_back(tokens_[t].id);
     cut_.words.push_back({place, first, cut_.tokens.size(), role,
-                          word.is_blank() ? '\0' : sentence_.text[word.place.end - 1]});
+                          word.is_blank() ? '\0' : sentence_.text[word.place.end - 1],
+                          is_contrast(word) ? contrast_mark : std::uint8_t{0}});
   }
 
   std::string_view document_;
@@ -152,16 +162,40 @@ class SentenceWindows {
   WordWindows& cut_;
 };
 
+void add_signs(const FlowedSentence& flowed, WordWindows& cut) {
+  for (const auto& [place, is_denied] : notes::signed_places(text_at(flowed.text, flowed.own))) {
+    if (place.begin == place.end) continue;
+    const std::size_t shift = flowed.own.begin;
+    cut.signs.push_back({flowed.in_document({shift + place.begin, shift + place.end}), is_denied});
+  }
+}
+
+void mark_details(std::size_t first_window, WordWindows& cut) {
+  for (std::size_t w = first_window; w < cut.windows.size(); ++w) {
+    std::size_t word = cut.windows[w].first;
+    while (cut.words[word].is_blank()) ++word;
+    cut.words[word].marks |= detail_mark;
+  }
+}
+
 }  // namespace
 
 Result<WordWindows> cut_structured_windows(const model::Tokenizer& tokenizer,
-                                           std::string_view document, std::size_t limit) {
+                                           std::string_view document, std::size_t limit,
+                                           notes::StructureRules rules) {
+  const bool reads_cues = rules != notes::StructureRules::first;
+  const std::string plain = notes::with_plain_breaks(document, rules);
   WordWindows cut;
-  cut.sentences = notes::find_structure(document);
+  cut.sentences = notes::find_structure(document, rules);
   for (const notes::Sentence& sentence : cut.sentences) {
-    const FlowedSentence flowed{document, sentence};
+    FlowedSentence flowed{plain, sentence};
+    if (reads_cues) flowed.contrasts = notes::contrast_ends(flowed.text);
     HIPPOCRYPT_TRY(const auto tokens, tokenizer.locate(flowed.text));
-    SentenceWindows{document, flowed, tokens, cut}.add(limit);
+    const std::size_t first = cut.windows.size();
+    SentenceWindows{plain, flowed, tokens, cut}.add(limit);
+    if (!reads_cues) continue;
+    add_signs(flowed, cut);
+    mark_details(sentence.is_detail && first > 0 ? first : first + 1, cut);
   }
   return cut;
 }

@@ -8,6 +8,7 @@ namespace hippocrypt::task {
 
 /// Errors: the tokenizer's.
 Result<WordWindows> cut_structured_windows(const model::Tokenizer& tokenizer,
-                                           std::string_view document, std::size_t limit);
+                                           std::string_view document, std::size_t limit,
+                                           notes::StructureRules rules);
 
 }  // namespace hippocrypt::task

@@ -90,7 +90,8 @@ void divide_mentions(std::string_view document, notes::Opening at,
     return text_at(document, one.span()).find_first_of("\r\n") != document.npos;
   };
   if (std::ranges::none_of(mentions, has_lines)) return;
-  const std::vector<notes::Sentence> sentences = notes::find_structure(document);
+  const std::vector<notes::Sentence> sentences =
+      notes::find_structure(document, notes::StructureRules::first);
   for (notes::Mention& one : std::exchange(mentions, {})) {
     const auto parts = notes::divide_place(sentences, one.span(), at);
     if (!has_lines(one) || parts.size() < 2) {

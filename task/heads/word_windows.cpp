@@ -56,8 +56,9 @@ Result<std::vector<std::size_t>> sentence_window_starts(const model::Tokenizer& 
 }
 
 std::uint8_t marks_of_word(const Word& word) {
-  if (word.role == WordRole::context) return context_mark;
-  std::uint8_t marks = word.role == WordRole::begins_cell ? begins_cell_mark : 0;
+  if (word.role == WordRole::context) return context_mark | word.marks;
+  std::uint8_t marks = word.marks;
+  if (word.role == WordRole::begins_cell) marks |= begins_cell_mark;
   if (word.last == '(') marks |= opens_bracket_mark;
   if (word.last == ')') marks |= closes_bracket_mark;
   if (word.last == ';' || word.last == ':') marks |= clause_mark;
@@ -132,7 +133,10 @@ std::vector<std::uint8_t> WordWindows::row_marks() const {
 Result<WordWindows> cut_word_windows(const model::Tokenizer& tokenizer, std::string_view document,
                                      std::size_t limit, WindowCut how) {
   HIPPOCRYPT_CHECK(limit > 0);
-  if (how == WindowCut::structured) return cut_structured_windows(tokenizer, document, limit);
+  if (how == WindowCut::structured)
+    return cut_structured_windows(tokenizer, document, limit, notes::StructureRules::second);
+  if (how == WindowCut::first_structured)
+    return cut_structured_windows(tokenizer, document, limit, notes::StructureRules::first);
   const std::size_t shared = how == WindowCut::overlapping ? limit / 4 : 0;
   HIPPOCRYPT_TRY(const auto located, tokenizer.locate(document));
   WordWindows cut;

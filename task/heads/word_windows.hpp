@@ -2,6 +2,7 @@
 // Cuts a document into words, and these into the windows that an encoder reads.
 
 #include <span>
+#include "notes/negation_cues.hpp"
 #include "notes/structure.hpp"
 #include "task/config/head_outputs.hpp"
 #include "task/sequences/text_codec.hpp"
@@ -19,7 +20,8 @@ struct Word {
   notes::TextPlace place;  ///< without outer white space; empty for a word of white space alone
   std::size_t token = 0, token_end = 0;
   WordRole role = WordRole::plain;
-  char last = 0;  ///< its last byte; only structured windows have it
+  char last = 0;           ///< its last byte; only structured windows have it
+  std::uint8_t marks = 0;  ///< contrast_mark and detail_mark
 
   bool is_blank() const { return place.begin == place.end && role != WordRole::context; }
 };
@@ -35,6 +37,9 @@ std::vector<Word> words_in(std::string_view text, std::span<const model::Located
 inline constexpr std::uint8_t opens_window_mark = 1, begins_cell_mark = 2, context_mark = 4;
 /// These say that the word opens or closes a bracket, or is a colon or a semicolon.
 inline constexpr std::uint8_t opens_bracket_mark = 8, closes_bracket_mark = 16, clause_mark = 32;
+/// From the second rules on, these say that a negation ends at the word, and that links reach from
+/// the window that it opens into the one before.
+inline constexpr std::uint8_t contrast_mark = 64, detail_mark = 128;
 
 struct WordRange {
   std::size_t begin = 0, end = 0;
@@ -48,6 +53,7 @@ struct WordWindows {
   /// Each is a range of words, of which at least one is not blank.
   std::vector<std::pair<std::size_t, std::size_t>> windows;
   std::vector<notes::Sentence> sentences = {};  ///< of the document, if the cut needed them
+  std::vector<notes::SignedPlace> signs = {};   ///< in the document, from the second rules on
 
   std::span<const Word> words_of(std::size_t window) const {
     const auto [begin, end] = windows[window];
@@ -69,12 +75,14 @@ enum class WindowCut : std::uint8_t {
   overlapping,  ///< neighbours share up to a quarter of the limit
   full,         ///< each window takes as many further words as fit
   sentences,    ///< windows end with paragraphs, lines or sentences, so they read like short notes
-  structured    ///< as task/heads/structured_windows.hpp says; a number and its unit are two words
+  structured,   ///< as task/heads/structured_windows.hpp says; a number and its unit are two words
+  first_structured  ///< the same by the first rules
 };
 
 /// Returns how documents are cut for the heads that we train.
 inline WindowCut trained_window_cut(HeadLayout layout) {
-  if (layout.scores_mentions()) return WindowCut::structured;
+  if (layout.scores_mentions())
+    return layout.structure == 1 ? WindowCut::first_structured : WindowCut::structured;
   return layout.has_tags() ? WindowCut::sentences : WindowCut::full;
 }
 

@@ -43,7 +43,8 @@ struct Report {
 };
 
 struct Mistake {
-  /// Is "missed", "spurious", "wrong boundary", "wrong kind", "wrong assertion" or "wrong label".
+  /// Is "missed", "spurious", "wrong boundary", "wrong kind", "wrong assertion", "wrong label",
+  /// "missed link" or "spurious link".
   std::string error;
   std::string kind = {}, value = {};  ///< of the annotated mention, or else of the predicted one
   std::string expected = {}, predicted = {};  ///< what differs: words, kinds or labels

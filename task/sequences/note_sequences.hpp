@@ -28,6 +28,8 @@ struct SequenceReport {
   std::size_t widened_facts = 0;      ///< mentions that begin or end inside a word
   /// Holds, by kind, the facts that a head cannot learn, because they are no quotations.
   std::map<std::string, std::size_t> unquoted_facts = {};
+  /// Holds, by name, the links that are out of reach or join other kinds than the task says.
+  std::map<std::string, std::size_t> unlearned_links = {};
 };
 
 using Sequences = std::vector<TokenSequence>;

@@ -61,7 +61,11 @@ TEST_F(NoteStreamTest, AnInputThatChangesBetweenTwoReadingsIsAnError) {
   write("notes", rows("patient_id,note_id,text\n", "p{},n{},Pain in bed {} since Monday.\n"));
   const NoteStream stream = open(path());
   write("notes", rows("patient_id,note_id,text\n", "p{},n{},Rash in bed {} since Monday.\n"));
-  EXPECT_FALSE(stream.for_each_batch([](std::span<const Note>) { return Status{}; }).has_value());
+  const auto visit = [](std::span<const Note>) {
+    ADD_FAILURE() << "a batch of the other input";
+    return Status{};
+  };
+  EXPECT_FALSE(stream.for_each_batch(visit).has_value());
 }
 
 }  // namespace

@@ -5,15 +5,16 @@
 #include <gtest/gtest.h>
 
 #include "base/random.hpp"
+#include "notes/negation_cues.hpp"
 #include "notes/synth/assertion_notes.hpp"
 #include "notes/words.hpp"
 
 namespace hippocrypt::notes::structure_test {
 
 /// Prints each sentence in one line, behind its heading in brackets.
-std::string outline(std::string_view note) {
+std::string outline(std::string_view note, StructureRules rules = StructureRules::newest) {
   std::string all;
-  for (const Sentence& one : find_structure(note)) {
+  for (const Sentence& one : find_structure(note, rules)) {
     if (one.heading.end > 0) all += fmt::format("[{}] ", text_at(note, one.heading));
     all += single_spaced(text_at(note, one.place)) + '|';
   }
@@ -95,10 +96,64 @@ TEST(StructureTest, ASectionLastsUntilTheNextAndAPlaceIsDividedAtItems) {
   EXPECT_EQ(divide_place(sentences, place, Opening::paragraph).size(), 1U);
 }
 
+TEST(StructureTest, AFullStopIsDecidedFromBothSides) {
+  for (const std::string wanted :
+       {"Trace TR, no MR.|Aorta is dilated.|", "NO MS.|AORTA IS DILATED.|", "Seen with Ms. Okafor today.|",
+        "SEEN BY MR. OKAFOR.|", "QTc 450 ms.|Axis normal.|", "No lung CA.|Gout since May.|", "Declined PT.|COPD is stable.|",
+        "Lives on Elm St.|He smokes.|", "No periph. edema.|", "no abd. pain.|", "No prev. MI.|", "Viral vs. Lyme disease.|",
+        "No fever.|cough since May.|", "No clot.|eGFR is low.|", "Write to a.Lee@example.org today.|",
+        "Calle Mayor 3. Lugo. (España).|Acude por fiebre.|"}) {
+    std::string note = wanted;
+    std::ranges::replace(note, '|', ' ');
+    EXPECT_EQ(outline(note), wanted);
+  }
+  EXPECT_EQ(outline("No rash.Itching.CT is due"), "No rash.|Itching.|CT is due|");
+}
+
+TEST(StructureTest, TheFirstRulesNeverChange) {
+  EXPECT_EQ(outline("No MR. Gout.Rash. No pulm. edema\vPlan :  - a  - b", StructureRules::first),
+            "No MR. Gout.Rash.|No pulm.|edema\vPlan : - a - b|");
+}
+
+TEST(StructureTest, EveryFormOfLineBreakGivesTheSameItems) {
+  for (const char* gap : {"\n", "\r", "\v", "\f", "\xc2\x85", "\u2028", "\u2029", "  ", "    ", "\\n", "\\r\\n", "\\.br\\", "<br/>", "_x000D_\n"}) {
+    EXPECT_EQ(outline(fmt::format("Denies:{0}- rash{0}- pain{0}Drugs:{0}1. ASA", gap)),
+              "Denies:|[Denies:] rash|[Denies:] pain|Drugs:|[Drugs:] ASA|") << gap;
+  }
+  EXPECT_EQ(outline("Denies  Crohn's disease"), "Denies Crohn's disease|");
+  EXPECT_EQ(outline("Site: lung,. left. No sign of. Paget disease."), "Site: lung,. left.|No sign of. Paget disease.|");
+}
+
+TEST(StructureTest, OnlyLayoutNestsAHeading) {
+  for (const auto& [note, section] :
+       {std::pair{"Allergies:\n\nProblems:\ngout", "Problems"}, {"Allergies:\nProblems:\ngout", "Problems"},
+        {"Family history:\n\nProblems: gout", "Problems"}, {"History:\n  Joints:\n    gout", "History"},
+        {"HISTORY:\nJoints:\ngout", "HISTORY"}, {"## History\n### Joints\ngout", "History"}, {"## History\n## Joints\ngout", "Joints"},
+        {"Antécédents : gout", "Antécédents"}, {"Antécédents\u00a0:\ngout", "Antécédents"}, {"Motif\u202f: gout", "Motif"}})
+    EXPECT_EQ(section_at(note, find_structure(note), std::string_view{note}.find("gout")), section) << note;
+}
+
+TEST(StructureTest, ASignDecidesAboutTheWordsOnItsSide) {
+  for (const auto& [text, wanted] :
+       {std::pair{"[ ] A [x] B ☐ C", "-A-C"}, {"A [ ] B [x]", "-A"}, {"ros: (-) A, B (+) C, D", "-A-B+C"},
+        {"A (-) B (+)", "-A+B"}, {"A: (-) B: (+)", "-A+B"}, {"A -ve, B +ve", "-A+B"}, {"swab -ve for A", "-A"},
+        {"gram -ve A", ""}, {"A (-) B", "-A"}, {"(-) A but B", "-A"}, {"A: [ ] yes [x] no", "-A"}, {"A? yes [x] no [ ]", "+A"},
+        {"A [ ] yes [ ] no", ""}}) {
+    std::string found;
+    for (const SignedPlace& sign : signed_places(text)) {
+      for (const char c : text_at(text, sign.place)) {
+        if (is_upper(c)) found += {sign.is_denied ? '-' : '+', c};
+      }
+    }
+    EXPECT_EQ(found, wanted) << text;
+  }
+  EXPECT_EQ(contrast_ends("No A But B, butter; no sign, however, of C"), std::vector<std::size_t>{8});
+}
+
 TEST(StructureTest, AnyBytesGiveOrderedSentences) {
   constexpr std::string_view parts[] = {"\n",     "\r", " ",  "\u00a0", "\xc2",        ".",
                                         ":",      "-",  "1",  "A",      "of",          "(",
-                                        "\u3002", "#",  "\t", ",",      "aaaaaaaaaaaa"};
+                                        "\u3002", "#",  "\t", ",",      "aaaaaaaaaaaa", "  ", "\v", ",. ", "Ab", "[ ]"};
   SeededSequence random{1, "bytes of notes"};
   for (int i = 0; i < 5000; ++i) {
     std::string note;

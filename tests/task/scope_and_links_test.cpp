@@ -119,4 +119,48 @@ TEST(ScopeAndLinksTest, TheRuleStaysInItsClauseAndItsItem) {
   EXPECT_EQ(found, "75 mg>ASA; 5 mg>warfarin;2 mg>Digoxin;");
 }
 
+TEST(ScopeAndLinksTest, TheRuleAssignsTheDosesOfAnItemTogether) {
+  // X and Y are drugs, digits are doses, and the result has the drug of each dose.
+  for (const auto& [text, wanted] :
+       {std::pair<std::string, std::string>{"4 of X and 2 of Y", "XY"}, {"4 X 2 Y", "XY"}, {"X 4 Y 2", "XY"}, {"4 of X then 2 of Y", "XY"},
+        {"X 4 then 2 and Y", "XX"}, {"4 of X and Y 2", "XY"}, {"X and Y at 4 and 2, respectively", "XY"},
+        {"- X\n  - 4\n- Y\n  - oral\n  - 2\n- 3", "XY-"}, {"X\nDose: 4\nY\nDose: 2\nPulse: 3", "XY-"}, {"Drugs:\n  - X\n  - other 4", "-"}}) {
+    std::vector<notes::Mention> mentions;
+    for (std::size_t at = text.find_first_of("XY234"); at != text.npos; at = text.find_first_of("XY234", at + 1))
+      mentions.push_back({text[at] < 'X' ? "dose" : "drug", "", notes::TextPlace{at, at + 1}});
+    link_to_nearest(link_types(linking.links).front(), text, notes::find_structure(text), mentions);
+    std::string found;
+    for (const notes::Mention& one : mentions) {
+      if (one.kind == "dose") found += one.links.empty() ? '-' : text[one.links[0].other.begin];
+    }
+    EXPECT_EQ(found, wanted) << text;
+  }
+}
+
+TEST(ScopeAndLinksTest, AHeadReachesTheDetailsOfAnItemAndCountsOtherLinks) {
+  MarkedLetters note{"....D.x....."};
+  note.mentions[1].links = {{"dose", note.mentions[0].anchor}};
+  const auto unlearned = [&note] {
+    std::vector<std::uint8_t> targets = note.targets();
+    return set_link_targets(linking, {}, note.cut, note.mentions, targets)["dose"];
+  };
+  EXPECT_EQ(unlearned(), 1U);
+  note.cut.words[6].marks = detail_mark;
+  EXPECT_EQ(unlearned(), 0U);
+  decide_links(linking, note.cut, note.logits(0), 0, note.mentions);
+  EXPECT_EQ(note.mentions[1].links.size(), 1U);
+}
+
+TEST(ScopeAndLinksTest, AContrastEndsANegationAndASignDecides) {
+  MarkedLetters note{".D.DD."};
+  Matrix logits = note.logits(0);
+  logits(0, head_layout(linking).first_assertion_output() + 1) += 15;
+  note.cut.words[2].marks = contrast_mark;
+  note.cut.signs = {{{4, 5}, true}};
+  decide_assertions(linking, note.text, note.cut, logits, note.mentions);
+  EXPECT_EQ(note.mentions[0].kind, "absent_drug");
+  EXPECT_EQ(note.mentions[1].kind, "drug");
+  EXPECT_EQ(note.mentions[2].kind, "absent_drug");
+}
+
 }  // namespace hippocrypt::task::scope_and_links_test

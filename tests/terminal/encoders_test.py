@@ -169,6 +169,12 @@ class EncoderTest(ProgramTest):
         errors = self.start("extract", "notes.jsonl", "--model", model).communicate()[1]
         for cause in ("do_lower_case", "CLS", "no label O"):
             self.assertRegex(errors, f"warning: .*{cause}")
+        tokenizer["normalizer"]["lowercase"] = False
+        (model / "tokenizer.json").write_text(json.dumps(tokenizer))
+        for config, is_unclear in (("{}", True), ('{"do_lower_case": false}', False)):
+            (model / "tokenizer_config.json").write_text(config)
+            errors = self.start("extract", "notes.jsonl", "--model", model).communicate()[1]
+            self.assertEqual("transformers lowercases" in errors, is_unclear)
 
     def test_plan_counts_the_windows_that_are_read(self) -> None:
         self.write_notes(LONG, "no rash")

@@ -2,6 +2,7 @@
 """A trained head gives the same answers as an adapter, a checkpoint, an export and a merged model."""
 
 import json
+import shutil
 import unittest
 from pathlib import Path
 
@@ -75,6 +76,17 @@ class HeadFilesTest(ProgramTest):
             self.assertFalse(found)
         self.assertEqual((self.folder / "merged/mentions.py").read_text(),
                          (SOURCE / "python/adapter/mentions.py").read_text())
+
+    def test_a_head_keeps_the_rules_that_its_record_names(self) -> None:
+        (self.folder / "note.csv").write_text('text\n"Allergies:\nDrugs:\nTakes apixaban 5 mg twice daily."\n')
+        file = shutil.copytree(SOURCE / "tests/terminal/adapter_2", self.folder / "head") / "adapter_record.json"
+        extract = ("extract", "note.csv", "--model", ENCODER, "--adapter=head", "--threshold=0")
+        self.assertIn(",Allergies", self.succeed(*extract))
+        record = json.loads(file.read_text())
+        file.write_text(json.dumps(record | {"version": 3, "task": record["task"] | {"structure": 2}}))
+        self.assertIn(",Drugs", self.succeed(*extract))
+        file.write_text(file.read_text().replace('"structure": 2', '"structure": 3'))
+        self.assertIn("damaged", self.refusal(*extract))
 
     def test_labels_of_a_federation_with_a_head_alone(self) -> None:
         self.write_config(SOURCE / "tests/terminal/encoders/modernbert-tags", LABELS, 2)

@@ -33,7 +33,9 @@ class MentionsTest(TorchTest):
         joined = [gap.join(texts[i::5]).replace(" mg", "mg")
                   for i, gap in enumerate((" ", "\n", "\r\n\r\n", " Dr. É. (e.g. 2.5) ", ", "))]
         joined += [textwrap.fill(joined[0], 43), "MEDICATIONS\n- " + "\n- ".join(texts[:3]),
-                   "Denies:\n  " + joined[4].replace(". ", ", ") + "\nPlan: aspirin\t75 mg | fever"]
+                   "Denies:\n  " + joined[4].replace(". ", ", ") + "\nPlan: aspirin\t75 mg | fever",
+                   "\u2028".join(texts[3:6]).replace(". ", "."), "Plan :  - " + "  - ".join(texts[6:9]),
+                   "[ ] " + texts[9].replace(". ", " (-). [ ] "), "No " + joined[0].replace(". ", " but ")]
         self.write_lines("new.jsonl", [{"note_id": str(i), "text": text} for i, text in enumerate(joined)])
         self.succeed("init", "--model", ENCODER, "--notes=notes.jsonl", "--epsilon=inf", "--patients=100", "--practice",
                      "--backend=plain-fp32", "--rounds=8", *flags("head.rounds=7", "privacy.sampling_rate=0.5"))

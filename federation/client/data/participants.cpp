@@ -205,6 +205,14 @@ std::vector<Notice> training_warnings(const FederationConfig& config, const Data
             report.outside_values)));
   }
   add_quotation_warning(warnings, report);
+  for (const auto& [name, count] : report.unlearned_links) {
+    warnings.push_back(Notice::warning(
+        "links_left_out",
+        fmt::format(
+            "{} marked links '{}' cannot be learned, because they join other kinds than task.links "
+            "lists, or mentions that overlap others or are out of reach (docs/how-to/links.md)",
+            count, name)));
+  }
   if (10 * report.widened_facts > report.marked_facts) {
     warnings.push_back(Notice::warning(
         "facts_widened",

@@ -30,6 +30,7 @@ Result<std::vector<TokenSequence>> synthetic_units(const FederationConfig& confi
   std::vector<TokenSequence> units;
   const std::vector<std::string> taught = synthetic_assertions_of(config);
   const std::size_t most = taught.empty() ? 0 : whitening_tokens(shape);
+  const auto rules = static_cast<notes::StructureRules>(config.task.structure);
   task::SequenceReport report;
   const task::SequenceBuilder builder{
       codec, false, std::min<std::size_t>(config.training.max_note_tokens, shape->max_context),
@@ -37,7 +38,7 @@ Result<std::vector<TokenSequence>> synthetic_units(const FederationConfig& confi
   for (std::size_t index = 0, tokens = 0; index < most; ++index) {
     HIPPOCRYPT_TRY(
         task::Sequences own,
-        task::assertion_sequences(notes::assertion_note(index, "finding"), taught, builder));
+        task::assertion_sequences(notes::assertion_note(index, "finding", rules), taught, builder));
     for (TokenSequence& window : own) {
       tokens += window.size();
       if (tokens > most) return units;

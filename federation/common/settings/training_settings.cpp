@@ -108,6 +108,10 @@ SettingRows settings_of(task::TaskConfig& config) {
        "`extraction` and `assertion` with an encoder: the head scores [whole "
        "`mentions`](explanation/recipe.md#whole-mentions), or the tags of single `words`",
        "`words`; `mentions` with recipe 3"},
+      {"structure", whole(config.structure, {1, task::newest_structure}), Use::result_if_set,
+       "with `tagging = \"mentions\"`: the version of the [rules](explanation/structure.md) that "
+       "find sentences and headings. `init` writes the newest, and the head of `adapter.start` "
+       "keeps its own"},
   };
 }
 

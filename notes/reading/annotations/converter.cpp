@@ -92,7 +92,7 @@ Mention mention_of(std::string_view text, const Mark& mark, std::string kind = {
 
 /// Sorts the mentions by their place, each once.
 void annotate_in_order(Note& note, Annotations known, const Marks& marks,
-                       const std::map<std::string, TextPlace>& places) {
+                       const std::map<std::string, TextPlace>& places, NoteFileReport& report) {
   std::vector<Mention>& mentions = known.mentions;
   std::ranges::sort(mentions, {}, [&note](const Mention& one) {
     return std::tuple{one.span().begin, one.span().end, std::string_view{one.kind},
@@ -100,7 +100,7 @@ void annotate_in_order(Note& note, Annotations known, const Marks& marks,
   });
   mentions.erase(std::unique(mentions.begin(), mentions.end()), mentions.end());
   mentions.shrink_to_fit();
-  link_mentions(marks.links, places, mentions);
+  link_mentions(marks, places, mentions, report);
   note.annotate(std::move(known));
 }
 
@@ -167,7 +167,8 @@ Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mark& ment
     all.drops |= meaning->drops;
   }
   const std::string prefixes = print_prefixes(all.prefixes);
-  std::string name = lower(without_outer_spaces(mention.kind));
+  std::string name = lower(
+      without_outer_spaces(given_.has_first_rules() ? mention.kind : composed_kind(mention.kind)));
   const bool is_quote = name.find(marked) != name.npos ||
                         (name.size() + 2 > marked.size() && marked.find(name) != name.npos);
   if (is_quote && !mention.other_kind.empty()) name = lower(mention.other_kind);
@@ -200,6 +201,7 @@ Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
     return keeps_unreviewed();
   const std::size_t given = mentions.size();
   located_ += given;
+  identify_link_ends(marks);
   if (given > 0) HIPPOCRYPT_TRY_VOID(locate_mentions(note.text, marks, given_, *report_));
   const bool is_first = given_.has_first_rules();
   report_->count(empty_spans, std::erase_if(mentions, [&](const Mark& mention) {
@@ -238,7 +240,7 @@ Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
   }
   if (known.mentions.empty() && !keeps_empty(given > 0 || marks.is_done)) return is_verbatim_;
   known.set_facts(known.mentions);
-  annotate_in_order(note, std::move(known), marks, places);
+  annotate_in_order(note, std::move(known), marks, places, *report_);
   return true;
 }
 
@@ -275,7 +277,7 @@ Status AnnotationConverter::restore(Note& note, Marks marks) {
     report_->count(unchosen_mentions, stated - known.facts.size());
     known.set_facts(known.facts);
   }
-  annotate_in_order(note, std::move(known), marks, places);
+  annotate_in_order(note, std::move(known), marks, places, *report_);
   return {};
 }
 

@@ -1,8 +1,11 @@
 #include "notes/reading/annotations/kind_choice.hpp"
 
 #include <fmt/format.h>
+#include <utf8proc.h>
 
 #include <algorithm>
+#include <cstdlib>
+#include <memory>
 
 #include "base/text.hpp"
 #include "base/trim.hpp"
@@ -15,10 +18,18 @@ std::string kind_name(std::string_view text) { return lower(without_outer_spaces
 
 }  // namespace
 
+std::string composed_kind(std::string_view kind) {
+  utf8proc_uint8_t* bytes = nullptr;
+  const auto size = utf8proc_map(reinterpret_cast<const utf8proc_uint8_t*>(kind.data()),
+                                 std::ssize(kind), &bytes, UTF8PROC_COMPOSE);
+  const std::unique_ptr<void, void (*)(void*)> owner{bytes, std::free};
+  return size < 0 ? std::string{kind} : std::string{bytes, bytes + size};
+}
+
 Status KindChoice::add(std::string_view entry) {
   const std::size_t equals = entry.rfind('=');
   const bool renames = equals != std::string_view::npos;
-  Rule rule{.from = kind_name(entry.substr(0, equals)),
+  Rule rule{.from = kind_name(composed_kind(entry.substr(0, equals))),
             .to = renames ? kind_name(entry.substr(equals + 1)) : ""};
   if (rule.from.empty() || (renames && rule.to.empty()) || rule.to == "*" ||
       valid_utf8_prefix(entry) < entry.size()) {
@@ -37,7 +48,7 @@ Status KindChoice::add(std::string_view entry) {
 }
 
 KindChoice::Rule* KindChoice::rule_for(std::string_view from) {
-  const auto found = std::ranges::find(rules_, from, &Rule::from);
+  const auto found = std::ranges::find(rules_, composed_kind(from), &Rule::from);
   return found == rules_.end() ? nullptr : &*found;
 }
 

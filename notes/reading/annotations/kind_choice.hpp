@@ -32,4 +32,7 @@ class KindChoice {
   std::vector<Rule> rules_;
 };
 
+/// Returns a kind in Unicode's composed form (NFC), so that kinds that look alike are equal.
+std::string composed_kind(std::string_view kind);
+
 }  // namespace hippocrypt::notes

@@ -18,6 +18,21 @@ std::size_t key_of_note(const Note& note) {
   return std::hash<std::string>{}(note.patient_id + '\n' + note.note_id);
 }
 
+/// Covers all that a row of a table may depend on.
+std::size_t digest_of_batch(std::span<const Note> notes) {
+  std::size_t digest = 0;
+  const auto add = [&digest]<class Part>(const Part& part) {
+    digest = 1'000'003 * digest + std::hash<Part>{}(part);
+  };
+  for (const Note& note : notes) {
+    add(key_of_note(note));
+    add(whole_text(note));
+    if (note.kept) std::ranges::for_each(*note.kept, add);
+    for (const Mention& mention : note.known().mentions) add(mention.span().begin);
+  }
+  return digest;
+}
+
 Error give_up_batches(NoteBatches& batches) {
   batches.needs_all_notes = true;
   return {Errc::unsupported, "these notes cannot be read in batches"};
@@ -133,10 +148,7 @@ Status NoteSource::finish_batch() {
   gathered_.close();
   HIPPOCRYPT_TRY_VOID(complete_batch());
   batches->notes += gathered_.notes.size();
-  for (const Note& note : gathered_.notes) {
-    batches->digest =
-        31 * batches->digest + key_of_note(note) + std::hash<std::string>{}(note.text);
-  }
+  batches->digests.push_back(digest_of_batch(gathered_.notes));
   if (batches->visit) HIPPOCRYPT_TRY_VOID(batches->visit(gathered_.notes));
   if (!batches->first) batches->first = std::move(gathered_);
   gathered_ = {};

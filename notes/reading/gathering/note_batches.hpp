@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <optional>
 #include <unordered_map>
+#include <vector>
 
 #include "notes/note_stream.hpp"
 #include "notes/reading/gathering/gathered_notes.hpp"
@@ -30,7 +31,8 @@ struct NoteBatches {
   bool needs_all_notes = false;
   /// Holds what has stopped a batch, without the place that the reader has added.
   std::optional<Error> failure = {};
-  std::size_t held_bytes = 0, notes = 0, shared_ids = 0, digest = 0;
+  std::size_t held_bytes = 0, notes = 0, shared_ids = 0;
+  std::vector<std::size_t> digests = {};  ///< of each batch so far
   std::optional<GatheredNotes> first = {};
   std::unordered_map<std::size_t, std::size_t> texts = {};  ///< by patient and note ID
   std::unordered_map<std::size_t, PatientTally> patients = {};

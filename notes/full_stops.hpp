@@ -1,0 +1,11 @@
+// Ends sentences by the second rules, which read the words and the case on both sides of a stop.
+#pragma once
+
+#include <string_view>
+
+namespace hippocrypt::notes {
+
+/// Returns the first sentence of an item, which must not begin with white space.
+std::string_view sentence_by_both_sides(std::string_view item);
+
+}  // namespace hippocrypt::notes
