@@ -41,8 +41,10 @@ std::vector<std::size_t> contrast_ends(std::string_view sentence) {
   static const RE2 contrast{
       R"((?i)\b(?:but|however|except|although|though|whereas|besides|(?:apart|aside) from|other than|)"
       R"(pero|salvo|excepto|aunque|sino|sin embargo|aber|jedoch|außer|sondern|mais|sauf|cependant)\b)"};
-  // "No sign, however, of pneumonia" still denies it.
-  static const RE2 aside{R"((?i)^,? (?:of|any|or|have|not limited)\b)"};
+  // "No sign, however, of pneumonia" and "suspected but ruled out" still deny it.
+  static const RE2 aside{
+      R"((?i)^,? (?:of|any|or|have|not limited|)"
+      R"((?:(?:was|were|is|has|been|later|then) )*(?:ruled out|excluded|not (?:seen|found|confirmed)))\b)"};
   std::vector<std::size_t> ends;
   for (const TextPlace word : matched_places(sentence, contrast)) {
     if (!has_match(sentence.substr(word.end), aside)) ends.push_back(word.end);
@@ -51,14 +53,17 @@ std::vector<std::size_t> contrast_ends(std::string_view sentence) {
 }
 
 std::vector<SignedPlace> signed_places(std::string_view sentence) {
-  static const RE2 sign{fmt::format(
+  static const std::string forms = fmt::format(
       R"((?:(?:{0}|{1}) *(?:yes|no)\b[ /,]*){{2}}|(?:\b(?:yes|no) *(?:{0}|{1})[ /,]*){{2}}|)"
-      R"({0}|{1}|[(\[][-+−–](?:ve)?[)\]]|[-+−–]ve\b)",
-      empty_box, ticked_box)};
+      R"({0}|{1}|[(\[][-+−–](?:ve)?[)\]]|[-+−–]ve\b|: ?(?:no|none|[-+]) ?(?:$|[,;.]))",
+      empty_box, ticked_box);
+  // The minus of "-fever" may be a bullet, unless the sentence also has "+cough".
+  static const RE2 sign{forms}, any_sign{forms + R"(|\B[-+]\b)"}, bare_plus{R"(\B\+[a-z]{3})"};
   static const RE2 opening{R"((?:^|[,;:]|\b(?:and|but|is|with))\s*$)"};
   static const RE2 closing{R"(^\s*(?:$|[,;.]|[\w ]+:))"};
   const std::string text = lower(sentence);
-  const std::vector<TextPlace> signs = matched_places(text, sign);
+  const std::vector<TextPlace> signs =
+      matched_places(text, has_match(text, bare_plus) ? any_sign : sign);
   std::vector<SignedPlace> places;
   bool leads =
       false;  // The sign stands before its words, and so does the next, unless none follow.
@@ -73,7 +78,8 @@ std::vector<SignedPlace> signed_places(std::string_view sentence) {
     const bool follows =
         is_answer ? own.find("yes") != own.npos || has_match(after, closing)
                   : std::ranges::none_of(after.substr(0, after.find_first_of(",;")), is_alnum);
-    leads = after.starts_with(" for ") || (!follows && (leads || has_match(before, opening)));
+    leads = own[0] != ':' && (own.size() == 1 || after.starts_with(" for ") ||
+                              (!follows && (leads || has_match(before, opening))));
     const std::optional<bool> denies = is_denial(own);
     if (denies && leads) {
       places.push_back({{signs[i].end, signs[i].end + reach_of_sign(after, *denies)}, *denies});

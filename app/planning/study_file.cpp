@@ -222,7 +222,8 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
       toml_string(model_from_folder(answers.model, folder)), epsilon_line(answers),
       toml_number(answers.patients), rounds,
       weight_scale_line(answers) + tokenizer_line(answers) + task_section(answers) +
-          recipe_section(answers), answers.is_internal ? "" : "public ");
+          recipe_section(answers),
+      answers.is_internal ? "" : "public ");
   const auto lacks_patients = [](const NotesSource& source) {
     return lower(source.fields.patient) == "none";
   };

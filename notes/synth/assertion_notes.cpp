@@ -41,6 +41,7 @@ constexpr std::array assertion_templates{
     "family history [of|is positive for|is significant for] <family:list>."};
 
 constexpr std::array contrast_templates{
+    "[has <:one>|<:one>|<:one> is present] but [no <absent:one>|<absent:one> is absent].",
     "{denies} <absent:few>[ but|, but|, although|, however] [|has |a |mild |severe |some |there is "
     "]<:one>.",
     "[{denies} <absent:one>|no complaints|no symptoms|negative] [except|except for|other "

@@ -6,11 +6,12 @@
 
 #include "base/text.hpp"
 #include "notes/note_lines.hpp"
+#include "notes/pattern_places.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
 
-enum class Repair : std::uint8_t { none, remove, to_blank, blank_before };
+enum class Repair : std::uint8_t { none, remove, to_blank, blank_before, to_dash, dash_before };
 
 void join_lines(std::string_view text, std::vector<Repair>& repairs) {
   const auto offset = [text](const char* at) { return at - text.data(); };
@@ -42,9 +43,25 @@ void separate_words(std::string_view text, std::vector<Repair>& repairs) {
       repairs[begin] = Repair::blank_before;
     if (is_number && at + 1 < text.size() && is_letter(text[at]) && is_letter(text[at + 1]))
       repairs[at] = Repair::blank_before;
-    // The names of files have underscores in place of blanks.
-    if (is_number && begin > 0 && text[begin - 1] == '_') repairs[begin - 1] = Repair::to_blank;
-    if (is_number && at < text.size() && text[at] == '_') repairs[at] = Repair::to_blank;
+  }
+}
+
+/// The names of files have underscores in place of blanks, and may have dates without dashes.
+void free_dates_of_files(std::string_view text, std::vector<Repair>& repairs) {
+  static const RE2 date{R"((?:19|20)\d\d(?:[01]\d[0-3]\d|_\d\d?_\d\d?)|\d\d?_\d\d?_(?:19|20)\d\d|)"
+                        R"(\d{1,4}[-.](?:\d\d?|[A-Z][a-z]{2})[-.]\d{1,4})",
+                        RE2::Latin1};
+  for (const auto [begin, end] : notes::matched_places(text, date)) {
+    const char before = begin > 0 ? text[begin - 1] : ' ',
+               after = end < text.size() ? text[end] : ' ';
+    if (before != '_' && after != '_') continue;
+    if (before == '_') repairs[begin - 1] = Repair::to_blank;
+    if (after == '_') repairs[end] = Repair::to_blank;
+    for (std::size_t at = begin; at < end; ++at) {
+      if (text[at] == '_') repairs[at] = Repair::to_dash;
+    }
+    if (std::ranges::all_of(text.substr(begin, end - begin), is_digit))
+      repairs[begin + 4] = repairs[begin + 6] = Repair::dash_before;
   }
 }
 
@@ -53,11 +70,14 @@ void separate_words(std::string_view text, std::vector<Repair>& repairs) {
 NormalizedText repaired_text(std::string_view normalized) {
   std::vector<Repair> repairs(normalized.size());
   separate_words(normalized, repairs);
+  free_dates_of_files(normalized, repairs);
   join_lines(normalized, repairs);
   NormalizedText out;
   for (std::uint32_t at = 0; at < normalized.size(); ++at) {
     if (repairs[at] == Repair::to_blank || repairs[at] == Repair::blank_before) out.text += ' ';
-    if (repairs[at] == Repair::none || repairs[at] == Repair::blank_before)
+    if (repairs[at] == Repair::to_dash || repairs[at] == Repair::dash_before) out.text += '-';
+    if (repairs[at] == Repair::none || repairs[at] == Repair::dash_before ||
+        repairs[at] == Repair::blank_before)
       out.text += normalized[at];
     out.source.resize(out.text.size(), at);
   }

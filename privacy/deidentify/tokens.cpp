@@ -44,6 +44,17 @@ TokenCase case_of(std::string_view word) {
   return TokenCase::capital;
 }
 
+/// The digit of HbA1c, IgG4 or Brca1 is no misread letter, unlike that of Pau1.
+bool is_lab_name(std::string word, const Lexicon& lexicon) {
+  if (word.ends_with("a1c")) return true;
+  if (word.size() > 5 || word.find_first_of("0123456789") != word.size() - 1) return false;
+  for (const char letter : {letter_for(word.back()), 'i'}) {
+    word.back() = letter;
+    if (lexicon.classes(word) != 0) return false;
+  }
+  return true;
+}
+
 /// Fills in what a run of letters and digits is.
 void describe_run(Token& token, std::string_view written, const Lexicon& lexicon) {
   const auto digits = std::count_if(written.begin(), written.end(), is_digit);
@@ -55,9 +66,7 @@ void describe_run(Token& token, std::string_view written, const Lexicon& lexicon
   token.kind = digits == 0 ? TokenKind::word : TokenKind::mixed;
   token.letter_case = case_of(written);
   token.word = lower(written);
-  // The digit of HbA1c and HgbA1C is no misread letter.
-  const bool is_test = token.word.ends_with("a1c");
-  if (digits > 0 && letters >= 3 && letters >= 2 * digits && !is_test) {
+  if (digits > 0 && letters >= 3 && letters >= 2 * digits && !is_lab_name(token.word, lexicon)) {
     std::string meant = token.word;
     std::transform(meant.begin(), meant.end(), meant.begin(), letter_for);
     // No letter looks like the digit of SpO2, and 5mith is a name where 5mcg is a dose.

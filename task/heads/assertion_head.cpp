@@ -59,6 +59,9 @@ PooledLogit assertion_logit(HeadLayout layout, std::size_t assertion, MentionRow
        ++row) {
     if ((marks[row] & contrast_mark) != 0) rows.sentence_begin = row + 1;
   }
+  for (std::size_t row = rows.end; assertion == layout.negation && row < rows.sentence_end; ++row) {
+    if ((marks[row] & contrast_mark) != 0) rows.sentence_end = row;
+  }
   const std::size_t zones = assertion_zones.size();
   const auto outputs = logits.columns(layout.first_assertion_output() + assertion * zones, zones);
   return layout.scores_mentions() ? pool_by_scope(outputs, rows) : pool_by_distance(outputs, rows);

@@ -108,6 +108,32 @@ std::vector<double> odds_between(const KindTags& left, const KindTags& word,
 
 double odds_of(double probability) { return probability / std::max(1 - probability, 1e-12); }
 
+/// The names and numbers of an address stand together, also across commas and full stops, and
+/// words such as "de" join them. Raises the odds of such words beside likely ones of their line.
+void spread_to_neighbours(std::string_view document, std::vector<notes::Mention>& words) {
+  constexpr double name_gain = 0.4, particle_gain = 2;
+  std::vector<std::pair<notes::Mention*, double>> own;
+  for (notes::Mention& word : words) {
+    if (!is_only_punctuation(word.value)) own.emplace_back(&word, word.confidence);
+  }
+  const auto follows_in_line = [&](std::size_t w) {
+    if (w == 0 || w == own.size()) return false;
+    const auto since =
+        text_at(document, {own[w - 1].first->span().begin, own[w].first->span().begin});
+    return since.find_first_of("\r\n:") == since.npos;
+  };
+  for (std::size_t w = 0; w < own.size(); ++w) {
+    notes::Mention& word = *own[w].first;
+    const double left = follows_in_line(w) ? own[w - 1].second : 0;
+    const double right = follows_in_line(w + 1) ? own[w + 1].second : 0;
+    double gain = word.value.size() <= 3 ? particle_gain * std::min(left, right) : 0;
+    if (has_identifier_shape(word.value) || is_digit(word.value.front()))
+      gain = name_gain * (left + right);
+    const double odds = odds_of(word.confidence) * std::exp(gain);
+    word.confidence = odds / (1 + odds);
+  }
+}
+
 }  // namespace
 
 std::vector<notes::Mention> head_mentions(const TaskConfig& task, std::string_view document,
@@ -185,6 +211,7 @@ std::vector<notes::Mention> head_words(const TaskConfig& task, std::string_view 
     const auto best = static_cast<std::size_t>(std::ranges::max_element(odds) - odds.begin());
     marked.push_back(mention_at(document, kinds[chosen[best]], words[w].place, any / (1 + any)));
   }
+  if (task.structure > 1) spread_to_neighbours(document, marked);
   return marked;
 }
 

@@ -22,7 +22,7 @@ struct FlowedSentence {
   std::vector<std::size_t> origins;    ///< for each byte of `own`, that of the document
   std::vector<std::size_t> contrasts;  ///< where words such as "but" end in `text`
 
-  FlowedSentence(std::string_view document, const notes::Sentence& sentence) {
+  FlowedSentence(std::string_view document, const notes::Sentence& sentence, bool spaces_labels) {
     std::string_view heading = text_at(document, sentence.heading);
     for (std::size_t words = 0; words < most_heading_words && !heading.empty(); ++words) {
       const std::string_view word = notes::last_word(heading);
@@ -36,11 +36,22 @@ struct FlowedSentence {
         text += gap == 0 ? document[at] : ' ';
         origins.push_back(at);
       }
+      if (spaces_labels && at + 1 < sentence.place.end && is_tight_label(document[at + 1])) {
+        text += ' ';
+        origins.push_back(at + 1);
+      }
       at += std::max<std::size_t>(gap, 1);
     }
     own.end = text.size();
     // An item then looks like the sentences that the encoder was pretrained on.
     if (is_alnum(text.back()) || text.back() == ')') text += '.';
+  }
+
+  /// "Age:33" is read as "Age: 33", for which many tokenizers have other tokens.
+  bool is_tight_label(char next) const {
+    if (text.size() < 2 || !text.ends_with(':')) return false;
+    return is_lower(to_lower(text[text.size() - 2])) &&
+           (is_digit(next) || is_lower(to_lower(next)));
   }
 
   /// A line may be wrapped behind the hyphen of "drug-induced".
@@ -183,17 +194,17 @@ void mark_details(std::size_t first_window, WordWindows& cut) {
 Result<WordWindows> cut_structured_windows(const model::Tokenizer& tokenizer,
                                            std::string_view document, std::size_t limit,
                                            notes::StructureRules rules) {
-  const bool reads_cues = rules != notes::StructureRules::first;
+  const bool is_second = rules != notes::StructureRules::first;
   const std::string plain = notes::with_plain_breaks(document, rules);
   WordWindows cut;
   cut.sentences = notes::find_structure(document, rules);
   for (const notes::Sentence& sentence : cut.sentences) {
-    FlowedSentence flowed{plain, sentence};
-    if (reads_cues) flowed.contrasts = notes::contrast_ends(flowed.text);
+    FlowedSentence flowed{plain, sentence, is_second};
+    if (is_second) flowed.contrasts = notes::contrast_ends(flowed.text);
     HIPPOCRYPT_TRY(const auto tokens, tokenizer.locate(flowed.text));
     const std::size_t first = cut.windows.size();
     SentenceWindows{plain, flowed, tokens, cut}.add(limit);
-    if (!reads_cues) continue;
+    if (!is_second) continue;
     add_signs(flowed, cut);
     mark_details(sentence.is_detail && first > 0 ? first : first + 1, cut);
   }

@@ -98,10 +98,12 @@ TEST(StructureTest, ASectionLastsUntilTheNextAndAPlaceIsDividedAtItems) {
 
 TEST(StructureTest, AFullStopIsDecidedFromBothSides) {
   for (const std::string wanted :
-       {"Trace TR, no MR.|Aorta is dilated.|", "NO MS.|AORTA IS DILATED.|", "Seen with Ms. Okafor today.|",
-        "SEEN BY MR. OKAFOR.|", "QTc 450 ms.|Axis normal.|", "No lung CA.|Gout since May.|", "Declined PT.|COPD is stable.|",
-        "Lives on Elm St.|He smokes.|", "No periph. edema.|", "no abd. pain.|", "No prev. MI.|", "Viral vs. Lyme disease.|",
-        "No fever.|cough since May.|", "No clot.|eGFR is low.|", "Write to a.Lee@example.org today.|",
+       {"Trace TR, no MR.|Aorta is dilated.|", "NO MS.|AORTA IS DILATED.|",
+        "Seen with Ms. Okafor today.|", "SEEN BY MR. OKAFOR.|", "QTc 450 ms.|Axis normal.|",
+        "No lung CA.|Gout since May.|", "Declined PT.|COPD is stable.|",
+        "Lives on Elm St.|He smokes.|", "No periph. edema.|", "no abd. pain.|", "No prev. MI.|",
+        "Viral vs. Lyme disease.|", "No fever.|cough since May.|", "No clot.|eGFR is low.|",
+        "Write to a.Lee@example.org today.|",
         "Calle Mayor 3. Lugo. (España).|Acude por fiebre.|"}) {
     std::string note = wanted;
     std::ranges::replace(note, '|', ' ');
@@ -116,29 +118,50 @@ TEST(StructureTest, TheFirstRulesNeverChange) {
 }
 
 TEST(StructureTest, EveryFormOfLineBreakGivesTheSameItems) {
-  for (const char* gap : {"\n", "\r", "\v", "\f", "\xc2\x85", "\u2028", "\u2029", "  ", "    ", "\\n", "\\r\\n", "\\.br\\", "<br/>", "_x000D_\n"}) {
+  for (const char* gap : {"\n", "\r", "\v", "\f", "\xc2\x85", "\u2028", "\u2029", "  ", "    ",
+                          "\\n", "\\r\\n", "\\.br\\", "<br/>", "_x000D_\n"}) {
     EXPECT_EQ(outline(fmt::format("Denies:{0}- rash{0}- pain{0}Drugs:{0}1. ASA", gap)),
-              "Denies:|[Denies:] rash|[Denies:] pain|Drugs:|[Drugs:] ASA|") << gap;
+              "Denies:|[Denies:] rash|[Denies:] pain|Drugs:|[Drugs:] ASA|")
+        << gap;
   }
   EXPECT_EQ(outline("Denies  Crohn's disease"), "Denies Crohn's disease|");
-  EXPECT_EQ(outline("Site: lung,. left. No sign of. Paget disease."), "Site: lung,. left.|No sign of. Paget disease.|");
+  EXPECT_EQ(outline("Site: lung,. left. No sign of. Paget disease."),
+            "Site: lung,. left.|No sign of. Paget disease.|");
 }
 
 TEST(StructureTest, OnlyLayoutNestsAHeading) {
-  for (const auto& [note, section] :
-       {std::pair{"Allergies:\n\nProblems:\ngout", "Problems"}, {"Allergies:\nProblems:\ngout", "Problems"},
-        {"Family history:\n\nProblems: gout", "Problems"}, {"History:\n  Joints:\n    gout", "History"},
-        {"HISTORY:\nJoints:\ngout", "HISTORY"}, {"## History\n### Joints\ngout", "History"}, {"## History\n## Joints\ngout", "Joints"},
-        {"Antécédents : gout", "Antécédents"}, {"Antécédents\u00a0:\ngout", "Antécédents"}, {"Motif\u202f: gout", "Motif"}})
-    EXPECT_EQ(section_at(note, find_structure(note), std::string_view{note}.find("gout")), section) << note;
+  for (const auto& [note, section] : {std::pair{"Allergies:\n\nProblems:\ngout", "Problems"},
+                                      {"Allergies:\nProblems:\ngout", "Problems"},
+                                      {"Family history:\n\nProblems: gout", "Problems"},
+                                      {"History:\n  Joints:\n    gout", "History"},
+                                      {"HISTORY:\nJoints:\ngout", "HISTORY"},
+                                      {"## History\n### Joints\ngout", "History"},
+                                      {"## History\n## Joints\ngout", "Joints"},
+                                      {"Antécédents : gout", "Antécédents"},
+                                      {"Antécédents\u00a0:\ngout", "Antécédents"},
+                                      {"Motif\u202f: gout", "Motif"}})
+    EXPECT_EQ(section_at(note, find_structure(note), std::string_view{note}.find("gout")), section)
+        << note;
 }
 
 TEST(StructureTest, ASignDecidesAboutTheWordsOnItsSide) {
-  for (const auto& [text, wanted] :
-       {std::pair{"[ ] A [x] B ☐ C", "-A-C"}, {"A [ ] B [x]", "-A"}, {"ros: (-) A, B (+) C, D", "-A-B+C"},
-        {"A (-) B (+)", "-A+B"}, {"A: (-) B: (+)", "-A+B"}, {"A -ve, B +ve", "-A+B"}, {"swab -ve for A", "-A"},
-        {"gram -ve A", ""}, {"A (-) B", "-A"}, {"(-) A but B", "-A"}, {"A: [ ] yes [x] no", "-A"}, {"A? yes [x] no [ ]", "+A"},
-        {"A [ ] yes [ ] no", ""}}) {
+  for (const auto& [text, wanted] : {std::pair{"[ ] A [x] B ☐ C", "-A-C"},
+                                     {"A [ ] B [x]", "-A"},
+                                     {"ros: (-) A, B (+) C, D", "-A-B+C"},
+                                     {"A (-) B (+)", "-A+B"},
+                                     {"A: (-) B: (+)", "-A+B"},
+                                     {"A -ve, B +ve", "-A+B"},
+                                     {"swab -ve for A", "-A"},
+                                     {"gram -ve A", ""},
+                                     {"+bad A, -B", "+A-B"},
+                                     {"plan: -A, -B", ""},
+                                     {"A : no, B: +", "-A+B"},
+                                     {"A: no change", ""},
+                                     {"A (-) B", "-A"},
+                                     {"(-) A but B", "-A"},
+                                     {"A: [ ] yes [x] no", "-A"},
+                                     {"A? yes [x] no [ ]", "+A"},
+                                     {"A [ ] yes [ ] no", ""}}) {
     std::string found;
     for (const SignedPlace& sign : signed_places(text)) {
       for (const char c : text_at(text, sign.place)) {
@@ -147,13 +170,14 @@ TEST(StructureTest, ASignDecidesAboutTheWordsOnItsSide) {
     }
     EXPECT_EQ(found, wanted) << text;
   }
-  EXPECT_EQ(contrast_ends("No A But B, butter; no sign, however, of C"), std::vector<std::size_t>{8});
+  EXPECT_EQ(contrast_ends("No A But B, butter; no sign, however, of C"),
+            std::vector<std::size_t>{8});
 }
 
 TEST(StructureTest, AnyBytesGiveOrderedSentences) {
-  constexpr std::string_view parts[] = {"\n",     "\r", " ",  "\u00a0", "\xc2",        ".",
-                                        ":",      "-",  "1",  "A",      "of",          "(",
-                                        "\u3002", "#",  "\t", ",",      "aaaaaaaaaaaa", "  ", "\v", ",. ", "Ab", "[ ]"};
+  constexpr std::string_view parts[] = {
+      "\n",     "\r", " ",  "\u00a0", "\xc2",         ".",  ":",  "-",   "1",  "A",  "of", "(",
+      "\u3002", "#",  "\t", ",",      "aaaaaaaaaaaa", "  ", "\v", ",. ", "Ab", "[ ]"};
   SeededSequence random{1, "bytes of notes"};
   for (int i = 0; i < 5000; ++i) {
     std::string note;

@@ -121,12 +121,19 @@ TEST(ScopeAndLinksTest, TheRuleStaysInItsClauseAndItsItem) {
 
 TEST(ScopeAndLinksTest, TheRuleAssignsTheDosesOfAnItemTogether) {
   // X and Y are drugs, digits are doses, and the result has the drug of each dose.
-  for (const auto& [text, wanted] :
-       {std::pair<std::string, std::string>{"4 of X and 2 of Y", "XY"}, {"4 X 2 Y", "XY"}, {"X 4 Y 2", "XY"}, {"4 of X then 2 of Y", "XY"},
-        {"X 4 then 2 and Y", "XX"}, {"4 of X and Y 2", "XY"}, {"X and Y at 4 and 2, respectively", "XY"},
-        {"- X\n  - 4\n- Y\n  - oral\n  - 2\n- 3", "XY-"}, {"X\nDose: 4\nY\nDose: 2\nPulse: 3", "XY-"}, {"Drugs:\n  - X\n  - other 4", "-"}}) {
+  for (const auto& [text, wanted] : {std::pair<std::string, std::string>{"4 of X and 2 of Y", "XY"},
+                                     {"4 X 2 Y", "XY"},
+                                     {"X 4 Y 2", "XY"},
+                                     {"4 of X then 2 of Y", "XY"},
+                                     {"X 4 then 2 and Y", "XX"},
+                                     {"4 of X and Y 2", "XY"},
+                                     {"X and Y at 4 and 2, respectively", "XY"},
+                                     {"- X\n  - 4\n- Y\n  - oral\n  - 2\n- 3", "XY-"},
+                                     {"X\nDose: 4\nY\nDose: 2\nPulse: 3", "XY-"},
+                                     {"Drugs:\n  - X\n  - other 4", "-"}}) {
     std::vector<notes::Mention> mentions;
-    for (std::size_t at = text.find_first_of("XY234"); at != text.npos; at = text.find_first_of("XY234", at + 1))
+    for (std::size_t at = text.find_first_of("XY234"); at != text.npos;
+         at = text.find_first_of("XY234", at + 1))
       mentions.push_back({text[at] < 'X' ? "dose" : "drug", "", notes::TextPlace{at, at + 1}});
     link_to_nearest(link_types(linking.links).front(), text, notes::find_structure(text), mentions);
     std::string found;

@@ -50,15 +50,31 @@ class TermTables : public testing::Test {
 
 TEST_F(TermTables, ACodeNeverReversesOrSwapsAMeaning) {
   const auto terms = save(
-      "term,code\n\"Shunt, left to right\",S\nleft to right flow,F\nanemia due to chronic bleeding,A\n"
-      "spread from lung to liver,L\nmetastasis to bone,B\ncolostomy,C\nurethrocele,U\nbrachial cyst,Y\nhemorrhage,H\n"
+      "term,code\n\"Shunt, left to right\",S\nleft to right flow,F\nanemia due to chronic "
+      "bleeding,A\n"
+      "spread from lung to liver,L\nmetastasis to bone,B\ncolostomy,C\nurethrocele,U\nbrachial "
+      "cyst,Y\nhemorrhage,H\n"
       "Otitis (acute)(serous) (viral),O\nOtitis (chronic) (mucoid),M\n(Benign) wart of toe(s),W\n");
-  const std::pair<const char*, const char*> cases[] = {
-      {"left-to-right shunt", "S"}, {"right to left shunt", ""}, {"right-left flow", ""}, {"anemia due to bleeding, chronic", "A"},
-      {"chronic anemia due to bleeding", ""}, {"chronic bleeding due to anemia", ""}, {"spread to liver from lung", "L"},
-      {"spread to lung from liver", ""}, {"bone metastasis", "B"}, {"colotomy", ""}, {"colosotmy", "C"}, {"ureterocele", ""},
-      {"branchial cyst", ""}, {"haemorrhage", "H"}, {"serous otitis", "O"}, {"acute viral otitis", "O"}, {"mucoid otitis", "M"},
-      {"acute mucoid otitis", ""}, {"acute viral", ""}, {"wart of toe", "W"}};
+  const std::pair<const char*, const char*> cases[] = {{"left-to-right shunt", "S"},
+                                                       {"right to left shunt", ""},
+                                                       {"right-left flow", ""},
+                                                       {"anemia due to bleeding, chronic", "A"},
+                                                       {"chronic anemia due to bleeding", ""},
+                                                       {"chronic bleeding due to anemia", ""},
+                                                       {"spread to liver from lung", "L"},
+                                                       {"spread to lung from liver", ""},
+                                                       {"bone metastasis", "B"},
+                                                       {"colotomy", ""},
+                                                       {"colosotmy", "C"},
+                                                       {"ureterocele", ""},
+                                                       {"branchial cyst", ""},
+                                                       {"haemorrhage", "H"},
+                                                       {"serous otitis", "O"},
+                                                       {"acute viral otitis", "O"},
+                                                       {"mucoid otitis", "M"},
+                                                       {"acute mucoid otitis", ""},
+                                                       {"acute viral", ""},
+                                                       {"wart of toe", "W"}};
   for (const auto& [mention, wanted] : cases) EXPECT_EQ(code(terms, mention), wanted) << mention;
 }
 
