@@ -39,12 +39,13 @@ std::size_t reach_of_sign(std::string_view after, bool is_denied) {
 
 std::vector<std::size_t> contrast_ends(std::string_view sentence) {
   static const RE2 contrast{
-      R"((?i)\b(?:but|however|except|although|though|whereas|besides|(?:apart|aside) from|other than|)"
-      R"(pero|salvo|excepto|aunque|sino|sin embargo|aber|jedoch|außer|sondern|mais|sauf|cependant)\b)"};
+      R"((?i)\b(?:but|however|except|although|though|whereas|besides|(?:apart|aside) from|)"
+      R"(other than|pero|salvo|excepto|aunque|sino|sin embargo|aber|jedoch|außer|sondern|)"
+      R"(mais|sauf|cependant)\b)"};
   // "No sign, however, of pneumonia" and "suspected but ruled out" still deny it.
-  static const RE2 aside{
-      R"((?i)^,? (?:of|any|or|have|not limited|)"
-      R"((?:(?:was|were|is|has|been|later|then) )*(?:ruled out|excluded|not (?:seen|found|confirmed)))\b)"};
+  static const RE2 aside{R"((?i)^,? (?:of|any|or|have|not limited|)"
+                         R"((?:(?:was|were|is|has|been|later|then) )*)"
+                         R"((?:ruled out|excluded|not (?:seen|found|confirmed)))\b)"};
   std::vector<std::size_t> ends;
   for (const TextPlace word : matched_places(sentence, contrast)) {
     if (!has_match(sentence.substr(word.end), aside)) ends.push_back(word.end);

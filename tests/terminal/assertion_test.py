@@ -22,7 +22,7 @@ class AssertionTest(ProgramTest):
         """Trains both phases without noise, so that the result is always the same."""
         self.write([(cue, prefix + kind, value) for value in ("fever", "chest pain", "nausea") * 10
                     for cue, prefix in (("Denies", "absent_"), ("Reports", ""), ("History of", "past_"))])
-        self.succeed(*INIT, "--epsilon=inf", "--practice", "--rounds=12", "--set=head.rounds=11")
+        self.succeed(*INIT, "--epsilon=inf", "--practice", "--rounds=14", "--set=head.rounds=13")
         self.succeed("train", "run.toml")
 
     def pairs(self, *flags: str) -> set[tuple[str, str]]:

@@ -141,11 +141,10 @@ Result<std::optional<std::string>> AnnotationConverter::choose(std::string_view 
 Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mark& mention,
                                                                 std::string_view text) {
   const Mention placed = mention_of(text, mention);
-  const TextPlace place = placed.span();
+  const std::size_t at = placed.span().begin;
   const std::string marked = lower(placed.value);
-  const std::string around =
-      lower(text.substr(place.begin - std::min<std::size_t>(place.begin, 4096),
-                        mention.attributes.empty() ? 0 : 8192));
+  const std::string around = lower(
+      text.substr(at - std::min<std::size_t>(at, 4096), mention.attributes.empty() ? 0 : 8192));
   AttributeMeaning all;
   std::vector<std::string> unknown;
   for (const MentionAttribute& attribute : mention.attributes) {
@@ -167,8 +166,7 @@ Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mark& ment
     all.drops |= meaning->drops;
   }
   const std::string prefixes = print_prefixes(all.prefixes);
-  std::string name = lower(
-      without_outer_spaces(given_.has_first_rules() ? mention.kind : composed_kind(mention.kind)));
+  std::string name = kind_name(mention.kind, !given_.has_first_rules());
   const bool is_quote = name.find(marked) != name.npos ||
                         (name.size() + 2 > marked.size() && marked.find(name) != name.npos);
   if (is_quote && !mention.other_kind.empty()) name = lower(mention.other_kind);

@@ -14,10 +14,6 @@
 namespace hippocrypt::notes {
 namespace {
 
-std::string kind_name(std::string_view text) { return lower(without_outer_spaces(text)); }
-
-}  // namespace
-
 std::string composed_kind(std::string_view kind) {
   utf8proc_uint8_t* bytes = nullptr;
   const auto size = utf8proc_map(reinterpret_cast<const utf8proc_uint8_t*>(kind.data()),
@@ -26,11 +22,18 @@ std::string composed_kind(std::string_view kind) {
   return size < 0 ? std::string{kind} : std::string{bytes, bytes + size};
 }
 
+}  // namespace
+
+std::string kind_name(std::string_view text, bool composes) {
+  text = without_outer_spaces(text);
+  return composes ? lower(composed_kind(text)) : lower(text);
+}
+
 Status KindChoice::add(std::string_view entry) {
   const std::size_t equals = entry.rfind('=');
   const bool renames = equals != std::string_view::npos;
-  Rule rule{.from = kind_name(composed_kind(entry.substr(0, equals))),
-            .to = renames ? kind_name(entry.substr(equals + 1)) : ""};
+  Rule rule{.from = kind_name(entry.substr(0, equals)),
+            .to = renames ? kind_name(entry.substr(equals + 1), false) : ""};
   if (rule.from.empty() || (renames && rule.to.empty()) || rule.to == "*" ||
       valid_utf8_prefix(entry) < entry.size()) {
     return Error{Errc::invalid_config,

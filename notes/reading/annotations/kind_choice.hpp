@@ -32,7 +32,7 @@ class KindChoice {
   std::vector<Rule> rules_;
 };
 
-/// Returns a kind in Unicode's composed form (NFC), so that kinds that look alike are equal.
-std::string composed_kind(std::string_view kind);
+/// Returns a kind in lower case. In Unicode's composed form (NFC), kinds that look alike are equal.
+std::string kind_name(std::string_view text, bool composes = true);
 
 }  // namespace hippocrypt::notes
