@@ -220,6 +220,8 @@ Status derive_from_task(const Document& document, federation::FederationConfig& 
   federation::TrainingConfig& training = config.training;
   for (auto& hospital : config.hospitals) read_for_task(task, hospital.note_fields);
   if (!task.is_declared()) return {};
+  // A file of `init` may be run with another recipe or model, which reads no structure.
+  if (task.tagging != task::Tagging::mentions) config.task.structure = 1;
   const bool generates = !config.has_head();
   HIPPOCRYPT_TRY_VOID(check_needs_encoder(document, config));
   if (generates && type_of(task).has_answers && document.find("training.loss") == nullptr) {

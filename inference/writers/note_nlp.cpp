@@ -122,10 +122,7 @@ std::vector<NoteNlpRow> note_nlp_rows(const NoteResult& note, std::int64_t note_
   const std::vector<MentionColumn> links = link_columns(source.learned);
   for (const notes::Mention& mention : note.mentions) {
     TermStatus status = term_status(mention, source);
-    for (const MentionColumn& column : links) {
-      if (const Cell cell = column.cell(mention, note); cell.is_string())
-        status.modifiers += ';' + column.name + '=' + nlp_modifier_value(cell.get<std::string>());
-    }
+    add_link_modifiers(links, mention, note, status.modifiers);
     const auto [begin, end] = mention.characters;
     if (begin == end) {
       add(nullptr, nullptr, mention.value, status);

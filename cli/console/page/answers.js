@@ -12,7 +12,7 @@ const spentText = ({ epsilon_text: epsilon, budget }) => `${epsilon ?? "unlimite
 export const accountText = (account) => spentText(account) + ifAllCollude(account.collusion_epsilon_text);
 
 /** These measures are shares. Their names are stored with a run, and do not change. */
-const shareMeasures = ["strict F1", "macro F1"];
+const shareMeasures = ["strict F1", "macro F1", "micro F1", "mean F1"];
 
 export function changeText(result) {
   const { measure, before, after } = result;

@@ -32,4 +32,7 @@ class KindChoice {
   std::vector<Rule> rules_;
 };
 
+/// Returns a kind in lower case. In Unicode's composed form (NFC), kinds that look alike are equal.
+std::string kind_name(std::string_view text, bool composes = true);
+
 }  // namespace hippocrypt::notes
