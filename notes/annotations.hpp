@@ -13,8 +13,8 @@ struct Annotations {
   /// The marked mentions, by their places. A value differs from the text at its place only if the
   /// mention is in several pieces.
   std::vector<Mention> mentions = {};
-  /// Those of the whole document. With named fields, each is "FIELD=VALUE"; a field without an entry
-  /// is unknown, and "FIELD=" says that it has no value.
+  /// Those of the whole document. With named fields, each is "FIELD=VALUE"; a field without an
+  /// entry is unknown, and "FIELD=" says that it has no value.
   std::vector<std::string> labels = {};
   bool has_facts = false;  ///< it was annotated for facts, although it may have none
   /// The facts without places, in the order of their source. Some sources mark no mentions.

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <vector>
 #include <utility>
+#include <vector>
 
 #include "notes/origin_marks.hpp"
 #include "notes/reading/encoding.hpp"

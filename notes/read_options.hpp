@@ -52,9 +52,9 @@ struct ReadOptions {
 
   /// "note", "patient", or the columns that name a patient's case; empty: as the label file joins.
   std::string case_field = {};
-  std::string date = {};     ///< the columns of the dates that `within` compares
-  std::string within = {};   ///< a case takes the notes within so many days of its date
-  std::string uncoded = {};  ///< "unknown" or "none": what a case without any code has
+  std::string date = {};                ///< the columns of the dates that `within` compares
+  std::string within = {};              ///< a case takes the notes within so many days of its date
+  std::string uncoded = {};             ///< "unknown" or "none": what a case without any code has
   std::vector<std::string> where = {};  ///< "COLUMN=VALUE": only such notes are read
   AskedLabels asked = {};               ///< the caller sets it, never the user
 

@@ -61,4 +61,22 @@ Result<std::string> ask(const Question& question) {
                fmt::format("there is no answer to read; give {}", question.flag)};
 }
 
+void add_party_flags(CLI::App& command, PartyFlags& flags) {
+  auto* const role = command.add_option("--role", flags.role,
+                                        "Instead, write a site file: the name, addresses and "
+                                        "certificate of one party of a real federation");
+  role->check(CLI::IsMember({"hospital", "server", "aggregator"}));
+  command.add_option("--name", flags.name, "Name of the party, as in its certificate")->needs(role);
+  add_defaulted(command, "--federation", flags.federation,
+                "The federation's configuration file, which all parties share")
+      ->needs(role);
+  command
+      .add_option("--aggregator", flags.aggregator,
+                  "Address at which this hospital reaches the aggregator")
+      ->needs(role);
+  add_repeatable(command, "--server", flags.servers,
+                 "Address at which this hospital reaches a blind server; repeatable")
+      ->needs(role);
+}
+
 }  // namespace hippocrypt::cli

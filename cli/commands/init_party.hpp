@@ -5,6 +5,7 @@
 
 #include "app/provision/site_text.hpp"
 #include "cli/support/app_names.hpp"
+#include "cli/support/flags.hpp"
 #include "hippocrypt/result.hpp"
 
 namespace hippocrypt::cli {
@@ -22,5 +23,8 @@ Result<std::string> ask(const Question& question);
 /// Errors: invalid_config, io.
 Status init_party(PartyFlags flags, std::string output, NotesSource notes,
                   const std::string& model);
+
+/// Adds --role and the flags that need it.
+void add_party_flags(CLI::App& command, PartyFlags& flags);
 
 }  // namespace hippocrypt::cli
