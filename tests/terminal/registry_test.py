@@ -40,7 +40,8 @@ class Registry(ProgramTest):
             site, grade = draw.choice(list(SITES)), draw.choice(list(GRADES))
             self.registry.append({**ids, "site": site, "grade": grade if stay % 4 else "",
                                   "codes": f"A{grade}; {'I48' if site == 'heart' else 'J45'}"})
-            self.notes += [{**ids, "note_id": f"n{stay}-{i}", "split": "heldout" if stay < 40 else "train", "text": text}
+            split = "heldout" if stay < 40 else "train"
+            self.notes += [{**ids, "note_id": f"n{stay}-{i}", "split": split, "text": text}
                            for i, text in enumerate([SITES[site], GRADES[grade], "Slept well."])]
         draw.shuffle(self.notes)
         self.write("notes.csv", self.notes)
@@ -69,8 +70,8 @@ class Registry(ProgramTest):
                              (known["site"], known["codes"][1], known["codes"].split("; ")))
         self.assertCountEqual(by_case["s7"]["note"].split("; "), ["n7-0", "n7-1", "n7-2"])
         self.assertEqual(self.succeed("classify", "notes.csv", "--run", "study", "--per", "note").count("\n"), 481)
-        for line in self.succeed("classify", "notes.csv", "--run=study", "--per=patient", "--format=jsonl").splitlines():
-            patient = json.loads(line)
+        patients = self.succeed("classify", "notes.csv", "--run=study", "--per=patient", "--format=json")
+        for patient in json.loads(patients):
             self.assertEqual(set(patient["codes"]),
                              {code for row in rows if row["patient"] == patient["patient"] for code in row["codes"]})
         some = [note for note in self.notes if note["patient_id"] == "p3"]
@@ -114,7 +115,7 @@ class Registry(ProgramTest):
         printed = subprocess.check_output([sys.executable, "-BWignore", "-c", PYTHON_USER], cwd=self.folder, text=True,
                                           env=self.environment | variables,
                                           input=json.dumps([[note["text"] for note in notes], cases]))
-        for case, answer, probabilities in zip(cases, *json.loads(printed)):
+        for case, answer, probabilities in zip(cases, *json.loads(printed), strict=True):
             self.assertEqual(answer, {field: by_case[case][field] for field in ("site", "grade", "codes")})
             self.assertEqual(probabilities["grade=2"], by_case[case]["p_grade=2"])
 
@@ -126,8 +127,8 @@ class Registry(ProgramTest):
         self.assertEqual([field["name"] for field in evaluation["fields"]], ["site", "grade", "codes"])
         counts = evaluation["evaluations"][-1]["counts"]
         fields = json.loads(self.succeed("eval", "classification", "--run", "study", "--json"))["fields"]
-        exact = [count for name in ("site", "grade") for row in fields[name]["models"][-1]["confusion"] for count in row]
-        for noisy, count in zip(counts, exact):
+        exact = [cell for name in ("site", "grade") for row in fields[name]["models"][-1]["confusion"] for cell in row]
+        for noisy, count in zip(counts[:8], exact, strict=True):
             self.assertAlmostEqual(noisy, count, delta=1)
         self.assertIn("accuracy for grade", (self.folder / "runs/study/adapter/README.md").read_text())
         shutil.copy(SAMPLE / "evaluation.json", self.folder / "runs/study/adapter")
