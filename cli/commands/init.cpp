@@ -149,12 +149,12 @@ Result<federation::FederationConfig> write_study(const StudyAnswers& answers,
   return config;
 }
 
-/// Adds head.tokens for a blind server. For real notes, the user must enter it.
+/// Adds head.tokens for a blind server. It is taken from real notes only if the user asks.
 Status add_token_bound(InitFlags& flags, const federation::FederationConfig& config) {
   // If the notes cannot be planned, `plan` says why.
   const auto found = suggest_token_bound(config);
   const std::uint64_t suggested = found ? *found : 0;
-  if (!flags.is_practice) return ask_for_token_bound(flags, suggested);
+  if (!flags.is_practice && !flags.accepts_found) return ask_for_token_bound(flags, suggested);
   if (suggested == 0) return {};
   flags.settings.push_back(fmt::format("head.tokens={}", suggested));
   print_notice(Notice::info(
@@ -253,6 +253,7 @@ Status init(InitFlags flags) {
     return Error{Errc::invalid_config,
                  flags.output + " exists already; remove it, or choose another name with --output"};
   }
+  const bool wants_token_bound = std::erase(flags.settings, "head.tokens=") == 0;
   task::TaskConfig given = flags.given_task(flags.task_type);
   const task::TaskConfig of_start = task_of_start(flags);
   if (given == task::TaskConfig{} && flags.fields.label.empty()) {
@@ -288,8 +289,8 @@ Status init(InitFlags flags) {
     flags.task = {};
     config = write_study(flags, hospitals, names);
   }
-  if (config && config->head.rounds > 0 && config->head.tokens == 0 && flags.oracle != "auto" &&
-      config->encryption.uses_server()) {
+  if (config && wants_token_bound && config->head.rounds > 0 && config->head.tokens == 0 &&
+      flags.oracle != "auto" && config->encryption.uses_server()) {
     std::error_code ignored;
     std::filesystem::remove(flags.output, ignored);
     HIPPOCRYPT_TRY_VOID(add_token_bound(flags, *config));
@@ -364,9 +365,9 @@ void add_init(CLI::App& app, int& exit_code) {
                    "the notes");
   add_party_flags(command, flags->party);
   add_task_answer_flags(command, *flags, flags->task_type, true);
-  command.add_flag(
-      "--accept-found", flags->accepts_found,
-      "Use the labels, kinds and template found in the notes without asking; they become public");
+  command.add_flag("--accept-found", flags->accepts_found,
+                   "Use the labels, kinds, template and rounded token count found in the notes "
+                   "without asking; they become public");
   add_note_flags(command, flags->fields);
   command.footer(
       "Asks for whatever the flags leave open. With --role it writes site.toml, server.toml or "

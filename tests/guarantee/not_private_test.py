@@ -110,7 +110,7 @@ class NotPrivateTest(FrontEndTest):
         self.assertNotIn("in bed", self.succeed("simulate", "trial.toml", "--set=hospital.0.notes=copy.json"))
 
     def test_an_empty_answer_takes_no_token_bound_from_the_notes(self) -> None:
-        terminal = Terminal(self, *INIT, *LABELS, *PRIVATE, "--backend=encrypted", "--accept-found")
+        terminal = Terminal(self, *INIT, *LABELS, *PRIVATE, "--backend=encrypted")
         terminal.answer("\n")
         self.assertEqual(terminal.wait(), 0, terminal.shown)
         self.assertNotIn("\ntokens =", (self.folder / "study.toml").read_text())

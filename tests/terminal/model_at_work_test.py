@@ -87,11 +87,14 @@ class ModelAtWorkTest(ProgramTest):
         for shared in [shareable, *(self.folder / "runs/drugs/adapter").iterdir()]:
             self.assertNotIn(b"warfarin", shared.read_bytes(), shared)
 
-    def test_the_bound_of_tokens_comes_from_the_notes_only_if_they_are_synthetic(self) -> None:
+    def test_the_bound_of_tokens_comes_from_the_notes_only_when_asked(self) -> None:
         self.init("--backend=encrypted")
         self.assertNotRegex((self.folder / "drugs.toml").read_text(), r"\btokens =")
         (self.folder / "drugs.toml").unlink()
-        self.init("--backend=encrypted", "--practice")
+        self.init("--backend=encrypted", "--accept-found", "--set=head.tokens=")
+        self.assertNotRegex((self.folder / "drugs.toml").read_text(), r"\btokens =")
+        (self.folder / "drugs.toml").unlink()
+        self.init("--backend=encrypted", "--accept-found")
         self.assertRegex((self.folder / "drugs.toml").read_text(), r"\btokens = \d\d?0+\b")
 
 

@@ -11,7 +11,7 @@ const foundFrom = (answers) => JSON.stringify([answers.notes.map(({ path }) => p
   Object.entries(answers.settings).filter(([key]) => key.startsWith("task."))]);
 
 export const tokenBoundHint = "For an encoder with a blind server: a public upper bound on a hospital's training tokens, about twice its words. "
-  + "The traffic is padded to it. If empty, it is rounded up from the notes where you have confirmed their kinds or labels.";
+  + "The traffic is padded to it. If empty, real notes are padded to the most that their patients may have.";
 
 const mayShareNoise = (answers) => answers.notes.length >= 3;
 
@@ -22,7 +22,9 @@ const request = (answers) => ({
   notes: answers.notes.map((source) => source.path), hospitals: answers.notes.map((source) => source.hospital), task: answers.task,
   internal: isInternal(answers), epsilon: isInternal(answers) ? "" : answers.epsilon, patients: answers.patients, effort: answers.effort, rounds: answers.rounds, oracle: answers.oracle,
   noise: mayShareNoise(answers) ? answers.noise : "", practice: answers.notes.every(isInvented), accept_found: answers.accepted === foundFrom(answers),
-  settings: Object.entries({ ...answers.settings, "privacy.budget": answers.budget }).filter(([, value]) => value !== "").map(([key, value]) => `${key}=${value}`),
+  settings: Object.entries({ ...answers.settings, "privacy.budget": answers.budget }).filter(([, value]) => value !== "").map(([key, value]) => `${key}=${value}`)
+    // Confirming the labels is no consent to take a bound on the tokens from the notes.
+    .concat(answers.notes.every(isInvented) ? [] : ["head.tokens="]),
 });
 
 /** Writes the configuration anew. One after the other, for each takes the place of the one before. */
