@@ -41,6 +41,7 @@ AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
   if (!task.case_field.empty()) value["case"] = task.case_field;
   if (!task.fields.empty())
     value.update({{"fields", task.fields}, {"multi_label_fields", task.multi_label_fields}});
+  if (task.structure > 1) value["structure"] = task.structure;
   return value;
 }
 
@@ -68,6 +69,10 @@ task::TaskConfig recorded_task_in(const nlohmann::json& value) {
     task.tagging = task::Tagging::mentions;
     require_json(value.at("tagging") == to_string(task.tagging) &&
                  type_of(task).has_key("tagging"));
+    const nlohmann::json structure = value.value("structure", nlohmann::json(1U));
+    require_json(structure.is_number_unsigned() && structure >= 1 &&
+                 structure <= task::newest_structure);
+    structure.get_to(task.structure);
   }
   task.links = value.value("links", task.links);
   require_json(task::link_fault(task.links, task.kinds).empty() &&
@@ -104,7 +109,8 @@ AdapterRecord adapter_record_in(const nlohmann::json& value) {
 
 /// Earlier releases still read every record that has nothing new.
 std::uint64_t record_version(const task::TaskConfig& task) {
-  if (!task.fields.empty() || task.labels.size() > task::most_task_values || has_joint_cases(task))
+  if (!task.fields.empty() || task.labels.size() > task::most_task_values ||
+      has_joint_cases(task) || task.structure > 1)
     return 3;
   return task.tagging == task::Tagging::words ? 1 : 2;
 }

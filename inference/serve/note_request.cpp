@@ -7,6 +7,7 @@
 
 #include "base/characters.hpp"
 #include "inference/pipeline/case_labels.hpp"
+#include "notes/origin_marks.hpp"
 #include "notes/reading/gathering/null_markers.hpp"
 #include "notes/reading/markup.hpp"
 
@@ -97,7 +98,7 @@ const nlohmann::json& request_field(const nlohmann::json& object, const std::str
 }
 
 Result<NoteRequest> read_table_request(const nlohmann::json& body, const ResultRows& table,
-                                       bool keeps_markup) {
+                                       bool keeps_markup, const std::string& mark) {
   std::span<const nlohmann::json> given{&body, 1};
   if (body.contains("notes")) {
     if (body.size() > 1 || !body["notes"].is_array())
@@ -121,15 +122,18 @@ Result<NoteRequest> read_table_request(const nlohmann::json& body, const ResultR
     HIPPOCRYPT_TRY_VOID(request.add(text));
     found.push_back(std::move(own));
   }
-  request.reply = [&table, ids = std::move(found),
+  request.reply = [&table, mark, ids = std::move(found),
                    converted = std::move(plain)](const std::vector<NoteResult>& answers) {
+    auto rows = served_rows(table, ids, answers);
+    for (auto& row : rows) {
+      if (!mark.empty()) row[notes::origin_field] = mark;
+    }
     auto incomplete = nlohmann::ordered_json::array();
     for (std::size_t i = 0; i < answers.size(); ++i) {
       if (answers[i].is_incomplete()) incomplete.push_back(ids[i]["note"]);
     }
-    return nlohmann::ordered_json{{"rows", served_rows(table, ids, answers)},
-                                  {"incomplete", std::move(incomplete)},
-                                  {"converted", converted}};
+    return nlohmann::ordered_json{
+        {"rows", std::move(rows)}, {"incomplete", std::move(incomplete)}, {"converted", converted}};
   };
   return request;
 }

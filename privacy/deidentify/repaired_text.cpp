@@ -6,15 +6,16 @@
 
 #include "base/text.hpp"
 #include "notes/note_lines.hpp"
+#include "notes/pattern_places.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
 
-enum class Repair : std::uint8_t { none, remove, to_blank, blank_before };
+enum class Repair : std::uint8_t { none, remove, to_blank, blank_before, to_dash, dash_before };
 
 void join_lines(std::string_view text, std::vector<Repair>& repairs) {
   const auto offset = [text](const char* at) { return at - text.data(); };
-  const std::vector<notes::NoteLine> lines = notes::note_lines(text);
+  const std::vector<notes::NoteLine> lines = notes::note_lines(text, notes::StructureRules::first);
   for (std::size_t i = 1; i < lines.size(); ++i) {
     const std::string_view last = lines[i - 1].text, next = lines[i].text;
     const bool is_divided = lines[i].paragraph == lines[i - 1].paragraph && last.size() > 1 &&
@@ -45,16 +46,38 @@ void separate_words(std::string_view text, std::vector<Repair>& repairs) {
   }
 }
 
+/// The names of files have underscores in place of blanks, and may have dates without dashes.
+void free_dates_of_files(std::string_view text, std::vector<Repair>& repairs) {
+  static const RE2 date{R"((?:19|20)\d\d(?:[01]\d[0-3]\d|_\d\d?_\d\d?)|\d\d?_\d\d?_(?:19|20)\d\d|)"
+                        R"(\d{1,4}[-.](?:\d\d?|[A-Z][a-z]{2})[-.]\d{1,4})",
+                        RE2::Latin1};
+  for (const auto [begin, end] : notes::matched_places(text, date)) {
+    const char before = begin > 0 ? text[begin - 1] : ' ',
+               after = end < text.size() ? text[end] : ' ';
+    if (before != '_' && after != '_') continue;
+    if (before == '_') repairs[begin - 1] = Repair::to_blank;
+    if (after == '_') repairs[end] = Repair::to_blank;
+    for (std::size_t at = begin; at < end; ++at) {
+      if (text[at] == '_') repairs[at] = Repair::to_dash;
+    }
+    if (std::ranges::all_of(text.substr(begin, end - begin), is_digit))
+      repairs[begin + 4] = repairs[begin + 6] = Repair::dash_before;
+  }
+}
+
 }  // namespace
 
 NormalizedText repaired_text(std::string_view normalized) {
   std::vector<Repair> repairs(normalized.size());
   separate_words(normalized, repairs);
+  free_dates_of_files(normalized, repairs);
   join_lines(normalized, repairs);
   NormalizedText out;
   for (std::uint32_t at = 0; at < normalized.size(); ++at) {
     if (repairs[at] == Repair::to_blank || repairs[at] == Repair::blank_before) out.text += ' ';
-    if (repairs[at] == Repair::none || repairs[at] == Repair::blank_before)
+    if (repairs[at] == Repair::to_dash || repairs[at] == Repair::dash_before) out.text += '-';
+    if (repairs[at] == Repair::none || repairs[at] == Repair::dash_before ||
+        repairs[at] == Repair::blank_before)
       out.text += normalized[at];
     out.source.resize(out.text.size(), at);
   }

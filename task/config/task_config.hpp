@@ -26,6 +26,8 @@ inline const char* to_string(Tagging tagging) {
   return tagging == Tagging::words ? "words" : "mentions";
 }
 
+inline constexpr std::uint32_t newest_structure = 2;
+
 /// Marks the place of the document in a template.
 inline constexpr std::string_view text_placeholder = "{text}";
 
@@ -51,6 +53,8 @@ struct TaskConfig {
   /// What has labels: "note", "patient", or the column that names a patient's case. If it is empty,
   /// each note is learned and scored alone.
   std::string case_field = {};
+  /// The version of the rules by which a head for whole mentions reads a note.
+  std::uint32_t structure = 1;
 
   bool is_declared() const { return !type.empty(); }
   bool operator==(const TaskConfig&) const = default;
