@@ -41,8 +41,11 @@ TaskMeasure measure_of(const Task& task, const ScoredModel& answered) {
   });
   const std::vector<double> sums = weighted(std::vector<double>(patients.size(), 1));
   const double value = exact_measure(layout, sums);
+  const auto count = static_cast<double>(patients.size());
+  const bool are_alike =
+      !config.labels.empty() && std::ranges::count(draws, value) == std::ssize(draws);
   const auto [low, high] =
-      notes::share_interval(value, draws, static_cast<double>(patients.size()));
+      are_alike ? notes::wilson_interval(value, count) : notes::share_interval(value, draws, count);
   TaskMeasure measure{{measure_name(layout.kind), value, low, high},
                       0,
                       patients.size(),

@@ -133,6 +133,7 @@ class Registry(ProgramTest):
         self.assertIn("accuracy for grade", (self.folder / "runs/study/adapter/README.md").read_text())
         shutil.copy(SAMPLE / "evaluation.json", self.folder / "runs/study/adapter")
         shutil.copy(SAMPLE / "classification.json", self.folder / "runs/study")
+        (self.folder / "runs/study/verdict.json").unlink()
         self.succeed("report", "study", "-o", "report.html")
         for words in ("The accuracy for grade is", "The field codes is known in 40 cases"):
             self.assertIn(words, (self.folder / "report.html").read_text())
