@@ -53,7 +53,7 @@ TEST_F(TermTables, ACodeNeverReversesOrSwapsAMeaning) {
       "term,code\n\"Shunt, left to right\",S\nleft to right flow,F\nanemia due to chronic "
       "bleeding,A\n"
       "spread from lung to liver,L\nmetastasis to bone,B\ncolostomy,C\nurethrocele,U\nbrachial "
-      "cyst,Y\nhemorrhage,H\n"
+      "cyst,Y\nleukemia,H\n"
       "Otitis (acute)(serous) (viral),O\nOtitis (chronic) (mucoid),M\n(Benign) wart of toe(s),W\n");
   const std::pair<const char*, const char*> cases[] = {{"left-to-right shunt", "S"},
                                                        {"right to left shunt", ""},
@@ -68,7 +68,7 @@ TEST_F(TermTables, ACodeNeverReversesOrSwapsAMeaning) {
                                                        {"colosotmy", "C"},
                                                        {"ureterocele", ""},
                                                        {"branchial cyst", ""},
-                                                       {"haemorrhage", "H"},
+                                                       {"leukaemia", "H"},
                                                        {"serous otitis", "O"},
                                                        {"acute viral otitis", "O"},
                                                        {"mucoid otitis", "M"},

@@ -67,9 +67,9 @@ TEST(ModelMaskingTest, RulesFindWhatIsJoinedOrDivided) {
        {std::pair{"Seen on03/14/2021in clinic.", "Seen on[DATE 2021]in clinic."},
         {"Seen by Mrs. Vander-\r\nmeulen today.", "Seen by Mrs. [NAME] today."},
         {"Call 555-010-\n4477 today.", "Call [PHONE] today."},
-        {"See scan_2020-11-05_v2.png", "See scan_[DATE 2020]_v2.png"},
+        {"See scan_2020-11-05_v2.pdf", "See scan_[DATE 2020]_v2.pdf"},
         {"Her HbA1c is high. Repeat HgbA1c.", "Her HbA1c is high. Repeat HgbA1c."},
-        {"See a_20201105.png or b_11_05_2020.png", "See a_[DATE 2020].png or b_[DATE 2020].png"},
+        {"See a_20201105.pdf or b_11_05_2020.pdf", "See a_[DATE 2020].pdf or b_[DATE 2020].pdf"},
         {"Her IgG4 is high.", "Her IgG4 is high."},
         {"Stage T2N1M0, follow-\nup", "Stage T2N1M0, follow-\nup"}}) {
     NoteText note{text};
