@@ -183,7 +183,8 @@ Result<Json> LiveRun::look() {
   const std::uint32_t rounds = std::max(record.rounds, completed_);
   const Json outcome = run_outcome(folder_);
   std::vector<std::string> warnings = warnings_;
-  if (!is_set(outcome, "is_private")) std::erase(warnings, no_noise_);
+  if (!text_in(outcome, "privacy_headline").empty() && !is_set(outcome, "is_private"))
+    std::erase(warnings, no_noise_);
   Json state{{"run", folder_.filename().string()},
              {"status", to_string(record.status)},
              {"oracle", record.oracle},

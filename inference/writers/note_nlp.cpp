@@ -116,12 +116,13 @@ std::vector<NoteNlpRow> note_nlp_rows(const NoteResult& note, std::int64_t note_
     rows.push_back({first_id + rows.size(), note_id, nullptr, snippet, offset, nlp_text_cell(term),
                     status.standard_concept, status.source_concept, source.system,
                     time.substr(0, time.find(' ')), time, status.exists, status.temporal,
-                    status.modifiers + origin});
+                    status.modifiers});
   };
   const CharacterIndex characters{note.text};
   const std::vector<MentionColumn> links = link_columns(source.learned);
   for (const notes::Mention& mention : note.mentions) {
     TermStatus status = term_status(mention, source);
+    status.modifiers += origin;
     add_link_modifiers(links, mention, note, status.modifiers);
     const auto [begin, end] = mention.characters;
     if (begin == end) {
@@ -142,7 +143,7 @@ std::vector<NoteNlpRow> note_nlp_rows(const NoteResult& note, std::int64_t note_
   }
   for (const LabelProbability& label : note.labels) {
     add(nullptr, nullptr, label.label,
-        {nullptr, nullptr, fmt::format("kind=label;confidence={}", label.probability)});
+        {nullptr, nullptr, fmt::format("kind=label;confidence={}{}", label.probability, origin)});
   }
   return rows;
 }

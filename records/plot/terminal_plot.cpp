@@ -143,7 +143,7 @@ class Drawing {
       std::string line = fmt::format("{} {}: ", letter(i), curve.hospital);
       line += curve.epsilon.empty()
                   ? std::string{"nothing spent"}
-                  : fmt::format("{} (RDP {})", privacy::spent_text({curve.epsilon.back()}),
+                  : fmt::format("spent {} (RDP {})", privacy::spent_cell({curve.epsilon.back()}),
                                 privacy::epsilon_text(curve.rdp.back()));
       if (std::isfinite(curve.budget)) {
         line += fmt::format(" of {:g}{}", curve.budget,

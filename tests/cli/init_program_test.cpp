@@ -27,7 +27,7 @@ TEST_F(InitProgramTest, FlagsWriteAFileThatTrains) {
   EXPECT_THAT(read("a.toml"), HasSubstr("title = \"Köln 1\""));
   const Outcome trained = succeeded(
       run("train a.toml --oracle plain-int8 --set run.rounds=1 --set privacy.ledger=run"));
-  EXPECT_THAT(trained.out, HasSubstr("budget 8"));
+  EXPECT_THAT(trained.out, HasSubstr(" of 8 spent"));
 }
 
 TEST_F(InitProgramTest, PracticeRoundsAndOracleStandInTheFile) {

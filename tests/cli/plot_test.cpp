@@ -68,9 +68,9 @@ TEST(TerminalPlot, KeepsToItsWidth) {
 TEST(TerminalPlot, ShowsCurvesBudgetBoundaryAndLegend) {
   const std::string text = terminal_plot(sample(), {100, 14, true});
   EXPECT_TRUE(contains_all(
-      text, {"Privacy spent: demo", "a st-anna: epsilon 4.0000 spent (RDP 5.0000) of 8",
-             "demo-2 from round 3", "b riverside: epsilon 2.0000", "╌", "┊", "rounds",
-             "unit: patient; delta 1e-05", "*"}));
+      text,
+      {"Privacy spent: demo", "a st-anna: spent 4.0000 (RDP 5.0000) of 8", "demo-2 from round 3",
+       "b riverside: epsilon 2.0000", "╌", "┊", "rounds", "unit: patient; delta 1e-05", "*"}));
   // The first curve goes on alone where the second ended: its letter is in the upper rows only.
   EXPECT_NE(text.find("aaa"), std::string::npos) << text;
 }

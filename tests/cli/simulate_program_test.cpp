@@ -128,7 +128,8 @@ TEST_F(SimulateProgramTest, ARoundIsALineAndAHospitalsPartInItOneToo) {
   const Outcome outcome = succeeded(simulate_plain());
   EXPECT_EQ(lines_with(outcome.err, {"round "}), 2U) << outcome.err;
   for (const auto& hospital : tiny_.config.hospitals) {
-    EXPECT_EQ(lines_with(outcome.err, {"  " + hospital.name, " ok ", " eps ", "/1000.00"}), 2U)
+    EXPECT_EQ(
+        lines_with(outcome.err, {"  " + hospital.name, " ok ", " epsilon ", " of 1000 spent"}), 2U)
         << outcome.err;
   }
 }

@@ -49,9 +49,9 @@ class InitTest(FrontEndTest):
             terminal = Terminal(self, *INIT, *flags)
             terminal.answer(answer)
             self.assertEqual(terminal.wait(), code, terminal.shown)
-        self.assertEqual(self.written()["task"], {"type": "classification", "labels": ["ill", "Well"]})
+        self.assertEqual(self.written()["task"], {"type": "classification", "labels": ["ill", "Well"], "case": "note"})
         self.finish(*INIT, *self.write_lines(rows, rare), "--labels", "ill,Kuru")
-        self.assertEqual(self.written()["task"], {"type": "classification", "labels": ["ill", "Kuru"]})
+        self.assertEqual(self.written()["task"], {"type": "classification", "labels": ["ill", "Kuru"], "case": "note"})
         self.assertIn("too few remain", self.refusal(*INIT, *self.write_lines(rows[:1], rare), "--accept-found"))
 
     def test_notes_with_a_rare_label_are_left_out_of_training(self) -> None:

@@ -153,7 +153,7 @@ class TrainedHeadTest : public testing::Test {
     notes::NoteFile file;
     file.report.has_patients = true;
     file.notes = std::move(own);
-    file.notes.push_back(note("x", "{}", {.labels = {"a"}}));
+    file.notes.push_back(note("x", "{}", {.labels = {config.task.fields.empty() ? "a" : "t=1"}}));
     file.notes.back().patient_id = "q";
     file.notes.back().split = notes::Split::heldout;
     TextCodec codec = session->codec(config.task);

@@ -174,7 +174,9 @@ class Registry(ProgramTest):
         self.assertIn("10 of 160 cases have a value of site", self.start("train", "study.toml").communicate()[1])
         scores = json.loads(self.succeed("eval", "classification", "--run", "study", "--json"))
         self.assertEqual(scores["fields"]["site"]["cases"], 30)
-        self.assertIn("share their labels", self.refusal("train", "study.toml", "--set", "privacy.unit=note"))
+        self.succeed(*INIT, *ENCODER, *FIELDS, "--practice", "--epsilon=8", "--case=stay_id", "--patient=none",
+                     "-o", "notes.toml")
+        self.assertIn("share their labels", self.refusal("train", "notes.toml"))
 
     def test_a_stored_adapter_with_fields_gives_its_rows(self) -> None:
         shutil.copytree(SAMPLE, self.folder / "adapter")

@@ -123,7 +123,7 @@ class InitTest(TaskTest):
         self.write_table(lambda i: "10" if i % 2 else "9")
         self.write_table(lambda i: "Carcinoma, NOS" if i < 2 else "9.0", "other.csv")
         self.assertEqual(self.init(notes="notes.csv other.csv"),
-                         {"type": "classification", "labels": ["9", "10", "Carcinoma, NOS"]})
+                         {"type": "classification", "labels": ["9", "10", "Carcinoma, NOS"], "case": "note"})
         self.assertRegex(self.output, r"(?s)\n9 +88 +88\n.*NOS +2 +2 \(rare\).*will be shared")
         self.assertIn("fewer than 5 patients have 'Carcinoma, NOS'", self.errors)
         task = self.init("--labels", "10,9", "--label-names", "ten", "nine", notes="notes.csv other.csv")
@@ -134,7 +134,8 @@ class InitTest(TaskTest):
     def test_several_labels_in_a_cell(self) -> None:
         for both in ("a; b", "b|a", "a,b", '["a", "b"]'):
             self.write_table((["a", "b", both, ""] * 15).__getitem__)
-            self.assertEqual(self.init(), {"type": "classification", "labels": ["a", "b"], "multi_label": True})
+            self.assertEqual(self.init(),
+                             {"type": "classification", "labels": ["a", "b"], "multi_label": True, "case": "note"})
             self.assertRegex(self.output, r"\na +30 +30\nb +30 +30\n")
 
     def test_a_given_label_may_hold_a_comma(self) -> None:

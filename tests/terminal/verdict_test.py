@@ -184,10 +184,10 @@ class VerdictTest(ProgramTest):
         verdict = self.verdict()
         self.assertEqual((verdict["outcome"], verdict["measure"], verdict["notes"]), ("unclear", "strict F1", 4))
 
-    def test_the_sample_is_bounded_and_an_interruption_leaves_a_finished_run(self) -> None:
+    def test_all_heldout_notes_are_scored_and_an_interruption_leaves_a_finished_run(self) -> None:
         self.prepare_labels(heldout=1000)
         self.run_study("run.rounds=1")
-        self.assertEqual(self.verdict()["notes"], 200)
+        self.assertEqual(self.verdict()["notes"], 1000)
         process = self.start("train", "study.toml", "--set", "run.rounds=1")
         assert process.stderr is not None
         next(line for line in process.stderr if line.startswith("macro F1 before"))

@@ -123,7 +123,7 @@ class NetworkTest(ProgramTest):
             socket.create_server(("::1", 0), family=socket.AF_INET6).close()
         except OSError:
             self.skipTest("this machine has no IPv6")
-        self.start("aggregator")
+        self.start("aggregator", 'listen.address="::"')  # Its certificate names only localhost.
         for party, host in (("st-anna", "::1"), ("riverside", "127.0.0.1")):
             self.start(party, f'aggregator.host="{host}"', 'aggregator.server_name="localhost"')
             self.expect(party, "connected to the aggregator")
