@@ -70,7 +70,7 @@ TEST(TerminalPlot, ShowsCurvesBudgetBoundaryAndLegend) {
   EXPECT_TRUE(contains_all(
       text,
       {"Privacy spent: demo", "a st-anna: spent 4.0000 (RDP 5.0000) of 8", "demo-2 from round 3",
-       "b riverside: epsilon 2.0000", "╌", "┊", "rounds", "unit: patient; delta 1e-05", "*"}));
+       "b riverside: spent 2.0000", "╌", "┊", "rounds", "unit: patient; delta 1e-05", "*"}));
   // The first curve goes on alone where the second ended: its letter is in the upper rows only.
   EXPECT_NE(text.find("aaa"), std::string::npos) << text;
 }
@@ -78,7 +78,7 @@ TEST(TerminalPlot, ShowsCurvesBudgetBoundaryAndLegend) {
 TEST(TerminalPlot, SurvivesEmptyAndInfiniteCurves) {
   EpsilonPlot plot{"t", {}, {{"x", {}, {}, {}, infinity}, {"y", {infinity}, {infinity}, {}, 3.0}}};
   const std::string text = terminal_plot(plot, {});
-  EXPECT_TRUE(contains_all(text, {"a x: nothing spent", "b y: epsilon inf"}));
+  EXPECT_TRUE(contains_all(text, {"a x: nothing spent", "b y: spent inf"}));
 }
 
 TEST(CairoPlot, WritesPngAndSvg) {
