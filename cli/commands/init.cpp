@@ -52,7 +52,7 @@ struct InitFlags : StudyAnswers {
 };
 
 struct NotesSurvey : task::TaskSurvey {
-  std::size_t most_patients = 0;  ///< of one hospital
+  std::size_t most_patients = 0;  ///< that one hospital trains on
 };
 
 constexpr Question notes_question{
@@ -67,8 +67,7 @@ Status check_source(NotesSource& source, NotesSurvey& survey) {
   HIPPOCRYPT_TRY(const auto file, read_and_show_cases(source));
   if (file.report.has_patients || notes::is_switched_off(source.fields.patient)) {
     survey.add(file);
-    survey.most_patients =
-        std::max(survey.most_patients, file.report.train_patients + file.report.heldout_patients);
+    survey.most_patients = std::max(survey.most_patients, file.report.train_patients);
     if (const auto dropped = notes::dropped_marks_warning(file.report, source.path))
       print_notice(*dropped);
     if (const std::size_t count = file.report.count_of(notes::unreviewed_suggestions.key)) {
