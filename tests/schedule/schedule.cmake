@@ -8,7 +8,7 @@ set(take_all_processors "^(Real(Training|Lean|Encrypted|Text|Model)|ShippedRunTe
 set(long_seconds 3)
 string(JOIN "|" everyday
   "^Guarantee\\." "^House\\."
-  "^Released" "^Terminal\\.(adapter_record|help)$"  # samples of released formats and commands
+  "^Released" "^Terminal\\.(adapter_record|help)$" "^Study\\.consent$"  # samples of released formats and commands
   "^Terminal\\.(main_job|trained_heads|extract|classify|model_at_work)$" "^Study\\.planned_count$"  # the main job
   "^Console\\.api$" "^Packaging\\.model$" "^Torch\\.checkpoints$" "^RealModel\\.GivesTheLogits")  # other folders
 
