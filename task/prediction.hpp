@@ -13,6 +13,7 @@
 
 namespace hippocrypt::task {
 
+struct NameReading;
 class RowMemo;
 class TaskModel;
 
@@ -54,6 +55,13 @@ struct WindowLabels {
   std::vector<double> probabilities = {};
 };
 
+/// The sentence that adds most to a label's logit. It points into a note, which must outlive it.
+struct Evidence {
+  std::size_t label = 0;  ///< its place in task.labels
+  const notes::Note* note = nullptr;
+  std::string_view text = {};  ///< lies within that note's document
+};
+
 /// Each task fills the members that it asks for.
 struct Prediction {
   /// In the order of the document; those without a place come last. No kind is twice at one place.
@@ -77,6 +85,11 @@ struct Prediction {
   /// A trained head's mean logits over so many tokens, from which those of a case are derived.
   std::vector<float> logits = {};
   std::size_t pooled_tokens = 0;
+  /// A head with name features keeps what it has read, from which a case's answer is derived.
+  std::shared_ptr<const NameReading> reading = {};
+  /// Such a head explains the chosen labels and the three likeliest of each field. A label for
+  /// which no sentence stands out has no entry.
+  std::vector<Evidence> evidence = {};
 };
 using Predictions = std::vector<Prediction>;
 

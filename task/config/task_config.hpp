@@ -55,7 +55,13 @@ struct TaskConfig {
   std::string case_field = {};
   /// The version of the rules by which a head for whole mentions reads a note.
   std::uint32_t structure = 1;
+  /// Above 0, a head for labels compares notes with the labels' names by this version of the rules.
+  std::uint32_t matching = 0;
+  /// Further public names, each as "LABEL: NAME" or "LABEL: /PATTERN/" (task/config/label_names.hpp).
+  std::vector<std::string> names = {};
 
+  /// Returns whether the head has name features, and so gives evidence for its answers.
+  bool matches_names() const { return matching > 0; }
   bool is_declared() const { return !type.empty(); }
   bool operator==(const TaskConfig&) const = default;
 };
