@@ -31,6 +31,8 @@ class TaskModel {
   virtual const model::ClassifierHead* head() const = 0;
   /// Returns the head of one of our runs, as (outputs of task(), hidden + 1), or null.
   virtual const Matrix* trained_head() const { return nullptr; }
+  /// Returns that head's further values, if it has name features.
+  virtual std::span<const float> name_values() const { return {}; }
   /// Returns (hidden, tokens) after the layer that the head reads, or else after the last.
   virtual Result<Matrix> hidden_states(const model::Batch& batch) = 0;
   /// Returns for how many batches at once the model has threads.

@@ -34,6 +34,7 @@ struct StudyAnswers {
   std::string oracle = "auto";
   bool is_practice = false, is_internal = false;
   std::vector<std::string> settings;  ///< KEY=VALUE
+  std::vector<std::string> name_tables;  ///< files with the names of labels
   task::TaskConfig task;
 
   /// Returns the text that the last of `settings` gives `key`; empty if none does.

@@ -103,6 +103,7 @@ struct HeadConfig {
   /// SGD with momentum multiplies the mean gradient, in clipping norms, by it.
   double learning_rate = 0;
   std::uint64_t tokens = 0;  ///< No hospital trains on more; a public number; 0: not given.
+  std::uint32_t selection_rounds = 0;  ///< The first so many of `rounds` select words.
 };
 
 struct AdapterConfig {

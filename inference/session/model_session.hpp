@@ -75,6 +75,9 @@ class ModelSession final : public task::TaskModel {
   const Matrix* trained_head() const override {
     return adapter_ && adapter_->config().has_head() ? &adapter_->head() : nullptr;
   }
+  std::span<const float> name_values() const override {
+    return adapter_ ? adapter_->names().values() : std::span<const float>{};
+  }
   Result<Matrix> hidden_states(const model::Batch& batch) override;
   std::size_t parallel_batches() const override;
   /// Returns how many threads may each read documents of their own with the head.

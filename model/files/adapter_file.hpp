@@ -74,6 +74,7 @@ struct TrainedHead {
   HeadShape shape;
   Matrix values;  ///< (outputs, hidden + 1)
   ModelLiteral encoder;
+  std::vector<float> names = {};  ///< shape.name_values
 };
 
 struct AdapterFolder {

@@ -10,6 +10,13 @@
 
 namespace hippocrypt::model {
 
+/// Stands for the model of a head that needs no encoder. It is a bundled placeholder with states of
+/// zero, so that such a run is configured, stored and opened like any other.
+inline constexpr std::string_view no_encoder = "none";
+
+/// Returns whether `spec` is never a path: no_encoder, or a name of Ollama.
+bool is_reserved_model_name(std::string_view spec);
+
 /// The folder or file that `spec` means: for "ollama:NAME[:TAG]" the GGUF file in the default
 /// store; for a Hub name that is no existing path, or a model's folder in a Hugging Face cache, the
 /// snapshot; else `spec` itself. Errors: those of find_ollama_model and find_hub_snapshot,

@@ -65,12 +65,15 @@ class LoraAdapterT {
   /// Returns (outputs, hidden + 1), whose last column is the bias. It is empty without a head.
   const MatrixT<T>& head() const { return head_; }
   MatrixT<T>& head() { return head_; }
+  /// Returns (1, name_values + scratch_values) of the head's shape. Only FlatPart::all has them.
+  const MatrixT<T>& names() const { return names_; }
+  MatrixT<T>& names() { return names_; }
 
  private:
   LoraConfig config_;
   std::vector<LoraTargetShape> shapes_;
   std::vector<std::vector<Factors>> factors_;
-  MatrixT<T> head_;
+  MatrixT<T> head_, names_;
 };
 using LoraAdapter = LoraAdapterT<float>;
 
@@ -98,7 +101,7 @@ void for_each_adapted(Adapter& adapter, const Body& body) {
 }
 
 /// Length of the flat form: for block, for target in enum order: [A row-major, if trained], then [B
-/// row-major, if trained]; or the core, row-major. The head follows, row-major.
+/// row-major, if trained]; or the core, row-major. The head follows, row-major, and then its names().
 std::size_t trainable_count(const ModelConfig& model, const LoraConfig& lora, Trainable trainable,
                             FlatPart part = FlatPart::all);
 /// adapter → flat; flat must have trainable_count values.

@@ -47,6 +47,9 @@ struct HeadShape {
   std::size_t layer = 0;  ///< the number of layers that run; 0: there is no head
   Kind kind = Kind::tags;
   std::vector<std::string> outputs = {};  ///< their names, such as "O" and "B-drug"
+  /// A head with name features has so many further values, and then some that only training uses.
+  /// Their meaning is the task's (task/config/name_layout.hpp).
+  std::size_t name_values = 0, scratch_values = 0;
 
   /// Returns whether outputs for assertions or links follow the tags. A stored head has only their
   /// names, such as "absent:after", which are a part of its format.

@@ -69,6 +69,8 @@ class LotAccumulator {
   /// NaN or an infinity adds nothing, not to the counter either, and is counted as rejected, and so
   /// is one whose integers exceed the sensitivity after all. gradient (size).
   void add(std::span<const float> gradient);
+  /// The same for a sum of one layer, and a gradient that is zero except at these ascending places.
+  void add_sparse(std::span<const std::uint32_t> places, std::span<const float> values);
   /// The same for several units at once, whose norms are known; never holds more than a layer of
   /// one unit's gradient a thread.
   void add_units(const UnitGradients& gradients, std::size_t threads);

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,6 +32,29 @@ inline constexpr std::uint32_t newest_structure = 2;
 /// Marks the place of the document in a template.
 inline constexpr std::string_view text_placeholder = "{text}";
 
+inline constexpr std::uint32_t newest_matching = 1;
+
+/// Holds a list that may have megabytes, and which copies of a task share until one changes it.
+class SharedList {
+ public:
+  const std::vector<std::string>& operator*() const { return *entries_; }
+  const std::vector<std::string>* operator->() const { return entries_.get(); }
+  std::vector<std::string>& edit() {
+    if (entries_.use_count() > 1) entries_ = std::make_shared<std::vector<std::string>>(*entries_);
+    return *entries_;
+  }
+  bool operator==(const SharedList& other) const {
+    return entries_ == other.entries_ || *entries_ == *other.entries_;
+  }
+
+  SharedList() = default;
+  SharedList(const SharedList&) = default;  // It also stands in for a move, which would empty it.
+  SharedList& operator=(const SharedList&) = default;
+
+ private:
+  std::shared_ptr<std::vector<std::string>> entries_ = std::make_shared<std::vector<std::string>>();
+};
+
 struct TaskConfig {
   std::string type = {};                 ///< names a TaskType; empty: no task is declared
   std::vector<std::string> kinds = {};   ///< of extraction
@@ -57,8 +81,10 @@ struct TaskConfig {
   std::uint32_t structure = 1;
   /// Above 0, a head for labels compares notes with the labels' names by this version of the rules.
   std::uint32_t matching = 0;
-  /// Further public names, each as "LABEL: NAME" or "LABEL: /PATTERN/" (task/config/label_names.hpp).
-  std::vector<std::string> names = {};
+  /// Further public names, each as "LABEL: NAME" or "LABEL: /PATTERN/" (task/config/name_list.hpp).
+  SharedList names = {};
+  bool selected_words = false;  ///< such a head also has weights for words that a run selects
+  bool uses_encoder = true;     ///< It is false for such a head on the model "none".
 
   /// Returns whether the head has name features, and so gives evidence for its answers.
   bool matches_names() const { return matching > 0; }

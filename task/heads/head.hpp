@@ -17,6 +17,7 @@ using Windows = std::span<const TokenSequence>;
 struct HeadRows {
   Matrix features = {};  ///< (rows, hidden); whitened ones end with a constant for the bias
   std::vector<std::uint8_t> targets = {};  ///< (rows, HeadLayout::targets)
+  std::vector<const NameMatches*> matches = {};  ///< With name features, each row has one.
 };
 
 /// Any number of threads may use it. No function may mix two documents or fail because of a value.

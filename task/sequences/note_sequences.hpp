@@ -32,6 +32,7 @@ struct SequenceReport {
   std::map<std::string, std::size_t> unlearned_links = {};
 };
 
+class NameMatcher;
 using Sequences = std::vector<TokenSequence>;
 
 struct SequenceBuilder {
@@ -42,6 +43,7 @@ struct SequenceBuilder {
   bool learns_prompts = false;
   std::size_t max_tokens = 0;
   SequenceReport& report;
+  mutable std::shared_ptr<const NameMatcher> matcher = {};  ///< The first note that needs it makes it.
 
   /// Returns the note as one sequence, cut to max_tokens. Errors: the tokenizer's, those of
   /// render_chat, unsupported (a conversation without a chat format).

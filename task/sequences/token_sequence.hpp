@@ -1,11 +1,14 @@
 #pragma once
 // The tokens that a model reads in training, and what it learns to predict from them.
 
+#include <memory>
 #include <vector>
 #include "base/sha256.hpp"
 #include "model/core/batch.hpp"
 
 namespace hippocrypt::task {
+
+struct NameMatches;
 
 struct TokenRange {
   std::uint32_t begin = 0, count = 0;
@@ -27,6 +30,8 @@ struct TokenSequence {
   std::vector<TokenRange> rows = {};
   std::vector<std::uint8_t> row_targets = {};  ///< (rows, kinds or labels)
   std::uint64_t document = 0;                  ///< is the same in all windows of a note or case
+  /// With name features, all windows of a case share what its text has.
+  std::shared_ptr<const NameMatches> matches = {};
 
   std::size_t size() const { return tokens.size(); }
   /// Returns the tokens that are learned, or the rows of a head.
