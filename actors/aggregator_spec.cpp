@@ -12,6 +12,7 @@
 #include "federation/common/quorum.hpp"
 #include "federation/common/round_vector.hpp"
 #include "federation/common/shared_noise.hpp"
+#include "federation/optimizer/selecting_strategy.hpp"
 #include "federation/optimizer/summed_gradient.hpp"
 #include "federation/secagg/aggregator/secagg_collector.hpp"
 
@@ -105,6 +106,10 @@ Result<std::shared_ptr<AggregatorSpec>> make_aggregator_spec(const AggregatorPar
   spec->coordinator = coordinator_config(config, least);
   spec->coordinator.withdrawn_return = parts.hospitals_return;
   HIPPOCRYPT_TRY(spec->strategy, strategy_of(config, parts.adapter));
+  if (config.head.selection_rounds > 0) {
+    spec->strategy =
+        std::make_unique<federation::SelectingStrategy>(std::move(spec->strategy), config);
+  }
   HIPPOCRYPT_TRY(auto values, start_values(parts));
   spec->initial = federation::round_vector(config.aggregation.strategy, std::move(values));
   HIPPOCRYPT_TRY(spec->collectors,

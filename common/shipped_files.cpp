@@ -1,11 +1,6 @@
 #include "common/shipped_files.hpp"
 
-#include <dlfcn.h>
-#include <link.h>
-
 #include <algorithm>
-#include <array>
-#include <climits>
 #include <string_view>
 
 #include "base/file.hpp"
@@ -39,28 +34,7 @@ Error no_examples() {
                                ", but are not; install the program again"};
 }
 
-/// Returns the folder of the file that holds this code: the shared library, or else the program.
-fs::path folder_of_this_code() {
-  std::error_code error;
-  Dl_info symbol{};
-  void* object = nullptr;
-  std::array<char, PATH_MAX> origin{};
-  const bool is_library = ::dladdr1(ending.data(), &symbol, &object, RTLD_DL_LINKMAP) != 0 &&
-                          *static_cast<const link_map*>(object)->l_name != '\0';
-  // The loader made the origin absolute, so it holds after a change of the working directory.
-  if (is_library && ::dlinfo(object, RTLD_DI_ORIGIN, origin.data()) == 0) {
-    return fs::weakly_canonical(origin.data(), error);
-  }
-  return fs::read_symlink("/proc/self/exe", error).parent_path();
-}
-
 }  // namespace
-
-fs::path shipped_folder() {
-  std::error_code error;
-  // In a build folder this is a link to the sources.
-  return fs::weakly_canonical(folder_of_this_code().parent_path() / "share" / "hippocrypt", error);
-}
 
 std::string own_or_shipped(const std::string& name) {
   const bool can_ship = name.rfind("data/", 0) == 0 || name.rfind("configs/", 0) == 0;

@@ -1,17 +1,14 @@
 #pragma once
-// The examples, models and notes that ship with the program. They lie in share/hippocrypt beside
-// the folder of the program or of the shared library, wherever that is.
+// The examples, models and notes that ship with the program.
 
 #include <filesystem>
 #include <string>
 #include <vector>
 
+#include "base/shipped_folder.hpp"
 #include "hippocrypt/result.hpp"
 
 namespace hippocrypt::app {
-
-/// The folder that holds configs/ and data/.
-std::filesystem::path shipped_folder();
 
 /// `name` if there is such a file or folder here, else what ships under it ("data/model",
 /// "configs/three_hospitals.toml"). What is neither stays as it is.

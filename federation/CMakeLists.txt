@@ -1,6 +1,6 @@
 hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/adapter_script.cpp federation/adapter/adapter_record.hpp
   hippocrypt::federation adapter_script ${PROJECT_SOURCE_DIR}/python/adapter/mentions.py
-  ${PROJECT_SOURCE_DIR}/python/adapter/note_structure.py)
+  ${PROJECT_SOURCE_DIR}/python/adapter/note_structure.py ${PROJECT_SOURCE_DIR}/python/adapter/labels.py)
 hippocrypt_library(federation_common
   VECTORIZED aggregator/strategies/updates.cpp secagg/common/fixed_point.cpp secagg/common/mask.cpp
              secagg/common/shamir.cpp

@@ -4,6 +4,7 @@
 
 #include "model/files/open_weights.hpp"
 #include "settings/head_recipe.hpp"
+#include "settings/name_recipe.hpp"
 #include "settings/sections.hpp"
 #include "task/config/head_outputs.hpp"
 
@@ -29,6 +30,7 @@ Result<federation::HeadConfig> read_head(const Document& document,
 }
 
 Status check_head(const Document& document, const federation::FederationConfig& config) {
+  HIPPOCRYPT_TRY_VOID(check_name_features(document, config));
   if (!config.has_head()) return {};
   if (config.head.rounds > config.run.rounds) {
     return document.problem(

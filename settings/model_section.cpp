@@ -6,7 +6,6 @@
 #include "federation/adapter/matrix_scales.hpp"
 #include "model/files/gguf/gguf_file.hpp"
 #include "model/files/hub_cache.hpp"
-#include "model/files/ollama_store.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/lora/lora_config.hpp"
 #include "settings/section_reader.hpp"
@@ -125,7 +124,7 @@ Result<federation::ModelSource> read_model(const Document& document) {
   reader.read(rows);
   const toml::node* node = document.find("model.path");
   const std::string spec = node == nullptr ? "" : node->value_or(std::string{});
-  if (model::ollama_name(spec).has_value()) {
+  if (model::is_reserved_model_name(spec)) {
     config.path = spec;  // a name, not a path
   } else if (reader.has("path")) {
     resolve_model_path(reader, node, config.path);

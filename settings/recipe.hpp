@@ -11,7 +11,7 @@
 namespace hippocrypt::app {
 
 /// The version that `init` writes.
-inline constexpr std::uint32_t newest_recipe = 3;
+inline constexpr std::uint32_t newest_recipe = 4;
 
 /// Fills in what the file leaves open, except for the learning rate, which needs the noise. A file
 /// without a recipe gets only an encoder's head. Errors: invalid_config (privacy.patients is

@@ -10,6 +10,7 @@
 #include "base/plain_name.hpp"
 #include "federation/common/settings/row.hpp"
 #include "model/files/hub_cache.hpp"
+#include "model/files/open_weights.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -122,7 +123,7 @@ std::vector<std::string> listed_hospitals(const toml::table& file) {
 }
 
 bool is_global_model_name(const std::string& name) {
-  return model::is_hub_name(name) || name.starts_with("ollama:");
+  return model::is_hub_name(name) || model::is_reserved_model_name(name);
 }
 
 toml::table shared_settings(toml::table file) {

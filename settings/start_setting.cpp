@@ -14,6 +14,7 @@
 #include "settings/sections.hpp"
 #include "task/config/annotated.hpp"
 #include "task/config/assertions.hpp"
+#include "task/config/name_list.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -118,10 +119,32 @@ void keep_start_of_internal_run(FederationConfig& config) {
                    100 * federation::own_share(config))});
 }
 
+/// A head for labels keeps its kind, its selected words, and its names unless the file gives
+/// others.
+void continue_labels_of_start(const Document& document, FederationConfig& config) {
+  task::TaskConfig& task = config.task;
+  if (config.adapter.start.empty() || task.labels.empty() ||
+      !model::is_encoder(config.model.path.string()))
+    return;
+  const auto record = federation::read_adapter_record(start_folder_of(config.adapter.start));
+  if (!record || !*record || (*record)->task.labels.empty()) return;
+  const task::TaskConfig& learned = (*record)->task;
+  if (!learned.matches_names() && config.training.recipe < 4) return;
+  task.matching = learned.matching;
+  config.derived.push_back(
+      {"task.matching", std::to_string(task.matching), "that of adapter.start"});
+  if (learned.selected_words && (task.selected_words || !document.find("task.selected_words"))) {
+    task.selected_words = true;
+    config.derived.push_back({"task.selected_words", "true", "those of adapter.start are kept"});
+  }
+  if (document.find("task.names") == nullptr) add_names_of_task(learned, task);
+}
+
 }  // namespace
 
 void continue_task_of_start(const Document& document, FederationConfig& config) {
   keep_start_of_internal_run(config);
+  continue_labels_of_start(document, config);
   task::TaskConfig& task = config.task;
   if (config.adapter.start.empty() || !type_of(task).has_key("tagging")) return;
   // derive_from_start says what is wrong with the start.

@@ -16,6 +16,7 @@
 #include "task/config/asked_labels.hpp"
 #include "task/config/assertions.hpp"
 #include "task/config/links.hpp"
+#include "task/config/name_list.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -56,6 +57,7 @@ void check_task_labels(SectionReader& reader, const task::TaskConfig& task) {
                                 task.label_names.size(), task.labels.size()));
   }
   check_task_list(reader, "label_names", task.label_names, most_labels(task));
+  if (const std::string fault = name_fault(task); !fault.empty()) reader.complain("names", fault);
 }
 
 void check_task_template(SectionReader& reader, std::string_view text) {
@@ -151,6 +153,9 @@ Status check_needs_encoder(const Document& document, const federation::Federatio
                             "needs an encoder as model.path, with training.recipe = 3; with other "
                             "models, `hippocrypt extract --link` takes the nearest mention");
   }
+  if (generates && task.matches_names())
+    return document.problem("task.matching",
+                            "needs an encoder or \"none\" as model.path; leave it out");
   if (generates && task.tagging != task::Tagging::words)
     return document.problem("task.tagging", "needs an encoder as model.path; leave it out");
   return {};

@@ -7,7 +7,7 @@
 
 namespace hippocrypt::app {
 
-inline constexpr std::size_t max_config_bytes = std::size_t{1} << 20;
+inline constexpr std::size_t max_config_bytes = std::size_t{16} << 20;
 /// Each bracket and each dot of a key is a level, and the parser recurses through all of them.
 inline constexpr std::size_t max_toml_depth = 64;
 

@@ -69,7 +69,9 @@ StepProbe::StepProbe(const SiteAuditOptions& options, const LocalSteps& steps,
 
 std::vector<ProbeAdapter> StepProbe::phases() const {
   std::vector<ProbeAdapter> honest;
-  if (config_->head_steps() > 0) honest.push_back({.size = 0});
+  const std::uint64_t selection = federation::TrainingPhases::of(*config_).selection_steps;
+  if (selection > 0) honest.push_back({.size = 0});
+  if (config_->head_steps() > selection) honest.push_back({.size = 0, .step = selection});
   if (config_->trains_lora()) honest.push_back({.step = config_->head_steps()});
   return honest;
 }
@@ -98,6 +100,9 @@ Result<StepSum> StepProbe::sum(const ProbeAdapter& adapter,
     sum.seconds = report.work.count();
   };
   HIPPOCRYPT_TRY_VOID(site->trainer().take_steps({1, adapter.step, 1}, values, never, on_step));
+  // The head beside name features is fixed while LoRA trains, and alone it is all that moves.
+  if (config_->task.matches_names())
+    sum.head_values = adapter.step < config_->head_steps() ? sum.values.size() : 0;
   return sum;
 }
 
@@ -130,8 +135,10 @@ std::vector<float> StepProbe::values_of(const ProbeAdapter& probe) const {
       if (probe.cancels) trained(r, 1) = -trained(r, 0);
     }
   });
-  for (float& value : adapter.head().values())
-    value = static_cast<float>((2 * random.uniform() - 1) * probe.head);
+  for (Matrix* part : {&adapter.head(), &adapter.names()}) {
+    for (float& value : part->values())
+      value = static_cast<float>((2 * random.uniform() - 1) * probe.head);
+  }
   return federation::gather_values(adapter, federation::trainable_of(config_->adapter.mode),
                                    model_.config);
 }

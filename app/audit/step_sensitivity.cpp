@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <set>
 
@@ -119,8 +120,8 @@ Result<privacy::audit::CheckResult> check_step_sensitivity(StepProbe& probe) {
       fmt::format("one patient moves a step by at most {:.6f} clip norms, {:.1g} of it through the "
                   "others; {} adapters{}, the last overflowing for {} of {} patients",
                   found->moved, found->by_others, found->adapters,
-                  probe.phases().size() > 1 ? " in both phases" : "", found->overflowed,
-                  units.size())};
+                  std::array{"", "", " in both phases", " in all phases"}.at(probe.phases().size()),
+                  found->overflowed, units.size())};
 }
 
 }  // namespace hippocrypt::app

@@ -5,7 +5,7 @@
 #include "base/file.hpp"
 #include "common/shipped_files.hpp"
 #include "model/files/hub_cache.hpp"
-#include "model/files/ollama_store.hpp"
+#include "model/files/open_weights.hpp"
 #include "settings/section_reader.hpp"
 #include "settings/suggest.hpp"
 
@@ -30,7 +30,8 @@ std::filesystem::path located(const Document& document, const std::string& name)
 
 void locate_paths(const Document& document, toml::node& node) {
   if (auto* text = node.as_string()) {
-    if (!model::ollama_name(text->get())) *text = located(document, text->get()).string();
+    if (!model::is_reserved_model_name(text->get()))
+      *text = located(document, text->get()).string();
   } else if (auto* array = node.as_array()) {
     for (toml::node& entry : *array) locate_paths(document, entry);
   } else if (auto* table = node.as_table(); table != nullptr && table->contains("path")) {

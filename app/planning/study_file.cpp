@@ -18,6 +18,7 @@
 #include "settings/document.hpp"
 #include "settings/model_scales.hpp"
 #include "settings/recipe.hpp"
+#include "task/config/label_fields.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -29,7 +30,7 @@ std::string toml_number(const std::string& answer) {
 
 /// A path as the file in `folder` has to name it.
 std::string from_folder(const std::string& path, const std::filesystem::path& folder) {
-  if (path.starts_with("ollama:") || std::filesystem::path{path}.is_absolute()) return path;
+  if (model::is_reserved_model_name(path) || std::filesystem::path{path}.is_absolute()) return path;
   return std::filesystem::absolute(path)
       .lexically_proximate(std::filesystem::absolute(folder))
       .string();
@@ -96,7 +97,8 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
   for (std::size_t i = 0; i < written.size(); ++i) {
     const rows::Row& row = written[i];
     const std::string value = rows::value_text(row.field);
-    if (value == rows::value_text(defaults[i].field)) continue;
+    if (value == rows::value_text(defaults[i].field) || std::string_view{row.key} == "names")
+      continue;
     if (!answers.setting(std::string{"task."} + row.key).empty()) continue;
     const bool is_list = std::holds_alternative<rows::Values>(row.field);
     const bool is_bare = is_list || std::holds_alternative<rows::Whole>(row.field) ||
@@ -115,10 +117,14 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
     text += fmt::format("structure = {}  # the version of the rules for sentences and headings\n",
                         task::newest_structure);
   }
-  return text;
+  if (task.names->empty()) return text;
+  text += "names = [  # public, like the labels\n";
+  for (const std::string& name : *task.names) text += fmt::format("  {},\n", toml_string(name));
+  return text + "]\n";
 }
 
 std::string weight_scale_line(const StudyAnswers& answers) {
+  if (answers.model == model::no_encoder) return {};
   const std::optional<double> scale = measure_weight_scale(answers.model);
   if (!scale || !answers.setting("model.weight_scale").empty()) return {};
   std::string text =
@@ -134,8 +140,10 @@ std::string weight_scale_line(const StudyAnswers& answers) {
 std::string recipe_section(const StudyAnswers& answers) {
   std::string text = "\n[training]\n";
   if (answers.setting("training.recipe").empty()) {
-    text += fmt::format("recipe = {}  # derives the steps, the batch size and the learning rate\n",
-                        newest_recipe);
+    text += fmt::format(
+        "recipe = {}  # derives the steps, the batch size and the learning rate\n",
+        // Version 4 has rules only for the labels of a head.
+        !answers.task.labels.empty() && model::is_encoder(answers.model) ? newest_recipe : 3);
   }
   if (answers.setting("training.recipe") != "0" && answers.setting("training.effort").empty()) {
     text +=
@@ -162,7 +170,9 @@ void complete_list(std::vector<std::string>& list, const std::string& setting) {
 }
 
 std::string tokenizer_line(const StudyAnswers& answers) {
-  if (!model::is_encoder(answers.model) || !answers.setting("model.tokenizer").empty()) return {};
+  if (!model::is_encoder(answers.model) || answers.model == model::no_encoder ||
+      !answers.setting("model.tokenizer").empty())
+    return {};
   const std::string digest = model::tokenizer_digest(model::sample_model(answers.model));
   if (digest.empty()) return {};
   return fmt::format("tokenizer = \"{}\"  # every copy of the model must give the same tokens\n",
@@ -209,6 +219,9 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
   const auto folder = output.has_parent_path() ? output.parent_path() : std::filesystem::path{"."};
   const std::string rounds =
       answers.rounds.empty() ? "" : fmt::format("rounds = {}\n", toml_number(answers.rounds));
+  // A terminology's names would hide the sections below them.
+  const bool is_task_last = answers.task.names->size() > task::many_labels;
+  const std::string task = task_section(answers, sources);
   std::string text = fmt::format(
       "# `hippocrypt plan {0}` shows the settings derived from these and the cost of the\n"
       "# training run; `hippocrypt config explain KEY` explains a setting.\n\n"
@@ -224,7 +237,7 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
       output.filename().string(), toml_string(plain_name_of(output.stem().string())),
       toml_string(model_from_folder(answers.model, folder)), epsilon_line(answers),
       toml_number(answers.patients), rounds,
-      weight_scale_line(answers) + tokenizer_line(answers) + task_section(answers, sources) +
+      weight_scale_line(answers) + tokenizer_line(answers) + (is_task_last ? "" : task) +
           recipe_section(answers),
       answers.is_internal ? "" : "public ");
   const auto lacks_patients = [](const NotesSource& source) {
@@ -261,6 +274,7 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
   for (std::size_t i = 0; i < sources.size(); ++i) {
     text += hospital_lines(names[i], sources[i], folder);
   }
+  if (is_task_last) text += task;
   if (!answers.start.empty()) {
     add_setting(text, "adapter.start=" + toml_string(from_folder(answers.start, folder)));
   }

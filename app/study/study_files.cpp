@@ -22,7 +22,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StudyAnswer, authority, revoked, certificate)
 namespace {
 
 constexpr federation::JsonFormat study_file_format{
-    1, 1U << 20, 4,
+    1, 32U << 20, 4,
     " is damaged, or is not an invitation, request or answer of a study; ask its sender for it "
     "again"};
 /// Names the alternatives of StudyFile in their order.

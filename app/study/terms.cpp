@@ -21,6 +21,7 @@
 #include "privacy/statement/spending.hpp"
 #include "privacy/statement/wording.hpp"
 #include "settings/suggest.hpp"
+#include "task/config/name_list.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -181,6 +182,8 @@ void add_study_terms(Proposal& proposal) {
                           "model's weights. It gets no notes, keys or adapters.")});
     return;
   }
+  if (const std::string names = name_count_words(config.task); !names.empty())
+    terms.push_back({term("Labels:", fmt::format("They have {}, in task.names.", names))});
   federation::RunNotes notes{config};
   const auto own = static_cast<std::size_t>(
       std::ranges::find(config.hospitals, proposal.party.name, &federation::HospitalConfig::name) -

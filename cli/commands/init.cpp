@@ -46,6 +46,7 @@ struct InitFlags : StudyAnswers {
   bool accepts_found = false;
   PartyFlags party;
 
+  bool names_labels() const { return !fields.label.empty() || !fields.label_file.empty(); }
   bool charges_account() const {
     return !is_practice && !is_internal && setting("privacy.ledger") != "run";
   }
@@ -192,17 +193,36 @@ task::TaskConfig task_of_start(const InitFlags& flags) {
   return record && *record ? (*record)->task : task::TaskConfig{};
 }
 
+/// Settles the model before the notes are read, unless they decide whether one is needed.
+Result<std::vector<NotesSource>> model_and_notes_of(InitFlags& flags, const task::TaskConfig& given,
+                                                    const task::TaskConfig& of_start,
+                                                    NotesSurvey& survey) {
+  const auto settle = [&flags](bool needs_none) -> Status {
+    HIPPOCRYPT_TRY_VOID(settle_model(flags, needs_none));
+    HIPPOCRYPT_TRY_VOID(model::open_config(flags.model));
+    return {};
+  };
+  const bool notes_decide = can_do_without_encoder(flags) && !flags.notes.empty();
+  if (!notes_decide) HIPPOCRYPT_TRY_VOID(settle(!of_start.uses_encoder));
+  HIPPOCRYPT_TRY(auto hospitals, notes_of(flags, survey));
+  if (!notes_decide) return hospitals;
+  const auto proposal = survey.propose(given, flags.names_labels(), false);
+  if (!proposal && flags.model.empty()) return proposal.error();
+  HIPPOCRYPT_TRY_VOID(
+      settle(proposal && !proposal->task.labels.empty() && flags.task_type != "none"));
+  return hospitals;
+}
+
 /// Returns the task that the flags and the notes give together. Errors: invalid_config.
 Result<task::TaskProposal> propose_task(const InitFlags& flags, const task::TaskConfig& given,
                                         const task::TaskConfig& of_start,
                                         const task::TaskSurvey& survey) {
   if (flags.task_type == "none") return task::TaskProposal{};
   HIPPOCRYPT_TRY_VOID(check_annotations(flags, given, survey));
-  const bool names_labels = !flags.fields.label.empty() || !flags.fields.label_file.empty();
   // A continued head keeps its outputs, so the prefixes of its kinds do not become assertions.
   const bool learns_assertions = model::is_encoder(flags.model) && of_start.kinds.empty() &&
                                  flags.setting("task.assertions") != "[]";
-  HIPPOCRYPT_TRY(auto proposal, survey.propose(given, names_labels, learns_assertions));
+  HIPPOCRYPT_TRY(auto proposal, survey.propose(given, flags.names_labels(), learns_assertions));
   if (survey.lacks_annotations() && !given.is_declared() && proposal.remark.empty()) {
     proposal.remark = fmt::format(
         "The notes have no annotations, so the model only learns to write such text. For facts or "
@@ -260,13 +280,8 @@ Status init(InitFlags flags) {
     given.multi_label_fields = of_start.multi_label_fields;
   }
   flags.fields.asked = {given.labels, given.fields, flags.setting("task.case"), given.multi_label};
-  if (flags.model.empty()) {
-    HIPPOCRYPT_TRY(flags.model, ask_for_model());
-  } else {
-    HIPPOCRYPT_TRY_VOID(model::open_config(flags.model));
-  }
   NotesSurvey survey;
-  HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags, survey));
+  HIPPOCRYPT_TRY(const auto hospitals, model_and_notes_of(flags, given, of_start, survey));
   if (given.assertions.empty() && (!given.is_declared() || type_of(given).has_key("assertions")))
     given.assertions = of_start.assertions;
   if (given.links.empty() && given.kinds.empty() &&
@@ -275,6 +290,7 @@ Status init(InitFlags flags) {
   HIPPOCRYPT_TRY(task::TaskProposal proposal, propose_task(flags, given, of_start, survey));
   flags.task = proposal.task;
   HIPPOCRYPT_TRY_VOID(check_model_for_task(flags.model, flags.task, survey.quoted_share()));
+  HIPPOCRYPT_TRY_VOID(read_label_names(flags));
   HIPPOCRYPT_TRY(const auto names, name_hospitals(hospitals, flags.hospitals, charged_home(flags)));
   // Only a blind server would learn anything about an internal run.
   if (flags.is_internal && flags.patients.empty() && !flags.oracle.starts_with("encrypted"))

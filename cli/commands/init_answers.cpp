@@ -2,13 +2,16 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <iostream>
 
 #include "app/planning/model_advice.hpp"
+#include "cli/support/output.hpp"
 #include "cli/support/terminal_user.hpp"
 #include "common/shipped_files.hpp"
 #include "model/files/open_weights.hpp"
 #include "task/config/task_type.hpp"
+#include "task/names/name_table.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -23,7 +26,8 @@ constexpr Question patients_question{
 
 void add_run_answer_flags(CLI::App& command, StudyAnswers& flags) {
   command.add_option("--model", flags.model,
-                     "Base model: a folder, a GGUF file, a Hugging Face name or ollama:NAME");
+                     "Base model: a folder, a GGUF file, a Hugging Face name or ollama:NAME; "
+                     "classification with --effort quick needs none");
   command.add_option("--epsilon", flags.epsilon,
                      "Privacy budget (epsilon) for the whole run; lower is more private. Earlier "
                      "runs on the same patients count against it. With --practice, inf trains a "
@@ -76,6 +80,11 @@ void add_task_answer_flags(CLI::App& command, StudyAnswers& flags, std::string& 
       .add_option("--label-names", flags.task.label_names,
                   "Words that the model learns for numbers or codes, in the order of the labels")
       ->type_name("NAME");
+  command
+      .add_option("--names,--codes", flags.name_tables,
+                  "Names of the labels, which become public: a table with the columns field, value "
+                  "and name or pattern, or a terminology; repeatable")
+      ->type_name("FILE");
   command.add_flag("--multi-label", flags.task.multi_label, "Allow a note several labels, or none");
   command
       .add_option("--template", flags.task.prompt_template,
@@ -97,6 +106,49 @@ Result<std::string> ask_for_model() {
     if (config) return spec;
     std::cerr << config.error().detail << '\n';
   }
+}
+
+bool can_do_without_encoder(const StudyAnswers& flags) {
+  const auto given = [&flags](const char* key, const std::string& otherwise) {
+    const std::string value = flags.setting(key);
+    return value.empty() ? otherwise : value;
+  };
+  const std::string backend = given("encryption.oracle", given("encryption.backend", flags.oracle));
+  const bool is_decoder = model::open_config(flags.model) && !model::is_encoder(flags.model);
+  return given("training.effort", flags.effort) == "quick" &&
+         given("training.recipe", "4") == "4" && given("task.matching", "1") == "1" &&
+         given("adapter.start", flags.start).empty() && !backend.starts_with("encrypted") &&
+         !is_decoder && std::ranges::none_of(flags.settings, [](const std::string& one) {
+           return one.starts_with("head.");
+         });
+}
+
+Status settle_model(StudyAnswers& flags, bool needs_none) {
+  if (needs_none && !flags.model.empty() && flags.model != model::no_encoder) {
+    print_notice(Notice::info("no_encoder", fmt::format("this run needs no encoder, so {} is not "
+                                                        "used; --effort standard uses it",
+                                                        flags.model)));
+  }
+  if (needs_none) flags.model = model::no_encoder;
+  if (flags.model.empty()) {
+    HIPPOCRYPT_TRY(flags.model, ask_for_model());
+  }
+  if (flags.model == model::no_encoder && flags.oracle == "auto") flags.oracle = "plain-int8";
+  return {};
+}
+
+Status read_label_names(StudyAnswers& flags) {
+  if (flags.name_tables.empty()) return {};
+  if (flags.task.labels.empty() || !model::is_encoder(flags.model)) {
+    return Error{Errc::invalid_config,
+                 "--names is for classification with an encoder, or with --model none; a decoder "
+                 "takes --label-names"};
+  }
+  for (const std::string& file : flags.name_tables) {
+    HIPPOCRYPT_TRY(const std::string summary, task::add_names_of_file(file, flags.task));
+    print_notice(Notice::info("label_names", summary));
+  }
+  return {};
 }
 
 Status ask_for_privacy(StudyAnswers& flags) {

@@ -15,6 +15,16 @@ void add_task_answer_flags(CLI::App& command, StudyAnswers& flags, std::string& 
 
 /// Asks until there is a model where the answer says. Errors: those of ask.
 Result<std::string> ask_for_model();
+
+/// Returns whether a classification with these answers needs no encoder. That is the meaning of
+/// `quick`, unless another answer asks for what only an encoder has.
+bool can_do_without_encoder(const StudyAnswers& flags);
+
+/// Chooses the model "none" if the run `needs_none`, and otherwise asks for a missing one.
+Status settle_model(StudyAnswers& flags, bool needs_none);
+
+/// Adds the tables of --names to the task. Errors: those of add_names_of_file.
+Status read_label_names(StudyAnswers& flags);
 /// Asks for epsilon and the patients where they are open. Errors: invalid_config.
 Status ask_for_privacy(StudyAnswers& flags);
 

@@ -16,11 +16,10 @@
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/federation_config.hpp"
 #include "notes/option_table.hpp"
+#include "settings/toml_parser.hpp"
 
 namespace hippocrypt::cli {
 namespace {
-
-constexpr std::size_t most_config_bytes = std::size_t{1} << 20;
 
 Status add_reading_flags(std::vector<std::string>& flags, const Json& body,
                          const AllowedPaths& paths) {
@@ -83,7 +82,7 @@ class Drafts {
       std::filesystem::remove(file, ignored);
       return config.error();
     }
-    HIPPOCRYPT_TRY(draft["toml"], read_text_file(file, most_config_bytes));
+    HIPPOCRYPT_TRY(draft["toml"], read_text_file(file, max_config_bytes));
     // Nothing is charged, and the time is measured when it is asked for.
     HIPPOCRYPT_TRY(draft["plan"], json_of({"plan", file, "--no-calibration"}, call.exchange));
     draft["file"] = file;
@@ -125,7 +124,9 @@ Result<std::vector<std::string>> init_flags_of(const Json& body, const AllowedPa
   std::vector<std::string> flags;
   HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "model"), AllowedPaths::Purpose::model));
   HIPPOCRYPT_TRY_VOID(add_reading_flags(flags, body, paths));
-  for (const char* key : {"model", "epsilon", "patients", "effort", "rounds", "oracle", "task"}) {
+  HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "names"), AllowedPaths::Purpose::notes));
+  for (const char* key :
+       {"model", "names", "epsilon", "patients", "effort", "rounds", "oracle", "task"}) {
     add_flag(flags, "--" + std::string{key}, text_in(body, key));
   }
   for (const std::string& path : texts_in(body, "notes")) {

@@ -78,10 +78,11 @@ Status ask_for_study(NewStudy& study, const std::string& task_type) {
   HIPPOCRYPT_TRY_VOID(
       ask_if_open(study.aggregator, "--aggregator",
                   "Address at which the hospitals reach the aggregator: HOST or HOST:PORT"));
-  if (study.model.empty()) {
-    HIPPOCRYPT_TRY(study.model, ask_for_model());
-  }
+  const bool has_labels = !study.given_task(task_type).labels.empty();
+  HIPPOCRYPT_TRY_VOID(
+      settle_model(study, has_labels && study.server.empty() && can_do_without_encoder(study)));
   HIPPOCRYPT_TRY_VOID(ask_for_task(study, task_type));
+  HIPPOCRYPT_TRY_VOID(read_label_names(study));
   HIPPOCRYPT_TRY_VOID(check_model_for_task(study.model, study.task));
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(study));
   const bool pads = !study.server.empty() && !study.oracle.starts_with("plain") &&

@@ -9,6 +9,7 @@
 #include "federation/adapter/start_adapter.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "task/config/head_outputs.hpp"
+#include "task/config/name_layout.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -75,8 +76,15 @@ model::HeadShape head_shape_of(const task::TaskConfig& task, std::size_t layer) 
   using enum model::HeadShape::Kind;
   // Other software must not put the labels of different fields into one softmax.
   const auto of_labels = task.multi_label || !task.fields.empty() ? several_labels : one_label;
+  const task::NameLayout names{task};
   return {layer, task::head_layout(task).has_tags() ? tags : of_labels,
-          task::head_output_names(task)};
+          task::head_output_names(task), names.stored(), names.scratch()};
+}
+
+void initialize_head(const task::TaskConfig& task, model::LoraAdapter& adapter) {
+  const std::vector<float> biases = task::initial_head_biases(task);
+  for (std::size_t k = 0; k < biases.size(); ++k) adapter.head().row(k).back() = biases[k];
+  initialize_name_values(task, adapter.names().values());
 }
 
 Result<std::vector<model::LoraTarget>> adapter_targets(const AdapterConfig& config,
@@ -124,12 +132,9 @@ Result<model::LoraAdapter> make_initial_adapter(const FederationConfig& config,
   }
   auto adapter =
       model::initial_adapter(model_config, lora, init_of(config.adapter.mode), config.run.seed);
-  if (config.has_head()) {
-    const std::vector<float> biases = task::initial_head_biases(config.task);
-    for (std::size_t k = 0; k < biases.size(); ++k) adapter.head().row(k).back() = biases[k];
-  }
+  if (config.has_head()) initialize_head(config.task, adapter);
   if (!config.adapter.start.empty()) {
-    HIPPOCRYPT_TRY_VOID(begin_with_start(config.adapter, model_config, adapter));
+    HIPPOCRYPT_TRY_VOID(begin_with_start(config, model_config, adapter));
   }
   HIPPOCRYPT_TRY_VOID(scale_factors(config.model.matrix_scales, adapter));
   return adapter;
@@ -162,6 +167,7 @@ Result<std::vector<float>> values_of_file(const model::LoraAdapter& loaded,
   }
   model::LoraAdapter cores = start;
   cores.head() = loaded.head();
+  cores.names() = loaded.names();
   for (std::size_t block = cores.first_block(); block < cores.blocks(); ++block) {
     for (std::size_t i = 0; i < cores.shapes().size(); ++i) {
       auto& factors = cores.at(block, i);

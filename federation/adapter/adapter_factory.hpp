@@ -16,6 +16,9 @@ model::Trainable trainable_of(AdapterMode mode);
 /// Returns the head of a task that takes one.
 model::HeadShape head_shape_of(const task::TaskConfig& task, std::size_t layer);
 
+/// Gives an adapter with that head, which is all zero, the values of an untrained one.
+void initialize_head(const task::TaskConfig& task, model::LoraAdapter& adapter);
+
 /// Returns the matrices that adapter.targets names. An encoder takes its own names and those of a
 /// decoder. Errors: out_of_range.
 Result<std::vector<model::LoraTarget>> adapter_targets(const AdapterConfig& config,

@@ -8,11 +8,11 @@
 #include "base/file.hpp"
 #include "federation/common/versioned_json.hpp"
 #include "model/files/hub_cache.hpp"
-#include "model/files/ollama_store.hpp"
 #include "model/files/open_weights.hpp"
 #include "task/config/assertions.hpp"
 #include "task/config/label_fields.hpp"
 #include "task/config/links.hpp"
+#include "task/config/name_list.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -20,8 +20,8 @@ namespace {
 using AdapterRecordJson = nlohmann::ordered_json;
 
 constexpr JsonFormat adapter_record_format{
-    1,     8U << 20, 8, ": this record of the task and the base model is damaged; copy it again",
-    false, 3};
+    1,     32U << 20, 8, ": this record of the task and the base model is damaged; copy it again",
+    false, 4};
 constexpr std::uint64_t most_recorded_window = 1'000'000;
 
 /// Spells the template out, so that a later default cannot change what this adapter is asked.
@@ -42,7 +42,22 @@ AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
   if (!task.fields.empty())
     value.update({{"fields", task.fields}, {"multi_label_fields", task.multi_label_fields}});
   if (task.structure > 1) value["structure"] = task.structure;
+  if (task.matches_names()) {
+    value.update({{"matching", task.matching},
+                  {"selected_words", task.selected_words},
+                  {"uses_encoder", task.uses_encoder},
+                  {"names", *task.names}});
+  }
   return value;
+}
+
+void read_recorded_names(const nlohmann::json& value, task::TaskConfig& task) {
+  require_json(value.at("matching") == task::newest_matching && type_of(task).has_key("matching"));
+  task.matching = task::newest_matching;
+  value.at("selected_words").get_to(task.selected_words);
+  value.at("uses_encoder").get_to(task.uses_encoder);
+  value.at("names").get_to(task.names.edit());
+  require_json(name_fault(task).empty());
 }
 
 /// Refuses a task that no configuration could declare.
@@ -61,6 +76,7 @@ task::TaskConfig recorded_task_in(const nlohmann::json& value) {
   task.fields = value.value("fields", task.fields);
   task.multi_label_fields = value.value("multi_label_fields", task.multi_label_fields);
   require_json(field_fault(task).empty());
+  if (value.contains("matching")) read_recorded_names(value, task);
   const auto prompt = value.at("template").get<std::string>();
   if (prompt != task::template_of(task)) task.prompt_template = prompt;
   const auto answer = value.value("answer", std::string{to_string(task.answer)});
@@ -109,6 +125,7 @@ AdapterRecord adapter_record_in(const nlohmann::json& value) {
 
 /// Earlier releases still read every record that has nothing new.
 std::uint64_t record_version(const task::TaskConfig& task) {
+  if (task.matches_names()) return 4;
   if (!task.fields.empty() || task.labels.size() > task::most_task_values ||
       has_joint_cases(task) || task.structure > 1)
     return 3;
@@ -138,7 +155,7 @@ Status save_adapter_record(const AdapterRecord& record, const std::filesystem::p
 
 AdapterRecord make_adapter_record(const task::TaskConfig& task, const std::string& spec) {
   AdapterRecord record{.task = task, .base_sample = model::sample_model(spec)};
-  if (model::ollama_name(spec) || (model::is_hub_name(spec) && !is_there(spec))) {
+  if (model::is_reserved_model_name(spec) || (model::is_hub_name(spec) && !is_there(spec))) {
     record.base_name = spec;
     return record;
   }
@@ -152,8 +169,11 @@ Status write_adapter_record(std::optional<AdapterRecord> record,
                             const std::filesystem::path& folder) {
   if (!record) return remove_file(folder / adapter_record_file);
   if (!record->base_name.empty()) record->base_path.clear();
-  for (const std::string script : {"mentions", "note_structure"}) {
-    if (record->task.tagging != task::Tagging::mentions || record->task.kinds.empty()) break;
+  std::vector<std::string> scripts;
+  if (record->task.matches_names()) scripts = {"labels"};
+  if (record->task.tagging == task::Tagging::mentions && !record->task.kinds.empty())
+    scripts = {"mentions", "note_structure"};
+  for (const std::string& script : scripts) {
     HIPPOCRYPT_TRY_VOID(
         write_file_atomically(folder / (script + ".py"), as_bytes(adapter_script(script))));
   }

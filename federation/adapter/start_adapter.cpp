@@ -11,6 +11,7 @@
 #include "federation/adapter/adapter_record.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/open_weights.hpp"
+#include "task/config/name_layout.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -25,6 +26,20 @@ void take_over_head(const model::LoraAdapter& start, model::LoraAdapter& adapter
     const auto row = static_cast<std::size_t>(same - own.outputs.begin());
     std::ranges::copy(start.head().row(row), adapter.head().row(k).begin());
   }
+}
+
+Status take_over_names(const FederationConfig& config, const model::LoraAdapter& start,
+                       model::LoraAdapter& adapter) {
+  if (start.names().size() == 0 || adapter.names().size() == 0) return {};
+  HIPPOCRYPT_TRY(const auto record, read_adapter_record(config.adapter.start));
+  if (!record || start.config().head() != head_shape_of(record->task, config.head.layer)) {
+    return Error{Errc::mismatch, config.adapter.start.string() +
+                                     " lacks the record of its task; copy the whole folder again"};
+  }
+  if (start.config().head().kind == adapter.config().head().kind)
+    take_over_name_values(record->task, start.names().values(), config.task,
+                          adapter.names().values());
+  return {};
 }
 
 Status keep_scaled_start(const FederationConfig& config, const std::filesystem::path& folder) {
@@ -46,11 +61,13 @@ std::string start_hash_of(const model::LoraAdapter& start) {
     }
   }
   if (start.config().has_head()) hash.add_field(raw_bytes(start.head().values()));
+  if (start.names().size() > 0) hash.add_field(raw_bytes(start.names().values()));
   return to_hex(hash.finish());
 }
 
-Status begin_with_start(const AdapterConfig& config, const model::ModelConfig& model_config,
+Status begin_with_start(const FederationConfig& run, const model::ModelConfig& model_config,
                         model::LoraAdapter& adapter) {
+  const AdapterConfig& config = run.adapter;
   HIPPOCRYPT_TRY(const auto start, model::load_lora_adapter(config.start, model_config));
   const model::LoraConfig &own = start.config(), &wanted = adapter.config();
   const bool fits = config.mode != AdapterMode::fed_sb && own.rank() <= wanted.rank() &&
@@ -64,7 +81,7 @@ Status begin_with_start(const AdapterConfig& config, const model::ModelConfig& m
   }
   model::take_over_update(start, adapter);
   take_over_head(start, adapter);
-  return {};
+  return take_over_names(run, start, adapter);
 }
 
 Status keep_start(const FederationConfig& config, const std::filesystem::path& run_folder) {

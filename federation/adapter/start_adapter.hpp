@@ -22,7 +22,7 @@ std::string start_hash_of(const model::LoraAdapter& start);
 /// Makes the new `adapter` change the model as config.start does. Errors: those of
 /// load_lora_adapter; mismatch (it has changed since the configuration was loaded, or does not
 /// fit).
-Status begin_with_start(const AdapterConfig& config, const model::ModelConfig& model_config,
+Status begin_with_start(const FederationConfig& run, const model::ModelConfig& model_config,
                         model::LoraAdapter& adapter);
 
 /// Keeps the run's plan in its folder. With adapter.start, it also keeps the first adapter once,

@@ -62,7 +62,10 @@ void AdapterOptimizer::begin(Phase phase) {
 double AdapterOptimizer::rate_at(std::uint64_t step) const {
   if (step >= phases_.head_steps) return schedule_.at(step - phases_.head_steps);
   // The head's rate is constant for half of its steps, and then falls linearly.
-  const double left = 1 - static_cast<double>(step) / static_cast<double>(phases_.head_steps);
+  const std::uint64_t first = phases_.selection_steps;
+  if (step < first) return 0;
+  const double left =
+      1 - static_cast<double>(step - first) / static_cast<double>(phases_.head_steps - first);
   return phases_.head_rate * std::clamp(2 * left, 0.0, 1.0);
 }
 
@@ -74,13 +77,20 @@ void AdapterOptimizer::step(std::uint64_t step, std::vector<float> gradient,
     std::visit([&](auto& kind) { kind.step(moved, gradient, rate); }, kind_);
   };
   model::scatter<float>(values, phases_.trainable, *adapter_);
-  if (phase_.is_head_alone()) {
+  if (phase_.word_slice) {
+    const auto share =
+        static_cast<float>(1 / (clip_ * static_cast<double>(phases_.steps_per_round)));
+    for (std::size_t i = 0; float& value : adapter_->names().values().last(gradient.size()))
+      value += share * gradient[i++];
+  } else if (phase_.is_head_alone()) {
     Matrix& head = adapter_->head();
     HIPPOCRYPT_CHECK(whitening.size() == head.cols() * head.cols(), "the whitening is missing");
-    Matrix change{head.rows(), head.cols()};
-    descend(change.values(), rate_at(step) / clip_);
-    gemm<float>(Transpose::no, change, Transpose::no, {whitening.data(), head.cols(), head.cols()},
-                head.view(), true);
+    std::vector<float> change(gradient.size());
+    descend(change, rate_at(step) / clip_);
+    gemm<float>(Transpose::no, {change.data(), head.rows(), head.cols()}, Transpose::no,
+                {whitening.data(), head.cols(), head.cols()}, head.view(), true);
+    if (phases_.names)
+      phases_.names->move(std::span{change}.subspan(head.size()), adapter_->names().values());
   } else {
     std::vector<float> moved = phase_.values(*adapter_);
     if (correct) correct(moved, gradient, rate_at(step));

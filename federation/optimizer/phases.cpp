@@ -1,9 +1,11 @@
 #include "federation/optimizer/phases.hpp"
 
+#include <cmath>
 #include <numeric>
 
 #include "federation/adapter/adapter_factory.hpp"
 #include "model/lora/unit_gradient.hpp"
+#include "task/config/word_selection.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -13,7 +15,8 @@ constexpr double head_momentum = 0.8;
 }  // namespace
 
 std::vector<std::size_t> Phase::layers(const model::LoraAdapter& adapter) const {
-  if (is_head_alone()) return {adapter.head().size()};
+  if (word_slice) return {adapter.config().head().scratch_values};
+  if (is_head_alone()) return {adapter.head().size() + name_gradients};
   std::vector<std::size_t> sizes = model::layer_sizes(adapter, factors);
   if (part == model::FlatPart::lora && adapter.config().has_head()) sizes.pop_back();
   return sizes;
@@ -25,7 +28,7 @@ std::size_t Phase::size(const model::LoraAdapter& adapter) const {
 }
 
 std::vector<float> Phase::values(const model::LoraAdapter& adapter) const {
-  std::vector<float> flat(size(adapter));
+  std::vector<float> flat(is_head_alone() ? adapter.head().size() : size(adapter));
   model::gather<float>(adapter, factors, flat, part);
   return flat;
 }
@@ -45,14 +48,21 @@ TrainingPhases TrainingPhases::of(const FederationConfig& config) {
   phases.head_steps = std::min(config.head.rounds, config.run.rounds) * round;
   phases.lora_steps -= phases.head_steps;
   phases.head_rate = config.head.learning_rate;
+  if (config.task.matches_names()) phases.names.emplace(config.task);
+  phases.selection_steps = std::min(config.head.selection_rounds * round, phases.head_steps);
+  phases.steps_per_round = round;
   const bool stays_fixed =
-      (is_private(config.privacy) || config.privacy.keeps_start) && config.head.rounds > 0;
+      phases.names ||
+      ((is_private(config.privacy) || config.privacy.keeps_start) && config.head.rounds > 0);
   if (!stays_fixed) phases.later = model::FlatPart::all;
   return phases;
 }
 
 Phase TrainingPhases::at(std::uint64_t step) const {
-  if (step < head_steps) return {trainable, model::FlatPart::head};
+  if (step < selection_steps)
+    return {trainable, model::FlatPart::head, 0,
+            static_cast<std::uint32_t>(step / steps_per_round)};
+  if (step < head_steps) return {trainable, model::FlatPart::head, names ? names->gradients() : 0};
   if (alternate_every == 0) return {trainable, later};
   const bool odd = (step - head_steps) / alternate_every % 2 == 1;
   return {odd ? model::Trainable::a_only : model::Trainable::b_only, later};
@@ -60,11 +70,27 @@ Phase TrainingPhases::at(std::uint64_t step) const {
 
 void TrainingPhases::clear_fixed_rows(std::uint64_t step, const Matrix& head,
                                       std::span<float> gradient) const {
-  if (at(step).part == model::FlatPart::lora) return;
+  const Phase phase = at(step);
+  if (phase.part == model::FlatPart::lora || phase.word_slice) return;
+  gradient = gradient.first(gradient.size() - phase.name_gradients);
   for (std::size_t row = 0; row < taught_rows.size(); ++row) {
     if (taught_rows[row]) continue;
     std::ranges::fill(gradient.last(head.size()).subspan(row * head.cols(), head.cols()), 0.0F);
   }
+}
+
+void finish_selection(const FederationConfig& config, std::uint64_t step, std::size_t hospitals,
+                      std::span<float> values) {
+  const std::uint64_t steps = config.run.steps_per_round, round = step / steps;
+  if (round >= std::min(config.head.selection_rounds, config.head.rounds) ||
+      (step + 1) % steps != 0)
+    return;
+  const auto sums = static_cast<double>(hospitals * steps);
+  const double own_noise = config.noise_sharing().share_multiplier(config.privacy.noise_multiplier);
+  const task::NameLayout names{config.task};
+  select_words(config.task, round,
+               {config.privacy.expected_lot * sums, own_noise * std::sqrt(sums)},
+               values.last(names.stored() + names.scratch()));
 }
 
 }  // namespace hippocrypt::federation

@@ -7,6 +7,7 @@
 #include "federation/common/federation_config.hpp"
 #include "model/lora/lora_adapter.hpp"
 #include "task/config/head_outputs.hpp"
+#include "task/config/name_layout.hpp"
 
 namespace hippocrypt::federation {
 
@@ -21,6 +22,9 @@ inline constexpr float whitened_constant = 0.2F;
 struct Phase {
   model::Trainable factors = model::Trainable::b_only;
   model::FlatPart part = model::FlatPart::lora;
+  std::size_t name_gradients = 0;  ///< With name features, so many values follow the head's.
+  /// The step trains nothing, but fills the table from which this slice's words are selected.
+  std::optional<std::uint32_t> word_slice = {};
 
   /// The head alone is trained for whitened features, and beside LoRA for raw ones.
   bool is_head_alone() const { return part == model::FlatPart::head; }
@@ -45,14 +49,22 @@ struct TrainingPhases {
   model::FlatPart later = model::FlatPart::lora;  ///< The steps of LoRA train this.
   /// Says which rows of the head any hospital teaches. A hospital narrows it to its own.
   std::vector<bool> taught_rows = {};
+  std::optional<task::NameLayout> names = {};
+  /// The first of the head's steps select words, with one slice for each round.
+  std::uint64_t selection_steps = 0, steps_per_round = 1;
 
   static TrainingPhases of(const FederationConfig& config);
   Phase at(std::uint64_t step) const;
   /// Returns a phase that trains all values at once, and so costs at least as much as any other.
   Phase whole() const { return {trainable, model::FlatPart::all}; }
-  /// Takes a gradient that ends with `head`, and clears the rows that are not taught and so hold
+  /// Takes a step's gradient, and clears the rows of `head` that are not taught and so hold
   /// only noise.
   void clear_fixed_rows(std::uint64_t step, const Matrix& head, std::span<float> gradient) const;
 };
+
+/// Selects the words of a step's slice if that step ends a round. `values` is the adapter's flat
+/// form, whose table is the mean of so many hospitals. Only one party of a run may do this.
+void finish_selection(const FederationConfig& config, std::uint64_t step, std::size_t hospitals,
+                      std::span<float> values);
 
 }  // namespace hippocrypt::federation

@@ -30,7 +30,8 @@ class SummedGradient final : public Strategy {
     HIPPOCRYPT_TRY_VOID(check_budgets(mean[global.size()], contributions.hospitals.size()));
     const std::uint64_t step = contributions.round - 1;
     const std::size_t width = adapter_->head().cols();
-    if (optimizer_.phases().at(step).is_head_alone() && whitening_.size() != width * width) {
+    const Phase phase = optimizer_.phases().at(step);
+    if (phase.is_head_alone() && !phase.word_slice && whitening_.size() != width * width) {
       return Error{Errc::unavailable,
                    "the head's whitening matrix was lost with a skipped round, and comes again in "
                    "the next round that is a power of two"};

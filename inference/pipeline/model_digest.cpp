@@ -9,9 +9,18 @@
 #include "base/sha256.hpp"
 #include "model/core/model_fingerprint.hpp"
 #include "notes/origin_marks.hpp"
+#include "task/config/name_list.hpp"
 
 namespace hippocrypt::app {
 namespace {
+
+/// Adds nothing for a model without name features, whose digest stays as it was.
+void add_name_features(const ModelSession& session, Sha256& hash) {
+  if (!session.task().matches_names()) return;
+  hash.add_field(raw_bytes(session.name_values()));
+  for (const task::LabelName& name : names_of_labels(session.task()))
+    hash.add_u64(2 * name.label + (name.is_pattern ? 1 : 0)).add_field(name.text);
+}
 
 /// Hashes the weights that stay local. A blind server's products differ by their noise.
 std::string digest_of_local_weights(const ModelSession& session) {
@@ -27,6 +36,7 @@ std::string digest_of_local_weights(const ModelSession& session) {
     values.push_back(adapter->scale());
     for (const float value : values) hash.add_u64(std::bit_cast<std::uint32_t>(value));
   }
+  add_name_features(session, hash);
   return to_hex(hash.finish());
 }
 
@@ -50,7 +60,9 @@ Result<std::string> digest_of_table_model(ModelSession& session) {
     const Hash256 head =
         trained != nullptr ? sha256(raw_bytes(trained->values())) : session.head()->fingerprint();
     HIPPOCRYPT_TRY(const Matrix states, session.hidden_states(batch));
-    return to_hex(Sha256{}.add(head).add(raw_bytes(states.values())).finish());
+    Sha256 hash;
+    add_name_features(session, hash.add(head).add(raw_bytes(states.values())));
+    return to_hex(hash.finish());
   }
   HIPPOCRYPT_TRY(const auto logits, session.transformer().logits(batch, session.adapter(),
                                                                  model::LogitPositions::last));

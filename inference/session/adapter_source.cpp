@@ -125,6 +125,12 @@ Result<std::string> find_base_model(const std::string& adapter) {
 
 Result<ModelOptions> with_base_model(ModelOptions options) {
   HIPPOCRYPT_TRY_VOID(settle_adapter(options));
+  // A script may name the encoder or the server that its `quick` runs needed before recipe 4.
+  const auto record = options.adapter.empty() ? KnownRecord{} : record_of_adapter(options.adapter);
+  if (record && *record && !(*record)->task.uses_encoder) {
+    options.model = model::no_encoder;
+    options.site.clear();
+  }
   if (!options.model.empty() || !options.site.empty()) return options;
   if (options.adapter.empty()) {
     return Error{Errc::invalid_config,

@@ -190,8 +190,7 @@ Status ModelSession::use_untrained_head(const task::TaskConfig& task, std::size_
                  model::LoraConfig::create(
                      {.targets = {}, .head = federation::head_shape_of(task, layer)}, config()));
   model::LoraAdapter untrained{config(), shape};
-  const std::vector<float> biases = initial_head_biases(task);
-  for (std::size_t i = 0; i < biases.size(); ++i) untrained.head().row(i).back() = biases[i];
+  federation::initialize_head(task, untrained);
   use_adapter(std::move(untrained), task);
   return {};
 }

@@ -32,6 +32,11 @@ Result<MergedModel> merge_into_encoder(const ModelOptions& found, const std::str
   HIPPOCRYPT_TRY(const auto config, model::open_config(found.model));
   HIPPOCRYPT_TRY(const auto files, open_adapter(found));
   HIPPOCRYPT_TRY(const auto adapter, model::expect_lora_adapter(files, found.adapter, config));
+  if (adapter.config().head().name_values > 0) {
+    return Error{Errc::unsupported,
+                 "no model of transformers can hold name features; use labels.py in the adapter's "
+                 "folder, or train with training.recipe = 3"};
+  }
   HIPPOCRYPT_TRY(auto text_files,
                  model::write_merged_encoder(found.model, adapter, out, {.dtype = dtype}));
   const std::size_t matrices = adapter.shapes().size();

@@ -39,8 +39,11 @@ AdapterFolder to_adapter_folder(const LoraAdapter& adapter, std::string base_mod
     }
   }
   std::sort(out.config.target_modules.begin(), out.config.target_modules.end());
-  if (adapter.config().has_head())
-    out.classifier = TrainedHead{adapter.config().head(), adapter.head(), adapter.config().model()};
+  if (!adapter.config().has_head()) return out;
+  const HeadShape& shape = adapter.config().head();
+  const auto names = adapter.names().values().first(shape.name_values);
+  out.classifier =
+      TrainedHead{shape, adapter.head(), adapter.config().model(), {names.begin(), names.end()}};
   return out;
 }
 
@@ -60,6 +63,7 @@ Result<LoraAdapter> to_lora_adapter(const AdapterFolder& folder, const ModelConf
     if (folder.classifier->values.size() != out.head().size())
       return Error{Errc::mismatch, "the adapter's head belongs to a model of another width"};
     out.head() = folder.classifier->values;
+    std::ranges::copy(folder.classifier->names, out.names().data());
   }
   std::set<std::pair<std::size_t, std::string_view>> places;
   for (const AdapterTensor& tensor : folder.tensors) {

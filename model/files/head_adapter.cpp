@@ -19,7 +19,8 @@
 namespace hippocrypt::model {
 namespace {
 
-constexpr std::uint64_t head_file_version = 1;
+constexpr std::uint64_t head_file_version = 2;  ///< Version 2 is that of heads with name features.
+constexpr std::uint64_t most_name_values = std::uint64_t{1} << 24;
 constexpr std::array head_kind_names{"tags", "one_label", "several_labels"};
 constexpr const char* peft_prefix = "base_model.model.";
 
@@ -39,7 +40,10 @@ std::string depth_guard(const ModelLiteral& encoder, std::size_t depth) {
 }
 
 std::vector<WholeTensor> saved_tensors(const TrainedHead& head) {
-  return HeadLayers{head.encoder, head.shape}.tensors(head.values);
+  if (head.names.empty()) return HeadLayers{head.encoder, head.shape}.tensors(head.values);
+  const auto linear = head.values.values();
+  return {{"head.linear", {head.values.rows(), head.values.cols()}, {linear.begin(), linear.end()}},
+          {"head.names", {head.names.size()}, head.names}};
 }
 
 /// PEFT refuses an adapter without LoRA, so a head alone gets one pair of factors that are zero.
@@ -63,12 +67,14 @@ std::string head_adapter_config(const AdapterFolder& adapter, const TrainedHead&
     const std::string& name = tensor.name;
     saved.insert(name.starts_with("classifier.") ? "classifier" : name.substr(0, name.rfind('.')));
   }
-  const std::size_t depth = HeadLayers{head.encoder, head.shape}.depth();
-  if (!peft_cuts_model(head)) saved.insert(depth_guard(head.encoder, depth));
   Json config = Json::parse(render_adapter_config(adapter.config));
-  config["task_type"] = head.shape.kind == HeadShape::Kind::tags ? "TOKEN_CLS" : "SEQ_CLS";
   config["layers_to_transform"] = nullptr;
   config["target_modules"] = targets;
+  config["task_type"] = "NAME_FEATURES";  // PEFT refuses this, instead of running half of the head.
+  if (!head.names.empty()) return json_text(config);
+  const std::size_t depth = HeadLayers{head.encoder, head.shape}.depth();
+  if (!peft_cuts_model(head)) saved.insert(depth_guard(head.encoder, depth));
+  config["task_type"] = head.shape.kind == HeadShape::Kind::tags ? "TOKEN_CLS" : "SEQ_CLS";
   config["modules_to_save"] = saved;
   if (peft_cuts_model(head)) {
     Json& ranges = config["layer_replication"];
@@ -94,7 +100,14 @@ Result<TrainedHead> fitting_head(const ModelConfig& model, HeadShape shape,
   return TrainedHead{std::move(shape), {}, model.literal()};
 }
 
-std::optional<Matrix> stored_head(SafetensorsFile& file, const TrainedHead& head) {
+/// Returns the linear weights, and reads the further values into `head`.
+std::optional<Matrix> stored_head(SafetensorsFile& file, TrainedHead& head) {
+  if (head.shape.name_values > 0) {
+    head.names.resize(head.shape.name_values);
+    auto linear = file.read_matrix(std::string{peft_prefix} + "head.linear");
+    if (!linear || !file.read_into(std::string{peft_prefix} + "head.names", head.names)) return {};
+    return std::move(*linear);
+  }
   const HeadLayers layers{head.encoder, head.shape};
   const auto weight = [&](const std::string& path) -> Result<Matrix> {
     if (path.empty()) return Matrix{};
@@ -134,6 +147,12 @@ Result<HeadDescription> read_head_description(const std::filesystem::path& folde
       return file.wrong("outputs", "a list of names");
     head.shape.outputs.push_back(output.get<std::string>());
   }
+  for (const auto& [key, size] : {std::pair{"name_values", &head.shape.name_values},
+                                  std::pair{"scratch_values", &head.shape.scratch_values}}) {
+    if (version < 2) break;
+    HIPPOCRYPT_TRY(*size, file.unsigned_value(key));
+    if (*size > most_name_values) return file.wrong(key, "at most 16777216");
+  }
   HIPPOCRYPT_TRY(const JsonObject options, file.object("model_options"));
   for (const auto& [key, value] : options.json().items()) head.model_options[key] = value.dump();
   return head;
@@ -149,11 +168,15 @@ Status write_head_description(const HeadDescription& head, const std::filesystem
   if (head.shape.layer == 0) return remove_file(path);
   Json options = Json::object();
   for (const auto& [key, value] : head.model_options) options[key] = Json::parse(value);
-  const Json file{{"version", head_file_version},
-                  {"layer", head.shape.layer},
-                  {"kind", head_kind_names.at(static_cast<std::size_t>(head.shape.kind))},
-                  {"outputs", head.shape.outputs},
-                  {"model_options", options}};
+  Json file{{"version", head.shape.name_values > 0 ? head_file_version : 1},
+            {"layer", head.shape.layer},
+            {"kind", head_kind_names.at(static_cast<std::size_t>(head.shape.kind))},
+            {"outputs", head.shape.outputs},
+            {"model_options", options}};
+  if (head.shape.name_values > 0) {
+    file["name_values"] = head.shape.name_values;
+    file["scratch_values"] = head.shape.scratch_values;
+  }
   return write_file_atomically(path, as_bytes(json_text(file)));
 }
 
@@ -165,11 +188,13 @@ Status write_head_adapter(const AdapterFolder& adapter, const std::filesystem::p
     files.tensors.push_back(placeholder_factors(files.config.foreign));
     files.config.target_modules = {files.tensors.front().module};
   }
-  const HeadLayers layers{head.encoder, head.shape};
-  Json options = layers.settings();
-  if (!peft_cuts_model(head)) options["num_hidden_layers"] = layers.depth();
   HeadDescription description{head.shape};
-  for (const auto& [key, value] : options.items()) description.model_options[key] = value.dump();
+  if (head.names.empty()) {
+    const HeadLayers layers{head.encoder, head.shape};
+    Json options = layers.settings();
+    if (!peft_cuts_model(head)) options["num_hidden_layers"] = layers.depth();
+    for (const auto& [key, value] : options.items()) description.model_options[key] = value.dump();
+  }
   HIPPOCRYPT_TRY_VOID(write_adapter_tensors(files, folder));
   HIPPOCRYPT_TRY_VOID(write_head_description(description, folder));
   return write_file_atomically(folder / "adapter_config.json",
@@ -218,6 +243,7 @@ Result<std::optional<AdapterFolder>> open_merged_head(const std::string& spec) {
     return std::optional<AdapterFolder>{};
   HIPPOCRYPT_TRY(const ModelConfig model, open_config(spec));
   HIPPOCRYPT_TRY(HeadShape shape, read_head_shape(*folder));
+  if (shape.name_values > 0) return unfit_head_adapter(*folder);
   HIPPOCRYPT_TRY(TrainedHead head, fitting_head(model, std::move(shape), *folder));
   HIPPOCRYPT_TRY(const auto own, open_classifier_head(spec, model));
   const HeadLayers layers{head.encoder, head.shape};

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/file.hpp"
+#include "base/shipped_folder.hpp"
 #include "model/core/encoder_family.hpp"
 #include "model/core/model_fingerprint.hpp"
 #include "model/files/encoder_model.hpp"
@@ -16,7 +17,12 @@
 
 namespace hippocrypt::model {
 
+bool is_reserved_model_name(std::string_view spec) {
+  return spec == no_encoder || ollama_name(spec);
+}
+
 Result<std::filesystem::path> locate_model(const std::string& spec) {
+  if (spec == no_encoder) return shipped_folder() / "data/no_encoder";
   if (const auto name = ollama_name(spec); name.has_value()) {
     return find_ollama_model(*name, default_ollama_store());
   }

@@ -109,6 +109,7 @@ void for_each_trained(Adapter& adapter, Trainable trainable, FlatPart part, cons
     if (trains_core(trainable)) body(factors.core);
   });
   if (part != FlatPart::lora) body(adapter.head());
+  if (part == FlatPart::all) body(adapter.names());
 }
 
 }  // namespace
@@ -123,7 +124,9 @@ LoraAdapterT<T>::LoraAdapterT(const ModelConfig& model, const LoraConfig& lora) 
     block.push_back({MatrixT<T>{lora.rank(), shape.in}, MatrixT<T>{shape.out, lora.rank()}});
   }
   factors_.assign(lora.layers_of(model), block);
-  if (lora.has_head()) head_ = MatrixT<T>{lora.head().outputs.size(), model->hidden + 1};
+  if (!lora.has_head()) return;
+  head_ = MatrixT<T>{lora.head().outputs.size(), model->hidden + 1};
+  names_ = MatrixT<T>{1, lora.head().name_values + lora.head().scratch_values};
 }
 
 LoraAdapter initial_adapter(const ModelConfig& model, const LoraConfig& lora, LoraInit init,
@@ -171,7 +174,8 @@ std::size_t trainable_count(const ModelConfig& model, const LoraConfig& lora, Tr
                  (trains_core(trainable) ? lora.rank() : 0));
   }
   return (lora.layers_of(model) - lora.first_block()) * of_block +
-         (part == FlatPart::all ? of_head : 0);
+         (part == FlatPart::all ? of_head + lora.head().name_values + lora.head().scratch_values
+                                : 0);
 }
 
 template <class T>

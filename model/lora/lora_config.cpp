@@ -51,7 +51,9 @@ Status check_head_shape(const HeadShape& head, const ModelConfig& model) {
                  fmt::format("the head reads layer {}, but the model has only {} layers",
                              head.layer, model->blocks)};
   }
-  const std::size_t most = most_head_outputs(model.literal(), head.kind);
+  // A head with name features is not stored in the layers of transformers.
+  const std::size_t most =
+      most_head_outputs(head.name_values > 0 ? ModelLiteral{} : model.literal(), head.kind);
   if (!head.outputs.empty() && head.outputs.size() <= most) return {};
   return Error{Errc::out_of_range,
                fmt::format("the head has {} outputs, but this model takes 1 to {}; change the "
@@ -164,6 +166,7 @@ Hash256 LoraConfig::fingerprint() const {
   if (has_head()) {
     hash.add_field("head").add_u64(head().layer).add_u64(static_cast<std::uint64_t>(head().kind));
     for (const std::string& output : head().outputs) hash.add_field(output);
+    if (head().name_values > 0) hash.add_u64(head().name_values).add_u64(head().scratch_values);
   }
   return hash.finish();
 }

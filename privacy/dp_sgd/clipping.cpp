@@ -55,6 +55,13 @@ double square_of(std::span<const float> values) {
   return sum;
 }
 
+/// Bounds the squares of a unit's `size` integers. Their sum is off by less than 2^-53 a value,
+/// which the bound leaves out.
+double largest_square(const ClipRule& rule, std::size_t size) {
+  const double whole = rule.gradient_sensitivity();
+  return whole * whole * (1.0 - static_cast<double>(size + 16) * 0x1p-52);
+}
+
 }  // namespace
 
 double ClipRule::gradient_sensitivity() const {
@@ -87,6 +94,23 @@ void LotAccumulator::add(std::span<const float> gradient) {
   };
   for (std::size_t i = 0; i < squares.size(); ++i) squares[i] = square_of(layer(0, i, 0));
   add_units({1, layers_.size(), squares, layer}, 1);
+}
+
+void LotAccumulator::add_sparse(std::span<const std::uint32_t> places,
+                                std::span<const float> values) {
+  HIPPOCRYPT_CHECK(layers_.size() == 1 && places.size() == values.size());
+  // A place that came twice would add more than the norm says.
+  HIPPOCRYPT_CHECK(std::ranges::adjacent_find(places, std::greater_equal{}) == places.end() &&
+                   (places.empty() || places.back() < size()));
+  const double square = square_of(values);
+  const double factor = factors_of({1, 1, {&square, 1}, {}}).front();
+  SecretArray<std::int64_t> integers(values.size());
+  const std::span<std::int64_t> own = integers.reveal(), sum = sum_.reveal();
+  if (!(add_rounded(values, factor, Direction::in, own.data()) <= largest_square(rule_, size()))) {
+    ++rejected_;
+    return;
+  }
+  for (std::size_t i = 0; i < places.size(); ++i) sum[places[i]] += own[i];
 }
 
 void LotAccumulator::add_public(const LotAccumulator& other, double factor) {
@@ -164,9 +188,7 @@ void LotAccumulator::add_units(const UnitGradients& gradients, std::size_t threa
   HIPPOCRYPT_CHECK(gradients.squares.size() == gradients.units * gradients.layers);
   std::vector<double> factors = factors_of(gradients);
   const auto squares = add_integers(gradients, factors, false, threads);
-  // The sums of squares are off by less than 2^-53 a value, which the bound leaves out.
-  const double whole = rule_.gradient_sensitivity();
-  const double bound = whole * whole * (1.0 - static_cast<double>(size() + 16) * 0x1p-52);
+  const double bound = largest_square(rule_, size());
   bool is_any_above = false;
   for (std::size_t u = 0; u < gradients.units; ++u) {
     const bool is_above = !(squares[u] <= bound);

@@ -35,8 +35,9 @@ def configuration(config: str | Path | None, study: Settings, settings: Settings
                 *files.flags(notes, hospital, several=several, read_options=read_options)]
     if config is not None:
         raise TypeError(f"unexpected keyword {next(iter(study))}= beside a configuration; change that with settings=")
+    is_optional = {"patients": study.get("internal"), "model": study.get("effort") == "quick"}
     missing = [f"{key}= ({what})" for key, what in REQUIRED.items()
-               if {**study, "notes": notes}.get(key) is None and not (key == "patients" and study.get("internal"))]
+               if {**study, "notes": notes}.get(key) is None and not is_optional.get(key)]
     if missing or notes is None:
         raise TypeError("without a configuration, give " + " and ".join(missing))
     answers = {key: plain_answer(value) for key, value in study.items()}

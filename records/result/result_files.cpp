@@ -60,7 +60,9 @@ std::string result_page(const SharedResult& result) {
 }
 
 std::string model_card(const SharedResult& result) {
-  std::string text = result.is_peft_folder ? "---\nlibrary_name: peft\n" : "---\n";
+  std::string text = result.is_peft_folder && !result.record.task.matches_names()
+                         ? "---\nlibrary_name: peft\n"
+                         : "---\n";
   if (model::is_hub_name(result.record.base_name))
     text += "base_model: " + nlohmann::json(result.record.base_name).dump() + '\n';
   if (const model::HeadShape& head = result.head.shape; head.layer > 0) {

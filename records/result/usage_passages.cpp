@@ -115,6 +115,22 @@ from mentions import MentionFinder
 answer = MentionFinder(ADAPTER, BASE).find(NOTE))"};
 }
 
+std::vector<Passage> name_head_passages(const task::TaskConfig& task) {
+  return {{.heading = "How to use it",
+           .paragraphs =
+               {"ADAPTER is this folder. Its head has name features, so PEFT cannot load it."},
+           .code = "hippocrypt classify --adapter ADAPTER notes.csv"},
+          {.heading = "With Python alone",
+           .paragraphs = {fmt::format("The file labels.py in this folder gives the labels of "
+                                      "hippocrypt classify for a text NOTE. It needs {}.",
+                                      task.uses_encoder ? "transformers and the base model BASE"
+                                                        : "only the standard library")},
+           .code = fmt::format("import sys\n\nsys.path.insert(0, ADAPTER)\n"
+                               "from labels import Classifier\n\n"
+                               "answer = Classifier(ADAPTER{}).classify(NOTE)",
+                               task.uses_encoder ? ", BASE" : "")}};
+}
+
 constexpr const char* card_decoder_lines = R"(import torch
 from peft import PeftModel
 from transformers import {0}, AutoTokenizer
@@ -223,6 +239,7 @@ ollama run study "$(cat prompt.txt)")sh"};
 std::vector<Passage> usage_passages(const task::TaskConfig& task,
                                     const model::HeadDescription& head,
                                     const std::string& base_model) {
+  if (task.matches_names()) return name_head_passages(task);
   const task::TaskType& type = type_of(task);
   std::vector<Passage> passages{
       {.heading = "How to use it",

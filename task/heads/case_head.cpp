@@ -4,6 +4,7 @@
 #include <cmath>
 #include <numeric>
 
+#include "task/config/name_layout.hpp"
 #include "task/heads/head.hpp"
 #include "task/heads/head_loss.hpp"
 
@@ -55,7 +56,8 @@ std::vector<Windows> windows_by_case(Windows windows) {
 
 class CaseHead final : public Head {
  public:
-  explicit CaseHead(const TaskConfig& task) : Head{task}, fields_{label_fields(task)} {}
+  explicit CaseHead(const TaskConfig& task)
+      : Head{task}, fields_{label_fields(task)}, matches_names_{task.matches_names()} {}
 
   void pool(ConstMatrixView states, std::span<float> feature) const override {
     std::ranges::transform(window_feature(states).values, feature.begin(),
@@ -74,7 +76,9 @@ class CaseHead final : public Head {
         for (float& mean : means.row(row)) mean += share * (*own++ - mean);
       }
     }
-    return {std::move(means), targets(windows)};
+    HeadRows found{std::move(means), targets(windows)};
+    for (const Windows own : cases) found.matches.push_back(own.front().matches.get());
+    return found;
   }
 
   std::vector<std::uint8_t> targets(Windows windows) const override {
@@ -90,8 +94,10 @@ class CaseHead final : public Head {
     HIPPOCRYPT_CHECK(wanted.size() == outputs.rows() * layout().targets());
     double sum = 0;
     for (std::size_t row = 0; row < outputs.rows(); ++row) {
-      for (const LabelField& field : fields_)
-        sum += field_loss(field, wanted.subspan(row * layout().targets()), outputs.row(row));
+      for (const LabelField& field : fields_) {
+        sum += field_loss(field, wanted.subspan(row * layout().targets()), outputs.row(row),
+                          matches_names_ ? NameLayout::scales(field).positive : 1);
+      }
     }
     return sum;
   }
@@ -112,6 +118,7 @@ class CaseHead final : public Head {
 
  private:
   std::vector<LabelField> fields_;
+  bool matches_names_;
 };
 
 }  // namespace

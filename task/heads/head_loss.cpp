@@ -60,7 +60,8 @@ float one_label_loss(std::span<const std::uint8_t> targets, std::span<float> log
   return is_known * loss;
 }
 
-float several_labels_loss(std::span<const std::uint8_t> targets, std::span<float> logits) {
+float several_labels_loss(std::span<const std::uint8_t> targets, std::span<float> logits,
+                          float positive_weight) {
   float loss = 0;
   for (std::size_t label = 0; label < targets.size(); ++label) {
     if (targets[label] == unannotated_target) {
@@ -69,8 +70,9 @@ float several_labels_loss(std::span<const std::uint8_t> targets, std::span<float
     }
     HIPPOCRYPT_CHECK(targets[label] <= 1);
     std::array own{0.0F, logits[label]};
-    loss += softmax_with_loss<float>(own, targets[label]);
-    logits[label] = targets[label] == 1 ? -own[0] : own[1];
+    loss +=
+        (targets[label] == 1 ? positive_weight : 1) * softmax_with_loss<float>(own, targets[label]);
+    logits[label] = targets[label] == 1 ? -positive_weight * own[0] : own[1];
   }
   return loss;
 }
@@ -109,9 +111,10 @@ std::vector<double> label_probabilities(const TaskConfig& task, std::span<const 
 }
 
 double field_loss(const LabelField& field, std::span<const std::uint8_t> targets,
-                  std::span<float> logits) {
-  const auto loss = field.multi_label ? several_labels_loss : one_label_loss;
-  return static_cast<double>(loss(field.of(targets), field.of(logits)));
+                  std::span<float> logits, float positive_weight) {
+  return static_cast<double>(
+      field.multi_label ? several_labels_loss(field.of(targets), field.of(logits), positive_weight)
+                        : one_label_loss(field.of(targets), field.of(logits)));
 }
 
 double head_loss(HeadLayout layout, std::span<const std::uint8_t> targets, MatrixView logits) {

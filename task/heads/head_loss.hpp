@@ -31,8 +31,9 @@ std::vector<double> label_probabilities(const TaskConfig& task, std::span<const 
 
 /// Takes one case, returns the field's cross-entropy, and replaces its logits by their gradient. A
 /// field whose targets are all unannotated has neither.
+/// `positive_weight` weighs the labels that a case has, in a field with several values.
 double field_loss(const LabelField& field, std::span<const std::uint8_t> targets,
-                  std::span<float> logits);
+                  std::span<float> logits, float positive_weight = 1);
 
 /// Returns the cross-entropy in nats, summed over all words and their kinds, and replaces
 /// `logits` (rows, outputs) by its gradient. A word weighs more for the kinds that mark it, and a

@@ -4,10 +4,12 @@
 #include <cstring>
 
 #include "base/byte_reader.hpp"
+#include "base/text.hpp"
 #include "task/facts/marked_mentions.hpp"
 #include "task/heads/assertion_head.hpp"
 #include "task/heads/head_loss.hpp"
 #include "task/heads/link_head.hpp"
+#include "task/names/name_matcher.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -169,7 +171,17 @@ Result<Sequences> labelled_sequences(const notes::Note& note, const SequenceBuil
   const NoteLabels labels = labels_of(note, config);
   builder.report.outside_values += labels.outside;
   if (!labels.is_usable) return builder.unannotated();
-  HIPPOCRYPT_TRY(const WordWindows cut, cut_for_head(document_of(note, config), builder));
+  const std::string_view document = document_of(note, config);
+  // Without an encoder, a window of one token carries the note's matches.
+  HIPPOCRYPT_TRY(
+      const WordWindows cut,
+      cut_for_head(config.uses_encoder || after_spaces(document).empty() ? document : "x",
+                   builder));
+  std::shared_ptr<const NameMatches> matches;
+  if (config.matches_names()) {
+    if (!builder.matcher) builder.matcher = std::make_shared<const NameMatcher>(config);
+    matches = std::make_shared<const NameMatches>(builder.matcher->match(document).matches);
+  }
   RowTargets targets(config.labels.size());
   for (const std::size_t label : labels.known) targets[label] = 1;
   for (const LabelField& field : label_fields(config)) {
@@ -181,9 +193,24 @@ Result<Sequences> labelled_sequences(const notes::Note& note, const SequenceBuil
   const Hash256 name = sha256(as_bytes(notes::case_key(note)));
   for (TokenSequence& window : sequences) {
     window.row_targets = targets;
+    window.matches = matches;
     if (!note.case_id.empty()) std::memcpy(&window.document, name.data(), sizeof window.document);
   }
   return sequences;
+}
+
+void share_matches_of_cases(const TaskConfig& task, Sequences& windows) {
+  for (std::span rest{windows}; task.matches_names() && !rest.empty();) {
+    std::vector<const NameMatches*> notes;
+    std::size_t count = 0;
+    for (; count < rest.size() && rest[count].document == rest.front().document; ++count) {
+      if (notes.empty() || notes.back() != rest[count].matches.get())
+        notes.push_back(rest[count].matches.get());
+    }
+    const auto all = std::make_shared<const NameMatches>(matches_of_case(task, notes));
+    for (TokenSequence& window : rest.first(count)) window.matches = all;
+    rest = rest.subspan(count);
+  }
 }
 
 }  // namespace hippocrypt::task

@@ -20,4 +20,7 @@ Result<Sequences> assertion_sequences(const notes::Note& note, AnnotatedValues a
 
 Result<Sequences> labelled_sequences(const notes::Note& note, const SequenceBuilder& builder);
 
+/// Replaces the matches of each note by those of its case, whose windows must follow each other.
+void share_matches_of_cases(const TaskConfig& task, Sequences& windows);
+
 }  // namespace hippocrypt::task

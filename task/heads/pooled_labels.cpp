@@ -5,6 +5,7 @@
 #include "task/heads/head_tasks.hpp"
 #include "task/heads/trained_head.hpp"
 #include "task/labels/label_task.hpp"
+#include "task/names/name_predictor.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -48,6 +49,7 @@ class PooledLabels final : public LabelTask {
 
   Result<std::unique_ptr<Predictor>> predictor(TaskModel& model,
                                                const Request& request) const override {
+    if (model.task().matches_names()) return make_name_predictor(model, request);
     if (model.trained_head() != nullptr) return make_head_predictor(model, request);
     // A window as long as the context must still leave room for the special tokens.
     Request fitted = request;

@@ -14,6 +14,7 @@
 #include "task/heads/row_memo.hpp"
 #include "task/heads/window_batch.hpp"
 #include "task/heads/window_cache.hpp"
+#include "task/names/name_head.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -242,6 +243,8 @@ Status judge_assertions(TaskModel& model, const Request& request,
 Result<double> summed_head_loss(TaskModel& model, std::span<const TokenSequence> sequences) {
   HIPPOCRYPT_TRY(const HeadRows rows, rows_under_head(model, sequences));
   HIPPOCRYPT_TRY(Matrix logits, finite_logits(model, rows));
+  if (model.task().matches_names())
+    NameHead{model.task(), model.name_values()}.add_logits(rows, logits.view());
   return make_head(model.task())->loss(rows.targets, logits.view());
 }
 

@@ -1,11 +1,13 @@
 #include "task/labels/cases.hpp"
 
 #include <cmath>
+#include <map>
 
 #include "base/trim.hpp"
 #include "task/example.hpp"
 #include "task/heads/head_loss.hpp"
 #include "task/labels/label_task.hpp"
+#include "task/names/name_predictor.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -33,6 +35,21 @@ std::vector<double> combine_field(const LabelField& field, std::span<const Predi
     if (whole.tokens > 0) parts.push_back(std::move(whole));
   }
   return combine(parts, field.multi_label);
+}
+
+/// Takes each label's evidence from the case that makes the label likeliest.
+std::vector<Evidence> likeliest_evidence(std::span<const Prediction> cases) {
+  std::map<std::size_t, std::pair<double, Evidence>> best;
+  for (const Prediction& one : cases) {
+    for (const Evidence& own : one.evidence) {
+      if (one.probabilities[own.label] >= best[own.label].first)
+        best[own.label] = {one.probabilities[own.label], own};
+    }
+  }
+  std::vector<Evidence> all;
+  all.reserve(best.size());
+  for (const auto& [label, found] : best) all.push_back(found.second);
+  return all;
 }
 
 }  // namespace
@@ -78,11 +95,13 @@ Prediction combine_notes(const TaskConfig& task, std::span<const Prediction> not
   WindowLabels& whole = all.by_window.emplace_back();
   for (const Prediction& note : notes) whole.tokens += tokens_read(note);
   if (all.pooled_tokens > 0) {
-    all.probabilities = label_probabilities(task, all.logits);
+    if (!answer_case_by_names(notes, all))
+      all.probabilities = label_probabilities(task, all.logits);
     return all;
   }
   for (const LabelField& field : label_fields(task))
     std::ranges::copy(combine_field(field, notes), std::back_inserter(all.probabilities));
+  all.evidence = likeliest_evidence(notes);
   return all;
 }
 

@@ -5,7 +5,7 @@ import { isActive, jobProgress } from "./jobs.js";
 import { get, jobPath, post, remove } from "./server.js";
 
 const bundled = { "data/model": "The bundled toy model, for trying things out", "data/extraction/model": "The bundled toy model for extraction",
-  "data/encoder": "The bundled toy encoder" };
+  "data/encoder": "The bundled toy encoder", none: "No model: the labels' names and selected words, which need no download" };
 const suggested = { encoder: "sentence-transformers/all-MiniLM-L6-v2", decoder: "HuggingFaceTB/SmolLM2-135M" };
 
 export const modelAdvice = "An encoder learns to find facts or give labels about as well as a decoder or better, in a fraction of the time. " +
@@ -29,14 +29,15 @@ function downloadForm(suggestion, downloaded) {
 
 /**
  * Sets `answers.model`, and tells `allow` whether that model can be used, or null while that is checked.
- * `writesText` rules out encoders, `hasFields` decoders, and `suggestion` is offered for download.
+ * `writesText` rules out encoders, and `hasFields` decoders. `hasLabels` offers no model, and `suggestion` is offered for download.
  */
-export function modelChoice(answers, allow, { writesText = false, hasFields = false, suggestion = suggested[writesText ? "decoder" : "encoder"] } = {}) {
+export function modelChoice(answers, allow, { writesText = false, hasFields = false, hasLabels = false, suggestion = suggested[writesText ? "decoder" : "encoder"] } = {}) {
   const [list, result] = [element("div"), element("div", { "aria-live": "polite" })];
   const check = async (model) => {
     answers.model = model;
-    allow(null);
+    allow(model === "none" || null);
     fill(result);
+    if (model === "none") return;
     try {
       const shape = await post("/api/models/check", { model });
       if (model !== answers.model) return;
@@ -53,7 +54,7 @@ export function modelChoice(answers, allow, { writesText = false, hasFields = fa
   };
   const show = (chosen) => {
     if (chosen) check(chosen);
-    get("/api/models").then(({ models, encoders }) => fill(list, [...new Set([...(writesText ? [] : encoders), ...models, answers.model])].filter(Boolean)
+    get("/api/models").then(({ models, encoders }) => fill(list, [...new Set([hasLabels && "none", ...(writesText ? [] : encoders), ...models, answers.model])].filter(Boolean)
       .map((model) => choice(element("input", { type: "radio", name: "model", checked: model === answers.model, onchange: () => check(model) }),
         bundled[model] ?? model, encoders.includes(model) && !bundled[model] && element("span", { class: "soft" }, " (encoder)")))),
     (error) => fill(list, problem(error)));

@@ -4,7 +4,7 @@ import { button, element, field } from "./elements.js";
 import { get } from "./server.js";
 
 /** What the wizard asks for itself, or what stands in other places of the file. */
-const elsewhere = new Set(["run.name", "task.type", "run.rounds", "model.path", "training.effort", "privacy.epsilon", "privacy.patients", "privacy.budget", "encryption.oracle", "encryption.backend", "head.tokens"]);
+const elsewhere = new Set(["run.name", "task.type", "task.names", "run.rounds", "model.path", "training.effort", "privacy.epsilon", "privacy.patients", "privacy.budget", "encryption.oracle", "encryption.backend", "head.tokens"]);
 const sections = ["run", "task", "head", "adapter", "training", "privacy", "evaluation", "encryption", "secagg", "aggregation", "federation"];
 
 const settingsOf = ({ properties }) => new Map(sections.flatMap((section) =>

@@ -18,7 +18,7 @@ const mayShareNoise = (answers) => answers.notes.length >= 3;
 const isInternal = (answers) => Boolean(answers.internal) && answers.notes.length === 1;
 
 const request = (answers) => ({
-  ...answers.reading, name: answers.name || "training", replaces: answers.draft?.file ?? "", model: answers.model, start: answers.start,
+  ...answers.reading, name: answers.name || "training", replaces: answers.draft?.file ?? "", model: answers.model, start: answers.start, names: answers.names ?? "",
   notes: answers.notes.map((source) => source.path), hospitals: answers.notes.map((source) => source.hospital), task: answers.task,
   internal: isInternal(answers), epsilon: isInternal(answers) ? "" : answers.epsilon, patients: answers.patients, effort: answers.effort, rounds: answers.rounds, oracle: answers.oracle,
   noise: mayShareNoise(answers) ? answers.noise : "", practice: answers.notes.every(isInvented), accept_found: answers.accepted === foundFrom(answers),

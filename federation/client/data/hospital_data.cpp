@@ -9,6 +9,7 @@
 #include "notes/reading/gathering/splits.hpp"
 #include "privacy/deidentify/driver.hpp"
 #include "task/config/head_outputs.hpp"
+#include "task/heads/head_sequences.hpp"
 #include "task/heads/head_tasks.hpp"
 
 namespace hippocrypt::federation {
@@ -121,11 +122,12 @@ Result<std::vector<TokenSequence>> consume(notes::Note& note, const task::Sequen
 }
 
 /// Puts the windows of each case together, and otherwise keeps their order.
-void gather_cases(std::vector<TokenSequence>& windows) {
+void gather_cases(const task::TaskConfig& task, std::vector<TokenSequence>& windows) {
   std::map<std::uint64_t, std::size_t> ranks;
   for (const TokenSequence& window : windows) ranks.emplace(window.document, ranks.size());
   const auto rank = [&ranks](const TokenSequence& window) { return ranks.at(window.document); };
   if (!std::ranges::is_sorted(windows, {}, rank)) std::ranges::stable_sort(windows, {}, rank);
+  share_matches_of_cases(task, windows);
 }
 
 /// Returns a unit for each of the `groups` that has anything to learn. Notes are consumed in the
@@ -151,7 +153,7 @@ Result<std::vector<DataUnit>> units_of(std::vector<notes::Note>& notes, const Po
     for (auto& sequence : sequences) fittings[*unit].add(own, std::move(sequence));
   }
   std::erase_if(units, [](const DataUnit& unit) { return unit.sequences.empty(); });
-  for (DataUnit& unit : units) gather_cases(unit.sequences);
+  for (DataUnit& unit : units) gather_cases(cut.codec.task, unit.sequences);
   return units;
 }
 
@@ -267,7 +269,7 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
       for (auto& sequence : sequences) evaluation.add(data.heldout, std::move(sequence));
     }
   }
-  gather_cases(data.heldout);
+  gather_cases(codec.task, data.heldout);
   if (data.train.empty()) return no_usable_note(name, notes::Split::train, cut);
   if (data.heldout.empty()) return no_usable_note(name, notes::Split::heldout, cut);
   return data;

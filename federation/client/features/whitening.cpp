@@ -27,7 +27,7 @@ Matrix affine_map(const Eigen::MatrixXd& linear, const Eigen::VectorXd& shift, f
 
 }  // namespace
 
-Result<Whitening> Whitening::fit(Matrix rows, double ridge_share) {
+Result<Whitening> Whitening::fit(Matrix rows, double ridge_share, double scale) {
   const Eigen::RowVectorXf mean = as_eigen(rows).colwise().mean();
   as_eigen(rows).rowwise() -= mean;
   Matrix scatter{rows.cols(), rows.cols()};
@@ -44,7 +44,8 @@ Result<Whitening> Whitening::fit(Matrix rows, double ridge_share) {
   const Eigen::MatrixXd root = covariance.llt().matrixL();
   Eigen::MatrixXd linear = Eigen::MatrixXd::Identity(mean.size(), mean.size());
   root.triangularView<Eigen::Lower>().solveInPlace(linear);
-  const double length = std::sqrt(static_cast<double>(mean.size()) - ridge * linear.squaredNorm());
+  const double length =
+      std::sqrt(static_cast<double>(mean.size()) - ridge * linear.squaredNorm()) / scale;
   linear /= length;
   const Eigen::VectorXd centre = mean.transpose().cast<double>();
   return Whitening{affine_map(linear, -linear.lazyProduct(centre), whitened_constant),

@@ -14,8 +14,8 @@ struct Whitening {
   Matrix inverse;  ///< P⁻¹
 
   /// Fits raw rows (rows, hidden), with `ridge_share` of the mean eigenvalue added to their
-  /// covariance. Errors: not_finite.
-  static Result<Whitening> fit(Matrix rows, double ridge_share);
+  /// covariance. z is then about `scale` long. Errors: not_finite.
+  static Result<Whitening> fit(Matrix rows, double ridge_share, double scale = 1);
 
   /// Returns z (rows, hidden + 1) for raw rows (rows, hidden). No row's bits depend on another row.
   Matrix apply(ConstMatrixView rows, std::size_t threads = 1) const;

@@ -1,13 +1,25 @@
 // The gradient sources that train an encoder's head alone, on whitened features.
 
+#include <numeric>
+
 #include "base/flush_denormals.hpp"
 #include "base/parallel.hpp"
 #include "federation/client/features/synthetic_units.hpp"
 #include "federation/client/training/gradient_source.hpp"
-#include "federation/client/training/lot_gradients.hpp"
 
 namespace hippocrypt::federation {
 namespace {
+
+/// A unit with more cases of such matches takes longer than a step's constant time assumes.
+constexpr std::size_t most_timed_cases = 4;
+
+/// Returns the matches of a case that has every name and every word.
+task::NameMatches fullest_matches(const task::TaskConfig& task) {
+  task::NameMatches all{std::vector<std::uint8_t>(task.labels.size() * task::name_features, 1),
+                        std::vector<std::uint16_t>(task::word_buckets)};
+  std::iota(all.buckets.begin(), all.buckets.end(), std::uint16_t{0});
+  return all;
+}
 
 class StoredFeatureSource final : public GradientSource {
  public:
@@ -27,6 +39,8 @@ class StoredFeatureSource final : public GradientSource {
     const std::size_t rows = local().room.max_unit_tokens;
     task::HeadRows dummy{Matrix{rows, local().adapter.head().cols()},
                          std::vector<std::uint8_t>(rows * local().phases.layout->targets())};
+    const task::NameMatches matches = fullest_matches(local().config.task);
+    if (local().phases.names) dummy.matches.assign(std::min(rows, most_timed_cases), &matches);
     const auto read = [&](std::size_t) -> Result<task::HeadRows> { return dummy; };
     const auto began = std::chrono::steady_clock::now();
     HIPPOCRYPT_TRY_VOID(add_synthetic(sum));
@@ -56,7 +70,6 @@ class StoredFeatureSource final : public GradientSource {
     std::vector<ClippedSum> sums;
     sums.reserve(threads);
     for (std::size_t i = 0; i < threads; ++i) sums.emplace_back(sum.layers(), sum.rule());
-    Matrix gradients{threads, sum.size()};
     std::vector<Status> outcomes(threads);
     UnitLosses losses(count);
     run_pieces(count, threads, [&](std::size_t unit, std::size_t worker) {
@@ -65,8 +78,7 @@ class StoredFeatureSource final : public GradientSource {
         outcomes[worker] = rows.error();
         return;
       }
-      losses[unit] = head.loss(*rows, gradients.row(worker));
-      add_head_gradient(gradients.row(worker), sums[worker]);
+      losses[unit] = head.add_unit(*rows, phase().word_slice, sums[worker]);
     });
     for (const Status& outcome : outcomes) HIPPOCRYPT_TRY_VOID(outcome);
     for (ClippedSum& part : sums) sum.merge(std::move(part));
@@ -84,15 +96,13 @@ class FreshFeatureSource final : public MicroBatchSource {
     HIPPOCRYPT_TRY(const Matrix states,
                    local().transformer.hidden(batch.packed, &adapter, adapter.blocks()));
     const WhitenedHead head = local().whitened_head();
-    std::vector<float> gradient(sum.size());
     UnitLosses losses;
     for (std::size_t i = 0; i < batch.members.size(); ++i) {
       task::HeadRows rows =
           local().head->rows_of_states(batch.members[i], batch.columns_of(i, states.view()));
       rows.features = local().whitening().apply(rows.features);
-      losses.push_back(head.loss(rows, gradient));
       const auto guard = lock();
-      add_head_gradient(gradient, i < batch.units ? sum : discarded);
+      losses.push_back(head.add_unit(rows, phase().word_slice, i < batch.units ? sum : discarded));
     }
     return losses;
   }

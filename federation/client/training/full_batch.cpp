@@ -59,7 +59,8 @@ Seconds time_stored_batch(LocalModel& local, std::size_t tokens) {
       static_cast<double>(tokens * local.threads) / static_cast<double>(local.room.max_unit_tokens);
   const double units = std::max(far_more_than(local.params.expected_lot), least);
   const SampledBatch sample{std::vector<std::size_t>(16 * local.threads)};
-  const Phase phase{.part = model::FlatPart::head};
+  const Phase phase{.part = model::FlatPart::head,
+                    .name_gradients = local.phases.names ? local.phases.names->gradients() : 0};
   ClippedSum sum = unread_sum(local, phase);
   const Seconds took = stored_feature_source(local, phase)->time(sample, sum, {}).value();
   return std::ceil(units / static_cast<double>(sample.indices.size())) * took;
@@ -69,7 +70,7 @@ Result<Seconds> time_full_batch(LocalModel& local, const Watcher& watcher) {
   const Phase phase = local.phases.whole();
   ClippedSum sum = unread_sum(local, phase);
   // Products with a factor of zeros are skipped. Every step writes its own values over these.
-  local.load(std::vector<float>(sum.size(), 1e-4F));
+  local.load(std::vector<float>(sum.size() + local.adapter.names().size(), 1e-4F));
   return gradient_source(local, phase)->time({.units = costliest_units(local)}, sum, watcher);
 }
 

@@ -67,7 +67,12 @@ const Whitening& LocalModel::whitening() const {
 }
 
 WhitenedHead LocalModel::whitened_head() const {
-  return {*head, adapter.head(), whitening().inverse, params.clip / head_clip};
+  return {*head, adapter.head(), whitening().inverse, params.clip / head_clip, name_head()};
+}
+
+std::optional<task::NameHead> LocalModel::name_head() const {
+  if (!phases.names) return {};
+  return task::NameHead{config.task, adapter.names().values()};
 }
 
 std::size_t LocalModel::longest_sequence() const {
@@ -128,7 +133,9 @@ Result<LossSum> LocalModel::sum_losses(const std::vector<float>& values,
     };
     HIPPOCRYPT_TRY(const Matrix states, compute_whole<Matrix>(backend, encode));
     const task::HeadRows rows = head->rows_of_states(sequences, states);
-    return sum_document_losses(*this, head->logits(adapter.head(), rows), sequences);
+    Matrix logits = head->logits(adapter.head(), rows);
+    if (const auto names = name_head()) names->add_logits(rows, logits.view());
+    return sum_document_losses(*this, std::move(logits), sequences);
   }
   const auto decode = [&] { return transformer.evaluate(batch.packed, &adapter); };
   HIPPOCRYPT_TRY(const auto report, compute_whole<model::LossReport>(backend, decode));

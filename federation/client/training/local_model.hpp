@@ -68,6 +68,7 @@ struct LocalModel {
   }
   const Whitening& whitening() const;
   WhitenedHead whitened_head() const;
+  std::optional<task::NameHead> name_head() const;
 
   /// Returns the tokens of the longest sequence that the settings allow.
   std::size_t longest_sequence() const;

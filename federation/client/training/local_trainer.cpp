@@ -122,6 +122,7 @@ Result<std::vector<float>> LocalTrainer::train_round(std::uint32_t round, std::u
                                                      const StepCallback& on_step,
                                                      const KeptSteps& kept) {
   const std::uint64_t first_step = (std::uint64_t{std::max(round, 1U)} - 1) * steps;
+  has_aggregator_ = true;
   HIPPOCRYPT_TRY(std::vector<float> values, drift_.begin_round(round, global));
   if (drift_.wants_anchor()) {
     local_.load(values);
@@ -176,6 +177,7 @@ Status LocalTrainer::replay(std::uint64_t step, std::span<const float> update,
   if (local_.phases.at(step).is_head_alone()) whitening = local_.whitening().matrix.values();
   optimizer_.step(step, {update.begin(), update.end()}, values, whitening,
                   std::bind_front(&DriftCorrection::correct, &drift_));
+  if (!has_aggregator_) finish_selection(local_.config, step, 1, values);
   ++steps_done_;
   return {};
 }

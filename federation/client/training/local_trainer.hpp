@@ -127,6 +127,7 @@ class LocalTrainer {
   std::vector<std::uint32_t> unit_tokens_;  ///< length of each unit, for the lots' capacity
   DriftCorrection drift_;
   std::uint64_t steps_done_ = 0;
+  bool has_aggregator_ = false;  ///< It then selects the words, from the sum of all hospitals.
   UpdateKeeper keep_update_;
   ShareKeeper keep_share_;
   std::optional<ConstantTime> constant_time_, stored_time_;

@@ -123,6 +123,15 @@ SettingRows settings_of(task::TaskConfig& config) {
        "with `tagging = \"mentions\"`: the version of the [rules](explanation/structure.md) that "
        "find sentences and headings. `init` writes the newest, and the head of `adapter.start` "
        "keeps its own"},
+      {"matching", whole(config.matching, {0, task::newest_matching}), Use::result_if_set,
+       "`classification` with a head: 1 gives it [name features](how-to/label-names.md), and with "
+       "them evidence. The head of `adapter.start` keeps its own",
+       "0; 1 with recipe 4"},
+      {"selected_words", flag(config.selected_words), Use::result_if_set,
+       "such a head also has weights for words, which the run's first rounds select", "derived"},
+      {"names", Values{&config.names.edit()}, Use::result_if_set,
+       "further public names of the labels, each as `LABEL: NAME` or `LABEL: /PATTERN/`",
+       "none, or those of `adapter.start`"},
   };
 }
 
@@ -170,10 +179,10 @@ SettingRows settings_of(AdapterConfig& config) {
 
 SettingRows settings_of(TrainingConfig& config) {
   return {
-      {"recipe", whole(config.recipe, {0, 3}), Use::other,
+      {"recipe", whole(config.recipe, {0, 4}), Use::other,
        "version of the [recipe](explanation/recipe.md), which derives the steps, the batch size "
-       "and the learning rate and then replaces the defaults of these tables. `init` writes 3; 0 "
-       "is none",
+       "and the learning rate and then replaces the defaults of these tables. `init` writes 4 "
+       "for a head with labels, and otherwise 3; 0 is none",
        "0; with `effort`, [1 or 2](explanation/recipe.md#versions)"},
       {"effort", choice(config.effort, efforts), Use::other,
        "how much computing the recipe takes; more gives a better model at the same epsilon. "

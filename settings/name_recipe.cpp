@@ -1,0 +1,134 @@
+#include "settings/name_recipe.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "model/files/open_weights.hpp"
+#include "settings/open_settings.hpp"
+#include "settings/recipe.hpp"
+#include "task/config/name_layout.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+constexpr std::uint32_t name_steps = 48, selection_rounds = task::word_slices;
+constexpr double largest_name_batch = 4000;
+/// Selecting words pays from this product of patients and epsilon.
+constexpr double least_selection_signal = 4000;
+constexpr double largest_name_step = 30, name_step_times_noise = 0.03;
+
+bool is_derived_setting(const federation::FederationConfig& config, const char* key) {
+  return std::ranges::count(config.derived, key, &federation::DerivedSetting::key) > 0;
+}
+
+class NameRecipe : OpenSettings {
+ public:
+  using OpenSettings::OpenSettings;
+
+  void choose() {
+    task::TaskConfig& task = config_.task;
+    task.uses_encoder = task.labels.empty() || config_.model.path != model::no_encoder;
+    if (!task.uses_encoder && (is_open("encryption.oracle") && is_open("encryption.backend"))) {
+      set("encryption.oracle", config_.encryption.oracle, federation::OracleKind::plain_int8,
+          "without an encoder, a blind server has nothing to compute");
+    }
+    if (task.labels.empty() || is_derived_setting(config_, "task.matching")) return;
+    if (config_.training.recipe >= 4 || !task.uses_encoder)
+      set("task.matching", task.matching, task::newest_matching,
+          "labels are learned from their names");
+  }
+
+  void apply() {
+    federation::RunConfig& run = config_.run;
+    const bool has_words_of_start = is_derived_setting(config_, "task.selected_words");
+    if (!has_words_of_start) {
+      const bool pays = selection_pays();
+      set("task.selected_words", config_.task.selected_words, pays,
+          pays ? "the patients are enough to select words"
+               : "selecting words would cost more than it gains");
+    }
+    const std::uint32_t selection =
+        config_.task.selected_words && !has_words_of_start ? selection_rounds : 0;
+    config_.head.selection_rounds = selection;
+    if (config_.training.recipe == 0) return;
+    set("run.steps_per_round", run.steps_per_round, 1U,
+        "the hospitals' gradients are averaged after every step");
+    const std::uint32_t rounds = (name_steps + run.steps_per_round - 1) / run.steps_per_round;
+    set("head.rounds", config_.head.rounds, is_open("run.rounds") ? selection + rounds : run.rounds,
+        selection > 0 ? fmt::format("the first {} select words", selection)
+                      : "these train only the head");
+    set("run.rounds", run.rounds, std::max(1U, config_.head.rounds), "those of the head");
+    sample(std::min(static_cast<double>(config_.privacy.patients), largest_name_batch),
+           "few large batches need the least noise");
+  }
+
+ private:
+  /// Returns the rounds of the head, if the file gives them.
+  std::uint32_t given_rounds() const {
+    if (!is_open("head.rounds")) return config_.head.rounds;
+    return is_open("run.rounds") && config_.training.recipe > 0 ? UINT32_MAX : config_.run.rounds;
+  }
+
+  bool selection_pays() const {
+    if (config_.task.labels.size() > task::most_labels_with_inputs || config_.evaluation.only ||
+        given_rounds() < 2 * selection_rounds ||
+        (!is_open("run.steps_per_round") && config_.run.steps_per_round > 1) ||
+        config_.aggregation.strategy_name() != to_string(federation::StrategyKind::fedavg))
+      return false;
+    const auto hospitals = static_cast<double>(config_.hospitals.size());
+    const double signal = static_cast<double>(config_.privacy.patients) * config_.privacy.epsilon *
+                          (config_.shares_noise() ? hospitals : std::sqrt(hospitals));
+    return !is_private(config_.privacy) || signal >= least_selection_signal;
+  }
+};
+
+}  // namespace
+
+void choose_name_features(const Document& document, federation::FederationConfig& config) {
+  NameRecipe{document, config}.choose();
+}
+
+void apply_name_recipe(const Document& document, federation::FederationConfig& config) {
+  NameRecipe{document, config}.apply();
+}
+
+double name_step_size(const federation::FederationConfig& config, std::size_t hospitals) {
+  return std::min(largest_name_step, name_step_times_noise / step_noise(config, hospitals));
+}
+
+Status check_name_features(const Document& document, const federation::FederationConfig& config) {
+  const task::TaskConfig& task = config.task;
+  if (config.model.path == model::no_encoder) {
+    if (!task.matches_names() || config.trains_lora()) {
+      return document.problem("model.path",
+                              "\"none\" is only for a classification that trains a head with name "
+                              "features and no LoRA; name an encoder");
+    }
+    if (config.encryption.uses_server()) {
+      return document.problem_at_first(
+          {"encryption.oracle", "encryption.backend"},
+          "a blind server has nothing to compute for the model \"none\"; choose plain-int8");
+    }
+  }
+  if (!task.matches_names() && (task.selected_words || !task.names->empty())) {
+    return document.problem_at_first(
+        {"task.names", "task.selected_words"},
+        "needs a head with name features; set training.recipe = 4, and start from no older head");
+  }
+  if (task.selected_words && task.labels.size() > task::most_labels_with_inputs) {
+    return document.problem_at_first(
+        {"task.selected_words", "task.labels"},
+        fmt::format("words are selected for at most {} labels; set task.selected_words = false",
+                    task::most_labels_with_inputs));
+  }
+  if (config.head.selection_rounds == 0 ||
+      (config.head.rounds > selection_rounds &&
+       config.aggregation.strategy_name() == to_string(federation::StrategyKind::fedavg)))
+    return {};
+  return document.problem(
+      "task.selected_words",
+      fmt::format("needs the strategy fedavg, and more than {} of head.rounds; leave it out",
+                  selection_rounds));
+}
+
+}  // namespace hippocrypt::app

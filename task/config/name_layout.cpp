@@ -1,0 +1,108 @@
+#include "task/config/name_layout.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+#include "task/config/name_list.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+using StartWeights = std::array<float, name_features>;
+constexpr StartWeights start_of_one_value{1.33F, 1.33F, 1.33F, 0, 0, 2};
+constexpr StartWeights start_of_several_values{1, 2, 1.5F, 1, 0, 2};
+/// A code with many names is a broad one, which more cases have.
+constexpr float bias_by_names = 0.3F;
+
+}  // namespace
+
+NameLayout::NameLayout(const TaskConfig& task) {
+  if (!task.matches_names()) return;
+  fields = label_fields(task);
+  labels = task.labels.size();
+  if (labels > most_labels_with_inputs) return;
+  label_inputs = labels;
+  slots = task.selected_words ? word_slices * slice_slots : 0;
+}
+
+std::optional<std::uint16_t> NameLayout::bucket_in(std::span<const float> values,
+                                                   std::size_t slot) const {
+  const float place = std::round(values[weights() + slot]) - 1;
+  if (!(place >= 0 && place < slice_buckets)) return {};
+  return static_cast<std::uint16_t>(static_cast<std::size_t>(place) * word_slices +
+                                    slot / slice_slots);
+}
+
+NameScales NameLayout::scales(const LabelField& field) {
+  if (field.multi_label) return {.shared = 0.3F, .own = 1, .bias = 1, .positive = 4};
+  return {.shared = 0.3F, .of_field = 0.5F, .own = 0.3F};
+}
+
+float NameLayout::label_input_scale() { return 0.7F; }
+float NameLayout::word_input_scale() { return 1.9F; }
+float NameLayout::encoder_scale() { return 1; }
+
+void NameLayout::move(std::span<const float> step, std::span<float> values) const {
+  const auto own = step.subspan(shared_gradients());
+  for (std::size_t f = 0; f < fields.size(); ++f) {
+    const NameScales scale = scales(fields[f]);
+    for (std::size_t label = fields[f].first; label < fields[f].first + fields[f].size; ++label) {
+      const std::size_t at = label * name_weights;
+      for (std::size_t k = 0; k < name_features; ++k) {
+        values[at + k] += scale.shared * step[k] +
+                          scale.of_field * step[(1 + f) * name_weights + k] +
+                          scale.own * own[at + k];
+      }
+      values[at + name_features] += scale.bias * own[at + name_features];
+    }
+  }
+  const std::size_t first_word = first_input_weight() + label_inputs * labels;
+  for (std::size_t at = first_input_weight(); at < weights(); ++at)
+    values[at] += (at < first_word ? label_input_scale() : word_input_scale()) * own[at];
+}
+
+void initialize_name_values(const TaskConfig& task, std::span<float> values) {
+  if (!task.matches_names()) return;
+  std::vector<unsigned> names(task.labels.size());
+  for (const LabelName& name : names_of_labels(task)) ++names[name.label];
+  for (const LabelField& field : label_fields(task)) {
+    for (std::size_t label = field.first; label < field.first + field.size; ++label) {
+      const auto own = values.subspan(label * name_weights, name_weights);
+      std::ranges::copy(field.multi_label ? start_of_several_values : start_of_one_value,
+                        own.begin());
+      // All parties must begin with the same bits, which a rounded logarithm has.
+      if (field.multi_label)
+        own.back() =
+            bias_by_names * static_cast<float>(std::round(64 * std::log(names[label])) / 64);
+    }
+  }
+}
+
+void take_over_name_values(const TaskConfig& of_start, std::span<const float> start,
+                           const TaskConfig& task, std::span<float> values) {
+  const NameLayout from{of_start}, to{task};
+  std::map<std::string_view, std::size_t> places;
+  for (const std::string& label : of_start.labels) places.emplace(label, places.size());
+  std::vector<std::pair<std::size_t, std::size_t>> labels;
+  for (std::size_t label = 0; label < to.labels; ++label) {
+    if (const auto same = places.find(task.labels[label]); same != places.end())
+      labels.emplace_back(same->second, label);
+  }
+  auto inputs = labels;
+  if (from.label_inputs == 0 || to.label_inputs == 0) inputs.clear();
+  for (std::size_t slot = 0; slot < std::min(from.slots, to.slots); ++slot) {
+    inputs.emplace_back(from.label_inputs + slot, to.label_inputs + slot);
+    values[to.weights() + slot] = start[from.weights() + slot];
+  }
+  for (const auto& [old_label, label] : labels) {
+    std::ranges::copy(start.subspan(old_label * name_weights, name_weights),
+                      &values[label * name_weights]);
+    for (const auto& [old_input, input] : inputs) {
+      values[to.first_input_weight() + input * to.labels + label] =
+          start[from.first_input_weight() + old_input * from.labels + old_label];
+    }
+  }
+}
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,74 @@
+#pragma once
+// The values that a head with name features has beside its linear ones, in this order:
+// - for each label, a weight for each of its name features and a bias;
+// - for each input, a weight for each label. The inputs are the labels' summed matches, and then
+// the
+//   slots of selected words;
+// - for each slot, 1 + the place of its bucket within its slice, or 0 if it is empty;
+// - scratch, which is not stored: the table from which the words of a slice are selected.
+// A gradient begins with the weights that all labels share, and those that a field shares. A step
+// adds these to each label's own.
+
+#include <optional>
+
+#include "task/config/label_fields.hpp"
+
+namespace hippocrypt::task {
+
+/// A label has these features (docs/explanation/name-features.md), and a constant for its bias.
+enum NameFeature : std::uint8_t {
+  in_note,
+  best_sentence,
+  all_sentences,
+  whole_name,
+  affirmed_name,
+  by_pattern
+};
+inline constexpr std::size_t name_features = 6, name_weights = name_features + 1;
+
+/// Words are hashed into buckets. Bucket b is in the slice b % word_slices.
+inline constexpr std::size_t word_buckets = 1 << 16, word_slices = 16;
+inline constexpr std::size_t slice_buckets = word_buckets / word_slices, slice_slots = 64;
+/// With more labels, the noise on a weight for each pair would outweigh what it learns.
+inline constexpr std::size_t most_labels_with_inputs = 256;
+
+/// Holds the factors of features in a gradient. They decide how fast each kind of weight learns.
+struct NameScales {
+  float shared = 0, of_field = 0, own = 0, bias = 0;
+  float positive = 1;  ///< It weighs the loss of a label that a case has.
+};
+
+/// All sizes are 0 for a task without name features.
+struct NameLayout {
+  explicit NameLayout(const TaskConfig& task);
+
+  std::vector<LabelField> fields;
+  std::size_t labels = 0, label_inputs = 0, slots = 0;
+
+  std::size_t first_input_weight() const { return labels * name_weights; }
+  std::size_t weights() const { return first_input_weight() + (label_inputs + slots) * labels; }
+  std::size_t stored() const { return weights() + slots; }
+  std::size_t shared_gradients() const {
+    return labels > 0 ? (1 + fields.size()) * name_weights : 0;
+  }
+  std::size_t gradients() const { return shared_gradients() + weights(); }
+  /// Without a table, it still makes the values as many as the gradients, for a share of the noise.
+  std::size_t scratch() const { return slots > 0 ? slice_buckets * labels : shared_gradients(); }
+
+  /// Takes any values, also those of a dishonest party.
+  std::optional<std::uint16_t> bucket_in(std::span<const float> values, std::size_t slot) const;
+  /// Returns the scales of a gradient's values for the labels of this field.
+  static NameScales scales(const LabelField& field);
+  static float label_input_scale(), word_input_scale(), encoder_scale();
+  /// Adds a step, which has the form of a gradient, to the values.
+  void move(std::span<const float> step, std::span<float> values) const;
+};
+
+/// Writes the weights of an untrained head, which answers by the names alone.
+void initialize_name_values(const TaskConfig& task, std::span<float> values);
+
+/// Copies what a start has learned about the labels that both tasks have.
+void take_over_name_values(const TaskConfig& of_start, std::span<const float> start,
+                           const TaskConfig& task, std::span<float> values);
+
+}  // namespace hippocrypt::task

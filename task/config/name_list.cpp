@@ -1,0 +1,113 @@
+#include "task/config/name_list.hpp"
+
+#include <fmt/format.h>
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <optional>
+#include <unordered_map>
+
+#include "base/trim.hpp"
+#include "base/utf8.hpp"
+#include "task/config/label_fields.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+class NameEntryParser {
+ public:
+  explicit NameEntryParser(const TaskConfig& task) {
+    for (const std::string& label : task.labels) places_.emplace(label, places_.size());
+  }
+
+  /// A label may itself hold a colon, so each is tried, and the longest label counts.
+  std::optional<LabelName> parse(std::string_view entry) const {
+    for (std::size_t at = entry.rfind(':'); at != entry.npos && at > 0;
+         at = entry.rfind(':', at - 1)) {
+      const auto label = places_.find(entry.substr(0, at));
+      if (label == places_.end()) continue;
+      const std::string_view text = without_outer_spaces(entry.substr(at + 1));
+      const bool is_pattern = text.size() > 2 && text.starts_with('/') && text.ends_with('/');
+      return LabelName{label->second, is_pattern ? text.substr(1, text.size() - 2) : text,
+                       is_pattern};
+    }
+    return {};
+  }
+
+ private:
+  std::unordered_map<std::string_view, std::size_t> places_;
+};
+
+std::string fault_of_name(const std::string& entry, const std::optional<LabelName>& name) {
+  if (!name || name->text.empty())
+    return "is not LABEL: NAME with a label of task.labels; correct or remove it";
+  if (entry.size() > most_name_bytes || valid_utf8_prefix(entry) != entry.size())
+    return fmt::format("is not UTF-8 of at most {} bytes; shorten it", most_name_bytes);
+  if (!name->is_pattern) return {};
+  const auto pattern = compile_name_pattern(name->text);
+  if (!pattern->ok()) {
+    return fmt::format("is no regular expression of RE2, which has no lookaround ({}); correct it",
+                       shown(pattern->error()));
+  }
+  return RE2::PartialMatch("", *pattern) ? "matches every text; make it ask for a word" : "";
+}
+
+}  // namespace
+
+std::vector<LabelName> names_of_labels(const TaskConfig& task) {
+  std::vector<LabelName> names;
+  for (const LabelField& field : label_fields(task)) {
+    for (std::size_t label = field.first; label < field.first + field.size; ++label)
+      names.push_back({label, std::string_view{task.labels[label]}.substr(field.prefix().size())});
+  }
+  for (std::size_t label = 0; label < task.label_names.size(); ++label)
+    names.push_back({label, task.label_names[label]});
+  const NameEntryParser parser{task};
+  for (const std::string& entry : *task.names) {
+    if (const auto name = parser.parse(entry)) names.push_back(*name);
+  }
+  return names;
+}
+
+void add_names_of_task(const TaskConfig& other, TaskConfig& task) {
+  const NameEntryParser parser{task};
+  for (const std::string& entry : *other.names) {
+    if (parser.parse(entry)) task.names.edit().push_back(entry);
+  }
+}
+
+std::string name_fault(const TaskConfig& task) {
+  const NameEntryParser parser{task};
+  std::size_t patterns = 0;
+  for (const std::string& entry : *task.names) {
+    const auto name = parser.parse(entry);
+    patterns += name && name->is_pattern ? 1U : 0U;
+    if (patterns > most_patterns || task.names->size() > most_names) {
+      return fmt::format("has more than {} names or {} patterns; list fewer", most_names,
+                         most_patterns);
+    }
+    if (const std::string fault = fault_of_name(entry, name); !fault.empty())
+      return fmt::format("'{}' {}", shown(entry), fault);
+  }
+  return {};
+}
+
+std::string name_count_words(const TaskConfig& task) {
+  if (task.names->empty()) return {};
+  const auto patterns = static_cast<std::size_t>(
+      std::ranges::count(names_of_labels(task), true, &LabelName::is_pattern));
+  const std::size_t names = task.names->size() - patterns;
+  const auto ending = [](std::size_t count) { return count == 1 ? "" : "s"; };
+  return fmt::format(
+      "{} public name{}{}", names, ending(names),
+      patterns > 0 ? fmt::format(" and {} pattern{}", patterns, ending(patterns)) : "");
+}
+
+std::unique_ptr<RE2> compile_name_pattern(std::string_view pattern) {
+  RE2::Options options{RE2::Quiet};
+  options.set_case_sensitive(false);
+  options.set_max_mem(1 << 20);
+  return std::make_unique<RE2>(re2::StringPiece{pattern.data(), pattern.size()}, options);
+}
+
+}  // namespace hippocrypt::task

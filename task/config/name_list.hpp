@@ -1,0 +1,38 @@
+#pragma once
+// The public names of a task's labels. An entry of task.names is "LABEL: NAME", or
+// "LABEL: /PATTERN/" with a regular expression of RE2, in which case does not count.
+
+#include <memory>
+
+#include "task/config/task_config.hpp"
+
+namespace re2 {
+class RE2;
+}
+
+namespace hippocrypt::task {
+
+inline constexpr std::size_t most_names = 200'000, most_patterns = 256, most_name_bytes = 2000;
+
+struct LabelName {
+  std::size_t label = 0;  ///< its place in task.labels
+  std::string_view text = {};
+  bool is_pattern = false;
+};
+
+/// Returns each label's own value, task.label_names and task.names. They point into `task`.
+std::vector<LabelName> names_of_labels(const TaskConfig& task);
+
+/// Adds the entries of another task's names whose labels `task` has.
+void add_names_of_task(const TaskConfig& other, TaskConfig& task);
+
+/// Returns what is wrong with task.names, with the remedy, or nothing.
+std::string name_fault(const TaskConfig& task);
+
+/// Returns words such as "72 public names and 4 patterns", or nothing if task.names is empty.
+std::string name_count_words(const TaskConfig& task);
+
+/// The result says itself whether the pattern is valid.
+std::unique_ptr<re2::RE2> compile_name_pattern(std::string_view pattern);
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,38 @@
+#pragma once
+// The words and sentences that name features read. Trained heads depend on these rules, and
+// python/adapter/labels.py repeats them, so a change needs a new task.matching.
+
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+namespace hippocrypt::task {
+
+/// Is the hash of a word's stem, without case and accents. Its lowest bit is set for a number.
+using WordHash = std::uint64_t;
+
+inline bool is_number_word(WordHash word) { return (word & 1) != 0; }
+inline std::uint16_t bucket_of(WordHash word) { return static_cast<std::uint16_t>(word >> 48); }
+
+struct WordSentence {
+  std::string_view text = {};  ///< without outer white space
+  std::size_t end = 0;         ///< Its words end here, and begin where the last sentence's end.
+};
+
+struct NoteWords {
+  std::vector<WordHash> words = {};
+  std::vector<WordSentence> sentences = {};  ///< Each has a word.
+};
+
+/// Takes any bytes. "pT3aN0" has the words pt, t3, an and n0.
+NoteWords read_note_words(std::string_view text);
+
+/// Returns the distinct words of a name, without what stands in brackets, and without stop words
+/// unless it has no others.
+std::vector<WordHash> words_of_name(std::string_view name);
+
+/// Return words such as "of", and words such as "without", after which a name is negated.
+const std::vector<WordHash>& stop_words();
+const std::vector<WordHash>& negating_words();
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,82 @@
+#include "task/config/word_selection.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <numeric>
+
+#include "base/matrix.hpp"
+#include "task/config/name_list.hpp"
+#include "task/config/note_words.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+/// Besides the noise, a cell varies with the patients, by about these terms of a variance.
+constexpr double variance_per_count = 0.3, least_variance = 0.05;
+/// A cell counts from so many standard deviations above what is expected.
+constexpr double least_deviations = 1.5;
+/// A word of a name is likelier to matter than others.
+constexpr double name_word_bonus = 2;
+
+/// Estimates the labels' frequencies, as a vector of length 1, from the words that stand out.
+std::vector<double> label_profile(const MatrixT<double>& sums, double deviation) {
+  std::vector<double> profile(sums.cols());
+  const double floor = 2 * deviation * std::sqrt(static_cast<double>(sums.cols()));
+  for (std::size_t row = 0; row < sums.rows(); ++row) {
+    const auto cells = sums.row(row);
+    const double weight = std::max(0.0, std::accumulate(cells.begin(), cells.end(), -floor));
+    for (std::size_t label = 0; label < cells.size(); ++label)
+      profile[label] += weight * cells[label];
+  }
+  for (double& share : profile) share = std::max(0.0, share) + 1e-6;
+  const double length =
+      std::sqrt(std::inner_product(profile.begin(), profile.end(), profile.begin(), 0.0));
+  for (double& share : profile) share /= length;
+  return profile;
+}
+
+/// Measures how much more often some labels have the word than its frequency explains.
+double word_score(std::span<const double> cells, std::span<const double> profile,
+                  double deviation) {
+  const double frequency =
+      std::max(0.0, std::inner_product(cells.begin(), cells.end(), profile.begin(), 0.0));
+  double squares = 0;
+  for (std::size_t label = 0; label < cells.size(); ++label) {
+    const double expected = frequency * profile[label];
+    const double variance = deviation * deviation + variance_per_count * expected + least_variance;
+    const double excess =
+        std::max(0.0, (cells[label] - expected) / std::sqrt(variance) - least_deviations);
+    squares += excess * excess;
+  }
+  return std::sqrt(squares);
+}
+
+}  // namespace
+
+void select_words(const TaskConfig& task, std::size_t slice, TableNoise noise,
+                  std::span<float> values) {
+  const NameLayout layout{task};
+  const std::span<float> table = values.subspan(layout.stored(), layout.scratch());
+  MatrixT<double> sums{slice_buckets, layout.labels};
+  std::ranges::transform(table, sums.data(), [&](double mean) { return mean * noise.patients; });
+  std::ranges::fill(table, 0.0F);
+  std::vector<double> scores(slice_buckets);
+  for (const LabelName& name : names_of_labels(task)) {
+    for (const WordHash word : words_of_name(name.is_pattern ? "" : name.text)) {
+      if (bucket_of(word) % word_slices == slice && !is_number_word(word))
+        scores[bucket_of(word) / word_slices] = name_word_bonus;
+    }
+  }
+  const std::vector<double> profile = label_profile(sums, noise.deviation);
+  for (std::size_t row = 0; row < slice_buckets; ++row)
+    scores[row] += word_score(sums.row(row), profile, noise.deviation);
+  for (std::size_t slot = 0; slot < slice_slots; ++slot) {
+    const auto best = std::ranges::max_element(scores);
+    if (!(*best > 0)) break;
+    values[layout.weights() + slice * slice_slots + slot] =
+        static_cast<float>(1 + (best - scores.begin()));
+    *best = 0;
+  }
+}
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,186 @@
+#include "task/names/name_head.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <numeric>
+
+#include "task/names/name_matcher.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+/// Selected words have the value 1 / sqrt(their number + this), so that few words weigh less.
+constexpr float word_count_offset = 10;
+
+void add_multiple(float factor, const float* values, std::span<float> sum) {
+  for (std::size_t i = 0; i < sum.size(); ++i) sum[i] += factor * values[i];
+}
+
+float feature_at(const NameMatches& matches, std::size_t label, std::size_t feature) {
+  return NameMatches::unit * static_cast<float>(matches.features[label * name_features + feature]);
+}
+
+}  // namespace
+
+NameHead::NameHead(const TaskConfig& task, std::span<const float> values)
+    : layout_{task}, slot_of_bucket_(word_buckets, no_slot) {
+  HIPPOCRYPT_CHECK(values.size() >= layout_.stored());
+  weights_.assign(values.data(), values.data() + layout_.weights());
+  for (std::size_t slot = 0; slot < layout_.slots; ++slot) {
+    if (const auto bucket = layout_.bucket_in(values, slot))
+      slot_of_bucket_[*bucket] = static_cast<std::uint16_t>(slot);
+  }
+}
+
+float NameHead::word_value(const NameMatches& matches) const {
+  const auto count = std::ranges::count_if(
+      matches.buckets, [this](std::uint16_t bucket) { return slot_of_bucket_[bucket] != no_slot; });
+  return 1 / std::sqrt(static_cast<float>(count) + word_count_offset);
+}
+
+void NameHead::add_inputs(const NameMatches& matches, std::size_t row,
+                          std::vector<Input>& inputs) const {
+  for (std::size_t label = 0; label < layout_.label_inputs; ++label) {
+    if (const float value = feature_at(matches, label, all_sentences); value > 0)
+      inputs.push_back({label, row, value});
+  }
+  const float value = word_value(matches);
+  for (const std::uint16_t bucket : matches.buckets) {
+    if (const std::uint16_t slot = slot_of_bucket_[bucket]; slot != no_slot)
+      inputs.push_back({layout_.label_inputs + slot, row, value});
+  }
+}
+
+void NameHead::add_input(std::size_t index, float value, std::span<float> logits) const {
+  add_multiple(value, &weights_[layout_.first_input_weight() + index * layout_.labels], logits);
+}
+
+void NameHead::add_logits(const NameMatches& matches, std::span<float> logits) const {
+  for (std::size_t label = 0; label < layout_.labels; ++label) {
+    const float* const own = &weights_[label * name_weights];
+    float sum = own[name_features];
+    for (std::size_t k = 0; k < name_features; ++k) sum += own[k] * feature_at(matches, label, k);
+    logits[label] += sum;
+  }
+  std::vector<Input> inputs;
+  add_inputs(matches, 0, inputs);
+  for (const Input& input : inputs) add_input(input.index, input.value, logits);
+}
+
+void NameHead::add_logits(const HeadRows& rows, MatrixView logits) const {
+  for (std::size_t row = 0; row < rows.matches.size(); ++row) {
+    if (rows.matches[row] != nullptr) add_logits(*rows.matches[row], logits.row(row));
+  }
+}
+
+/// Appends the sum of each input's value times the factors of its row, at the input's place.
+void NameHead::add_products(std::vector<Input> inputs, ConstMatrixView factors, std::size_t first,
+                            SparseGradient& gradient) {
+  std::ranges::stable_sort(inputs, {}, &Input::index);
+  const std::size_t width = factors.cols();
+  std::size_t end = gradient.values.size();
+  gradient.values.resize(end + inputs.size() * width);
+  gradient.places.resize(gradient.values.size());
+  for (std::size_t i = 0; i < inputs.size(); ++i) {
+    if (i == 0 || inputs[i].index != inputs[i - 1].index) {
+      std::iota(&gradient.places[end], &gradient.places[end] + width,
+                static_cast<std::uint32_t>(first + inputs[i].index * width));
+      end += width;
+    }
+    add_multiple(inputs[i].value, factors.row(inputs[i].row).data(),
+                 {&gradient.values[end - width], width});
+  }
+  gradient.values.resize(end);
+  gradient.places.resize(end);
+}
+
+void NameHead::add_gradient(const HeadRows& rows, ConstMatrixView errors, std::size_t first,
+                            SparseGradient& gradient) const {
+  const std::size_t before = gradient.values.size();
+  const std::size_t dense = layout_.shared_gradients() + layout_.first_input_weight();
+  gradient.values.resize(before + dense);
+  gradient.places.resize(before + dense);
+  std::iota(&gradient.places[before], &gradient.places[before] + dense,
+            static_cast<std::uint32_t>(first));
+  float* const shared = &gradient.values[before];
+  std::vector<Input> inputs;
+  for (std::size_t row = 0; row < rows.matches.size(); ++row) {
+    if (rows.matches[row] == nullptr) continue;
+    add_inputs(*rows.matches[row], row, inputs);
+    for (float* of_field = shared; const LabelField& field : layout_.fields) {
+      of_field += name_weights;
+      const NameScales scale = NameLayout::scales(field);
+      for (std::size_t label = field.first; label < field.first + field.size; ++label) {
+        float* const own = shared + layout_.shared_gradients() + label * name_weights;
+        for (std::size_t k = 0; k < name_features; ++k) {
+          const float value = errors(row, label) * feature_at(*rows.matches[row], label, k);
+          shared[k] += scale.shared * value;
+          of_field[k] += scale.of_field * value;
+          own[k] += scale.own * value;
+        }
+        own[name_features] += scale.bias * errors(row, label);
+      }
+    }
+  }
+  const float of_label = NameLayout::label_input_scale(), of_word = NameLayout::word_input_scale();
+  for (Input& input : inputs)
+    input.value *= input.index < layout_.label_inputs ? of_label : of_word;
+  add_products(std::move(inputs), errors, first + dense, gradient);
+}
+
+SparseGradient NameHead::word_table(const HeadRows& rows, std::size_t slice, float length) const {
+  Matrix labels{rows.matches.size(), layout_.labels};
+  std::ranges::transform(rows.targets, labels.data(),
+                         [](std::uint8_t target) { return target == 1 ? 1.0F : 0.0F; });
+  std::vector<Input> inputs;
+  for (std::size_t row = 0; row < rows.matches.size(); ++row) {
+    const auto known = static_cast<std::size_t>(std::ranges::count(labels.row(row), 1.0F));
+    if (rows.matches[row] == nullptr || known == 0) continue;
+    const std::size_t before = inputs.size();
+    for (const std::uint16_t bucket : rows.matches[row]->buckets) {
+      if (bucket % word_slices == slice) inputs.push_back({bucket / word_slices, row});
+    }
+    const auto words = std::span{inputs}.subspan(before);
+    for (Input& word : words)
+      word.value = length / std::sqrt(static_cast<float>(words.size() * known));
+  }
+  SparseGradient table;
+  add_products(std::move(inputs), labels, 0, table);
+  return table;
+}
+
+void NameHead::score_sentences(
+    const MatchedText& note, const NameMatches& of_case,
+    const std::function<void(std::string_view, std::span<const float>)>& take) const {
+  const float of_word = word_value(of_case);
+  std::vector<float> logits(layout_.labels);
+  std::vector<std::size_t> last_sentence(layout_.slots, SIZE_MAX);
+  auto match = note.sentences.begin();
+  for (std::size_t s = 0, word = 0; s < note.words.sentences.size(); ++s) {
+    std::ranges::fill(logits, 0.0F);
+    for (; match != note.sentences.end() && match->sentence == s; ++match) {
+      const double square = match->share * match->share;
+      const std::array features{match->share,
+                                square,
+                                damped_sum(square),
+                                match->is_whole() ? 1.0 : 0,
+                                match->affirmed_share * match->affirmed_share,
+                                match->has_pattern ? 1.0 : 0};
+      for (std::size_t k = 0; k < name_features; ++k)
+        logits[match->label] +=
+            weights_[match->label * name_weights + k] * static_cast<float>(features[k]);
+      if (layout_.label_inputs > 0)
+        add_input(match->label, static_cast<float>(features[all_sentences]), logits);
+    }
+    for (; word < note.words.sentences[s].end; ++word) {
+      const WordHash hash = note.words.words[word];
+      const std::uint16_t slot = slot_of_bucket_[bucket_of(hash)];
+      if (slot == no_slot || std::exchange(last_sentence[slot], s) == s) continue;
+      if (!is_number_word(hash) && std::ranges::binary_search(of_case.buckets, bucket_of(hash)))
+        add_input(layout_.label_inputs + slot, of_word, logits);
+    }
+    take(note.words.sentences[s].text, logits);
+  }
+}
+
+}  // namespace hippocrypt::task

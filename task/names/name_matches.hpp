@@ -1,0 +1,29 @@
+#pragma once
+// What a note or a case has of the labels' names, and its words. It is patient data.
+
+#include <span>
+
+#include "task/config/name_layout.hpp"
+
+namespace hippocrypt::task {
+
+struct NameMatches {
+  /// Features are stored as multiples of this, because a case may have them for thousands of
+  /// labels.
+  static constexpr float unit = 1.0F / 64;
+
+  std::vector<std::uint8_t> features = {};  ///< (labels, name_features)
+  std::vector<std::uint16_t> buckets = {};  ///< ascending; without stop words and numbers
+  std::size_t name_words = 0;               ///< how many distinct words of any name it has
+};
+
+std::uint8_t stored_feature(double value);
+
+/// Returns the feature all_sentences for a sum of squared shares.
+double damped_sum(double squares);
+
+/// Combines the notes of a case. Where each field has one value, a note with far fewer words of
+/// names than another is taken as unrelated, and counts only with its best sentences.
+NameMatches matches_of_case(const TaskConfig& task, std::span<const NameMatches* const> notes);
+
+}  // namespace hippocrypt::task

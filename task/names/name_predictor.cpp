@@ -1,0 +1,163 @@
+#include "task/names/name_predictor.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <numeric>
+
+#include "base/text.hpp"
+#include "task/heads/head_loss.hpp"
+#include "task/heads/trained_head.hpp"
+#include "task/labels/label_task.hpp"
+#include "task/names/name_head.hpp"
+#include "task/names/name_matcher.hpp"
+
+namespace hippocrypt::task {
+
+struct NameModel {
+  TaskConfig task;
+  NameHead head;
+  NameMatcher matcher{task};
+  std::vector<LabelField> fields = label_fields(task);
+};
+
+/// A case reads its notes again, because keeping their matches would take more than their text.
+struct NameReading {
+  std::shared_ptr<const NameModel> model;
+  const notes::Note* note;
+  std::string_view text;
+};
+
+namespace {
+
+/// A sentence stands out if it adds so much to a label's logit, beyond the mean of its rivals.
+constexpr float least_evidence = 1;
+constexpr std::size_t explained_rivals = 3;
+
+struct EvidenceSearch {
+  Evidence best;
+  std::size_t field = 0;
+  float score = least_evidence;
+};
+
+/// Begins a search for each chosen label, and for the likeliest ones of each field.
+std::vector<EvidenceSearch> explained_labels(const NameModel& model,
+                                             std::span<const double> probabilities) {
+  std::vector<EvidenceSearch> searches;
+  for (std::size_t f = 0; f < model.fields.size(); ++f) {
+    const auto own = model.fields[f].of(probabilities);
+    std::vector<double> rest{own.begin(), own.end()};
+    for (std::size_t rank = 0; rank < rest.size(); ++rank) {
+      const auto likeliest = std::ranges::max_element(rest);
+      if (rank >= explained_rivals && *likeliest <= 0.5) break;
+      searches.push_back(
+          {{model.fields[f].first + static_cast<std::size_t>(likeliest - rest.begin())}, f});
+      *likeliest = -1;
+    }
+  }
+  return searches;
+}
+
+void answer_by_names(std::span<const NameReading* const> notes, Prediction& result) {
+  const NameModel& model = *notes.front()->model;
+  std::vector<MatchedText> texts;
+  std::vector<const NameMatches*> of_notes;
+  texts.reserve(notes.size());
+  of_notes.reserve(notes.size());
+  for (const NameReading* note : notes)
+    of_notes.push_back(&texts.emplace_back(model.matcher.match(note->text)).matches);
+  const NameMatches of_case = matches_of_case(model.task, of_notes);
+  std::vector<float> logits = result.logits;
+  model.head.add_logits(of_case, logits);
+  result.probabilities = label_probabilities(model.task, logits);
+  std::vector<EvidenceSearch> searches = explained_labels(model, result.probabilities);
+  std::vector<float> means(model.fields.size());
+  for (std::size_t n = 0; n < notes.size(); ++n) {
+    const auto compare = [&](std::string_view sentence, std::span<const float> added) {
+      for (std::size_t f = 0; f < means.size(); ++f) {
+        const auto own = model.fields[f].of(added);
+        if (!model.fields[f].multi_label)
+          means[f] = std::reduce(own.begin(), own.end()) / static_cast<float>(own.size());
+      }
+      for (EvidenceSearch& search : searches) {
+        const float score = added[search.best.label] - means[search.field];
+        if (score > search.score)
+          search = {{search.best.label, notes[n]->note, sentence}, search.field, score};
+      }
+    };
+    model.head.score_sentences(texts[n], of_case, compare);
+  }
+  for (const EvidenceSearch& search : searches) {
+    if (!search.best.text.empty()) result.evidence.push_back(search.best);
+  }
+}
+
+class NamePredictor final : public Predictor {
+ public:
+  NamePredictor(TaskModel& model, const Request& request)
+      : model_{std::make_shared<const NameModel>(
+            NameModel{model.task(), NameHead{model.task(), model.name_values()}})} {
+    if (model.task().uses_encoder) linear_ = make_head_predictor(model, request);
+    for (std::size_t label = 0; label < model.task().labels.size(); ++label)
+      biases_.push_back(model.trained_head()->row(label).back());
+  }
+
+  Result<Predictions> predict(std::span<const Document> documents, ProgressListener& progress,
+                              const std::atomic<bool>& stop) override {
+    Predictions results(documents.size());
+    if (linear_) {
+      HIPPOCRYPT_TRY(results, linear_->predict(documents, progress, stop));
+    }
+    for (std::size_t d = 0; d < documents.size(); ++d) {
+      if (stop) return Error{Errc::cancelled, "interrupted"};
+      complete(documents[d], results[d]);
+    }
+    if (!linear_) progress.advance_tokens(documents.size(), 0);
+    return results;
+  }
+
+ private:
+  /// Names are sought in the whole note, so that is its one window.
+  void complete(const Document& document, Prediction& result) const {
+    const std::string_view text = document.text;
+    const bool is_blank = linear_ ? result.windows == 0 : after_spaces(text).empty();
+    if (is_blank && !document.needs_answer) return;
+    if (result.logits.empty()) result.logits = biases_;
+    const auto reading =
+        std::make_shared<const NameReading>(NameReading{model_, document.note, text});
+    answer_by_names(std::array{reading.get()}, result);
+    if (is_blank) return;
+    result.reading = reading;
+    result.windows = 1;
+    if (!linear_)
+      result.pooled_tokens = 1 + static_cast<std::size_t>(std::ranges::count(text, ' '));
+    result.by_window = {{{0, text.size()}, result.pooled_tokens}};
+    if (!document.needs_answer) result.by_window.front().probabilities = result.probabilities;
+  }
+
+  std::shared_ptr<const NameModel> model_;
+  std::unique_ptr<Predictor> linear_;
+  std::vector<float> biases_;
+};
+
+}  // namespace
+
+std::unique_ptr<Predictor> make_name_predictor(TaskModel& model, const Request& request) {
+  return std::make_unique<NamePredictor>(model, request);
+}
+
+bool answer_case_by_names(std::span<const Prediction> notes, Prediction& all) {
+  std::vector<const NameReading*> readings;
+  for (const Prediction& note : notes) {
+    if (note.reading) readings.push_back(note.reading.get());
+  }
+  if (readings.empty()) return false;
+  if (notes.size() > 1) {
+    answer_by_names(readings, all);
+  } else {
+    all.probabilities = notes.front().probabilities;
+    all.evidence = notes.front().evidence;
+  }
+  return true;
+}
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,174 @@
+#include "task/names/name_table.hpp"
+
+#include <fmt/format.h>
+
+#include <map>
+#include <set>
+
+#include "base/text.hpp"
+#include "base/trim.hpp"
+#include "base/utf8.hpp"
+#include "notes/reading/tables/text_rows.hpp"
+#include "notes/words.hpp"
+#include "task/codes/index_cache.hpp"
+#include "task/codes/term_files.hpp"
+#include "task/config/label_fields.hpp"
+#include "task/config/name_list.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+/// Collects the names of a file for the labels that they belong to.
+class NameCollector {
+ public:
+  explicit NameCollector(const TaskConfig& task) {
+    for (const LabelField& field : label_fields(task)) {
+      for (const std::string& label : field.of(task.labels))
+        labels_.emplace(key_of(field.value_of(label)), FieldLabel{lower(field.name), label});
+    }
+  }
+
+  /// An empty `field` stands for all. Returns whether any label has the value.
+  bool add(std::string_view field, std::string_view value, std::string_view name) {
+    const auto [first, last] = labels_.equal_range(key_of(value));
+    bool is_found = false;
+    for (auto at = first; at != last; ++at) {
+      const FieldLabel& own = at->second;
+      if (!field.empty() && !own.field.empty() && own.field != lower(field)) continue;
+      entries.insert(fmt::format("{}: {}", own.label, name));
+      named.insert(own.label);
+      is_found = true;
+    }
+    return is_found;
+  }
+
+  /// Gives a code's term to the nearest label above it. The digits of a long number, such as one of
+  /// SNOMED CT, say nothing about a hierarchy.
+  void add_term(std::string_view code, std::string_view term) {
+    constexpr std::size_t category = 3, longest_numeric_code = 6;
+    const bool has_levels = !is_digit(code.front()) || code.size() <= longest_numeric_code;
+    while (!add("", code, term) && has_levels && code.size() > category) code.remove_suffix(1);
+  }
+
+  std::set<std::string> entries, named;
+  std::string first_unused;  ///< It is the value of a table's first row that fits no label.
+
+ private:
+  struct FieldLabel {
+    std::string field, label;
+  };
+
+  /// Codes are written with and without the dot that follows their category.
+  static std::string key_of(std::string_view value) {
+    std::string key = label_key(value);
+    if (key.find('.') >= 3) std::erase(key, '.');
+    return key;
+  }
+
+  std::multimap<std::string, FieldLabel> labels_;
+};
+
+struct NameColumns {
+  std::size_t field, value, name, pattern;  ///< A missing one is beyond the header.
+};
+
+/// Returns nothing for a header that has no values, or that may be a terminology's.
+std::optional<NameColumns> name_columns_of(const std::vector<std::string>& header) {
+  const auto place = [&header](const char* words) {
+    const auto is_it = [words](const std::string& cell) {
+      return notes::has_word(words, lower(without_outer_spaces(cell)));
+    };
+    return static_cast<std::size_t>(std::ranges::find_if(header, is_it) - header.begin());
+  };
+  NameColumns columns{place("field"), place("value label class"),
+                      place("name names term synonym description"), place("pattern regex")};
+  if (std::min(columns.field, columns.pattern) < header.size())
+    columns.value = std::min(columns.value, place("code"));
+  if (std::max(columns.value, std::min(columns.name, columns.pattern)) >= header.size()) return {};
+  return columns;
+}
+
+Status read_name_rows(notes::TextRows& rows, const NameColumns& columns, NameCollector& names) {
+  const std::size_t width = rows.cells().size();
+  while (true) {
+    HIPPOCRYPT_TRY(const bool is_row, rows.next());
+    if (!is_row) return {};
+    const auto cell = [&rows](std::size_t at) {
+      return at < rows.cells().size() ? without_outer_spaces(rows.cells()[at]) : std::string_view{};
+    };
+    if (!cell(width).empty()) {
+      return Error{Errc::malformed,
+                   "the row has more cells than the header; put quotation marks round a name or "
+                   "pattern that holds the separator"};
+    }
+    std::string pattern{cell(columns.pattern)};
+    if (!pattern.empty() && !(pattern.starts_with('/') && pattern.ends_with('/')))
+      pattern = fmt::format("/{}/", pattern);
+    for (const std::string_view name : {cell(columns.name), std::string_view{pattern}}) {
+      if (name.empty() || names.add(cell(columns.field), cell(columns.value), name)) continue;
+      if (names.first_unused.empty()) names.first_unused = cell(columns.value);
+    }
+  }
+}
+
+/// Returns false if the file is no table of names.
+Result<bool> read_name_table(const std::filesystem::path& path, NameCollector& names) {
+  HIPPOCRYPT_TRY(const auto files, find_term_files(path));
+  HIPPOCRYPT_TRY(const auto tables, open_term_files(files));
+  HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(tables.front()));
+  const char line_end = file.start().find('\n') == std::string::npos ? '\r' : '\n';
+  for (const char separator : {'\t', ';', ',', '|'}) {
+    HIPPOCRYPT_TRY_VOID(file.rewind());
+    notes::TextRows rows{file, {separator, line_end}};
+    constexpr int most_title_rows = 10;
+    for (int i = 0; i <= most_title_rows; ++i) {
+      if (const Result<bool> is_row = rows.next(); !is_row || !*is_row) break;
+      const auto columns = name_columns_of(rows.cells());
+      if (!columns) continue;
+      const Status read = read_name_rows(rows, *columns, names);
+      if (read) return true;
+      return read.error().with_detail(
+          fmt::format("{}:{}: {}", path.string(), rows.line(), read.error().detail));
+    }
+  }
+  return false;
+}
+
+Status read_terminology_names(const std::filesystem::path& path, NameCollector& names) {
+  std::vector<std::string> warnings;
+  const auto opened = open_term_index(path, {}, warnings);
+  if (!opened && opened.error().code == Errc::malformed) {
+    return opened.error().with_detail(opened.error().detail +
+                                      " (a table of names has the columns 'value' and 'name')");
+  }
+  HIPPOCRYPT_TRY(const auto index, opened);
+  for (std::size_t term = 0; term < index->terms.texts.size(); ++term)
+    names.add_term(index->codes.text(index->term_concepts[term]), index->terms.texts.text(term));
+  return {};
+}
+
+}  // namespace
+
+Result<std::string> add_names_of_file(const std::filesystem::path& file, TaskConfig& task) {
+  NameCollector names{task};
+  HIPPOCRYPT_TRY(const bool is_table, read_name_table(file, names));
+  if (!is_table) HIPPOCRYPT_TRY_VOID(read_terminology_names(file, names));
+  if (names.entries.empty()) {
+    return Error{Errc::invalid_config,
+                 fmt::format("{} names none of the labels, such as '{}'; write its fields and "
+                             "values as the labels do",
+                             file.string(), shown(task.labels.front()))};
+  }
+  names.entries.insert(task.names->begin(), task.names->end());
+  task.names.edit().assign(names.entries.begin(), names.entries.end());
+  if (const std::string fault = name_fault(task); !fault.empty())
+    return Error{Errc::invalid_config, fmt::format("{}: {}", file.string(), fault)};
+  return fmt::format("{} names {} of the {} labels{}.", file.string(), names.named.size(),
+                     task.labels.size(),
+                     names.first_unused.empty()
+                         ? ""
+                         : fmt::format("; its rows for other values, such as '{}', are left out",
+                                       shown(names.first_unused)));
+}
+
+}  // namespace hippocrypt::task
