@@ -1,95 +1,237 @@
 #!/usr/bin/env python3
-"""Compares one run for all fields of a registry with a run for each, and prints the table of results.md.
+"""Measures how labels are learned from their names, and prints the tables of results.md.
 
-The corpus is a folder with reports.csv.gz (patient_id, split, text) and registry.csv. Scores are kept in the work
-folder, so a second call runs only what is missing.
+CORPORA holds the folders tcga-registry, codiesp, terms and medical-abstracts. Runs are kept in the work folder, so a
+second call runs only what is missing.
 """
 
 import argparse
 import csv
 import gzip
+import io
 import json
+import random
+import re
+import shutil
+import statistics
 import subprocess
+import tarfile
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 from local_runs import ROOT
 
-MODEL = "sentence-transformers/all-MiniLM-L6-v2"
+ENCODER = ("--model", "sentence-transformers/all-MiniLM-L6-v2")
+QUICK = ("--effort", "quick")
 FIELDS = ("type", "site", "t", "n", "grade", "side")
 
 Rows = list[dict[str, str]]
 
 
-def write_reports(options: argparse.Namespace) -> tuple[Rows, Rows]:
-    """Writes the first training reports and the scored ones to the work folder, and returns both."""
-    with gzip.open(options.corpus / "reports.csv.gz", "rt", newline="") as file:
-        reports = list(csv.DictReader(file))
-    train = [one for one in reports if one["split"] == "train"][:options.reports]
-    scored = [one | {"split": "heldout"} for one in reports if one["split"] == options.split][:options.scored]
-    with (options.work / "reports.csv").open("w", newline="") as file:
-        table = csv.DictWriter(file, list(train[0]))
-        table.writeheader()
-        table.writerows(train + scored)
-    return train, scored
+def read_rows(path: Path) -> Rows:
+    with (gzip.open if path.suffix == ".gz" else open)(path, "rt", newline="") as file:
+        return list(csv.DictReader(file))
 
 
-def run(options: argparse.Namespace, name: str, fields: tuple[str, ...], *privacy: str) -> dict[str, Any]:
-    """Returns the document of `eval classification` for a run with init's answers."""
-    def call(*words: str | Path) -> bytes:
-        return subprocess.check_output([options.program.resolve(), *words], cwd=options.work)
-
-    kept = options.work / f"{name}.json"
-    if not kept.exists():
-        (options.work / f"{name}.toml").unlink(missing_ok=True)
-        call("init", "--model", MODEL, "--notes", "reports.csv", "--label", ",".join(fields),
-             "--label-file", options.corpus.resolve() / "registry.csv", "--patients", str(options.reports),
-             "--backend", "plain-int8", *privacy, "-o", f"{name}.toml")
-        call("train", f"{name}.toml")
-        kept.write_bytes(call("eval", "classification", "--run", name, "--no-base", "--json"))
-    return dict(json.loads(kept.read_text()))
+def mean_accuracy(scores: dict[str, Any]) -> float:
+    return statistics.mean(accuracies(scores))
 
 
-def tfidf_accuracies(corpus: Path, train: Rows, scored: Rows) -> list[float]:
-    from sklearn.feature_extraction.text import TfidfVectorizer  # noqa: PLC0415
-    from sklearn.svm import LinearSVC  # noqa: PLC0415
-
-    with (corpus / "registry.csv").open(newline="") as file:
-        registry = {row["patient_id"]: row for row in csv.DictReader(file)}
-    words = TfidfVectorizer(ngram_range=(1, 2), min_df=2, sublinear_tf=True).fit(one["text"] for one in train)
-
-    def known(reports: Rows, field: str) -> tuple[Any, list[str]]:
-        own = [one for one in reports if registry[one["patient_id"]][field]]
-        return words.transform(one["text"] for one in own), [registry[one["patient_id"]][field] for one in own]
-
-    return [LinearSVC().fit(*known(train, field)).score(*known(scored, field)) for field in FIELDS]
+def accuracies(scores: dict[str, Any]) -> list[float]:
+    return [100 * one["models"][-1]["accuracy"]["value"] for one in scores["fields"].values()]
 
 
-def print_row(title: str, accuracies: list[float]) -> None:
-    cells = [f"{100 * value:.1f}" for value in (*accuracies, sum(accuracies) / len(accuracies))]
-    print(f"| {title} | {' | '.join(cells)} |", flush=True)
+def print_row(title: str, values: list[float]) -> None:
+    print(f"| {title} | {' | '.join(f'{value:.1f}' for value in values)} |", flush=True)
+
+
+class Benchmark:
+    def __init__(self, options: argparse.Namespace) -> None:
+        self.options = options
+        self.corpora = options.corpora.resolve()
+        self.registry_file = self.corpora / "tcga-registry/registry.csv"
+        self.names = ("--names", self.corpora / "tcga-registry/names.csv")
+        self.registry = {row["patient_id"]: row for row in read_rows(self.registry_file)}
+        reports = read_rows(self.corpora / "tcga-registry/reports.csv.gz")
+        self.train = [one | {"split": "train"} for one in reports if one["split"] not in (options.split, "test")]
+        self.scored = [one | {"split": "heldout"} for one in reports if one["split"] == options.split]
+        self.abstracts = read_rows(self.corpora / "medical-abstracts/medical_tc_test.csv")
+
+    def call(self, *words: object) -> str:
+        return subprocess.check_output([self.options.program.resolve(), *map(str, words)], cwd=self.options.work,
+                                       text=True)
+
+    def write(self, name: str, rows: Rows) -> str:
+        with (self.options.work / f"{name}.csv").open("w", newline="") as file:
+            table = csv.DictWriter(file, list(rows[0]))
+            table.writeheader()
+            table.writerows(rows)
+        return f"{name}.csv"
+
+    def run(self, name: str, *answers: object, command: str = "train") -> str:
+        """Trains with init's answers, unless that was done."""
+        if not (self.options.work / "runs" / name / "adapter").exists():
+            shutil.rmtree(self.options.work / "runs" / name, ignore_errors=True)
+            (self.options.work / f"{name}.toml").unlink(missing_ok=True)
+            self.call("init", *answers, "--practice", "--epsilon", 8, "-o", f"{name}.toml")
+            self.call(command, f"{name}.toml")
+        return name
+
+    def scores(self, run: str, *data: object) -> dict[str, Any]:
+        return dict(json.loads(self.call("eval", "classification", "--run", run, *data, "--no-base", "--json")))
+
+    def repeated(self, name: str, *answers: object) -> list[dict[str, Any]]:
+        return [self.scores(self.run(f"{name}-{seed}", *answers)) for seed in range(self.options.seeds)]
+
+    def median(self, measure: str, name: str, *answers: object) -> float:
+        return float(statistics.median(100 * one["models"][-1][measure]["value"]
+                                       for one in self.repeated(name, *answers)))
+
+    def labelled(self, *fields: str) -> tuple[object, ...]:
+        return "--label-file", self.registry_file, "--label", ",".join(fields)
+
+    def six_fields(self, title: str, name: str, train: Rows, *answers: object, others: Rows | None = None) -> None:
+        notes = self.write(name, train + self.scored + (others or []))
+        runs = self.repeated(name, "--notes", notes, *self.labelled(*FIELDS), *self.names, *answers,
+                             "--patients", round(len(train), -2))
+        middle = sorted(runs, key=mean_accuracy)[len(runs) // 2]
+        print_row(title, [*accuracies(middle), mean_accuracy(middle)])
+
+    def quick(self) -> None:
+        self.six_fields("`quick`", "quick", self.train, *QUICK)
+        self.six_fields("… the first 300 reports", "quick-300", self.train[:300], *QUICK)
+        self.unrelated("quick-unrelated", *QUICK)
+
+    def encoder(self) -> None:
+        self.six_fields("MiniLM", "encoder", self.train, *ENCODER)
+        self.six_fields("… the first 300 reports", "encoder-300", self.train[:300], *ENCODER)
+
+    def unrelated(self, name: str = "encoder-unrelated", *answers: object) -> None:
+        draw = random.Random(1)
+        others = [one | {"text": other["medical_abstract"]}
+                  for one in self.train + self.scored for other in draw.sample(self.abstracts, 5)]
+        self.six_fields("… with five abstracts for each patient", name, self.train, *(answers or ENCODER),
+                        others=others)
+
+    def tfidf(self) -> None:
+        from sklearn.feature_extraction.text import TfidfVectorizer  # noqa: PLC0415
+        from sklearn.svm import LinearSVC  # noqa: PLC0415
+
+        words = TfidfVectorizer(ngram_range=(1, 2), min_df=2, sublinear_tf=True)
+        matrices = words.fit_transform(one["text"] for one in self.train), words.transform(
+            one["text"] for one in self.scored)
+
+        def known(matrix: Any, reports: Rows, field: str) -> tuple[Any, list[str]]:  # noqa: ANN401
+            values = [self.registry[one["patient_id"]][field] for one in reports]
+            return matrix[[i for i, value in enumerate(values) if value]], [value for value in values if value]
+
+        found = [100 * LinearSVC().fit(*known(matrices[0], self.train, field)).score(
+            *known(matrices[1], self.scored, field)) for field in FIELDS]
+        print_row("TF-IDF with a linear SVM, no noise", [*found, statistics.mean(found)])
+
+    def stage(self, *model: str) -> None:
+        notes = self.write("stage", [one for one in self.train + self.scored if self.registry[one["patient_id"]]["t"]])
+        answers = ("--notes", notes, *self.labelled("t"), *(model or ENCODER), "--patients",
+                   round(sum(bool(self.registry[one["patient_id"]]["t"]) for one in self.train) + 49, -2))
+        patterns = self.write("patterns", [{"value": f"T{digit}", "pattern": rf"\bp ?T ?{digit}"} for digit in "1234"])
+        name = "stage-quick" if model else "stage"
+        print_row("T alone, macro F1", [self.median("macro_f1", name, *answers)])
+        print_row("… with a pattern", [self.median("macro_f1", f"{name}-pattern", *answers, "--names", patterns)])
+
+    def evidence(self, run: str = "quick-0") -> None:
+        """Counts the right answers whose evidence has the T stage, among reports that state it."""
+        rows = csv.DictReader(io.StringIO(self.call("classify", self.write("scored", self.scored), "--run", run)))
+        texts = {one["patient_id"]: one["text"] for one in self.scored}
+        found = [bool(re.search(row["t"], row["t_evidence"], re.I)) for row in rows
+                 if row["t"] == self.registry[row["patient"]]["t"] and re.search(row["t"], texts[row["patient"]], re.I)]
+        print_row(f"evidence has the stated T stage, of {len(found)}", [100 * statistics.mean(found)])
+
+    def institutions(self) -> None:
+        """Scores each institution's models on its own reports, and on those of institutions outside the study."""
+        names = sorted({one["hospital"] for one in self.train if re.fullmatch(r"h\d+", one["hospital"])})
+        files = [self.write(name, [one for one in self.train + self.scored if one["hospital"] == name])
+                 for name in names]
+        others = self.write("others", [one for one in self.scored if one["hospital"] not in names])
+        labels = [f"{field}={value}" for field in FIELDS
+                  for value in sorted({row[field] for row in self.registry.values()} - {""})]
+        bound = round(max(sum(one["hospital"] == name for one in self.train) for name in names) + 49, -2)
+        table: dict[str, list[list[float]]] = {"alone": [], "study": [], "own": []}
+        for seed in range(self.options.seeds):
+            study = self.run(f"twenty-{seed}", "--notes", *files, *self.labelled(*FIELDS), *self.names, *QUICK,
+                             "--labels", ",".join(labels), "--patients", bound, "--set", "privacy.noise=shared",
+                             command="simulate")
+            for name in names:
+                if not (self.options.work / f"runs/{study}-{name}-alone/adapter").exists():
+                    self.call("train", "--internal", study, "--hospital", name)
+            for model, rows in table.items():
+                runs = [study if model == "study" else f"{study}-{name}-{model}" for name in names]
+                rows.append([self.pooled(list(zip(runs, files, strict=True))),
+                             self.pooled([(run, others) for run in set(runs)])])
+        for model, rows in table.items():
+            print_row(model, [statistics.median(column) for column in zip(*rows, strict=True)])
+
+    def pooled(self, pairs: list[tuple[str, str]]) -> float:
+        """Returns the mean over the fields of the accuracy on the held-out reports of all these files."""
+        held = {one["patient_id"] for one in self.scored}
+        rows = [row for run, notes in pairs for row in csv.DictReader(io.StringIO(
+            self.call("classify", notes, "--run", run))) if row["patient"] in held]
+        return statistics.mean(100 * statistics.mean(
+            row[field] == self.registry[row["patient"]][field] for row in rows if self.registry[row["patient"]][field])
+            for field in FIELDS)
+
+    def codiesp(self, *model: str) -> None:
+        terminology = self.corpora / "terms/icd10cm.csv.gz"
+        categories = sorted({row["category"] for row in read_rows(terminology)})
+        notes, codes = [], []
+        with tarfile.open(self.corpora / "codiesp/codiesp.tar.gz") as archive:
+            for member in archive:
+                path, file = Path(member.name), archive.extractfile(member)
+                if file and path.parent.name == "text_files_en" and path.suffix == ".txt":
+                    notes.append({"patient_id": path.stem, "text": file.read().decode(),
+                                  "split": "train" if path.parts[0] == "train" else "heldout"})
+                elif file and path.name in ("trainD.tsv", "devD.tsv"):
+                    codes += [{"patient_id": case, "icd_code": code[:3].upper()}
+                              for case, code in map(str.split, file.read().decode().splitlines())]
+        print_row("CodiEsp, micro F1", [self.median(
+            "micro_f1", "codiesp-quick" if model else "codiesp", "--notes", self.write("codiesp", notes),
+            "--label-file", self.write("codes", codes), "--multi-label", "--labels", ",".join(categories),
+            "--uncoded", "none", "--names", terminology, "--patients", 500, *(model or ENCODER))])
+
+    def medical_abstracts(self) -> None:
+        unique = {one["medical_abstract"]: one["condition_label"] for one in reversed(self.abstracts)}
+        held = {"test": 0, "development": 1}[self.options.split]
+        notes = self.write("abstracts", [
+            {"patient_id": str(i), "text": text, "label": label, "split": "heldout" if i % 5 == held else "train"}
+            for i, (text, label) in enumerate(unique.items()) if held == 0 or i % 5])
+        names = [row["condition_name"] for row in read_rows(self.corpora / "medical-abstracts/medical_tc_labels.csv")]
+        answers = ("--notes", notes, "--labels", "1,2,3,4,5", "--label-names", ",".join(names), "--patients",
+                   1700 if held else 2300)
+        for title, name, more in (("recipe 3", "third", (*ENCODER, "--set", "training.recipe=3")),
+                                  ("recipe 4", "fourth", ENCODER), ("`quick`", "quick", QUICK)):
+            print_row(f"abstracts, {title}, macro F1", [self.median("macro_f1", f"abstracts-{name}", *answers, *more)])
+
+
+ROWS: dict[str, Callable[[Benchmark], None]] = {
+    "quick": Benchmark.quick, "encoder": Benchmark.encoder, "unrelated": Benchmark.unrelated, "tfidf": Benchmark.tfidf,
+    "stage-quick": lambda benchmark: benchmark.stage(*QUICK), "stage": Benchmark.stage, "evidence": Benchmark.evidence,
+    "institutions": Benchmark.institutions, "codiesp-quick": lambda benchmark: benchmark.codiesp(*QUICK),
+    "codiesp": Benchmark.codiesp, "abstracts": Benchmark.medical_abstracts}
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("corpus", type=Path)
+    parser.add_argument("corpora", type=Path)
     parser.add_argument("work", type=Path)
     parser.add_argument("--program", type=Path, default=ROOT / "build/release/cli/hippocrypt")
-    parser.add_argument("--reports", type=int, default=1500, help="training reports")
-    parser.add_argument("--scored", type=int, default=500, help="scored reports")
     parser.add_argument("--split", default="test", choices=("development", "test"))
+    parser.add_argument("--seeds", type=int, default=3, help="runs of each kind, which differ in their noise")
+    parser.add_argument("--rows", nargs="+", choices=ROWS, default=list(ROWS))
     options = parser.parse_args()
     options.work.mkdir(parents=True, exist_ok=True)
-    train, scored = write_reports(options)
-    print(f"| run | {' | '.join(FIELDS)} | mean |\n|{'---|' * (len(FIELDS) + 2)}")
-    together = run(options, "all", FIELDS, "--internal")["fields"].values()
-    for title, documents in (
-            ("one run, no noise", together),
-            ("a run for each field, no noise", [run(options, field, (field,), "--internal") for field in FIELDS]),
-            ("one run, epsilon 8", run(options, "private", FIELDS, "--practice", "--epsilon=8")["fields"].values())):
-        print_row(title, [one["models"][-1]["accuracy"]["value"] for one in documents])
-    print_row("majority class", [one["majority"]["accuracy"]["value"] for one in together])
-    print_row("TF-IDF with a linear SVM, no noise", tfidf_accuracies(options.corpus, train, scored))
+    benchmark = Benchmark(options)
+    for row in options.rows:
+        ROWS[row](benchmark)
 
 
 if __name__ == "__main__":
