@@ -8,6 +8,7 @@
 #include "base/text.hpp"
 #include "notes/case_report.hpp"
 #include "notes/reading/annotations/label_fields.hpp"
+#include "notes/reading/cases/reviewed_labels.hpp"
 #include "notes/reading/containers/unwrap.hpp"
 #include "notes/reading/file_formats.hpp"
 #include "notes/reading/folder_notes.hpp"
@@ -69,9 +70,9 @@ Result<LabelFile> read_label_file(const ReadOptions& options, NoteSource& notes)
   return labels;
 }
 
-Result<NoteFile> gather_notes(const std::filesystem::path& name, ReadOptions options,
-                              FileNames file_names, const ReadRecords& read_records,
-                              bool may_be_empty = false, NoteBatches* batches = nullptr) {
+Result<NoteFile> gather_unreviewed(const std::filesystem::path& name, ReadOptions options,
+                                   FileNames file_names, const ReadRecords& read_records,
+                                   bool may_be_empty, NoteBatches* batches) {
   index_asked_labels(options.asked);
   const bool has_label_file = !options.label_file.empty() && !is_switched_off(options.label);
   ReadOptions own = options;
@@ -88,6 +89,26 @@ Result<NoteFile> gather_notes(const std::filesystem::path& name, ReadOptions opt
   Result<NoteFile> finished = read ? source.finish() : Result<NoteFile>{read.error()};
   if (!finished && may_be_empty && source.is_empty) return NoteFile{};
   HIPPOCRYPT_TRY(NoteFile file, std::move(finished));
+  declare_annotated(file.notes, options.annotated);
+  return file;
+}
+
+Result<NoteFile> gather_notes(const std::filesystem::path& name, ReadOptions options,
+                              FileNames file_names, const ReadRecords& read_records,
+                              bool may_be_empty = false, NoteBatches* batches = nullptr) {
+  HIPPOCRYPT_TRY(const ReviewedLabels reviews, ReviewedLabels::take_from(options));
+  const auto gather = [&](const ReadOptions& own) {
+    return gather_unreviewed(name, own, file_names, read_records, may_be_empty, batches);
+  };
+  Result<NoteFile> gathered = gather(options);
+  if (!gathered && !reviews.tables.empty() && options.label_file.empty()) {
+    ReadOptions unlabelled = options;  // --label may name columns that only the reviews have.
+    unlabelled.label = "none";
+    gathered = gather(unlabelled);
+  }
+  HIPPOCRYPT_TRY(NoteFile file, std::move(gathered));
+  if (!reviews.tables.empty() && !options.is_verbatim)
+    HIPPOCRYPT_TRY_VOID(reviews.apply(options, file));
   for (const Note& note : file.notes) {
     if (has_unreviewed_label(note.known().labels) && !options.is_verbatim) {
       return in_file(name, {Errc::malformed,
@@ -96,7 +117,6 @@ Result<NoteFile> gather_notes(const std::filesystem::path& name, ReadOptions opt
     }
     if (!note.known().labels.empty()) file.report.count(labelled_notes);
   }
-  declare_annotated(file.notes, options.annotated);
   return file;
 }
 
@@ -156,6 +176,9 @@ Result<NoteFile> read_notes(std::istream& pipe, const std::filesystem::path& nam
 
 Result<NoteFile> survey_notes(const std::filesystem::path& path, const ReadOptions& options) {
   std::error_code failure;
+  ReadOptions plain = options;
+  if (const auto reviews = ReviewedLabels::take_from(plain); reviews && !reviews->tables.empty())
+    return read_notes(path, options, FileNames::shown);
   bool needs_texts = false;
   auto file = gather_notes(path, options, FileNames::shown, [&](NoteSource& source) {
     // A pipe cannot be read again.

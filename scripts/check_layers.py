@@ -17,8 +17,8 @@ ENGINE = ["base", "crypto", "model", "notes", "task", "privacy", "protocol", "fe
 # two of them include each other. They share the namespace hippocrypt::app.
 LIBRARY = ["common", "settings", "settings/network",
            *(f"records/{name}" for name in ("page", "plot", "result", "runs", "report")),
-           *(f"inference/{name}" for name in ("session", "text", "weights", "pipeline", "writers",
-                                              "tables", "scoring", "serve")),
+           *(f"inference/{name}" for name in ("session", "text", "weights", "pipeline", "review",
+                                              "writers", "tables", "scoring", "serve")),
            *(f"app/{name}" for name in ("hub", "deidentify", "embedding", "planning", "provision",
                                         "preflight", "audit", "training", "compare", "study",
                                         "api"))]

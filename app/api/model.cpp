@@ -8,6 +8,7 @@
 
 #include "base/guarded_call.hpp"
 #include "inference/pipeline/case_labels.hpp"
+#include "inference/pipeline/label_evidence.hpp"
 #include "inference/pipeline/pipeline.hpp"
 #include "inference/text/conversation.hpp"
 #include "inference/text/text_generator.hpp"
@@ -155,15 +156,22 @@ Result<std::vector<FieldAnswer>> Model::classify_case(std::span<const std::strin
   for (std::size_t i = 0; i < notes.size(); ++i) asked[i].text = notes[i];
   ProgressListener silent;
   HIPPOCRYPT_TRY(const auto of_notes, pipeline.run(app::list_of(asked), silent));
-  const std::vector<double> all = combine_results(pipeline.task(), of_notes).probabilities;
+  const app::NoteResult result = combine_results(pipeline.task(), of_notes);
+  const std::vector<double>& all = result.probabilities;
   std::vector<FieldAnswer> answers;
   if (all.empty()) return answers;
   for (const task::LabelField& field : label_fields(pipeline.task())) {
     FieldAnswer answer{field.column(), {}, {}};
     for (std::size_t i = field.first; i < field.first + field.size; ++i)
       answer.probabilities.push_back({field.value_of(pipeline.task().labels[i]), all[i]});
-    for (const std::size_t i : task::chosen_labels(field.of(all), field.multi_label))
+    for (const std::size_t i : task::chosen_labels(field.of(all), field.multi_label)) {
       answer.values.push_back(answer.probabilities[i].label);
+      if (const auto found = app::find_evidence(result, field.first + i)) {
+        answer.evidence.push_back({answer.values.back(),
+                                   static_cast<std::size_t>(found->note - asked.data()),
+                                   found->bytes.begin, found->bytes.end, std::string{found->text}});
+      }
+    }
     answers.push_back(std::move(answer));
   }
   return answers;

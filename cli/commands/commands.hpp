@@ -21,6 +21,7 @@ void add_audit(CLI::App& app, int& exit_code);
 void add_budget(CLI::App& app, int& exit_code);
 /// Writes a table of the labels of notes.
 void add_classify(CLI::App& app, int& exit_code);
+void add_review(CLI::App& app, int& exit_code);
 /// Extracts or classifies over HTTP.
 void add_serve(CLI::App& app, int& exit_code);
 /// Substitutes token ids under a key.

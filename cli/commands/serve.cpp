@@ -75,6 +75,7 @@ void add_serve(CLI::App& app, int& exit_code) {
       ->type_name("FRACTION")
       ->check(CLI::Range(0.0, 1.0));
   add_mention_flags(command, flags->service.model);
+  add_review_flags(command, flags->service.review);
   add_choice(command, "--markup", flags->service.markup,
              "Whether RTF and HTML are converted to plain text", {"convert", "keep"});
   add_listening_flags(command, flags->service);

@@ -12,6 +12,7 @@
 #include "cli/support/notices.hpp"
 #include "cli/support/standard_output.hpp"
 #include "cli/support/text_output.hpp"
+#include "inference/scoring/heldout_scores.hpp"
 #include "inference/tables/table_checks.hpp"
 #include "notes/report_warnings.hpp"
 #include "notes/suggestions.hpp"
@@ -32,6 +33,8 @@ void print_table_advice(const app::TableOptions& options, TableCounts counts) {
         "{} notes have an uncertainty of at least {}; the other {} are left out\n",
         counts["items"] - counts["certain"], *options.min_uncertainty, counts["certain"]);
   }
+  if (counts["open"] + counts["checks"] > 0)
+    std::cerr << "next: review them in `hippocrypt console`, or see `hippocrypt review --help`\n";
   const std::string companion = companion_path(options).string();
   if (!options.state.empty()) {
     std::cerr << fmt::format("next: delete the rows of the notes in {}, then load {}\n", companion,
@@ -127,7 +130,9 @@ Status write_task_table(const TableFlags& flags) {
   // A trained head's own threshold would hide the mentions about which it is least certain.
   if (table.min_uncertainty && type.has_key("kinds") && !request.threshold)
     request.threshold = task::forced_fact_confidence;
-  HIPPOCRYPT_TRY(const auto models, open_models(flags.model, progress));
+  HIPPOCRYPT_TRY(auto models, open_models(flags.model, progress));
+  HIPPOCRYPT_TRY_VOID(
+      add_triage(table.review, request, table.per == "case", models, progress, stop));
   HIPPOCRYPT_TRY(const auto pipeline, Pipeline::create(models, request, stop, file->first_batch()));
   HIPPOCRYPT_TRY(const auto counts, write_table(table, *file, pipeline, progress, stop));
   if (counts.empty()) return {};

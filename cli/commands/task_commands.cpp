@@ -61,6 +61,8 @@ void add_eval_classification(CLI::App& eval, int& exit_code) {
   EvaluationOptions& options = add_task_eval_flags(command, exit_code);
   options.request.flags.type = command.get_name();
   add_classification_flags(command, options.request.flags);
+  add_review_flags(command, options.review);
+  command.get_option("--predictions")->excludes("--accuracy", "--recall", "--review");
   add_note_flags(command, options.reading);
   command.footer(
       "Examples:\n"
@@ -169,12 +171,14 @@ void add_classify(CLI::App& app, int& exit_code) {
              "What a row stands for; auto: the cases that the model has learned, or else notes",
              {"auto", "case", "note", "patient", "window"});
   add_classification_flags(command, flags.request.flags);
+  add_review_flags(command, flags.table.review);
   add_table_flags(command, flags.table);
   command.footer(
       "The column p_LABEL holds the probability of LABEL. After an interruption, the same command "
       "continues a file.\n"
       "Examples:\n"
       "  hippocrypt classify reports.csv --run pathology -o labels.csv\n"
+      "  hippocrypt classify reports.csv --run registry --accuracy 0.95 -o fields.csv\n"
       "  hippocrypt classify notes.csv --run billing --case hadm_id -o codes.csv\n"
       "  hippocrypt classify reports.csv --model data/model --labels benign,malignant");
 }

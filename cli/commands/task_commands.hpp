@@ -17,6 +17,9 @@ void add_assertion_flag(CLI::App& command, std::string& run);
 /// Adds --assertion and the flags of codes.
 void add_mention_flags(CLI::App& command, ModelOptions& options);
 
+/// Adds --accuracy and the other flags of answering only when sure.
+void add_review_flags(CLI::App& command, app::ReviewOptions& options);
+
 /// Adds the notes, --output, --format, --keep, --batch, --restart and the flags for reading notes.
 /// Call it after the command's own flags, as add_note_flags.
 void add_table_flags(CLI::App& command, TableOptions& options);

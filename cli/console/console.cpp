@@ -97,6 +97,7 @@ Status serve_console(const ConsoleOptions& options) {
   add_note_routes(router, workplace);
   add_download_routes(router, workplace);
   add_job_routes(router, workplace);
+  add_review_routes(router, workplace);
   add_study_routes(router, workplace);
   add_playground_routes(router, workplace);
   // The server comes last, because its threads use all of the above.

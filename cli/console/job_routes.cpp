@@ -105,8 +105,12 @@ void add_job_routes(net::HttpRouter& router, Workplace& workplace) {
              request["base"] = is_set(body, "base");
              return ask_worker("answer", request, call.exchange);
            });
-  add_json(router, "POST", "/api/jobs", [&](const auto&, const Json& body) -> Result<Json> {
+  add_json(router, "POST", "/api/jobs", [&](const auto& call, const Json& body) -> Result<Json> {
     HIPPOCRYPT_TRY(Json request, job_request(body, workplace));
+    if (field_in(body, "accuracy").is_number()) {
+      HIPPOCRYPT_TRY_VOID(check_may_review(call.exchange, workplace));
+      request["accuracy"] = body["accuracy"];
+    }
     HIPPOCRYPT_TRY(const Job job, Job::create(std::move(request)));
     return job.state();
   });

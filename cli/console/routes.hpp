@@ -66,12 +66,16 @@ Result<Json> allowed_notes(const Json& body, const AllowedPaths& paths);
 /// Returns whether the browser is that of whoever started the console, with no proxy in between.
 bool is_at_this_machine(const net::HttpExchange& exchange, const AllowedPaths& paths);
 
+/// Errors: unavailable (the browser is not at this machine).
+Status check_may_review(const net::HttpExchange& exchange, const Workplace& workplace);
+
 /// The workplace must outlive the router.
 void add_run_routes(net::HttpRouter& router, Workplace& workplace);
 void add_training_routes(net::HttpRouter& router, Workplace& workplace);
 void add_note_routes(net::HttpRouter& router, Workplace& workplace);
 void add_download_routes(net::HttpRouter& router, Workplace& workplace);
 void add_job_routes(net::HttpRouter& router, Workplace& workplace);
+void add_review_routes(net::HttpRouter& router, Workplace& workplace);
 void add_study_routes(net::HttpRouter& router, Workplace& workplace);
 void add_playground_routes(net::HttpRouter& router, Workplace& workplace);
 

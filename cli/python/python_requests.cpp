@@ -8,6 +8,7 @@
 #include "common/json_output.hpp"
 #include "inference/pipeline/case_labels.hpp"
 #include "inference/pipeline/model_digest.hpp"
+#include "inference/scoring/heldout_scores.hpp"
 #include "inference/session/adapter_source.hpp"
 #include "inference/writers/note_nlp.hpp"
 #include "inference/writers/result_rows.hpp"
@@ -57,13 +58,22 @@ PythonJson note_nlp_objects(const app::NoteResult& found, const app::NlpSource& 
 }
 
 /// Gives each note the result of its case. The cases follow each other, and have these sizes.
-void answer_by_case(const task::TaskConfig& task, const std::vector<std::size_t>& sizes,
-                    std::span<app::NoteResult> results) {
-  for (const std::size_t size : sizes) {
-    const auto own = results.first(std::min(size, results.size()));
-    if (own.size() > 1) std::ranges::fill(own, app::combine_results(task, own));
-    results = results.subspan(own.size());
+Status answer_by_case(const app::Pipeline& pipeline, const PythonJson& request,
+                      std::vector<app::NoteResult>& results) {
+  std::vector<app::NoteResult> cases;
+  std::span rest{results};
+  for (const std::size_t size : request.value("cases", std::vector<std::size_t>(rest.size(), 1))) {
+    const auto own = rest.first(std::min(size, rest.size()));
+    if (!own.empty())
+      cases.push_back(size > 1 ? app::combine_results(pipeline.task(), own) : own[0]);
+    rest = rest.subspan(own.size());
   }
+  if (const auto& triage = pipeline.models().triage)
+    HIPPOCRYPT_TRY_VOID(triage->apply(cases, request.value("by_case", false)));
+  results.clear();
+  for (const app::NoteResult& one : cases)
+    results.insert(results.end(), std::max<std::size_t>(one.case_notes.size(), 1), one);
+  return {};
 }
 
 /// Hashes stored weights only, so that all processors agree.
@@ -87,21 +97,25 @@ Result<PythonJson> PythonRequests::open() {
   HIPPOCRYPT_TRY(ModelOptions found, app::with_base_model(flags_.model));
   found.on_notice = [this](const Notice& notice) { note(notice); };
   HIPPOCRYPT_TRY(models_, app::PipelineModels::open(found, stop_));
+  app::NoticeListener log{found.on_notice};
+  HIPPOCRYPT_TRY_VOID(add_triage(flags_.review, flags_.request, true, models_, log, stop_));
   task::TaskConfig asked;
   if (type_of(models_.session->task()).has_answers || !implied_type(flags_.request.flags).empty()) {
     HIPPOCRYPT_TRY_VOID(prepare(PythonJson::object()));
     asked = pipeline_->task();
     prepared_.first = asked.type;
   }
-  return PythonJson{{"model", found.model},
-                    {"adapter", found.adapter},
-                    {"fingerprint", stored_model_fingerprint(*models_.session, found.model)},
-                    {"details", models_.details_digest()},
-                    {"task", asked.type},
-                    {"labels", asked.labels},
-                    {"fields", asked.fields},
-                    {"case", asked.case_field},
-                    {"kinds", asked.kinds}};
+  return PythonJson{
+      {"model", found.model},
+      {"adapter", found.adapter},
+      {"fingerprint", stored_model_fingerprint(*models_.session, found.model)},
+      {"details", models_.details_digest()},
+      {"review", models_.triage ? review_file_of(flags_.review, models_).string() : ""},
+      {"task", asked.type},
+      {"labels", asked.labels},
+      {"fields", asked.fields},
+      {"case", asked.case_field},
+      {"kinds", asked.kinds}};
 }
 
 Status PythonRequests::prepare(const PythonJson& request) {
@@ -134,6 +148,10 @@ Result<std::vector<notes::Note>> PythonRequests::notes_of(const PythonJson& requ
     if (notes::is_null_marker(text, notes::ValueKind::text)) text.clear();
     notes::Note& note = input.emplace_back();
     (are_prompts ? note.prompt : note.text) = std::move(text);
+    if (request.contains("ids")) {
+      request["ids"].at(input.size() - 1).at(0).get_to(note.patient_id);
+      request["ids"].at(input.size() - 1).at(1).get_to(note.note_id);
+    }
   }
   if (has_markup) {
     note(Notice::warning(
@@ -141,7 +159,7 @@ Result<std::vector<notes::Note>> PythonRequests::notes_of(const PythonJson& requ
         "notes in RTF or HTML are read with their markup, so that offsets count "
         "in NOTE; Model(..., markup=\"convert\") may find more, but its offsets do not"));
   }
-  if (!report.findings.empty() && !pipeline_->classifies()) {
+  if (!report.findings.empty() && (!pipeline_->classifies() || pipeline_->task().matches_names())) {
     note(Notice::warning("converted_offsets",
                          "where a note was converted from RTF or HTML, offsets count in the "
                          "converted text; Model(..., markup=\"keep\") reads notes as they are"));
@@ -159,8 +177,7 @@ Result<PythonJson> PythonRequests::result_of(const PythonJson& request) {
   HIPPOCRYPT_TRY(const auto input, notes_of(request));
   ProgressListener silent;
   HIPPOCRYPT_TRY(auto results, pipeline_->run(app::list_of(input), silent));
-  if (pipeline_->classifies())
-    answer_by_case(pipeline_->task(), request.value("cases", std::vector<std::size_t>{}), results);
+  if (pipeline_->classifies()) HIPPOCRYPT_TRY_VOID(answer_by_case(*pipeline_, request, results));
   if (std::ranges::any_of(results, &app::NoteResult::is_incomplete)) {
     note(Notice::warning("closed_early",
                          "some notes reached the model's token limit, so facts may be missing; "
@@ -168,7 +185,7 @@ Result<PythonJson> PythonRequests::result_of(const PythonJson& request) {
   }
   auto answers = PythonJson::array();
   if (asked == "rows") {
-    const app::ResultRows table{*pipeline_};
+    const app::ResultRows table{*pipeline_, {.has_all_probabilities = request.value("all", false)}};
     for (const app::NoteResult& result : results) answers.push_back(table.objects(result));
     std::vector<std::string> columns = table.columns();
     if (!models_.row_mark.empty()) {

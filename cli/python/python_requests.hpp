@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "inference/pipeline/pipeline.hpp"
+#include "inference/review/review_options.hpp"
 
 namespace hippocrypt::cli {
 
@@ -18,6 +19,7 @@ struct PythonFlags {
   ModelOptions model = {};
   task::Request request = {};
   std::string markup = {};  ///< "convert" or "keep"; empty: it is kept only for NOTE_NLP
+  app::ReviewOptions review = {};
 };
 
 class PythonRequests {

@@ -30,7 +30,7 @@ int run_python_worker(int argc, const char* const* argv) {
   CLI::App command{"Keeps a model loaded for hippocrypt.Model; see docs/how-to/python.md",
                    "hippocrypt python-worker"};
   int code = exit_ok;
-  auto& [options, request, markup] = set_work<PythonFlags>(command, answer_python, code);
+  auto& [options, request, markup, review] = set_work<PythonFlags>(command, answer_python, code);
   add_model_flags(command, options);
   command.get_option("--model")->transform(own_or_shipped);
   constexpr const char* help = "As in `extract` and `classify`";
@@ -44,6 +44,7 @@ int run_python_worker(int argc, const char* const* argv) {
   command.add_flag("--free", request.is_free, help);
   command.add_option("--batch", request.batch, help)->check(CLI::Range(1, 4096));
   add_mention_flags(command, options);
+  add_review_flags(command, review);
   add_choice(command, "--markup", markup, help, {"convert", "keep"});
   return run_program(command, argc, argv, code);
 }

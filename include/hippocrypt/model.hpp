@@ -197,11 +197,21 @@ struct LabelProbability {
   double probability = 0.0;
 };
 
+/// The sentence that adds most to one of a field's values.
+struct ValueEvidence {
+  std::string value;
+  std::size_t note = 0;            ///< its place among the case's notes
+  std::size_t begin = 0, end = 0;  ///< in bytes
+  std::string text = {};
+};
+
 /// What a model answers for one field of a case.
 struct FieldAnswer {
   std::string field;                            ///< "label" for a model without named fields
   std::vector<std::string> values;              ///< one, unless the field allows several
   std::vector<LabelProbability> probabilities;  ///< of all its values, in the task's order
+  /// Lacks those of `values` for which no sentence stands out. Older models give none.
+  std::vector<ValueEvidence> evidence = {};
 };
 
 /// What a conversation begins with.

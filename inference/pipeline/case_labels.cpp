@@ -30,6 +30,7 @@ void choose_labels(const task::TaskConfig& task, NoteResult& result) {
     for (std::size_t i = 0; i < probabilities.size(); ++i) {
       const bool is_chosen = std::ranges::binary_search(chosen, i);
       if (!is_chosen && !field.multi_label) continue;
+      if (!is_chosen && 1 - probabilities[i] >= result.confidence) continue;
       const double certainty = as_in_table(is_chosen ? probabilities[i] : 1 - probabilities[i]);
       if (is_chosen) result.labels.push_back({task.labels[field.first + i], certainty});
       result.confidence = std::min(result.confidence, certainty);

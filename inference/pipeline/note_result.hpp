@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <charconv>
+
 #include "hippocrypt/model.hpp"
 #include "task/prediction.hpp"
 
@@ -23,13 +25,20 @@ struct NoteResult : task::Prediction {
   std::vector<std::vector<LabelProbability>> window_labels = {};
   /// Holds all notes of a case or a patient, of which `note` is the first; empty for a single note.
   std::vector<const notes::Note*> case_notes = {};
+  /// Says for each field whether thresholds have left it for review; empty without thresholds.
+  std::vector<bool> open_fields = {};
+  bool is_check = false;  ///< it was drawn at random for review
 
+  bool is_open(std::size_t field) const { return field < open_fields.size() && open_fields[field]; }
   bool is_incomplete() const { return is_cut_short || is_unanswered; }
 };
 
 /// Returns a fraction with the six significant digits that all formats show.
 inline double as_in_table(double fraction) {
-  return std::strtod(fmt::format("{:.6g}", fraction).c_str(), nullptr);
+  char text[32];
+  const auto end = std::to_chars(text, std::end(text), fraction, std::chars_format::scientific, 5);
+  std::from_chars(text, end.ptr, fraction);
+  return fraction;
 }
 
 }  // namespace hippocrypt::app

@@ -71,7 +71,7 @@ Result<std::string> PipelineModels::origin_mark(const std::string& version) cons
 }
 
 std::string PipelineModels::details_digest() const {
-  if (!judge && !coder && rule_links.empty()) return {};
+  if (!judge && !coder && rule_links.empty()) return triage_digest;
   Sha256 hash;
   for (const std::string& link : rule_links) hash.add_field(link);
   if (coder) hash.add_field(coder->identity());

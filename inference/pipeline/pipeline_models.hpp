@@ -6,6 +6,8 @@
 
 namespace hippocrypt::app {
 
+class Triage;
+
 /// Returns the options of the model that first.assertion names. It always computes locally, in the
 /// same way as the first model. Errors: invalid_config (it has not learned any assertions); those
 /// of with_base_model.
@@ -19,6 +21,9 @@ struct PipelineModels {
   bool has_adapter = false;                  ///< the user has named one
   std::vector<std::string> rule_links = {};  ///< They lead to the nearest mention.
   std::string row_mark = {};                 ///< `open` keeps find_row_mark() here.
+  /// Whoever has combined a classifier's notes into cases applies it; null: all are answered.
+  std::shared_ptr<const Triage> triage = {};
+  std::string triage_digest = {};
 
   /// `stop` must outlive the result. Errors: those of ModelSession::open and of open_details.
   static Result<PipelineModels> open(const ModelOptions& options, const std::atomic<bool>& stop,
@@ -30,8 +35,8 @@ struct PipelineModels {
                       const std::atomic<bool>& stop);
 
   bool has_concept_ids() const { return coder && coder->terminology().has_concept_ids(); }
-  /// Identifies the judge, the coder and the rules in the same way on every machine; empty without
-  /// them.
+  /// Identifies the judge, the coder, the rules and the thresholds in the same way on every
+  /// machine; empty without them.
   std::string details_digest() const;
   /// Returns the mark that every row must carry if either model is not private; else nothing.
   std::string find_row_mark() const;

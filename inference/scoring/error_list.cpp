@@ -12,7 +12,7 @@
 #include "base/characters.hpp"
 #include "inference/tables/table_lines.hpp"
 #include "task/config/assertions.hpp"
-#include "task/task.hpp"
+#include "task/labels/label_task.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -82,6 +82,24 @@ std::vector<task::Mistake> mistakes_in(const task::ScoredModel& model, std::size
       .mistakes(model.request, model.documents[document], model.predictions[document]);
 }
 
+/// Returns the evidence of the first label that the field was wrongly given, if it has any.
+const task::Evidence* evidence_of_mistake(const task::ScoredModel& model, std::size_t document,
+                                          const std::string& name) {
+  const task::TaskConfig& task = model.request.task;
+  const task::Prediction& prediction = model.predictions[document];
+  for (const task::LabelField& field : label_fields(task)) {
+    if (field.name != name) continue;
+    const auto truth = labels_of(*model.documents[document].note, task, field).known;
+    for (const auto i :
+         task::chosen_labels(field.of(prediction.probabilities), field.multi_label)) {
+      const auto found =
+          std::ranges::find(prediction.evidence, field.first + i, &task::Evidence::label);
+      if (found != prediction.evidence.end() && std::ranges::count(truth, i) == 0) return &*found;
+    }
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 ModelExamples examples_of(const PipelineModels& models, const task::ScoredModel& model,
@@ -91,14 +109,28 @@ ModelExamples examples_of(const PipelineModels& models, const task::ScoredModel&
   for (std::size_t i = 0; i < model.documents.size(); ++i) {
     const notes::Note* note = model.documents[i].note;
     if (note == nullptr) continue;
-    task::NoteKey key{"", fmt::format("Note {}", i + 1)};
-    if (!keys.empty()) key = keys[static_cast<std::size_t>(note - notes.data())];
-    // Without a patient, a note's number among that patient's says nothing.
-    if (key.first.empty() && key.second == "1") key.second = fmt::format("line {}", note->line);
-    for (const task::Mistake& one : mistakes_in(model, i)) {
-      examples.errors.push_back(
-          {key.first, key.second, one.error, one.kind, one.value, one.expected, one.predicted});
-      quote_passage(model.documents[i].text, one.place, examples.errors.back());
+    const auto key_of = [&](const notes::Note* own) {
+      task::NoteKey key{"", fmt::format("Note {}", i + 1)};
+      if (!keys.empty()) key = keys[static_cast<std::size_t>(own - notes.data())];
+      // Without a patient, a note's number among that patient's says nothing.
+      if (key.first.empty() && key.second == "1") key.second = fmt::format("line {}", own->line);
+      return key;
+    };
+    const task::NoteKey key = key_of(note);
+    for (task::Mistake& one : mistakes_in(model, i)) {
+      ModelError& error = examples.errors.emplace_back(ModelError{
+          key.first, key.second, one.error, one.kind, one.value, one.expected, one.predicted});
+      std::string_view text = model.documents[i].text;
+      const task::Evidence* evidence = evidence_of_mistake(model, i, one.kind);
+      if (evidence != nullptr) {
+        error.note = key_of(evidence->note).second;
+        text = document_of(*evidence->note, model.request.task);
+        one.place.begin = static_cast<std::size_t>(evidence->text.data() - text.data());
+        one.place.end = one.place.begin + evidence->text.size();
+      }
+      quote_passage(text, one.place, error);
+      if (evidence == nullptr && model.request.task.matches_names())
+        error.before = std::string{no_evidence} + ' ';
     }
     if (examples.marked.size() == most_marked_notes) continue;
     MarkedNote marked = marked_note(models, model, i);

@@ -2,7 +2,9 @@
 
 #include "base/file.hpp"
 #include "inference/pipeline/pipeline.hpp"
+#include "inference/scoring/answer_trade.hpp"
 #include "inference/scoring/error_list.hpp"
+#include "inference/scoring/heldout_scores.hpp"
 #include "task/facts/link_scores.hpp"
 #include "task/labels/cases.hpp"
 
@@ -31,6 +33,16 @@ Status write_errors(const EvaluationOptions& options, const EvaluationPlan& plan
                                Readers::owner);
 }
 
+Result<task::Report> trade_of_model(const EvaluationOptions& options, const EvaluationPlan& plan,
+                                    const PipelineModels& models, const task::ScoredModel& model,
+                                    ProgressListener& progress, const std::atomic<bool>& stop) {
+  if (model.request.task.labels.empty()) return task::Report{};
+  if (options.review.has_target() && !options.data.empty())
+    HIPPOCRYPT_TRY_VOID(check_untrained(models, plan.scored));
+  HIPPOCRYPT_TRY(const Pipeline pipeline, Pipeline::for_task(models, model.request, stop));
+  return answer_trade(options.review, pipeline, plan.scored, model, progress);
+}
+
 }  // namespace
 
 Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPlan& plan,
@@ -51,6 +63,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   }
   bool has_untrained_head = false;
   ModelExamples examples;
+  task::Report trade;
   std::shared_ptr<ModelSession>& session = models.session;
   for (const EvaluatedModel& model : plan.models) {
     session.reset();
@@ -74,6 +87,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
     if (input.models.size() == input.detailed) {
       examples = examples_of(models, asked, plan.scored.notes, plan.scored.keys);
       HIPPOCRYPT_TRY_VOID(write_errors(options, plan, models, asked, examples, stop));
+      HIPPOCRYPT_TRY(trade, trade_of_model(options, plan, models, asked, progress, stop));
     }
     input.models.emplace_back(std::move(asked)).name = model.name;
   }
@@ -93,7 +107,8 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
         "The base model is scored with an untrained head, which answers every note alike; to score "
         "a head of its own, give only --model\n";
   }
-  out.text += plan.scored.remarks;
+  out.text += plan.scored.remarks + trade.text;
+  if (trade.json.is_object()) out.json.update(trade.json);
   if (input.table) {
     out.json["rows_of_other_notes"] = input.table->other_rows;
     out.remark(input.table->other_rows, "rows of the table are about notes that are not scored");

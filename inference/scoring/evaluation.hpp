@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "inference/review/review_options.hpp"
 #include "inference/scoring/scored_notes.hpp"
 #include "inference/session/model_session.hpp"
 #include "records/runs/model_examples.hpp"
@@ -26,6 +27,7 @@ struct EvaluationOptions {
   bool skips_base = false;
   bool verbose = true;                          ///< the text has all tables
   std::string errors = {}, errors_format = {};  ///< the file for the errors; see table_format
+  ReviewOptions review = {};  ///< with a target, the scored notes set the thresholds
 };
 
 struct EvaluatedModel {

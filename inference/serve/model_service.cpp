@@ -15,6 +15,7 @@
 #include "base/sha256.hpp"
 #include "base/utf8.hpp"
 #include "inference/pipeline/model_digest.hpp"
+#include "inference/scoring/heldout_scores.hpp"
 #include "inference/serve/labeling_interface.hpp"
 #include "inference/serve/note_queue.hpp"
 #include "inference/serve/openapi.hpp"
@@ -107,7 +108,10 @@ Status RunningService::load() {
   if (!options_.token_file.empty()) {
     HIPPOCRYPT_TRY(token_, ServiceToken::open(options_.token_file, options_.model.on_notice));
   }
-  HIPPOCRYPT_TRY(const auto models, PipelineModels::open(options_.model, never_stops_));
+  HIPPOCRYPT_TRY(auto models, PipelineModels::open(options_.model, never_stops_));
+  NoticeListener log{options_.model.on_notice};
+  HIPPOCRYPT_TRY_VOID(
+      add_triage(options_.review, options_.request, true, models, log, never_stops_));
   std::size_t count = serving_workers(*models.session, options_.model);
   if (models.judge) count = std::min(count, serving_workers(*models.judge, options_.model));
   std::vector<NoteQueue::Worker> workers(count);
@@ -276,9 +280,13 @@ net::HttpAnswer RunningService::ask(net::HttpExchange& exchange, RequestGate::Ti
   }
   const std::chrono::duration<double> time = std::chrono::steady_clock::now() - began;
   if (!answers->empty()) metrics_.observe(time.count());
-  nlohmann::ordered_json reply = request->reply(*answers);
-  reply["model_version"] = request->version.empty() ? version_ : request->version;
-  return served_json(reply);
+  Result<nlohmann::ordered_json> reply = request->reply(*answers);
+  if (!reply) {
+    warn(Notice::warning("request_failed", reply.error().detail));
+    return served_error(500, "the review queue has failed; the service's log has the cause");
+  }
+  (*reply)["model_version"] = request->version.empty() ? version_ : request->version;
+  return served_json(*reply);
 }
 
 Result<NoteRequest> RunningService::set_up(const nlohmann::json& body) {

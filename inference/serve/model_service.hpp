@@ -1,5 +1,6 @@
 #pragma once
-// Answers HTTP requests with a model that stays loaded. No route reads a file or changes anything.
+// Answers HTTP requests with a model that stays loaded. No route reads a file or changes anything,
+// except that a model with thresholds adds cases to its review queue.
 
 #include <cstdint>
 #include <memory>
@@ -7,6 +8,7 @@
 
 #include "hippocrypt/model.hpp"
 #include "hippocrypt/notice.hpp"
+#include "inference/review/review_options.hpp"
 #include "task/prediction.hpp"
 
 namespace hippocrypt::app {
@@ -17,6 +19,7 @@ inline constexpr std::size_t most_open_requests = 128;
 struct ModelServiceOptions {
   ModelOptions model = {};
   task::Request request = {};
+  ReviewOptions review = {};
   std::string markup = "convert";  ///< or "keep"
   std::string address = "127.0.0.1";
   std::uint16_t port = 8480;

@@ -7,6 +7,7 @@
 
 #include "base/characters.hpp"
 #include "inference/pipeline/case_labels.hpp"
+#include "inference/review/triage.hpp"
 #include "notes/origin_marks.hpp"
 #include "notes/reading/gathering/null_markers.hpp"
 #include "notes/reading/markup.hpp"
@@ -45,32 +46,34 @@ Result<nlohmann::ordered_json> served_note_ids(const nlohmann::json& note, std::
   return ids;
 }
 
-/// Returns the positions of each case's notes: those with one case_id, or else as the task says.
-std::vector<std::vector<std::uint32_t>> served_cases(std::span<const nlohmann::ordered_json> ids,
-                                                     const task::TaskConfig& task) {
-  std::vector<notes::Note> named(ids.size());
-  for (std::size_t i = 0; i < ids.size(); ++i) {
-    named[i].patient_id = cell_text(ids[i]["patient"]);
-    if (task.case_field == "patient") named[i].case_id = named[i].patient_id;
-    if (ids[i].contains("case")) named[i].case_id = cell_text(ids[i]["case"]);
-  }
-  return notes::positions_by_case(named);
+/// A case is the notes with one case_id, or else what the task says.
+void name_served_note(const nlohmann::ordered_json& ids, const task::TaskConfig& task,
+                      notes::Note& note) {
+  note.patient_id = cell_text(ids["patient"]);
+  note.note_id = cell_text(ids["note"]);
+  if (task.case_field == "patient") note.case_id = note.patient_id;
+  if (ids.contains("case")) note.case_id = cell_text(ids["case"]);
 }
 
-nlohmann::ordered_json served_rows(const ResultRows& table,
-                                   std::span<const nlohmann::ordered_json> ids,
-                                   const std::vector<NoteResult>& answers) {
-  auto rows = nlohmann::ordered_json::array();
-  for (const auto& positions : served_cases(ids, table.task())) {
-    nlohmann::ordered_json first = ids[positions.front()];
+Result<nlohmann::ordered_json> served_rows(const ResultRows& table,
+                                           std::span<const nlohmann::ordered_json> ids,
+                                           std::span<const std::vector<std::uint32_t>> cases,
+                                           const std::vector<NoteResult>& answers) {
+  std::vector<NoteResult> results;
+  for (const auto& positions : cases) {
     std::vector<NoteResult> own;
-    for (std::size_t i = 0; positions.size() > 1 && i < positions.size(); ++i) {
-      own.push_back(answers[positions[i]]);
-      first["notes"].push_back(ids[positions[i]]["note"]);
+    for (const std::uint32_t at : positions) own.push_back(answers[at]);
+    results.push_back(own.size() > 1 ? combine_results(table.task(), own) : std::move(own.front()));
+  }
+  if (table.triage() != nullptr && !answers.empty())
+    HIPPOCRYPT_TRY_VOID(table.triage()->apply(results, !answers.front().note->case_id.empty()));
+  auto rows = nlohmann::ordered_json::array();
+  for (std::size_t i = 0; i < cases.size(); ++i) {
+    nlohmann::ordered_json first = ids[cases[i].front()];
+    for (const std::uint32_t at : cases[i]) {
+      if (cases[i].size() > 1) first["notes"].push_back(ids[at]["note"]);
     }
-    const auto found = own.empty() ? table.objects(answers[positions.front()])
-                                   : table.objects(combine_results(table.task(), own));
-    for (const nlohmann::ordered_json& row : found) rows.emplace_back(first).update(row);
+    for (const auto& row : table.objects(results[i])) rows.emplace_back(first).update(row);
   }
   return rows;
 }
@@ -120,11 +123,13 @@ Result<NoteRequest> read_table_request(const nlohmann::json& body, const ResultR
       plain.push_back({{"note", own["note"]}, {"text", text}});
     if (notes::is_null_marker(text, notes::ValueKind::text)) text.clear();
     HIPPOCRYPT_TRY_VOID(request.add(text));
+    name_served_note(own, table.task(), request.input.back());
     found.push_back(std::move(own));
   }
   request.reply = [&table, mark, ids = std::move(found),
-                   converted = std::move(plain)](const std::vector<NoteResult>& answers) {
-    auto rows = served_rows(table, ids, answers);
+                   cases = notes::positions_by_case(request.input), converted = std::move(plain)](
+                      const std::vector<NoteResult>& answers) -> Result<nlohmann::ordered_json> {
+    HIPPOCRYPT_TRY(auto rows, served_rows(table, ids, cases, answers));
     for (auto& row : rows) {
       if (!mark.empty()) row[notes::origin_field] = mark;
     }

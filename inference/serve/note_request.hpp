@@ -20,7 +20,7 @@ inline constexpr std::size_t most_served_id_characters = 200;
 /// Holds what a request asks the model, and how the answers become its reply.
 struct NoteRequest {
   std::vector<notes::Note> input = {};
-  std::function<nlohmann::ordered_json(const std::vector<NoteResult>&)> reply = {};
+  std::function<Result<nlohmann::ordered_json>(const std::vector<NoteResult>&)> reply = {};
   std::string version = {};  ///< of the reply; empty: the service's own
   std::string warning = {};  ///< for the log
 

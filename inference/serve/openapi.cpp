@@ -67,16 +67,22 @@ ApiJson api_row_schema(const task::TaskConfig& task, const ResultRows& table, bo
       cells[column.name] = ApiJson::parse(column.schema);
     cells["kind"] = {{"type", "string"}, {"enum", suggested_values(task)}};
   } else {
-    const auto add = [&cells](const std::string& column, const ApiJson& schema) {
+    const auto add = [&](const std::string& column, const ApiJson& schema) {
       cells[column] = schema;
-      cells[column].update({{"nullable", true}, {"description", "Null for a blank note."}});
+      cells[column]["nullable"] = true;
+      cells[column].emplace("description",
+                            table.triage() == nullptr
+                                ? "Null for a blank note."
+                                : "Null for a blank note; a field also if `review` lists it.");
     };
     for (const task::LabelField& field : label_fields(task)) {
       ApiJson value{{"type", "string"}, {"enum", task::values_of_field(task.labels, field.name)}};
       if (!field.multi_label) value["enum"].push_back(nullptr);
       add(field.column(), field.multi_label ? ApiJson{{"type", "array"}, {"items", value}} : value);
     }
-    for (const std::string& label : task.labels) add("p_" + label, fraction);
+    for (const LabelColumn& column : table.of_labels())
+      add(column.name, ApiJson::parse(column.schema));
+    for (const std::size_t label : table.shown_labels()) add("p_" + task.labels[label], fraction);
   }
   if (is_marked) cells[notes::origin_field] = {{"type", "string"}};
   ApiJson row{{"type", "object"}, {"properties", cells}};

@@ -14,6 +14,7 @@
 #include "base/sha256.hpp"
 #include "inference/pipeline/case_labels.hpp"
 #include "inference/pipeline/model_digest.hpp"
+#include "inference/review/triage.hpp"
 #include "inference/session/model_origin.hpp"
 #include "inference/tables/job_notes.hpp"
 #include "inference/tables/resumable_file.hpp"
@@ -71,7 +72,7 @@ struct NoteTableWriter {
     const task::TaskConfig& task = pipeline.task();
     const std::string asked =
         pipeline.classifies()
-            ? "--per " + options.per
+            ? "--per " + options.per + pipeline.models().triage_digest
             : fmt::format("{} {}{}", pipeline.request().is_free, pipeline.threshold(),
                           pipeline.models().details_digest());
     // A nightly job that began without the mark does not repeat its notes because of it.
@@ -160,7 +161,11 @@ struct NoteTableWriter {
     const std::size_t end = counts["items"] + part.size();
     std::string text = counts["items"] == 0 ? lines.printer().header() : "";
     if (!part.empty()) {
-      HIPPOCRYPT_TRY(const std::vector<NoteResult> found, results(part));
+      HIPPOCRYPT_TRY(std::vector<NoteResult> found, results(part));
+      if (const auto& triage = pipeline.models().triage) {
+        HIPPOCRYPT_TRY_VOID(
+            triage->apply(found, chosen.has_groups(), options.reading.kept_fields.size()));
+      }
       for (const NoteResult& result : found) {
         count_result(pipeline, options.per, result, counts);
         text += lines.print(result, counts);

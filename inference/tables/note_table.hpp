@@ -12,6 +12,7 @@
 
 #include "base/progress_listener.hpp"
 #include "hippocrypt/result.hpp"
+#include "inference/review/review_options.hpp"
 #include "inference/tables/table_summary.hpp"
 #include "notes/note_stream.hpp"
 
@@ -31,6 +32,7 @@ struct TableOptions {
   /// What a row of labels stands for: also "case", "patient" or "window". fit_table_to_model
   /// replaces "auto".
   std::string per = "note";
+  ReviewOptions review = {};  ///< the caller gives it to add_triage
 };
 
 /// Takes whole lines of a table that goes to no file. Returns false if its reader has had enough.

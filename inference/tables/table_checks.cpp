@@ -33,6 +33,12 @@ const char* table_conflict(const TableOptions& options, const TableFormat& forma
   const bool is_brat = format.layout == "brat", is_omop = format.layout == "omop";
   if (options.per != "note" && (!format.layout.empty() || options.min_uncertainty))
     return "suggestions, NOTE_NLP and --min-uncertainty are about whole notes; leave out --per";
+  if (!options.review.has_target() && !options.review.file.empty())
+    return "--review needs a target; add --accuracy or --recall";
+  if (options.review.has_target() && (options.per == "patient" || options.per == "window"))
+    return "thresholds hold for cases and notes; leave out --per, or give --case patient";
+  if (options.review.has_target() && (format.is_for_annotators() || options.min_uncertainty))
+    return "a target has its own queue; write a table, and then tasks with `hippocrypt review`";
   if (is_brat && !type.has_key("kinds"))
     return "brat has no labels for a whole note; use --format label-studio or doccano";
   if (is_brat && !is_file) return "brat reads a folder; name a new one with --output";
@@ -118,7 +124,7 @@ std::vector<Notice> table_warnings(const TableOptions& options, const TableForma
                                    const notes::NoteFileReport& report, std::size_t unnamed,
                                    const Pipeline& pipeline) {
   std::vector<Notice> warnings;
-  if (!pipeline.classifies()) warn_of_offsets(report, warnings);
+  if (!pipeline.classifies() || pipeline.task().matches_names()) warn_of_offsets(report, warnings);
   std::ranges::copy(pipeline.warnings(), std::back_inserter(warnings));
   if (options.per == "patient" && unnamed > 0) {
     warnings.push_back(Notice::warning(

@@ -49,11 +49,7 @@ std::string RecordPrinter::header() const {
 
 std::string RecordPrinter::line(const Cells& cells, TableCounts& counts) const {
   HIPPOCRYPT_CHECK(cells.size() == columns.size(), "a row that does not fit its table");
-  if (format.syntax.starts_with("json")) {
-    auto object = nlohmann::ordered_json::object();
-    for (std::size_t i = 0; i < cells.size(); ++i) object[columns[i]] = cells[i];
-    return line_of_object(object, counts);
-  }
+  if (format.syntax.starts_with("json")) return line_of_object(row_object(columns, cells), counts);
   ++counts["records"];
   std::string text;
   for (const nlohmann::ordered_json& cell : cells)

@@ -54,7 +54,7 @@ class TableLines {
   const Pipeline& pipeline_;
   RecordPrinter printer_;
   std::string model_version_, origins_;
-  ResultRows rows_{pipeline_, options_.per == "window"};
+  ResultRows rows_{pipeline_, {options_.per == "window", options_.reading.kept_fields.size()}};
   NlpSource source_ = nlp_source(pipeline_, model_version_);
   LabelingInterface project_ = LabelingInterface::of_task(pipeline_.task());
   std::size_t kept_ = options_.reading.kept_fields.size();

@@ -50,6 +50,11 @@ std::string label_summary(TableCounts& counts, const std::string& per) {
   if (counts["empty"] > 0) text += fmt::format("; {} {} without text", counts["empty"], items);
   if (counts["unlabelled"] > 0)
     text += fmt::format("; {} {}s with none of the labels", counts["unlabelled"], per);
+  if (counts.contains("open")) {
+    text +=
+        fmt::format("\n{} {} have fields that are left for review, and {} more are random checks",
+                    counts["open"], items, counts["checks"]);
+  }
   return text;
 }
 
@@ -59,13 +64,16 @@ void count_result(const Pipeline& pipeline, const std::string& per, const NoteRe
                   TableCounts& counts) {
   if (!pipeline.classifies()) return count_mentions(result, counts);
   counts["windows"] += result.windows;
+  const bool is_open = std::ranges::count(result.open_fields, true) > 0;
+  if (pipeline.models().triage) counts["open"] += is_open ? 1U : 0U;
+  if (result.is_check && !is_open) ++counts["checks"];
   if (result.probabilities.empty()) {
     ++counts["empty"];
   } else if (per == "window") {
     for (const auto& labels : result.window_labels) {
       if (labels.empty()) ++counts["unlabelled"];
     }
-  } else if (result.labels.empty()) {
+  } else if (result.labels.empty() && !is_open) {
     ++counts["unlabelled"];
   }
 }

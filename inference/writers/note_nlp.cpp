@@ -9,6 +9,7 @@
 #include "base/characters.hpp"
 #include "base/sha256.hpp"
 #include "base/utf8.hpp"
+#include "inference/pipeline/label_evidence.hpp"
 #include "inference/writers/link_columns.hpp"
 #include "notes/origin_marks.hpp"
 #include "task/config/counted_value.hpp"
@@ -26,6 +27,14 @@ std::string nlp_text_cell(std::string_view text) {
   cell.resize(cell.size() - unfinished_utf8_suffix(cell));
   std::ranges::replace(cell, '\0', ' ');
   return cell;
+}
+
+/// A line that holds only "\." would end psql's \copy, even between quotes.
+std::string nlp_snippet(std::string_view text) {
+  std::string snippet = nlp_text_cell(text);
+  std::ranges::replace_if(
+      snippet, [](char c) { return c == '\n' || c == '\r'; }, ' ');
+  return snippet;
 }
 
 std::string nlp_modifier_value(std::string_view text) {
@@ -134,15 +143,16 @@ std::vector<NoteNlpRow> note_nlp_rows(const NoteResult& note, std::int64_t note_
       return characters.part(place.begin - std::min(place.begin, context), place.end + context);
     };
     while (context > 0 && with_context().size() > nlp_text_bytes) --context;
-    std::string snippet = nlp_text_cell(with_context());
-    // A line that holds only "\." would end psql's \copy, even between quotes.
-    std::ranges::replace_if(
-        snippet, [](char c) { return c == '\n' || c == '\r'; }, ' ');
-    add(snippet, std::to_string(begin), mention.value.substr(0, mention.value.find("\n\\.")),
-        status);
+    add(nlp_snippet(with_context()), std::to_string(begin),
+        mention.value.substr(0, mention.value.find("\n\\.")), status);
   }
   for (const LabelProbability& label : note.labels) {
-    add(nullptr, nullptr, label.label,
+    const auto& all = source.learned.labels;
+    const auto evidence = find_evidence(
+        note, static_cast<std::size_t>(std::ranges::find(all, label.label) - all.begin()));
+    const bool is_placed = evidence && evidence->bytes.end > 0;
+    add(evidence ? Cell(nlp_snippet(evidence->text)) : Cell(),
+        is_placed ? Cell(std::to_string(evidence->characters.begin)) : Cell(), label.label,
         {nullptr, nullptr, fmt::format("kind=label;confidence={}{}", label.probability, origin)});
   }
   return rows;

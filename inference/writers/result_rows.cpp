@@ -6,12 +6,18 @@
 
 namespace hippocrypt::app {
 
-ResultRows::ResultRows(const Pipeline& pipeline, bool per_window)
-    : task_{pipeline.task()}, per_window_{per_window} {
+ResultRows::ResultRows(const Pipeline& pipeline, RowOptions options)
+    : task_{pipeline.task()}, per_window_{options.per_window}, triage_{pipeline.models().triage} {
   if (pipeline.classifies()) {
-    if (per_window) names_ = {"begin", "end", "tokens"};
-    for (const task::LabelField& field : fields_) names_.push_back(field.column());
-    for (const std::string& label : task_.labels) names_.push_back("p_" + label);
+    if (per_window_) names_ = {"begin", "end", "tokens"};
+    if (!per_window_) of_labels_ = label_columns(task_, triage_ != nullptr, options.kept_fields);
+    for (const task::LabelField& field : fields_) {
+      names_.push_back(field.column());
+      if (is_too_wide(task_, field) && !per_window_ && !options.has_all_probabilities) continue;
+      for (std::size_t i = 0; i < field.size; ++i) shown_labels_.push_back(field.first + i);
+    }
+    for (const LabelColumn& column : of_labels_) names_.push_back(column.name);
+    for (const std::size_t label : shown_labels_) names_.push_back("p_" + task_.labels[label]);
     return;
   }
   for (const MentionColumn& column : mention_columns()) {
@@ -27,19 +33,23 @@ bool ResultRows::remove_column(std::string_view name) {
   return std::erase(names_, name) > 0;
 }
 
-/// Appends the fields and the probabilities to `cells`; without probabilities, they are null.
-Cells ResultRows::label_row(Cells cells, std::span<const LabelProbability> labels,
+/// Appends all columns about labels to `cells`; without probabilities, they are null.
+Cells ResultRows::label_row(Cells cells, const NoteResult& result,
+                            std::span<const LabelProbability> labels,
                             std::span<const double> probabilities) const {
-  for (const task::LabelField& field : fields_) {
-    if (probabilities.empty()) break;
+  if (probabilities.empty()) {
+    cells.resize(names_.size());
+    return cells;
+  }
+  for (std::size_t index = 0; const task::LabelField& field : fields_) {
     Cell chosen = Cell::array();
     for (const LabelProbability& one : labels) {
       if (one.label.starts_with(field.prefix())) chosen.push_back(field.value_of(one.label));
     }
-    cells.push_back(field.multi_label ? chosen : chosen.front());
+    cells.push_back(result.is_open(index++) ? Cell{} : field.multi_label ? chosen : chosen.front());
   }
-  for (const double probability : probabilities) cells.emplace_back(as_in_table(probability));
-  cells.resize(names_.size());
+  for (const LabelColumn& column : of_labels_) cells.push_back(column.cell(result));
+  for (const std::size_t i : shown_labels_) cells.emplace_back(as_in_table(probabilities[i]));
   return cells;
 }
 
@@ -53,35 +63,49 @@ std::vector<Cells> ResultRows::rows(const NoteResult& result) const {
     }
   }
   if (task_.labels.empty()) return rows;
-  if (!per_window_) return {label_row({}, result.labels, result.probabilities)};
+  if (!per_window_) {
+    rows.push_back(label_row({}, result, result.labels, result.probabilities));
+    return rows;
+  }
   const CharacterIndex characters{result.document};
   for (std::size_t w = 0; w < result.by_window.size(); ++w) {
     const task::WindowLabels& window = result.by_window[w];
     const notes::TextPlace place = characters_at(characters, window.place);
-    rows.push_back(label_row({place.begin, place.end, window.tokens}, result.window_labels.at(w),
-                             window.probabilities));
+    rows.push_back(label_row({place.begin, place.end, window.tokens}, result,
+                             result.window_labels.at(w), window.probabilities));
   }
-  if (rows.empty()) rows.push_back(label_row({nullptr, nullptr, 0}, {}, {}));
+  if (rows.empty()) rows.push_back(label_row({nullptr, nullptr, 0}, result, {}, {}));
   return rows;
 }
 
 nlohmann::ordered_json ResultRows::objects(const NoteResult& result) const {
   auto objects = nlohmann::ordered_json::array();
-  for (Cells& cells : rows(result)) {
-    auto& object = objects.emplace_back();
-    for (std::size_t i = 0; i < cells.size(); ++i) object[names_[i]] = std::move(cells[i]);
-  }
+  for (Cells& cells : rows(result)) objects.push_back(row_object(names_, std::move(cells)));
   return objects;
+}
+
+nlohmann::ordered_json row_object(std::span<const std::string> names, Cells cells) {
+  // An object's operator[] would search all earlier keys, of which there may be thousands.
+  Cell::object_t object;
+  object.reserve(cells.size());
+  for (std::size_t i = 0; i < cells.size(); ++i) object.emplace_back(names[i], std::move(cells[i]));
+  return object;
 }
 
 std::string cell_text(const Cell& cell) {
   if (cell.is_null()) return {};
   if (cell.is_boolean()) return cell.get<bool>() ? "yes" : "no";
+  if (cell.is_number_float() && std::isfinite(cell.get<double>())) {
+    char text[32];  // This is what dump() prints, without the cost of its serializer.
+    return {text, nlohmann::detail::to_chars(text, std::end(text), cell.get<double>())};
+  }
   if (cell.is_number()) return cell.dump();
   if (cell.is_string()) return cell.get<std::string>();
   if (!cell.empty() && cell.front().is_object())
     return cell.dump(-1, ' ', false, Cell::error_handler_t::replace);
-  return fmt::to_string(fmt::join(cell.get<std::vector<std::string>>(), "; "));
+  std::vector<std::string> texts;
+  std::ranges::transform(cell, std::back_inserter(texts), cell_text);
+  return fmt::to_string(fmt::join(texts, "; "));
 }
 
 }  // namespace hippocrypt::app

@@ -44,5 +44,5 @@ def id_columns(given: GivenNotes, names: str, *, is_required: bool) -> list[list
         raise ValueError(f"the notes have no column '{names}' for their cases")
     if "patient" in given.ids:
         warnings.warn(f"the notes lack the column '{names}' that named the model's cases, so each is answered alone; "
-                      "name their cases with case=", HippocryptWarning, stacklevel=5)
+                      "name their cases with case=", HippocryptWarning, stacklevel=6)
     return []

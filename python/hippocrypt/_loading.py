@@ -33,7 +33,8 @@ class LoadedModel:
     def open(self, flags: dict[str, object]) -> dict[str, Any]:
         """Loads the model for the first time, and returns its description."""
         found = self._start(flags)
-        self._flags = {**flags, "run": None, "model": found["model"] or None, "adapter": found["adapter"] or None}
+        self._flags = {**flags, "run": None, "model": found["model"] or None, "adapter": found["adapter"] or None,
+                       "review": found["review"] or None}
         for key in ("model", "adapter", "site", "hint_cache", "assertion", "codes"):
             if self._flags.get(key) and (path := Path(str(self._flags[key]))).exists():
                 self._flags[key] = str(path.absolute())
@@ -71,8 +72,8 @@ class LoadedModel:
                 raise HippocryptError(f"{found['model']} has other weights than when this Model was made; restore "
                                       "them, or make a new Model", 1, code="mismatch")
             if self._details not in ("", found["details"]):
-                raise HippocryptError("the terminology or the model for assertions has changed since this Model was "
-                                      "made; restore it, or make a new Model", 1, code="mismatch")
+                raise HippocryptError("the terminology, the thresholds or the model for assertions has changed since "
+                                      "this Model was made; restore it, or make a new Model", 1, code="mismatch")
             self._fingerprint, self._details = found["fingerprint"], found["details"]
             return found
         except BaseException:

@@ -24,11 +24,11 @@ REQUEST_NOTES, REQUEST_CHARACTERS = 512, 1 << 20
 
 
 class Model:
-    """A model for classification or extraction that stays loaded. No note is written to disk.
+    """A model for classification or extraction that stays loaded. Only a review queue puts notes on the disk.
 
     `source` is a Run, the name or folder of one, an adapter, or a whole model. Keywords are flags of `extract` and
-    `classify`, such as threads=2, labels=[...], codes="terms.csv", assertion= with a second run, and model= for a
-    base model that has moved.
+    `classify`, such as threads=2, labels=[...], accuracy=0.95, codes="terms.csv", assertion= with a second run, and
+    model= for a base model that has moved.
     Threads may share it. A pickled copy carries the adapter, and is loaded once in each process that uses it.
     """
 
@@ -64,11 +64,11 @@ class Model:
     def predict(self, notes: Texts, *, text: str | None = None, case: Cases = None) -> Any:  # noqa: ANN401
         """Returns the label of a string, a list for a list, and a Series for a Series or a DataFrame.
 
-        A blank note has None, and with multi_label each note has a list. `text` names the column of a DataFrame.
+        A blank note or a field for review has None, and with multi_label a note has a list. `text` names a column.
         With fields, a note has a dict, and a Series becomes a DataFrame. Each note gets the answer for its whole case:
         `case` is "note", "patient", a column or an ID for each note, and by default what the model has learned.
         """
-        given, found = self._classified(notes, text, case)
+        given, found = self._unmarked(notes, text, case)
         rows = given.result(found, self.fields or ["label"], {})
         if given.index is not None:
             return rows.to_pandas() if self.fields else rows.to_pandas()["label"]
@@ -77,10 +77,19 @@ class Model:
 
     def predict_proba(self, notes: Texts, *, text: str | None = None, case: Cases = None) -> Any:  # noqa: ANN401
         """Returns each label's probability: a dict, a list of dicts, or a DataFrame with a column for each label."""
-        given, found = self._classified(notes, text, case)
+        given, found = self._unmarked(notes, text, case, all=True)
         rows = given.result([(place, {label: row[f"p_{label}"] for label in self.labels}) for place, row in found],
                             list(self.labels), {})
         rows.dtypes = dict.fromkeys(self.labels, "float64")
+        return rows[0] if isinstance(notes, str) else in_form_of(given, rows)
+
+    def classify(self, notes: Texts, *, text: str | None = None, case: Cases = None) -> Any:  # noqa: ANN401
+        """Returns the row of `hippocrypt classify` for each note's case, with its evidence and its fields for review.
+
+        The evidence names its note by the ID as a text, or else by the position.
+        """
+        given, found, columns = self._classified(notes, text, case)
+        rows = given.result(found, columns, {})
         return rows[0] if isinstance(notes, str) else in_form_of(given, rows)
 
     def extract(self, notes: Texts, *, threshold: float | None = None, text: str | None = None,  # noqa: PLR0913
@@ -124,14 +133,18 @@ class Model:
                 raise ValueError(f"the notes have no column '{named[role]}'")
         return given
 
-    def _classified(self, notes: Texts, text: str | None,
-                    case: Cases) -> tuple[GivenNotes, list[tuple[int, dict[str, Any]]]]:
+    def _classified(self, notes: Texts, text: str | None, case: Cases,
+                    **request: bool) -> tuple[GivenNotes, list[tuple[int, dict[str, Any]]], list[str]]:
         given = self._given(notes, text=text)
         cases = positions_by_case(given, case, self._case)
-        found, columns = self._rows(given, cases=cases, ask="rows", task="classification")
+        return given, *self._rows(given, None, cases, ask="rows", task="classification", by_case=bool(cases), **request)
+
+    def _unmarked(self, notes: Texts, text: str | None, case: Cases,
+                  **request: bool) -> tuple[GivenNotes, list[tuple[int, dict[str, Any]]]]:
+        given, found, columns = self._classified(notes, text, case, **request)
         if "hippocrypt_origin" in columns:
-            warnings.warn("these labels come from a model without noise and cannot carry its mark, so train no private "
-                          "model on them; hippocrypt.classify keeps the mark", HippocryptWarning, stacklevel=3)
+            warnings.warn("these labels come from a model without noise, or from thresholds, and cannot carry its mark, "
+                          "so train no private model on them; classify keeps the mark", HippocryptWarning, stacklevel=3)
         return given, found
 
     def _rows(self, given: GivenNotes, threshold: float | None = None, cases: list[list[int]] | None = None,
@@ -145,10 +158,12 @@ class Model:
                 raise ValueError("the threshold must be between 0 and 1")
             request["threshold"] = float(threshold)
         texts = given.texts()
+        ids = list(zip(given.id_texts("patient", [""] * len(texts)), given.id_texts("note", range(len(texts)))))
         by_note: dict[int, list[dict[str, Any]]] = {}
         for piece in pieces_of(texts, cases or [[place] for place in range(len(texts))]):
             places = [place for case in piece for place in case]
             answer = self._loaded.ask({**request, "texts": [texts[place] for place in places],
+                                       "ids": [ids[place] for place in places],
                                        "cases": list(map(len, piece)), "are_prompts": "prompt" in given.fields})
             by_note.update(zip(places, answer["rows"]))
         return [(place, row) for place in range(len(texts)) for row in by_note[place]], answer["columns"]

@@ -38,6 +38,7 @@ class Rows(Table[Dict[str, Any]]):
         for name in names:
             cells = [row.get(name) for row in self]
             dtype = "float64" if name.startswith("p_") else DTYPES.get(name, None if cells else object)
+            dtype = "Int64" if name.endswith(("evidence_begin", "evidence_end")) else dtype
             if any(isinstance(cell, (str, list)) for cell in cells):  # A field may have any name, such as p_stage.
                 dtype = None
             dtype = "Int64" if dtype == "int64" and None in cells else dtype
@@ -82,6 +83,10 @@ class GivenNotes:
         if name is None:
             raise ValueError("these notes are conversations or instructions; pass the column with their documents")
         return list(map(text_of, self.frame[name].tolist()))
+
+    def id_texts(self, role: str, default: Iterable[object]) -> list[str]:
+        """Returns each note's ID of the patient or the note as a text."""
+        return list(map(str, self.frame[self.ids[role]].tolist() if role in self.ids else default))
 
     def lines(self, position: str) -> Iterable[bytes]:
         """Returns the notes as JSON Lines, with their positions in a further field."""

@@ -21,7 +21,7 @@ POSITION = "input_row"
 #: These flags open the model, and decide which columns its table has.
 COLUMN_FLAGS = ("model", "run", "adapter", "site", "engine", "device", "precision", "labels", "multi_label", "per",
                 "keep", "kind", "kinds", "label_names", "template", "window", "threads", "hint_cache", "codes",
-                "link", "links")
+                "link", "links", "accuracy", "recall", "review")
 #: These lists of a configuration are flags that take one value at a time.
 SINGULAR = {"kinds": "kind", "attributes": "attribute", "code_limits": "code_limit", "links": "link"}
 
@@ -35,7 +35,7 @@ def classify(notes: Notes | Iterable[str], *, adapter: str | Path | Run | None =
     `notes` is a DataFrame, a Series, a list of texts or a path. Each call loads the model; a Model stays loaded.
     `adapter` knows its labels and its base model. Without one, give `model` and labels=[...].
     `output` keeps the rows as JSON Lines, and lets the same call continue after an interrupt.
-    Other keywords are flags of the command, such as case="stay_id", per="note" and keep=["ward"].
+    Other keywords are flags of the command, such as case="stay_id", accuracy=0.95 and keep=["ward"].
     """
     return rows_of("classify", notes, output, {**model_flags(adapter, model, runs), **(read_options or {}), **flags})
 

@@ -44,7 +44,13 @@ std::string marked_html(const MarkedNote& note, std::map<std::string, std::size_
 
 std::string error_html(const ModelError& one) {
   std::string what = one.value.empty() ? one.expected : fmt::format("{} ({})", one.value, one.kind);
+  if (one.value.empty() && !one.kind.empty()) what.insert(0, one.kind + " = ");
   if (!one.predicted.empty()) what += ", predicted as " + one.predicted;
+  if (one.value.empty() && one.end > one.begin) {
+    what += fmt::format(" · {}{}, characters {} to {}",
+                        one.patient.empty() ? "" : one.patient + ", note ", one.note, one.begin,
+                        one.end);
+  }
   return fmt::format(
       "<li><strong>{} ×</strong> {}<p class=\"passage\">{}<mark "
       "class=\"k1\">{}</mark>{}</p></li>\n",

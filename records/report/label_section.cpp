@@ -35,6 +35,25 @@ std::string label_table(const LabelResults& results) {
                     rows);
 }
 
+std::string trade_section(const LabelResults& results) {
+  std::string body;
+  for (const TradeTable& table : results.trade) {
+    std::vector<HtmlColumn> columns;
+    for (const std::string& name : table.rows.front())
+      columns.push_back({name, columns.empty() ? "name" : "number"});
+    body += html_table(columns, {table.rows.begin() + 1, table.rows.end()}) +
+            html_paragraph(table.caption);
+  }
+  if (body.empty()) return {};
+  body += line_chart({"Accuracy of the surest answers on held-out patients",
+                      "answered (%)",
+                      "accuracy (%)",
+                      results.curves,
+                      {{90, "90 %"}, {95, "95 %"}, {97, "97 %"}},
+                      "targets"});
+  return html_section("Answering only when sure", body);
+}
+
 }  // namespace
 
 std::string label_section(const ReportData& data) {
@@ -44,7 +63,8 @@ std::string label_section(const ReportData& data) {
     if (!field.adapters.empty()) tables += label_table(field);
   }
   return html_section("Classification",
-                      tables + html_paragraph("The 95 % confidence intervals are over patients."));
+                      tables + html_paragraph("The 95 % confidence intervals are over patients.")) +
+         trade_section(*data.labels);
 }
 
 }  // namespace hippocrypt::app

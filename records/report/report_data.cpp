@@ -66,6 +66,19 @@ LabelResults label_results_in(const nlohmann::json& value) {
   return results;
 }
 
+LabelResults label_results_with_trade(const nlohmann::json& value) {
+  LabelResults results = label_results_in(value);
+  results.trade = trade_tables(value);
+  for (const auto& field : value.value("answered", nlohmann::json::array())) {
+    results.curves.push_back({field.at("field"), {}});
+    for (const auto& point : field.at("curve")) {
+      results.curves.back().points.push_back(
+          {100 * point.at("share").get<double>(), 100 * point.at("accuracy").get<double>()});
+    }
+  }
+  return results;
+}
+
 }  // namespace
 
 void use_titles(ReportData& data) {
@@ -113,7 +126,7 @@ Result<std::optional<LabelResults>> load_label_results(const std::filesystem::pa
   federation::JsonFormat format = scores_format(task::report_version);
   format.newest_version = task::field_report_version;
   format.max_bytes *= 8;  // Each of thousands of labels has its scores.
-  return load_json(run_folder / "classification.json", format, label_results_in);
+  return load_json(run_folder / "classification.json", format, label_results_with_trade);
 }
 
 }  // namespace hippocrypt::app

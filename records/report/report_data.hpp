@@ -13,9 +13,11 @@
 #include "hippocrypt/result.hpp"
 #include "privacy/statement/wording.hpp"
 #include "records/plot/epsilon_plot.hpp"
+#include "records/report/chart.hpp"
 #include "records/report/reported_view.hpp"
 #include "records/runs/model_examples.hpp"
 #include "records/runs/own_model.hpp"
+#include "records/runs/trade_tables.hpp"
 #include "records/runs/verdict.hpp"
 
 namespace hippocrypt::app {
@@ -72,6 +74,8 @@ struct LabelResults {
   std::uint64_t cases = notes;
   std::string name = {};                  ///< of a field
   std::vector<LabelResults> fields = {};  ///< with named fields, only these have scores
+  std::vector<TradeTable> trade = {};
+  std::vector<ChartSeries> curves = {};  ///< accuracy by the share that is answered, in percent
 };
 
 struct ReportData {

@@ -66,6 +66,9 @@ function fieldScores({ fields, models: [base, tuned], untrained_base: isUntraine
     table([{ name: "Field" }, ...numbers("Cases", "Accuracy", "Most frequent answer", "Macro F1", "Micro F1")], rows, { class: "rows confusion", "aria-label": "Scores by field" }), details];
 }
 
+const tradeView = (tables) => tables && [element("h2", {}, "Answering only when sure"), tables.map(({ rows: [[first, ...header], ...rows], caption }) =>
+  [table([{ name: first }, ...numbers(...header)], rows, { class: "rows", "aria-label": `Answering only when sure: ${first}` }), hint(caption)])];
+
 const scoredUnits = ({ cases, notes, fields, unit }) => (fields || unit === "case" ? `${whole(cases)} cases` : `${whole(notes)} notes`);
 
 const leftOut = { notes_without_label: "notes without a usable label", notes_without_facts: "notes without annotations", facts_of_other_kinds: "facts of other kinds" };
@@ -74,6 +77,6 @@ export const scoresView = (scores, filter) => [
   paragraph(`${scores.untrained_base ? "The model was" : "The base model and the fine-tuned one were"} scored on ${scoredUnits(scores)} of ${whole(scores.patients)} ${scores.scored === "heldout" ? "held-out " : ""}patients.`),
   scores.scored === "all" && hint("Notes that the model was trained on flatter it."),
   Object.entries(leftOut).map(([key, what]) => scores[key] > 0 && warning(`${whole(scores[key])} ${what} are left out.`)),
-  (scores.fields ? fieldScores : scores.labels ? labelScores : factScores)(scores, filter), element("h2", {}, "Errors of the fine-tuned model"),
+  (scores.fields ? fieldScores : scores.labels ? labelScores : factScores)(scores, filter), tradeView(scores.trade), element("h2", {}, "Errors of the fine-tuned model"),
   row(Object.entries(scores.errors ?? {}).sort(([, a], [, b]) => b - a)
     .map(([error, count]) => button(`${error}: ${whole(count)}`, () => filter({ "is.kind": "", "is.expected": "", "is.predicted": "", "is.error": error }))))];

@@ -3,6 +3,7 @@ import { showBudget } from "./budget.js";
 import { showComparison } from "./compare.js";
 import { showPlayground } from "./playground.js";
 import { showResult } from "./result.js";
+import { showReview } from "./review.js";
 import { showRun } from "./run.js";
 import { showRuns } from "./runs.js";
 import { showStudy } from "./study.js";
@@ -11,7 +12,7 @@ import { showWizard } from "./wizard.js";
 
 const page = document.getElementById("page");
 const pages = { "": showRuns, runs: showRun, new: showWizard, try: showPlayground, budget: showBudget,
-  compare: showComparison, use: showUse, result: showResult, study: showStudy };
+  compare: showComparison, use: showUse, result: showResult, review: showReview, study: showStudy };
 const parents = { runs: "", compare: "", try: "use", result: "use" };
 
 let leave = () => {};

@@ -17,12 +17,20 @@ function factsView(text, facts, kinds, title) {
       table(columns, facts.map(cells), { class: "rows", "aria-label": `${title}: facts` }))];
 }
 
+/** A field with several values has a list, and any other one sentence. Older models have neither. */
+function evidenceView(found, column) {
+  const all = Array.isArray(found[column]) ? found[column] : [{ text: found[column], begin: found[`${column}_begin`] }];
+  return column in found && all.map(({ value, text, begin }) => element("p", { class: "passage user-text" }, value && `${value}: `,
+    begin === null ? text : [element("mark", { class: "k0" }, text), ` (from character ${begin})`]));
+}
+
 function labelsView(found, { labels, label_names: names, fields }) {
   const mostValues = fields.length > 0 ? 5 : 50;
   const values = (column, prefix) => {
     const nameOf = (value) => (names.length > 0 ? `${value} (${names[labels.indexOf(prefix + value)]})` : value);
     const all = labels.filter((label) => label.startsWith(prefix)).map((label) => [label.slice(prefix.length), found[`p_${label}`]]).sort(([, a], [, b]) => b - a);
     return [element("p", { class: "figure user-text" }, [found[column]].flat().map(nameOf).join(", ") || "None of the labels"),
+      evidenceView(found, prefix ? `${column}_evidence` : "evidence"),
       shares(all.slice(0, mostValues).map(([value, share]) => [nameOf(value), share, percent(share)])),
       all.length > mostValues && hint(`These are the likeliest of ${all.length}.`)];
   };

@@ -18,7 +18,7 @@ async function deleteResult(name) {
 export async function showResult(content, name) {
   const { request } = await get(jobPath(name));
   const [status, outcome, failures] = [part(), part(), element("div")];
-  const rows = new ResultTable(name, request.keep.length, request.work === "evaluation");
+  const rows = new ResultTable(name, request.keep.length, request.work === "evaluation", request.task === "classification");
   const filter = (changes) => {
     rows.filter(changes);
     rows.view.scrollIntoView();
@@ -31,6 +31,7 @@ export async function showResult(content, name) {
     status.draw(job.status, badge);
     outcome.draw(job.status, () => [isFinished && summary(job.result), !isActive(job) && row(
       isFinished && link("Download the whole table", jobPath(name, "/table"), { class: "button main", download: true }),
+      request.accuracy && link("Review the open cases", pageOf("review", request.run)),
       action("Delete the result", () => deleteResult(name), failures, { class: "danger" }))]);
     if (job.status === loaded.status && (!isActive(job) || Date.now() - loaded.time < 3000)) return;
     await rows.load();

@@ -4,9 +4,13 @@ import { button, element, field, fill, part, percent, problem, row, select, tabl
 import { errorsView } from "./marked_text.js";
 import { get, jobPath } from "./server.js";
 
-function rowsView({ columns, rows }, keptColumns) {
+/** A field may have any name, such as p_stage or confidence. Its own columns of probabilities tell it apart. */
+const isProbability = (name, columns) => name.startsWith("p_") && !/_(evidence(_note|_begin|_end)?|likeliest(_p)?)$/.test(name) &&
+  !columns.some((other) => other.startsWith(`p_${name}=`) || other === `${name}_likeliest`);
+
+function rowsView({ columns, rows }, keptColumns, areLabels) {
   const ownColumns = columns.length - keptColumns - Number(columns.at(-1) === "hippocrypt_origin");
-  const isShare = columns.map((name, i) => i < ownColumns && (name === "confidence" || name.startsWith("p_")));
+  const isShare = columns.map((name, i) => i < ownColumns && (areLabels ? isProbability(name, columns) : name === "confidence"));
   const cssOf = (i) => (isShare[i] ? "number" : widthOf(rows, i));
   return table(columns.map((name, i) => ({ name, css: cssOf(i) })),
     rows.map((cells) => cells.map((cell, i) => (isShare[i] && cell !== "" ? percent(Number(cell)) : cell))), { class: "rows", "aria-label": "Rows" });
@@ -14,9 +18,9 @@ function rowsView({ columns, rows }, keptColumns) {
 
 /** The last `keptColumns` were copied from the notes, and are shown as they are. Errors have shorter pages. */
 export class ResultTable {
-  constructor(job, keptColumns, areErrors) {
+  constructor(job, keptColumns, areErrors, areLabels) {
     const pageRows = areErrors ? 10 : 50;
-    Object.assign(this, { job, keptColumns, areErrors, pageRows, query: {}, offset: 0, turn: 0, rows: part(), lists: part({ class: "contents" }) });
+    Object.assign(this, { job, keptColumns, areErrors, areLabels, pageRows, query: {}, offset: 0, turn: 0, rows: part(), lists: part({ class: "contents" }) });
     this.count = element("span", { role: "status" });
     this.previous = button("Previous", () => this.load(this.offset - pageRows));
     this.next = button("Next", () => this.load(this.offset + pageRows));
@@ -53,8 +57,8 @@ export class ResultTable {
     this.view.hidden = columns.length === 0;
     this.lists.draw([values, columns], () => [
       Object.entries(values).filter(isOffered).map(([name, all]) => list(name[0].toUpperCase() + name.slice(1), `is.${name}`, all.filter(Boolean))),
-      columns.includes("confidence") && list("Confidence", "confidence", ["0.001", "0.1", "0.5", "0.9"].map((least) => [least, `from ${percent(Number(least))}`]))]);
-    this.rows.draw(rows, () => rows.length > 0 && (this.areErrors ? errorsView(page) : rowsView(page, this.keptColumns)));
+      !this.areLabels && columns.includes("confidence") && list("Confidence", "confidence", ["0.001", "0.1", "0.5", "0.9"].map((least) => [least, `from ${percent(Number(least))}`]))]);
+    this.rows.draw(rows, () => rows.length > 0 && (this.areErrors ? errorsView(page) : rowsView(page, this.keptColumns, this.areLabels)));
     fill(this.count, matches === 0 ? "No rows" : `Rows ${whole(this.offset + 1)} to ${whole(this.offset + rows.length)} of ${whole(matches)}`,
       matches < total && ` (${whole(total)} without the filter)`);
     this.previous.disabled = this.offset === 0;

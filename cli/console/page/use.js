@@ -12,13 +12,17 @@ async function startJob(request) {
   location.hash = pageOf("result", (await post("/api/jobs", request)).job);
 }
 
-function fileView({ run }, details) {
+const targets = [["", "Every field of every case"], ...[90, 95, 97].map((one) => [`${one / 100}`, `Only what is right in ${one} % of cases`])];
+
+function fileView({ run, task }, details) {
+  const accuracy = select("accuracy", targets, "");
   const [place, failures] = [element("div"), element("div")];
   const form = (source) => {
     const boxes = source.columns.map((value) => checkbox({ value }));
-    const start = () => startJob({ work: "table", run, notes: source.request, ...details.request(),
+    const start = () => startJob({ work: "table", run, notes: source.request, ...details.request(), accuracy: Number(accuracy.value) || null,
       keep: boxes.filter((box) => box.checked).map((box) => box.value) });
     return [boxes.length > 0 && element("fieldset", {}, element("legend", {}, "Columns to copy into the result"), row(boxes.map((box) => choice(box, box.value)))),
+      task === "classification" && field("Answer", accuracy, "The other fields, and some random checks, go to the page Review."),
       details.view, row(action("Run the file", start, failures, { class: "main" }))];
   };
   return [element("h2", {}, "Which notes?"), singleSource(true, (source) => fill(place, source && form(source))), place, failures];

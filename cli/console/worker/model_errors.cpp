@@ -7,6 +7,7 @@
 #include "common/interrupt.hpp"
 #include "inference/scoring/evaluation.hpp"
 #include "records/runs/invocation.hpp"
+#include "records/runs/trade_tables.hpp"
 #include "records/runs/trained_notes.hpp"
 #include "settings/site_config.hpp"
 
@@ -49,6 +50,8 @@ Result<Json> evaluation_work(const Json& request, const Job& job, JobProgress& p
   };
   HIPPOCRYPT_TRY(Evaluation found, app::evaluate(options, plan, open, progress, interrupt_flag()));
   found.json["errors"] = found.examples.totals;
+  for (const app::TradeTable& table : app::trade_tables(found.json))
+    found.json["trade"].push_back({{"rows", table.rows}, {"caption", table.caption}});
   return std::move(found.json);
 }
 

@@ -4,6 +4,7 @@
 #include "cli/console/worker/works.hpp"
 #include "cli/support/app_names.hpp"
 #include "common/interrupt.hpp"
+#include "inference/scoring/heldout_scores.hpp"
 #include "inference/session/adapter_source.hpp"
 #include "inference/tables/note_table.hpp"
 #include "inference/tables/table_checks.hpp"
@@ -55,7 +56,7 @@ Result<Json> answer_work(const Json& request) {
                                               ? base_pipeline(model)
                                               : Pipeline::open(model, {}, interrupt_flag()));
   HIPPOCRYPT_TRY(const NoteResult result, pipeline.run(note));
-  const ResultRows table{pipeline};
+  const ResultRows table{pipeline, {.has_all_probabilities = true}};
   answer["columns"] = table.columns();
   answer["rows"] = table.rows(result);
   if (result.is_cut_short)
@@ -81,8 +82,12 @@ Result<Json> table_work(const Json& request, const Job& job, JobProgress& progre
                  notes::NoteStream::open(options.input, options.reading, interrupt_flag()));
   for (const Notice& warning : notes::reading_warnings(file.report(), options.input))
     progress.note(warning);
+  HIPPOCRYPT_TRY(auto models, PipelineModels::open(model, interrupt_flag()));
+  if (request.contains("accuracy")) options.review.accuracy = request["accuracy"].get<double>();
+  HIPPOCRYPT_TRY_VOID(
+      add_triage(options.review, {}, options.per == "case", models, progress, interrupt_flag()));
   HIPPOCRYPT_TRY(const auto pipeline,
-                 Pipeline::open(model, {}, interrupt_flag(), file.first_batch()));
+                 Pipeline::create(models, {}, interrupt_flag(), file.first_batch()));
   progress.expect(file.report().notes);
   HIPPOCRYPT_TRY(const auto counts,
                  write_note_table(options, file, pipeline, {}, progress, interrupt_flag()));

@@ -1,0 +1,143 @@
+#!/usr/bin/env python3
+"""Measures what `classify --accuracy` answers, how often its promise fails, and when `eval` notices that.
+
+The corpus is that of registry_fields.py, with names.csv and a column `hospital`. A second call reuses the runs.
+"""
+
+import argparse
+import csv
+import gzip
+import json
+import random
+import subprocess
+from pathlib import Path
+from typing import Any
+
+from local_runs import ROOT
+from registry_fields import FIELDS, Rows
+
+TARGETS = (0.9, 0.95, 0.97)
+
+
+class Registry:
+    def __init__(self, options: argparse.Namespace) -> None:
+        self.program, self.work, self.corpus = options.program.resolve(), options.work, options.corpus.resolve()
+        with gzip.open(self.corpus / "reports.csv.gz", "rt", newline="") as file:
+            self.reports = list(csv.DictReader(file))
+        with (self.corpus / "registry.csv").open(newline="") as file:
+            self.truth = {row["patient_id"]: row for row in csv.DictReader(file)}
+
+    def call(self, *words: str | Path) -> bytes:
+        return subprocess.run([self.program, *words], cwd=self.work, check=True, capture_output=True).stdout
+
+    def write(self, name: str, train: Rows, heldout: Rows) -> str:
+        with (self.work / name).open("w", newline="") as file:
+            table = csv.DictWriter(file, ["patient_id", "split", "text"], extrasaction="ignore")
+            table.writeheader()
+            table.writerows([one | {"split": "train"} for one in train] + [one | {"split": "heldout"} for one in heldout])
+        return name
+
+    def train(self, run: str, train: Rows, heldout: Rows) -> None:
+        if (self.work / "runs" / run).exists():
+            return
+        self.call("init", "--notes", self.write(f"{run}.csv", train, heldout), "--label", ",".join(FIELDS),
+                  "--label-file", self.corpus / "registry.csv", "--names", self.corpus / "names.csv", "--effort=quick",
+                  "--patients", str(len(train)), "--practice", "--epsilon=8", "-o", f"{run}.toml")
+        self.call("train", f"{run}.toml")
+
+    def classify(self, run: str, reports: Rows, *flags: str) -> list[dict[str, Any]]:
+        name = self.write("new.csv", [], reports)
+        return list(json.loads(self.call("classify", name, "--run", run, "--format=json", *flags)))
+
+    def evaluate(self, run: str, *flags: str | Path) -> dict[str, Any]:
+        return dict(json.loads(self.call("eval", "classification", "--run", run, "--no-base", "--json", *flags)))
+
+    def outcomes(self, rows: list[dict[str, Any]], field: str) -> list[bool | None]:
+        """Returns whether each row whose field is known has it right, or None where it is left for review."""
+        known = [(row[field], self.truth[row["patient"]][field]) for row in rows]
+        return [None if given is None else given == true for given, true in known if true]
+
+
+def print_shares(registry: Registry, test: Rows) -> None:
+    print(f"| target | {' | '.join(FIELDS)} |\n|{'---|' * (len(FIELDS) + 1)}")
+    for target in TARGETS:
+        rows, cells = registry.classify("all", test, f"--accuracy={target}"), []
+        for field in FIELDS:
+            outcomes = registry.outcomes(rows, field)
+            given = [one for one in outcomes if one is not None]
+            cells.append(f"{100 * len(given) / len(outcomes):.1f} ({100 * sum(given) / len(given):.1f})" if given else "0")
+        print(f"| {100 * target:g} % | {' | '.join(cells)} |", flush=True)
+
+
+def print_divisions(registry: Registry, heldout: Rows, divisions: int) -> None:
+    """Sets thresholds on 500 of the reports. The truth is the accuracy on all, or with sampling error on the others."""
+    rows = registry.classify("all", heldout)
+    misses = {(where, target, field): 0 for where in ("all", "others") for target in TARGETS for field in FIELDS}
+    for seed in range(divisions):
+        drawn = random.Random(seed).sample(heldout, 500)
+        patients = {one["patient_id"] for one in drawn}
+        scores = registry.evaluate("all", "--data", registry.write("drawn.csv", [], drawn),
+                                   "--label-file", registry.corpus / "registry.csv")
+        for found in scores["answered"]:
+            field = found["field"]
+            for target in found["targets"]:
+                sure = [row for row in rows if row[f"p_{field}={row[field]}"] > target["threshold"]]
+                for where, own in (("all", sure), ("others", [row for row in sure if row["patient"] not in patients])):
+                    outcomes = registry.outcomes(own, field)
+                    misses[where, target["accuracy"], field] += outcomes.count(True) < target["accuracy"] * len(outcomes)
+    for where in ("all", "others"):
+        for goal in TARGETS:
+            print(f"misses of {goal} on {where} in {divisions} divisions:",
+                  {field: misses[where, goal, field] for field in FIELDS}, flush=True)
+
+
+def print_warnings(registry: Registry, hospital: str, target: float) -> None:
+    """Trains and sets thresholds at one institution, and reviews the others' reports ten at a time."""
+    own = [one for one in registry.reports if one["hospital"] == hospital]
+    others = [one for one in registry.reports if one["hospital"] != hospital]
+    random.Random(0).shuffle(others)
+    registry.train(hospital, own[::2], own[1::2])
+    queue = ("--review", "checks.sqlite")
+    (registry.work / queue[1]).unlink(missing_ok=True)
+    rows = registry.classify(hospital, others, f"--accuracy={target}", "--sampling-rate=1", *queue)
+    registry.call("review", *queue, "--format=label-studio", "-o", "tasks.json")
+    tasks = json.loads((registry.work / "tasks.json").read_text())
+    warned: dict[str, str] = {}
+    for count in range(10, 1001, 10):
+        for task in tasks[count - 10:count]:
+            truth = registry.truth[task["data"]["patient_id"]]
+            task["annotations"] = [{"result": [
+                {"from_name": f"field{i}", "value": {"choices": [truth[field] or "(not stated)"]}}
+                for i, field in enumerate(FIELDS)]}]
+        (registry.work / "export.json").write_text(json.dumps(tasks[count - 10:count]))
+        registry.call("review", "export.json", *queue)
+        for one in registry.evaluate(hospital, *queue)["in_use"]:
+            if one["is_missed"]:
+                warned.setdefault(one["field"], f"warned after {count} reviews, {one['checks']} of them of its answers")
+    for field in FIELDS:
+        if given := [one for one in registry.outcomes(rows, field) if one is not None]:
+            print(f"thresholds of {hospital} for {target}, {field}: accuracy {100 * sum(given) / len(given):.1f} in "
+                  f"{len(given)} answers; {warned.get(field, 'no warning')}", flush=True)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("corpus", type=Path)
+    parser.add_argument("work", type=Path)
+    parser.add_argument("--program", type=Path, default=ROOT / "build/release/cli/hippocrypt")
+    parser.add_argument("--divisions", type=int, default=200)
+    parser.add_argument("--hospitals", nargs="*", default=["h01", "h02"], help="whose thresholds are used elsewhere")
+    options = parser.parse_args()
+    options.work.mkdir(parents=True, exist_ok=True)
+    registry = Registry(options)
+    train, development, test = ([one for one in registry.reports if one["split"] == split]
+                                for split in ("train", "development", "test"))
+    registry.train("all", train, development)
+    print_shares(registry, test)
+    for hospital in options.hospitals:
+        print_warnings(registry, hospital, 0.9)
+    print_divisions(registry, development + test, options.divisions)
+
+
+if __name__ == "__main__":
+    main()

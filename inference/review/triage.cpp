@@ -1,0 +1,173 @@
+#include "inference/review/triage.hpp"
+
+#include <fmt/ranges.h>
+
+#include "base/parse.hpp"
+#include "base/utf8.hpp"
+#include "inference/pipeline/label_evidence.hpp"
+#include "notes/reading/cases/reviewed_labels.hpp"
+#include "task/labels/label_task.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+AskedField asked_field(const task::TaskConfig& task, const task::LabelField& field,
+                       const NoteResult& result, std::span<const notes::Note* const> notes,
+                       std::size_t kept_fields) {
+  const auto probabilities = field.of(result.probabilities);
+  AskedField asked{field.column()};
+  for (const std::size_t i : task::chosen_labels(probabilities, field.multi_label))
+    asked.chosen.push_back(field.value_of(task.labels[field.first + i]));
+  for (const std::size_t i : likeliest_labels(probabilities, field.multi_label)) {
+    LikelyValue likely{field.value_of(task.labels[field.first + i]), as_in_table(probabilities[i])};
+    if (const auto found = find_evidence(result, field.first + i, kept_fields)) {
+      likely.note = static_cast<std::size_t>(std::ranges::find(notes, found->note) - notes.begin());
+      likely.begin = found->characters.begin;
+      likely.end = found->characters.end;
+    }
+    asked.likeliest.push_back(std::move(likely));
+  }
+  return asked;
+}
+
+}  // namespace
+
+double field_confidence(std::span<const double> probabilities, bool multi_label) {
+  if (!multi_label) return std::ranges::max(probabilities);
+  double least = 1;
+  for (const double one : probabilities) least = std::min(least, std::max(one, 1 - one));
+  return least;
+}
+
+Result<ReviewGoal> review_goal(const ReviewOptions& options, const task::TaskConfig& task) {
+  if (task.labels.empty())
+    return Error{Errc::invalid_config, "this model does not classify; leave out the target"};
+  const std::size_t equals = options.recall.rfind('=');
+  ReviewGoal goal{options.accuracy.value_or(
+      parse_number<double>(options.recall.substr(equals + 1)).value_or(0))};
+  if (!(goal.target >= 0.5 && goal.target <= 0.9999)) {
+    return Error{Errc::invalid_config,
+                 "a target must lie between 0.5 and 0.9999; write --accuracy 0.95, or --recall "
+                 "LABEL=0.98"};
+  }
+  if (options.accuracy) return goal;
+  const std::string label = options.recall.substr(0, equals == std::string::npos ? 0 : equals);
+  for (const task::LabelField& field : label_fields(task)) {
+    if (std::ranges::count(field.of(task.labels), label) > 0)
+      return ReviewGoal{goal.target, field.column(), field.value_of(label)};
+  }
+  return Error{Errc::invalid_config,
+               fmt::format("--recall names no label of this model; write it as in --recall {}=0.98",
+                           shown(task.labels.back()))};
+}
+
+Triage::Triage(task::TaskConfig task, ReviewGoal goal, double sampling_rate, ReviewQueue queue)
+    : task_{std::move(task)},
+      goal_{std::move(goal)},
+      sampling_rate_{sampling_rate},
+      queue_{std::move(queue)} {
+  goal_.basis = queue_.model().basis;
+  for (const bool by_case : {false, true}) {
+    HeldoutScores scores = by_case ? queue_.model().by_case : queue_.model().by_note;
+    scores.of_fields.resize(fields_.size());
+    scores.of_labels.resize(task_.labels.size());
+    for (std::size_t i = 0; i < fields_.size(); ++i) {
+      const task::LabelField& field = fields_[i];
+      if (goal_.field.empty())
+        thresholds_[{by_case, i}] = accuracy_threshold(scores.of_fields[i], goal_.target);
+      if (goal_.field != field.column()) continue;
+      while (task_.labels[field.first + sought_] != field.prefix() + goal_.value) ++sought_;
+      thresholds_[{by_case, i}] =
+          recall_threshold(scores.of_labels[field.first + sought_], goal_.target);
+    }
+  }
+}
+
+std::vector<Notice> Triage::describe(bool by_case) const {
+  std::vector<Notice> notices;
+  std::vector<std::string> answered;
+  const std::string target = fmt::format(
+      "{} of {:g} %", goal_.field.empty() ? "an accuracy" : "a recall", 100 * goal_.target);
+  const std::size_t needed = patients_needed(goal_.target);
+  for (const auto& [key, threshold] : thresholds_) {
+    if (key.first != by_case) continue;
+    const std::string name = shown(fields_[key.second].column());
+    const std::string known =
+        fmt::format("{} held-out patients with {}", threshold.patients,
+                    goal_.field.empty() ? "a known value" : shown(goal_.value));
+    if (threshold.passing > 0) {
+      answered.push_back(fmt::format("{} {:.4g} ({} of {} patients)", name, threshold.value,
+                                     threshold.passing, threshold.patients));
+      continue;
+    }
+    notices.push_back(Notice::warning(
+        "nothing_answered",
+        threshold.patients < needed
+            ? fmt::format("{} is always left for review: {} takes at least {} patients, and there "
+                          "are {}; give more to `eval classification --data`",
+                          name, target, needed, known)
+            : fmt::format("{} is always left for review: no threshold shows {} on the {}; lower "
+                          "the target, or give more to `eval classification --data`",
+                          name, target, known)));
+  }
+  if (answered.empty()) return notices;
+  notices.push_back(Notice::info(
+      "thresholds", fmt::format("thresholds for {}: {}", target, fmt::join(answered, ", "))));
+  return notices;
+}
+
+std::string Triage::digest() const {
+  return to_hex(sha256(as_bytes(nlohmann::json(goal_).dump())));
+}
+
+bool Triage::is_open(std::size_t field, std::span<const double> probabilities, bool by_case) const {
+  const auto found = thresholds_.find({by_case, field});
+  if (found == thresholds_.end()) return false;
+  const Threshold& threshold = found->second;
+  const bool multi_label = fields_[field].multi_label;
+  if (threshold.passing == 0) return true;
+  if (goal_.field.empty()) return !(field_confidence(probabilities, multi_label) > threshold.value);
+  return probabilities[sought_] >= threshold.value &&
+         std::ranges::count(task::chosen_labels(probabilities, multi_label), sought_) == 0;
+}
+
+ReviewCase Triage::review_case(const NoteResult& result, std::size_t kept_fields) const {
+  const std::span<const notes::Note* const> all =
+      result.case_notes.empty() ? std::span{&result.note, 1} : std::span{result.case_notes};
+  ReviewCase one{{}, result.note->patient_id, result.note->case_id, false, goal_};
+  std::multiset<std::string> digests;
+  for (const notes::Note* note : all) {
+    one.notes.push_back({note->note_id, std::string{notes::own_text_of(*note, kept_fields)},
+                         notes::digest_of_note(*note)});
+    digests.insert(one.notes.back().digest);
+  }
+  const Hash256 hash = sha256(
+      as_bytes(fmt::format("{} {} {}", queue_.model().salt, one.patient, fmt::join(digests, " "))));
+  one.key = to_hex(hash).substr(0, 24);
+  one.is_check = (hash[31] << 16 | hash[30] << 8 | hash[29]) < sampling_rate_ * (1 << 24);
+  for (std::size_t i = 0; i < fields_.size(); ++i) {
+    if (!one.is_check && !result.open_fields[i]) continue;
+    one.fields.push_back(asked_field(task_, fields_[i], result, all, kept_fields));
+    one.fields.back().is_open = result.open_fields[i];
+  }
+  return one;
+}
+
+Status Triage::apply(std::span<NoteResult> results, bool by_case, std::size_t kept_fields) const {
+  std::vector<ReviewCase> cases;
+  for (NoteResult& result : results) {
+    if (result.probabilities.empty()) continue;
+    for (std::size_t i = 0; i < fields_.size(); ++i) {
+      result.open_fields.push_back(is_open(i, fields_[i].of(result.probabilities), by_case));
+      if (!result.open_fields.back()) continue;
+      std::erase_if(result.labels, [prefix = fields_[i].prefix()](const LabelProbability& one) {
+        return one.label.starts_with(prefix);
+      });
+    }
+    result.is_check = cases.emplace_back(review_case(result, kept_fields)).is_check;
+  }
+  const std::lock_guard lock{mutex_};
+  return queue_.add(cases);
+}
+
+}  // namespace hippocrypt::app

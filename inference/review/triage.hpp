@@ -1,0 +1,53 @@
+#pragma once
+// Leaves the fields open that a model is not sure of, and sends their cases to the review queue.
+
+#include <mutex>
+
+#include "inference/pipeline/note_result.hpp"
+#include "inference/review/review_options.hpp"
+#include "inference/review/review_queue.hpp"
+#include "task/config/label_fields.hpp"
+
+namespace hippocrypt::app {
+
+/// Thresholds come from patients without noise, so a private run refuses tables with these marks.
+inline constexpr const char* thresholds_mark = "hippocrypt-model:not-private-thresholds";
+inline constexpr const char* review_mark = "hippocrypt-model:not-private-review-queue";
+
+/// Returns the confidence of a field's answer: that of its least certain decision.
+double field_confidence(std::span<const double> probabilities, bool multi_label);
+
+/// Errors: invalid_config (the target is no fraction, or the task lacks the label).
+Result<ReviewGoal> review_goal(const ReviewOptions& options, const task::TaskConfig& task);
+
+/// Any number of threads may use it at once.
+class Triage {
+ public:
+  /// The queue must have the scores of this task.
+  Triage(task::TaskConfig task, ReviewGoal goal, double sampling_rate, ReviewQueue queue);
+
+  /// Says what the thresholds answer, and warns of the fields in which that is nothing.
+  std::vector<Notice> describe(bool by_case) const;
+  /// Identifies all that decides which fields stay open.
+  std::string digest() const;
+
+  /// Takes the labels of open fields out of the results, and stores their cases and the random
+  /// checks. Notes that are answered apart from their cases have thresholds of their own. Errors:
+  /// those of ReviewQueue.
+  Status apply(std::span<NoteResult> results, bool by_case, std::size_t kept_fields = 0) const;
+
+ private:
+  bool is_open(std::size_t field, std::span<const double> probabilities, bool by_case) const;
+  ReviewCase review_case(const NoteResult& result, std::size_t kept_fields) const;
+
+  task::TaskConfig task_;
+  std::vector<task::LabelField> fields_ = label_fields(task_);
+  ReviewGoal goal_;
+  double sampling_rate_;
+  std::size_t sought_ = 0;  // the place in its field of the label whose recall is the target
+  std::map<std::pair<bool, std::size_t>, Threshold> thresholds_;  // by `by_case` and field
+  mutable std::mutex mutex_;                                      // guards the queue's file
+  mutable ReviewQueue queue_;
+};
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,183 @@
+#include "notes/reading/cases/reviewed_labels.hpp"
+
+#include <fmt/format.h>
+
+#include <fstream>
+#include <unordered_map>
+
+#include "base/csv_reader.hpp"
+#include "base/folder_entries.hpp"
+#include "base/text.hpp"
+#include "notes/case_report.hpp"
+#include "notes/reading/cases/case_columns.hpp"
+#include "notes/reading/field_names.hpp"
+#include "notes/reading/fields.hpp"
+#include "notes/reading/json_fields.hpp"
+#include "notes/reading/text_file.hpp"
+
+namespace hippocrypt::notes {
+namespace {
+
+constexpr Finding reviewed_cases{"reviewed", "cases with labels from a review"};
+constexpr Finding heldout_reviews{
+    "heldout_reviews",
+    "reviews that are not used, since held-out patients are scored without them"};
+constexpr Finding reviews_without_note{
+    "unused_reviews", "reviews left out, as no note has their patient and text", true};
+
+bool is_review_table(const std::filesystem::path& path) {
+  std::error_code failure;
+  if (!std::filesystem::is_regular_file(path, failure)) return false;
+  std::string start(64, '\0');
+  std::ifstream{path, std::ios::binary}.read(start.data(), std::ssize(start));
+  std::erase(start, '\0');  // A spreadsheet may have saved it as UTF-16.
+  return start.find(review_column) != std::string::npos;
+}
+
+/// Gives the cases of one file of notes the labels of one row after another.
+struct ReviewJoin {
+  NoteFile& file;
+  std::string label;  // the column of a task without named fields
+  std::unordered_multimap<std::string, std::size_t> by_text = {}, by_case = {};
+  std::vector<std::string> names = {}, cells = {};
+
+  std::string_view cell(std::string_view name) const {
+    const auto place = place_of_field(names, name);
+    const std::string_view text =
+        place && *place < cells.size() ? cells[*place] : std::string_view{};
+    return text.substr(text.starts_with('\'') && text.find_first_of("=+-@") == 1 ? 1 : 0);
+  }
+
+  /// Returns the row's notes, with the others of their cases.
+  std::set<std::size_t> notes_of_row() const {
+    std::set<std::size_t> found;
+    for (std::string_view digests = cell(reviewed_notes_column); !digests.empty();) {
+      for (auto [at, end] = by_text.equal_range(std::string{cut_at(digests, ' ')}); at != end;
+           ++at) {
+        const Note& note = file.notes[at->second];
+        if (file.report.has_patients && !cell("patient").empty() &&
+            note.patient_id != cell("patient"))
+          continue;
+        found.insert(at->second);
+        for (auto [other, last] = by_case.equal_range(case_key(note)); other != last; ++other)
+          found.insert(other->second);
+      }
+    }
+    return found;
+  }
+
+  void replace_field(Note& note, const std::string& column, const std::string& prefix) const {
+    const std::string_view text = cell(column);
+    if (text.empty()) return;
+    Annotations known = note.known();
+    std::erase_if(known.labels, [&](const std::string& one) { return one.starts_with(prefix); });
+    const auto list = text.starts_with('[') ? split_json(text) : Error{Errc::malformed, {}};
+    if (!list) known.labels.push_back(prefix + std::string{text});
+    if (list && list->empty() && !prefix.empty()) known.labels.push_back(prefix);
+    for (std::size_t i = 0; list && i < std::min(list->size(), max_case_labels); ++i)
+      known.labels.push_back(prefix + (*list)[i].value);
+    note.annotate(std::move(known));
+    note.is_uncoded = false;
+  }
+
+  void take_row() {
+    std::set<std::size_t> found = notes_of_row();
+    if (found.empty()) return file.report.count(reviews_without_note);
+    std::erase_if(found, [this](std::size_t i) { return file.notes[i].split != Split::train; });
+    file.report.count(found.empty() ? heldout_reviews : reviewed_cases);
+    for (const std::size_t i : found) {
+      Note& note = file.notes[i];
+      // Dates place no note of a case that the registry lacks.
+      if (note.case_id == outside_every_case) note.case_id = cell(reviewed_notes_column);
+      if (file.report.cases.fields.empty())
+        replace_field(note, place_of_field(names, label) ? label : "label", "");
+      for (const std::string& field : file.report.cases.fields)
+        replace_field(note, field, field + '=');
+    }
+  }
+
+  Status check_columns() const {
+    std::vector<std::string> wanted = file.report.cases.fields;
+    if (wanted.empty()) wanted = {label, "label"};
+    const auto has = [this](std::string_view name) {
+      return place_of_field(names, name).has_value();
+    };
+    if (has(reviewed_notes_column) && std::ranges::any_of(wanted, has)) return {};
+    return Error{Errc::invalid_config,
+                 fmt::format("reviews need the column {} and one of the task's fields, but have "
+                             "{}; name the fields with --label",
+                             reviewed_notes_column, list_names(names))};
+  }
+
+  Status read(const std::filesystem::path& path) {
+    HIPPOCRYPT_TRY(InputFile input, InputFile::from_path(path));
+    HIPPOCRYPT_TRY(TextFile text, TextFile::open(std::move(input)));
+    const std::size_t mark = text.start().find_first_of(",;\t");
+    const char separator = mark == std::string::npos ? ',' : text.start()[mark];
+    LineReader lines{text};
+    const auto read_line = [&](std::string_view& line) {
+      Result<bool> has_line = lines.next();
+      find_origin_marks(line = lines.line(), file.report.origins);
+      return has_line;
+    };
+    CsvReader csv{read_line, {separator, max_note_line_bytes, max_columns}};
+    for (names.clear();;) {
+      HIPPOCRYPT_TRY(const bool has_row, csv.next());
+      if (!has_row) return {};
+      if (csv.is_blank()) continue;
+      const bool is_header = names.empty();
+      (is_header ? names : cells) = csv.cells();
+      if (is_header) HIPPOCRYPT_TRY_VOID(check_columns());
+      if (!is_header) take_row();
+    }
+  }
+};
+
+}  // namespace
+
+std::string digest_of_note(const Note& note) {
+  std::string text = whole_text(note);
+  std::erase_if(text, [](char c) { return is_space(c); });
+  // The letter keeps a spreadsheet from taking the digest for a number.
+  return 'n' + to_hex(sha256(as_bytes(text))).substr(0, 20);
+}
+
+Result<ReviewedLabels> ReviewedLabels::take_from(ReadOptions& options) {
+  ReviewedLabels reviews;
+  if (options.label_file.empty()) return reviews;
+  std::vector<std::filesystem::path> files = folder_entries(options.label_file), others;
+  std::erase_if(files, [](const auto& file) { return file.filename().string().starts_with('.'); });
+  if (files.empty()) files = {options.label_file};
+  for (const auto& file : files) (is_review_table(file) ? reviews.tables : others).push_back(file);
+  if (reviews.tables.empty()) return reviews;
+  if (others.size() > 1) {
+    return Error{Errc::invalid_config,
+                 options.label_file + " has several tables besides the reviews; keep one there"};
+  }
+  options.label_file = others.empty() ? "" : others.front().string();
+  return reviews;
+}
+
+Status ReviewedLabels::apply(const ReadOptions& options, NoteFile& file) const {
+  ReviewJoin join{file, NamePair{options.label}.left};
+  const bool are_alone =
+      std::ranges::all_of(file.notes, [](const Note& note) { return note.known().labels.empty(); });
+  if (std::vector<std::string>& fields = file.report.cases.fields; are_alone && fields.empty()) {
+    for (const NamePair& column : case_columns(options.label)) fields.push_back(column.left);
+    if (fields.size() < 2 || !options.asked.fields.empty()) fields = options.asked.fields;
+  }
+  for (std::size_t i = 0; i < file.notes.size(); ++i) {
+    Note& note = file.notes[i];
+    note.is_uncoded |= are_alone;
+    join.by_text.emplace(digest_of_note(note), i);
+    if (!note.case_id.empty() && note.case_id != outside_every_case)
+      join.by_case.emplace(case_key(note), i);
+  }
+  for (const std::filesystem::path& path : tables) {
+    if (const Status read = join.read(path); !read)
+      return read.error().with_detail(path.string() + ": " + read.error().detail);
+  }
+  return {};
+}
+
+}  // namespace hippocrypt::notes

@@ -1,0 +1,68 @@
+// The thresholds keep their promise on populations whose true accuracy and recall are known.
+
+#include "inference/review/thresholds.hpp"
+
+#include <gtest/gtest.h>
+
+#include "base/random.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// A confidence is uniform, and an answer is right with probability 0.6 + 0.4 times it. Those above
+/// t therefore have the accuracy 0.8 + 0.2 t.
+std::vector<ScoredAnswer> drawn_answers(SeededSequence& random, std::size_t patients) {
+  std::vector<ScoredAnswer> answers(patients);
+  for (ScoredAnswer& one : answers) {
+    one.confidence = random.uniform();
+    one.is_right = random.uniform() < 0.6 + 0.4 * one.confidence;
+  }
+  return answers;
+}
+
+TEST(Thresholds, AccuracyIsMissedNoMoreOftenThanStated) {
+  SeededSequence random{1, "answers"};
+  for (const std::size_t patients : {100U, 600U}) {
+    int missed = 0;
+    double share = 0;
+    for (int draw = 0; draw < 400; ++draw) {
+      const Threshold found = accuracy_threshold(drawn_answers(random, patients), 0.9);
+      if (found.passing > 0 && found.value < 0.5) ++missed;
+      share += (1 - found.value) / 400;
+    }
+    EXPECT_LE(missed, 20) << patients;
+    EXPECT_GT(share, patients == 600 ? 0.2 : 0) << "an oracle answers one half";
+  }
+}
+
+TEST(Thresholds, WithoutAnyErrorNinetyFivePercentTakesFiftyNinePatients) {
+  EXPECT_EQ(patients_needed(0.95), 59U);
+  EXPECT_EQ(accuracy_threshold({}, 0.95).passing, 0U);
+  std::vector<ScoredAnswer> answers(58, {0.9, true});
+  EXPECT_EQ(accuracy_threshold(answers, 0.95).value, 1);
+  answers.push_back({0.8, true});
+  EXPECT_EQ(accuracy_threshold(answers, 0.95).passing, 59U);
+  EXPECT_EQ(recall_threshold(std::vector(58, 0.7), 0.95).passing, 0U);
+  EXPECT_EQ(recall_threshold(std::vector(59, 0.7), 0.95).value, 0.7);
+}
+
+TEST(Thresholds, EqualConfidencesAreAnsweredTogetherOrNotAtAll) {
+  std::vector<ScoredAnswer> answers(400, {1, true});
+  answers.insert(answers.end(), 100, {1, false});
+  EXPECT_EQ(accuracy_threshold(answers, 0.9).passing, 0U);
+}
+
+TEST(Thresholds, RecallIsMissedNoMoreOftenThanStated) {
+  SeededSequence random{1, "cases"};
+  int missed = 0;
+  for (int draw = 0; draw < 1000; ++draw) {
+    std::vector<double> probabilities(200);
+    for (double& one : probabilities) one = random.uniform();
+    if (recall_threshold(probabilities, 0.9).value > 0.1) ++missed;
+  }
+  EXPECT_LE(missed, 50);
+  EXPECT_GE(missed, 10) << "the limit wastes its risk";
+}
+
+}  // namespace
+}  // namespace hippocrypt::app
