@@ -44,6 +44,8 @@ struct Mention {
   /// An annotated mention with links keeps the place at which it was read, even if its text
   /// changes.
   TextPlace anchor = {};
+  std::string found_by = {};  ///< "list" or "model" where a list of terms is used
+  std::string term = {};      ///< the list's term, or the long form of an abbreviation
 
   bool operator==(const Mention&) const = default;
 

@@ -151,6 +151,8 @@ Status check_needs_encoder(const Document& document, const federation::Federatio
                             "needs an encoder as model.path, with training.recipe = 3; with other "
                             "models, `hippocrypt extract --link` takes the nearest mention");
   }
+  if (!task.terms->empty() && task.tagging != task::Tagging::mentions)
+    return document.problem("task.terms", "needs an encoder as model.path, with training.recipe = 3 or later");
   if (generates && task.tagging != task::Tagging::words)
     return document.problem("task.tagging", "needs an encoder as model.path; leave it out");
   return {};
@@ -178,6 +180,7 @@ Result<task::TaskConfig> read_task(const Document& document) {
   if (type.has_key("kinds")) {
     if (task.kinds.empty()) reader.complain("kinds", "must list at least one kind");
     check_task_list(reader, "kinds", task.kinds);
+    if (const std::string fault = term_fault(task); !fault.empty()) reader.complain("terms", fault);
   }
   if (!has_valid_assertions(task) ||
       (&type == &task::assertion_type() && task.assertions.empty())) {

@@ -2,4 +2,4 @@
 hippocrypt_library(task_config COLD config LIBS base)
 hippocrypt_library(task HOT codes heads/assertion_pooling.cpp heads/head_loss.cpp heads/link_pairs.cpp
   heads/case_head.cpp heads/head.cpp heads/word_head.cpp heads/mention_chain.cpp
-  heads/mention_loss.cpp COLD . LIBS task_config model_text notes PRIVATE privacy_deidentify PkgConfig::RE2 PkgConfig::UTF8PROC)
+  heads/mention_loss.cpp heads/unlisted_words.cpp COLD . LIBS task_config model_text notes PRIVATE privacy_deidentify PkgConfig::RE2 PkgConfig::UTF8PROC)

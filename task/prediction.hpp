@@ -16,6 +16,7 @@ namespace hippocrypt::task {
 struct NameReading;
 class RowMemo;
 class TaskModel;
+class TermList;
 
 struct Request {
   TaskConfig task = {};    ///< if it is undeclared, the model's record and `flags` decide
@@ -33,6 +34,7 @@ struct Request {
   std::shared_ptr<TaskModel> assertion_model = {};
   /// A head returns every word as a fact, with the probability that it has any of task.kinds.
   bool by_word = false;
+  std::shared_ptr<const TermList> terms = {};  ///< null: a trained head uses the list of its task
 };
 
 /// Points into a note, which must outlive it.

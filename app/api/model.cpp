@@ -53,6 +53,7 @@ struct Model::State {
 
   Status expect_decoder() const {
     if (generator) return {};
+    if (!models.session) return Error{Errc::unsupported, "a list of terms only extracts"};
     HIPPOCRYPT_TRY_VOID(model::expect_decoder(session().bundle().name, "generate or score text"));
     return Error{Errc::unsupported, "the model is an encoder; use extract or classify"};
   }
@@ -109,7 +110,7 @@ Result<Model> Model::open(const ModelOptions& options) {
     if (!state->said) return state->said.error();
   }
   HIPPOCRYPT_TRY(state->models, std::move(models));
-  if (!state->session().has_head()) state->generator.emplace(state->session());
+  if (state->models.session && !state->session().has_head()) state->generator.emplace(state->session());
   return Model{std::move(state)};
 }
 
@@ -206,8 +207,8 @@ Result<Score> Model::score_completion(std::string_view prompt, std::string_view 
   return app::score_after_prompt(state_->session(), prompt, completion);
 }
 
-std::size_t Model::context_length() const { return state_->session().config()->max_context; }
-std::uint64_t Model::bytes_sent() const { return state_->session().oracle().bytes_up(); }
-std::uint64_t Model::bytes_received() const { return state_->session().oracle().bytes_down(); }
+std::size_t Model::context_length() const { return state_->models.session ? state_->session().config()->max_context : 0; }
+std::uint64_t Model::bytes_sent() const { return state_->models.session ? state_->session().oracle().bytes_up() : 0; }
+std::uint64_t Model::bytes_received() const { return state_->models.session ? state_->session().oracle().bytes_down() : 0; }
 
 }  // namespace hippocrypt

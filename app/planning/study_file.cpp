@@ -90,6 +90,7 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
   namespace rows = federation::settings;
   if (!answers.task.is_declared()) return {};
   task::TaskConfig task = answers.task, unset;
+  task.terms = {};
   if (!task.labels.empty()) task.case_field = sources.empty() ? "note" : sources.front().case_field;
   const auto written = federation::settings_of(task), defaults = federation::settings_of(unset);
   std::string text = "\n[task]\n";
@@ -115,7 +116,10 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
     text += fmt::format("structure = {}  # the version of the rules for sentences and headings\n",
                         task::newest_structure);
   }
-  return text;
+  if (answers.task.terms->empty()) return text;
+  text += "terms = [  # public: every party and the adapter get this list\n";
+  for (const std::string& entry : *answers.task.terms) text += toml_string(entry) + ",\n";
+  return text + "]\n";
 }
 
 std::string weight_scale_line(const StudyAnswers& answers) {
@@ -190,6 +194,7 @@ task::TaskConfig StudyAnswers::given_task(std::string_view type) const {
   const std::string set_type = setting("task.type");
   if (const auto* named = task::find_type(set_type.empty() ? type : set_type))
     given.type = named->name;
+  if (!term_lists.empty() && !given.is_declared()) given.type = task::extraction_type().name;
   complete_list(given.kinds, setting("task.kinds"));
   complete_list(given.assertions, setting("task.assertions"));
   complete_list(given.links, setting("task.links"));
@@ -209,6 +214,9 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
   const auto folder = output.has_parent_path() ? output.parent_path() : std::filesystem::path{"."};
   const std::string rounds =
       answers.rounds.empty() ? "" : fmt::format("rounds = {}\n", toml_number(answers.rounds));
+  // A list of terms is long, so its section comes last.
+  const std::string task = task_section(answers, sources);
+  const bool is_task_last = !answers.task.terms->empty();
   std::string text = fmt::format(
       "# `hippocrypt plan {0}` shows the settings derived from these and the cost of the\n"
       "# training run; `hippocrypt config explain KEY` explains a setting.\n\n"
@@ -224,7 +232,7 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
       output.filename().string(), toml_string(plain_name_of(output.stem().string())),
       toml_string(model_from_folder(answers.model, folder)), epsilon_line(answers),
       toml_number(answers.patients), rounds,
-      weight_scale_line(answers) + tokenizer_line(answers) + task_section(answers, sources) +
+      weight_scale_line(answers) + tokenizer_line(answers) + (is_task_last ? "" : task) +
           recipe_section(answers),
       answers.is_internal ? "" : "public ");
   const auto lacks_patients = [](const NotesSource& source) {
@@ -261,6 +269,7 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
   for (std::size_t i = 0; i < sources.size(); ++i) {
     text += hospital_lines(names[i], sources[i], folder);
   }
+  if (is_task_last) text += task;
   if (!answers.start.empty()) {
     add_setting(text, "adapter.start=" + toml_string(from_folder(answers.start, folder)));
   }

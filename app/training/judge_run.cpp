@@ -110,7 +110,8 @@ Result<task::TaskMeasure> measure_locally(const FinishedRun& run,
 }
 
 bool began_with_new_head(const FinishedRun& run) {
-  return run.config.has_head() && run.first_adapter.empty();
+  // A list of terms answers without training, so there is something to beat.
+  return run.config.has_head() && run.first_adapter.empty() && run.config.task.terms->empty();
 }
 
 /// Returns words such as "500 held-out notes", or "900 of 2000 held-out cases".
@@ -169,7 +170,8 @@ Result<Finding> compare_task_measures(const FinishedRun& run, RunChannel& channe
   } else {
     if (after.patients >= least_judged_patients)
       finding.outcome = outcome_of_gain(after.value - before.value, margin);
-    const char* start = run.first_adapter.empty() ? "base model" : "starting adapter";
+    const char* start = run.config.task.terms->empty() ? "base model" : "list alone";
+    if (!run.first_adapter.empty()) start = "starting adapter";
     finding.sentence =
         change_clause(finding, fmt::format("{:.1f} % ({})", 100 * before.value, start),
                       fmt::format("{:.1f} %", 100 * after.value), basis);
@@ -200,6 +202,31 @@ std::string keep_finding(const FinishedRun& run, Finding finding, const Finding&
     channel.note(Notice::warning(
         "not_saved", finding.sentence + " This was not saved: " + saved.error().detail));
   return finding.likely_cause;
+}
+
+/// The loss of a run with a list shows only how well the head agrees with that list.
+void judge_with_list(const FinishedRun& run, const Finding& loss, RunChannel& channel) {
+  Finding unscored = loss;
+  unscored.outcome = Verdict::unclear;
+  unscored.sentence = fmt::format(
+      "The model has learned from the list's matches, and a score needs annotated notes. To get "
+      "fifty, write suggestions with `hippocrypt extract NOTES --run {0} --format label-studio -o "
+      "tasks.json`, correct those of fifty held-out or new patients, and run `hippocrypt eval "
+      "extraction --run {0} --data EXPORT`.",
+      run.result.run_folder.filename().string());
+  if (const Status saved = save_verdict(run.result.run_folder, unscored); !saved)
+    channel.note(Notice::warning("not_saved", saved.error().detail));
+  const auto has_annotations = [&run](std::size_t hospital) {
+    const auto heldout = run.resources.notes->heldout(hospital);
+    return heldout && std::ranges::any_of(*heldout, &notes::Note::has_facts);
+  };
+  if (std::ranges::none_of(run.hospitals, has_annotations)) return;
+  const auto found = without_exceptions([&] { return compare_task_measures(run, channel); });
+  if (found) {
+    keep_finding(run, *found, loss, channel);
+  } else if (!channel.stop()) {
+    channel.note(Notice::warning("not_measured", "F1 could not be measured: " + found.error().detail));
+  }
 }
 
 /// Returns the finding in the task's measure, or that of the loss with the reason.
@@ -237,6 +264,7 @@ void judge_run(const FinishedRun& run, RunChannel& channel) {
         "the run has no finite held-out loss to compare; " +
             likely_cause(run.config, run.result, events::unknown, events::unknown)));
   }
+  if (!run.config.task.terms->empty()) return judge_with_list(run, *loss, channel);
   const Finding finding =
       task_measure_name(run.config.task) ? judge_task(run, *loss, channel) : *loss;
   const std::string cause = keep_finding(run, finding, *loss, channel);

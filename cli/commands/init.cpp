@@ -19,11 +19,13 @@
 #include "cli/commands/init_found.hpp"
 #include "cli/commands/init_hospital.hpp"
 #include "cli/commands/init_party.hpp"
+#include "cli/commands/init_terms.hpp"
 #include "cli/support/help.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/common/ledger_place.hpp"
+#include "inference/tables/term_tally.hpp"
 #include "model/files/open_weights.hpp"
 #include "notes/note_file.hpp"
 #include "notes/reading/field_names.hpp"
@@ -32,6 +34,7 @@
 #include "privacy/statement/clauses.hpp"
 #include "settings/load_config.hpp"
 #include "settings/run_lookup.hpp"
+#include "task/codes/term_list.hpp"
 #include "task/config/task_type.hpp"
 #include "task/survey.hpp"
 
@@ -53,6 +56,8 @@ struct InitFlags : StudyAnswers {
 
 struct NotesSurvey : task::TaskSurvey {
   std::size_t most_patients = 0;  ///< that one hospital trains on
+  std::shared_ptr<const task::TermList> terms;
+  TermTally matches;
 };
 
 constexpr Question notes_question{
@@ -67,6 +72,10 @@ Status check_source(NotesSource& source, NotesSurvey& survey) {
   HIPPOCRYPT_TRY(const auto file, read_and_show_cases(source));
   if (file.report.has_patients || notes::is_switched_off(source.fields.patient)) {
     survey.add(file);
+    for (const notes::Note& note : file.notes) {
+      std::vector<notes::Sentence> sentences;
+      if (survey.terms) survey.matches.add(note, survey.terms->find(task::document_of(note, {}), sentences));
+    }
     survey.most_patients = std::max(survey.most_patients, file.report.train_patients);
     if (const auto dropped = notes::dropped_marks_warning(file.report, source.path))
       print_notice(*dropped);
@@ -166,7 +175,7 @@ Status add_token_bound(InitFlags& flags, const federation::FederationConfig& con
 constexpr const char* way_to_annotations =
     "annotate some in Label Studio, doccano or brat, and give the export as --notes (`hippocrypt "
     "extract` and `classify` write suggestions with --format label-studio; see "
-    "docs/how-to/annotation.md)";
+    "docs/how-to/annotation.md), or start from a list of terms with --terms FILE";
 
 /// Errors: invalid_config (the task or the model needs annotations, and the notes have none).
 Status check_annotations(const InitFlags& flags, task::TaskConfig given,
@@ -174,7 +183,7 @@ Status check_annotations(const InitFlags& flags, task::TaskConfig given,
   given.type = task::implied_type(given);
   const bool are_needed =
       given.is_declared() ? task::type_of(given).has_answers : model::is_encoder(flags.model);
-  if (!are_needed || !survey.lacks_annotations()) return {};
+  if (!are_needed || !given.terms->empty() || !survey.lacks_annotations()) return {};
   const std::string& column = survey.label_column();
   return Error{Errc::invalid_config,
                fmt::format("the notes have no annotations, which {} needs; {}, or name a column of "
@@ -265,8 +274,13 @@ Status init(InitFlags flags) {
   } else {
     HIPPOCRYPT_TRY_VOID(model::open_config(flags.model));
   }
+  HIPPOCRYPT_TRY_VOID(add_listed_terms(flags, flags.accepts_found || !flags.charges_account(), given));
   NotesSurvey survey;
+  survey.terms = task::TermList::of(given);
+  if (survey.terms && flags.fields.empty_annotations.empty()) flags.fields.empty_annotations = "plain";
   HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags, survey));
+  if (survey.terms && !survey.matches.has_matches())
+    return Error{Errc::invalid_config, "no term of the list is in the notes; check its language and its columns"};
   if (given.assertions.empty() && (!given.is_declared() || type_of(given).has_key("assertions")))
     given.assertions = of_start.assertions;
   if (given.links.empty() && given.kinds.empty() &&
@@ -298,6 +312,7 @@ Status init(InitFlags flags) {
   if (!config) return config.error();
   report_accounts(*config);
   report_task(*config, survey, proposal.remark);
+  if (survey.terms) print_task_summary(survey.matches.summary());
   const char* command = config->hospitals.size() == 1 || flags.is_internal ? "train" : "simulate";
   std::cout << "wrote " << flags.output << '\n';
   if (const auto advice = learning_advice(*config)) std::cout << advice->text << '\n';

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <iostream>
 
+#include "base/file.hpp"
 #include "cli/commands/open_session.hpp"
 #include "cli/commands/task_commands.hpp"
 #include "cli/support/flags.hpp"
@@ -13,6 +14,7 @@
 #include "cli/support/standard_output.hpp"
 #include "cli/support/text_output.hpp"
 #include "inference/tables/table_checks.hpp"
+#include "inference/tables/term_tally.hpp"
 #include "notes/report_warnings.hpp"
 #include "notes/suggestions.hpp"
 #include "notes/verbatim.hpp"
@@ -66,6 +68,32 @@ Result<TableCounts> write_table(const app::TableOptions& options, const notes::N
   return write_note_table(options, file, pipeline, print, progress, stop);
 }
 
+/// Reads all notes, and then writes what the tally has counted.
+Status write_new_terms(const app::TableOptions& options, const notes::NoteStream& file,
+                       const Pipeline& pipeline, const TermTally& tally, Progress& progress) {
+  if (!pipeline.models().session || !pipeline.models().has_terms() || !options.state.empty() ||
+      table_format("", options.out).value_or(TableFormat{}).syntax != "csv") {
+    return Error{Errc::invalid_config,
+                 "--format new-terms writes as CSV what a model adds to its list; name a run of "
+                 "`init --terms` with --run, and leave out --state"};
+  }
+  const auto discard = [](const std::string&) -> Result<bool> { return true; };
+  HIPPOCRYPT_TRY_VOID(write_note_table(options, file, pipeline, discard, progress, interrupt_flag()));
+  const std::string text = tally.new_terms(pipeline.models().row_mark);
+  if (is_table_file(options.out)) {
+    HIPPOCRYPT_TRY_VOID(write_file_atomically(options.out, as_bytes(text), Readers::owner));
+  } else {
+    HIPPOCRYPT_TRY(TextOutput out, TextOutput::create(options.out == "/dev/stdout" ? "-" : options.out));
+    out.line(text.substr(0, text.size() - 1));
+    HIPPOCRYPT_TRY_VOID(out.status());
+  }
+  std::cerr << fmt::format(
+      "{} new terms; they quote the notes, so keep the table in the hospital\n"
+      "next: delete the wrong rows, and give the table to `extract` as --terms\n",
+      std::ranges::count(text, '\n') - 1);
+  return {};
+}
+
 }  // namespace
 
 void add_table_flags(CLI::App& command, app::TableOptions& options) {
@@ -77,9 +105,9 @@ void add_table_flags(CLI::App& command, app::TableOptions& options) {
       .add_option("--format", options.format,
                   "csv, tsv, jsonl or json; omop for NOTE_NLP; label-studio, doccano or brat for "
                   "suggestions to "
-                  "annotators; default: by the output's name, or else csv")
+                  "annotators; new-terms for what a model adds to its list; default: by the output's name, or else csv")
       ->check(
-          CLI::IsMember({"csv", "tsv", "jsonl", "json", "omop", "label-studio", "doccano", "brat"}))
+          CLI::IsMember({"csv", "tsv", "jsonl", "json", "omop", "label-studio", "doccano", "brat", "new-terms"}))
       ->type_name("NAME");
   command
       .add_option(
@@ -111,6 +139,8 @@ Status write_task_table(const TableFlags& flags) {
   app::TableOptions table = flags.table;
   while (table.format == "brat" && table.out.size() > 1 && table.out.ends_with('/'))
     table.out.pop_back();
+  const bool lists_new_terms = table.format == "new-terms";
+  if (lists_new_terms) table.format = "csv";
   print_notices(fit_table_to_model(flags.model, table));
   HIPPOCRYPT_TRY_VOID(check_table_options(table, type, is_table_file(table.out)));
   notes::ReadOptions reading = notes::verbatim_reading(table.reading);
@@ -127,11 +157,16 @@ Status write_task_table(const TableFlags& flags) {
   // A trained head's own threshold would hide the mentions about which it is least certain.
   if (table.min_uncertainty && type.has_key("kinds") && !request.threshold)
     request.threshold = task::forced_fact_confidence;
-  HIPPOCRYPT_TRY(const auto models, open_models(flags.model, progress));
+  HIPPOCRYPT_TRY(const auto models, open_models(flags.model, progress, request.flags.kinds));
   HIPPOCRYPT_TRY(const auto pipeline, Pipeline::create(models, request, stop, file->first_batch()));
+  TermTally tally;
+  if (models.has_terms())
+    table.on_result = [&tally](const NoteResult& one) { tally.add(*one.note, one.mentions); };
+  if (lists_new_terms) return write_new_terms(table, *file, pipeline, tally, progress);
   HIPPOCRYPT_TRY(const auto counts, write_table(table, *file, pipeline, progress, stop));
   if (counts.empty()) return {};
   std::cerr << table_summary(pipeline, table.per, counts);
+  if (models.has_terms()) std::cerr << tally.summary();
   print_table_advice(table, counts);
   return {};
 }

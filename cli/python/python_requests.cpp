@@ -84,18 +84,18 @@ void PythonRequests::note(const Notice& notice) {
 }
 
 Result<PythonJson> PythonRequests::open() {
-  HIPPOCRYPT_TRY(ModelOptions found, app::with_base_model(flags_.model));
+  HIPPOCRYPT_TRY(ModelOptions found, app::names_only_terms(flags_.model) ? flags_.model : app::with_base_model(flags_.model));
   found.on_notice = [this](const Notice& notice) { note(notice); };
-  HIPPOCRYPT_TRY(models_, app::PipelineModels::open(found, stop_));
+  HIPPOCRYPT_TRY(models_, app::PipelineModels::open(found, stop_, app::ModelUse::task, flags_.request.flags.kinds));
   task::TaskConfig asked;
-  if (type_of(models_.session->task()).has_answers || !implied_type(flags_.request.flags).empty()) {
+  if (type_of(models_.task()).has_answers || !implied_type(flags_.request.flags).empty()) {
     HIPPOCRYPT_TRY_VOID(prepare(PythonJson::object()));
     asked = pipeline_->task();
     prepared_.first = asked.type;
   }
   return PythonJson{{"model", found.model},
                     {"adapter", found.adapter},
-                    {"fingerprint", stored_model_fingerprint(*models_.session, found.model)},
+                    {"fingerprint", models_.session ? stored_model_fingerprint(*models_.session, found.model) : ""},
                     {"details", models_.details_digest()},
                     {"task", asked.type},
                     {"labels", asked.labels},
@@ -154,7 +154,7 @@ Result<PythonJson> PythonRequests::result_of(const PythonJson& request) {
     return Error{Errc::malformed, "a text is not valid Unicode; decode it with its own encoding"};
   const std::string asked = request.value("ask", "");
   if (asked == "fields") return roles_of_frame(request);
-  if (!models_.session) return open();
+  if (!models_.session && !models_.terms) return open();
   HIPPOCRYPT_TRY_VOID(prepare(request));
   HIPPOCRYPT_TRY(const auto input, notes_of(request));
   ProgressListener silent;
@@ -180,7 +180,7 @@ Result<PythonJson> PythonRequests::result_of(const PythonJson& request) {
     return PythonJson{{"columns", columns}, {"rows", answers}};
   }
   if (version_.empty()) {
-    HIPPOCRYPT_TRY(version_, app::model_version(*models_.session));
+    HIPPOCRYPT_TRY(version_, models_.version());
   }
   const app::NlpSource source = app::nlp_source(*pipeline_, version_);
   for (const app::NoteResult& result : results)

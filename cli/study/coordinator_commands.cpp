@@ -14,6 +14,7 @@
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/init_answers.hpp"
+#include "cli/commands/init_terms.hpp"
 #include "cli/study/study_commands.hpp"
 #include "cli/support/notices.hpp"
 #include "common/text_wrap.hpp"
@@ -52,7 +53,9 @@ Status ask_for_task(NewStudy& study, std::string type) {
   while (type != "none" && !study.given_task(type).is_declared()) {
     HIPPOCRYPT_TRY(type, ask({"--task", question.c_str()}));
   }
-  const task::TaskConfig given = study.given_task(type);
+  task::TaskConfig given = study.given_task(type);
+  HIPPOCRYPT_TRY_VOID(add_listed_terms(study, false, given));
+  if (!given.terms->empty()) study.task = given;
   const task::ValueList& list = type_of(given).list;
   if (list.key != nullptr && (given.*list.values).empty()) {
     HIPPOCRYPT_TRY_VOID(

@@ -21,7 +21,7 @@ using AdapterRecordJson = nlohmann::ordered_json;
 
 constexpr JsonFormat adapter_record_format{
     1,     8U << 20, 8, ": this record of the task and the base model is damaged; copy it again",
-    false, 3};
+    false, 4};
 constexpr std::uint64_t most_recorded_window = 1'000'000;
 
 /// Spells the template out, so that a later default cannot change what this adapter is asked.
@@ -35,6 +35,7 @@ AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
                           {"template", task::template_of(task)},
                           {"window", task.window},
                           {"answer", to_string(task.answer)}};
+  if (!task.terms->empty()) value["terms"] = *task.terms;
   if (!task.assertions.empty()) value["assertions"] = task.assertions;
   if (task.tagging != task::Tagging::words) value["tagging"] = to_string(task.tagging);
   if (!task.links.empty()) value["links"] = task.links;
@@ -52,6 +53,8 @@ task::TaskConfig recorded_task_in(const nlohmann::json& value) {
   value.at("type").get_to(task.type);
   require_json(task::find_type(task.type) != nullptr);
   value.at("kinds").get_to(task.kinds);
+  task.terms.edit() = value.value("terms", *task.terms);
+  require_json(term_fault(task).empty());
   task.assertions = value.value("assertions", task.assertions);
   require_json(has_valid_assertions(task));
   value.at("labels").get_to(task.labels);
@@ -109,6 +112,7 @@ AdapterRecord adapter_record_in(const nlohmann::json& value) {
 
 /// Earlier releases still read every record that has nothing new.
 std::uint64_t record_version(const task::TaskConfig& task) {
+  if (!task.terms->empty()) return 4;
   if (!task.fields.empty() || task.labels.size() > task::most_task_values ||
       has_joint_cases(task) || task.structure > 1)
     return 3;

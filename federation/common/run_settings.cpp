@@ -30,6 +30,13 @@ Error changed_setting(const Setting& began, const Setting& now) {
           ErrorReason::changed_setting};
 }
 
+/// Replaces the end of a value that no message can carry by the hash of all of it.
+void fit_into_message(std::string& value) {
+  if (value.size() <= max_text_bytes) return;
+  const Hash256 hash = sha256(raw_bytes(value));
+  value = fmt::format("{} (SHA-256 {})", shown(value, 200), to_hex(hash));
+}
+
 /// Collects the rows of one use.
 struct SettingList {
   Use use;
@@ -39,7 +46,9 @@ struct SettingList {
   template <class Section>
   void add(const std::string& name, Section section) {
     for (const settings::Row& row : settings_of(section)) {
-      if (row.use == use) found.push_back({name + "." + row.key, value_text(row.field)});
+      if (row.use != use) continue;
+      found.push_back({name + "." + row.key, value_text(row.field)});
+      if (found.back().key == "task.terms") fit_into_message(found.back().value);
     }
   }
 };
@@ -108,13 +117,6 @@ std::optional<SettingDifference> task_difference(const std::vector<Setting>& fir
     if (one != other) return SettingDifference{row.key, one.value, other.value};
   }
   return std::nullopt;
-}
-
-/// Replaces the end of a value that no message can carry by the hash of all of it.
-void fit_into_message(std::string& value) {
-  if (value.size() <= max_text_bytes) return;
-  const Hash256 hash = sha256(raw_bytes(value));
-  value = fmt::format("{} (SHA-256 {})", shown(value, 200), to_hex(hash));
 }
 
 }  // namespace

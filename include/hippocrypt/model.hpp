@@ -79,6 +79,10 @@ struct ModelOptions {
   /// Each is "FROM:TO" or "NAME=FROM:TO" with kinds, as in "dose:drug", and links every mention of
   /// FROM to the nearest one of TO. The links that the model has learned need no entry.
   std::vector<std::string> links = {};
+  /// Each is "FILE" or "KIND=FILE", with a terminology or one term on each line. Model::extract
+  /// finds these terms, alone if no model is named, or else beside a trained head.
+  std::vector<std::string> terms = {};
+  std::vector<std::string> skipped_terms = {};  ///< are left out of these lists and the model's own
 };
 
 /// How text is generated. The defaults decode greedily.

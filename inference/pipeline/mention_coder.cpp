@@ -63,10 +63,10 @@ std::string_view domains_of_kind(std::string_view kind) {
 }  // namespace
 
 Result<MentionCoder> MentionCoder::open(const ModelOptions& options,
-                                        const std::vector<std::string>& kinds) {
+                                        const std::vector<std::string>& kinds, const std::optional<std::string>& kind_of_list) {
   HIPPOCRYPT_TRY(const CodeLimits limits, read_code_limits(options.code_limits, kinds));
   HIPPOCRYPT_TRY(auto terminology,
-                 task::Terminology::open(options.codes, cache_folder_named("codes")));
+                 task::Terminology::open(options.codes, cache_folder_named("codes"), kind_of_list.has_value()));
   MentionCoder coder{std::move(terminology)};
   for (const std::string& warning : coder.terminology_.warnings()) {
     if (options.on_notice) options.on_notice(Notice::warning("terminology", warning));
@@ -80,7 +80,7 @@ Result<MentionCoder> MentionCoder::open(const ModelOptions& options,
     HIPPOCRYPT_TRY(filter, coder.terminology_.filter({names.begin(), names.end()}));
   }
   if (limits.at("").empty() && coder.terminology_.has_concept_ids())
-    HIPPOCRYPT_TRY_VOID(coder.choose_domains(kinds, options.on_notice));
+    HIPPOCRYPT_TRY_VOID(coder.choose_domains(kind_of_list.value_or("").empty() ? kinds : std::vector{*kind_of_list}, kind_of_list == "" ? OnNotice{} : options.on_notice));
   return coder;
 }
 
@@ -121,6 +121,11 @@ const std::optional<task::CodeFilter>& MentionCoder::filter_of(std::string_view 
   return own == filters_.end() ? filters_.at("") : own->second;
 }
 
+void MentionCoder::take_for_kind(const std::string& kind, const MentionCoder& other) {
+  by_kind_.emplace(kind, std::make_shared<const MentionCoder>(other));
+  identity_ += other.identity_;
+}
+
 std::vector<std::string> MentionCoder::terms_of(std::string_view kind,
                                                 std::string_view code) const {
   const auto& filter = filter_of(kind);
@@ -129,8 +134,11 @@ std::vector<std::string> MentionCoder::terms_of(std::string_view kind,
 
 std::optional<CodeMatch> MentionCoder::match(std::string_view kind, std::string_view mention,
                                              std::vector<std::string>* rivals) const {
+  for (auto [own, end] = by_kind_.equal_range(task::bare_kind(kind)); own != end; ++own) {
+    if (auto code = own->second->match(kind, mention, rivals)) return code;
+  }
   const auto& filter = filter_of(kind);
-  if (!filter) return std::nullopt;
+  if (!filter || !by_kind_.empty()) return std::nullopt;
   return terminology_.match(mention, *filter, threshold_, rivals);
 }
 

@@ -12,9 +12,17 @@ namespace hippocrypt::app {
 class MentionCoder {
  public:
   /// Opens options.codes. Limits must name one of `kinds`, if there are any. Errors:
-  /// invalid_config; those of Terminology.
+  /// invalid_config; those of Terminology. With `kind_of_list` it is read as a list of terms, which
+  /// have that kind unless it is empty.
   static Result<MentionCoder> open(const ModelOptions& options,
-                                   const std::vector<std::string>& kinds);
+                                   const std::vector<std::string>& kinds, const std::optional<std::string>& kind_of_list = {});
+
+  /// Lets `other` answer for a kind. From then on, all other kinds get no codes.
+  void take_for_kind(const std::string& kind, const MentionCoder& other);
+  /// Gives the terms that the limits of this kind allow.
+  void for_each_term(std::string_view kind, const std::function<void(const task::ListedTerm&)>& take) const {
+    if (const auto& filter = filter_of(kind)) terminology_.for_each_term(*filter, take);
+  }
 
   /// The prefixes of `kind` make no difference.
   std::optional<CodeMatch> match(std::string_view kind, std::string_view mention,
@@ -35,6 +43,7 @@ class MentionCoder {
   task::Terminology terminology_;
   /// The empty kind stands for all others. A kind without a filter gets no codes.
   std::map<std::string, std::optional<task::CodeFilter>, std::less<>> filters_;
+  std::multimap<std::string, std::shared_ptr<const MentionCoder>, std::less<>> by_kind_;
   double threshold_ = 0;
   std::string identity_;
 };

@@ -8,6 +8,7 @@
 #include "inference/pipeline/parallel_documents.hpp"
 #include "notes/verbatim.hpp"
 #include "task/config/assertions.hpp"
+#include "task/facts/listed_facts.hpp"
 #include "task/facts/mention_links.hpp"
 #include "task/labels/cases.hpp"
 #include "task/labels/label_task.hpp"
@@ -21,7 +22,7 @@ Status check_request(const PipelineModels& models, const task::TaskConfig& flags
     conflict =
         "this model was trained for neither extraction nor classification; use a run of one of "
         "these tasks, or name the kinds of fact or the labels";
-  } else if ((models.judge || models.coder || !models.rule_links.empty()) &&
+  } else if ((models.judge || models.coder || models.terms || !models.rule_links.empty()) &&
              type_of(flags).has_key("labels")) {
     conflict = "this model classifies; leave out --codes and --assertion, and any --link";
   } else if (models.judge && std::ranges::any_of(flags.kinds, task::assertions_of_kind)) {
@@ -70,6 +71,7 @@ void complete_links(std::vector<notes::Mention>& mentions) {
 Pipeline::Pipeline(PipelineModels models, task::Request request, const std::atomic<bool>& stop)
     : models_{std::move(models)}, request_{std::move(request)}, task_{request_.task}, stop_{&stop} {
   request_.assertion_model = models_.judge;
+  request_.terms = models_.terms;
   if (models_.judge) task_.assertions = learned().assertions;
   for (const std::string& rule : models_.rule_links) {
     const auto name_of = [](const std::string& link) {
@@ -80,7 +82,7 @@ Pipeline::Pipeline(PipelineModels models, task::Request request, const std::atom
   }
   // A drug's row shows its dose, also where only drugs are asked for.
   const std::vector<task::LinkType> links = task::link_types(task_.links);
-  for (const std::string& kind : models_.session->task().kinds) {
+  for (const std::string& kind : models_.task().kinds) {
     const auto has_it = [&](const task::LinkType& link) {
       return link.leads_from(kind) || link.leads_to(kind);
     };
@@ -91,18 +93,22 @@ Pipeline::Pipeline(PipelineModels models, task::Request request, const std::atom
 
 Result<Pipeline> Pipeline::open(const ModelOptions& options, const task::Request& request,
                                 const std::atomic<bool>& stop, std::span<const notes::Note> input) {
-  HIPPOCRYPT_TRY(PipelineModels models, PipelineModels::open(options, stop));
+  HIPPOCRYPT_TRY(PipelineModels models, PipelineModels::open(options, stop, ModelUse::task, request.flags.kinds));
   return create(std::move(models), request, stop, input);
 }
 
 Result<Pipeline> Pipeline::create(PipelineModels models, task::Request request,
                                   const std::atomic<bool>& stop,
                                   std::span<const notes::Note> input) {
-  const ModelSession& session = *models.session;
   task::TaskConfig& flags = request.flags;
   flags.type = implied_type(flags);
-  if (!flags.is_declared()) flags.type = implied_type(session.task());
+  if (!flags.is_declared()) flags.type = implied_type(models.task());
   HIPPOCRYPT_TRY_VOID(check_request(models, flags));
+  if (!models.session) {
+    HIPPOCRYPT_TRY(request.task, task::task_of_list(*models.terms, flags));
+    return for_task(std::move(models), std::move(request), stop);
+  }
+  const ModelSession& session = *models.session;
   HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(session, flags));
   HIPPOCRYPT_TRY_VOID(answering->check_input(session, input));
   HIPPOCRYPT_TRY(request.task, answering->settled(session, flags));
@@ -120,13 +126,18 @@ Result<Pipeline> Pipeline::create(PipelineModels models, task::Request request,
 
 Result<Pipeline> Pipeline::for_task(PipelineModels models, task::Request request,
                                     const std::atomic<bool>& stop) {
-  const std::vector<std::string>& learned = models.session->task().kinds;
+  const std::vector<std::string>& learned = models.task().kinds;
   const auto& kinds = learned.empty() ? request.task.kinds : learned;
   if (std::string fault = task::link_fault(models.rule_links, kinds); !fault.empty())
     return Error{Errc::invalid_config, "--link: " + fault};
   Pipeline pipeline{std::move(models), std::move(request), stop};
   const task::Request& asked = pipeline.request_;
+  if (!pipeline.models_.session) {
+    pipeline.predictor_ = task::list_predictor(asked);
+    return pipeline;
+  }
   ModelSession& session = *pipeline.models_.session;
+  if (asked.terms) HIPPOCRYPT_TRY_VOID(task::check_list_beside(*asked.terms, session));
   HIPPOCRYPT_TRY(const task::Task* answering,
                  task::task_for(session, asked.flags.is_declared() ? asked.flags : asked.task));
   HIPPOCRYPT_TRY(pipeline.predictor_, answering->predictor(session, asked));
@@ -134,11 +145,11 @@ Result<Pipeline> Pipeline::for_task(PipelineModels models, task::Request request
 }
 
 double Pipeline::threshold() const {
-  return request_.threshold.value_or(models_.session->default_threshold());
+  return request_.threshold.value_or(models_.session ? models_.session->default_threshold() : 0);
 }
 
 task::TaskConfig Pipeline::learned() const {
-  task::TaskConfig all = models_.session->task();
+  task::TaskConfig all = models_.task();
   all.links = task_.links;
   if (!models_.judge) return all;
   all.assertions = task::names_of_assertions(task::assertion_set(all.assertions) |
@@ -150,9 +161,9 @@ Result<task::Predictions> Pipeline::predict(std::span<const task::Document> docu
                                             ProgressListener& progress) const {
   if (std::ranges::any_of(documents, [](const auto& one) { return !one.other_notes.empty(); }))
     return predict_cases(documents, progress);
-  std::size_t threads = models_.session->document_threads();
+  std::size_t threads = models_.session ? models_.session->document_threads() : SIZE_MAX;
   if (models_.judge) threads = std::min(threads, models_.judge->document_threads());
-  if (threads == 1) return predictor_->predict(documents, progress, *stop_);
+  if (threads == 1 || threads == SIZE_MAX) return predictor_->predict(documents, progress, *stop_);
   return predict_in_parallel(*predictor_, documents, threads, progress, *stop_);
 }
 
@@ -218,7 +229,7 @@ void Pipeline::finish_mentions(NoteResult& result) const {
     result.confidence = std::min(result.confidence, as_in_table(mention.confidence));
     if (!models_.coder) continue;
     std::vector<std::string> rivals;
-    if (auto code = models_.coder->match(mention.kind, mention.value, &rivals))
+    if (auto code = models_.coder->match(mention.kind, mention.term.empty() ? mention.value : mention.term, &rivals))
       mention.code = std::make_shared<const CodeMatch>(std::move(*code));
     mention.rival_codes = fmt::to_string(fmt::join(rivals, ", "));
   }

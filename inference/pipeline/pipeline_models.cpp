@@ -3,8 +3,11 @@
 #include "base/byte_reader.hpp"
 #include "base/file.hpp"
 #include "base/sha256.hpp"
+#include "inference/pipeline/model_digest.hpp"
 #include "inference/session/adapter_source.hpp"
 #include "inference/session/model_origin.hpp"
+#include "notes/origin_marks.hpp"
+#include "task/codes/term_list.hpp"
 
 namespace hippocrypt::app {
 
@@ -36,10 +39,12 @@ Result<ModelOptions> assertion_model_options(const ModelOptions& first) {
 }
 
 Result<PipelineModels> PipelineModels::open(const ModelOptions& options,
-                                            const std::atomic<bool>& stop, ModelUse use) {
+                                            const std::atomic<bool>& stop, ModelUse use, const std::vector<std::string>& kinds) {
   PipelineModels models{.has_adapter = !options.adapter.empty() || !options.run.empty()};
-  HIPPOCRYPT_TRY(models.session, ModelSession::open(options, stop, use));
-  HIPPOCRYPT_TRY_VOID(models.open_details(options, models.session->task(), stop));
+  if (!names_only_terms(options)) {
+    HIPPOCRYPT_TRY(models.session, ModelSession::open(options, stop, use));
+  }
+  HIPPOCRYPT_TRY_VOID(models.open_details(options, models.session ? models.task() : task::TaskConfig{.kinds = kinds}, stop));
   models.row_mark = models.find_row_mark();
   return models;
 }
@@ -51,28 +56,44 @@ Status PipelineModels::open_details(const ModelOptions& options, const task::Tas
     HIPPOCRYPT_TRY(const ModelOptions second, assertion_model_options(options));
     HIPPOCRYPT_TRY(judge, ModelSession::open(second, stop, ModelUse::task));
   }
+  if (!options.terms.empty() || !options.skipped_terms.empty()) {
+    HIPPOCRYPT_TRY(TermLists lists, open_term_lists(options, learned));
+    terms = std::move(lists.list);
+    coder = std::move(lists.coder);
+  }
   if (!options.codes.empty()) {
-    HIPPOCRYPT_TRY(coder, MentionCoder::open(options, learned.kinds));
+    HIPPOCRYPT_TRY(coder, MentionCoder::open(options, names_only_terms(options) ? task().kinds : learned.kinds));
   }
   return {};
 }
 
+const task::TaskConfig& PipelineModels::task() const {
+  return session ? session->task() : terms->task();
+}
+
+Result<std::string> PipelineModels::version() const {
+  if (session) return model_version(*session);
+  return std::string{notes::model_version_start} + details_digest().substr(0, 12);
+}
+
 std::string PipelineModels::find_row_mark() const {
-  notes::OriginMarks marks{not_private_mark(session->source())};
+  notes::OriginMarks marks{session ? not_private_mark(session->source()) : ""};
   if (judge) marks.insert(not_private_mark(judge->source()));
   marks.erase("");
   return notes::joined_marks(marks);
 }
 
 Result<std::string> PipelineModels::origin_mark(const std::string& version) const {
-  std::vector<ModelOptions> sources{session->source()};
+  std::vector<ModelOptions> sources;
+  if (session) sources.push_back(session->source());
   if (judge) sources.push_back(judge->source());
   return mark_of_models(sources, version);
 }
 
 std::string PipelineModels::details_digest() const {
-  if (!judge && !coder && rule_links.empty()) return {};
+  if (!judge && !coder && rule_links.empty() && !terms) return {};
   Sha256 hash;
+  if (terms) hash.add_field(terms->digest());
   for (const std::string& link : rule_links) hash.add_field(link);
   if (coder) hash.add_field(coder->identity());
   // Training never changes the encoder without the head, so the head stands for the adapter.

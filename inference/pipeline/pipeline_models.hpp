@@ -1,8 +1,9 @@
 #pragma once
 // Opens the models and the terminology that ModelOptions name.
 
-#include "inference/pipeline/mention_coder.hpp"
+#include "inference/pipeline/term_lists.hpp"
 #include "inference/session/model_session.hpp"
+#include "task/prediction.hpp"
 
 namespace hippocrypt::app {
 
@@ -13,22 +14,28 @@ Result<ModelOptions> assertion_model_options(const ModelOptions& first);
 
 /// Copies share the models and the terminology.
 struct PipelineModels {
-  std::shared_ptr<ModelSession> session = {};
+  std::shared_ptr<ModelSession> session = {};  ///< null: only `terms` find mentions
   std::shared_ptr<ModelSession> judge = {};  ///< decides assertions; null: the first model does
   std::optional<MentionCoder> coder = {};
   bool has_adapter = false;                  ///< the user has named one
   std::vector<std::string> rule_links = {};  ///< They lead to the nearest mention.
   std::string row_mark = {};                 ///< `open` keeps find_row_mark() here.
+  std::shared_ptr<const task::TermList> terms = {};  ///< null: the options name or change no list
 
-  /// `stop` must outlive the result. Errors: those of ModelSession::open and of open_details.
+  /// `stop` must outlive the result, and `kinds` are those asked for. Errors: those of ModelSession::open and of open_details.
   static Result<PipelineModels> open(const ModelOptions& options, const std::atomic<bool>& stop,
-                                     ModelUse use = ModelUse::task);
+                                     ModelUse use = ModelUse::task, const std::vector<std::string>& kinds = {});
 
   /// Opens the judge and the coder for a first model that has `learned` this task. Errors: those of
   /// assertion_model_options, ModelSession::open and MentionCoder::open.
   Status open_details(const ModelOptions& options, const task::TaskConfig& learned,
                       const std::atomic<bool>& stop);
 
+  /// Returns what the first model has learned, or else the task of the list.
+  const task::TaskConfig& task() const;
+  bool has_terms() const { return terms || !task().terms->empty(); }
+  /// Returns the model_version of the first model, or else one for the list.
+  Result<std::string> version() const;
   bool has_concept_ids() const { return coder && coder->terminology().has_concept_ids(); }
   /// Identifies the judge, the coder and the rules in the same way on every machine; empty without
   /// them.

@@ -51,6 +51,15 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   }
   bool has_untrained_head = false;
   ModelExamples examples;
+  if (models.terms && plan.models.empty()) {
+    input.request.task = models.task();
+    HIPPOCRYPT_TRY(auto documents, task.known_documents(plan.scored.notes, models.task()));
+    task::ScoredModel& list = input.models.emplace_back(input.request, std::move(documents));
+    list.name = "list alone";
+    HIPPOCRYPT_TRY_VOID(answer_question(models, list, progress, stop));
+    examples = examples_of(models, list, plan.scored.notes, plan.scored.keys);
+    HIPPOCRYPT_TRY_VOID(write_errors(options, plan, models, list, examples, stop));
+  }
   std::shared_ptr<ModelSession>& session = models.session;
   for (const EvaluatedModel& model : plan.models) {
     session.reset();
@@ -87,7 +96,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   }
   out.json["scored"] = plan.scored.are_heldout ? "heldout" : "all";
   out.json["notes_passed_over"] = plan.scored.passed_over;
-  if (has_untrained_head) {
+  if (has_untrained_head && plan.task.terms->empty()) {
     out.json["untrained_base"] = true;
     out.text +=
         "The base model is scored with an untrained head, which answers every note alike; to score "

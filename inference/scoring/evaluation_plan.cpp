@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/file.hpp"
+#include "inference/pipeline/term_lists.hpp"
 #include "inference/scoring/evaluation.hpp"
 #include "inference/session/adapter_source.hpp"
 #include "notes/option_table.hpp"
@@ -95,7 +96,7 @@ Status settle_evaluated_models(const EvaluationOptions& options, EvaluationPlan&
   }
   if (base.adapter.empty() || options.skips_base) return {};
   base.adapter.clear();
-  plan.models.insert(plan.models.begin(), {"base model", std::move(base), plan.task});
+  plan.models.insert(plan.models.begin(), {plan.task.terms->empty() ? "base model" : "list alone", std::move(base), plan.task});
   return {};
 }
 
@@ -114,7 +115,7 @@ Result<EvaluationPlan> plan_evaluation(const EvaluationOptions& options) {
     add_evaluated_adapter(text.substr(0, equals),
                           equals == std::string::npos ? text : text.substr(equals + 1), base, plan);
   }
-  if (options.predictions.empty()) {
+  if (options.predictions.empty() && (!names_only_terms(options.model) || !plan.models.empty())) {
     if (plan.models.empty()) add_evaluated_adapter("base model", "", base, plan);
     HIPPOCRYPT_TRY_VOID(settle_evaluated_models(options, plan));
   }

@@ -107,8 +107,8 @@ Status RunningService::load() {
   if (!options_.token_file.empty()) {
     HIPPOCRYPT_TRY(token_, ServiceToken::open(options_.token_file, options_.model.on_notice));
   }
-  HIPPOCRYPT_TRY(const auto models, PipelineModels::open(options_.model, never_stops_));
-  std::size_t count = serving_workers(*models.session, options_.model);
+  HIPPOCRYPT_TRY(const auto models, PipelineModels::open(options_.model, never_stops_, ModelUse::task, options_.request.flags.kinds));
+  std::size_t count = models.session ? serving_workers(*models.session, options_.model) : 4;
   if (models.judge) count = std::min(count, serving_workers(*models.judge, options_.model));
   std::vector<NoteQueue::Worker> workers(count);
   std::shared_ptr<const Pipeline> pipeline;
@@ -126,7 +126,7 @@ Status RunningService::load() {
   task_ = pipeline->task();
   table_.emplace(*pipeline);
   row_mark_ = models.row_mark;
-  HIPPOCRYPT_TRY(version_, model_version(*models.session));
+  HIPPOCRYPT_TRY(version_, models.version());
   std::string asked = models.details_digest();
   const task::Request& request = options_.request;
   if (!request.flags.kinds.empty() || request.threshold || request.flags.window > 0 ||

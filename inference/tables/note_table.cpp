@@ -163,6 +163,7 @@ struct NoteTableWriter {
       HIPPOCRYPT_TRY(const std::vector<NoteResult> found, results(part));
       for (const NoteResult& result : found) {
         count_result(pipeline, options.per, result, counts);
+        if (options.on_result) options.on_result(result);
         text += lines.print(result, counts);
       }
     }
@@ -293,16 +294,17 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
                                      ProgressListener& progress, const std::atomic<bool>& stop) {
   HIPPOCRYPT_TRY(const TableFormat format, table_format(options.format, options.out));
   HIPPOCRYPT_TRY_VOID(check_suggestions(format, pipeline.task()));
-  ModelSession& session = *pipeline.models().session;
+  const PipelineModels& models = pipeline.models();
+  ModelSession* const session = models.session ? models.session.get() : models.judge.get();
   std::string version;
   if (!format.layout.empty()) {
-    HIPPOCRYPT_TRY(version, model_version(session));
+    HIPPOCRYPT_TRY(version, models.version());
   }
   HIPPOCRYPT_TRY(const auto origins,
                  table_origins(options, format, input.report().origins, pipeline, version));
   NoteTableWriter table{
       options, input, pipeline, progress, {options, format, pipeline, version, origins}};
-  HIPPOCRYPT_TRY(const std::string model, print ? std::string{} : digest_of_table_model(session));
+  HIPPOCRYPT_TRY(const std::string model, print || !models.session ? std::string{} : digest_of_table_model(*session));
   HIPPOCRYPT_TRY_VOID(table.survey(model));
   if (!print) {
     Status opened = table.open_file(model);
@@ -326,9 +328,9 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
   if (table.done() > 0) progress.note(Notice::info("resumed", "continuing: " + table.kept()));
   progress.begin(type_of(pipeline.task()).command,
                  std::max<std::size_t>(table.items - table.done(), 1));
-  const std::size_t batch = options.batch * session.parallel_batches();
+  const std::size_t batch = options.batch * (session != nullptr ? session->parallel_batches() : 1);
   // A piece ends with nearly empty micro-batches, which take as long on a GPU as full ones.
-  const std::size_t least = session.bundle().engine ? 4 * batch : 1;
+  const std::size_t least = session != nullptr && session->bundle().engine ? 4 * batch : 1;
   auto counts = table.write_pieces(least, batch, print, stop);
   if (!counts && table.done() > 0) {
     return counts.error().with_detail(fmt::format("{}; {}, and the same command continues it",

@@ -31,6 +31,7 @@ struct TableOptions {
   /// What a row of labels stands for: also "case", "patient" or "window". fit_table_to_model
   /// replaces "auto".
   std::string per = "note";
+  std::function<void(const NoteResult&)> on_result = {};  ///< sees each result that is computed
 };
 
 /// Takes whole lines of a table that goes to no file. Returns false if its reader has had enough.

@@ -42,10 +42,11 @@ Cell section_cell(const notes::Mention& mention, const NoteResult& /*result*/) {
 
 /// The tables of earlier models keep their columns, since scripts load them by position.
 bool reads_structure(const PipelineModels& models) {
-  return models.session->task().tagging == task::Tagging::mentions ||
+  return models.task().tagging == task::Tagging::mentions ||
          (models.judge && models.judge->task().tagging == task::Tagging::mentions);
 }
 
+bool uses_terms(const PipelineModels& models) { return models.has_terms(); }
 bool gives_codes(const PipelineModels& models) { return models.coder.has_value(); }
 bool gives_concepts(const PipelineModels& models) { return models.has_concept_ids(); }
 
@@ -84,7 +85,9 @@ std::vector<MentionColumn>& mention_columns() {
        assertion_confidence_cell, reads_structure},
       {"section", R"({"type": "string", "nullable": true,
            "description": "The title of the note's section that holds the mention."})",
-       section_cell, reads_structure}};
+       section_cell, reads_structure},
+      {"found_by", R"({"type": "string", "enum": ["list", "model"]})",
+       mention_cell<&Mention::found_by>, uses_terms}};
   return columns;
 }
 

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from hippocrypt._program import HippocryptError
-from hippocrypt._tasks import words_of
+from hippocrypt._tasks import term_lists, words_of
 from hippocrypt._worker import Worker
 
 #: Only these files of an adapter's folder travel. They hold no notes.
@@ -37,6 +37,7 @@ class LoadedModel:
         for key in ("model", "adapter", "site", "hint_cache", "assertion", "codes"):
             if self._flags.get(key) and (path := Path(str(self._flags[key]))).exists():
                 self._flags[key] = str(path.absolute())
+        self._flags["terms"] = term_lists(flags.get("terms") or [])
         self._adapter, self._assertion = adapter_files(found["adapter"]), adapter_files(flags.get("assertion"))
         return found
 

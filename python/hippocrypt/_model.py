@@ -28,7 +28,7 @@ class Model:
 
     `source` is a Run, the name or folder of one, an adapter, or a whole model. Keywords are flags of `extract` and
     `classify`, such as threads=2, labels=[...], codes="terms.csv", assertion= with a second run, and model= for a
-    base model that has moved.
+    base model that has moved. With terms={"drug": "drugs.txt"}, `source` may be left out.
     Threads may share it. A pickled copy carries the adapter, and is loaded once in each process that uses it.
     """
 
@@ -41,7 +41,7 @@ class Model:
             flags[flag] = place
         self._loaded = LoadedModel(os.urandom(16))
         found = self._loaded.open(with_assertion_folder(flags, runs))
-        self._name: str = found["adapter"] or found["model"]
+        self._name: str = found["adapter"] or found["model"] or "a list of terms"
         self.task: str | None = found["task"] or None  #: "classification" or "extraction"
         self.labels: list[str] = found["labels"]
         self.fields: list[str] = found["fields"]  #: with these, each label is "FIELD=VALUE"

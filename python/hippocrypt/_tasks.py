@@ -21,7 +21,7 @@ POSITION = "input_row"
 #: These flags open the model, and decide which columns its table has.
 COLUMN_FLAGS = ("model", "run", "adapter", "site", "engine", "device", "precision", "labels", "multi_label", "per",
                 "keep", "kind", "kinds", "label_names", "template", "window", "threads", "hint_cache", "codes",
-                "link", "links")
+                "link", "links", "terms")
 #: These lists of a configuration are flags that take one value at a time.
 SINGULAR = {"kinds": "kind", "attributes": "attribute", "code_limits": "code_limit", "links": "link"}
 
@@ -47,7 +47,7 @@ def extract(notes: Notes | Iterable[str], *, adapter: str | Path | Run | None = 
     """Returns the facts of notes, each with its place and its confidence.
 
     The arguments are those of classify(). Flags of the command are, for example, threshold=0.5, codes="terms.csv",
-    links=["dose:drug"] and assertion= with a second run.
+    links=["dose:drug"] and assertion= with a second run. With terms={"drug": "drugs.txt"}, no model is needed.
     """
     flags = with_assertion_folder(flags, runs)
     return rows_of("extract", notes, output, {**model_flags(adapter, model, runs), **(read_options or {}), **flags})
@@ -154,6 +154,17 @@ def rows_of(command: str, notes: Notes | Iterable[str], output: str | Path | Non
     return given.result([(int(row.pop(last)), row) for row in rows], columns, sources, indexed="note" in columns)
 
 
+def term_lists(terms: object) -> list[str]:
+    """Returns a path, several, or a dict from kinds to paths as values of --terms that hold in any folder."""
+    if isinstance(terms, Mapping):
+        return [f"{kind}={Path(path).absolute()}" for kind, path in terms.items()]
+    if isinstance(terms, Iterable) and not isinstance(terms, str):
+        return [one for path in terms for one in term_lists(path)]
+    kind, sign, path = str(terms).partition("=")
+    is_path = not sign or "/" in kind or Path(str(terms)).exists()
+    return [str(Path(str(terms)).absolute())] if is_path else term_lists({kind: path})
+
+
 def words_of(flags: Mapping[str, object]) -> list[str]:
     """Returns keywords as flags: True sets one, None and False leave it out, and a list repeats it."""
     words: list[str] = []
@@ -163,6 +174,8 @@ def words_of(flags: Mapping[str, object]) -> list[str]:
             raise TypeError(f"{key} must be the path of a file; save the DataFrame with to_csv")
         if value is True:
             words.append(flag)
+        elif key == "terms" and value is not None:
+            words += [f"{flag}={one}" for one in term_lists(value)]
         elif isinstance(value, Iterable) and not isinstance(value, str):
             words += [f"{flag}={one}" for one in value]
         elif value is not None and value is not False:

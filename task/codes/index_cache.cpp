@@ -52,10 +52,10 @@ std::shared_ptr<const TermIndex> map_index(const std::filesystem::path& file,
 }
 
 Result<SharedBytes> build_index(const std::vector<std::filesystem::path>& files,
-                                std::string_view stamp) {
+                                std::string_view stamp, bool is_list) {
   HIPPOCRYPT_TRY(const auto tables, open_term_files(files));
   IndexBuilder builder;
-  HIPPOCRYPT_TRY_VOID(read_term_tables(tables, builder));
+  HIPPOCRYPT_TRY_VOID(read_term_tables(tables, builder, is_list));
   Bytes bytes(index_start);
   builder.finish(bytes);
   std::ranges::copy(index_checksum(stamp, bytes), bytes.begin());
@@ -80,14 +80,14 @@ void prune_indexes(const std::filesystem::path& cache) {
 }  // namespace
 
 Result<std::shared_ptr<const TermIndex>> open_term_index(const std::filesystem::path& table,
-                                                         const std::filesystem::path& cache,
+                                                         const std::filesystem::path& cache, bool is_list,
                                                          std::vector<std::string>& warnings) {
   HIPPOCRYPT_TRY(const auto files, find_term_files(table));
   const std::optional<std::string> stamp = stamp_of_tables(files);
   std::error_code failure;
-  const std::string place = std::filesystem::canonical(files[0], failure).string();
+  const std::string place = std::filesystem::canonical(files[0], failure).string() + (is_list ? "\nlist" : "");
   if (cache.empty() || !stamp || failure) {
-    HIPPOCRYPT_TRY(const SharedBytes built, build_index(files, ""));
+    HIPPOCRYPT_TRY(const SharedBytes built, build_index(files, "", is_list));
     return TermIndex::parse(built, index_start);
   }
   const auto file = cache / (to_hex(sha256(as_bytes(place))).substr(0, 32) + ".terms");
@@ -95,7 +95,7 @@ Result<std::shared_ptr<const TermIndex>> open_term_index(const std::filesystem::
   // Of workers that start together, one builds the index and the others wait for it.
   const Result<FileLock> lock = FileLock::take(cache / "lock");
   if (auto index = map_index(file, *stamp)) return index;
-  HIPPOCRYPT_TRY(const SharedBytes built, build_index(files, *stamp));
+  HIPPOCRYPT_TRY(const SharedBytes built, build_index(files, *stamp, is_list));
   if (lock) prune_indexes(cache);
   const Status saved = lock ? write_file_atomically(file, *built) : Status{lock.error()};
   if (!saved) {

@@ -36,7 +36,7 @@ std::vector<std::size_t> columns_named(const std::vector<std::string>& names,
   return found;
 }
 
-std::optional<TermColumns> term_columns_of(std::vector<std::string> names) {
+std::optional<TermColumns> term_columns_of(std::vector<std::string> names, bool is_list, bool needs_code) {
   for (std::string& name : names) {
     name = fold_term(name.substr(0, 100));
     std::erase(name, ' ');
@@ -46,9 +46,11 @@ std::optional<TermColumns> term_columns_of(std::vector<std::string> names) {
     return found.size() == 1 ? found[0] : TermColumns::none;
   };
   TermColumns columns{.term = only(term_column_names), .code = only(code_column_names)};
-  if (columns.term == TermColumns::none || columns.code == TermColumns::none) return {};
+  // A list may begin with a term such as "disease" or "preterm".
+  if (names.size() == 1) columns.term = only({"terms?|names?|conceptname|description"});
+  if (columns.term == TermColumns::none || (needs_code && columns.code == TermColumns::none)) return {};
   columns.vocabulary = only({"vocabulary(id)?", "vocab|(code)?system|sab"});
-  columns.domain = only({"domain(id)?"});
+  columns.domain = is_list ? only({"kind", "domain(id)?"}) : only({"domain(id)?"});
   columns.standard = only({"standardconcept", "standard"});
   columns.invalid_reason = only({"invalidreason", "validity"});
   columns.active = only({"active"});
@@ -60,17 +62,25 @@ std::optional<TermColumns> term_columns_of(std::vector<std::string> names) {
     columns.concept_id = only({"id"});
   if (columns.standard == TermColumns::none && only({"validity"}) != TermColumns::none)
     columns.standard = only({"concept"});
-  if (names[columns.code] == "conceptid" && !names[columns.term].starts_with("concept"))
+  if (columns.code != TermColumns::none && names[columns.code] == "conceptid" && !names[columns.term].starts_with("concept"))
     columns.concept_id = TermColumns::none;
   return columns;
 }
 
+// A comma in a term has a space behind it, or stands between digits.
+bool begins_as_table(std::string_view start) {
+  static const RE2 cells{R"(\S\t+\S|[;|]\S|[^\d\s],\S|\d,[^\d\s]|(?i)^terms?[,;] )"};
+  const std::string_view line = start.substr(0, start.find_first_of("\r\n"));
+  return RE2::PartialMatch(line, cells);
+}
+
 }  // namespace
 
-Result<TermColumns> find_term_columns(notes::TextFile& file) {
+Result<TermColumns> find_term_columns(notes::TextFile& file, bool is_list) {
   constexpr int max_title_rows = 10;
   const char line_end = file.start().find('\n') == std::string::npos ? '\r' : '\n';
   std::vector<std::string> first_row;
+  const bool is_table = !is_list || begins_as_table(file.start());
   for (const char separator : {'\t', ';', ',', '|'}) {
     HIPPOCRYPT_TRY_VOID(file.rewind());
     notes::TextRows rows{file, {separator, line_end}};
@@ -78,7 +88,7 @@ Result<TermColumns> find_term_columns(notes::TextFile& file) {
       const Result<bool> is_row = rows.next();
       if (!is_row || !*is_row) break;
       if (i == 0 && rows.cells().size() > first_row.size()) first_row = rows.cells();
-      auto columns = rows.cells().size() > 1 ? term_columns_of(rows.cells()) : std::nullopt;
+      auto columns = rows.cells().size() > 1 ? term_columns_of(rows.cells(), is_list, !is_list || !is_table || i > 0) : std::nullopt;
       if (!columns) continue;
       // In the files of Athena and SNOMED CT, every quotation mark is text.
       const std::string header = lower(rows.written().substr(0, 20));
@@ -92,11 +102,17 @@ Result<TermColumns> find_term_columns(notes::TextFile& file) {
       return *columns;
     }
   }
+  if (!is_table) {
+    const std::string first = file.start().substr(0, file.start().find(line_end));
+    return TermColumns{.dialect = {'\t', line_end, notes::TableQuotes::unsaid, 1},
+                       .header_line = term_columns_of({first}, true, false) ? 1U : 0U,
+                       .term = 0};
+  }
   return Error{Errc::malformed,
                (first_row.empty() ? "the table is empty"
                                   : "it is unclear which of " + notes::list_names(first_row) +
                                         " are the term and the code") +
-                   "; name the two columns 'term' and 'code' in the first line"};
+                   "; name the two columns 'term' and 'code' in the first line" + (is_list ? ", or 'term' and 'kind'" : "")};
 }
 
 }  // namespace hippocrypt::task

@@ -19,6 +19,7 @@ struct TermColumns {
 };
 
 // Errors lack the file's name: malformed (no column, or several, may hold the term or the code).
-Result<TermColumns> find_term_columns(notes::TextFile& file);
+// A list needs no codes, and without a header each of its lines is a term.
+Result<TermColumns> find_term_columns(notes::TextFile& file, bool is_list);
 
 }  // namespace hippocrypt::task

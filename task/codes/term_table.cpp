@@ -13,14 +13,14 @@ namespace {
 
 class TermTableReader {
  public:
-  explicit TermTableReader(IndexBuilder& builder) : builder_{builder} {}
+  TermTableReader(IndexBuilder& builder, bool is_list) : builder_{builder}, is_list_{is_list} {}
 
   Status read(const notes::InputFile& table, bool has_synonyms) {
     const auto at = [&](std::size_t line, const Error& error) {
       return error.with_detail(fmt::format("{}:{}: {}", table.name().string(), line, error.detail));
     };
     HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(table));
-    const Result<TermColumns> columns = find_term_columns(file);
+    const Result<TermColumns> columns = find_term_columns(file, is_list_);
     if (!columns) return at(1, columns.error());
     columns_ = *columns;
     std::ranges::sort(concepts_);
@@ -110,7 +110,7 @@ class TermTableReader {
         !row.code.empty() &&
         (row.id != 0 ||
          !notes::has_word("NA NULL \\N #N/A #NV #N/D #N/B #REF! #VALUE! #NAME?", row.code));
-    HIPPOCRYPT_TRY(const bool is_used, has_code ? add_terms(row) : Result<bool>{false});
+    HIPPOCRYPT_TRY(const bool is_used, has_code || (is_list_ && row.code.empty()) ? add_terms(row) : Result<bool>{false});
     if (!is_used && unusable_++ == 0) first_unusable_ = line;
     return {};
   }
@@ -159,6 +159,7 @@ class TermTableReader {
   }
 
   IndexBuilder& builder_;
+  bool is_list_;
   TermColumns columns_;
   std::span<const std::string> cells_;
   std::vector<std::pair<std::int32_t, std::uint32_t>> concepts_;  // OMOP's ID and our number
@@ -168,8 +169,8 @@ class TermTableReader {
 
 }  // namespace
 
-Status read_term_tables(std::span<const notes::InputFile> tables, IndexBuilder& builder) {
-  TermTableReader reader{builder};
+Status read_term_tables(std::span<const notes::InputFile> tables, IndexBuilder& builder, bool is_list) {
+  TermTableReader reader{builder, is_list};
   HIPPOCRYPT_TRY_VOID(reader.read(tables[0], false));
   for (const notes::InputFile& table : tables.subspan(1)) {
     if (is_omop_table(table.name(), "concept_relationship")) {
@@ -183,8 +184,7 @@ Status read_term_tables(std::span<const notes::InputFile> tables, IndexBuilder& 
     }
   }
   if (!builder.is_empty()) return {};
-  return Error{Errc::malformed, tables[0].name().string() +
-                                    " has no row with a term and a valid code; add at least one"};
+  return Error{Errc::malformed, fmt::format("{} has no row with a term{}; add at least one", tables[0].name().string(), is_list ? "" : " and a valid code")};
 }
 
 }  // namespace hippocrypt::task

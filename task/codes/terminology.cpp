@@ -42,9 +42,9 @@ bool mark_groups(const FlatLists<char>& names, const std::string& name, std::vec
 }  // namespace
 
 Result<Terminology> Terminology::open(const std::filesystem::path& table,
-                                      const std::filesystem::path& cache) {
+                                      const std::filesystem::path& cache, bool is_list) {
   Terminology opened;
-  HIPPOCRYPT_TRY(opened.index_, open_term_index(table, cache, opened.warnings_));
+  HIPPOCRYPT_TRY(opened.index_, open_term_index(table, cache, is_list, opened.warnings_));
   HIPPOCRYPT_CHECK(opened.index_ != nullptr, "a new index of terms is consistent");
   const FlatLists<char>& stored = opened.index_->warnings;
   for (std::size_t i = 0; i < stored.size(); ++i)
@@ -89,7 +89,7 @@ std::optional<CodeMatch> Terminology::match(std::string_view mention, const Code
                    "a filter belongs to its terminology");
   if (mention.size() > max_term_bytes) return {};
   const auto term = find_term(index, mention, filter.groups);
-  if (!term || term->score < threshold) return {};
+  if (!term || term->score < threshold || index.codes[term->concept_number].empty()) return {};
   if (rivals != nullptr) *rivals = term->rivals;
   if (!term->rivals.empty()) return {};
   const std::size_t owner = term->concept_number, group = index.concept_groups[owner];
@@ -122,6 +122,19 @@ std::vector<std::string> Terminology::terms_of(std::string_view code,
   }
   return terms;
 }
+
+void Terminology::for_each_term(const CodeFilter& filter,
+                                const std::function<void(const ListedTerm&)>& take) const {
+  for (std::uint32_t i = 0; i < term_count(); ++i) {
+    const auto own = concept_of_term(*index_, i, filter.groups);
+    if (!own) continue;
+    const std::size_t group = index_->concept_groups[*own];
+    take({index_->terms.texts.text(i), index_->domains.text(group),
+          index_->vocabularies.text(group)});
+  }
+}
+
+bool Terminology::has_codes() const { return !index_->codes.values.empty(); }
 
 std::set<std::string> Terminology::domains() const { return distinct_names(index_->domains); }
 

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <set>
@@ -22,6 +23,10 @@ struct CodeFilter {
   std::vector<bool> groups = {};
 };
 
+struct ListedTerm {
+  std::string_view text, domain, vocabulary;
+};
+
 class TermIndex;
 
 // Copies share one index, and any number of threads may use it at once.
@@ -29,8 +34,9 @@ class Terminology {
  public:
   // Opens a table of terms and codes, or Athena's download as a folder, an archive or the path of
   // its CONCEPT.csv. The index of a large table is kept in `cache`, unless that is empty.
+  // With `is_list`, codes and the header may be missing, and a column of kinds gives the domains.
   static Result<Terminology> open(const std::filesystem::path& table,
-                                  const std::filesystem::path& cache);
+                                  const std::filesystem::path& cache, bool is_list = false);
 
   // Each name is a domain or a vocabulary, in any case. A code must be in one of the named domains,
   // if there are any, and in one of the named vocabularies. "standard" allows only
@@ -46,7 +52,10 @@ class Terminology {
   bool has_code(std::string_view code) const;
   // Scans all terms.
   std::vector<std::string> terms_of(std::string_view code, const CodeFilter& filter = {}) const;
+  void for_each_term(const CodeFilter& filter,
+                     const std::function<void(const ListedTerm&)>& take) const;
   std::set<std::string> domains() const;
+  bool has_codes() const;
   bool has_concept_ids() const;
   std::size_t term_count() const;
   // Returns a hexadecimal digest of the terms and codes, whatever the file's name or encoding.

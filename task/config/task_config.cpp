@@ -24,6 +24,17 @@ bool is_task_value(std::string_view value) {
          std::none_of(value.begin(), value.end(), is_control);
 }
 
+std::string term_fault(const TaskConfig& task) {
+  constexpr std::size_t most_bytes = 2500;
+  for (const std::string& entry : *task.terms) {
+    std::string_view term = entry;
+    const std::string_view kind = cut_at(term, '=');
+    if (term.empty() || term.size() > most_bytes || std::ranges::count(task.kinds, kind) == 0)
+      return "'" + shown(entry) + "' must be KIND=TERM, with one of task.kinds and a short term";
+  }
+  return {};
+}
+
 std::string_view template_of(const TaskConfig& task) {
   return task.prompt_template.empty() ? type_of(task).default_template : task.prompt_template;
 }

@@ -79,6 +79,7 @@ struct TaskConfig {
   std::string case_field = {};
   /// The version of the rules by which a head for whole mentions reads a note.
   std::uint32_t structure = 1;
+  SharedList terms = {};  ///< A head for whole mentions learns from these, each "KIND=TERM".
   /// Above 0, a head for labels compares notes with the labels' names by this version of the rules.
   std::uint32_t matching = 0;
   /// Further public names, each as "LABEL: NAME" or "LABEL: /PATTERN/" (task/config/name_list.hpp).
@@ -118,6 +119,9 @@ inline constexpr std::size_t most_template_bytes = 8192;
 
 /// Returns whether `value` can be a kind, a label or a label's name: a short line of UTF-8.
 bool is_task_value(std::string_view value);
+
+/// Returns what is wrong with task.terms, or nothing.
+std::string term_fault(const TaskConfig& task);
 
 /// Returns the form in which labels are compared: case, outer spaces and the ".0" that
 /// spreadsheets put behind a whole number do not count.

@@ -50,12 +50,15 @@ const TaskType& text_type() {
 const TaskType& extraction_type() {
   static const TaskType type{
       .name = "extraction",
-      .purpose = [](auto& task) { return "to extract " + word_list(task.kinds, "and"); },
+      .purpose = [](auto& task) {
+        const std::string terms = std::to_string(task.terms->size());
+        return "to extract " + word_list(task.kinds, "and") + (task.terms->empty() ? "" : ", starting from the " + terms + " terms of task.terms");
+      },
       .description =
           [](auto& task) { return "information extraction of " + word_list(task.kinds, "and"); },
       .counts = [](auto&) { return CountLayout{CountKind::facts}; },
       .default_template = "{text}\nFacts:",
-      .keys = {"kinds", "answer", "assertions", "tagging", "structure", "links"},
+      .keys = {"kinds", "answer", "assertions", "tagging", "structure", "links", "terms"},
       .list = {"kinds", &TaskConfig::kinds, "Kinds of facts to extract",
                R"(the kinds of facts, for example ["diagnosis", "drug"])"},
       // The bundled model misses facts in longer windows, and invents some in shorter ones.

@@ -104,12 +104,16 @@ void add_detail_scores(const ReportInput& input, Report& out) {
 
 }  // namespace
 
+std::unique_ptr<Predictor> with_assertions(std::unique_ptr<Predictor> finder, TaskConfig learned, const Request& request) {
+  return std::make_unique<AssertingPredictor>(std::move(finder), std::move(learned), request);
+}
+
 Result<std::unique_ptr<Predictor>> FactTask::predictor(TaskModel& model,
                                                        const Request& request) const {
   if (request.assertion_model)
     HIPPOCRYPT_TRY_VOID(check_assertion_head(*request.assertion_model, "the model of --assertion"));
   HIPPOCRYPT_TRY(auto own, finder(model, request));
-  return std::unique_ptr<Predictor>{new AssertingPredictor{std::move(own), model.task(), request}};
+  return with_assertions(std::move(own), model.task(), request);
 }
 
 void FactTask::count(const Request& request, const Document& document, const Prediction& prediction,

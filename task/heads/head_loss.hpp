@@ -14,6 +14,8 @@ namespace hippocrypt::task {
 inline constexpr std::uint8_t outside_tag = 0, begin_tag = 1, inside_tag = 2;
 /// This target takes a kind or a label out of the loss, because the notes are not annotated for it.
 inline constexpr std::uint8_t unannotated_target = 3;
+/// A list of terms has not matched the word, which may still be in a mention.
+inline constexpr std::uint8_t unlisted_tag = 4;
 
 /// Holds a word's probabilities for one kind, by tag.
 using TagProbabilities = std::array<float, 3>;

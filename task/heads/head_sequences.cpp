@@ -4,10 +4,12 @@
 #include <cstring>
 
 #include "base/byte_reader.hpp"
+#include "task/codes/term_list.hpp"
 #include "task/facts/marked_mentions.hpp"
 #include "task/heads/assertion_head.hpp"
 #include "task/heads/head_loss.hpp"
 #include "task/heads/link_head.hpp"
+#include "task/heads/unlisted_words.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -91,7 +93,7 @@ Sequences head_windows(const notes::Note& note, const WordWindows& cut,
   return sequences;
 }
 
-Sequences windows_with_tags(const notes::Note& note, const WordWindows& cut,
+Sequences windows_with_tags(const notes::Note& note, AnnotatedValues annotated, const WordWindows& cut,
                             const SequenceBuilder& builder, std::span<const notes::Mention> spans,
                             RowTargets tags) {
   const HeadLayout layout = head_layout(builder.codec.task);
@@ -100,7 +102,7 @@ Sequences windows_with_tags(const notes::Note& note, const WordWindows& cut,
     const std::vector<std::uint8_t> marks = cut.row_marks();
     for (std::size_t w = 0; w < marks.size(); ++w) tags.at((w + 1) * width - 1) = marks[w];
     for (const auto& [name, count] :
-         set_link_targets(builder.codec.task, note.annotated(), cut, spans, tags))
+         set_link_targets(builder.codec.task, annotated, cut, spans, tags))
       builder.report.unlearned_links[name] += count;
   }
   Sequences sequences = head_windows(note, cut, builder, true);
@@ -112,6 +114,21 @@ Sequences windows_with_tags(const notes::Note& note, const WordWindows& cut,
   }
   HIPPOCRYPT_CHECK(rest.empty(), "a word in no window");
   return sequences;
+}
+
+/// Teaches the matches of the task's list, and nothing about other kinds, assertions or links.
+Result<Sequences> listed_sequences(const notes::Note& note, const SequenceBuilder& builder) {
+  const TaskConfig& config = builder.codec.task;
+  if (!builder.terms) builder.terms = TermList::of(config);
+  const std::vector<std::string>& kinds = builder.terms->task().kinds;
+  const std::string_view document = document_of(note, config);
+  HIPPOCRYPT_TRY(WordWindows cut, cut_for_head(document, builder));
+  const std::vector<Word> words = cut.visible_words();
+  RowTargets tags = tags_of_words(builder.terms->find(document, cut.sentences), false, words, builder);
+  mask_unannotated(kinds, config, tags);
+  mark_unlisted_words(config, document, words, tags);
+  set_assertion_targets(config, kinds, document, cut, {}, tags);
+  return windows_with_tags(note, kinds, cut, builder, {}, std::move(tags));
 }
 
 }  // namespace
@@ -139,6 +156,7 @@ Result<Sequences> tagged_sequences(const notes::Note& note, const SequenceBuilde
   const TaskConfig& config = builder.codec.task;
   const std::optional<NoteFacts> known = facts_of(note, config);
   const std::size_t width = head_layout(config).targets();
+  if (!known && !config.terms->empty()) return listed_sequences(note, builder);
   if (!known || width == 0) return builder.unannotated();
   builder.report.outside_values += known->outside;
   const std::string_view document = document_of(note, config);
@@ -151,7 +169,7 @@ Result<Sequences> tagged_sequences(const notes::Note& note, const SequenceBuilde
   RowTargets tags = tags_of_words(spans, !known->spans.empty(), cut.visible_words(), builder);
   mask_unannotated(note.annotated(), config, tags);
   set_assertion_targets(config, note.annotated(), document, cut, spans, tags);
-  return windows_with_tags(note, cut, builder, spans, std::move(tags));
+  return windows_with_tags(note, note.annotated(), cut, builder, spans, std::move(tags));
 }
 
 Result<Sequences> assertion_sequences(const notes::Note& note, AnnotatedValues assertions,
@@ -161,7 +179,7 @@ Result<Sequences> assertion_sequences(const notes::Note& note, AnnotatedValues a
   RowTargets tags(cut.visible_words().size() * head_layout(config).targets());
   mask_unannotated(assertions, config, tags);
   set_assertion_targets(config, assertions, note.text, cut, note.known().mentions, tags);
-  return windows_with_tags(note, cut, builder, {}, std::move(tags));
+  return windows_with_tags(note, note.annotated(), cut, builder, {}, std::move(tags));
 }
 
 Result<Sequences> labelled_sequences(const notes::Note& note, const SequenceBuilder& builder) {

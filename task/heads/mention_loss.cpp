@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "task/config/mention_outputs.hpp"
+#include "task/heads/unlisted_words.hpp"
 #include "task/heads/word_windows.hpp"
 
 namespace hippocrypt::task {
@@ -61,29 +62,42 @@ double chain_loss(std::span<const std::uint8_t> tags, std::size_t kind,
   const auto continues = [&](std::size_t w) {
     return w > 0 && w < words.size() && tags[w] == inside_tag && !words[w].opens_window;
   };
+  const auto is_marked = [&](std::size_t w) { return tags[w] == begin_tag || tags[w] == inside_tag; };
+  const bool is_listed = std::ranges::any_of(tags, [](auto tag) { return tag >= unannotated_target; });
   for (std::size_t w = 0; w < words.size(); ++w) {
     ChainWord& word = words[w];
-    word.inside = bounded_score(word.inside - (tags[w] == outside_tag ? 0 : marked_word_margin));
+    word.inside = bounded_score(word.inside - (is_marked(w) ? (is_listed ? knob("MARGIN", marked_word_margin) : marked_word_margin) : 0));
     word.first = bounded_score(word.first);
     word.last = bounded_score(word.last);
   }
   const MentionChain chain{words};
+  // A list's matches allow many sets of mentions, whose probabilities are the targets.
+  std::vector<ChainWord> allowed = is_listed ? words : std::vector<ChainWord>{};
+  add_list_evidence(tags, allowed);
+  const MentionChain listed{allowed};
+  const float weight = is_listed ? knob("WEIGHT", mention_loss_weight) : mention_loss_weight;
   // Errors below 1e-12 become zero, since subnormal numbers would slow the products down.
-  const auto error = [](double probability, bool is_marked) {
-    const double wrong = probability - (is_marked ? 1 : 0);
-    return std::abs(wrong) < 1e-12 ? 0 : mention_loss_weight * static_cast<float>(wrong);
+  const auto error = [weight](double probability, double wanted) {
+    const double wrong = probability - wanted;
+    return std::abs(wrong) < 1e-12 ? 0 : weight * static_cast<float>(wrong);
   };
   const std::size_t own = first_output_of(kind);
-  double loss = chain.log_partition();
+  double loss = chain.log_partition() - listed.log_partition();
   float last_before = 0;
   for (std::size_t w = 0; w < words.size(); ++w) {
-    const bool is_inside = tags[w] != outside_tag, is_first = is_inside && !continues(w),
+    const bool is_inside = is_marked(w), is_first = is_inside && !continues(w),
                is_last = is_inside && !continues(w + 1);
-    loss -= static_cast<double>((is_inside ? words[w].inside : 0) +
-                                (is_first ? words[w].first : 0) + (is_last ? words[w].last : 0));
-    const float first = error(chain[w].first, is_first), last = error(chain[w].last, is_last);
+    MentionChain::Marginals wanted{is_inside ? 1.0 : 0, is_first ? 1.0 : 0, is_last ? 1.0 : 0};
+    if (is_listed) {
+      wanted = listed[w];
+      if (is_inside) loss += static_cast<double>(allowed[w].inside - words[w].inside);
+    } else {
+      loss -= static_cast<double>((is_inside ? words[w].inside : 0) +
+                                  (is_first ? words[w].first : 0) + (is_last ? words[w].last : 0));
+    }
+    const float first = error(chain[w].first, wanted.first), last = error(chain[w].last, wanted.last);
     const float neighbour = w == 0 || words[w].opens_window ? 0 : neighbour_word_weight;
-    logits(w, own + of_inside) = own_weight * error(chain[w].inside, is_inside);
+    logits(w, own + of_inside) = own_weight * error(chain[w].inside, wanted.inside);
     logits(w, own + of_first) = own_weight * first;
     logits(w, own + of_last) = own_weight * last;
     logits(w, own + of_previous) = 0;
@@ -91,7 +105,7 @@ double chain_loss(std::span<const std::uint8_t> tags, std::size_t kind,
     if (w > 0) logits(w - 1, own + of_previous) = neighbour * first;
     last_before = last;
   }
-  return static_cast<double>(mention_loss_weight) * loss;
+  return static_cast<double>(weight) * loss;
 }
 
 }  // namespace
@@ -117,7 +131,7 @@ double mention_loss(HeadLayout layout, std::span<const std::uint8_t> targets, Ma
   double loss = 0;
   for (std::size_t kind = 0; kind < layout.values; ++kind) {
     for (std::size_t w = 0; w < tags.size(); ++w) tags[w] = targets[w * width + kind];
-    if (std::ranges::count(tags, unannotated_target) == 0) {
+    if (std::ranges::count(tags, unannotated_target) < std::ssize(tags)) {
       loss += chain_loss(tags, kind, marks, logits);
       continue;
     }

@@ -4,6 +4,7 @@
 
 #include "base/byte_reader.hpp"
 #include "base/text.hpp"
+#include "task/codes/term_list.hpp"
 #include "task/facts/marked_mentions.hpp"
 #include "task/heads/assertion_head.hpp"
 #include "task/heads/head.hpp"
@@ -164,9 +165,13 @@ class HeadPredictor final : public Predictor {
               .windows = cut.windows.size()};
     }
     auto found = head_mentions(model_.task(), text, cut, logits);
+    const double threshold = request_.threshold.value_or(model_.default_threshold());
+    if (request_.terms && !std::getenv("HEADONLY")) {
+      std::vector<notes::Sentence> sentences = cut.sentences;
+      found = request_.terms->find(text, sentences, std::move(found), std::max(threshold, trained_head_threshold));
+    }
     decide_assertions(model_.task(), text, cut, logits, found);
-    decide_links(model_.task(), cut, logits,
-                 request_.threshold.value_or(model_.default_threshold()), found);
+    decide_links(model_.task(), cut, logits, threshold, found);
     std::erase_if(found,
                   [this](const notes::Mention& one) { return !has_kind(request_.task, one.kind); });
     Prediction result{.mentions = std::move(found), .windows = cut.windows.size()};
@@ -214,7 +219,9 @@ class HeadPredictor final : public Predictor {
 }  // namespace
 
 std::unique_ptr<Predictor> make_head_predictor(TaskModel& model, const Request& request) {
-  return std::make_unique<HeadPredictor>(model, request);
+  Request own = request;
+  if (!own.terms) own.terms = TermList::of(model.task());
+  return std::make_unique<HeadPredictor>(model, std::move(own));
 }
 
 Status check_assertion_head(const TaskModel& model, const std::string& name) {

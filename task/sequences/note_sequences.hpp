@@ -33,6 +33,7 @@ struct SequenceReport {
 };
 
 class NameMatcher;
+class TermList;
 using Sequences = std::vector<TokenSequence>;
 
 struct SequenceBuilder {
@@ -44,6 +45,7 @@ struct SequenceBuilder {
   std::size_t max_tokens = 0;
   SequenceReport& report;
   mutable std::shared_ptr<const NameMatcher> matcher = {};  ///< The first note that needs it makes it.
+  mutable std::shared_ptr<const TermList> terms = {};  ///< The same holds for this.
 
   /// Returns the note as one sequence, cut to max_tokens. Errors: the tokenizer's, those of
   /// render_chat, unsupported (a conversation without a chat format).

@@ -7,19 +7,26 @@ import { isInvented, NoteSource, practiceNotes, sourcePicker } from "./note_sour
 import { withRegistry } from "./registry.js";
 import { get } from "./server.js";
 import { hasTask, tasks } from "./tasks.js";
+import { termFields } from "./term_list.js";
 import { costStep } from "./wizard_cost.js";
 import { privacyStep } from "./wizard_privacy.js";
 
 /** An empty `answers.task` leaves the task to the program, which recognises the same one as is shown here. */
-function taskQuestion(answers, summaries) {
-  const isPossible = (task) => !tasks[task].list || summaries.some((found) => found.task === task || found[tasks[task].list].distinct > 0);
+function taskQuestion(answers, summaries, changed) {
+  const isPossible = (task) => !tasks[task].list || task === "extraction" || summaries.some((found) => found.task === task || found[tasks[task].list].distinct > 0);
   const recognised = (answers.recognised = summaries[0].task);
   answers.hasFields = summaries[0].cases.fields.length > 1;
   if (answers.task && !isPossible(answers.task)) answers.task = "";
   if (recognised === "assertion" || summaries.some((found) => found.task !== summaries[0].task)) answers.task ||= recognised;
-  return element("fieldset", {}, element("legend", {}, "What should the model learn?"), Object.entries(tasks).map(([task, { title, needs }]) => choice(
+  const list = termFields(answers.list, changed);
+  const choose = (task) => {
+    answers.task = task;
+    list.hidden = (task || recognised) !== "extraction";
+  };
+  choose(answers.task);
+  return element("fieldset", { onchange: changed }, element("legend", {}, "What should the model learn?"), Object.entries(tasks).map(([task, { title, needs }]) => choice(
     element("input", { type: "radio", name: "task", value: task, checked: task === (answers.task || recognised), disabled: !isPossible(task),
-      onchange: () => (answers.task = task) }), title, !isPossible(task) && element("span", { class: "soft" }, ` (needs ${needs})`))));
+      onchange: () => choose(task) }), title, !isPossible(task) && element("span", { class: "soft" }, ` (needs ${needs})`))), list);
 }
 
 function notesStep(answers, allow, { accounts }) {
@@ -37,9 +44,11 @@ function notesStep(answers, allow, { accounts }) {
         drop(path);
       }))),
       isRepeated && problem("Two sources name the same hospital. Remove one, or merge them into one file."));
-    task.draw(areRead && all.map((source) => source.found), (summaries) => summaries && taskQuestion(answers, summaries));
+    task.draw(areRead && all.map((source) => source.found), (summaries) => summaries && taskQuestion(answers, summaries, judge));
     const areNamed = !isRepeated && names.length === all.length;
-    allow(areNamed && (all.some((source) => source.isReading) ? null : areRead));
+    const lacksList = areRead && answers.task === "extraction" && !answers.list.path
+      && all.every(({ found }) => found.task !== "extraction" && found.kinds.distinct === 0);
+    allow(areNamed && !lacksList && (all.some((source) => source.isReading) ? null : areRead));
   };
   const drop = (path) => {
     sources.get(path)?.view.remove();
@@ -76,7 +85,7 @@ function modelStep(answers, allow) {
     paragraph("These are the suitable models in the Hugging Face cache, in Ollama and in the console's folders."), modelChoice(answers, allow, { writesText, hasFields })];
 }
 
-const steps = [["Notes and task", notesStep, "To continue, add notes, name their hospital, and answer any question above."],
+const steps = [["Notes and task", notesStep, "To continue, add notes, name their hospital, and answer any question above. Extraction needs annotations or a list of terms."],
   ["Model", modelStep, "To continue, choose a model that fits the task."],
   ["Privacy", privacyStep, "To continue, give epsilon and the number of patients, and settle any message above."], ["Cost", costStep]];
 
@@ -114,7 +123,7 @@ function nextButton(form, advance, need) {
 /** `start` names a run whose adapter is trained further. The page's history entry keeps the answers across a reload. */
 export async function showWizard(content, start = "") {
   const [{ adapters }, { accounts }] = await Promise.all([get("/api/models"), get("/api/accounts").catch((error) => ({ accounts: error }))]);
-  const answers = { notes: [], reading: {}, task: "", start, model: adapters.find(({ run }) => run === start)?.model ?? "",
+  const answers = { notes: [], reading: {}, task: "", list: { path: "", kind: "", skipped: "" }, start, model: adapters.find(({ run }) => run === start)?.model ?? "",
     epsilon: "", patients: "", effort: "standard", rounds: "", oracle: "plain-int8", budget: "", name: "", draft: null, settings: {}, ...history.state };
   const go = (index, isUnseen = false) => {
     const form = element("div");

@@ -5,9 +5,10 @@ import { isInvented } from "./note_source.js";
 import { picture } from "./picture.js";
 import { post } from "./server.js";
 import { settingsForm } from "./settings.js";
+import { termRequest } from "./term_list.js";
 
 /** Returns the answers that decide what is found in the notes. A confirmation holds while they stay the same. */
-const foundFrom = (answers) => JSON.stringify([answers.notes.map(({ path }) => path), answers.reading, answers.task,
+const foundFrom = (answers) => JSON.stringify([answers.notes.map(({ path }) => path), answers.reading, answers.task, answers.list.path,
   Object.entries(answers.settings).filter(([key]) => key.startsWith("task."))]);
 
 export const tokenBoundHint = "For an encoder with a blind server: a public upper bound on a hospital's training tokens, about twice its words. "
@@ -18,7 +19,7 @@ const mayShareNoise = (answers) => answers.notes.length >= 3;
 const isInternal = (answers) => Boolean(answers.internal) && answers.notes.length === 1;
 
 const request = (answers) => ({
-  ...answers.reading, name: answers.name || "training", replaces: answers.draft?.file ?? "", model: answers.model, start: answers.start,
+  ...answers.reading, ...termRequest(answers), name: answers.name || "training", replaces: answers.draft?.file ?? "", model: answers.model, start: answers.start,
   notes: answers.notes.map((source) => source.path), hospitals: answers.notes.map((source) => source.hospital), task: answers.task,
   internal: isInternal(answers), epsilon: isInternal(answers) ? "" : answers.epsilon, patients: answers.patients, effort: answers.effort, rounds: answers.rounds, oracle: answers.oracle,
   noise: mayShareNoise(answers) ? answers.noise : "", practice: answers.notes.every(isInvented), accept_found: answers.accepted === foundFrom(answers),

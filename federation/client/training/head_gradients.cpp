@@ -4,6 +4,7 @@
 
 #include "base/gemm/gemm.hpp"
 #include "base/parallel.hpp"
+#include "task/heads/unlisted_words.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -58,6 +59,12 @@ double WhitenedHead::loss(const task::HeadRows& rows, std::span<float> gradient)
   for (float& value : errors.values()) value *= scale_;
   head_.weight_gradient(rows, errors,
                         {gradient.data(), errors.cols(), transposed_.rows(), transposed_.rows()});
+  if (rows.targets[0] >= 4 || std::ranges::count(rows.targets, 5) > 0) {  // TUNING
+    double norm = 0;
+    for (float v : gradient) norm += static_cast<double>(v * v);
+    const auto f = static_cast<float>(static_cast<double>(task::knob("CAP", 1e9F)) / std::sqrt(norm));
+    if (f < 1) for (float& v : gradient) v *= f;
+  }
   return sum / static_cast<double>(errors.rows());
 }
 

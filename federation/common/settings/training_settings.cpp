@@ -82,6 +82,10 @@ SettingRows settings_of(task::TaskConfig& config) {
        "`extraction` with an encoder only: the [links between mentions](how-to/links.md) that are "
        "learned, each as `NAME=FROM:TO` with kinds, such as `dosage=dose:drug`",
        "none"},
+      {"terms", Values{&config.terms.edit()}, Use::result_if_set,
+       "`extraction` with an encoder only: a public [list of terms](how-to/terms.md), each as "
+       "`KIND=TERM`. Notes without annotations teach its matches, and the model answers with it",
+       "none"},
       {"labels", Values{&config.labels}, Use::result_if_set,
        "`classification` only: the labels as the notes write them: at most 1,000, or 10,000 with "
        "`multi_label` or `fields`. Other values are counted and left out",

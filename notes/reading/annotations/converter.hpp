@@ -76,6 +76,7 @@ class AnnotationConverter {
   Status choose_kinds(std::vector<Mention>& mentions);
   Status restore(Note& note, Marks marks);
   bool keeps_empty(bool is_done);
+  bool keeps_plain() const { return given_.empty_annotations == "plain"; }
   bool settle(Note& note, const NoteOrigin& origin);
   Status check_conventions() const;
 

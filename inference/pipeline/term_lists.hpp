@@ -1,0 +1,33 @@
+#pragma once
+// Opens the lists of terms that ModelOptions name.
+
+#include "inference/pipeline/mention_coder.hpp"
+#include "task/config/task_config.hpp"
+
+namespace hippocrypt::task {
+class TermList;
+}
+
+namespace hippocrypt::app {
+
+/// A table of new terms has this vocabulary, by which `init` recognises its rows.
+inline constexpr const char* vocabulary_of_notes = "drawn from notes";
+
+struct TermLists {
+  std::shared_ptr<const task::TermList> list = {};
+  std::optional<MentionCoder> coder = {};  ///< gives each kind the codes of its own lists
+  bool is_drawn_from_notes = false;
+};
+
+/// Joins options.terms and the terms of `task`, without options.skipped_terms. A term without a
+/// kind gets the task's only one, or else its file's name. Errors: invalid_config; those of
+/// MentionCoder::open.
+Result<TermLists> open_term_lists(const ModelOptions& options, const task::TaskConfig& task);
+
+/// Returns whether the options name a list, but no model.
+inline bool names_only_terms(const ModelOptions& options) {
+  return !options.terms.empty() &&
+         (options.model + options.site + options.adapter + options.run).empty();
+}
+
+}  // namespace hippocrypt::app

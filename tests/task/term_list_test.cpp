@@ -1,0 +1,121 @@
+// A list finds its terms as people write them, joins a head's mentions, and teaches with doubt.
+#include "task/codes/term_list.hpp"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <cmath>
+
+#include "task/config/mention_outputs.hpp"
+#include "task/heads/head_loss.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+/// Returns the values that are found, with a star behind those of the head.
+std::string listed_in(const std::vector<std::string>& terms, std::string_view text,
+                      const std::vector<std::pair<std::string, double>>& of_head = {}) {
+  TermList list;
+  for (const std::string& term : terms) list.add("a", term);
+  list.finish();
+  std::vector<notes::Mention> mentions;
+  for (const auto& [value, confidence] : of_head) {
+    const std::size_t at = text.find(value);
+    mentions.push_back({"a", value, notes::TextPlace{at, at + value.size()}, confidence});
+  }
+  std::vector<notes::Sentence> sentences;
+  std::string values;
+  for (const notes::Mention& one : list.find(text, sentences, mentions, 0.5))
+    values += fmt::format("[{}]{}", one.value, one.found_by == found_by_model ? "*" : "");
+  return values;
+}
+
+TEST(TermListTest, TakesTheLongestMatchOfWholeWords) {
+  EXPECT_EQ(listed_in({"cancer", "breast cancer", "breast cancer type 1", "HER"},
+                      "Breast cancer type 12, cancerous, cancer-free; breast, cancer. HER2"),
+            "[Breast cancer][cancer][cancer]");
+  EXPECT_EQ(listed_in({"Hodgkin lymphoma", "HER2+", "atrial"},
+                      "non-Hodgkin lymphoma, HER2- and HER-2+ in a trial"),
+            "[HER-2+]");
+  EXPECT_EQ(listed_in({"糖尿病"}, "有糖尿病史 \xff"), "[糖尿病]");
+}
+
+TEST(TermListTest, IgnoresCaseAccentsNumberAndPossessives) {
+  const std::vector<std::pair<std::string, std::string>> alike{
+      {"Sjögren syndrome", "SJOGREN’S SYNDROME"}, {"Meniere", "Me\u0301nie\u0300re"},
+      {"allergy", "allergies"}, {"bone metastasis", "bone\u00a0metastases"},
+      {"embolus", "emboli"}, {"abscess", "abscesses"}, {"headaches", "headache"},
+      {"virus", "viruses"}, {"tumor maligno", "tumores malignos"}, {"leukemia", "leukaemias"},
+      {"tumor", "tumour"}, {"Graves disease", "Graves' disease"}, {"beta thalassemia", "beta-thalassemia"}};
+  for (const auto& [term, text] : alike) EXPECT_EQ(listed_in({term}, text), '[' + text + ']');
+  EXPECT_EQ(listed_in({"testis", "scabies", "ketosis"}, "tests, scabs and ketones"), "");
+}
+
+TEST(TermListTest, CrossesWrappedLinesButNoItemsOrCells) {
+  const std::string start = "The patient was admitted to the ward last night because of a severe ";
+  EXPECT_EQ(listed_in({"chest pain"}, start + "chest\r\npain that had begun at rest."), "[chest pain]");
+  EXPECT_EQ(listed_in({"hypertension"}, start + "hyper-\ntension."), "[hyper- tension]");
+  EXPECT_EQ(listed_in({"chest pain"}, "Examined: chest\n\nPain: none\nchest\tpain"), "");
+}
+
+TEST(TermListTest, ShortAbbreviationsKeepTheirCase) {
+  EXPECT_EQ(listed_in({"ALL", "AIDS", "UTI", "gout"}, "All aids for ALL, AID, UTIs, GOUT and AIDS"),
+            "[ALL][UTIs][GOUT][AIDS]");
+  EXPECT_EQ(listed_in({"ALL", "GOUT"}, "all have gout"), "[gout]");
+}
+
+TEST(TermListTest, ADefinedAbbreviationCountsWithinItsNote) {
+  const std::vector<std::string> terms{"cystic fibrosis", "myotonic dystrophy", "pneumonia"};
+  EXPECT_EQ(listed_in(terms, "CF: cystic fibrosis (CF), cf. CFTR. DM (myotonic dystrophy), DMs"),
+            "[CF][cystic fibrosis][CF][DM][myotonic dystrophy][DMs]");
+  EXPECT_EQ(listed_in(terms, "CF and pneumonia (RLL). RLL"), "[pneumonia]");
+}
+
+TEST(TermListTest, AHeadOnlyAddsToTheListOrWidensItsMatches) {
+  const std::string text = "familial polyposis, mild gout, colon cancer, iron overload (IO). IO";
+  EXPECT_EQ(listed_in({"polyposis", "gout", "colon cancer"}, text,
+                      {{"familial polyposis", 0.9}, {"mild gout", 0.4}, {"cancer", 0.9}, {"iron overload", 0.6}}),
+            "[familial polyposis]*[gout][colon cancer][iron overload]*[IO]*[IO]*");
+}
+
+TEST(TermListTest, DoesNotDependOnTheOrderOrRepeatsOfItsTerms) {
+  TermList one, other;
+  for (const char* term : {"Gouts", "gout", "ALL", "all"}) one.add("a", term);
+  for (const char* term : {"all", "gout", "ALL", "Gouts", "gout"}) other.add("a", term);
+  one.finish();
+  other.finish();
+  EXPECT_EQ(one.entries(), (std::vector<std::string>{"a=ALL", "a=all", "a=gout"}));
+  EXPECT_EQ(one.digest(), other.digest());
+  EXPECT_TRUE(one.remove("all"));
+  EXPECT_FALSE(one.remove("all"));
+  EXPECT_EQ(one.entries(), (std::vector<std::string>{"a=ALL", "a=gout"}));
+  EXPECT_NE(one.digest(), other.digest());
+}
+
+TEST(TermListTest, AnUnmatchedWordIsNotTaughtAsSurelyOutside) {
+  const HeadLayout layout = head_layout({.type = "extraction", .kinds = {"a"}, .tagging = Tagging::mentions});
+  Matrix logits{5, layout.outputs()};
+  for (std::size_t i = 0; i < logits.size(); ++i) {
+    const bool is_edge = i % layout.outputs() > 1;
+    logits.values()[i] = 5 + std::sin(static_cast<float>(i)) + (is_edge ? edge_offset : 0);
+  }
+  // Each word has its tag and its marks. The last one is of a note that says nothing about the kind.
+  const std::vector<std::uint8_t> listed{unlisted_tag, 1, begin_tag, 0, inside_tag, 0, outside_tag, 0, unannotated_target, 1};
+  std::vector<std::uint8_t> annotated = listed;
+  annotated[0] = annotated[8] = outside_tag;
+  Matrix gradient = logits, of_annotated = logits;
+  head_loss(layout, listed, gradient.view());
+  head_loss(layout, annotated, of_annotated.view());
+  EXPECT_LT(gradient(0, 1), 0.8F * of_annotated(0, 1));
+  EXPECT_NEAR(gradient(4, 1), 0, 1e-6F);
+  for (std::size_t i = 0; i < logits.size(); ++i) {
+    Matrix above = logits, below = logits;
+    above.values()[i] += 0x1p-5F;
+    below.values()[i] -= 0x1p-5F;
+    EXPECT_NEAR(16 * (head_loss(layout, listed, above.view()) - head_loss(layout, listed, below.view())),
+                static_cast<double>(gradient.values()[i]), 5e-3) << i;
+  }
+}
+
+}  // namespace
+}  // namespace hippocrypt::task
