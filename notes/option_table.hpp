@@ -102,7 +102,8 @@ inline const std::vector<OptionRow>& option_rows() {
        {"dev", "test"}},
       {"empty_annotations",
        "",
-       "Whether texts without any annotation are skipped, kept as having no facts, or left plain for a list of terms",
+       "Whether texts without any annotation are skipped, kept as having no facts, or left plain "
+       "for a list of terms",
        &Options::empty_annotations,
        {"skip", "keep", "plain"}},
       {"offsets",

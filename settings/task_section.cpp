@@ -152,7 +152,8 @@ Status check_needs_encoder(const Document& document, const federation::Federatio
                             "models, `hippocrypt extract --link` takes the nearest mention");
   }
   if (!task.terms->empty() && task.tagging != task::Tagging::mentions)
-    return document.problem("task.terms", "needs an encoder as model.path, with training.recipe = 3 or later");
+    return document.problem("task.terms",
+                            "needs an encoder as model.path, with training.recipe = 3 or later");
   if (generates && task.tagging != task::Tagging::words)
     return document.problem("task.tagging", "needs an encoder as model.path; leave it out");
   return {};

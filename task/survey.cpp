@@ -275,11 +275,13 @@ Result<TaskProposal> TaskSurvey::propose(TaskConfig given, bool prefers_labels,
       given.is_declared() ? TaskProposal{given} : recognise(given, prefers_labels, has_head);
   TaskConfig& task = proposal.task;
   // Beside a list, annotated mentions keep their assertions, although the list has named the kinds.
-  HIPPOCRYPT_TRY_VOID(list_assertions(task, task.terms->empty() ? given : TaskConfig{given.type}, has_head));
+  HIPPOCRYPT_TRY_VOID(
+      list_assertions(task, task.terms->empty() ? given : TaskConfig{given.type}, has_head));
   const auto is_marked = [this](const std::string& kind) { return bare_kinds_.contains(kind); };
   if (!task.terms->empty() && !bare_kinds_.empty() && std::ranges::none_of(task.kinds, is_marked)) {
     return Error{Errc::invalid_config,
-                 fmt::format("the annotated notes never mark {}, the list's kind; give it one of theirs, as in --terms {}=FILE",
+                 fmt::format("the annotated notes never mark {}, the list's kind; give it one of "
+                             "theirs, as in --terms {}=FILE",
                              quoted_values(task.kinds), shown(bare_kinds_.begin()->first))};
   }
   if (task.type == extraction_type().name && task.kinds.empty()) {
@@ -343,8 +345,11 @@ TaskSummary TaskSurvey::value_summary(const TaskConfig& task) const {
                         outside, noun);
   }
   if (!task.terms->empty()) {
-    if (fact_notes_ == 0) text = "task: extraction of " + shown(word_list(values, "and"), 400) + '\n';
-    text += fmt::format("{} of the {} notes have no annotations, and teach the matches of {} terms.\n", unused, notes_, task.terms->size());
+    if (fact_notes_ == 0)
+      text = "task: extraction of " + shown(word_list(values, "and"), 400) + '\n';
+    text +=
+        fmt::format("{} of the {} notes have no annotations, and teach the matches of {} terms.\n",
+                    unused, notes_, task.terms->size());
   } else if (unused > 0) {
     const char* wanted = task.multi_label ? "any code yet" : "exactly one of these labels";
     text += fmt::format("{} of the {} notes are left out, as they do not have {}.\n", unused,

@@ -110,7 +110,8 @@ Result<Model> Model::open(const ModelOptions& options) {
     if (!state->said) return state->said.error();
   }
   HIPPOCRYPT_TRY(state->models, std::move(models));
-  if (state->models.session && !state->session().has_head()) state->generator.emplace(state->session());
+  if (state->models.session && !state->session().has_head())
+    state->generator.emplace(state->session());
   return Model{std::move(state)};
 }
 
@@ -207,8 +208,14 @@ Result<Score> Model::score_completion(std::string_view prompt, std::string_view 
   return app::score_after_prompt(state_->session(), prompt, completion);
 }
 
-std::size_t Model::context_length() const { return state_->models.session ? state_->session().config()->max_context : 0; }
-std::uint64_t Model::bytes_sent() const { return state_->models.session ? state_->session().oracle().bytes_up() : 0; }
-std::uint64_t Model::bytes_received() const { return state_->models.session ? state_->session().oracle().bytes_down() : 0; }
+std::size_t Model::context_length() const {
+  return state_->models.session ? state_->session().config()->max_context : 0;
+}
+std::uint64_t Model::bytes_sent() const {
+  return state_->models.session ? state_->session().oracle().bytes_up() : 0;
+}
+std::uint64_t Model::bytes_received() const {
+  return state_->models.session ? state_->session().oracle().bytes_down() : 0;
+}
 
 }  // namespace hippocrypt

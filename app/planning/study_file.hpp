@@ -33,7 +33,7 @@ struct StudyAnswers {
   std::string start;  ///< an adapter or a run; empty: none
   std::string oracle = "auto";
   bool is_practice = false, is_internal = false;
-  std::vector<std::string> settings;  ///< KEY=VALUE
+  std::vector<std::string> settings;     ///< KEY=VALUE
   std::vector<std::string> name_tables;  ///< files with the names of labels
   task::TaskConfig task;
   std::vector<std::string> term_lists, skipped_terms;  ///< as in ModelOptions

@@ -225,7 +225,8 @@ void judge_with_list(const FinishedRun& run, const Finding& loss, RunChannel& ch
   if (found) {
     keep_finding(run, *found, loss, channel);
   } else if (!channel.stop()) {
-    channel.note(Notice::warning("not_measured", "F1 could not be measured: " + found.error().detail));
+    channel.note(
+        Notice::warning("not_measured", "F1 could not be measured: " + found.error().detail));
   }
 }
 

@@ -44,7 +44,9 @@ Status evaluate_task(const TaskEvalFlags& flags) {
   if (options.model.adapter.empty())
     HIPPOCRYPT_TRY_VOID(save_examples(plan.results_file.parent_path(), result.examples));
   // The stored scores are those of the run's own model.
-  if (!options.model.assertion.empty() || !options.model.links.empty() || !options.model.terms.empty() || !options.model.skipped_terms.empty()) return {};
+  if (!options.model.assertion.empty() || !options.model.links.empty() ||
+      !options.model.terms.empty() || !options.model.skipped_terms.empty())
+    return {};
   std::ostringstream stored;
   print_json(stored, result.json);
   return write_file_atomically(plan.results_file, as_bytes(stored.str()), Readers::owner);
@@ -100,7 +102,8 @@ EvaluationOptions& add_task_eval_flags(CLI::App& command, int& exit_code) {
   command.callback([flags, &exit_code] {
     const EvaluationOptions& given = flags->options;
     const bool has_subject =
-        !(given.model.model + given.model.site + given.model.adapter + given.predictions).empty() || !given.model.terms.empty();
+        !(given.model.model + given.model.site + given.model.adapter + given.predictions).empty() ||
+        !given.model.terms.empty();
     if (given.model.run.empty() && (given.data.empty() || !has_subject)) {
       throw CLI::RequiredError(
           "--run, or --model with --data, or --adapter or --predictions with --data,");

@@ -74,7 +74,8 @@ Status check_source(NotesSource& source, NotesSurvey& survey) {
     survey.add(file);
     for (const notes::Note& note : file.notes) {
       std::vector<notes::Sentence> sentences;
-      if (survey.terms) survey.matches.add(note, survey.terms->find(task::document_of(note, {}), sentences));
+      if (survey.terms)
+        survey.matches.add(note, survey.terms->find(task::document_of(note, {}), sentences));
     }
     survey.most_patients = std::max(survey.most_patients, file.report.train_patients);
     if (const auto dropped = notes::dropped_marks_warning(file.report, source.path))
@@ -274,13 +275,16 @@ Status init(InitFlags flags) {
   } else {
     HIPPOCRYPT_TRY_VOID(model::open_config(flags.model));
   }
-  HIPPOCRYPT_TRY_VOID(add_listed_terms(flags, flags.accepts_found || !flags.charges_account(), given));
+  HIPPOCRYPT_TRY_VOID(
+      add_listed_terms(flags, flags.accepts_found || !flags.charges_account(), given));
   NotesSurvey survey;
   survey.terms = task::TermList::of(given);
-  if (survey.terms && flags.fields.empty_annotations.empty()) flags.fields.empty_annotations = "plain";
+  if (survey.terms && flags.fields.empty_annotations.empty())
+    flags.fields.empty_annotations = "plain";
   HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags, survey));
   if (survey.terms && !survey.matches.has_matches())
-    return Error{Errc::invalid_config, "no term of the list is in the notes; check its language and its columns"};
+    return Error{Errc::invalid_config,
+                 "no term of the list is in the notes; check its language and its columns"};
   if (given.assertions.empty() && (!given.is_declared() || type_of(given).has_key("assertions")))
     given.assertions = of_start.assertions;
   if (given.links.empty() && given.kinds.empty() &&

@@ -57,7 +57,8 @@ void add_task_answer_flags(CLI::App& command, StudyAnswers& flags, std::string& 
       .add_option("--kinds", flags.task.kinds,
                   "Kinds of facts to extract, which become public" + from_notes)
       ->type_name("KIND");
-  add_term_flags(command, flags.term_lists, flags.skipped_terms, "List whose matches an encoder learns from, and which becomes public");
+  add_term_flags(command, flags.term_lists, flags.skipped_terms,
+                 "List whose matches an encoder learns from, and which becomes public");
   command
       .add_option("--assertions", flags.task.assertions,
                   "What an encoder learns about mentions, such as absent" + from_notes)

@@ -53,7 +53,10 @@ std::string list_advice(const task::TaskConfig& task, bool is_shared) {
   const std::string sharing = fmt::format(
       "The {}{} will be shared as they are with every party and with whoever gets the adapter; the "
       "counts stay here.\n",
-      list, !task.terms->empty() ? " and the terms" : task.prompt_template.empty() ? "" : " and the template");
+      list,
+      !task.terms->empty()           ? " and the terms"
+      : task.prompt_template.empty() ? ""
+                                     : " and the template");
   const bool has_numbers = task.kinds.empty() && is_digit(label_name(task, 0).front());
   return fmt::format(
       "{}--{} gives another list{}.\n", is_shared ? sharing : "", list,

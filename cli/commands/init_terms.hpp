@@ -6,8 +6,8 @@
 
 namespace hippocrypt::cli {
 
-/// Adds the terms and their kinds to `given`. Only with `may_be_drawn` can they come from a table of
-/// new terms. Errors: invalid_config, limit_exceeded; those of open_term_lists.
+/// Adds the terms and their kinds to `given`. Only with `may_be_drawn` can they come from a table
+/// of new terms. Errors: invalid_config, limit_exceeded; those of open_term_lists.
 Status add_listed_terms(const app::StudyAnswers& answers, bool may_be_drawn,
                         task::TaskConfig& given);
 

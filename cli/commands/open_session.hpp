@@ -26,10 +26,13 @@ inline Result<std::unique_ptr<ModelSession>> open_session(const ModelOptions& fl
 }
 
 /// Errors: those of PipelineModels::open.
-inline Result<PipelineModels> open_models(const ModelOptions& flags, Progress& progress, const std::vector<std::string>& kinds = {}) {
-  const char* what = flags.codes.empty() ? "opening the model" : "opening the model and the terminology";
+inline Result<PipelineModels> open_models(const ModelOptions& flags, Progress& progress,
+                                          const std::vector<std::string>& kinds = {}) {
+  const char* what =
+      flags.codes.empty() ? "opening the model" : "opening the model and the terminology";
   progress.show({names_only_terms(flags) ? "reading the list of terms" : what});
-  auto models = PipelineModels::open(reporting_to(progress, flags), interrupt_flag(), ModelUse::task, kinds);
+  auto models =
+      PipelineModels::open(reporting_to(progress, flags), interrupt_flag(), ModelUse::task, kinds);
   progress.hide();
   return models;
 }

@@ -78,12 +78,14 @@ Status write_new_terms(const app::TableOptions& options, const notes::NoteStream
                  "`init --terms` with --run, and leave out --state"};
   }
   const auto discard = [](const std::string&) -> Result<bool> { return true; };
-  HIPPOCRYPT_TRY_VOID(write_note_table(options, file, pipeline, discard, progress, interrupt_flag()));
+  HIPPOCRYPT_TRY_VOID(
+      write_note_table(options, file, pipeline, discard, progress, interrupt_flag()));
   const std::string text = tally.new_terms(pipeline.models().row_mark);
   if (is_table_file(options.out)) {
     HIPPOCRYPT_TRY_VOID(write_file_atomically(options.out, as_bytes(text), Readers::owner));
   } else {
-    HIPPOCRYPT_TRY(TextOutput out, TextOutput::create(options.out == "/dev/stdout" ? "-" : options.out));
+    HIPPOCRYPT_TRY(TextOutput out,
+                   TextOutput::create(options.out == "/dev/stdout" ? "-" : options.out));
     out.line(text.substr(0, text.size() - 1));
     HIPPOCRYPT_TRY_VOID(out.status());
   }
@@ -105,9 +107,10 @@ void add_table_flags(CLI::App& command, app::TableOptions& options) {
       .add_option("--format", options.format,
                   "csv, tsv, jsonl or json; omop for NOTE_NLP; label-studio, doccano or brat for "
                   "suggestions to "
-                  "annotators; new-terms for what a model adds to its list; default: by the output's name, or else csv")
-      ->check(
-          CLI::IsMember({"csv", "tsv", "jsonl", "json", "omop", "label-studio", "doccano", "brat", "new-terms"}))
+                  "annotators; new-terms for what a model adds to its list; default: by the "
+                  "output's name, or else csv")
+      ->check(CLI::IsMember(
+          {"csv", "tsv", "jsonl", "json", "omop", "label-studio", "doccano", "brat", "new-terms"}))
       ->type_name("NAME");
   command
       .add_option(

@@ -91,14 +91,18 @@ void add_assertion_flag(CLI::App& command, std::string& run) {
       ->type_name("RUN");
 }
 
-void add_term_flags(CLI::App& command, std::vector<std::string>& lists, std::vector<std::string>& skipped, const char* purpose) {
-  const std::string help = fmt::format("{}: a terminology, or one term on each line; repeatable", purpose);
+void add_term_flags(CLI::App& command, std::vector<std::string>& lists,
+                    std::vector<std::string>& skipped, const char* purpose) {
+  const std::string help =
+      fmt::format("{}: a terminology, or one term on each line; repeatable", purpose);
   add_repeatable(command, "--terms", lists, help.c_str())->type_name("[KIND=]PATH");
-  add_repeatable(command, "--skip-term", skipped, "Term to leave out of the list; repeatable")->type_name("TERM");
+  add_repeatable(command, "--skip-term", skipped, "Term to leave out of the list; repeatable")
+      ->type_name("TERM");
 }
 
 void add_mention_flags(CLI::App& command, ModelOptions& options) {
-  add_term_flags(command, options.terms, options.skipped_terms, "List whose terms are found, with or without a model");
+  add_term_flags(command, options.terms, options.skipped_terms,
+                 "List whose terms are found, with or without a model");
   add_assertion_flag(command, options.assertion);
   add_repeatable(command, "--link", options.links,
                  "FROM:TO, as in dose:drug, links each mention of the kind FROM to the nearest "

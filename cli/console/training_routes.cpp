@@ -137,7 +137,8 @@ Result<std::vector<std::string>> init_flags_of(const Json& body, const AllowedPa
     std::string kind = text_in(body, "term_kind");
     std::erase_if(kind, [](char c) { return c == '=' || c == '/'; });  // It must add no other path.
     add_flag(flags, "--terms", kind + '=' + list);
-    for (const std::string& term : texts_in(body, "skipped_terms")) add_flag(flags, "--skip-term", term);
+    for (const std::string& term : texts_in(body, "skipped_terms"))
+      add_flag(flags, "--skip-term", term);
   }
   for (const std::string& name : texts_in(body, "hospitals")) add_flag(flags, "--hospital", name);
   for (const std::string& setting : texts_in(body, "settings")) {

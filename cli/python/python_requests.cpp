@@ -84,24 +84,29 @@ void PythonRequests::note(const Notice& notice) {
 }
 
 Result<PythonJson> PythonRequests::open() {
-  HIPPOCRYPT_TRY(ModelOptions found, app::names_only_terms(flags_.model) ? flags_.model : app::with_base_model(flags_.model));
+  HIPPOCRYPT_TRY(ModelOptions found, app::names_only_terms(flags_.model)
+                                         ? flags_.model
+                                         : app::with_base_model(flags_.model));
   found.on_notice = [this](const Notice& notice) { note(notice); };
-  HIPPOCRYPT_TRY(models_, app::PipelineModels::open(found, stop_, app::ModelUse::task, flags_.request.flags.kinds));
+  HIPPOCRYPT_TRY(models_, app::PipelineModels::open(found, stop_, app::ModelUse::task,
+                                                    flags_.request.flags.kinds));
   task::TaskConfig asked;
   if (type_of(models_.task()).has_answers || !implied_type(flags_.request.flags).empty()) {
     HIPPOCRYPT_TRY_VOID(prepare(PythonJson::object()));
     asked = pipeline_->task();
     prepared_.first = asked.type;
   }
-  return PythonJson{{"model", found.model},
-                    {"adapter", found.adapter},
-                    {"fingerprint", models_.session ? stored_model_fingerprint(*models_.session, found.model) : ""},
-                    {"details", models_.details_digest()},
-                    {"task", asked.type},
-                    {"labels", asked.labels},
-                    {"fields", asked.fields},
-                    {"case", asked.case_field},
-                    {"kinds", asked.kinds}};
+  return PythonJson{
+      {"model", found.model},
+      {"adapter", found.adapter},
+      {"fingerprint",
+       models_.session ? stored_model_fingerprint(*models_.session, found.model) : ""},
+      {"details", models_.details_digest()},
+      {"task", asked.type},
+      {"labels", asked.labels},
+      {"fields", asked.fields},
+      {"case", asked.case_field},
+      {"kinds", asked.kinds}};
 }
 
 Status PythonRequests::prepare(const PythonJson& request) {

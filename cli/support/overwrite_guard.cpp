@@ -15,8 +15,8 @@ namespace {
 constexpr std::string_view output_flags[] = {
     "--output", "--report", "--png", "--svg", "--gguf", "--peft", "--record-request", "--errors"};
 /// These flags and arguments name folders whose files are all read.
-constexpr std::string_view folder_inputs[] = {"input",  "notes",   "--notes",   "--data",
-                                              "--text", "--model", "--adapter", "--codes", "--terms"};
+constexpr std::string_view folder_inputs[] = {"input",   "notes",     "--notes", "--data", "--text",
+                                              "--model", "--adapter", "--codes", "--terms"};
 
 struct NamedPath {
   std::string option;
@@ -29,7 +29,8 @@ std::vector<NamedPath> paths_of(const CLI::App& command) {
   for (const CLI::Option* option : all_options_of(command)) {
     const std::string name = option->get_name(), value = value_name(command, *option);
     const bool is_output = std::ranges::count(output_flags, name) > 0;
-    const bool is_path = value == "FILE" || value == "DIR" || value.ends_with("PATH") || value == "MODEL";
+    const bool is_path =
+        value == "FILE" || value == "DIR" || value.ends_with("PATH") || value == "MODEL";
     if (!is_output && !is_path && !option->get_positional()) continue;
     for (const std::string& text : option->results()) {
       if (text.empty() || (text == "-" && is_output)) continue;

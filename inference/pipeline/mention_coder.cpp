@@ -63,10 +63,12 @@ std::string_view domains_of_kind(std::string_view kind) {
 }  // namespace
 
 Result<MentionCoder> MentionCoder::open(const ModelOptions& options,
-                                        const std::vector<std::string>& kinds, const std::optional<std::string>& kind_of_list) {
+                                        const std::vector<std::string>& kinds,
+                                        const std::optional<std::string>& kind_of_list) {
   HIPPOCRYPT_TRY(const CodeLimits limits, read_code_limits(options.code_limits, kinds));
   HIPPOCRYPT_TRY(auto terminology,
-                 task::Terminology::open(options.codes, cache_folder_named("codes"), kind_of_list.has_value()));
+                 task::Terminology::open(options.codes, cache_folder_named("codes"),
+                                         kind_of_list.has_value()));
   MentionCoder coder{std::move(terminology)};
   for (const std::string& warning : coder.terminology_.warnings()) {
     if (options.on_notice) options.on_notice(Notice::warning("terminology", warning));
@@ -80,7 +82,9 @@ Result<MentionCoder> MentionCoder::open(const ModelOptions& options,
     HIPPOCRYPT_TRY(filter, coder.terminology_.filter({names.begin(), names.end()}));
   }
   if (limits.at("").empty() && coder.terminology_.has_concept_ids())
-    HIPPOCRYPT_TRY_VOID(coder.choose_domains(kind_of_list.value_or("").empty() ? kinds : std::vector{*kind_of_list}, kind_of_list == "" ? OnNotice{} : options.on_notice));
+    HIPPOCRYPT_TRY_VOID(
+        coder.choose_domains(kind_of_list.value_or("").empty() ? kinds : std::vector{*kind_of_list},
+                             kind_of_list == "" ? OnNotice{} : options.on_notice));
   return coder;
 }
 

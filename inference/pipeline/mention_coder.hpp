@@ -15,12 +15,14 @@ class MentionCoder {
   /// invalid_config; those of Terminology. With `kind_of_list` it is read as a list of terms, which
   /// have that kind unless it is empty.
   static Result<MentionCoder> open(const ModelOptions& options,
-                                   const std::vector<std::string>& kinds, const std::optional<std::string>& kind_of_list = {});
+                                   const std::vector<std::string>& kinds,
+                                   const std::optional<std::string>& kind_of_list = {});
 
   /// Lets `other` answer for a kind. From then on, all other kinds get no codes.
   void take_for_kind(const std::string& kind, const MentionCoder& other);
   /// Gives the terms that the limits of this kind allow.
-  void for_each_term(std::string_view kind, const std::function<void(const task::ListedTerm&)>& take) const {
+  void for_each_term(std::string_view kind,
+                     const std::function<void(const task::ListedTerm&)>& take) const {
     if (const auto& filter = filter_of(kind)) terminology_.for_each_term(*filter, take);
   }
 

@@ -93,7 +93,8 @@ Pipeline::Pipeline(PipelineModels models, task::Request request, const std::atom
 
 Result<Pipeline> Pipeline::open(const ModelOptions& options, const task::Request& request,
                                 const std::atomic<bool>& stop, std::span<const notes::Note> input) {
-  HIPPOCRYPT_TRY(PipelineModels models, PipelineModels::open(options, stop, ModelUse::task, request.flags.kinds));
+  HIPPOCRYPT_TRY(PipelineModels models,
+                 PipelineModels::open(options, stop, ModelUse::task, request.flags.kinds));
   return create(std::move(models), request, stop, input);
 }
 
@@ -229,7 +230,8 @@ void Pipeline::finish_mentions(NoteResult& result) const {
     result.confidence = std::min(result.confidence, as_in_table(mention.confidence));
     if (!models_.coder) continue;
     std::vector<std::string> rivals;
-    if (auto code = models_.coder->match(mention.kind, mention.term.empty() ? mention.value : mention.term, &rivals))
+    if (auto code = models_.coder->match(
+            mention.kind, mention.term.empty() ? mention.value : mention.term, &rivals))
       mention.code = std::make_shared<const CodeMatch>(std::move(*code));
     mention.rival_codes = fmt::to_string(fmt::join(rivals, ", "));
   }

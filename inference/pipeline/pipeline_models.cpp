@@ -39,12 +39,14 @@ Result<ModelOptions> assertion_model_options(const ModelOptions& first) {
 }
 
 Result<PipelineModels> PipelineModels::open(const ModelOptions& options,
-                                            const std::atomic<bool>& stop, ModelUse use, const std::vector<std::string>& kinds) {
+                                            const std::atomic<bool>& stop, ModelUse use,
+                                            const std::vector<std::string>& kinds) {
   PipelineModels models{.has_adapter = !options.adapter.empty() || !options.run.empty()};
   if (!names_only_terms(options)) {
     HIPPOCRYPT_TRY(models.session, ModelSession::open(options, stop, use));
   }
-  HIPPOCRYPT_TRY_VOID(models.open_details(options, models.session ? models.task() : task::TaskConfig{.kinds = kinds}, stop));
+  HIPPOCRYPT_TRY_VOID(models.open_details(
+      options, models.session ? models.task() : task::TaskConfig{.kinds = kinds}, stop));
   models.row_mark = models.find_row_mark();
   return models;
 }
@@ -62,7 +64,8 @@ Status PipelineModels::open_details(const ModelOptions& options, const task::Tas
     coder = std::move(lists.coder);
   }
   if (!options.codes.empty()) {
-    HIPPOCRYPT_TRY(coder, MentionCoder::open(options, names_only_terms(options) ? task().kinds : learned.kinds));
+    HIPPOCRYPT_TRY(coder, MentionCoder::open(
+                              options, names_only_terms(options) ? task().kinds : learned.kinds));
   }
   return {};
 }

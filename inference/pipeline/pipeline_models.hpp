@@ -15,16 +15,18 @@ Result<ModelOptions> assertion_model_options(const ModelOptions& first);
 /// Copies share the models and the terminology.
 struct PipelineModels {
   std::shared_ptr<ModelSession> session = {};  ///< null: only `terms` find mentions
-  std::shared_ptr<ModelSession> judge = {};  ///< decides assertions; null: the first model does
+  std::shared_ptr<ModelSession> judge = {};    ///< decides assertions; null: the first model does
   std::optional<MentionCoder> coder = {};
-  bool has_adapter = false;                  ///< the user has named one
-  std::vector<std::string> rule_links = {};  ///< They lead to the nearest mention.
-  std::string row_mark = {};                 ///< `open` keeps find_row_mark() here.
+  bool has_adapter = false;                          ///< the user has named one
+  std::vector<std::string> rule_links = {};          ///< They lead to the nearest mention.
+  std::string row_mark = {};                         ///< `open` keeps find_row_mark() here.
   std::shared_ptr<const task::TermList> terms = {};  ///< null: the options name or change no list
 
-  /// `stop` must outlive the result, and `kinds` are those asked for. Errors: those of ModelSession::open and of open_details.
+  /// `stop` must outlive the result, and `kinds` are those asked for. Errors: those of
+  /// ModelSession::open and of open_details.
   static Result<PipelineModels> open(const ModelOptions& options, const std::atomic<bool>& stop,
-                                     ModelUse use = ModelUse::task, const std::vector<std::string>& kinds = {});
+                                     ModelUse use = ModelUse::task,
+                                     const std::vector<std::string>& kinds = {});
 
   /// Opens the judge and the coder for a first model that has `learned` this task. Errors: those of
   /// assertion_model_options, ModelSession::open and MentionCoder::open.

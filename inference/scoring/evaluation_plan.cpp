@@ -96,7 +96,8 @@ Status settle_evaluated_models(const EvaluationOptions& options, EvaluationPlan&
   }
   if (base.adapter.empty() || options.skips_base) return {};
   base.adapter.clear();
-  plan.models.insert(plan.models.begin(), {plan.task.terms->empty() ? "base model" : "list alone", std::move(base), plan.task});
+  plan.models.insert(plan.models.begin(), {plan.task.terms->empty() ? "base model" : "list alone",
+                                           std::move(base), plan.task});
   return {};
 }
 

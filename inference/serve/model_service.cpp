@@ -107,7 +107,9 @@ Status RunningService::load() {
   if (!options_.token_file.empty()) {
     HIPPOCRYPT_TRY(token_, ServiceToken::open(options_.token_file, options_.model.on_notice));
   }
-  HIPPOCRYPT_TRY(const auto models, PipelineModels::open(options_.model, never_stops_, ModelUse::task, options_.request.flags.kinds));
+  HIPPOCRYPT_TRY(const auto models,
+                 PipelineModels::open(options_.model, never_stops_, ModelUse::task,
+                                      options_.request.flags.kinds));
   std::size_t count = models.session ? serving_workers(*models.session, options_.model) : 4;
   if (models.judge) count = std::min(count, serving_workers(*models.judge, options_.model));
   std::vector<NoteQueue::Worker> workers(count);

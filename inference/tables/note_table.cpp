@@ -304,7 +304,8 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
                  table_origins(options, format, input.report().origins, pipeline, version));
   NoteTableWriter table{
       options, input, pipeline, progress, {options, format, pipeline, version, origins}};
-  HIPPOCRYPT_TRY(const std::string model, print || !models.session ? std::string{} : digest_of_table_model(*session));
+  HIPPOCRYPT_TRY(const std::string model,
+                 print || !models.session ? std::string{} : digest_of_table_model(*session));
   HIPPOCRYPT_TRY_VOID(table.survey(model));
   if (!print) {
     Status opened = table.open_file(model);

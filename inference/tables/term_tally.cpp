@@ -16,7 +16,8 @@ void TermTally::add(const notes::Note& note, std::span<const notes::Mention> men
   for (const notes::Mention& mention : mentions) {
     const bool is_listed = mention.found_by == task::found_by_list;
     // An abbreviation counts for its long form, since it may mean something else in other notes.
-    const std::string term = mention.term.empty() ? notes::single_spaced(mention.value) : mention.term;
+    const std::string term =
+        mention.term.empty() ? notes::single_spaced(mention.value) : mention.term;
     const std::string kind{task::bare_kind(mention.kind)};
     Count& count = (is_listed ? listed_ : new_)
                        .try_emplace({kind, is_listed ? term : lower(term)}, Count{kind, term})

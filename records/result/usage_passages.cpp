@@ -232,7 +232,9 @@ std::vector<Passage> usage_passages(const task::TaskConfig& task,
                            type.has_answers ? type.command : "generate",
                            type.has_answers ? "notes.csv" : "--prompt 'The patient'")}};
   if (!task.terms->empty()) {
-    passages.front().paragraphs.emplace_back("The head adds to the list of terms in adapter_record.json. Other software gets only the head's mentions.");
+    passages.front().paragraphs.emplace_back(
+        "The head adds to the list of terms in adapter_record.json. Other software gets only the "
+        "head's mentions.");
   }
   if (task.tagging == task::Tagging::mentions && !task.kinds.empty())
     return {passages.front(), peft_lines(head), script_lines()};

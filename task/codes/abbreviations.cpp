@@ -33,11 +33,13 @@ std::string_view defined_abbreviation(std::string_view text, notes::TextPlace me
   std::string_view after = after_spaces(text.substr(mention.end, 4 * longest_abbreviation));
   if (after.starts_with('(')) {
     after = after_spaces(after.substr(1));
-    const std::string_view letters{after.begin(), std::ranges::find_if_not(after, is_abbreviation_byte)};
+    const std::string_view letters{after.begin(),
+                                   std::ranges::find_if_not(after, is_abbreviation_byte)};
     after = after_spaces(after.substr(letters.size()));
     const std::size_t reach = std::min(mention.begin, 8 * letters.size());
     const bool is_closed = after.find_first_of(");,") == 0;
-    const std::string long_form = notes::single_spaced(text_at(text, {mention.begin - reach, mention.end}));
+    const std::string long_form =
+        notes::single_spaced(text_at(text, {mention.begin - reach, mention.end}));
     return is_closed && abbreviates(letters, value, long_form) ? letters : std::string_view{};
   }
   if (!after.starts_with(')') || !before.ends_with(" (")) return {};

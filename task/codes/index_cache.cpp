@@ -80,12 +80,14 @@ void prune_indexes(const std::filesystem::path& cache) {
 }  // namespace
 
 Result<std::shared_ptr<const TermIndex>> open_term_index(const std::filesystem::path& table,
-                                                         const std::filesystem::path& cache, bool is_list,
+                                                         const std::filesystem::path& cache,
+                                                         bool is_list,
                                                          std::vector<std::string>& warnings) {
   HIPPOCRYPT_TRY(const auto files, find_term_files(table));
   const std::optional<std::string> stamp = stamp_of_tables(files);
   std::error_code failure;
-  const std::string place = std::filesystem::canonical(files[0], failure).string() + (is_list ? "\nlist" : "");
+  const std::string place =
+      std::filesystem::canonical(files[0], failure).string() + (is_list ? "\nlist" : "");
   if (cache.empty() || !stamp || failure) {
     HIPPOCRYPT_TRY(const SharedBytes built, build_index(files, "", is_list));
     return TermIndex::parse(built, index_start);

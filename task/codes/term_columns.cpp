@@ -36,7 +36,8 @@ std::vector<std::size_t> columns_named(const std::vector<std::string>& names,
   return found;
 }
 
-std::optional<TermColumns> term_columns_of(std::vector<std::string> names, bool is_list, bool needs_code) {
+std::optional<TermColumns> term_columns_of(std::vector<std::string> names, bool is_list,
+                                           bool needs_code) {
   for (std::string& name : names) {
     name = fold_term(name.substr(0, 100));
     std::erase(name, ' ');
@@ -48,7 +49,8 @@ std::optional<TermColumns> term_columns_of(std::vector<std::string> names, bool 
   TermColumns columns{.term = only(term_column_names), .code = only(code_column_names)};
   // A list may begin with a term such as "disease" or "preterm".
   if (names.size() == 1) columns.term = only({"terms?|names?|conceptname|description"});
-  if (columns.term == TermColumns::none || (needs_code && columns.code == TermColumns::none)) return {};
+  if (columns.term == TermColumns::none || (needs_code && columns.code == TermColumns::none))
+    return {};
   columns.vocabulary = only({"vocabulary(id)?", "vocab|(code)?system|sab"});
   columns.domain = is_list ? only({"kind", "domain(id)?"}) : only({"domain(id)?"});
   columns.standard = only({"standardconcept", "standard"});
@@ -62,7 +64,8 @@ std::optional<TermColumns> term_columns_of(std::vector<std::string> names, bool 
     columns.concept_id = only({"id"});
   if (columns.standard == TermColumns::none && only({"validity"}) != TermColumns::none)
     columns.standard = only({"concept"});
-  if (columns.code != TermColumns::none && names[columns.code] == "conceptid" && !names[columns.term].starts_with("concept"))
+  if (columns.code != TermColumns::none && names[columns.code] == "conceptid" &&
+      !names[columns.term].starts_with("concept"))
     columns.concept_id = TermColumns::none;
   return columns;
 }
@@ -88,7 +91,9 @@ Result<TermColumns> find_term_columns(notes::TextFile& file, bool is_list) {
       const Result<bool> is_row = rows.next();
       if (!is_row || !*is_row) break;
       if (i == 0 && rows.cells().size() > first_row.size()) first_row = rows.cells();
-      auto columns = rows.cells().size() > 1 ? term_columns_of(rows.cells(), is_list, !is_list || !is_table || i > 0) : std::nullopt;
+      auto columns = rows.cells().size() > 1
+                         ? term_columns_of(rows.cells(), is_list, !is_list || !is_table || i > 0)
+                         : std::nullopt;
       if (!columns) continue;
       // In the files of Athena and SNOMED CT, every quotation mark is text.
       const std::string header = lower(rows.written().substr(0, 20));
@@ -112,7 +117,8 @@ Result<TermColumns> find_term_columns(notes::TextFile& file, bool is_list) {
                (first_row.empty() ? "the table is empty"
                                   : "it is unclear which of " + notes::list_names(first_row) +
                                         " are the term and the code") +
-                   "; name the two columns 'term' and 'code' in the first line" + (is_list ? ", or 'term' and 'kind'" : "")};
+                   "; name the two columns 'term' and 'code' in the first line" +
+                   (is_list ? ", or 'term' and 'kind'" : "")};
 }
 
 }  // namespace hippocrypt::task

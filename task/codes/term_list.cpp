@@ -35,7 +35,8 @@ class PlacedMentions {
     auto last = first;
     for (; last != own.end() && last->second.span().begin < place.end; ++last) {
       const notes::TextPlace other = last->second.span();
-      if (!may_widen || other == place || other.begin < place.begin || other.end > place.end) return;
+      if (!may_widen || other == place || other.begin < place.begin || other.end > place.end)
+        return;
     }
     own.erase(first, last);
     own.emplace(place.end, std::move(mention));
@@ -178,7 +179,8 @@ void TermList::add(std::string_view kind, std::string_view term, bool keeps_case
   if (known == task_.kinds.end()) task_.kinds.emplace_back(kind);
   const auto letters = static_cast<std::size_t>(std::ranges::count_if(term, is_letter));
   const auto capitals = static_cast<std::size_t>(std::ranges::count_if(term, is_upper));
-  keeps_case |= letters <= most_abbreviated_letters && capitals >= std::min<std::size_t>(2, letters);
+  keeps_case |=
+      letters <= most_abbreviated_letters && capitals >= std::min<std::size_t>(2, letters);
   terms_.push_back({number, static_cast<std::uint8_t>(keeps_case ? letters : 0)});
   has_lower_case_ |= capitals < letters || kind.empty();
   texts_.add(term);

@@ -110,7 +110,9 @@ class TermTableReader {
         !row.code.empty() &&
         (row.id != 0 ||
          !notes::has_word("NA NULL \\N #N/A #NV #N/D #N/B #REF! #VALUE! #NAME?", row.code));
-    HIPPOCRYPT_TRY(const bool is_used, has_code || (is_list_ && row.code.empty()) ? add_terms(row) : Result<bool>{false});
+    HIPPOCRYPT_TRY(const bool is_used, has_code || (is_list_ && row.code.empty())
+                                           ? add_terms(row)
+                                           : Result<bool>{false});
     if (!is_used && unusable_++ == 0) first_unusable_ = line;
     return {};
   }
@@ -169,7 +171,8 @@ class TermTableReader {
 
 }  // namespace
 
-Status read_term_tables(std::span<const notes::InputFile> tables, IndexBuilder& builder, bool is_list) {
+Status read_term_tables(std::span<const notes::InputFile> tables, IndexBuilder& builder,
+                        bool is_list) {
   TermTableReader reader{builder, is_list};
   HIPPOCRYPT_TRY_VOID(reader.read(tables[0], false));
   for (const notes::InputFile& table : tables.subspan(1)) {
@@ -184,7 +187,9 @@ Status read_term_tables(std::span<const notes::InputFile> tables, IndexBuilder& 
     }
   }
   if (!builder.is_empty()) return {};
-  return Error{Errc::malformed, fmt::format("{} has no row with a term{}; add at least one", tables[0].name().string(), is_list ? "" : " and a valid code")};
+  return Error{Errc::malformed,
+               fmt::format("{} has no row with a term{}; add at least one",
+                           tables[0].name().string(), is_list ? "" : " and a valid code")};
 }
 
 }  // namespace hippocrypt::task

@@ -89,8 +89,8 @@ std::vector<TextToken> text_tokens(std::string_view text) {
       if (glyph == apostrophe && at == word_end && end_of_glyphs(rest, 0, letter) == 1 &&
           to_lower(rest[0]) == 's')
         word_end = tokens.back().place.end = ++next;
-      const bool joins = first_glyph(rest).first <= digit || rest.starts_with('\n') ||
-                         rest.starts_with("\r\n");
+      const bool joins =
+          first_glyph(rest).first <= digit || rest.starts_with('\n') || rest.starts_with("\r\n");
       if (glyph == apostrophe || (at == word_end && joins)) continue;
     }
     const std::string_view own = text.substr(at, next - at);

@@ -7,7 +7,8 @@
 namespace hippocrypt::task {
 
 inline void read_for_task(const TaskConfig& task, notes::ReadOptions& options) {
-  if (!task.terms->empty() && options.empty_annotations.empty()) options.empty_annotations = "plain";
+  if (!task.terms->empty() && options.empty_annotations.empty())
+    options.empty_annotations = "plain";
   if (task.labels.empty() && options.label_file.empty()) return;
   options.asked = {task.labels, task.fields, task.case_field, has_multi_label(task),
                    task.case_field.empty()};

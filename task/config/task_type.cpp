@@ -50,10 +50,13 @@ const TaskType& text_type() {
 const TaskType& extraction_type() {
   static const TaskType type{
       .name = "extraction",
-      .purpose = [](auto& task) {
-        const std::string terms = std::to_string(task.terms->size());
-        return "to extract " + word_list(task.kinds, "and") + (task.terms->empty() ? "" : ", starting from the " + terms + " terms of task.terms");
-      },
+      .purpose =
+          [](auto& task) {
+            const std::string terms = std::to_string(task.terms->size());
+            return "to extract " + word_list(task.kinds, "and") +
+                   (task.terms->empty() ? ""
+                                        : ", starting from the " + terms + " terms of task.terms");
+          },
       .description =
           [](auto& task) { return "information extraction of " + word_list(task.kinds, "and"); },
       .counts = [](auto&) { return CountLayout{CountKind::facts}; },

@@ -104,7 +104,8 @@ void add_detail_scores(const ReportInput& input, Report& out) {
 
 }  // namespace
 
-std::unique_ptr<Predictor> with_assertions(std::unique_ptr<Predictor> finder, TaskConfig learned, const Request& request) {
+std::unique_ptr<Predictor> with_assertions(std::unique_ptr<Predictor> finder, TaskConfig learned,
+                                           const Request& request) {
   return std::make_unique<AssertingPredictor>(std::move(finder), std::move(learned), request);
 }
 

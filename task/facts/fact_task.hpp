@@ -6,7 +6,8 @@
 namespace hippocrypt::task {
 
 /// Adds assertions to the mentions of a `finder` that has `learned` this task.
-std::unique_ptr<Predictor> with_assertions(std::unique_ptr<Predictor> finder, TaskConfig learned, const Request& request);
+std::unique_ptr<Predictor> with_assertions(std::unique_ptr<Predictor> finder, TaskConfig learned,
+                                           const Request& request);
 
 class FactTask : public Task {
  public:

@@ -23,7 +23,8 @@ class ListPredictor final : public Predictor {
       Prediction& result = results.emplace_back();
       result.windows = after_spaces(document.text).empty() ? 0 : 1;
       result.mentions = request_.terms->find(document.text, result.sentences);
-      std::erase_if(result.mentions, [this](const auto& one) { return !has_kind(request_.task, one.kind); });
+      std::erase_if(result.mentions,
+                    [this](const auto& one) { return !has_kind(request_.task, one.kind); });
       progress.advance(1);
     }
     return results;
@@ -37,9 +38,10 @@ class ListPredictor final : public Predictor {
 Status check_kinds_among(const TaskConfig& asked, const TaskConfig& known, const char* owner) {
   for (const std::string& kind : asked.kinds) {
     if (std::ranges::count(known.kinds, kind) > 0) continue;
-    return Error{Errc::invalid_config,
-                 fmt::format("{} has no kind {}, only {}; name a list's kind with --terms KIND=FILE",
-                             owner, quoted_values({kind}), quoted_values(known.kinds))};
+    return Error{
+        Errc::invalid_config,
+        fmt::format("{} has no kind {}, only {}; name a list's kind with --terms KIND=FILE", owner,
+                    quoted_values({kind}), quoted_values(known.kinds))};
   }
   return {};
 }

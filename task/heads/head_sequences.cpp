@@ -93,9 +93,9 @@ Sequences head_windows(const notes::Note& note, const WordWindows& cut,
   return sequences;
 }
 
-Sequences windows_with_tags(const notes::Note& note, AnnotatedValues annotated, const WordWindows& cut,
-                            const SequenceBuilder& builder, std::span<const notes::Mention> spans,
-                            RowTargets tags) {
+Sequences windows_with_tags(const notes::Note& note, AnnotatedValues annotated,
+                            const WordWindows& cut, const SequenceBuilder& builder,
+                            std::span<const notes::Mention> spans, RowTargets tags) {
   const HeadLayout layout = head_layout(builder.codec.task);
   const std::size_t width = layout.targets();
   if (layout.scores_mentions()) {
@@ -124,7 +124,8 @@ Result<Sequences> listed_sequences(const notes::Note& note, const SequenceBuilde
   const std::string_view document = document_of(note, config);
   HIPPOCRYPT_TRY(WordWindows cut, cut_for_head(document, builder));
   const std::vector<Word> words = cut.visible_words();
-  RowTargets tags = tags_of_words(builder.terms->find(document, cut.sentences), false, words, builder);
+  RowTargets tags =
+      tags_of_words(builder.terms->find(document, cut.sentences), false, words, builder);
   mask_unannotated(kinds, config, tags);
   mark_unlisted_words(config, document, words, tags);
   set_assertion_targets(config, kinds, document, cut, {}, tags);

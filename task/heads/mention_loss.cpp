@@ -62,11 +62,16 @@ double chain_loss(std::span<const std::uint8_t> tags, std::size_t kind,
   const auto continues = [&](std::size_t w) {
     return w > 0 && w < words.size() && tags[w] == inside_tag && !words[w].opens_window;
   };
-  const auto is_marked = [&](std::size_t w) { return tags[w] == begin_tag || tags[w] == inside_tag; };
-  const bool is_listed = std::ranges::any_of(tags, [](auto tag) { return tag >= unannotated_target; });
+  const auto is_marked = [&](std::size_t w) {
+    return tags[w] == begin_tag || tags[w] == inside_tag;
+  };
+  const bool is_listed =
+      std::ranges::any_of(tags, [](auto tag) { return tag >= unannotated_target; });
   for (std::size_t w = 0; w < words.size(); ++w) {
     ChainWord& word = words[w];
-    word.inside = bounded_score(word.inside - (is_marked(w) ? (is_listed ? knob("MARGIN", marked_word_margin) : marked_word_margin) : 0));
+    word.inside = bounded_score(
+        word.inside -
+        (is_marked(w) ? (is_listed ? knob("MARGIN", marked_word_margin) : marked_word_margin) : 0));
     word.first = bounded_score(word.first);
     word.last = bounded_score(word.last);
   }
@@ -95,7 +100,8 @@ double chain_loss(std::span<const std::uint8_t> tags, std::size_t kind,
       loss -= static_cast<double>((is_inside ? words[w].inside : 0) +
                                   (is_first ? words[w].first : 0) + (is_last ? words[w].last : 0));
     }
-    const float first = error(chain[w].first, wanted.first), last = error(chain[w].last, wanted.last);
+    const float first = error(chain[w].first, wanted.first),
+                last = error(chain[w].last, wanted.last);
     const float neighbour = w == 0 || words[w].opens_window ? 0 : neighbour_word_weight;
     logits(w, own + of_inside) = own_weight * error(chain[w].inside, wanted.inside);
     logits(w, own + of_first) = own_weight * first;

@@ -168,7 +168,8 @@ class HeadPredictor final : public Predictor {
     const double threshold = request_.threshold.value_or(model_.default_threshold());
     if (request_.terms && !std::getenv("HEADONLY")) {
       std::vector<notes::Sentence> sentences = cut.sentences;
-      found = request_.terms->find(text, sentences, std::move(found), std::max(threshold, trained_head_threshold));
+      found = request_.terms->find(text, sentences, std::move(found),
+                                   std::max(threshold, trained_head_threshold));
     }
     decide_assertions(model_.task(), text, cut, logits, found);
     decide_links(model_.task(), cut, logits, threshold, found);

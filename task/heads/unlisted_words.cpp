@@ -23,7 +23,9 @@ void mark_unlisted_words(const TaskConfig& task, std::string_view document,
   static const auto counts = [&] {
     std::map<std::uint64_t, int> all;
     for (const std::string& entry : *task.terms)
-      for (const TextToken& token : text_tokens(std::string_view{entry}.substr(entry.find('=') + 1))) ++all[token.key];
+      for (const TextToken& token :
+           text_tokens(std::string_view{entry}.substr(entry.find('=') + 1)))
+        ++all[token.key];
     return all;
   }();
   const std::size_t width = head_layout(task).targets();
@@ -32,7 +34,9 @@ void mark_unlisted_words(const TaskConfig& task, std::string_view document,
     const auto known = counts.find(key_of_letters(word));
     int tag = unlisted_tag;
     if (known != counts.end() && static_cast<float>(known->second) >= knob("VOCAB", 2)) tag = 5;
-    if (is_filler(lower(word)) || (word.size() <= 1 && word != "-" && (word.empty() || !is_alnum(word[0])))) tag = 6;
+    if (is_filler(lower(word)) ||
+        (word.size() <= 1 && word != "-" && (word.empty() || !is_alnum(word[0]))))
+      tag = 6;
     for (std::uint8_t& target : targets.subspan(w * width, task.kinds.size()))
       if (target == outside_tag) target = static_cast<std::uint8_t>(tag);
   }
@@ -40,7 +44,8 @@ void mark_unlisted_words(const TaskConfig& task, std::string_view document,
 
 void add_list_evidence(std::span<const std::uint8_t> tags, std::span<ChainWord> words) {
   constexpr float most = MentionChain::largest_score;
-  const float costs[] = {knob("L4", 2), knob("L5", 1), knob("L6", 10)}, first = knob("MF", 0), last = knob("ML", 0);
+  const float costs[] = {knob("L4", 2), knob("L5", 1), knob("L6", 10)}, first = knob("MF", 0),
+              last = knob("ML", 0);
   for (std::size_t w = 0; w < words.size(); ++w) {
     ChainWord& word = words[w];
     if (tags[w] == outside_tag) {

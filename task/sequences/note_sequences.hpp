@@ -44,7 +44,8 @@ struct SequenceBuilder {
   bool learns_prompts = false;
   std::size_t max_tokens = 0;
   SequenceReport& report;
-  mutable std::shared_ptr<const NameMatcher> matcher = {};  ///< The first note that needs it makes it.
+  mutable std::shared_ptr<const NameMatcher> matcher =
+      {};                                              ///< The first note that needs it makes it.
   mutable std::shared_ptr<const TermList> terms = {};  ///< The same holds for this.
 
   /// Returns the note as one sequence, cut to max_tokens. Errors: the tokenizer's, those of

@@ -42,18 +42,27 @@ TEST(TermListTest, TakesTheLongestMatchOfWholeWords) {
 
 TEST(TermListTest, IgnoresCaseAccentsNumberAndPossessives) {
   const std::vector<std::pair<std::string, std::string>> alike{
-      {"Sjögren syndrome", "SJOGREN’S SYNDROME"}, {"Meniere", "Me\u0301nie\u0300re"},
-      {"allergy", "allergies"}, {"bone metastasis", "bone\u00a0metastases"},
-      {"embolus", "emboli"}, {"abscess", "abscesses"}, {"headaches", "headache"},
-      {"virus", "viruses"}, {"tumor maligno", "tumores malignos"}, {"leukemia", "leukaemias"},
-      {"tumor", "tumour"}, {"Graves disease", "Graves' disease"}, {"beta thalassemia", "beta-thalassemia"}};
+      {"Sjögren syndrome", "SJOGREN’S SYNDROME"},
+      {"Meniere", "Me\u0301nie\u0300re"},
+      {"allergy", "allergies"},
+      {"bone metastasis", "bone\u00a0metastases"},
+      {"embolus", "emboli"},
+      {"abscess", "abscesses"},
+      {"headaches", "headache"},
+      {"virus", "viruses"},
+      {"tumor maligno", "tumores malignos"},
+      {"leukemia", "leukaemias"},
+      {"tumor", "tumour"},
+      {"Graves disease", "Graves' disease"},
+      {"beta thalassemia", "beta-thalassemia"}};
   for (const auto& [term, text] : alike) EXPECT_EQ(listed_in({term}, text), '[' + text + ']');
   EXPECT_EQ(listed_in({"testis", "scabies", "ketosis"}, "tests, scabs and ketones"), "");
 }
 
 TEST(TermListTest, CrossesWrappedLinesButNoItemsOrCells) {
   const std::string start = "The patient was admitted to the ward last night because of a severe ";
-  EXPECT_EQ(listed_in({"chest pain"}, start + "chest\r\npain that had begun at rest."), "[chest pain]");
+  EXPECT_EQ(listed_in({"chest pain"}, start + "chest\r\npain that had begun at rest."),
+            "[chest pain]");
   EXPECT_EQ(listed_in({"hypertension"}, start + "hyper-\ntension."), "[hyper- tension]");
   EXPECT_EQ(listed_in({"chest pain"}, "Examined: chest\n\nPain: none\nchest\tpain"), "");
 }
@@ -74,7 +83,10 @@ TEST(TermListTest, ADefinedAbbreviationCountsWithinItsNote) {
 TEST(TermListTest, AHeadOnlyAddsToTheListOrWidensItsMatches) {
   const std::string text = "familial polyposis, mild gout, colon cancer, iron overload (IO). IO";
   EXPECT_EQ(listed_in({"polyposis", "gout", "colon cancer"}, text,
-                      {{"familial polyposis", 0.9}, {"mild gout", 0.4}, {"cancer", 0.9}, {"iron overload", 0.6}}),
+                      {{"familial polyposis", 0.9},
+                       {"mild gout", 0.4},
+                       {"cancer", 0.9},
+                       {"iron overload", 0.6}}),
             "[familial polyposis]*[gout][colon cancer][iron overload]*[IO]*[IO]*");
 }
 
@@ -93,14 +105,17 @@ TEST(TermListTest, DoesNotDependOnTheOrderOrRepeatsOfItsTerms) {
 }
 
 TEST(TermListTest, AnUnmatchedWordIsNotTaughtAsSurelyOutside) {
-  const HeadLayout layout = head_layout({.type = "extraction", .kinds = {"a"}, .tagging = Tagging::mentions});
+  const HeadLayout layout =
+      head_layout({.type = "extraction", .kinds = {"a"}, .tagging = Tagging::mentions});
   Matrix logits{5, layout.outputs()};
   for (std::size_t i = 0; i < logits.size(); ++i) {
     const bool is_edge = i % layout.outputs() > 1;
     logits.values()[i] = 5 + std::sin(static_cast<float>(i)) + (is_edge ? edge_offset : 0);
   }
-  // Each word has its tag and its marks. The last one is of a note that says nothing about the kind.
-  const std::vector<std::uint8_t> listed{unlisted_tag, 1, begin_tag, 0, inside_tag, 0, outside_tag, 0, unannotated_target, 1};
+  // Each word has its tag and its marks. The last one is of a note that says nothing about the
+  // kind.
+  const std::vector<std::uint8_t> listed{unlisted_tag, 1, begin_tag,          0, inside_tag, 0,
+                                         outside_tag,  0, unannotated_target, 1};
   std::vector<std::uint8_t> annotated = listed;
   annotated[0] = annotated[8] = outside_tag;
   Matrix gradient = logits, of_annotated = logits;
@@ -112,8 +127,10 @@ TEST(TermListTest, AnUnmatchedWordIsNotTaughtAsSurelyOutside) {
     Matrix above = logits, below = logits;
     above.values()[i] += 0x1p-5F;
     below.values()[i] -= 0x1p-5F;
-    EXPECT_NEAR(16 * (head_loss(layout, listed, above.view()) - head_loss(layout, listed, below.view())),
-                static_cast<double>(gradient.values()[i]), 5e-3) << i;
+    EXPECT_NEAR(
+        16 * (head_loss(layout, listed, above.view()) - head_loss(layout, listed, below.view())),
+        static_cast<double>(gradient.values()[i]), 5e-3)
+        << i;
   }
 }
 

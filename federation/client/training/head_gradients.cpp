@@ -62,8 +62,10 @@ double WhitenedHead::loss(const task::HeadRows& rows, std::span<float> gradient)
   if (rows.targets[0] >= 4 || std::ranges::count(rows.targets, 5) > 0) {  // TUNING
     double norm = 0;
     for (float v : gradient) norm += static_cast<double>(v * v);
-    const auto f = static_cast<float>(static_cast<double>(task::knob("CAP", 1e9F)) / std::sqrt(norm));
-    if (f < 1) for (float& v : gradient) v *= f;
+    const auto f =
+        static_cast<float>(static_cast<double>(task::knob("CAP", 1e9F)) / std::sqrt(norm));
+    if (f < 1)
+      for (float& v : gradient) v *= f;
   }
   return sum / static_cast<double>(errors.rows());
 }

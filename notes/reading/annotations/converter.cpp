@@ -186,7 +186,8 @@ Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mark& ment
 
 bool AnnotationConverter::keeps_empty(bool is_done) {
   const bool keeps = is_done || given_.empty_annotations == "keep";
-  if (keeps || !(is_verbatim_ || keeps_plain())) report_->count(keeps ? texts_without_facts : unannotated_texts);
+  if (keeps || !(is_verbatim_ || keeps_plain()))
+    report_->count(keeps ? texts_without_facts : unannotated_texts);
   return keeps;
 }
 
@@ -238,7 +239,8 @@ Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
     if (!is_verbatim_) report_->count(misfitting_texts);
     return is_verbatim_;
   }
-  if (known.mentions.empty() && !keeps_empty(given > 0 || marks.is_done)) return is_verbatim_ || keeps_plain();
+  if (known.mentions.empty() && !keeps_empty(given > 0 || marks.is_done))
+    return is_verbatim_ || keeps_plain();
   known.set_facts(known.mentions);
   annotate_in_order(note, std::move(known), marks, places, *report_);
   return true;
@@ -325,7 +327,8 @@ bool AnnotationConverter::settle(Note& note, const NoteOrigin& origin) {
   if (is_done && note.annotations->labels.empty()) note.annotations.reset();
   if (!records_have_spans_) return true;
   // A document's labels do not show that somebody has looked for mentions of a list's kinds.
-  if (!keeps_empty(is_done && !(keeps_plain() && note.annotations))) return is_verbatim_ || keeps_plain();
+  if (!keeps_empty(is_done && !(keeps_plain() && note.annotations)))
+    return is_verbatim_ || keeps_plain();
   note.annotate({.labels = note.known().labels, .has_facts = true});
   return true;
 }
