@@ -91,14 +91,14 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
   namespace rows = federation::settings;
   if (!answers.task.is_declared()) return {};
   task::TaskConfig task = answers.task, unset;
+  task.terms = task.names = {};
   if (!task.labels.empty()) task.case_field = sources.empty() ? "note" : sources.front().case_field;
   const auto written = federation::settings_of(task), defaults = federation::settings_of(unset);
   std::string text = "\n[task]\n";
   for (std::size_t i = 0; i < written.size(); ++i) {
     const rows::Row& row = written[i];
     const std::string value = rows::value_text(row.field);
-    if (value == rows::value_text(defaults[i].field) || std::string_view{row.key} == "names")
-      continue;
+    if (value == rows::value_text(defaults[i].field)) continue;
     if (!answers.setting(std::string{"task."} + row.key).empty()) continue;
     const bool is_list = std::holds_alternative<rows::Values>(row.field);
     const bool is_bare = is_list || std::holds_alternative<rows::Whole>(row.field) ||
@@ -117,10 +117,14 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
     text += fmt::format("structure = {}  # the version of the rules for sentences and headings\n",
                         task::newest_structure);
   }
-  if (task.names->empty()) return text;
-  text += "names = [  # public, like the labels\n";
-  for (const std::string& name : *task.names) text += fmt::format("  {},\n", toml_string(name));
-  return text + "]\n";
+  for (const auto& [key, list] :
+       {std::pair{"names", answers.task.names}, std::pair{"terms", answers.task.terms}}) {
+    if (list->empty()) continue;
+    text += fmt::format("{} = [  # public: every party and the adapter get this list\n", key);
+    for (const std::string& entry : *list) text += toml_string(entry) + ",\n";
+    text += "]\n";
+  }
+  return text;
 }
 
 std::string weight_scale_line(const StudyAnswers& answers) {
@@ -200,6 +204,7 @@ task::TaskConfig StudyAnswers::given_task(std::string_view type) const {
   const std::string set_type = setting("task.type");
   if (const auto* named = task::find_type(set_type.empty() ? type : set_type))
     given.type = named->name;
+  if (!term_lists.empty() && !given.is_declared()) given.type = task::extraction_type().name;
   complete_list(given.kinds, setting("task.kinds"));
   complete_list(given.assertions, setting("task.assertions"));
   complete_list(given.links, setting("task.links"));
@@ -219,8 +224,8 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
   const auto folder = output.has_parent_path() ? output.parent_path() : std::filesystem::path{"."};
   const std::string rounds =
       answers.rounds.empty() ? "" : fmt::format("rounds = {}\n", toml_number(answers.rounds));
-  // A terminology's names would hide the sections below them.
-  const bool is_task_last = answers.task.names->size() > task::many_labels;
+  // A long list would hide the sections below it.
+  const bool is_task_last = answers.task.names->size() + answers.task.terms->size() > 0;
   const std::string task = task_section(answers, sources);
   std::string text = fmt::format(
       "# `hippocrypt plan {0}` shows the settings derived from these and the cost of the\n"

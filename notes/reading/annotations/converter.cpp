@@ -112,10 +112,10 @@ AnnotationConverter::AnnotationConverter(const ReadOptions& options, NoteFileRep
       report_{&report},
       meanings_{options.has_first_rules()},
       is_verbatim_{options.is_verbatim} {
-  if (!is_among({"", "skip", "keep"}, options.empty_annotations)) {
+  if (!is_among({"", "skip", "keep", "plain"}, options.empty_annotations)) {
     options_ = Error{Errc::invalid_config,
                      fmt::format("empty_annotations (--empty-annotations) is '{}'; it must be "
-                                 "'skip' or 'keep'",
+                                 "'skip' or 'keep', or 'plain' beside a list of terms",
                                  shown(options.empty_annotations))};
   }
   for (const std::string& kind : options.kinds) {
@@ -184,7 +184,7 @@ Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mark& ment
 
 bool AnnotationConverter::keeps_empty(bool is_done) {
   const bool keeps = is_done || given_.empty_annotations == "keep";
-  if (keeps || !is_verbatim_) report_->count(keeps ? texts_without_facts : unannotated_texts);
+  if (keeps || !keeps_plain_) report_->count(keeps ? texts_without_facts : unannotated_texts);
   return keeps;
 }
 
@@ -236,7 +236,7 @@ Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
     if (!is_verbatim_) report_->count(misfitting_texts);
     return is_verbatim_;
   }
-  if (known.mentions.empty() && !keeps_empty(given > 0 || marks.is_done)) return is_verbatim_;
+  if (known.mentions.empty() && !keeps_empty(given > 0 || marks.is_done)) return keeps_plain_;
   known.set_facts(known.mentions);
   annotate_in_order(note, std::move(known), marks, places, *report_);
   return true;
@@ -322,7 +322,7 @@ bool AnnotationConverter::settle(Note& note, const NoteOrigin& origin) {
   const bool is_done = note.annotations != nullptr && !origin.has_side_labels;
   if (is_done && note.annotations->labels.empty()) note.annotations.reset();
   if (!records_have_spans_) return true;
-  if (!keeps_empty(is_done)) return is_verbatim_;
+  if (!keeps_empty(is_done && !(has_list_ && note.annotations))) return keeps_plain_;
   note.annotate({.labels = note.known().labels, .has_facts = true});
   return true;
 }
