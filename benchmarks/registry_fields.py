@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Measures how labels are learned from their names, and prints the tables of results.md.
 
-CORPORA holds the folders tcga-registry, codiesp, terms and medical-abstracts. Runs are kept in the work folder, so a
-second call runs only what is missing.
+CORPORA holds the folders tcga-registry, codiesp, terms, mts-dialog and medical-abstracts. Runs are kept in the work
+folder, so a second call runs only what is missing.
 """
 
 import argparse
@@ -101,18 +101,18 @@ class Benchmark:
     def quick(self) -> None:
         self.six_fields("`quick`", "quick", self.train, *QUICK)
         self.six_fields("… the first 300 reports", "quick-300", self.train[:300], *QUICK)
-        self.unrelated("quick-unrelated", *QUICK)
 
     def encoder(self) -> None:
         self.six_fields("MiniLM", "encoder", self.train, *ENCODER)
         self.six_fields("… the first 300 reports", "encoder-300", self.train[:300], *ENCODER)
 
     def unrelated(self, name: str = "encoder-unrelated", *answers: object) -> None:
-        draw = random.Random(1)
-        others = [one | {"text": other["medical_abstract"]}
-                  for one in self.train + self.scored for other in draw.sample(self.abstracts, 5)]
-        self.six_fields("… with five abstracts for each patient", name, self.train, *(answers or ENCODER),
-                        others=others)
+        sections = [one["section_text"] for one in read_rows(self.corpora / "mts-dialog/MTS-Dialog-TrainingSet.csv")]
+        for kind, texts in (("notes", sections), ("abstracts", [one["medical_abstract"] for one in self.abstracts])):
+            draw = random.Random(1)
+            others = [one | {"text": text} for one in self.train + self.scored for text in draw.sample(texts, 5)]
+            self.six_fields(f"… with five unrelated {kind} for each patient", f"{name}-{kind}", self.train,
+                            *(answers or ENCODER), others=others)
 
     def tfidf(self) -> None:
         from sklearn.feature_extraction.text import TfidfVectorizer  # noqa: PLC0415
@@ -134,7 +134,7 @@ class Benchmark:
         notes = self.write("stage", [one for one in self.train + self.scored if self.registry[one["patient_id"]]["t"]])
         answers = ("--notes", notes, *self.labelled("t"), *(model or ENCODER), "--patients",
                    round(sum(bool(self.registry[one["patient_id"]]["t"]) for one in self.train) + 49, -2))
-        patterns = self.write("patterns", [{"value": f"T{digit}", "pattern": rf"\bp ?T ?{digit}"} for digit in "1234"])
+        patterns = self.write("patterns", [{"value": f"T{digit}", "pattern": rf"\b[yr]?p ?T ?{digit}"} for digit in "1234"])
         name = "stage-quick" if model else "stage"
         print_row("T alone, macro F1", [self.median("macro_f1", name, *answers)])
         print_row("… with a pattern", [self.median("macro_f1", f"{name}-pattern", *answers, "--names", patterns)])
@@ -214,6 +214,7 @@ class Benchmark:
 
 ROWS: dict[str, Callable[[Benchmark], None]] = {
     "quick": Benchmark.quick, "encoder": Benchmark.encoder, "unrelated": Benchmark.unrelated, "tfidf": Benchmark.tfidf,
+    "unrelated-quick": lambda benchmark: benchmark.unrelated("quick-unrelated", *QUICK),
     "stage-quick": lambda benchmark: benchmark.stage(*QUICK), "stage": Benchmark.stage, "evidence": Benchmark.evidence,
     "institutions": Benchmark.institutions, "codiesp-quick": lambda benchmark: benchmark.codiesp(*QUICK),
     "codiesp": Benchmark.codiesp, "abstracts": Benchmark.medical_abstracts}

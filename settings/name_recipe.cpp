@@ -11,11 +11,13 @@
 namespace hippocrypt::app {
 namespace {
 
-constexpr std::uint32_t name_steps = 48, selection_rounds = task::word_slices;
+constexpr std::uint32_t name_steps = 40, selection_rounds = task::word_slices;
 constexpr double largest_name_batch = 4000;
-/// Selecting words pays from this product of patients and epsilon.
-constexpr double least_selection_signal = 4000;
-constexpr double largest_name_step = 30, name_step_times_noise = 0.03;
+/// Selecting words pays from this product of patients and epsilon, and from more for each label.
+constexpr double least_selection_signal = 2000, selection_signal_per_label = 120;
+constexpr double largest_name_step = 20, name_step_times_noise = 0.025;
+/// With larger steps, a hospital's few patients would overwrite what a study has taught.
+constexpr double own_model_step = 6;
 
 bool is_derived_setting(const federation::FederationConfig& config, const char* key) {
   return std::ranges::count(config.derived, key, &federation::DerivedSetting::key) > 0;
@@ -41,14 +43,16 @@ class NameRecipe : OpenSettings {
   void apply() {
     federation::RunConfig& run = config_.run;
     const bool has_words_of_start = is_derived_setting(config_, "task.selected_words");
+    const bool pays = selection_pays();
     if (!has_words_of_start) {
-      const bool pays = selection_pays();
       set("task.selected_words", config_.task.selected_words, pays,
           pays ? "the patients are enough to select words"
                : "selecting words would cost more than it gains");
     }
-    const std::uint32_t selection =
-        config_.task.selected_words && !has_words_of_start ? selection_rounds : 0;
+    // Words beyond those of a start are worth only a selection that costs nothing.
+    const bool selects =
+        has_words_of_start ? pays && !is_private(config_.privacy) : config_.task.selected_words;
+    const std::uint32_t selection = selects ? selection_rounds : 0;
     config_.head.selection_rounds = selection;
     if (config_.training.recipe == 0) return;
     set("run.steps_per_round", run.steps_per_round, 1U,
@@ -78,7 +82,9 @@ class NameRecipe : OpenSettings {
     const auto hospitals = static_cast<double>(config_.hospitals.size());
     const double signal = static_cast<double>(config_.privacy.patients) * config_.privacy.epsilon *
                           (config_.shares_noise() ? hospitals : std::sqrt(hospitals));
-    return !is_private(config_.privacy) || signal >= least_selection_signal;
+    return !is_private(config_.privacy) ||
+           signal >= least_selection_signal + selection_signal_per_label *
+                                                  static_cast<double>(config_.task.labels.size());
   }
 };
 
@@ -93,6 +99,8 @@ void apply_name_recipe(const Document& document, federation::FederationConfig& c
 }
 
 double name_step_size(const federation::FederationConfig& config, std::size_t hospitals) {
+  if (!is_private(config.privacy))
+    return config.adapter.start.empty() ? largest_name_step : own_model_step;
   return std::min(largest_name_step, name_step_times_noise / step_noise(config, hospitals));
 }
 

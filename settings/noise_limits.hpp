@@ -14,6 +14,7 @@ struct NoiseLimits {
 };
 inline NoiseLimits noise_limits(const federation::FederationConfig& config) {
   if (config.task.tagging == task::Tagging::mentions) return {2.2, 8, "four English corpora"};
+  if (config.task.matches_names()) return {2.2, 30, "six fields whose names the notes often state"};
   if (config.has_head()) return {1, 6.5, "four English corpora"};
   return {1.5, 9, "one extraction corpus"};
 }

@@ -106,7 +106,9 @@ void keep_start_of_internal_run(FederationConfig& config) {
       !model::is_encoder(config.model.path.string()))
     return;
   const auto record = federation::read_adapter_record(start_folder_of(config.adapter.start));
-  if (!record || !*record || (*record)->task.type != config.task.type) return;
+  if (!record || !*record || (*record)->task.type != config.task.type ||
+      (*record)->task.matches_names())
+    return;
   const std::vector<std::string> learned = task::task_values((*record)->task);
   for (const std::string& value : task::task_values(config.task)) {
     if (std::ranges::count(learned, value) == 0) return;

@@ -37,20 +37,25 @@ std::string remedies(const FederationConfig& config) {
   if (!config.has_head() && config.training.effort != federation::Effort::thorough) {
     text += "\n- More training.effort lowers the noise, and takes longer.";
   }
+  if (config.task.matches_names())
+    text += "\n- Names that notes use for the labels (--names) cost no epsilon.";
   if (config.adapter.start.empty()) {
     text += "\n- A start from public notes (`train --public`, adapter.start) costs no epsilon.";
   }
   return text;
 }
 
-/// Holds fits to docs/reference/results.md: a study scores `best` / (1 + noise / `halving_noise`),
-/// and a hospital with n patients alone `best_at_home` - `deficit` / n^`power`.
+/// Holds fits to docs/reference/results.md: a study scores `best` / (1 + (noise /
+/// `halving_noise`)^`noise_power`), and a hospital with n patients alone `best_at_home` - `deficit`
+/// / n^`power`.
 struct MeasuredTask {
   const char* words;
-  double best, halving_noise, best_at_home, deficit, power;
+  double best, halving_noise, best_at_home, deficit, power, noise_power = 1;
 };
 constexpr MeasuredTask measured_extraction{"strict F1 on PHEE", 73.8, 10, 78, 65, 0.39};
 constexpr MeasuredTask measured_labels{"macro F1 on medical abstracts", 61, 9.5, 58.5, 170, 0.59};
+constexpr MeasuredTask measured_fields{
+    "accuracy on a registry's fields", 92, 1300, 90, 62, 0.355, 0.27};
 /// A smaller gain is within the noise of a hospital's own evaluation.
 constexpr double least_gain_of_joining = 2;
 
@@ -65,18 +70,21 @@ std::string home_advice(const FederationConfig& config) {
     return text + "With hundreds of annotated patients, that usually beats a model with noise. " +
            shareable;
   }
-  const MeasuredTask& task = scores_mentions ? measured_extraction : measured_labels;
+  const bool has_names = config.task.matches_names();
+  const MeasuredTask& task = scores_mentions ? measured_extraction
+                             : has_names     ? measured_fields
+                                             : measured_labels;
   const double patients = std::max(20.0, static_cast<double>(config.privacy.patients));
   const double home = task.best_at_home - task.deficit / std::pow(patients, task.power);
-  const double study = task.best / (1 + run_noise(config) / task.halving_noise);
-  return text +
-         fmt::format(
-             "With MiniLM and {} patients, that gives about {:.0f} % {}, and this much noise "
-             "about {:.0f} %. {}",
-             patients, home, task.words, study,
-             study - home < least_gain_of_joining
-                 ? shareable
-                 : "A hospital whose notes are unlike the others' gains less.");
+  const double study =
+      task.best / (1 + std::pow(run_noise(config) / task.halving_noise, task.noise_power));
+  return text + fmt::format(
+                    "With {} and {} patients, that gives about {:.0f} % {}, and this much noise "
+                    "about {:.0f} %. {}",
+                    has_names ? "names" : "MiniLM", patients, home, task.words, study,
+                    study - home < least_gain_of_joining
+                        ? shareable
+                        : "A hospital whose notes are unlike the others' gains less.");
 }
 
 std::string advice_summary(const FederationConfig& config, LearningOutlook outlook) {
@@ -90,9 +98,9 @@ std::string advice_summary(const FederationConfig& config, LearningOutlook outlo
   std::string text = expectation(outlook);
   if (outlook != LearningOutlook::poor) {
     text += fmt::format(
-        "\nThat assumes a pretrained model, and nearly as many patients as privacy.patients says."
+        "\nThat assumes {}nearly as many patients as privacy.patients says."
         "\nIt is based on {}; other tasks can need more patients or effort.",
-        noise_limits(config).basis);
+        config.task.uses_encoder ? "a pretrained model, and " : "", noise_limits(config).basis);
   }
   text += home_advice(config);
   if (outlook != LearningOutlook::good) text += remedies(config);

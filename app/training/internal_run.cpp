@@ -47,8 +47,6 @@ void shrink_to_start(const federation::FederationConfig& config, federation::Loc
   model::LoraAdapter trained = site.trainer().adapter_of(values);
   const double share = own_share(config);
   shrink_values(start.head().values(), share, trained.head().values());
-  shrink_values(start.names().values(), share,
-                trained.names().values().first(task::NameLayout{config.task}.weights()));
   for (std::size_t block = start.first_block(); block < start.blocks(); ++block) {
     for (std::size_t i = 0; i < start.shapes().size(); ++i) {
       const auto& before = start.at(block, i);

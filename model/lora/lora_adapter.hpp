@@ -101,7 +101,7 @@ void for_each_adapted(Adapter& adapter, const Body& body) {
 }
 
 /// Length of the flat form: for block, for target in enum order: [A row-major, if trained], then [B
-/// row-major, if trained]; or the core, row-major. The head follows, row-major, and then its names().
+/// row-major, if trained]; or the core, row-major. The head follows, row-major, then names().
 std::size_t trainable_count(const ModelConfig& model, const LoraConfig& lora, Trainable trainable,
                             FlatPart part = FlatPart::all);
 /// adapter → flat; flat must have trainable_count values.

@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any, Iterator
 
 FEATURES = 6  # The share in the note, the best sentence, all sentences, a whole name, an affirmed name, a pattern.
-SLICES, SLICE_SLOTS = 16, 64
+SLICES, SLICE_SLOTS, SLOTS = 16, 64, 2048
 WORD = re.compile(r"([a-z\x80-\U0010ffff]+)([0-9]*)|([0-9]+(?:\.[0-9]+)?)")
 PIECE = re.compile(r"([^ \t\r\n].*?(?:(?<=[.!?])(?=[ \t])|(?=[\r\n])|\Z))[ \t\r\n]*", re.S)
 
@@ -93,8 +93,9 @@ class Classifier:
         self.postings: dict[str, list[tuple[tuple[int, int], float]]] = defaultdict(list)
         self.patterns: list[tuple[int, re.Pattern[str]]] = []
         self.index_names()
-        slots = self.tensors["head.names"][-SLICES * SLICE_SLOTS:] if task["selected_words"] else array("f")
-        self.slots = {(round(place) - 1) * SLICES + i // SLICE_SLOTS: i for i, place in enumerate(slots) if place > 0.5}
+        slots = self.tensors["head.names"][-SLOTS:] if task["selected_words"] else array("f")
+        self.slots = {(round(place) - 1) * SLICES + i // SLICE_SLOTS % SLICES: i
+                      for i, place in enumerate(slots) if place > 0.5}
         if task["uses_encoder"]:
             self.open_encoder(base or record["base_model"]["name"] or record["base_model"]["path"])
 

@@ -39,7 +39,7 @@ std::string_view defined_abbreviation(std::string_view text, notes::TextPlace me
     const std::size_t reach = std::min(mention.begin, 8 * letters.size());
     const bool is_closed = after.find_first_of(");,") == 0;
     const std::string long_form =
-        notes::single_spaced(text_at(text, {mention.begin - reach, mention.end}));
+        notes::single_spaced(notes::text_at(text, {mention.begin - reach, mention.end}));
     return is_closed && abbreviates(letters, value, long_form) ? letters : std::string_view{};
   }
   if (!after.starts_with(')') || !before.ends_with(" (")) return {};

@@ -4,16 +4,12 @@
 #include <cmath>
 #include <map>
 
-#include "task/config/name_list.hpp"
-
 namespace hippocrypt::task {
 namespace {
 
-using StartWeights = std::array<float, name_features>;
-constexpr StartWeights start_of_one_value{1.33F, 1.33F, 1.33F, 0, 0, 2};
-constexpr StartWeights start_of_several_values{1, 2, 1.5F, 1, 0, 2};
-/// A code with many names is a broad one, which more cases have.
-constexpr float bias_by_names = 0.3F;
+constexpr std::array<float, name_features> start_weights{1.5F, 1, 2, 1, 1.5F, 2};
+/// A run fills at most half of the slots, so that a hospital's own model can add its own words.
+constexpr std::size_t selections = 2;
 
 }  // namespace
 
@@ -23,7 +19,7 @@ NameLayout::NameLayout(const TaskConfig& task) {
   labels = task.labels.size();
   if (labels > most_labels_with_inputs) return;
   label_inputs = labels;
-  slots = task.selected_words ? word_slices * slice_slots : 0;
+  slots = task.selected_words ? selections * word_slices * slice_slots : 0;
 }
 
 std::optional<std::uint16_t> NameLayout::bucket_in(std::span<const float> values,
@@ -31,15 +27,14 @@ std::optional<std::uint16_t> NameLayout::bucket_in(std::span<const float> values
   const float place = std::round(values[weights() + slot]) - 1;
   if (!(place >= 0 && place < slice_buckets)) return {};
   return static_cast<std::uint16_t>(static_cast<std::size_t>(place) * word_slices +
-                                    slot / slice_slots);
+                                    slot / slice_slots % word_slices);
 }
 
-NameScales NameLayout::scales(const LabelField& field) {
-  if (field.multi_label) return {.shared = 0.3F, .own = 1, .bias = 1, .positive = 4};
-  return {.shared = 0.3F, .of_field = 0.5F, .own = 0.3F};
+NameScales NameLayout::scales(const LabelField&) {
+  return {.shared = 0.3F, .of_field = 0.8F, .own = 0.8F, .bias = 0.67F, .positive = 3};
 }
 
-float NameLayout::label_input_scale() { return 0.7F; }
+float NameLayout::label_input_scale() { return 0.6F; }
 float NameLayout::word_input_scale() { return 1.9F; }
 float NameLayout::encoder_scale() { return 1; }
 
@@ -64,17 +59,14 @@ void NameLayout::move(std::span<const float> step, std::span<float> values) cons
 
 void initialize_name_values(const TaskConfig& task, std::span<float> values) {
   if (!task.matches_names()) return;
-  std::vector<unsigned> names(task.labels.size());
-  for (const LabelName& name : names_of_labels(task)) ++names[name.label];
   for (const LabelField& field : label_fields(task)) {
+    // It adds to the linear head's -log(size). Rounding gives all parties the same bits.
+    const double bias =
+        std::round(64 * (0.7 * std::log(static_cast<double>(field.size)) - 3.3)) / 64;
     for (std::size_t label = field.first; label < field.first + field.size; ++label) {
       const auto own = values.subspan(label * name_weights, name_weights);
-      std::ranges::copy(field.multi_label ? start_of_several_values : start_of_one_value,
-                        own.begin());
-      // All parties must begin with the same bits, which a rounded logarithm has.
-      if (field.multi_label)
-        own.back() =
-            bias_by_names * static_cast<float>(std::round(64 * std::log(names[label])) / 64);
+      std::ranges::copy(start_weights, own.begin());
+      own.back() = field.multi_label ? static_cast<float>(bias) : 0;
     }
   }
 }

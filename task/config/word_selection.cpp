@@ -51,6 +51,29 @@ double word_score(std::span<const double> cells, std::span<const double> profile
   return std::sqrt(squares);
 }
 
+/// Gives the best words that have no slot yet the slice's first empty ones.
+void fill_slots(const NameLayout& layout, std::size_t slice, std::vector<double> scores,
+                std::span<float> values) {
+  std::vector<std::size_t> empty;
+  for (std::size_t slot = 0; slot < layout.slots; ++slot) {
+    if (slot / slice_slots % word_slices != slice) continue;
+    if (const auto bucket = layout.bucket_in(values, slot)) {
+      scores[*bucket / word_slices] = 0;
+    } else if (empty.size() < slice_slots) {
+      empty.push_back(slot);
+    }
+  }
+  for (const std::size_t slot : empty) {
+    const auto best = std::ranges::max_element(scores);
+    if (!(*best > 0)) break;
+    *best = 0;
+    values[layout.weights() + slot] = static_cast<float>(1 + (best - scores.begin()));
+    // While the slot was empty, its weights got only noise.
+    std::fill_n(&values[layout.first_input_weight() + (layout.label_inputs + slot) * layout.labels],
+                layout.labels, 0.0F);
+  }
+}
+
 }  // namespace
 
 void select_words(const TaskConfig& task, std::size_t slice, TableNoise noise,
@@ -70,13 +93,7 @@ void select_words(const TaskConfig& task, std::size_t slice, TableNoise noise,
   const std::vector<double> profile = label_profile(sums, noise.deviation);
   for (std::size_t row = 0; row < slice_buckets; ++row)
     scores[row] += word_score(sums.row(row), profile, noise.deviation);
-  for (std::size_t slot = 0; slot < slice_slots; ++slot) {
-    const auto best = std::ranges::max_element(scores);
-    if (!(*best > 0)) break;
-    values[layout.weights() + slice * slice_slots + slot] =
-        static_cast<float>(1 + (best - scores.begin()));
-    *best = 0;
-  }
+  fill_slots(layout, slice, std::move(scores), values);
 }
 
 }  // namespace hippocrypt::task

@@ -30,7 +30,7 @@ struct NameReading {
 namespace {
 
 /// A sentence stands out if it adds so much to a label's logit, beyond the mean of its rivals.
-constexpr float least_evidence = 1;
+constexpr float least_evidence = 2;
 constexpr std::size_t explained_rivals = 3;
 
 struct EvidenceSearch {

@@ -136,7 +136,7 @@ Result<bool> read_name_table(const std::filesystem::path& path, NameCollector& n
 
 Status read_terminology_names(const std::filesystem::path& path, NameCollector& names) {
   std::vector<std::string> warnings;
-  const auto opened = open_term_index(path, {}, warnings);
+  const auto opened = open_term_index(path, {}, false, warnings);
   if (!opened && opened.error().code == Errc::malformed) {
     return opened.error().with_detail(opened.error().detail +
                                       " (a table of names has the columns 'value' and 'name')");

@@ -10,18 +10,17 @@ import torch
 Classifier = runpy.run_path("runs/start/adapter/labels.py")["Classifier"]
 start, step = Classifier(), Classifier("runs/step/adapter")
 size = len(start.labels)
-inputs = size + 1024
+inputs = size + 2048
 field_of = torch.tensor([f for f, (members, _) in enumerate(start.fields) for _ in members])
-several = torch.tensor([start.fields[f][1] for f in field_of]).view(-1, 1)
 # The trained parameters are: shared, of a field, a label's own, its two biases, and the weights of the inputs.
 shapes = [(6,), (len(start.fields), 6), (size, 6), (size, 1), (size, 1), (inputs, size)]
 
 
 def moved(parameters: list[torch.Tensor]) -> tuple[torch.Tensor, torch.Tensor]:
     shared, of_field, own, bias, linear_bias, of_inputs = parameters
-    features = 0.3 * shared + torch.where(several, own, 0.5 * of_field[field_of] + 0.3 * own)
-    scales = torch.tensor([0.7] * size + [1.9] * 1024).view(-1, 1)
-    return torch.cat([features, several * bias + 0.2 * linear_bias], 1), scales * of_inputs
+    features = 0.3 * shared + 0.8 * of_field[field_of] + 0.8 * own
+    scales = torch.tensor([0.6] * size + [1.9] * 2048).view(-1, 1)
+    return torch.cat([features, 0.67 * bias + 0.2 * linear_bias], 1), scales * of_inputs
 
 
 def weights_of(model: object) -> tuple[torch.Tensor, torch.Tensor]:
@@ -42,7 +41,7 @@ def loss_of(notes: list[dict[str, str]], parameters: list[torch.Tensor]) -> torc
         truth = torch.tensor([float(start.labels[i] in known) for i in members])
         if has_several:
             loss = loss + torch.nn.functional.binary_cross_entropy_with_logits(
-                logits[members], truth, pos_weight=torch.tensor(4.0), reduction="sum")
+                logits[members], truth, pos_weight=torch.tensor(3.0), reduction="sum")
         else:
             loss = loss - truth @ logits[members].log_softmax(0)
     return loss
