@@ -90,7 +90,10 @@ void CsvReader::take_line(std::string_view line) {
     if (place_ == Place::after_quote && line.front() != '"') leave_quotes(line);
     const char other = place_ == Place::quoted ? escape : separator;
     const auto is_mark = [=](char c) { return c == '"' || c == escape || c == other; };
-    const std::string_view text{line.begin(), std::find_if(line.begin(), line.end(), is_mark)};
+    const std::string_view text =
+        other == '"' && escape == '"'
+            ? line.substr(0, line.find('"'))
+            : std::string_view{line.begin(), std::find_if(line.begin(), line.end(), is_mark)};
     cells_.back().append(text);
     line.remove_prefix(text.size());
     if (line.empty()) break;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/characters.hpp"
+#include "base/replace_all.hpp"
 #include "hippocrypt/check.hpp"
 
 namespace hippocrypt {
@@ -55,18 +56,14 @@ std::string table_of_figures(std::span<const std::vector<std::string>> rows) {
 }
 
 std::string csv_cell(std::string_view text) {
-  if (text.find_first_of(",\"\r\n") == std::string_view::npos) return std::string{text};
-  std::string out = "\"";
-  for (const char c : text) {
-    if (c == '"') out += '"';
-    out += c;
-  }
-  return out + '"';
+  const auto needs_quotes = [](char c) { return c == ',' || c == '"' || c == '\r' || c == '\n'; };
+  if (std::ranges::none_of(text, needs_quotes)) return std::string{text};
+  return '"' + replace_all(text, "\"", "\"\"") + '"';
 }
 
 std::string csv_text_cell(std::string_view text) {
-  const bool is_formula = text.find_first_of("=+-@\t\r\n") == 0;
-  return csv_cell(is_formula ? "'" + std::string{text} : std::string{text});
+  const bool is_formula = text.substr(0, 1).find_first_of("=+-@\t\r\n") == 0;
+  return is_formula ? csv_cell("'" + std::string{text}) : csv_cell(text);
 }
 
 std::string without_controls(std::string_view text) {

@@ -197,19 +197,13 @@ task::TaskConfig task_of_start(const InitFlags& flags) {
   return record && *record ? (*record)->task : task::TaskConfig{};
 }
 
-Status settle_and_check_model(InitFlags& flags, bool needs_none) {
-  HIPPOCRYPT_TRY_VOID(settle_model(flags, needs_none));
-  HIPPOCRYPT_TRY_VOID(model::open_config(flags.model));
-  return {};
-}
-
 /// Takes no model if the notes turn out to have labels.
 Status settle_model_by_notes(InitFlags& flags, const task::TaskConfig& given,
                              const task::TaskSurvey& survey) {
   const auto proposal = survey.propose(given, flags.names_labels(), false);
   if (!proposal && flags.model.empty()) return proposal.error();
-  return settle_and_check_model(
-      flags, proposal && !proposal->task.labels.empty() && flags.task_type != "none");
+  return settle_model(flags,
+                      proposal && !proposal->task.labels.empty() && flags.task_type != "none");
 }
 
 /// Returns the task that the flags and the notes give together. Errors: invalid_config.
@@ -281,7 +275,7 @@ Status init(InitFlags flags) {
   flags.fields.asked = {given.labels, given.fields, flags.setting("task.case"), given.multi_label};
   const bool notes_decide =
       can_do_without_encoder(flags) && !flags.notes.empty() && flags.term_lists.empty();
-  if (!notes_decide) HIPPOCRYPT_TRY_VOID(settle_and_check_model(flags, !of_start.uses_encoder));
+  if (!notes_decide) HIPPOCRYPT_TRY_VOID(settle_model(flags, !of_start.uses_encoder));
   const bool may_publish = flags.accepts_found || !flags.charges_account();
   NotesSurvey survey;
   HIPPOCRYPT_TRY(survey.matches.list, add_listed_terms(flags, may_publish, given));

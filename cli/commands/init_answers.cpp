@@ -137,6 +137,7 @@ Status settle_model(StudyAnswers& flags, bool needs_none) {
     HIPPOCRYPT_TRY(flags.model, ask_for_model());
   }
   if (flags.model == model::no_encoder && flags.oracle == "auto") flags.oracle = "plain-int8";
+  HIPPOCRYPT_TRY_VOID(model::open_config(flags.model));
   return {};
 }
 

@@ -21,6 +21,7 @@ Result<std::string> ask_for_model();
 bool can_do_without_encoder(const StudyAnswers& flags);
 
 /// Chooses the model "none" if the run `needs_none`, and otherwise asks for a missing one.
+/// Errors: those of ask and open_config.
 Status settle_model(StudyAnswers& flags, bool needs_none);
 
 /// Adds the tables of --names to the task. Errors: those of add_names_of_file.

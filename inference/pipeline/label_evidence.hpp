@@ -3,6 +3,7 @@
 
 #include <numeric>
 
+#include "base/ascii_prefix.hpp"
 #include "notes/verbatim.hpp"
 #include "task/prediction.hpp"
 
@@ -25,8 +26,12 @@ inline std::optional<PlacedEvidence> find_evidence(const task::Prediction& predi
   if (placed.text.begin() < text.begin() || placed.text.end() > text.end()) return placed;
   const auto begin = static_cast<std::size_t>(placed.text.begin() - text.begin());
   placed.bytes = {begin, begin + placed.text.size()};
-  placed.characters.begin = count_characters(text.substr(0, begin));
-  placed.characters.end = placed.characters.begin + count_characters(placed.text);
+  const auto characters = [](std::string_view part) {
+    const std::size_t ascii = ascii_prefix(part);
+    return ascii + count_characters(part.substr(ascii));
+  };
+  placed.characters.begin = characters(text.substr(0, begin));
+  placed.characters.end = placed.characters.begin + characters(placed.text);
   return placed;
 }
 

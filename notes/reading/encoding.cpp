@@ -7,20 +7,10 @@
 #include <cstring>
 #include <utility>
 
+#include "base/ascii_prefix.hpp"
+
 namespace hippocrypt::notes {
 namespace {
-
-/// How many bytes at the start are ASCII, eight at a time.
-std::size_t ascii_prefix(std::string_view bytes) {
-  std::size_t i = 0;
-  for (; i + 8 <= bytes.size(); i += 8) {
-    std::uint64_t eight = 0;
-    std::memcpy(&eight, bytes.data() + i, sizeof eight);
-    if ((eight & 0x8080808080808080U) != 0) break;
-  }
-  while (i < bytes.size() && static_cast<std::uint8_t>(bytes[i]) < 0x80) ++i;
-  return i;
-}
 
 bool is_latin_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
 

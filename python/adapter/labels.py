@@ -40,7 +40,7 @@ def words_of(text: str) -> list[str]:
     words = []
     for letters, digits, number in WORD.findall(re.sub(r"[^\0-\x7f]", lambda one: folded(one[0]), text).lower()):
         words += [number] if number else [letters] * (not digits or len(letters) > 1)
-        words += [letters[-1] + digits] * bool(digits)
+        words += [letters[-1:] + digits] * bool(digits)
     return [re.sub(r"(?<=...)s$", "", word)[:12] for word in words]
 
 

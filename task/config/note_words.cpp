@@ -7,6 +7,7 @@
 #include <array>
 #include <string>
 
+#include "base/ascii_prefix.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
 
@@ -53,16 +54,14 @@ std::size_t fold_character(std::string_view text, std::u32string& folded) {
 }
 
 void fold_text(std::string_view text, std::u32string& folded) {
-  folded.clear();
-  while (!text.empty()) {
-    const auto is_ascii = [](char c) { return static_cast<unsigned char>(c) < 0x80; };
-    const auto plain =
-        static_cast<std::size_t>(std::ranges::find_if_not(text, is_ascii) - text.begin());
-    folded.resize(folded.size() + plain);
-    char32_t* const out = folded.data() + folded.size() - plain;
-    for (std::size_t i = 0; i < plain; ++i) out[i] = static_cast<unsigned char>(to_lower(text[i]));
-    text.remove_prefix(plain);
-    if (!text.empty()) text.remove_prefix(fold_character(text, folded));
+  folded.resize(text.size());
+  for (char32_t* out = folded.data(); const char c : text)
+    *out++ = static_cast<unsigned char>(to_lower(c));
+  if (ascii_prefix(text) == text.size()) return;
+  for (folded.clear(); !text.empty();) {
+    const bool is_ascii = static_cast<unsigned char>(text.front()) < 0x80;
+    if (is_ascii) folded += static_cast<char32_t>(to_lower(text.front()));
+    text.remove_prefix(is_ascii ? 1 : fold_character(text, folded));
   }
 }
 
@@ -97,13 +96,17 @@ void add_folded_words(const std::u32string& folded, std::vector<WordHash>& words
 
 /// Returns the bytes up to a line break, or through a sentence's mark that white space follows.
 std::size_t first_piece_bytes(std::string_view text) {
-  for (std::size_t at = 1; at < text.size(); ++at) {
-    if (static_cast<unsigned char>(text[at]) > ' ') continue;
-    const char before = text[at - 1];
-    if (text[at] == '\n' || text[at] == '\r') return at;
-    if ((before == '.' || before == '!' || before == '?') && is_space(text[at])) return at;
+  static constexpr auto may_end = [] {
+    std::array<bool, 256> table{};
+    for (const char c : std::string_view{".!?\r\n"}) table.at(static_cast<unsigned char>(c)) = true;
+    return table;
+  }();
+  for (std::size_t at = 0; at + 1 < text.size(); ++at) {
+    if (!may_end[static_cast<unsigned char>(text[at])]) continue;
+    if (is_space(text[at])) return at;
+    if (is_space(text[at + 1])) return at + 1;
   }
-  return text.size();
+  return text.size() - (is_space(text.back()) ? 1 : 0);
 }
 
 }  // namespace

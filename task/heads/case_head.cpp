@@ -57,7 +57,9 @@ std::vector<Windows> windows_by_case(Windows windows) {
 class CaseHead final : public Head {
  public:
   explicit CaseHead(const TaskConfig& task)
-      : Head{task}, fields_{label_fields(task)}, matches_names_{task.matches_names()} {}
+      : Head{task},
+        fields_{label_fields(task)},
+        positive_weight_{task.matches_names() ? positive_name_weight : 1} {}
 
   void pool(ConstMatrixView states, std::span<float> feature) const override {
     std::ranges::transform(window_feature(states).values, feature.begin(),
@@ -96,7 +98,7 @@ class CaseHead final : public Head {
     for (std::size_t row = 0; row < outputs.rows(); ++row) {
       for (const LabelField& field : fields_) {
         sum += field_loss(field, wanted.subspan(row * layout().targets()), outputs.row(row),
-                          matches_names_ ? NameLayout::scales(field).positive : 1);
+                          positive_weight_);
       }
     }
     return sum;
@@ -118,7 +120,7 @@ class CaseHead final : public Head {
 
  private:
   std::vector<LabelField> fields_;
-  bool matches_names_;
+  float positive_weight_;
 };
 
 }  // namespace

@@ -85,7 +85,7 @@ class LabelNames(ProgramTest):
         for file in adapter.iterdir():
             self.assertNotIn(b"qorvath", file.read_bytes().lower(), file.name)
         self.assertIsNone(self.rows("--run", "study", "--per", "note")[0]["t_evidence_begin"])
-        self.assertIn("labels.py", self.refusal("merge", "--run", "study", "-o", "merged"))
+        self.assertIn("labels.py", self.refusal("merge", "--adapter", adapter, "-o", "merged"))
 
     def test_a_run_resumes_within_the_selection(self) -> None:
         self.init("--notes", "notes.csv", "--internal", "--rounds", "32", "--set", "training.checkpoint_every=7",

@@ -32,7 +32,8 @@ LocalTrainer::LocalTrainer(LocalModel& local, AdapterOptimizer optimizer,
       engine_{engine},
       before_batch_{std::move(before_batch)},
       unit_tokens_{token_counts(units_)},
-      drift_{local.config.aggregation, local.phases.whole().size(local.adapter)} {}
+      drift_{local.config.aggregation,
+             local.phases.whole().size(local.adapter) + local.adapter.names().size()} {}
 
 Result<ClippedSum> LocalTrainer::sum_batch(privacy::PrivateRound& round, std::uint64_t index,
                                            StepReport& report) {
