@@ -25,7 +25,6 @@
 #include "cli/support/output.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/common/ledger_place.hpp"
-#include "inference/tables/term_tally.hpp"
 #include "model/files/open_weights.hpp"
 #include "notes/note_file.hpp"
 #include "notes/reading/field_names.hpp"
@@ -34,7 +33,7 @@
 #include "privacy/statement/clauses.hpp"
 #include "settings/load_config.hpp"
 #include "settings/run_lookup.hpp"
-#include "task/codes/term_list.hpp"
+#include "task/config/asked_labels.hpp"
 #include "task/config/task_type.hpp"
 #include "task/survey.hpp"
 
@@ -56,8 +55,7 @@ struct InitFlags : StudyAnswers {
 
 struct NotesSurvey : task::TaskSurvey {
   std::size_t most_patients = 0;  ///< that one hospital trains on
-  std::shared_ptr<const task::TermList> terms;
-  TermTally matches;
+  ListMatches matches;
 };
 
 constexpr Question notes_question{
@@ -72,11 +70,7 @@ Status check_source(NotesSource& source, NotesSurvey& survey) {
   HIPPOCRYPT_TRY(const auto file, read_and_show_cases(source));
   if (file.report.has_patients || notes::is_switched_off(source.fields.patient)) {
     survey.add(file);
-    for (const notes::Note& note : file.notes) {
-      std::vector<notes::Sentence> sentences;
-      if (survey.terms)
-        survey.matches.add(note, survey.terms->find(task::document_of(note, {}), sentences));
-    }
+    survey.matches.add(file.notes);
     survey.most_patients = std::max(survey.most_patients, file.report.train_patients);
     if (const auto dropped = notes::dropped_marks_warning(file.report, source.path))
       print_notice(*dropped);
@@ -275,16 +269,12 @@ Status init(InitFlags flags) {
   } else {
     HIPPOCRYPT_TRY_VOID(model::open_config(flags.model));
   }
-  HIPPOCRYPT_TRY_VOID(
-      add_listed_terms(flags, flags.accepts_found || !flags.charges_account(), given));
+  const bool may_publish = flags.accepts_found || !flags.charges_account();
   NotesSurvey survey;
-  survey.terms = task::TermList::of(given);
-  if (survey.terms && flags.fields.empty_annotations.empty())
-    flags.fields.empty_annotations = "plain";
+  HIPPOCRYPT_TRY(survey.matches.list, add_listed_terms(flags, may_publish, given));
+  read_for_list(given, flags.fields);
   HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags, survey));
-  if (survey.terms && !survey.matches.has_matches())
-    return Error{Errc::invalid_config,
-                 "no term of the list is in the notes; check its language and its columns"};
+  HIPPOCRYPT_TRY(const std::string matches, survey.matches.summary());
   if (given.assertions.empty() && (!given.is_declared() || type_of(given).has_key("assertions")))
     given.assertions = of_start.assertions;
   if (given.links.empty() && given.kinds.empty() &&
@@ -316,7 +306,7 @@ Status init(InitFlags flags) {
   if (!config) return config.error();
   report_accounts(*config);
   report_task(*config, survey, proposal.remark);
-  if (survey.terms) print_task_summary(survey.matches.summary());
+  print_task_summary(matches);
   const char* command = config->hospitals.size() == 1 || flags.is_internal ? "train" : "simulate";
   std::cout << "wrote " << flags.output << '\n';
   if (const auto advice = learning_advice(*config)) std::cout << advice->text << '\n';

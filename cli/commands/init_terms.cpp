@@ -10,9 +10,10 @@
 
 namespace hippocrypt::cli {
 
-Status add_listed_terms(const app::StudyAnswers& answers, bool may_be_drawn,
-                        task::TaskConfig& given) {
-  if (answers.term_lists.empty()) return {};
+Result<std::shared_ptr<const task::TermList>> add_listed_terms(const app::StudyAnswers& answers,
+                                                               bool may_be_drawn,
+                                                               task::TaskConfig& given) {
+  if (answers.term_lists.empty()) return std::shared_ptr<const task::TermList>{};
   if (!model::is_encoder(answers.model) || !type_of(given).has_key("terms")) {
     return Error{Errc::invalid_config,
                  "--terms trains an encoder for extraction; give a model such as "
@@ -42,7 +43,20 @@ Status add_listed_terms(const app::StudyAnswers& answers, bool may_be_drawn,
   for (const std::string& kind : lists.list->task().kinds) {
     if (std::ranges::count(given.kinds, kind) == 0) given.kinds.push_back(kind);
   }
-  return {};
+  return lists.list;
+}
+
+void ListMatches::add(std::span<const notes::Note> notes) {
+  for (const notes::Note& note : notes) {
+    std::vector<notes::Sentence> sentences;
+    if (list) tally.add(note, list->find(task::document_of(note, {}), sentences));
+  }
+}
+
+Result<std::string> ListMatches::summary() const {
+  if (!list || tally.has_matches()) return list ? tally.summary() : "";
+  return Error{Errc::invalid_config,
+               "no term of the list is in the notes; check its language and its columns"};
 }
 
 }  // namespace hippocrypt::cli

@@ -18,6 +18,7 @@
 #include "notes/report_warnings.hpp"
 #include "notes/suggestions.hpp"
 #include "notes/verbatim.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -72,7 +73,7 @@ Result<TableCounts> write_table(const app::TableOptions& options, const notes::N
 Status write_new_terms(const app::TableOptions& options, const notes::NoteStream& file,
                        const Pipeline& pipeline, const TermTally& tally, Progress& progress) {
   if (!pipeline.models().session || !pipeline.models().has_terms() || !options.state.empty() ||
-      table_format("", options.out).value_or(TableFormat{}).syntax != "csv") {
+      !notes::is_among({"", "csv"}, format_in_name(options.out))) {
     return Error{Errc::invalid_config,
                  "--format new-terms writes as CSV what a model adds to its list; name a run of "
                  "`init --terms` with --run, and leave out --state"};

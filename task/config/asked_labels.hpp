@@ -6,9 +6,13 @@
 
 namespace hippocrypt::task {
 
-inline void read_for_task(const TaskConfig& task, notes::ReadOptions& options) {
-  if (!task.terms->empty() && options.empty_annotations.empty())
+inline void read_for_list(const TaskConfig& task, notes::ReadOptions& options) {
+  if (options.empty_annotations.empty() && !task.terms->empty())
     options.empty_annotations = "plain";
+}
+
+inline void read_for_task(const TaskConfig& task, notes::ReadOptions& options) {
+  read_for_list(task, options);
   if (task.labels.empty() && options.label_file.empty()) return;
   options.asked = {task.labels, task.fields, task.case_field, has_multi_label(task),
                    task.case_field.empty()};

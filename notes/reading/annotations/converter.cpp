@@ -112,8 +112,6 @@ AnnotationConverter::AnnotationConverter(const ReadOptions& options, NoteFileRep
       report_{&report},
       meanings_{options.has_first_rules()},
       is_verbatim_{options.is_verbatim} {
-  // Beside a list of terms, no note may decide how another one is read.
-  records_have_spans_ = keeps_plain() && !is_verbatim_;
   if (!is_among({"", "skip", "keep", "plain"}, options.empty_annotations)) {
     options_ = Error{Errc::invalid_config,
                      fmt::format("empty_annotations (--empty-annotations) is '{}'; it must be "
@@ -186,8 +184,7 @@ Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mark& ment
 
 bool AnnotationConverter::keeps_empty(bool is_done) {
   const bool keeps = is_done || given_.empty_annotations == "keep";
-  if (keeps || !(is_verbatim_ || keeps_plain()))
-    report_->count(keeps ? texts_without_facts : unannotated_texts);
+  if (keeps || !keeps_plain_) report_->count(keeps ? texts_without_facts : unannotated_texts);
   return keeps;
 }
 
@@ -239,8 +236,7 @@ Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
     if (!is_verbatim_) report_->count(misfitting_texts);
     return is_verbatim_;
   }
-  if (known.mentions.empty() && !keeps_empty(given > 0 || marks.is_done))
-    return is_verbatim_ || keeps_plain();
+  if (known.mentions.empty() && !keeps_empty(given > 0 || marks.is_done)) return keeps_plain_;
   known.set_facts(known.mentions);
   annotate_in_order(note, std::move(known), marks, places, *report_);
   return true;
@@ -326,9 +322,7 @@ bool AnnotationConverter::settle(Note& note, const NoteOrigin& origin) {
   const bool is_done = note.annotations != nullptr && !origin.has_side_labels;
   if (is_done && note.annotations->labels.empty()) note.annotations.reset();
   if (!records_have_spans_) return true;
-  // A document's labels do not show that somebody has looked for mentions of a list's kinds.
-  if (!keeps_empty(is_done && !(keeps_plain() && note.annotations)))
-    return is_verbatim_ || keeps_plain();
+  if (!keeps_empty(is_done && !(has_list_ && note.annotations))) return keeps_plain_;
   note.annotate({.labels = note.known().labels, .has_facts = true});
   return true;
 }

@@ -76,7 +76,6 @@ class AnnotationConverter {
   Status choose_kinds(std::vector<Mention>& mentions);
   Status restore(Note& note, Marks marks);
   bool keeps_empty(bool is_done);
-  bool keeps_plain() const { return given_.empty_annotations == "plain"; }
   bool settle(Note& note, const NoteOrigin& origin);
   Status check_conventions() const;
 
@@ -89,7 +88,10 @@ class AnnotationConverter {
   KindChoice choice_;
   Status options_;            // the first error in them
   bool is_verbatim_ = false;  // a text that would be left out stays as a plain note
-  bool records_have_spans_ = false, has_rejections_ = false;
+  // Beside a list of terms, texts without spans stay plain, also if they have labels. Whether other
+  // records have spans must not matter then, or one patient could change what others teach.
+  bool has_list_ = given_.empty_annotations == "plain", keeps_plain_ = has_list_ || is_verbatim_;
+  bool records_have_spans_ = has_list_ && !is_verbatim_, has_rejections_ = false;
   std::set<std::string> asked_labels_;
   std::set<std::string> found_kinds_, unknown_attributes_, neutral_attributes_, questions_;
   std::map<int, std::size_t> classes_;             // numbered labels, clamped to -2 and 2
