@@ -18,6 +18,7 @@
 #include "settings/document.hpp"
 #include "settings/model_scales.hpp"
 #include "settings/recipe.hpp"
+#include "task/config/label_fields.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -29,7 +30,7 @@ std::string toml_number(const std::string& answer) {
 
 /// A path as the file in `folder` has to name it.
 std::string from_folder(const std::string& path, const std::filesystem::path& folder) {
-  if (path.starts_with("ollama:") || std::filesystem::path{path}.is_absolute()) return path;
+  if (model::is_reserved_model_name(path) || std::filesystem::path{path}.is_absolute()) return path;
   return std::filesystem::absolute(path)
       .lexically_proximate(std::filesystem::absolute(folder))
       .string();
@@ -90,7 +91,7 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
   namespace rows = federation::settings;
   if (!answers.task.is_declared()) return {};
   task::TaskConfig task = answers.task, unset;
-  task.terms = {};
+  task.terms = task.names = {};
   if (!task.labels.empty()) task.case_field = sources.empty() ? "note" : sources.front().case_field;
   const auto written = federation::settings_of(task), defaults = federation::settings_of(unset);
   std::string text = "\n[task]\n";
@@ -116,13 +117,18 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
     text += fmt::format("structure = {}  # the version of the rules for sentences and headings\n",
                         task::newest_structure);
   }
-  if (answers.task.terms->empty()) return text;
-  text += "terms = [  # public: every party and the adapter get this list\n";
-  for (const std::string& entry : *answers.task.terms) text += toml_string(entry) + ",\n";
-  return text + "]\n";
+  for (const auto& [key, list] :
+       {std::pair{"names", answers.task.names}, std::pair{"terms", answers.task.terms}}) {
+    if (list->empty()) continue;
+    text += fmt::format("{} = [  # public: every party and the adapter get this list\n", key);
+    for (const std::string& entry : *list) text += toml_string(entry) + ",\n";
+    text += "]\n";
+  }
+  return text;
 }
 
 std::string weight_scale_line(const StudyAnswers& answers) {
+  if (answers.model == model::no_encoder) return {};
   const std::optional<double> scale = measure_weight_scale(answers.model);
   if (!scale || !answers.setting("model.weight_scale").empty()) return {};
   std::string text =
@@ -138,8 +144,10 @@ std::string weight_scale_line(const StudyAnswers& answers) {
 std::string recipe_section(const StudyAnswers& answers) {
   std::string text = "\n[training]\n";
   if (answers.setting("training.recipe").empty()) {
-    text += fmt::format("recipe = {}  # derives the steps, the batch size and the learning rate\n",
-                        newest_recipe);
+    text += fmt::format(
+        "recipe = {}  # derives the steps, the batch size and the learning rate\n",
+        // Version 4 has rules only for the labels of a head.
+        !answers.task.labels.empty() && model::is_encoder(answers.model) ? newest_recipe : 3);
   }
   if (answers.setting("training.recipe") != "0" && answers.setting("training.effort").empty()) {
     text +=
@@ -166,7 +174,9 @@ void complete_list(std::vector<std::string>& list, const std::string& setting) {
 }
 
 std::string tokenizer_line(const StudyAnswers& answers) {
-  if (!model::is_encoder(answers.model) || !answers.setting("model.tokenizer").empty()) return {};
+  if (!model::is_encoder(answers.model) || answers.model == model::no_encoder ||
+      !answers.setting("model.tokenizer").empty())
+    return {};
   const std::string digest = model::tokenizer_digest(model::sample_model(answers.model));
   if (digest.empty()) return {};
   return fmt::format("tokenizer = \"{}\"  # every copy of the model must give the same tokens\n",
@@ -214,9 +224,9 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
   const auto folder = output.has_parent_path() ? output.parent_path() : std::filesystem::path{"."};
   const std::string rounds =
       answers.rounds.empty() ? "" : fmt::format("rounds = {}\n", toml_number(answers.rounds));
-  // A list of terms is long, so its section comes last.
+  // A long list would hide the sections below it.
+  const bool is_task_last = answers.task.names->size() + answers.task.terms->size() > 0;
   const std::string task = task_section(answers, sources);
-  const bool is_task_last = !answers.task.terms->empty();
   std::string text = fmt::format(
       "# `hippocrypt plan {0}` shows the settings derived from these and the cost of the\n"
       "# training run; `hippocrypt config explain KEY` explains a setting.\n\n"

@@ -94,7 +94,7 @@ Result<std::string> PipelineModels::origin_mark(const std::string& version) cons
 }
 
 std::string PipelineModels::details_digest() const {
-  if (!judge && !coder && rule_links.empty() && !terms) return {};
+  if (!judge && !coder && rule_links.empty() && !terms) return triage_digest;
   Sha256 hash;
   if (terms) hash.add_field(terms->digest());
   for (const std::string& link : rule_links) hash.add_field(link);

@@ -7,6 +7,8 @@
 
 namespace hippocrypt::app {
 
+class Triage;
+
 /// Returns the options of the model that first.assertion names. It always computes locally, in the
 /// same way as the first model. Errors: invalid_config (it has not learned any assertions); those
 /// of with_base_model.
@@ -21,6 +23,9 @@ struct PipelineModels {
   std::vector<std::string> rule_links = {};          ///< They lead to the nearest mention.
   std::string row_mark = {};                         ///< `open` keeps find_row_mark() here.
   std::shared_ptr<const task::TermList> terms = {};  ///< null: the options name or change no list
+  /// Whoever has combined a classifier's notes into cases applies it; null: all are answered.
+  std::shared_ptr<const Triage> triage = {};
+  std::string triage_digest = {};
 
   /// `stop` must outlive the result, and `kinds` are those asked for. Errors: those of
   /// ModelSession::open and of open_details.
@@ -39,8 +44,8 @@ struct PipelineModels {
   /// Returns the model_version of the first model, or else one for the list.
   Result<std::string> version() const;
   bool has_concept_ids() const { return coder && coder->terminology().has_concept_ids(); }
-  /// Identifies the judge, the coder and the rules in the same way on every machine; empty without
-  /// them.
+  /// Identifies the judge, the coder, the rules and the thresholds in the same way on every
+  /// machine; empty without them.
   std::string details_digest() const;
   /// Returns the mark that every row must carry if either model is not private; else nothing.
   std::string find_row_mark() const;
