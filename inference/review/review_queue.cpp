@@ -22,7 +22,8 @@ constexpr const char* queue_schema = R"(
   CREATE TABLE model (body TEXT NOT NULL);
   CREATE TABLE cases (key TEXT NOT NULL UNIQUE, is_waiting INTEGER, is_check INTEGER,
                       is_decided INTEGER, shown INTEGER DEFAULT 0, body TEXT NOT NULL);
-  CREATE INDEX by_turn ON cases (is_waiting, shown);)";
+  CREATE INDEX by_turn ON cases (is_waiting, shown);
+  CREATE INDEX by_state ON cases (is_waiting, is_check);)";
 
 std::string queue_text(const nlohmann::json& value) {
   return value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);

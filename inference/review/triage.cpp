@@ -46,9 +46,10 @@ Result<ReviewGoal> review_goal(const ReviewOptions& options, const task::TaskCon
   ReviewGoal goal{options.accuracy.value_or(
       parse_number<double>(options.recall.substr(equals + 1)).value_or(0))};
   if (!(goal.target >= 0.5 && goal.target <= 0.9999)) {
-    return Error{Errc::invalid_config,
-                 "a target must lie between 0.5 and 0.9999; write --accuracy 0.95, or --recall "
-                 "LABEL=0.98"};
+    return Error{
+        Errc::invalid_config,
+        "a review needs a target between 0.5 and 0.9999; write --accuracy 0.95, or --recall "
+        "LABEL=0.98"};
   }
   if (options.accuracy) return goal;
   const std::string label = options.recall.substr(0, equals == std::string::npos ? 0 : equals);
@@ -96,7 +97,7 @@ std::vector<Notice> Triage::describe(bool by_case) const {
         fmt::format("{} held-out patients with {}", threshold.patients,
                     goal_.field.empty() ? "a known value" : shown(goal_.value));
     if (threshold.passing > 0) {
-      answered.push_back(fmt::format("{} {:.4g} ({} of {} patients)", name, threshold.value,
+      answered.push_back(fmt::format("{} {:.6g} ({} of {} patients)", name, threshold.value,
                                      threshold.passing, threshold.patients));
       continue;
     }

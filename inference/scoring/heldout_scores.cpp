@@ -57,7 +57,7 @@ Result<ReviewedModel> reviewed_model(const Pipeline& pipeline) {
                                         task.multi_label, task.window, task::template_of(task));
   ReviewedModel model{to_hex(sha256(as_bytes(asked))), mark + ' ' + review_mark};
   std::map<std::string, std::string> names;
-  for (const std::string& entry : task.names) {
+  for (const std::string& entry : *task.names) {
     const std::size_t colon = entry.find(": ");
     if (colon != std::string::npos && !entry.ends_with('/'))
       names.emplace(entry.substr(0, colon), entry.substr(colon + 2));
@@ -177,6 +177,12 @@ Result<ReviewQueue> store_scores(const ReviewOptions& options, const Pipeline& p
                  "file for them in another folder with --review"};
   }
   HIPPOCRYPT_TRY_VOID(check_unchosen(scored));
+  const auto is_of_model = [](auto& mark) { return mark.starts_with(notes::model_mark_start); };
+  if (!scored.origins.contains(review_mark) && std::ranges::any_of(scored.origins, is_of_model)) {
+    progress.note(Notice::warning("chosen_notes",
+                                  "a model has touched these notes; the thresholds hold only if it "
+                                  "neither chose them nor suggested their labels"));
+  }
   HIPPOCRYPT_TRY(ReviewedModel model, reviewed_model(pipeline));
   HIPPOCRYPT_TRY(model.by_case, heldout_scores(pipeline, scored, answered, true, progress));
   model.by_note = model.by_case;
@@ -189,7 +195,7 @@ Result<ReviewQueue> store_scores(const ReviewOptions& options, const Pipeline& p
 Status add_triage(const ReviewOptions& options, const task::Request& request, bool by_case,
                   PipelineModels& models, ProgressListener& progress,
                   const std::atomic<bool>& stop) {
-  if (!options.has_target()) return {};
+  if (!options.has_target() && options.file.empty()) return {};
   HIPPOCRYPT_TRY(const Pipeline pipeline, Pipeline::create(models, request, stop));
   HIPPOCRYPT_TRY(ReviewGoal goal, review_goal(options, pipeline.task()));
   const std::filesystem::path file = review_file_of(options, models);

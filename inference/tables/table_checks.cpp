@@ -33,8 +33,6 @@ const char* table_conflict(const TableOptions& options, const TableFormat& forma
   const bool is_brat = format.layout == "brat", is_omop = format.layout == "omop";
   if (options.per != "note" && (!format.layout.empty() || options.min_uncertainty))
     return "suggestions, NOTE_NLP and --min-uncertainty are about whole notes; leave out --per";
-  if (!options.review.has_target() && !options.review.file.empty())
-    return "--review needs a target; add --accuracy or --recall";
   if (options.review.has_target() && (options.per == "patient" || options.per == "window"))
     return "thresholds hold for cases and notes; leave out --per, or give --case patient";
   if (options.review.has_target() && (format.is_for_annotators() || options.min_uncertainty))
