@@ -102,9 +102,10 @@ inline const std::vector<OptionRow>& option_rows() {
        {"dev", "test"}},
       {"empty_annotations",
        "",
-       "Whether texts without any annotation are skipped, or kept as having no facts",
+       "Whether texts without any annotation are skipped, kept as having no facts, or left plain "
+       "for a list of terms",
        &Options::empty_annotations,
-       {"skip", "keep"}},
+       {"skip", "keep", "plain"}},
       {"offsets",
        "",
        "How spans count: in characters or tokens, with an exclusive or inclusive end",

@@ -18,6 +18,7 @@
 #include "settings/document.hpp"
 #include "settings/model_scales.hpp"
 #include "settings/recipe.hpp"
+#include "task/config/label_fields.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -29,7 +30,7 @@ std::string toml_number(const std::string& answer) {
 
 /// A path as the file in `folder` has to name it.
 std::string from_folder(const std::string& path, const std::filesystem::path& folder) {
-  if (path.starts_with("ollama:") || std::filesystem::path{path}.is_absolute()) return path;
+  if (model::is_reserved_model_name(path) || std::filesystem::path{path}.is_absolute()) return path;
   return std::filesystem::absolute(path)
       .lexically_proximate(std::filesystem::absolute(folder))
       .string();
@@ -90,6 +91,7 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
   namespace rows = federation::settings;
   if (!answers.task.is_declared()) return {};
   task::TaskConfig task = answers.task, unset;
+  task.terms = task.names = {};
   if (!task.labels.empty()) task.case_field = sources.empty() ? "note" : sources.front().case_field;
   const auto written = federation::settings_of(task), defaults = federation::settings_of(unset);
   std::string text = "\n[task]\n";
@@ -115,10 +117,18 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
     text += fmt::format("structure = {}  # the version of the rules for sentences and headings\n",
                         task::newest_structure);
   }
+  for (const auto& [key, list] :
+       {std::pair{"names", answers.task.names}, std::pair{"terms", answers.task.terms}}) {
+    if (list->empty()) continue;
+    text += fmt::format("{} = [  # public: every party and the adapter get this list\n", key);
+    for (const std::string& entry : *list) text += toml_string(entry) + ",\n";
+    text += "]\n";
+  }
   return text;
 }
 
 std::string weight_scale_line(const StudyAnswers& answers) {
+  if (answers.model == model::no_encoder) return {};
   const std::optional<double> scale = measure_weight_scale(answers.model);
   if (!scale || !answers.setting("model.weight_scale").empty()) return {};
   std::string text =
@@ -134,8 +144,10 @@ std::string weight_scale_line(const StudyAnswers& answers) {
 std::string recipe_section(const StudyAnswers& answers) {
   std::string text = "\n[training]\n";
   if (answers.setting("training.recipe").empty()) {
-    text += fmt::format("recipe = {}  # derives the steps, the batch size and the learning rate\n",
-                        newest_recipe);
+    text += fmt::format(
+        "recipe = {}  # derives the steps, the batch size and the learning rate\n",
+        // Version 4 has rules only for the labels of a head.
+        !answers.task.labels.empty() && model::is_encoder(answers.model) ? newest_recipe : 3);
   }
   if (answers.setting("training.recipe") != "0" && answers.setting("training.effort").empty()) {
     text +=
@@ -162,7 +174,9 @@ void complete_list(std::vector<std::string>& list, const std::string& setting) {
 }
 
 std::string tokenizer_line(const StudyAnswers& answers) {
-  if (!model::is_encoder(answers.model) || !answers.setting("model.tokenizer").empty()) return {};
+  if (!model::is_encoder(answers.model) || answers.model == model::no_encoder ||
+      !answers.setting("model.tokenizer").empty())
+    return {};
   const std::string digest = model::tokenizer_digest(model::sample_model(answers.model));
   if (digest.empty()) return {};
   return fmt::format("tokenizer = \"{}\"  # every copy of the model must give the same tokens\n",
@@ -190,6 +204,7 @@ task::TaskConfig StudyAnswers::given_task(std::string_view type) const {
   const std::string set_type = setting("task.type");
   if (const auto* named = task::find_type(set_type.empty() ? type : set_type))
     given.type = named->name;
+  if (!term_lists.empty() && !given.is_declared()) given.type = task::extraction_type().name;
   complete_list(given.kinds, setting("task.kinds"));
   complete_list(given.assertions, setting("task.assertions"));
   complete_list(given.links, setting("task.links"));
@@ -209,6 +224,9 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
   const auto folder = output.has_parent_path() ? output.parent_path() : std::filesystem::path{"."};
   const std::string rounds =
       answers.rounds.empty() ? "" : fmt::format("rounds = {}\n", toml_number(answers.rounds));
+  // A long list would hide the sections below it.
+  const bool is_task_last = answers.task.names->size() + answers.task.terms->size() > 0;
+  const std::string task = task_section(answers, sources);
   std::string text = fmt::format(
       "# `hippocrypt plan {0}` shows the settings derived from these and the cost of the\n"
       "# training run; `hippocrypt config explain KEY` explains a setting.\n\n"
@@ -224,7 +242,7 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
       output.filename().string(), toml_string(plain_name_of(output.stem().string())),
       toml_string(model_from_folder(answers.model, folder)), epsilon_line(answers),
       toml_number(answers.patients), rounds,
-      weight_scale_line(answers) + tokenizer_line(answers) + task_section(answers, sources) +
+      weight_scale_line(answers) + tokenizer_line(answers) + (is_task_last ? "" : task) +
           recipe_section(answers),
       answers.is_internal ? "" : "public ");
   const auto lacks_patients = [](const NotesSource& source) {
@@ -261,6 +279,7 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
   for (std::size_t i = 0; i < sources.size(); ++i) {
     text += hospital_lines(names[i], sources[i], folder);
   }
+  if (is_task_last) text += task;
   if (!answers.start.empty()) {
     add_setting(text, "adapter.start=" + toml_string(from_folder(answers.start, folder)));
   }

@@ -19,6 +19,7 @@
 #include "cli/commands/init_found.hpp"
 #include "cli/commands/init_hospital.hpp"
 #include "cli/commands/init_party.hpp"
+#include "cli/commands/init_terms.hpp"
 #include "cli/support/help.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
@@ -32,6 +33,7 @@
 #include "privacy/statement/clauses.hpp"
 #include "settings/load_config.hpp"
 #include "settings/run_lookup.hpp"
+#include "task/config/asked_labels.hpp"
 #include "task/config/task_type.hpp"
 #include "task/survey.hpp"
 
@@ -46,6 +48,7 @@ struct InitFlags : StudyAnswers {
   bool accepts_found = false;
   PartyFlags party;
 
+  bool names_labels() const { return !fields.label.empty() || !fields.label_file.empty(); }
   bool charges_account() const {
     return !is_practice && !is_internal && setting("privacy.ledger") != "run";
   }
@@ -53,6 +56,7 @@ struct InitFlags : StudyAnswers {
 
 struct NotesSurvey : task::TaskSurvey {
   std::size_t most_patients = 0;  ///< that one hospital trains on
+  ListMatches matches;
 };
 
 constexpr Question notes_question{
@@ -67,6 +71,7 @@ Status check_source(NotesSource& source, NotesSurvey& survey) {
   HIPPOCRYPT_TRY(const auto file, read_and_show_cases(source));
   if (file.report.has_patients || notes::is_switched_off(source.fields.patient)) {
     survey.add(file);
+    survey.matches.add(file.notes);
     survey.most_patients = std::max(survey.most_patients, file.report.train_patients);
     if (const auto dropped = notes::dropped_marks_warning(file.report, source.path))
       print_notice(*dropped);
@@ -166,7 +171,7 @@ Status add_token_bound(InitFlags& flags, const federation::FederationConfig& con
 constexpr const char* way_to_annotations =
     "annotate some in Label Studio, doccano or brat, and give the export as --notes (`hippocrypt "
     "extract` and `classify` write suggestions with --format label-studio; see "
-    "docs/how-to/annotation.md)";
+    "docs/how-to/annotation.md), or start from a list of terms with --terms FILE";
 
 /// Errors: invalid_config (the task or the model needs annotations, and the notes have none).
 Status check_annotations(const InitFlags& flags, task::TaskConfig given,
@@ -174,7 +179,7 @@ Status check_annotations(const InitFlags& flags, task::TaskConfig given,
   given.type = task::implied_type(given);
   const bool are_needed =
       given.is_declared() ? task::type_of(given).has_answers : model::is_encoder(flags.model);
-  if (!are_needed || !survey.lacks_annotations()) return {};
+  if (!are_needed || !given.terms->empty() || !survey.lacks_annotations()) return {};
   const std::string& column = survey.label_column();
   return Error{Errc::invalid_config,
                fmt::format("the notes have no annotations, which {} needs; {}, or name a column of "
@@ -192,17 +197,31 @@ task::TaskConfig task_of_start(const InitFlags& flags) {
   return record && *record ? (*record)->task : task::TaskConfig{};
 }
 
+Status settle_and_check_model(InitFlags& flags, bool needs_none) {
+  HIPPOCRYPT_TRY_VOID(settle_model(flags, needs_none));
+  HIPPOCRYPT_TRY_VOID(model::open_config(flags.model));
+  return {};
+}
+
+/// Takes no model if the notes turn out to have labels.
+Status settle_model_by_notes(InitFlags& flags, const task::TaskConfig& given,
+                             const task::TaskSurvey& survey) {
+  const auto proposal = survey.propose(given, flags.names_labels(), false);
+  if (!proposal && flags.model.empty()) return proposal.error();
+  return settle_and_check_model(
+      flags, proposal && !proposal->task.labels.empty() && flags.task_type != "none");
+}
+
 /// Returns the task that the flags and the notes give together. Errors: invalid_config.
 Result<task::TaskProposal> propose_task(const InitFlags& flags, const task::TaskConfig& given,
                                         const task::TaskConfig& of_start,
                                         const task::TaskSurvey& survey) {
   if (flags.task_type == "none") return task::TaskProposal{};
   HIPPOCRYPT_TRY_VOID(check_annotations(flags, given, survey));
-  const bool names_labels = !flags.fields.label.empty() || !flags.fields.label_file.empty();
   // A continued head keeps its outputs, so the prefixes of its kinds do not become assertions.
   const bool learns_assertions = model::is_encoder(flags.model) && of_start.kinds.empty() &&
                                  flags.setting("task.assertions") != "[]";
-  HIPPOCRYPT_TRY(auto proposal, survey.propose(given, names_labels, learns_assertions));
+  HIPPOCRYPT_TRY(auto proposal, survey.propose(given, flags.names_labels(), learns_assertions));
   if (survey.lacks_annotations() && !given.is_declared() && proposal.remark.empty()) {
     proposal.remark = fmt::format(
         "The notes have no annotations, so the model only learns to write such text. For facts or "
@@ -260,13 +279,16 @@ Status init(InitFlags flags) {
     given.multi_label_fields = of_start.multi_label_fields;
   }
   flags.fields.asked = {given.labels, given.fields, flags.setting("task.case"), given.multi_label};
-  if (flags.model.empty()) {
-    HIPPOCRYPT_TRY(flags.model, ask_for_model());
-  } else {
-    HIPPOCRYPT_TRY_VOID(model::open_config(flags.model));
-  }
+  const bool notes_decide =
+      can_do_without_encoder(flags) && !flags.notes.empty() && flags.term_lists.empty();
+  if (!notes_decide) HIPPOCRYPT_TRY_VOID(settle_and_check_model(flags, !of_start.uses_encoder));
+  const bool may_publish = flags.accepts_found || !flags.charges_account();
   NotesSurvey survey;
+  HIPPOCRYPT_TRY(survey.matches.list, add_listed_terms(flags, may_publish, given));
+  read_for_list(given, flags.fields);
   HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags, survey));
+  if (notes_decide) HIPPOCRYPT_TRY_VOID(settle_model_by_notes(flags, given, survey));
+  HIPPOCRYPT_TRY(const std::string matches, survey.matches.summary());
   if (given.assertions.empty() && (!given.is_declared() || type_of(given).has_key("assertions")))
     given.assertions = of_start.assertions;
   if (given.links.empty() && given.kinds.empty() &&
@@ -275,6 +297,7 @@ Status init(InitFlags flags) {
   HIPPOCRYPT_TRY(task::TaskProposal proposal, propose_task(flags, given, of_start, survey));
   flags.task = proposal.task;
   HIPPOCRYPT_TRY_VOID(check_model_for_task(flags.model, flags.task, survey.quoted_share()));
+  HIPPOCRYPT_TRY_VOID(read_label_names(flags));
   HIPPOCRYPT_TRY(const auto names, name_hospitals(hospitals, flags.hospitals, charged_home(flags)));
   // Only a blind server would learn anything about an internal run.
   if (flags.is_internal && flags.patients.empty() && !flags.oracle.starts_with("encrypted"))
@@ -298,6 +321,7 @@ Status init(InitFlags flags) {
   if (!config) return config.error();
   report_accounts(*config);
   report_task(*config, survey, proposal.remark);
+  print_task_summary(matches);
   const char* command = config->hospitals.size() == 1 || flags.is_internal ? "train" : "simulate";
   std::cout << "wrote " << flags.output << '\n';
   if (const auto advice = learning_advice(*config)) std::cout << advice->text << '\n';

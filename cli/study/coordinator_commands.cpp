@@ -14,6 +14,7 @@
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/init_answers.hpp"
+#include "cli/commands/init_terms.hpp"
 #include "cli/study/study_commands.hpp"
 #include "cli/support/notices.hpp"
 #include "common/text_wrap.hpp"
@@ -52,7 +53,9 @@ Status ask_for_task(NewStudy& study, std::string type) {
   while (type != "none" && !study.given_task(type).is_declared()) {
     HIPPOCRYPT_TRY(type, ask({"--task", question.c_str()}));
   }
-  const task::TaskConfig given = study.given_task(type);
+  task::TaskConfig given = study.given_task(type);
+  HIPPOCRYPT_TRY_VOID(add_listed_terms(study, false, given));
+  if (!given.terms->empty()) study.task = given;
   const task::ValueList& list = type_of(given).list;
   if (list.key != nullptr && (given.*list.values).empty()) {
     HIPPOCRYPT_TRY_VOID(
@@ -78,10 +81,11 @@ Status ask_for_study(NewStudy& study, const std::string& task_type) {
   HIPPOCRYPT_TRY_VOID(
       ask_if_open(study.aggregator, "--aggregator",
                   "Address at which the hospitals reach the aggregator: HOST or HOST:PORT"));
-  if (study.model.empty()) {
-    HIPPOCRYPT_TRY(study.model, ask_for_model());
-  }
+  const bool has_labels = !study.given_task(task_type).labels.empty();
+  HIPPOCRYPT_TRY_VOID(
+      settle_model(study, has_labels && study.server.empty() && can_do_without_encoder(study)));
   HIPPOCRYPT_TRY_VOID(ask_for_task(study, task_type));
+  HIPPOCRYPT_TRY_VOID(read_label_names(study));
   HIPPOCRYPT_TRY_VOID(check_model_for_task(study.model, study.task));
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(study));
   const bool pads = !study.server.empty() && !study.oracle.starts_with("plain") &&

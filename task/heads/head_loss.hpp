@@ -14,6 +14,8 @@ namespace hippocrypt::task {
 inline constexpr std::uint8_t outside_tag = 0, begin_tag = 1, inside_tag = 2;
 /// This target takes a kind or a label out of the loss, because the notes are not annotated for it.
 inline constexpr std::uint8_t unannotated_target = 3;
+/// A list of terms has not matched the word, which may still be in a mention.
+inline constexpr std::uint8_t unlisted_tag = 4;
 
 /// Holds a word's probabilities for one kind, by tag.
 using TagProbabilities = std::array<float, 3>;
@@ -31,8 +33,9 @@ std::vector<double> label_probabilities(const TaskConfig& task, std::span<const 
 
 /// Takes one case, returns the field's cross-entropy, and replaces its logits by their gradient. A
 /// field whose targets are all unannotated has neither.
+/// `positive_weight` weighs the labels that a case has, in a field with several values.
 double field_loss(const LabelField& field, std::span<const std::uint8_t> targets,
-                  std::span<float> logits);
+                  std::span<float> logits, float positive_weight = 1);
 
 /// Returns the cross-entropy in nats, summed over all words and their kinds, and replaces
 /// `logits` (rows, outputs) by its gradient. A word weighs more for the kinds that mark it, and a

@@ -4,6 +4,7 @@
 
 #include "base/byte_reader.hpp"
 #include "base/text.hpp"
+#include "task/codes/term_list.hpp"
 #include "task/facts/marked_mentions.hpp"
 #include "task/heads/assertion_head.hpp"
 #include "task/heads/head.hpp"
@@ -14,6 +15,7 @@
 #include "task/heads/row_memo.hpp"
 #include "task/heads/window_batch.hpp"
 #include "task/heads/window_cache.hpp"
+#include "task/names/name_head.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -164,9 +166,14 @@ class HeadPredictor final : public Predictor {
               .windows = cut.windows.size()};
     }
     auto found = head_mentions(model_.task(), text, cut, logits);
+    const double threshold = request_.threshold.value_or(model_.default_threshold());
+    if (request_.terms && !std::getenv("HEADONLY")) {
+      std::vector<notes::Sentence> sentences = cut.sentences;
+      found = request_.terms->find(text, sentences, std::move(found),
+                                   std::max(threshold, trained_head_threshold));
+    }
     decide_assertions(model_.task(), text, cut, logits, found);
-    decide_links(model_.task(), cut, logits,
-                 request_.threshold.value_or(model_.default_threshold()), found);
+    decide_links(model_.task(), cut, logits, threshold, found);
     std::erase_if(found,
                   [this](const notes::Mention& one) { return !has_kind(request_.task, one.kind); });
     Prediction result{.mentions = std::move(found), .windows = cut.windows.size()};
@@ -214,7 +221,9 @@ class HeadPredictor final : public Predictor {
 }  // namespace
 
 std::unique_ptr<Predictor> make_head_predictor(TaskModel& model, const Request& request) {
-  return std::make_unique<HeadPredictor>(model, request);
+  Request own = request;
+  if (!own.terms) own.terms = TermList::of(model.task());
+  return std::make_unique<HeadPredictor>(model, std::move(own));
 }
 
 Status check_assertion_head(const TaskModel& model, const std::string& name) {
@@ -242,6 +251,8 @@ Status judge_assertions(TaskModel& model, const Request& request,
 Result<double> summed_head_loss(TaskModel& model, std::span<const TokenSequence> sequences) {
   HIPPOCRYPT_TRY(const HeadRows rows, rows_under_head(model, sequences));
   HIPPOCRYPT_TRY(Matrix logits, finite_logits(model, rows));
+  if (model.task().matches_names())
+    NameHead{model.task(), model.name_values()}.add_logits(rows, logits.view());
   return make_head(model.task())->loss(rows.targets, logits.view());
 }
 
