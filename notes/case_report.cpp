@@ -25,7 +25,8 @@ std::vector<std::string> describe_join(const NoteFileReport& report) {
                               shown(cases.case_field), cases.cases, cases.uncoded));
   }
   for (const auto& [finding, count] : report.findings) {
-    if (!out.empty() && has_word("divided_labels undivided_labels", finding.key))
+    if (has_word("reviewed heldout_reviews unused_reviews", finding.key) ||
+        (!out.empty() && has_word("divided_labels undivided_labels", finding.key)))
       out.push_back(fmt::format("{}: {}", finding.words, count));
   }
   return out;

@@ -1,6 +1,7 @@
 #pragma once
 // Finds the likeliest labels of a field, and places their evidence in the user's text.
 
+#include <cstring>
 #include <numeric>
 
 #include "notes/verbatim.hpp"
@@ -15,6 +16,17 @@ struct PlacedEvidence {
   notes::TextPlace bytes = {}, characters = {};
 };
 
+/// Does what count_characters does, eight bytes at a time, since every answer counts half a note.
+inline std::size_t count_many_characters(std::string_view text) {
+  std::size_t count = 0;
+  for (std::uint64_t word = 0; text.size() >= 8; text.remove_prefix(8)) {
+    std::memcpy(&word, text.data(), 8);
+    constexpr std::uint64_t ones = 0x0101010101010101;
+    count += ((~word >> 7 | word >> 6) & ones) * ones >> 56;
+  }
+  return count + count_characters(text);
+}
+
 /// Returns nothing if no sentence stands out for the label at this place of task.labels.
 inline std::optional<PlacedEvidence> find_evidence(const task::Prediction& prediction,
                                                    std::size_t label, std::size_t kept_fields = 0) {
@@ -25,8 +37,8 @@ inline std::optional<PlacedEvidence> find_evidence(const task::Prediction& predi
   if (placed.text.begin() < text.begin() || placed.text.end() > text.end()) return placed;
   const auto begin = static_cast<std::size_t>(placed.text.begin() - text.begin());
   placed.bytes = {begin, begin + placed.text.size()};
-  placed.characters.begin = count_characters(text.substr(0, begin));
-  placed.characters.end = placed.characters.begin + count_characters(placed.text);
+  placed.characters.begin = count_many_characters(text.substr(0, begin));
+  placed.characters.end = placed.characters.begin + count_many_characters(placed.text);
   return placed;
 }
 

@@ -11,7 +11,7 @@
 #include "records/runs/invocation.hpp"
 #include "records/runs/trained_notes.hpp"
 #include "task/labels/cases.hpp"
-#include "task/labels/label_scores.hpp"
+#include "task/labels/label_task.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -118,8 +118,9 @@ Status check_untrained(const PipelineModels& models, const task::ScoredNotes& sc
 }
 
 Status check_unchosen(const task::ScoredNotes& scored) {
-  // Held-out patients never get the labels of reviews (notes::ReviewedLabels).
+  // Beside other labels, held-out patients never get those of reviews (notes::ReviewedLabels).
   if (!scored.origins.contains(thresholds_mark) &&
+      !scored.origins.contains(notes::chosen_cases_mark) &&
       (scored.are_heldout || !scored.origins.contains(review_mark)))
     return {};
   return Error{Errc::invalid_config,

@@ -6,7 +6,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from console import PROGRAM, SOURCE, Browser, Console, need_a_browser
+from console import PROGRAM, Browser, Console, need_a_browser
 from doubtful_registry import FIELDS, HOSTILE, read_table, write_registry
 from screens import check_screen
 from seeded import seeded_entropy
@@ -28,8 +28,8 @@ class ReviewTest(unittest.TestCase):
                               capture_output=True).stdout
 
     def train(self, name: str, notes: str) -> str:
-        found = self.call("init", "--model", SOURCE / "data/encoder", "--patients=200", "--effort=quick", "--internal",
-                          "--backend=plain-int8", "--notes", notes, "--label-file=labels", *FIELDS, "-o", f"{name}.toml")
+        found = self.call("init", "--effort=quick", "--internal", "--notes", notes, "--label-file=labels", *FIELDS,
+                          "-o", f"{name}.toml")
         return found + self.call("train", f"{name}.toml")
 
     def start_console(self, page: str) -> None:
@@ -65,6 +65,7 @@ class ReviewTest(unittest.TestCase):
         browser = self.browser
         skipped = self.patient()
         self.assertIn(HOSTILE, browser.text())
+        self.assertEqual(browser.texts("main script"), [])
         check_screen(browser, "review")
         self.press("s")
         reviewed = [self.decide_case() for _ in range(10)]
@@ -82,9 +83,7 @@ class ReviewTest(unittest.TestCase):
         self.assertEqual({row["patient"]: row["p_stage"] for row in read_table(table)},
                          {patient: self.truth[patient]["p_stage"] for patient in reviewed})
         (self.folder / "labels/reviews.csv").write_bytes(table.read_bytes())
-        self.assertIn("Training helped", self.train("own", "all.csv"))
-        self.assertIn("cases with labels from a review: 20",
-                      self.call("notes", "check", "all.csv", "--label-file=labels", *FIELDS))
+        self.assertRegex(self.train("own", "all.csv"), "(?s)cases with labels from a review: 20.*outcome: finished")
         status, _ = self.console.send("GET", "/api/reviews/study/table", headers={"X-Forwarded-For": "192.0.2.1"})
         self.assertEqual(status, 409)
 

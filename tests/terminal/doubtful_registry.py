@@ -7,7 +7,7 @@ from pathlib import Path
 SITES = {"lung": "Wedge of the lung.", "colon": "Segment of the colon."}
 STAGES = {"early": "The tumour is early.", "late": "The tumour is late."}
 FIELDS = ("--label", "site", "--label", "p_stage")
-HOSTILE = "=CMD() <script>document.title='taken'</script> Größe 😀 of the"
+HOSTILE = "=CMD() <script>alert(1) Größe 😀 of the"  # A closed element would be converted as HTML.
 
 
 def write_table(file: Path, rows: list[dict[str, str]]) -> None:

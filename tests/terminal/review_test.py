@@ -14,7 +14,7 @@ from xml.etree import ElementTree
 from doubtful_registry import FIELDS, read_table, write_registry, write_table
 from program import PROGRAM, SOURCE, ProgramTest
 
-INIT = ("init", "--model", SOURCE / "data/encoder", "--patients", "200", "--effort", "quick", "--backend", "plain-int8")
+INIT = ("init", "--patients", "200", "--effort", "quick")
 PRIVATE = ("--practice", "--epsilon", "8")
 CLASSIFY = ("classify", "new.csv", "--run", "study")
 EVAL = ("eval", "classification", "--run", "study", "--no-base")
@@ -119,18 +119,20 @@ class Review(ProgramTest):
                           for row in read_table(self.folder / "labels/reviews.csv")],
                          [(patient, "", self.truth[patient]["p_stage"]) for patient in left])
         learned = sum(int(patient[1:]) < 510 for patient in left)
-        for labels in ("labels", "labels/reviews.csv"):
-            self.assertIn(f"cases with labels from a review: {learned}",
-                          self.succeed("notes", "check", "all.csv", "--label-file", labels, *FIELDS))
         own = (*INIT, "--notes", "all.csv", "--label-file", "labels", *FIELDS)
-        self.succeed(*own, "--internal", "-o", "own.toml")
+        self.assertIn(f"labels from a review: {learned}", self.succeed(*own, "--internal", "-o", "own.toml"))
         self.succeed("train", "own.toml")
         scores = json.loads(self.succeed("eval", "classification", "--run", "own", "--no-base", "--json"))
         self.assertEqual([field["patients"] for field in scores["answered"]], [200, 200])
         self.succeed(*own, *PRIVATE, "-o", "private.toml")
         self.assertIn("review-queue", self.refusal("train", "private.toml"))
+        self.assertIn(f"labels from a review: {len(left)}", self.succeed(
+            *INIT, "--notes=new.csv", "--label-file=labels/reviews.csv", "--label=p_stage", "--internal", "-oonly.toml"))
+        self.succeed("train", "only.toml")
+        self.assertIn("thresholds have chosen", self.refusal("classify", "new.csv", "--run=only", "--accuracy=0.9"))
+        self.succeed(*CLASSIFY, "--accuracy", "0.95", "-o", "answers.csv")
         self.assertIn("thresholds have chosen", self.refusal(
-            *EVAL, "--data", "new.csv", "--split", "none", "--label-file", "labels/reviews.csv", "--accuracy", "0.9"))
+            *EVAL, "--data=new.csv", "--split=none", "--label-file=answers.csv", "--note=none", "--accuracy=0.9"))
 
     def test_blind_checks_show_that_the_accuracy_has_fallen(self) -> None:
         rows = self.rows("--accuracy", "0.95", "--sampling-rate", "0.5")
@@ -179,6 +181,8 @@ class Review(ProgramTest):
             queue.execute("PRAGMA user_version = 2")
         self.assertIn("version 2", self.refusal("review", "--review", "queue"))
 
+
+class StoredQueue(ProgramTest):
     def test_a_stored_queue_opens(self) -> None:
         with closing(sqlite3.connect(self.folder / "queue")) as queue:
             queue.executescript((SOURCE / "tests/terminal/review_queue_1.sql").read_text(encoding="utf-8"))

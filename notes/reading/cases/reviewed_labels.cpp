@@ -9,6 +9,7 @@
 #include "base/folder_entries.hpp"
 #include "base/text.hpp"
 #include "notes/case_report.hpp"
+#include "notes/reading/annotations/marks.hpp"
 #include "notes/reading/cases/case_columns.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/fields.hpp"
@@ -38,6 +39,7 @@ bool is_review_table(const std::filesystem::path& path) {
 struct ReviewJoin {
   NoteFile& file;
   std::string label;  // the column of a task without named fields
+  bool are_alone;     // the notes have no other labels
   std::unordered_multimap<std::string, std::size_t> by_text = {}, by_case = {};
   std::vector<std::string> names = {}, cells = {};
 
@@ -83,10 +85,13 @@ struct ReviewJoin {
   void take_row() {
     std::set<std::size_t> found = notes_of_row();
     if (found.empty()) return file.report.count(reviews_without_note);
-    std::erase_if(found, [this](std::size_t i) { return file.notes[i].split != Split::train; });
+    const auto is_heldout = [this](std::size_t i) { return file.notes[i].split != Split::train; };
+    if (!are_alone) std::erase_if(found, is_heldout);
     file.report.count(found.empty() ? heldout_reviews : reviewed_cases);
     for (const std::size_t i : found) {
       Note& note = file.notes[i];
+      for (auto& [finding, count] : file.report.findings)
+        count -= note.is_uncoded && count > 0 && finding.key == "without_label_row" ? 1U : 0U;
       // Dates place no note of a case that the registry lacks.
       if (note.case_id == outside_every_case) note.case_id = cell(reviewed_notes_column);
       if (file.report.cases.fields.empty())
@@ -159,9 +164,10 @@ Result<ReviewedLabels> ReviewedLabels::take_from(ReadOptions& options) {
 }
 
 Status ReviewedLabels::apply(const ReadOptions& options, NoteFile& file) const {
-  ReviewJoin join{file, NamePair{options.label}.left};
   const bool are_alone =
       std::ranges::all_of(file.notes, [](const Note& note) { return note.known().labels.empty(); });
+  if (are_alone) file.report.origins.insert(chosen_cases_mark);
+  ReviewJoin join{file, NamePair{options.label}.left, are_alone};
   if (std::vector<std::string>& fields = file.report.cases.fields; are_alone && fields.empty()) {
     for (const NamePair& column : case_columns(options.label)) fields.push_back(column.left);
     if (fields.size() < 2 || !options.asked.fields.empty()) fields = options.asked.fields;

@@ -1,6 +1,6 @@
 #pragma once
 // The table of a review queue's decisions. It names notes by their texts, so it fits any export and
-// any registry. Its cases were chosen by a model, so they are learned from but never scored.
+// any registry. Its cases were chosen by a model, so they set no thresholds.
 
 #include "notes/note_file.hpp"
 
@@ -10,6 +10,9 @@ namespace hippocrypt::notes {
 inline constexpr std::string_view review_column = "hippocrypt_review";
 /// This column holds the digests of a case's notes, with spaces between them.
 inline constexpr std::string_view reviewed_notes_column = "hippocrypt_notes";
+
+/// Notes have this mark if reviews are their only labels, and so label held-out patients too.
+inline constexpr const char* chosen_cases_mark = "hippocrypt-predictions:chosen";
 
 /// Identifies a note's text, whatever its white space.
 std::string digest_of_note(const Note& note);
