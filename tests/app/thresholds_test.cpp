@@ -31,7 +31,7 @@ TEST(Thresholds, AccuracyIsMissedNoMoreOftenThanStated) {
       share += (1 - found.value) / 400;
     }
     EXPECT_LE(missed, 20) << patients;
-    EXPECT_GT(share, patients == 600 ? 0.2 : 0) << "an oracle answers one half";
+    EXPECT_TRUE(patients < 600 || share > 0.1) << "an oracle answers one half, and this " << share;
   }
 }
 

@@ -84,6 +84,7 @@ class ReviewTest(unittest.TestCase):
                          {patient: self.truth[patient]["p_stage"] for patient in reviewed})
         (self.folder / "labels/reviews.csv").write_bytes(table.read_bytes())
         self.assertRegex(self.train("own", "all.csv"), "(?s)cases with labels from a review: 20.*outcome: finished")
+        self.check_evidence()
         status, _ = self.console.send("GET", "/api/reviews/study/table", headers={"X-Forwarded-For": "192.0.2.1"})
         self.assertEqual(status, 409)
 
@@ -99,6 +100,12 @@ class ReviewTest(unittest.TestCase):
         self.assertIn("%", cells["p_p_stage=late"])
         self.assertIn("<script>", cells["site_evidence"])
         browser.click("Review the open cases")
+
+    def check_evidence(self) -> None:
+        """No site is answered at this target, so the page highlights the sentence that states it."""
+        self.call("classify", "new.csv", "--run=study", "--accuracy=0.99", "--sampling-rate=0")
+        self.press("s")
+        self.assertEqual(self.browser.texts(".notes mark"), [f"{HOSTILE} {self.truth[self.patient()]['site']}."])
 
     def decide_in_two_tabs(self) -> str:
         """The second tab gets another case. On the same one, it learns of the first tab's decision."""

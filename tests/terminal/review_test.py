@@ -182,7 +182,23 @@ class Review(ProgramTest):
         self.assertIn("version 2", self.refusal("review", "--review", "queue"))
 
 
-class StoredQueue(ProgramTest):
+class Tables(ProgramTest):
+    def test_many_codes_get_their_likeliest_and_their_evidence_in_few_columns(self) -> None:
+        words = ["".join("bcdfghjklmnpq"[number // 13**place % 13] + "a" for place in range(2)) for number in range(150)]
+        write_table(self.folder / "notes.csv", [
+            {"patient_id": f"p{i}", "note_id": str(i), "text": f"Has {words[i % 150]}.\n\nAlso {words[(i + 7) % 150]}.",
+             "labels": f"{words[i % 150]}; {words[(i + 7) % 150]}"} for i in range(600)])
+        self.succeed("init", "--effort", "quick", "--notes", "notes.csv", "--internal")
+        self.succeed("train", "study.toml")
+        row = json.loads(self.succeed("classify", "notes.csv", "--run", "study", "--format=json"))[0]
+        self.assertEqual(list(row), ["patient", "note", "label", "likeliest", "likeliest_p", "evidence",
+                                     "hippocrypt_origin"])
+        self.assertCountEqual(row["likeliest"][:2], row["label"])
+        self.assertIn({"value": "baba", "text": "Has baba.", "note": "0", "begin": 0, "end": 9}, row["evidence"])
+        self.succeed("classify", "notes.csv", "--run", "study", "--format=omop", "-o", "rows.csv")
+        rows = read_table(self.folder / "rows.csv")
+        self.assertIn(("Also kaba.", "11"), [(one["snippet"], one["offset"]) for one in rows[:2]])
+
     def test_a_stored_queue_opens(self) -> None:
         with closing(sqlite3.connect(self.folder / "queue")) as queue:
             queue.executescript((SOURCE / "tests/terminal/review_queue_1.sql").read_text(encoding="utf-8"))

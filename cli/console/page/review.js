@@ -128,7 +128,7 @@ class Review {
     const fields = one.fields.map(({ name }, i) => element("section", { "aria-current": i === this.at && "step" },
       element("h3", {}, named(name), this.decided(name) && element("span", { class: "good user-text" }, `: ${this.decided(name).join("; ")}`)), i === this.at && this.choices()));
     fill(this.view, status, element("h2", { class: "user-text" }, [one.patient && `Patient ${one.patient}`, ![one.patient, ""].includes(one.case_id) && `case ${one.case_id}`].filter(Boolean).join(", ") || "Case"),
-      element("div", { class: "review" }, notes, element("div", {}, one.is_check && hint("This case is a random check, so the model's answers are hidden."), fields, this.failures, steps)));
+      element("div", { class: "review" }, notes, element("div", {}, this.failures, one.is_check && hint("This case is a random check, so the model's answers are hidden."), fields, steps)));
     notes.focus({ preventScroll: true });
     const mark = notes.querySelector("mark.k0") ?? notes.querySelector("mark");
     if (mark) notes.scrollTop = mark.offsetTop - notes.clientHeight / 3;
