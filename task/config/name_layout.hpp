@@ -1,9 +1,9 @@
 #pragma once
 // The values that a head with name features has beside its linear ones, in this order:
 // - for each label, a weight for each of its name features and a bias;
-// - for each input, a weight for each label. The inputs are the labels' summed matches, and then
-// the
-//   slots of selected words;
+// - for each input, a weight for each label. The inputs are:
+//   - the labels' summed matches,
+//   - and then the slots of selected words;
 // - for each slot, 1 + the place of its bucket within its slice, or 0 if it is empty;
 // - scratch, which is not stored: the table from which the words of a slice are selected.
 // A gradient begins with the weights that all labels share, and those that a field shares. A step
@@ -32,14 +32,11 @@ inline constexpr std::size_t slice_buckets = word_buckets / word_slices, slice_s
 /// With more labels, the noise on a weight for each pair would outweigh what it learns.
 inline constexpr std::size_t most_labels_with_inputs = 256;
 
-/// A gradient has these factors for each kind of weight, which decide how fast that kind learns.
-namespace name_scale {
-inline constexpr float shared = 0.3F, of_field = 0.8F, own = 0.8F, bias = 0.67F;
-inline constexpr float label_input = 0.6F, word_input = 1.9F;
-}  // namespace name_scale
-
-/// In a field with several values, the loss of a label that a case has counts so many times.
-inline constexpr float positive_name_weight = 3;
+/// Holds the factors of features in a gradient. They decide how fast each kind of weight learns.
+struct NameScales {
+  float shared = 0, of_field = 0, own = 0, bias = 0;
+  float positive = 1;  ///< It weighs the loss of a label that a case has.
+};
 
 /// All sizes are 0 for a task without name features.
 struct NameLayout {
@@ -60,6 +57,9 @@ struct NameLayout {
 
   /// Takes any values, also those of a dishonest party.
   std::optional<std::uint16_t> bucket_in(std::span<const float> values, std::size_t slot) const;
+  /// Returns the scales of a gradient's values for the labels of this field.
+  static NameScales scales(const LabelField& field);
+  static float label_input_scale(), word_input_scale(), encoder_scale();
   /// Adds a step, which has the form of a gradient, to the values.
   void move(std::span<const float> step, std::span<float> values) const;
 };

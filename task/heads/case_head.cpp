@@ -57,9 +57,7 @@ std::vector<Windows> windows_by_case(Windows windows) {
 class CaseHead final : public Head {
  public:
   explicit CaseHead(const TaskConfig& task)
-      : Head{task},
-        fields_{label_fields(task)},
-        positive_weight_{task.matches_names() ? positive_name_weight : 1} {}
+      : Head{task}, fields_{label_fields(task)}, matches_names_{task.matches_names()} {}
 
   void pool(ConstMatrixView states, std::span<float> feature) const override {
     std::ranges::transform(window_feature(states).values, feature.begin(),
@@ -98,7 +96,7 @@ class CaseHead final : public Head {
     for (std::size_t row = 0; row < outputs.rows(); ++row) {
       for (const LabelField& field : fields_) {
         sum += field_loss(field, wanted.subspan(row * layout().targets()), outputs.row(row),
-                          positive_weight_);
+                          matches_names_ ? NameLayout::scales(field).positive : 1);
       }
     }
     return sum;
@@ -120,7 +118,7 @@ class CaseHead final : public Head {
 
  private:
   std::vector<LabelField> fields_;
-  float positive_weight_;
+  bool matches_names_;
 };
 
 }  // namespace

@@ -109,21 +109,22 @@ void NameHead::add_gradient(const HeadRows& rows, ConstMatrixView errors, std::s
     add_inputs(*rows.matches[row], row, inputs);
     for (float* of_field = shared; const LabelField& field : layout_.fields) {
       of_field += name_weights;
+      const NameScales scale = NameLayout::scales(field);
       for (std::size_t label = field.first; label < field.first + field.size; ++label) {
         float* const own = shared + layout_.shared_gradients() + label * name_weights;
         for (std::size_t k = 0; k < name_features; ++k) {
           const float value = errors(row, label) * feature_at(*rows.matches[row], label, k);
-          shared[k] += name_scale::shared * value;
-          of_field[k] += name_scale::of_field * value;
-          own[k] += name_scale::own * value;
+          shared[k] += scale.shared * value;
+          of_field[k] += scale.of_field * value;
+          own[k] += scale.own * value;
         }
-        own[name_features] += name_scale::bias * errors(row, label);
+        own[name_features] += scale.bias * errors(row, label);
       }
     }
   }
+  const float of_label = NameLayout::label_input_scale(), of_word = NameLayout::word_input_scale();
   for (Input& input : inputs)
-    input.value *=
-        input.index < layout_.label_inputs ? name_scale::label_input : name_scale::word_input;
+    input.value *= input.index < layout_.label_inputs ? of_label : of_word;
   add_products(std::move(inputs), errors, first + dense, gradient);
 }
 

@@ -14,9 +14,6 @@
 namespace hippocrypt::federation {
 namespace {
 
-/// The encoder's mean shares the clipping norm with name features, and is so long.
-constexpr double encoder_scale_beside_names = 1;
-
 Result<std::shared_ptr<const Whitening>> fit_whitening(const FeatureSource& source) {
   FeatureWindows windows;
   add_windows(windows, source.public_text);
@@ -28,7 +25,7 @@ Result<std::shared_ptr<const Whitening>> fit_whitening(const FeatureSource& sour
   const task::TaskConfig& task = source.config.task;
   // The states of the model "none" are zero, which any whitening around zero leaves so.
   for (std::size_t row = 0; !task.uses_encoder && row < 2; ++row) rows(row, 0) = row == 0 ? 1 : -1;
-  const double scale = task.matches_names() ? encoder_scale_beside_names : 1;
+  const double scale = task.matches_names() ? double{task::NameLayout::encoder_scale()} : 1;
   HIPPOCRYPT_TRY(Whitening fitted, Whitening::fit(std::move(rows), ridge_share, scale));
   return std::make_shared<const Whitening>(std::move(fitted));
 }
