@@ -47,6 +47,10 @@ Result<app::PlanInputs> plan_inputs(const Config& config, const PlanOptions& opt
     HIPPOCRYPT_TRY(inputs.efforts, is_site ? each_effort(inputs.site->file.federation, {})
                                            : each_effort(config.file(), config.overrides()));
   }
+  // With name features, the effort only tells init whether to choose an encoder.
+  std::erase_if(inputs.efforts, [&inputs](const federation::FederationConfig& other) {
+    return other.task.matches_names() && other.training.effort != inputs.config.training.effort;
+  });
   inputs.config.privacy.is_first_use = options.first_use;
   inputs.config.privacy.allows_overlap = options.allow_overlap;
   inputs.calibrate = options.calibrate;

@@ -181,7 +181,7 @@ class Outlook {
 Result<std::optional<PlacementTable>> plan_placement(PlanInputs& options) {
   auto& config = options.config;
   HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
-  if (!options.calibrate || config.encryption.engine.is_external()) {
+  if (!options.calibrate || config.encryption.engine.is_external() || !config.task.uses_encoder) {
     if (config.encryption.is_undecided())
       config.encryption.server_blocks = least_server_blocks(config, shape);
     return std::optional<PlacementTable>{};

@@ -31,7 +31,7 @@ Passage model_section(const SharedResult& result) {
   const std::size_t layer = result.head.shape.layer;
   std::string kind =
       layer > 0 ? fmt::format("Adapter with a head on layer {} of: ", layer) : "LoRA adapter for: ";
-  if (!result.is_peft_folder) kind = "Base model: ";
+  if (!result.is_peft_folder || !record.task.uses_encoder) kind = "Base model: ";
   return {.heading = "Model",
           .items = {"Task: " + type_of(record.task).description(record.task), kind + base,
                     "Hospitals in training: " + listed(trained),

@@ -223,6 +223,19 @@ TEST(LotAccumulator, GivesTheSameIntegersInEveryOrder) {
   EXPECT_EQ(LotAccumulatorTestPeer::integers(forward), LotAccumulatorTestPeer::integers(backward));
 }
 
+TEST(LotAccumulator, AddsASparseGradientLikeItsDenseForm) {
+  const std::vector<std::uint32_t> places{3, 7, 63};
+  LotAccumulator sparse{size, flat_rule(1.0)}, dense{size, flat_rule(1.0)};
+  for (const Gradient& values : {Gradient{4, -3, 12}, {0.25F, 0.5F, 0}, {1, not_a_number, 1}}) {
+    Gradient whole(size);
+    for (std::size_t i = 0; i < places.size(); ++i) whole[places[i]] = values[i];
+    sparse.add_sparse(places, values);
+    dense.add(whole);
+  }
+  EXPECT_EQ(LotAccumulatorTestPeer::integers(sparse), LotAccumulatorTestPeer::integers(dense));
+  EXPECT_NEAR(LotAccumulatorTestPeer::sum(sparse)[63], 12.0 / 13, 1e-4);
+}
+
 TEST(LotAccumulator, ClipsEveryLayerOnItsOwn) {
   ClipRule rule = flat_rule(2.0);
   rule.kind = Clipping::per_layer;
