@@ -19,7 +19,7 @@ MODEL = "sentence-transformers/all-MiniLM-L6-v2"
 SOURCES = ("abstracts", "criteria", "drug-labels", "reviews", "trials")
 TASKS = {"phee": ("--kinds", "age", "disorder", "dose", "drug", "effect", "route"),
          "sources": ("--kinds", "condition"),
-         "abstracts": ("--labels", "1", "2", "3", "4", "5")}
+         "abstracts": ("--labels", "1", "2", "3", "4", "5", "--set=training.recipe=3")}
 MODELS = ("study", "alone", "own")
 WATCHED_NOTES = 4  # A run scores its held-out notes after every round, so it gets only a few.
 

@@ -96,7 +96,7 @@ class Trial:
             "init", "--output", self.config, "--notes", *files, "--model", row.model, "--practice",
             "--epsilon", row.epsilon, "--effort", row.effort, "--accept-found",
             "--patients", patients * (row.hospitals if row.pooled else 1),
-            *(["--labels", *labels] if labels else []),
+            *(["--labels", *labels, "--set=training.recipe=3"] if labels else []),
             *(task if kinds else []), *self.reading(),
             "--backend", "encrypted" if row.blind else "auto",
             *(f"--set={setting}" for setting in (f"run.seed={self.seed}", *row.settings)))
