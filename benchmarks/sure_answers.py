@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures what `classify --accuracy` answers, how often its promise fails, and when `eval` notices that.
 
-The corpus is that of registry_fields.py, with names.csv and a column `hospital`. A second call reuses the runs.
+CORPUS is the folder tcga-registry of registry_fields.py. A second call reuses the runs.
 """
 
 import argparse
@@ -34,7 +34,8 @@ class Registry:
         with (self.work / name).open("w", newline="") as file:
             table = csv.DictWriter(file, ["patient_id", "split", "text"], extrasaction="ignore")
             table.writeheader()
-            table.writerows([one | {"split": "train"} for one in train] + [one | {"split": "heldout"} for one in heldout])
+            table.writerows(one | {"split": "train"} for one in train)
+            table.writerows(one | {"split": "heldout"} for one in heldout)
         return name
 
     def train(self, run: str, train: Rows, heldout: Rows) -> None:
@@ -65,7 +66,8 @@ def print_shares(registry: Registry, test: Rows) -> None:
         for field in FIELDS:
             outcomes = registry.outcomes(rows, field)
             given = [one for one in outcomes if one is not None]
-            cells.append(f"{100 * len(given) / len(outcomes):.1f} ({100 * sum(given) / len(given):.1f})" if given else "0")
+            accuracy = f" ({100 * sum(given) / len(given):.1f})" if given else ""
+            cells.append(f"{100 * len(given) / len(outcomes):.1f}{accuracy}")
         print(f"| {100 * target:g} % | {' | '.join(cells)} |", flush=True)
 
 
@@ -83,8 +85,8 @@ def print_divisions(registry: Registry, heldout: Rows, divisions: int) -> None:
             for target in found["targets"]:
                 sure = [row for row in rows if row[f"p_{field}={row[field]}"] > target["threshold"]]
                 for where, own in (("all", sure), ("others", [row for row in sure if row["patient"] not in patients])):
-                    outcomes = registry.outcomes(own, field)
-                    misses[where, target["accuracy"], field] += outcomes.count(True) < target["accuracy"] * len(outcomes)
+                    right = registry.outcomes(own, field)
+                    misses[where, target["accuracy"], field] += right.count(True) < target["accuracy"] * len(right)
     for where in ("all", "others"):
         for goal in TARGETS:
             print(f"misses of {goal} on {where} in {divisions} divisions:",
@@ -92,7 +94,7 @@ def print_divisions(registry: Registry, heldout: Rows, divisions: int) -> None:
 
 
 def print_warnings(registry: Registry, hospital: str, target: float) -> None:
-    """Trains and sets thresholds at one institution, and reviews the others' reports ten at a time."""
+    """Trains and sets thresholds at one institution, and reviews the others' reports twenty at a time."""
     own = [one for one in registry.reports if one["hospital"] == hospital]
     others = [one for one in registry.reports if one["hospital"] != hospital]
     random.Random(0).shuffle(others)
@@ -103,13 +105,13 @@ def print_warnings(registry: Registry, hospital: str, target: float) -> None:
     registry.call("review", *queue, "--format=label-studio", "-o", "tasks.json")
     tasks = json.loads((registry.work / "tasks.json").read_text())
     warned: dict[str, str] = {}
-    for count in range(10, 1001, 10):
-        for task in tasks[count - 10:count]:
+    for count in range(20, 601, 20):
+        for task in tasks[count - 20:count]:
             truth = registry.truth[task["data"]["patient_id"]]
             task["annotations"] = [{"result": [
                 {"from_name": f"field{i}", "value": {"choices": [truth[field] or "(not stated)"]}}
                 for i, field in enumerate(FIELDS)]}]
-        (registry.work / "export.json").write_text(json.dumps(tasks[count - 10:count]))
+        (registry.work / "export.json").write_text(json.dumps(tasks[count - 20:count]))
         registry.call("review", "export.json", *queue)
         for one in registry.evaluate(hospital, *queue)["in_use"]:
             if one["is_missed"]:
@@ -126,7 +128,8 @@ def main() -> None:
     parser.add_argument("work", type=Path)
     parser.add_argument("--program", type=Path, default=ROOT / "build/release/cli/hippocrypt")
     parser.add_argument("--divisions", type=int, default=200)
-    parser.add_argument("--hospitals", nargs="*", default=["h01", "h02"], help="whose thresholds are used elsewhere")
+    parser.add_argument("--hospitals", nargs="*", default=[f"h0{number}" for number in range(1, 7)],
+                        help="whose thresholds are used elsewhere")
     options = parser.parse_args()
     options.work.mkdir(parents=True, exist_ok=True)
     registry = Registry(options)

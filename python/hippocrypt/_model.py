@@ -143,8 +143,8 @@ class Model:
                   **request: bool) -> tuple[GivenNotes, list[tuple[int, dict[str, Any]]]]:
         given, found, columns = self._classified(notes, text, case, **request)
         if "hippocrypt_origin" in columns:
-            warnings.warn("these labels come from a model without noise, or from thresholds, and cannot carry its mark, "
-                          "so train no private model on them; classify keeps the mark", HippocryptWarning, stacklevel=3)
+            warnings.warn("these labels come from a model without noise, or from thresholds, and cannot carry a mark; "
+                          "train no private model on them, or use classify", HippocryptWarning, stacklevel=3)
         return given, found
 
     def _rows(self, given: GivenNotes, threshold: float | None = None, cases: list[list[int]] | None = None,

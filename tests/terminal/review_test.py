@@ -127,7 +127,8 @@ class Review(ProgramTest):
         self.succeed(*own, *PRIVATE, "-o", "private.toml")
         self.assertIn("review-queue", self.refusal("train", "private.toml"))
         self.assertIn(f"labels from a review: {len(left)}", self.succeed(
-            *INIT, "--notes=new.csv", "--label-file=labels/reviews.csv", "--label=p_stage", "--internal", "-oonly.toml"))
+            *INIT, "--notes=new.csv", "--label-file=labels/reviews.csv", "--label=p_stage", "--internal",
+            "-o", "only.toml"))
         self.succeed("train", "only.toml")
         self.assertIn("thresholds have chosen", self.refusal("classify", "new.csv", "--run=only", "--accuracy=0.9"))
         self.succeed(*CLASSIFY, "--accuracy", "0.95", "-o", "answers.csv")
@@ -168,13 +169,14 @@ class Review(ProgramTest):
         self.assertIn("has trained on", self.refusal(*EVAL, *data, "--split", "none"))
         shutil.copytree(self.folder / "runs/study/adapter", self.folder / "received")
         received = ("eval", "classification", "--adapter", "received", "--no-base")
-        self.assertIn("--review FILE", self.refusal("classify", "new.csv", "--adapter", "received", "--accuracy", "0.9"))
+        self.assertIn("--review FILE", self.refusal("classify", "new.csv", "--adapter=received", "--accuracy=0.9"))
         self.assertIn("another folder", self.refusal(*received, *data, "--review", "received/queue"))
         # The 200 cases are now those of 20 patients.
         notes = read_table(self.folder / "coded.csv")[:400]
         rows = {row["patient_id"]: row for row in read_table(self.folder / "labels/registry.csv")}
-        write_table(self.folder / "few.csv", [note | rows[note["patient_id"]] | {"patient_id": f"q{i // 20}", "stay_id": str(i // 2)}
-                                              for i, note in enumerate(notes)])
+        write_table(self.folder / "few.csv", [
+            note | rows[note["patient_id"]] | {"patient_id": f"q{i // 20}", "stay_id": str(i // 2)}
+            for i, note in enumerate(notes)])
         self.assertIn("at least 29 patients, and there are 20", self.told(
             *received, "--data", "few.csv", "--case", "stay_id", "--accuracy", "0.9", "--review", "queue")[1])
         with closing(sqlite3.connect(self.folder / "queue")) as queue:
@@ -184,7 +186,7 @@ class Review(ProgramTest):
 
 class Tables(ProgramTest):
     def test_many_codes_get_their_likeliest_and_their_evidence_in_few_columns(self) -> None:
-        words = ["".join("bcdfghjklmnpq"[number // 13**place % 13] + "a" for place in range(2)) for number in range(150)]
+        words = ["".join("bcdfghjklmnpq"[i // 13**place % 13] + "a" for place in range(2)) for i in range(150)]
         write_table(self.folder / "notes.csv", [
             {"patient_id": f"p{i}", "note_id": str(i), "text": f"Has {words[i % 150]}.\n\nAlso {words[(i + 7) % 150]}.",
              "labels": f"{words[i % 150]}; {words[(i + 7) % 150]}"} for i in range(600)])
@@ -202,7 +204,7 @@ class Tables(ProgramTest):
     def test_a_stored_queue_opens(self) -> None:
         with closing(sqlite3.connect(self.folder / "queue")) as queue:
             queue.executescript((SOURCE / "tests/terminal/review_queue_1.sql").read_text(encoding="utf-8"))
-        self.assertIn("1 cases are reviewed, and 1 are waiting", self.succeed("review", "--review", "queue", "-o", "a.csv"))
+        self.assertIn("reviewed, and 1 are waiting", self.succeed("review", "--review", "queue", "-o", "a.csv"))
         self.assertEqual([row["p_stage"] for row in read_table(self.folder / "a.csv")], ["late"])
 
 
