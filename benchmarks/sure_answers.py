@@ -104,15 +104,19 @@ def print_warnings(registry: Registry, hospital: str, target: float) -> None:
     rows = registry.classify(hospital, others, f"--accuracy={target}", "--sampling-rate=1", *queue)
     registry.call("review", *queue, "--format=label-studio", "-o", "tasks.json")
     tasks = json.loads((registry.work / "tasks.json").read_text())
+
+    def decision(patient: str, field: str) -> str:
+        value = registry.truth[patient][field]
+        return value if f"p_{field}={value}" in rows[0] else "(none of these)" if value else "(not stated)"
+
     warned: dict[str, str] = {}
     for count in range(20, 601, 20):
         for task in tasks[count - 20:count]:
-            truth = registry.truth[task["data"]["patient_id"]]
             task["annotations"] = [{"result": [
-                {"from_name": f"field{i}", "value": {"choices": [truth[field] or "(not stated)"]}}
+                {"from_name": f"field{i}", "value": {"choices": [decision(task["data"]["patient_id"], field)]}}
                 for i, field in enumerate(FIELDS)]}]
         (registry.work / "export.json").write_text(json.dumps(tasks[count - 20:count]))
-        registry.call("review", "export.json", *queue)
+        assert b"and 0 are not" in registry.call("review", "export.json", *queue)
         for one in registry.evaluate(hospital, *queue)["in_use"]:
             if one["is_missed"]:
                 warned.setdefault(one["field"], f"warned after {count} reviews, {one['checks']} of them of its answers")
