@@ -114,7 +114,7 @@ void add_review(CLI::App& app, int& exit_code) {
   command.add_option("--review", flags.file, "File of the queue, if it is not in a run's folder")
       ->type_name("FILE")
       ->excludes(run);
-  auto* const output = command.add_option("-o,--output", flags.output, "File to write");
+  auto* const output = command.add_option("-o,--output,--out", flags.output, "File to write");
   add_choice(command, "--format", flags.format,
              "What --output gets: the reviewed labels, or the waiting cases as tasks",
              {"csv", "label-studio"});

@@ -130,7 +130,7 @@ Result<ReviewCase> ReviewQueue::find(const std::string& key) {
   row.bind(key);
   HIPPOCRYPT_TRY(const bool has_row, row.step());
   if (has_row) return queue_value<ReviewCase>(row.text(0).value_or(""));
-  return Error{Errc::not_found, "this case is not in the queue; go on with the next one"};
+  return Error{Errc::not_found, "this case is not in the queue; continue with the next one"};
 }
 
 Result<std::string> ReviewQueue::show_next() {
