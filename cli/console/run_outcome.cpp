@@ -43,6 +43,7 @@ bool run_has_assertions(const std::filesystem::path& folder) {
 }
 
 bool run_has_head(const std::filesystem::path& folder) {
+  if (is_there(folder / "adapter/head.json")) return true;
   return text_in(stored_json(folder / "adapter/adapter_config.json"), "task_type")
       .ends_with("_CLS");
 }
