@@ -77,7 +77,8 @@ Hash256 encoder_identity(const model::LoraAdapter& adapter, const model::ModelCo
 }
 
 std::string code_of_fact(const std::optional<MentionCoder>& coder, const notes::Mention& fact) {
-  return coder ? coder->match(fact.kind, fact.value).value_or(CodeMatch{}).code : "";
+  const std::string& name = fact.term.empty() ? fact.value : fact.term;
+  return coder ? coder->match(fact.kind, name).value_or(CodeMatch{}).code : "";
 }
 
 Result<federation::UnitCounts> score_units(const std::shared_ptr<task::RowMemo>& memo,

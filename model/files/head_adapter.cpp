@@ -134,7 +134,7 @@ Result<HeadDescription> read_head_description(const std::filesystem::path& folde
   if (!is_there(folder / head_file)) return head;
   HIPPOCRYPT_TRY(const auto file, JsonObject::read(folder / head_file, max_adapter_config_bytes));
   HIPPOCRYPT_TRY(const std::uint64_t version, file.unsigned_value("version"));
-  HIPPOCRYPT_TRY_VOID(check_version(file.source(), version, head_file_version));
+  HIPPOCRYPT_TRY_VOID(check_version(file.source(), version, {1, head_file_version}));
   HIPPOCRYPT_TRY(head.shape.layer, file.unsigned_value("layer"));
   if (head.shape.layer == 0) return file.wrong("layer", "above 0");
   HIPPOCRYPT_TRY(const std::string name, file.text("kind"));

@@ -86,7 +86,8 @@ class GivenNotes:
 
     def id_texts(self, role: str, default: Iterable[object]) -> list[str]:
         """Returns each note's ID of the patient or the note as a text."""
-        return list(map(str, self.frame[self.ids[role]].tolist() if role in self.ids else default))
+        has_column = self.frame is not None and role in self.ids
+        return list(map(str, self.frame[self.ids[role]].tolist() if has_column else default))
 
     def lines(self, position: str) -> Iterable[bytes]:
         """Returns the notes as JSON Lines, with their positions in a further field."""

@@ -10,6 +10,7 @@
 #include "settings/load_config.hpp"
 #include "settings/run_lookup.hpp"
 #include "settings/site_config.hpp"
+#include "settings/toml_parser.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -23,7 +24,7 @@ std::filesystem::path file_in(const std::filesystem::path& run_folder) {
 }
 
 Result<std::string> hash_of(const std::filesystem::path& path) {
-  HIPPOCRYPT_TRY(const Bytes bytes, read_file(path, invocation_format.max_bytes));
+  HIPPOCRYPT_TRY(const Bytes bytes, read_file(path, max_config_bytes));
   return to_hex(sha256(bytes));
 }
 

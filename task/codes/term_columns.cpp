@@ -47,8 +47,9 @@ std::optional<TermColumns> term_columns_of(std::vector<std::string> names, bool 
     return found.size() == 1 ? found[0] : TermColumns::none;
   };
   TermColumns columns{.term = only(term_column_names), .code = only(code_column_names)};
-  // A list may begin with a term such as "disease" or "preterm".
-  if (names.size() == 1) columns.term = only({"terms?|names?|conceptname|description"});
+  // A list may begin with a term such as "disease", or with a row such as "aspirin,drug".
+  if (columns.code == TermColumns::none && only({"kind"}) == TermColumns::none)
+    columns.term = only({"terms?", ".*names?|description"});
   if (columns.term == TermColumns::none || (needs_code && columns.code == TermColumns::none))
     return {};
   columns.vocabulary = only({"vocabulary(id)?", "vocab|(code)?system|sab"});

@@ -14,8 +14,9 @@ namespace hippocrypt::task {
 inline constexpr std::uint8_t outside_tag = 0, begin_tag = 1, inside_tag = 2;
 /// This target takes a kind or a label out of the loss, because the notes are not annotated for it.
 inline constexpr std::uint8_t unannotated_target = 3;
-/// A list of terms has not matched the word, which may still be in a mention.
-inline constexpr std::uint8_t unlisted_tag = 4;
+/// The tags that a list of terms gives have the first of these added, so an unmatched word has just
+/// that. It may still be in a mention, which is less likely for a filler such as "of" or a comma.
+inline constexpr std::uint8_t unlisted_tag = 4, unlisted_filler_tag = 7;
 
 /// Holds a word's probabilities for one kind, by tag.
 using TagProbabilities = std::array<float, 3>;

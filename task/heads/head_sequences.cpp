@@ -6,11 +6,11 @@
 #include "base/byte_reader.hpp"
 #include "base/text.hpp"
 #include "task/codes/term_list.hpp"
+#include "task/codes/term_stems.hpp"
 #include "task/facts/marked_mentions.hpp"
 #include "task/heads/assertion_head.hpp"
 #include "task/heads/head_loss.hpp"
 #include "task/heads/link_head.hpp"
-#include "task/heads/unlisted_words.hpp"
 #include "task/names/name_matcher.hpp"
 
 namespace hippocrypt::task {
@@ -128,8 +128,15 @@ Result<Sequences> listed_sequences(const notes::Note& note, const SequenceBuilde
   const std::vector<Word> words = cut.visible_words();
   RowTargets tags =
       tags_of_words(builder.terms->find(document, cut.sentences), false, words, builder);
+  const std::size_t width = head_layout(config).targets();
+  for (std::size_t w = 0; w < words.size(); ++w) {
+    const std::string word = lower(text_at(document, words[w].place));
+    const bool is_minor =
+        is_filler(word) || (word.size() == 1 && !is_alnum(word[0]) && word != "-");
+    for (std::uint8_t& tag : std::span{tags}.subspan(w * width, config.kinds.size()))
+      tag = is_minor && tag == outside_tag ? unlisted_filler_tag : tag + unlisted_tag;
+  }
   mask_unannotated(kinds, config, tags);
-  mark_unlisted_words(config, document, words, tags);
   set_assertion_targets(config, kinds, document, cut, {}, tags);
   return windows_with_tags(note, kinds, cut, builder, {}, std::move(tags));
 }

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "task/config/mention_outputs.hpp"
-#include "task/heads/unlisted_words.hpp"
 #include "task/heads/word_windows.hpp"
 
 namespace hippocrypt::task {
@@ -21,6 +21,13 @@ constexpr float mention_temperature = 1.5F, predicted_word_cost = 0.3F;
 constexpr float marked_word_margin = 0.7F;
 /// With this factor, all gradients but those of nearly right answers reach the clipping norm.
 constexpr float mention_loss_weight = 4;
+
+/// A list of terms misses about every second mention, and long ones more often. These are the
+/// negative logarithms of that chance, for a mention's unmatched end and for each unmatched word.
+/// They were chosen on development splits. If fillers cost as little, mentions grow to sentences.
+constexpr float unlisted_end_cost = 0.8F, unlisted_word_cost = 0.1F, unlisted_filler_cost = 3;
+/// A list's matches mostly stay below the clipping norm, so that annotated notes count for more.
+constexpr float listed_loss_weight = 0.5F;
 
 enum MentionOutput : std::uint8_t { of_inside, of_first, of_last, of_previous, of_next };
 
@@ -54,56 +61,81 @@ std::vector<ChainWord> scored_words(ConstMatrixView logits, std::size_t kind,
   return words;
 }
 
-/// Returns the loss of one kind, and replaces its logits by the gradient. A mention that a window
-/// divides counts as two.
-double chain_loss(std::span<const std::uint8_t> tags, std::size_t kind,
-                  std::span<const std::uint8_t> marks, MatrixView logits) {
-  std::vector<ChainWord> words = scored_words(logits, kind, marks);
+bool is_unmatched(std::uint8_t tag) { return tag == unlisted_tag || tag == unlisted_filler_tag; }
+
+/// Holds what the tags allow: the probabilities of each word, and the logarithm of their weight.
+struct WantedMentions {
+  std::vector<MentionChain::Marginals> words = {};
+  double score = 0;
+};
+
+/// Annotations allow one set of mentions. A mention that a window divides counts as two.
+WantedMentions annotated_mentions(std::span<const std::uint8_t> tags,
+                                  std::span<const ChainWord> words) {
   const auto continues = [&](std::size_t w) {
     return w > 0 && w < words.size() && tags[w] == inside_tag && !words[w].opens_window;
   };
-  const auto is_marked = [&](std::size_t w) {
-    return tags[w] == begin_tag || tags[w] == inside_tag;
-  };
-  const bool is_listed =
-      std::ranges::any_of(tags, [](auto tag) { return tag >= unannotated_target; });
+  WantedMentions wanted{std::vector<MentionChain::Marginals>(words.size())};
+  for (std::size_t w = 0; w < words.size(); ++w) {
+    if (tags[w] == outside_tag) continue;
+    const bool is_first = !continues(w), is_last = !continues(w + 1);
+    wanted.words[w] = {1, is_first ? 1.0 : 0, is_last ? 1.0 : 0};
+    wanted.score += static_cast<double>(words[w].inside + (is_first ? words[w].first : 0) +
+                                        (is_last ? words[w].last : 0));
+  }
+  return wanted;
+}
+
+/// A list allows every set in which each match lies within a mention, at a cost for what it missed.
+WantedMentions listed_mentions(std::span<const std::uint8_t> tags, std::vector<ChainWord> words) {
+  constexpr float certain = MentionChain::largest_score;
+  WantedMentions wanted;
   for (std::size_t w = 0; w < words.size(); ++w) {
     ChainWord& word = words[w];
-    word.inside = bounded_score(
-        word.inside -
-        (is_marked(w) ? (is_listed ? knob("MARGIN", marked_word_margin) : marked_word_margin) : 0));
+    if (is_unmatched(tags[w])) {
+      word.inside = bounded_score(
+          word.inside - (tags[w] == unlisted_tag ? unlisted_word_cost : unlisted_filler_cost));
+      word.last = bounded_score(word.last - unlisted_end_cost);
+    } else {
+      wanted.score += static_cast<double>(std::exchange(word.inside, certain) - certain);
+      if (tags[w] == unlisted_tag + inside_tag && !word.opens_window) word.first = -certain;
+    }
+  }
+  const MentionChain chain{words};
+  for (std::size_t w = 0; w < words.size(); ++w) wanted.words.push_back(chain[w]);
+  wanted.score += chain.log_partition();
+  return wanted;
+}
+
+/// Returns the loss of one kind, and replaces its logits by the gradient. The tags are all from
+/// annotations, or all from a list.
+double chain_loss(std::span<const std::uint8_t> tags, std::size_t kind,
+                  std::span<const std::uint8_t> marks, MatrixView logits) {
+  std::vector<ChainWord> words = scored_words(logits, kind, marks);
+  const bool is_listed = tags.front() >= unlisted_tag;
+  for (std::size_t w = 0; w < words.size(); ++w) {
+    ChainWord& word = words[w];
+    const bool is_marked = tags[w] != outside_tag && !is_unmatched(tags[w]);
+    word.inside = bounded_score(word.inside - (is_marked ? marked_word_margin : 0));
     word.first = bounded_score(word.first);
     word.last = bounded_score(word.last);
   }
   const MentionChain chain{words};
-  // A list's matches allow many sets of mentions, whose probabilities are the targets.
-  std::vector<ChainWord> allowed = is_listed ? words : std::vector<ChainWord>{};
-  add_list_evidence(tags, allowed);
-  const MentionChain listed{allowed};
-  const float weight = is_listed ? knob("WEIGHT", mention_loss_weight) : mention_loss_weight;
-  // Errors below 1e-12 become zero, since subnormal numbers would slow the products down.
-  const auto error = [weight](double probability, double wanted) {
-    const double wrong = probability - wanted;
-    return std::abs(wrong) < 1e-12 ? 0 : weight * static_cast<float>(wrong);
-  };
+  const WantedMentions wanted =
+      is_listed ? listed_mentions(tags, words) : annotated_mentions(tags, words);
+  const float weight = is_listed ? listed_loss_weight : mention_loss_weight;
   const std::size_t own = first_output_of(kind);
-  double loss = chain.log_partition() - listed.log_partition();
   float last_before = 0;
   for (std::size_t w = 0; w < words.size(); ++w) {
-    const bool is_inside = is_marked(w), is_first = is_inside && !continues(w),
-               is_last = is_inside && !continues(w + 1);
-    MentionChain::Marginals wanted{is_inside ? 1.0 : 0, is_first ? 1.0 : 0, is_last ? 1.0 : 0};
-    if (is_listed) {
-      wanted = listed[w];
-      if (is_inside) loss += static_cast<double>(allowed[w].inside - words[w].inside);
-    } else {
-      loss -= static_cast<double>((is_inside ? words[w].inside : 0) +
-                                  (is_first ? words[w].first : 0) + (is_last ? words[w].last : 0));
-    }
-    const float first = error(chain[w].first, wanted.first),
-                last = error(chain[w].last, wanted.last);
+    // Errors below 1e-12 become zero, since subnormal numbers would slow the products down.
+    const auto error = [&](double MentionChain::Marginals::*part) {
+      const double wrong = chain[w].*part - wanted.words[w].*part;
+      return std::abs(wrong) < 1e-12 ? 0 : weight * static_cast<float>(wrong);
+    };
+    const float first = error(&MentionChain::Marginals::first),
+                last = error(&MentionChain::Marginals::last);
     const float neighbour = w == 0 || words[w].opens_window ? 0 : neighbour_word_weight;
-    logits(w, own + of_inside) = own_weight * error(chain[w].inside, wanted.inside);
+    logits(w, own + of_inside) = own_weight * error(&MentionChain::Marginals::inside);
     logits(w, own + of_first) = own_weight * first;
     logits(w, own + of_last) = own_weight * last;
     logits(w, own + of_previous) = 0;
@@ -111,7 +143,7 @@ double chain_loss(std::span<const std::uint8_t> tags, std::size_t kind,
     if (w > 0) logits(w - 1, own + of_previous) = neighbour * first;
     last_before = last;
   }
-  return static_cast<double>(weight) * loss;
+  return static_cast<double>(weight) * (chain.log_partition() - wanted.score);
 }
 
 }  // namespace
@@ -137,12 +169,21 @@ double mention_loss(HeadLayout layout, std::span<const std::uint8_t> targets, Ma
   double loss = 0;
   for (std::size_t kind = 0; kind < layout.values; ++kind) {
     for (std::size_t w = 0; w < tags.size(); ++w) tags[w] = targets[w * width + kind];
-    if (std::ranges::count(tags, unannotated_target) < std::ssize(tags)) {
-      loss += chain_loss(tags, kind, marks, logits);
-      continue;
+    // A patient may have annotated notes beside plain ones, which say nothing about some kinds.
+    const auto source = [&](std::size_t w) {
+      return std::clamp(tags[w], inside_tag, unlisted_tag);
+    };
+    for (std::size_t first = 0, end = 0; first < tags.size(); first = end) {
+      while (end < tags.size() && source(end) == source(first)) ++end;
+      if (tags[first] != unannotated_target) {
+        loss += chain_loss(std::span{tags}.subspan(first, end - first), kind,
+                           std::span{marks}.subspan(first, end - first),
+                           logits.row_block(first, end - first));
+        continue;
+      }
+      for (std::size_t w = first; w < end; ++w)
+        std::ranges::fill(logits.row(w).subspan(first_output_of(kind), outputs_of_kind), 0.0F);
     }
-    for (std::size_t w = 0; w < tags.size(); ++w)
-      std::ranges::fill(logits.row(w).subspan(first_output_of(kind), outputs_of_kind), 0.0F);
   }
   return loss;
 }

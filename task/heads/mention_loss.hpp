@@ -13,7 +13,8 @@ MentionChain predicted_chain(ConstMatrixView logits, std::size_t kind,
                              std::span<const std::uint8_t> marks);
 
 /// Returns the weighted negative log-likelihood of the marked mentions, and replaces the logits of
-/// O and of the kinds by its gradient. A row's last target holds its marks.
+/// O and of the kinds by its gradient. A row's last target holds its marks. The matches of a list
+/// only have to lie within mentions.
 double mention_loss(HeadLayout layout, std::span<const std::uint8_t> targets, MatrixView logits);
 
 }  // namespace hippocrypt::task

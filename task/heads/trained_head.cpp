@@ -167,7 +167,7 @@ class HeadPredictor final : public Predictor {
     }
     auto found = head_mentions(model_.task(), text, cut, logits);
     const double threshold = request_.threshold.value_or(model_.default_threshold());
-    if (request_.terms && !std::getenv("HEADONLY")) {
+    if (request_.terms) {
       std::vector<notes::Sentence> sentences = cut.sentences;
       found = request_.terms->find(text, sentences, std::move(found),
                                    std::max(threshold, trained_head_threshold));

@@ -107,22 +107,25 @@ TEST(TermListTest, DoesNotDependOnTheOrderOrRepeatsOfItsTerms) {
 TEST(TermListTest, AnUnmatchedWordIsNotTaughtAsSurelyOutside) {
   const HeadLayout layout =
       head_layout({.type = "extraction", .kinds = {"a"}, .tagging = Tagging::mentions});
-  Matrix logits{5, layout.outputs()};
+  Matrix logits{6, layout.outputs()};
   for (std::size_t i = 0; i < logits.size(); ++i) {
     const bool is_edge = i % layout.outputs() > 1;
     logits.values()[i] = 5 + std::sin(static_cast<float>(i)) + (is_edge ? edge_offset : 0);
   }
-  // Each word has its tag and its marks. The last one is of a note that says nothing about the
-  // kind.
-  const std::vector<std::uint8_t> listed{unlisted_tag, 1, begin_tag,          0, inside_tag, 0,
-                                         outside_tag,  0, unannotated_target, 1};
-  std::vector<std::uint8_t> annotated = listed;
-  annotated[0] = annotated[8] = outside_tag;
+  // Each word has its tag and its marks. The last note says nothing about the kind.
+  constexpr std::uint8_t first = unlisted_tag + begin_tag, second = unlisted_tag + inside_tag;
+  const std::vector<std::uint8_t> listed{
+      unlisted_tag,       1, first, 0, second, 0, unlisted_filler_tag, 0, outside_tag, 1,
+      unannotated_target, 1};
+  const std::vector<std::uint8_t> annotated{outside_tag, 1, begin_tag,   0, inside_tag,  0,
+                                            outside_tag, 0, outside_tag, 1, outside_tag, 1};
   Matrix gradient = logits, of_annotated = logits;
   head_loss(layout, listed, gradient.view());
   head_loss(layout, annotated, of_annotated.view());
-  EXPECT_LT(gradient(0, 1), 0.8F * of_annotated(0, 1));
-  EXPECT_NEAR(gradient(4, 1), 0, 1e-6F);
+  EXPECT_LT(gradient(0, 1), 0.05F * of_annotated(0, 1));
+  EXPECT_GT(gradient(3, 1), 0.05F * of_annotated(3, 1));
+  EXPECT_NEAR(gradient(4, 1), of_annotated(4, 1), 1e-6F);
+  EXPECT_EQ(gradient(5, 1), 0);
   for (std::size_t i = 0; i < logits.size(); ++i) {
     Matrix above = logits, below = logits;
     above.values()[i] += 0x1p-5F;

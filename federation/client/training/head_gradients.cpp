@@ -6,7 +6,6 @@
 #include "base/gemm/gemm.hpp"
 #include "base/parallel.hpp"
 #include "federation/client/training/lot_gradients.hpp"
-#include "task/heads/unlisted_words.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -76,15 +75,6 @@ double WhitenedHead::add_unit(const task::HeadRows& rows, std::optional<std::uin
     head_.weight_gradient(
         rows, errors,
         {gradient.values.data(), errors.cols(), transposed_.rows(), transposed_.rows()});
-  }
-  if (!names_ && errors.rows() > 0 &&
-      (rows.targets[0] >= 4 || std::ranges::count(rows.targets, 5) > 0)) {  // TUNING
-    double norm = 0;
-    for (float v : gradient.values) norm += static_cast<double>(v * v);
-    const auto f =
-        static_cast<float>(static_cast<double>(task::knob("CAP", 1e9F)) / std::sqrt(norm));
-    if (f < 1)
-      for (float& v : gradient.values) v *= f;
   }
   if (!names_) {
     add_head_gradient(gradient.values, sum);
