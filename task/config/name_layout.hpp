@@ -1,9 +1,9 @@
 #pragma once
 // The values that a head with name features has beside its linear ones, in this order:
 // - for each label, a weight for each of its name features and a bias;
-// - for each input, a weight for each label. The inputs are the labels' summed matches, and then
-// the
-//   slots of selected words;
+// - for each input, a weight for each label. The inputs are:
+//   - the labels' summed matches,
+//   - and then the slots of selected words;
 // - for each slot, 1 + the place of its bucket within its slice, or 0 if it is empty;
 // - scratch, which is not stored: the table from which the words of a slice are selected.
 // A gradient begins with the weights that all labels share, and those that a field shares. A step

@@ -14,7 +14,7 @@ from xml.etree import ElementTree
 from doubtful_registry import FIELDS, read_table, write_registry, write_table
 from program import PROGRAM, SOURCE, ProgramTest
 
-INIT = ("init", "--model", SOURCE / "data/encoder", "--patients", "200", "--effort", "quick", "--backend", "plain-int8")
+INIT = ("init", "--patients", "200", "--effort", "quick")
 PRIVATE = ("--practice", "--epsilon", "8")
 CLASSIFY = ("classify", "new.csv", "--run", "study")
 EVAL = ("eval", "classification", "--run", "study", "--no-base")
@@ -119,18 +119,20 @@ class Review(ProgramTest):
                           for row in read_table(self.folder / "labels/reviews.csv")],
                          [(patient, "", self.truth[patient]["p_stage"]) for patient in left])
         learned = sum(int(patient[1:]) < 510 for patient in left)
-        for labels in ("labels", "labels/reviews.csv"):
-            self.assertIn(f"cases with labels from a review: {learned}",
-                          self.succeed("notes", "check", "all.csv", "--label-file", labels, *FIELDS))
         own = (*INIT, "--notes", "all.csv", "--label-file", "labels", *FIELDS)
-        self.succeed(*own, "--internal", "-o", "own.toml")
+        self.assertIn(f"labels from a review: {learned}", self.succeed(*own, "--internal", "-o", "own.toml"))
         self.succeed("train", "own.toml")
         scores = json.loads(self.succeed("eval", "classification", "--run", "own", "--no-base", "--json"))
         self.assertEqual([field["patients"] for field in scores["answered"]], [200, 200])
         self.succeed(*own, *PRIVATE, "-o", "private.toml")
         self.assertIn("review-queue", self.refusal("train", "private.toml"))
+        self.assertIn(f"labels from a review: {len(left)}", self.succeed(
+            *INIT, "--notes=new.csv", "--label-file=labels/reviews.csv", "--label=p_stage", "--internal", "-oonly.toml"))
+        self.succeed("train", "only.toml")
+        self.assertIn("thresholds have chosen", self.refusal("classify", "new.csv", "--run=only", "--accuracy=0.9"))
+        self.succeed(*CLASSIFY, "--accuracy", "0.95", "-o", "answers.csv")
         self.assertIn("thresholds have chosen", self.refusal(
-            *EVAL, "--data", "new.csv", "--split", "none", "--label-file", "labels/reviews.csv", "--accuracy", "0.9"))
+            *EVAL, "--data=new.csv", "--split=none", "--label-file=answers.csv", "--note=none", "--accuracy=0.9"))
 
     def test_blind_checks_show_that_the_accuracy_has_fallen(self) -> None:
         rows = self.rows("--accuracy", "0.95", "--sampling-rate", "0.5")
@@ -178,6 +180,24 @@ class Review(ProgramTest):
         with closing(sqlite3.connect(self.folder / "queue")) as queue:
             queue.execute("PRAGMA user_version = 2")
         self.assertIn("version 2", self.refusal("review", "--review", "queue"))
+
+
+class Tables(ProgramTest):
+    def test_many_codes_get_their_likeliest_and_their_evidence_in_few_columns(self) -> None:
+        words = ["".join("bcdfghjklmnpq"[number // 13**place % 13] + "a" for place in range(2)) for number in range(150)]
+        write_table(self.folder / "notes.csv", [
+            {"patient_id": f"p{i}", "note_id": str(i), "text": f"Has {words[i % 150]}.\n\nAlso {words[(i + 7) % 150]}.",
+             "labels": f"{words[i % 150]}; {words[(i + 7) % 150]}"} for i in range(600)])
+        self.succeed("init", "--effort", "quick", "--notes", "notes.csv", "--internal")
+        self.succeed("train", "study.toml")
+        row = json.loads(self.succeed("classify", "notes.csv", "--run", "study", "--format=json"))[0]
+        self.assertEqual(list(row), ["patient", "note", "label", "likeliest", "likeliest_p", "evidence",
+                                     "hippocrypt_origin"])
+        self.assertCountEqual(row["likeliest"][:2], row["label"])
+        self.assertIn({"value": "baba", "text": "Has baba.", "note": "0", "begin": 0, "end": 9}, row["evidence"])
+        self.succeed("classify", "notes.csv", "--run", "study", "--format=omop", "-o", "rows.csv")
+        rows = read_table(self.folder / "rows.csv")
+        self.assertIn(("Also kaba.", "11"), [(one["snippet"], one["offset"]) for one in rows[:2]])
 
     def test_a_stored_queue_opens(self) -> None:
         with closing(sqlite3.connect(self.folder / "queue")) as queue:
