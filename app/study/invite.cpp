@@ -101,9 +101,9 @@ Result<Document> first_settings(const CoordinatorFolder& folder, NewStudy study)
   HIPPOCRYPT_TRY(Document document,
                  Document::parse(study_text(study, std::vector<NotesSource>(names.size()), names),
                                  folder.aggregator() / federation_file_name, overrides));
-  // Half leaves the held-out patients room for later runs.
+  // Half leaves the held-out patients room for later runs. Notes for a list may have no annotations.
   const double half = document.root()["privacy"]["epsilon"].value_or(0.0) / 2;
-  if (half > 0 && document.find("evaluation.epsilon") == nullptr)
+  if (half > 0 && study.task.terms->empty() && document.find("evaluation.epsilon") == nullptr)
     HIPPOCRYPT_TRY_VOID(document.apply(fmt::format("evaluation.epsilon={}", half)));
   if (!count_overrides(document).empty() && study.setting("privacy.budget").empty()) {
     HIPPOCRYPT_TRY(const auto count, read_planned_count(document, {"privacy.budget=inf"}));

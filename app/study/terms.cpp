@@ -9,6 +9,7 @@
 #include "app/planning/run_dependencies.hpp"
 #include "app/training/consent.hpp"
 #include "base/file.hpp"
+#include "base/utf8.hpp"
 #include "common/json_output.hpp"
 #include "common/quantities.hpp"
 #include "common/text_wrap.hpp"
@@ -229,7 +230,11 @@ std::string new_terms_text(const Proposal& proposal) {
 std::string changes_text(const std::vector<SettingChange>& changes) {
   if (changes.empty()) return "No setting changes.\n";
   std::string text = "New settings (! concerns privacy):\n";
-  for (const SettingChange& change : changes) {
+  constexpr std::size_t most_bytes = 4000;  // A list of terms may have megabytes.
+  for (SettingChange change : changes) {
+    for (std::string* value : {&change.before, &change.after}) {
+      if (value->size() > most_bytes) *value = shown(*value, 200);
+    }
     text += without_controls(fmt::format("  {} {} = {}{}", change.concerns_privacy() ? '!' : ' ',
                                          change.key,
                                          change.after.empty() ? "(the default)" : change.after,

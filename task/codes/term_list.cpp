@@ -100,8 +100,10 @@ class TermList::Search {
   bool is_parted(std::size_t at) {
     if (tokens_[at].gap != TokenGap::wide) return false;
     const notes::TextPlace before = tokens_[at - 1].place, word = tokens_[at].place;
-    if (text_at(text_, {before.end, word.begin}).find_first_of("\r\n") == text_.npos)
-      return notes::begins_cell(text_, before, word);
+    const std::string_view gap = text_at(text_, {before.end, word.begin});
+    if (gap.find_first_of("\r\n") == gap.npos) return notes::begins_cell(text_, before, word);
+    // A short line counts as an item, unless a term continues in lower case on the next one.
+    if (is_lower(text_[word.begin]) && std::ranges::count(gap, '\n') == 1) return false;
     if (sentences_.empty()) sentences_ = notes::find_structure(text_);
     const auto own = std::ranges::upper_bound(sentences_, before.begin, {},
                                               [](const auto& one) { return one.place.end; });

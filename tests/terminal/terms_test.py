@@ -118,6 +118,17 @@ class TermsTest(ProgramTest):
         (self.folder / "drugs.txt").unlink()
         self.assertEqual(self.rows("--run=run", "--threshold=1", columns="value found_by"), [("Aspirin", "list")])
 
+    def test_a_study_agrees_on_the_list_and_asks_for_no_score(self) -> None:
+        self.write_training_notes(annotated=0)
+        self.succeed("study", "create", "heart", "--aggregator=localhost:8443", "--hospital", "a", "b", "c", *INIT[1:4],
+                     "--epsilon=8", "--terms=drug=drugs.txt")
+        said = self.succeed("study", "accept", "heart.invitation", "--name=a", "--notes=train.jsonl", "--yes", *INIT[1:3],
+                            "--folder=a")
+        self.assertRegex(said, r"extract drug, starting\s+from\s+the\s+4\s+terms")
+        settings = tomllib.loads((self.folder / "a/federation.toml").read_text())
+        self.assertEqual(settings["task"]["terms"], sorted(f"drug={drug}" for drug in LISTED))
+        self.assertNotIn("evaluation", settings)
+
     def test_annotated_notes_teach_new_terms_and_give_a_score(self) -> None:
         self.write_training_notes(annotated=64)
         init = (*INIT, "--notes=train.jsonl", "--hospital=north")

@@ -6,6 +6,7 @@
 #include "base/parallel.hpp"
 #include "federation/client/features/synthetic_units.hpp"
 #include "federation/client/training/gradient_source.hpp"
+#include "task/heads/head_loss.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -39,7 +40,12 @@ class StoredFeatureSource final : public GradientSource {
     const std::size_t rows = local().room.max_unit_tokens;
     task::HeadRows dummy{Matrix{rows, local().adapter.head().cols()},
                          std::vector<std::uint8_t>(rows * local().phases.layout->targets())};
-    const task::NameMatches matches = fullest_matches(local().config.task);
+    const task::TaskConfig& asked = local().config.task;
+    // The matches of a list take longer than annotations.
+    for (std::size_t row = 0; row < rows && !asked.terms->empty(); ++row)
+      std::fill_n(&dummy.targets[row * dummy.targets.size() / rows], asked.kinds.size(),
+                  task::unlisted_tag);
+    const task::NameMatches matches = fullest_matches(asked);
     if (local().phases.names) dummy.matches.assign(std::min(rows, most_timed_cases), &matches);
     const auto read = [&](std::size_t) -> Result<task::HeadRows> { return dummy; };
     const auto began = std::chrono::steady_clock::now();
