@@ -67,7 +67,8 @@ def invent_terms(reports: list[str], real: list[str], count: int) -> list[str]:
     draw, words, terms = random.Random(1), re.findall(r"[a-z]+", " ".join(reports).lower()), dict.fromkeys(real)
     while len(terms) < count:
         first = draw.randrange(len(words))
-        terms[" ".join(words[first:first + draw.randint(2, 4)] + draw.choice(real).split()[-draw.randint(1, 2):])] = None
+        start = words[first:first + draw.randint(2, 4)]
+        terms[" ".join(start + draw.choice(real).split()[-draw.randint(1, 2):])] = None
     return list(terms)
 
 
@@ -114,7 +115,7 @@ def main() -> None:
     add = parser.add_argument
     add("terms", help="The list, as KIND=FILE; for --reports, a table with the column 'name'")
     add("--ncbi", type=Path, metavar="CORPORA", help="Folder that holds the unpacked NCBI disease corpus")
-    add("--documents", type=Path, metavar="PREFIX", help="Start of the names of train, development and test.jsonl")
+    add("--documents", type=Path, metavar="SPLITS", help="Folder with train, development and test.jsonl")
     add("--reports", type=Path, help="Table with the column 'text', as .csv.gz; the comparison needs spaCy")
     add("--heldout", choices=["test", "dev"], default="test", help="Split that is scored")
     add("--runs", type=int, default=3, help="Runs of each row")
@@ -126,7 +127,7 @@ def main() -> None:
         if arguments.ncbi:
             accuracy(program, *abstracts(program, arguments.ncbi, arguments.heldout), arguments.terms, arguments.runs)
         if arguments.documents:
-            training, scored = (read_lines(Path(f"{arguments.documents}{split}.jsonl"))
+            training, scored = (read_lines(arguments.documents / f"{split}.jsonl")
                                 for split in ("train", "test" if arguments.heldout == "test" else "development"))
             accuracy(program, training, scored, arguments.terms, arguments.runs)
         if arguments.reports:

@@ -101,7 +101,7 @@ Result<Document> first_settings(const CoordinatorFolder& folder, NewStudy study)
   HIPPOCRYPT_TRY(Document document,
                  Document::parse(study_text(study, std::vector<NotesSource>(names.size()), names),
                                  folder.aggregator() / federation_file_name, overrides));
-  // Half leaves the held-out patients room for later runs. Notes for a list may have no annotations.
+  // Half leaves the held-out patients room for later runs. Beside a list, they may be plain.
   const double half = document.root()["privacy"]["epsilon"].value_or(0.0) / 2;
   if (half > 0 && study.task.terms->empty() && document.find("evaluation.epsilon") == nullptr)
     HIPPOCRYPT_TRY_VOID(document.apply(fmt::format("evaluation.epsilon={}", half)));

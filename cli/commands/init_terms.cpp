@@ -24,12 +24,11 @@ Result<std::shared_ptr<const task::TermList>> add_listed_terms(const app::StudyA
                              .skipped_terms = answers.skipped_terms};
   HIPPOCRYPT_TRY(const app::TermLists lists, app::open_term_lists(options, given));
   if (lists.is_drawn_from_notes && !may_be_drawn) {
-    return Error{
-        Errc::invalid_config,
-        "the list has terms that were drawn from notes, which every party and whoever gets "
-        "the adapter would see, and epsilon does not cover them; use a public list, or "
-        "confirm with --accept-found in `init` that they identify nobody",
-        ErrorReason::unconfirmed_values};
+    return Error{Errc::invalid_config,
+                 "the list has terms that were drawn from notes, which every party and whoever "
+                 "gets the adapter would see; use a public list, or confirm with --accept-found in "
+                 "`init` that they identify nobody",
+                 ErrorReason::unconfirmed_values};
   }
   given.terms.edit() = lists.list->entries();
   std::size_t bytes = 0;

@@ -13,7 +13,7 @@ class TermsTest(unittest.TestCase):
     def test_from_plain_notes_and_a_list_to_a_configuration(self) -> None:
         need_a_browser()
         files = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        (files / "notes.csv").write_text("mrn,text\n" + "".join(f"{i},Takes aspirin all week {i}.\n" for i in range(40)))
+        (files / "notes.csv").write_text("mrn,text\n" + "".join(f"{i},On aspirin all week {i}.\n" for i in range(40)))
         (files / "list.txt").write_text("aspirin\nall\n")
         console, browser = Console(PROGRAM), Browser()
         self.addCleanup(console.close)
@@ -35,7 +35,8 @@ class TermsTest(unittest.TestCase):
         for name, value in (("patients", "40"), ("epsilon", "8")):
             browser.fill(name, value)
         browser.see("Epsilon after each round")
-        self.assertEqual(tomllib.loads((console.folder / "training.toml").read_text())["task"]["terms"], ["drug=aspirin"])
+        written = tomllib.loads((console.folder / "training.toml").read_text())
+        self.assertEqual(written["task"]["terms"], ["drug=aspirin"])
         self.assertEqual(browser.complaints(), [])
 
 

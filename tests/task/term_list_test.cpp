@@ -63,7 +63,8 @@ TEST(TermListTest, CrossesWrappedLinesButNoItemsOrCells) {
   const std::string start = "The patient was admitted to the ward last night because of a severe ";
   EXPECT_EQ(listed_in({"chest pain"}, start + "chest\r\npain that had begun at rest."),
             "[chest pain]");
-  EXPECT_EQ(listed_in({"chest pain"}, "Has chest\npain.\n- chest\n- pain\nChest\nPain"), "[chest pain]");
+  EXPECT_EQ(listed_in({"chest pain"}, "Has chest\npain.\n- chest\n- pain\nChest\nPain"),
+            "[chest pain]");
   EXPECT_EQ(listed_in({"hypertension"}, start + "hyper-\ntension."), "[hyper- tension]");
   EXPECT_EQ(listed_in({"chest pain"}, "Examined: chest\n\nPain: none\nchest\tpain"), "");
 }

@@ -38,7 +38,8 @@ class TermsTest(ProgramTest):
         self.assertEqual(self.rows(*lists, "--skip-term=all", columns="note value code section found_by"),
                          [("1", "Aspirin", None, "Medication", "list"),
                           ("1", "beta blockers", None, "Medication", "list"),
-                          ("1", "cystic fibrosis", "E84", "History", "list"), *[("1", "CF", "E84", "History", "list")] * 2])
+                          ("1", "cystic fibrosis", "E84", "History", "list"),
+                          *[("1", "CF", "E84", "History", "list")] * 2])
         self.write("dose.txt", "75 mg\n")
         self.write("short.csv", "patient_id,text\n1,Takes aspirin 75 mg.\n")
         self.assertEqual(self.rows("--terms=drug=drugs.txt", "--terms=dose.txt", "--link=dosage=dose:drug",
@@ -53,7 +54,8 @@ class TermsTest(ProgramTest):
 
     def test_a_list_is_read_as_people_save_it(self) -> None:
         expected = [("drug", "Aspirin"), ("drug", "beta blockers")]
-        for text, encoding in (("Aspirin\r\n\r\n beta blocker \r\n", "utf-16"), ("Term\naspirin\nbeta blocker", "utf-8-sig"),
+        for text, encoding in (("Aspirin\r\n\r\n beta blocker \r\n", "utf-16"),
+                               ("Term\naspirin\nbeta blocker", "utf-8-sig"),
                                ('"Anemia, aplastic"\naspirin\nbeta blocker\n', "utf-8"),
                                ("Disease, chronic\nname\naspirin\nbeta blocker\n", "utf-8"),
                                ("name;synonyms\nASA;aspirin|beta blocker\n", "cp1252")):
@@ -64,7 +66,8 @@ class TermsTest(ProgramTest):
         self.assertEqual(self.rows("--terms=drug.csv", "--kind=medicine")[0], ("medicine", "Aspirin"))
         self.write("CONCEPT.csv", "concept_id\tconcept_name\tdomain_id\tconcept_code\n1\taspirin\tDrug\t1191\n"
                                   "2\tstable\tMeas Value\tLA1\n3\tcystic fibrosis\tCondition\t190905008\n")
-        self.assertEqual(self.rows("--terms=CONCEPT.csv", columns="kind concept_id"), [("drug", 1), *[("condition", 3)] * 3])
+        self.assertEqual(self.rows("--terms=CONCEPT.csv", columns="kind concept_id"),
+                         [("drug", 1), *[("condition", 3)] * 3])
         self.assertEqual(self.rows("--terms=medication=CONCEPT.csv"), [("medication", "Aspirin")])
         for text, cause in (("aspirin,drug\n", "'term' and 'kind'"), ("\n", "no row with a term"),
                             ("term,kind\naspirin,absent_drug\n", "cannot be a kind")):
@@ -77,8 +80,8 @@ class TermsTest(ProgramTest):
                 "model = pickle.dumps(hippocrypt.Model(terms='drugs.txt', skip_term='all')); os.chdir('/')\n"
                 "print([row['kind'] for row in pickle.loads(model).extract('All on aspirin.')])")
         environment = self.environment | {"PYTHONPATH": str(SOURCE / "python"), "HIPPOCRYPT_PROGRAM": str(PROGRAM)}
-        self.assertEqual(subprocess.check_output([sys.executable, "-c", code], cwd=self.folder, env=environment, text=True),
-                         "aspirin\n['drugs']\n")
+        said = subprocess.check_output([sys.executable, "-c", code], cwd=self.folder, env=environment, text=True)
+        self.assertEqual(said, "aspirin\n['drugs']\n")
         service = self.start("serve", "--port=0", "--terms=disease=diseases.csv")
         assert service.stdout is not None
         link = http.client.HTTPConnection("127.0.0.1", int(service.stdout.readline().rpartition(":")[2]))
@@ -87,7 +90,7 @@ class TermsTest(ProgramTest):
         self.assertEqual(link.getresponse().read().count(b'"E84"'), 3)
 
     def write_training_notes(self, annotated: int) -> None:
-        forms = ("She takes {} daily.", "We started {} today.", "He stopped {} last week.", "The dose of {} was raised.")
+        forms = ("She takes {} daily.", "We started {} today.", "He stopped {} last week.", "The dose of {} rose.")
         notes: list[dict[str, object]] = []
         for i, (form, drug) in enumerate(list(itertools.product(forms, LISTED)) * 12):
             notes.append({"patient_id": str(i), "split": "train" if i % 9 else "heldout", "text": form.format(drug)})
@@ -114,7 +117,7 @@ class TermsTest(ProgramTest):
         self.assertNotRegex(self.succeed("train", "run.toml"), "F1|helped")
         self.assertIn("a score needs annotated notes", self.verdict()["sentence"])
         self.assertIn("annotations", self.refusal("eval", "extraction", "--run=run"))
-        self.assertIn("assertion_confidence", self.succeed("extract", "notes.csv", "--terms=drugs.txt", "--assertion=run"))
+        self.assertEqual(self.rows("--terms=drugs.txt", "--assertion=run", columns="assertion"), [("present",)])
         (self.folder / "drugs.txt").unlink()
         self.assertEqual(self.rows("--run=run", "--threshold=1", columns="value found_by"), [("Aspirin", "list")])
 
@@ -122,8 +125,8 @@ class TermsTest(ProgramTest):
         self.write_training_notes(annotated=0)
         self.succeed("study", "create", "heart", "--aggregator=localhost:8443", "--hospital", "a", "b", "c", *INIT[1:4],
                      "--epsilon=8", "--terms=drug=drugs.txt")
-        said = self.succeed("study", "accept", "heart.invitation", "--name=a", "--notes=train.jsonl", "--yes", *INIT[1:3],
-                            "--folder=a")
+        said = self.succeed("study", "accept", "heart.invitation", "--name=a", "--notes=train.jsonl", "--yes",
+                            *INIT[1:3], "--folder=a")
         self.assertRegex(said, r"extract drug, starting\s+from\s+the\s+4\s+terms")
         settings = tomllib.loads((self.folder / "a/federation.toml").read_text())
         self.assertEqual(settings["task"]["terms"], sorted(f"drug={drug}" for drug in LISTED))
@@ -143,7 +146,8 @@ class TermsTest(ProgramTest):
         first = next(csv.DictReader((self.folder / "new.csv").read_text().splitlines()))
         self.assertEqual([first[name] for name in ("term", "kind", "patients")], [UNLISTED, "drug", "64"])
         for flags, finder in (((), "model"), (("--terms=new.csv",), "list")):
-            self.assertEqual(self.rows("--run=run", *flags, columns="value found_by", notes="train.jsonl")[0], (UNLISTED, finder))
+            self.assertEqual(self.rows("--run=run", *flags, columns="value found_by", notes="train.jsonl")[0],
+                             (UNLISTED, finder))
         (self.folder / "run.toml").unlink()
         self.assertIn("drawn from notes", self.refusal(*init, "--terms=new.csv"))
 
