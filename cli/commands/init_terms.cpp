@@ -7,6 +7,7 @@
 #include "model/files/open_weights.hpp"
 #include "settings/toml_parser.hpp"
 #include "task/codes/term_list.hpp"
+#include "task/config/task_type.hpp"
 
 namespace hippocrypt::cli {
 

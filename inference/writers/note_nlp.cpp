@@ -77,6 +77,7 @@ TermStatus asserted_status(const notes::Mention& mention, const task::TaskConfig
       as_in_table(mention.confidence));
   if (const auto& confidence = mention.assertion_confidence)
     status.modifiers += fmt::format(";assertion_confidence={}", as_in_table(*confidence));
+  if (!mention.found_by.empty()) status.modifiers += ";found_by=" + mention.found_by;
   if (!mention.section.empty())
     status.modifiers += ";section=" + nlp_modifier_value(mention.section);
   return status;

@@ -67,6 +67,10 @@ class TermList::Search {
     static const std::uint64_t negation = key_of_letters("non");
     std::vector<notes::Mention> found;
     for (std::size_t at = 0; at < tokens_.size();) {
+      prefetch(at + 8, [&](std::uint64_t key) { return &list.starts_[key >> list.shift_]; });
+      prefetch(at + 4, [&](std::uint64_t key) {
+        return list.entries_.data() + list.starts_[key >> list.shift_];
+      });
       const bool may_begin =
           tokens_[at].gap != TokenGap::none && (at == 0 || tokens_[at - 1].key != negation);
       at = may_begin ? add_longest(list, at, found) : at + 1;
@@ -96,6 +100,14 @@ class TermList::Search {
   }
 
  private:
+  // A large list exceeds the processor's caches, so the first steps of later walks are loaded
+  // early.
+  void prefetch(std::size_t first, const auto& address_of) const {
+    std::uint64_t key = 0;
+    for (std::size_t at = first; at < std::min(first + 3, tokens_.size()); ++at)
+      __builtin_prefetch(address_of(key = extended_key(key, tokens_[at].key)));
+  }
+
   // Returns whether a sentence or a cell of a table ends before the token.
   bool is_parted(std::size_t at) {
     if (tokens_[at].gap != TokenGap::wide) return false;

@@ -10,11 +10,13 @@ namespace {
 
 enum class Glyph : std::uint8_t { letter, digit, space, hyphen, apostrophe, sign };
 
+bool is_ascii_letter(char c) { return is_lower(c) || is_upper(c); }
+
 // Returns the class of the first character, and its bytes.
 std::pair<Glyph, std::size_t> first_glyph(std::string_view text) {
   using enum Glyph;
   if (text.empty()) return {sign, 0};
-  if (is_letter(text[0])) return {letter, 1};
+  if (is_ascii_letter(text[0])) return {letter, 1};
   if (is_digit(text[0])) return {digit, 1};
   if (is_space(text[0])) return {space, 1};
   utf8proc_int32_t code = 0;
@@ -33,6 +35,7 @@ std::pair<Glyph, std::size_t> first_glyph(std::string_view text) {
 
 std::size_t end_of_glyphs(std::string_view text, std::size_t at, Glyph glyph) {
   for (;;) {
+    while (glyph == Glyph::letter && at < text.size() && is_ascii_letter(text[at])) ++at;
     const auto [next, bytes] = first_glyph(text.substr(at));
     const bool is_decimal = glyph == Glyph::digit && at + 1 < text.size() &&
                             (text[at] == '.' || text[at] == ',') && is_digit(text[at + 1]);
@@ -62,7 +65,7 @@ std::uint64_t key_of_letters(std::string_view letters) {
   // "UTIs" is the plural of an abbreviation.
   if (letters.size() > 2 && letters.ends_with('s') && is_upper(letters[letters.size() - 2]))
     letters.remove_suffix(1);
-  const bool is_plain = std::ranges::all_of(letters, is_letter);
+  const bool is_plain = std::ranges::all_of(letters, is_ascii_letter);
   std::string word = is_plain ? lower(letters) : fold_term(letters);
   if (!is_plain) std::erase(word, ' ');
   unify_number(word);
@@ -94,7 +97,7 @@ std::vector<TextToken> text_tokens(std::string_view text) {
       if (glyph == apostrophe || (at == word_end && joins)) continue;
     }
     const std::string_view own = text.substr(at, next - at);
-    const auto between = text_at(text, {tokens.empty() ? at : tokens.back().place.end, at});
+    const auto between = notes::text_at(text, {tokens.empty() ? at : tokens.back().place.end, at});
     TokenGap gap = is_word && at == word_end ? TokenGap::none : TokenGap::plain;
     if (between.size() > 1 || (between.size() == 1 && between[0] < ' '))
       gap = between.starts_with('-') ? TokenGap::divided : TokenGap::wide;

@@ -125,7 +125,7 @@ TEST(TermListTest, AnUnmatchedWordIsNotTaughtAsSurelyOutside) {
   head_loss(layout, listed, gradient.view());
   head_loss(layout, annotated, of_annotated.view());
   EXPECT_LT(gradient(0, 1), 0.05F * of_annotated(0, 1));
-  EXPECT_GT(gradient(3, 1), 0.05F * of_annotated(3, 1));
+  EXPECT_GT(gradient(3, 1), 5 * gradient(0, 1));
   EXPECT_NEAR(gradient(4, 1), of_annotated(4, 1), 1e-6F);
   EXPECT_EQ(gradient(5, 1), 0);
   for (std::size_t i = 0; i < logits.size(); ++i) {

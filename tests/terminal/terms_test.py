@@ -61,6 +61,9 @@ class TermsTest(ProgramTest):
                                ("name;synonyms\nASA;aspirin|beta blocker\n", "cp1252")):
             self.write("drug.csv", text, encoding)
             self.assertEqual(self.rows("--terms=drug.csv"), expected, text)
+        self.write("names.txt", "Sjögren syndrome\n糖尿病\n", "utf-16")
+        self.write("other.csv", "patient_id,text\n1,SJOGREN\u2019S\u00a0SYNDROME 有糖尿病史\n")
+        self.assertEqual(self.rows("--terms=names.txt", columns="begin end", notes="other.csv"), [(0, 18), (20, 23)])
         (self.folder / "list.tsv.gz").write_bytes(gzip.compress(b"Kind\tTerm\nDrug\taspirin\nclass\tbeta blocker\n"))
         self.assertEqual(self.rows("--terms=list.tsv.gz"), [expected[0], ("class", "beta blockers")])
         self.assertEqual(self.rows("--terms=drug.csv", "--kind=medicine")[0], ("medicine", "Aspirin"))
