@@ -47,7 +47,7 @@ std::size_t end_of_glyphs(std::string_view text, std::size_t at, Glyph glyph) {
 // Gives singular and plural one form, as in "allergies", "metastases", "emboli" and "tumores".
 void unify_number(std::string& word) {
   if (word.size() < 4) return;
-  if (word.ends_with("sis")) word.resize(word.size() - 2);
+  if (word.ends_with("sis")) return word.resize(word.size() - 2);
   if (word.ends_with('s') && word.find_last_of("siu", word.size() - 2) != word.size() - 2)
     word.pop_back();
   if (word.size() > 4 && word.ends_with("ie")) word.replace(word.size() - 2, 2, "y");
