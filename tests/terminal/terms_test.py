@@ -6,6 +6,7 @@ import gzip
 import http.client
 import itertools
 import json
+import shutil
 import subprocess
 import sys
 import tomllib
@@ -91,6 +92,17 @@ class TermsTest(ProgramTest):
         self.addCleanup(link.close)
         link.request("POST", "/v1/extract", json.dumps({"text": NOTE}))
         self.assertEqual(link.getresponse().read().count(b'"E84"'), 3)
+
+    def test_a_record_of_version_4_has_the_list(self) -> None:
+        file = shutil.copytree(SOURCE / "tests/terminal/adapter_2", self.folder / "head") / "adapter_record.json"
+        sample = file.read_text().replace('"version": 2', '"version": 4')
+        file.write_text(sample.replace('"labels": []', '"terms": ["drug=beta blocker"], "labels": []'))
+        model = (*map(str, INIT[1:3]), "--adapter=head", "--threshold=1")
+        self.assertEqual(self.rows(*model, columns="value found_by"), [("beta blockers", "list")])
+        self.assertEqual(self.rows(*model, "--terms=drug=drugs.txt", "--skip-term=beta blocker"),
+                         [("drug", "Aspirin"), ("drug", "all")])
+        file.write_text(sample.replace('"labels": []', '"terms": ["dose=5 mg"], "labels": []'))
+        self.assertIn("damaged", self.refusal("extract", "notes.csv", *model))
 
     def write_training_notes(self, annotated: int) -> None:
         forms = ("She takes {} daily.", "We started {} today.", "He stopped {} last week.", "The dose of {} rose.")
