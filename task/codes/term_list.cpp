@@ -67,6 +67,10 @@ class TermList::Search {
     static const std::uint64_t negation = key_of_letters("non");
     std::vector<notes::Mention> found;
     for (std::size_t at = 0; at < tokens_.size();) {
+      prefetch(at + 8, [&](std::uint64_t key) { return &list.starts_[key >> list.shift_]; });
+      prefetch(at + 4, [&](std::uint64_t key) {
+        return list.entries_.data() + list.starts_[key >> list.shift_];
+      });
       const bool may_begin =
           tokens_[at].gap != TokenGap::none && (at == 0 || tokens_[at - 1].key != negation);
       at = may_begin ? add_longest(list, at, found) : at + 1;
@@ -96,12 +100,22 @@ class TermList::Search {
   }
 
  private:
+  // A large list exceeds the processor's caches, so the first steps of later walks are loaded
+  // early.
+  void prefetch(std::size_t first, const auto& address_of) const {
+    std::uint64_t key = 0;
+    for (std::size_t at = first; at < std::min(first + 3, tokens_.size()); ++at)
+      __builtin_prefetch(address_of(key = extended_key(key, tokens_[at].key)));
+  }
+
   // Returns whether a sentence or a cell of a table ends before the token.
   bool is_parted(std::size_t at) {
     if (tokens_[at].gap != TokenGap::wide) return false;
     const notes::TextPlace before = tokens_[at - 1].place, word = tokens_[at].place;
-    if (text_at(text_, {before.end, word.begin}).find_first_of("\r\n") == text_.npos)
-      return notes::begins_cell(text_, before, word);
+    const std::string_view gap = text_at(text_, {before.end, word.begin});
+    if (gap.find_first_of("\r\n") == gap.npos) return notes::begins_cell(text_, before, word);
+    // A short line counts as an item, unless a term continues in lower case on the next one.
+    if (is_lower(text_[word.begin]) && std::ranges::count(gap, '\n') == 1) return false;
     if (sentences_.empty()) sentences_ = notes::find_structure(text_);
     const auto own = std::ranges::upper_bound(sentences_, before.begin, {},
                                               [](const auto& one) { return one.place.end; });
