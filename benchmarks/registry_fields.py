@@ -134,7 +134,8 @@ class Benchmark:
         notes = self.write("stage", [one for one in self.train + self.scored if self.registry[one["patient_id"]]["t"]])
         answers = ("--notes", notes, *self.labelled("t"), *(model or ENCODER), "--patients",
                    round(sum(bool(self.registry[one["patient_id"]]["t"]) for one in self.train) + 49, -2))
-        patterns = self.write("patterns", [{"value": f"T{digit}", "pattern": rf"\b[yr]?p ?T ?{digit}"} for digit in "1234"])
+        patterns = self.write("patterns", [{"value": f"T{digit}", "pattern": rf"\b[yr]?p ?T ?{digit}"}
+                                           for digit in "1234"])
         name = "stage-quick" if model else "stage"
         print_row("T alone, macro F1", [self.median("macro_f1", name, *answers)])
         print_row("… with a pattern", [self.median("macro_f1", f"{name}-pattern", *answers, "--names", patterns)])

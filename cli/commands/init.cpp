@@ -23,7 +23,6 @@
 #include "cli/support/help.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
-#include "federation/adapter/adapter_record.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "model/files/open_weights.hpp"
 #include "notes/note_file.hpp"
@@ -32,7 +31,6 @@
 #include "notes/suggestions.hpp"
 #include "privacy/statement/clauses.hpp"
 #include "settings/load_config.hpp"
-#include "settings/run_lookup.hpp"
 #include "task/config/asked_labels.hpp"
 #include "task/config/task_type.hpp"
 #include "task/survey.hpp"
@@ -186,15 +184,6 @@ Status check_annotations(const InitFlags& flags, task::TaskConfig given,
                            "labels with --label {} or a table of them with --label-file",
                            given.is_declared() ? given.type : "an encoder", way_to_annotations,
                            column.empty() ? "NAME" : shown(column))};
-}
-
-/// Returns the task of the adapter that the run continues; undeclared if there is none.
-task::TaskConfig task_of_start(const InitFlags& flags) {
-  const std::string start = flags.start.empty() ? flags.setting("adapter.start") : flags.start;
-  if (start.empty()) return {};
-  const auto run = find_run(start);
-  const auto record = federation::read_adapter_record(run ? *run : std::filesystem::path{start});
-  return record && *record ? (*record)->task : task::TaskConfig{};
 }
 
 /// Takes no model if the notes turn out to have labels.

@@ -10,7 +10,9 @@
 #include "cli/support/output.hpp"
 #include "cli/support/terminal_user.hpp"
 #include "common/shipped_files.hpp"
+#include "federation/adapter/adapter_record.hpp"
 #include "model/files/open_weights.hpp"
+#include "settings/run_lookup.hpp"
 #include "task/config/task_type.hpp"
 #include "task/names/name_table.hpp"
 
@@ -109,6 +111,14 @@ Result<std::string> ask_for_model() {
     if (config) return spec;
     std::cerr << config.error().detail << '\n';
   }
+}
+
+task::TaskConfig task_of_start(const StudyAnswers& flags) {
+  const std::string start = flags.start.empty() ? flags.setting("adapter.start") : flags.start;
+  if (start.empty()) return {};
+  const auto run = find_run(start);
+  const auto record = federation::read_adapter_record(run ? *run : std::filesystem::path{start});
+  return record && *record ? (*record)->task : task::TaskConfig{};
 }
 
 bool can_do_without_encoder(const StudyAnswers& flags) {
