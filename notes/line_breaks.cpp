@@ -59,7 +59,8 @@ std::string with_plain_breaks(std::string_view note, StructureRules rules) {
   for (const RE2* form : {&other, &escaped}) {
     for (const auto [begin, end] : matched_places(plain, *form))
       plain.replace(begin, end - begin, end - begin, ' ')[end - 1] = '\n';
-    if (trim_spaces(plain).find_first_of("\r\n") != note.npos) return plain;
+    const std::string_view text = trim_spaces(plain);
+    if (text.find('\n') != text.npos || text.find('\r') != text.npos) return plain;
   }
   const std::vector<TextPlace> strays = matched_places(plain, stray);
   strays.size() < 2 ? break_at_gaps(plain) : break_at_stops(plain, strays);

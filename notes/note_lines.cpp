@@ -31,10 +31,11 @@ bool begins_with_box(std::string_view line) {
 namespace {
 
 std::vector<NoteLine> split_lines(std::string_view note) {
+  const auto is_break = [](char c) { return c == '\r' || c == '\n'; };
   std::vector<NoteLine> lines;
   for (std::size_t paragraph = 0; !note.empty();) {
-    const std::string_view whole = note.substr(0, note.find_first_of("\r\n")),
-                           text = trim_spaces(whole);
+    const std::string_view whole{note.begin(), std::ranges::find_if(note, is_break)},
+        text = trim_spaces(whole);
     // Files that were converted twice end their lines with CR CR LF.
     const std::size_t feed = note.substr(0, whole.size() + 3).find_first_not_of('\r', whole.size());
     const bool has_feed = feed != note.npos && note[feed] == '\n';

@@ -102,7 +102,8 @@ class TermList::Search {
  private:
   // A large list exceeds the processor's caches, so the first steps of later walks are loaded
   // early.
-  void prefetch(std::size_t first, const auto& address_of) const {
+  // GCC removes the call unless it is inlined.
+  [[gnu::always_inline]] void prefetch(std::size_t first, const auto& address_of) const {
     std::uint64_t key = 0;
     for (std::size_t at = first; at < std::min(first + 3, tokens_.size()); ++at)
       __builtin_prefetch(address_of(key = extended_key(key, tokens_[at].key)));
