@@ -35,7 +35,11 @@ class NameCollector {
     for (auto at = first; at != last; ++at) {
       const FieldLabel& own = at->second;
       if (!field.empty() && !own.field.empty() && own.field != lower(field)) continue;
-      entries.insert(fmt::format("{}: {}", own.label, name));
+      std::string entry = fmt::format("{}: {}", own.label, name);
+      // A cell may be wrapped or hold a tab, and a configuration takes no control character.
+      std::ranges::replace_if(
+          entry, [](unsigned char c) { return c < ' '; }, ' ');
+      entries.insert(std::move(entry));
       named.insert(own.label);
       is_found = true;
     }

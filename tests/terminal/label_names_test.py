@@ -15,7 +15,8 @@ SITES = {"C34": "Tumour of the BRONCHUS", "C50": "Lesion in the\nleft bréast", 
 NAMES = """Field;Value;Name;Pattern
 site;c34;Malignant neoplasm of bronchus (any lobe)
 site;C50;Malignant neoplasm of breasts
-site;C18;Malignant neoplasm of colon
+site;C18;"Malignant neoplasm
+of colon"
 site;C99;Not among the labels
 t;T4;;invades (the )?wall
 """
