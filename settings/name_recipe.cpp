@@ -6,7 +6,7 @@
 #include "model/files/open_weights.hpp"
 #include "settings/open_settings.hpp"
 #include "settings/recipe.hpp"
-#include "task/config/name_layout.hpp"
+#include "task/config/encoder_share.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -18,6 +18,8 @@ constexpr double least_selection_signal = 2000, selection_signal_per_label = 120
 constexpr double largest_name_step = 20, name_step_times_noise = 0.025;
 /// With larger steps, a hospital's few patients would overwrite what a study has taught.
 constexpr double own_model_step = 6;
+/// The larger the encoder's share, the smaller the steps that do best on development splits.
+constexpr double encoder_curvature = 1.3;
 
 bool is_derived_setting(const federation::FederationConfig& config, const char* key) {
   return std::ranges::count(config.derived, key, &federation::DerivedSetting::key) > 0;
@@ -99,9 +101,12 @@ void apply_name_recipe(const Document& document, federation::FederationConfig& c
 }
 
 double name_step_size(const federation::FederationConfig& config, std::size_t hospitals) {
+  const double share = task::encoder_share(config.task);
+  const double damping = 1 + encoder_curvature * share * share;
   if (!is_private(config.privacy))
-    return config.adapter.start.empty() ? largest_name_step : own_model_step;
-  return std::min(largest_name_step, name_step_times_noise / step_noise(config, hospitals));
+    return (config.adapter.start.empty() ? largest_name_step : own_model_step) / damping;
+  return std::min(largest_name_step, name_step_times_noise / step_noise(config, hospitals)) /
+         damping;
 }
 
 Status check_name_features(const Document& document, const federation::FederationConfig& config) {

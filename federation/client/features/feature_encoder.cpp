@@ -9,6 +9,7 @@
 #include "federation/client/features/feature_bounds.hpp"
 #include "model/core/model_fingerprint.hpp"
 #include "model/transformer/transformer.hpp"
+#include "task/config/encoder_share.hpp"
 #include "task/heads/head.hpp"
 
 namespace hippocrypt::federation {
@@ -25,7 +26,7 @@ Result<std::shared_ptr<const Whitening>> fit_whitening(const FeatureSource& sour
   const task::TaskConfig& task = source.config.task;
   // The states of the model "none" are zero, which any whitening around zero leaves so.
   for (std::size_t row = 0; !task.uses_encoder && row < 2; ++row) rows(row, 0) = row == 0 ? 1 : -1;
-  const double scale = task.matches_names() ? double{task::NameLayout::encoder_scale()} : 1;
+  const double scale = task.matches_names() && task.uses_encoder ? task::encoder_share(task) : 1;
   HIPPOCRYPT_TRY(Whitening fitted, Whitening::fit(std::move(rows), ridge_share, scale));
   return std::make_shared<const Whitening>(std::move(fitted));
 }
