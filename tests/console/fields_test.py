@@ -37,6 +37,34 @@ class RegistryTest(unittest.TestCase):
         # The browser logs the refusal that leads to the question about public labels.
         self.assertEqual([one for one in self.browser.complaints() if "/api/drafts - " not in one], [])
 
+    def test_names_need_no_encoder(self) -> None:
+        browser = self.browser
+        (self.files / "labelled.csv").write_text("mrn,text,label\n" + "".join(
+            f"{i},Seen in week {i}. It is in the {('lung.,C34', 'colon.,C18')[i % 2]}\n" for i in range(40)))
+        (self.files / "names.csv").write_text("value,name\nC34,lung\nC18,colon\n")
+        browser.choose_file(self.files / "labelled.csv")
+        browser.fill("hospital", "north")
+        browser.click("Next")
+        browser.click("for trying things out")
+        browser.click("No model")
+        browser.choose_file(self.files / "names.csv", "names-upload")
+        browser.wait(lambda: browser.find("input[name=names]").get_attribute("value") or None, "the uploaded names")
+        check_screen(browser, "wizard-names")
+        browser.click("Next")
+        for name, value in (("patients", "40"), ("epsilon", "8")):
+            browser.fill(name, value)
+        browser.click("They identify nobody")
+        browser.see("Epsilon after each round")
+        browser.click("Next")
+        browser.see("Memory")
+        browser.click("Start")
+        browser.click("Use the model")
+        browser.fill("note", "Seen today. A tumour of the colon.")
+        browser.click("Classify")
+        browser.see("C18")
+        check_screen(browser, "note-evidence")
+        self.assertEqual(browser.texts("mark"), ["A tumour of the colon."])
+
     def join_the_registry(self) -> None:
         browser = self.browser
         browser.choose_file(self.files / "notes.csv")
