@@ -67,7 +67,8 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   if (models.terms && plan.models.empty()) {
     input.request.task = models.task();
     HIPPOCRYPT_TRY(auto documents, task.known_documents(plan.scored.notes, models.task()));
-    task::ScoredModel& list = input.models.emplace_back(input.request, std::move(documents));
+    task::ScoredModel& list =
+        input.models.emplace_back(task::ScoredModel{input.request, std::move(documents)});
     list.name = "list alone";
     HIPPOCRYPT_TRY_VOID(answer_question(models, list, progress, stop));
     examples = examples_of(models, list, plan.scored.notes, plan.scored.keys);

@@ -215,12 +215,12 @@ void TermList::finish() {
   std::ranges::sort(entries_, [&](const Entry& a, const Entry& b) {
     return a.key != b.key ? a.key < b.key : rank(a) < rank(b);
   });
-  const auto repeats = std::ranges::unique(entries_, [&](const Entry& a, const Entry& b) {
+  const auto is_repeat = [&](const Entry& a, const Entry& b) {
     if (a.key != b.key || b.term == no_term) return a.key == b.key;
     return rank(a) == rank(b) ||
            (terms_[a.term].kind == terms_[b.term].kind && terms_[a.term].capitals == 0);
-  });
-  entries_.erase(repeats.begin(), repeats.end());
+  };
+  entries_.erase(std::unique(entries_.begin(), entries_.end(), is_repeat), entries_.end());
   entries_.shrink_to_fit();
   shift_ = std::countl_zero(std::uint64_t{entries_.size() + 1});
   starts_.assign((UINT64_MAX >> shift_) + 2, 0);
@@ -231,7 +231,8 @@ void TermList::finish() {
 std::span<const TermList::Entry> TermList::entries_with(std::uint64_t key) const {
   const std::span near{entries_.data() + starts_[key >> shift_],
                        entries_.data() + starts_[(key >> shift_) + 1]};
-  return std::ranges::equal_range(near, key, {}, &Entry::key);
+  return {std::ranges::lower_bound(near, key, {}, &Entry::key),
+          std::ranges::upper_bound(near, key, {}, &Entry::key)};
 }
 
 bool TermList::fits_case(std::uint32_t term, std::string_view written) const {

@@ -14,10 +14,12 @@ TEST_F(ApiRunTest, EvidenceLiesInTheCallersNotes) {
     table += fmt::format("p{0},Report {0} is of the {1}.,{1}\n", i, i % 2 == 0 ? "lung" : "colon");
   write("notes.csv", table);
   write("sites.toml",
-        "[model]\npath = 'none'\n[task]\ntype = 'classification'\nlabels = ['colon', 'lung']\n"
-        "case = 'patient'\n[training]\nrecipe = 4\n[privacy]\ninternal = true\npatients = 60\n"
-        "ledger_home = 'home'\n[encryption]\noracle = 'plain-int8'\n"
-        "[[hospital]]\nname = 'north'\nnotes = 'notes.csv'\n");
+        "[model]\npath = '" + in_source("data/encoder") +
+            "'\n"
+            "[task]\ntype = 'classification'\nlabels = ['colon', 'lung']\n"
+            "case = 'patient'\n[training]\nrecipe = 4\n[privacy]\ninternal = true\npatients = 60\n"
+            "ledger_home = 'home'\n[encryption]\noracle = 'plain-int8'\n"
+            "[[hospital]]\nname = 'north'\nnotes = 'notes.csv'\n");
   options_.runs = folder() / "runs";
   const auto run = hippocrypt::train(succeeded(Config::load(folder() / "sites.toml")), options_);
   ASSERT_TRUE(run) << run.error().detail;

@@ -80,7 +80,7 @@ TEST_F(ConfigTest, RefusesAFolder) {
 }
 
 TEST_F(ConfigTest, RefusesAFileThatIsTooLarge) {
-  expect_error(load_text(std::string((1U << 20) + 1, '#')), {"cannot be read"});
+  expect_error(load_text(std::string((1U << 24) + 1, '#')), {"cannot be read"});
 }
 
 TEST_F(ConfigTest, NamesTheLineOfASyntaxError) {

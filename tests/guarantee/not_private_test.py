@@ -14,7 +14,7 @@ from front_end import PATIENCE_S, FrontEndTest, Terminal
 from program import PROGRAM, SOURCE
 
 MARK = "hippocrypt-model:not-private-own"
-INIT = ("init", f"--model={SOURCE}/data/encoder", "--hospital=st-anna", "--effort=quick")
+INIT = ("init", f"--model={SOURCE}/data/encoder", "--hospital=st-anna", "--effort=quick", "--set=training.recipe=3")
 PRIVATE = ("--epsilon=8", "--patients=50", "--rounds=2")
 LABELS = ("--notes=notes.csv", "--labels", "cough", "fever")
 

@@ -20,7 +20,7 @@ class NamesTest(StudyTest):
         (self.folder / "names.csv").write_text(NAMES)
         self.at("centre", "study", "create", "heart", "--aggregator", free_address(), "--hospital", *HOSPITALS,
                 "--effort=quick", "--task=classification", "--fields=site,t,habit", f"--labels={LABELS}",
-                "--names=../names.csv", "--case=patient", "--epsilon=30", "--patients=150", "--rounds=32",
+                "--names=../names.csv", "--set=task.case=patient", "--epsilon=30", "--patients=150", "--rounds=32",
                 "--set=task.selected_words=true")
         (self.folder / "names.csv").unlink()
         for i, name in enumerate(HOSPITALS):
@@ -31,7 +31,8 @@ class NamesTest(StudyTest):
         self.train(self.aggregator())
         adapters = [path.read_bytes() for path in self.folder.rglob("adapter/adapter_model.safetensors")]
         self.assertEqual((len(adapters), len(set(adapters))), (4, 1))
-        rows = json.loads(self.at("st-anna", "classify", "../riverside.csv", "--run=heart", "--format=json", "-q"))
+        self.at("st-anna", "classify", "../riverside.csv", "--run=heart", "-o", "../rows.json")
+        rows = json.loads((self.folder / "rows.json").read_text())
         self.assertEqual([(row["site"], row["t"], row["habit"]) for row in rows],
                          [(note["site"], note["t"], note["habit"]) for note in reports(range(1000, 1150))[::2]])
         self.environment |= {"PYTHONPATH": str(SOURCE / "python"), "HIPPOCRYPT_PROGRAM": str(PROGRAM)}

@@ -29,7 +29,7 @@ class TrainedHeadsTest(ProgramTest):
         for name, own in (("a", lines[::2]), ("b", lines[1::2]), ("held", lines[::5])):
             (self.folder / f"{name}.jsonl").write_text("".join(own))
         self.succeed("init", "--model", ENCODER, "--notes", "a.jsonl", "b.jsonl", "--epsilon=50", "--patients=100",
-                     "--practice", "--effort=quick", "--output=run.toml")
+                     "--practice", "--effort=quick", "--set=training.recipe=3", "--output=run.toml")
         self.succeed("simulate", "run.toml", *flags)
         return self.stored("verdict")
 
