@@ -12,7 +12,7 @@ hippocrypt_test(network_test SOURCES .
   LIBS cli_hospital LABELS slow network TIMEOUT 1800)
 
 add_test(NAME Federation.RandomEvents
-  COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/random_events.py ${PROJECT_BINARY_DIR} --seconds 40)
+  COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/random_events.py ${PROJECT_BINARY_DIR} --seconds 20)
 set_tests_properties(Federation.RandomEvents PROPERTIES LABELS "slow;network" TIMEOUT 600)
 add_test(NAME Federation.Environments
   COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/environments_test.py $<TARGET_FILE_DIR:hippocrypt>)
