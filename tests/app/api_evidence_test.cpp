@@ -4,6 +4,7 @@
 
 #include "hippocrypt/model.hpp"
 #include "tests/app/api_fixture.hpp"
+#include "tests/support/paths.hpp"
 
 namespace hippocrypt::app {
 namespace {
