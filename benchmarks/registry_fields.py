@@ -157,17 +157,18 @@ class Benchmark:
         labels = [f"{field}={value}" for field in FIELDS
                   for value in sorted({row[field] for row in self.registry.values()} - {""})]
         bound = round(max(sum(one["hospital"] == name for one in self.train) for name in names) + 49, -2)
+        scored = sorted({one["hospital"] for one in self.scored} & set(names))  # Own models need held-out reports.
         table: dict[str, list[list[float]]] = {"alone": [], "study": [], "own": []}
         for seed in range(self.options.seeds):
             study = self.run(f"twenty-{seed}", "--notes", *files, *self.labelled(*FIELDS), *self.names, *QUICK,
                              "--labels", ",".join(labels), "--patients", bound, "--set", "privacy.noise=shared",
                              command="simulate")
-            for name in names:
+            for name in scored:
                 if not (self.options.work / f"runs/{study}-{name}-alone/adapter").exists():
                     self.call("train", "--internal", study, "--hospital", name)
             for model, rows in table.items():
-                runs = [study if model == "study" else f"{study}-{name}-{model}" for name in names]
-                rows.append([self.pooled(list(zip(runs, files, strict=True))),
+                runs = [study if model == "study" else f"{study}-{name}-{model}" for name in scored]
+                rows.append([self.pooled([(run, f"{name}.csv") for run, name in zip(runs, scored, strict=True)]),
                              self.pooled([(run, others) for run in set(runs)])])
         for model, rows in table.items():
             print_row(model, [statistics.median(column) for column in zip(*rows, strict=True)])
