@@ -1,32 +1,42 @@
 #include "actors/in_process_model.hpp"
 
-#include "base/parallel.hpp"
+#include "federation/common/needed_for_run.hpp"
 #include "protocol/in_process_transport.hpp"
 
 namespace hippocrypt::actors {
 
+Result<LocalServer> LocalServer::start(const federation::EncryptionConfig& encryption,
+                                       const federation::ServerConfig& settings,
+                                       model::ModelBundle& bundle, federation::ServerStart start) {
+  LocalServer out;
+  if (!encryption.uses_server()) return out;
+  HIPPOCRYPT_TRY_VOID(federation::convert_for_server(encryption, bundle));
+  HIPPOCRYPT_CHECK(bundle.converted.has_value(), "a blind server needs the whole model");
+  const protocol::NeededProducts needed = start.needed;
+  out.access.observer = start.observer;
+  HIPPOCRYPT_TRY(auto server, start_product_server(encryption, settings, bundle.model.config,
+                                                   bundle.converted->frozen, std::move(start)));
+  out.note = std::move(server.note);
+  out.service = std::move(server.service);
+  out.transport = std::make_unique<protocol::InProcessTransport>(out.service);
+  out.access.transport = out.transport.get();
+  out.access.hints = std::make_shared<protocol::SharedHints>(std::move(server.hints), needed);
+  return out;
+}
+
 Result<InProcessModel> InProcessModel::create(const federation::FederationConfig& config,
                                               model::ModelBundle bundle,
-                                              const RandomFactory& random) {
-  const federation::EncryptionConfig& encryption = config.encryption;
-  if (encryption.blind_head && !bundle.engine) model::offer_head(bundle.model);
-  HIPPOCRYPT_TRY(auto residuals, residuals_for(encryption, bundle, machine_threads()));
-  HIPPOCRYPT_TRY(auto key, check_key_for(encryption, bundle));
-  InProcessModel out;
-  if (encryption.uses_server()) {
-    HIPPOCRYPT_TRY(
-        auto server,
-        start_product_server(encryption, config.server, config.model.path.string(),
-                             bundle.model.config, weights_for_server(encryption, bundle.model.base),
-                             make_random(random, "blind server")));
-    out.server_note = std::move(server.note);
-    out.service = std::move(server.service);
-    out.server = std::make_unique<protocol::InProcessTransport>(out.service);
-  }
-  HIPPOCRYPT_TRY(out.model, federation::SharedModel::create(encryption, std::move(bundle),
-                                                            std::move(residuals), out.server.get(),
-                                                            nullptr, std::move(key)));
-  return out;
+                                              const RandomFactory& random,
+                                              const WorkObserver& observer) {
+  federation::ServerStart start{needed_for_training(config, bundle.model.config->blocks)};
+  start.observer = observer;
+  if (config.encryption.uses_server()) start.random = make_random(random, "blind server");
+  HIPPOCRYPT_TRY(auto local,
+                 LocalServer::start(config.encryption, config.server, bundle, std::move(start)));
+  HIPPOCRYPT_TRY(auto model, federation::SharedModel::create(config.encryption, std::move(bundle),
+                                                             local.access));
+  return InProcessModel{std::move(model), std::move(local.service), std::move(local.transport),
+                        std::move(local.note)};
 }
 
 }  // namespace hippocrypt::actors

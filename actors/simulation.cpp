@@ -43,7 +43,8 @@ Result<SharedStart> make_start(const SimulationOptions& options) {
   SharedStart start{std::move(adapter), model::model_fingerprint(bundle)};
   if (workers < config.hospitals.size())
     start.slots = std::make_shared<federation::WorkSlots>(workers);
-  HIPPOCRYPT_TRY(start.shared, InProcessModel::create(config, std::move(bundle), options.random));
+  HIPPOCRYPT_TRY(start.shared, InProcessModel::create(config, std::move(bundle), options.random,
+                                                      watcher.observer()));
   if (start.shared.service)
     options.note(Notice::info("backend", start.shared.server_note), "blind server");
   return start;

@@ -29,6 +29,12 @@ Hash256 Sha256::finish() {
   return out;
 }
 
+Hash256 Sha256::so_far() const {
+  Sha256 copy;
+  HIPPOCRYPT_CHECK(EVP_MD_CTX_copy_ex(copy.context_.get(), context_.get()) == 1);
+  return copy.finish();
+}
+
 Hash256 sha256(ByteView bytes) { return Sha256{}.add(bytes).finish(); }
 
 }  // namespace hippocrypt

@@ -23,6 +23,8 @@ class Sha256 {
   Sha256& add_field(std::string_view text) { return add_field(as_bytes(text)); }
   Sha256& add_u64(std::uint64_t value);
   Hash256 finish();
+  /// Returns the hash of what was added so far, to which more may be added.
+  Hash256 so_far() const;
 
  private:
   std::unique_ptr<evp_md_ctx_st, void (*)(evp_md_ctx_st*)> context_;

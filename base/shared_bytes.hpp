@@ -44,4 +44,8 @@ bool same_bytes(ByteView a, ByteView b);
 /// `limit_bytes`).
 Result<SharedBytes> map_file(const std::filesystem::path& path, std::size_t limit_bytes);
 
+/// Lets the pages of `bytes` leave this process until they are read again, if they are a part of a
+/// mapped file. The system may keep them in its page cache.
+void release_mapped_pages(ByteView bytes);
+
 }  // namespace hippocrypt

@@ -57,13 +57,13 @@ def torch_gradient(model: nn.Module, sentences: list[Sentence]) -> Gradient:
 
 
 def program_gradient(program: Program, files: ModelFiles, start: Path, sentences: list[Sentence],
-                     oracle: str) -> Gradient:
+                     oracle: str, *settings: str) -> Gradient:
     """Returns what one step of SGD at rate 1, without noise, subtracts from the adapter."""
     config = program.configure(files.folder, [each.note for each in sentences],
                                "run.steps_per_round = 1", 'adapter.mode = "lora"',
                                'training.optimizer = "sgd"', "training.learning_rate = 1.0",
                                "privacy.noise_multiplier = 0", f"privacy.clip = {CLIP}",
-                               "secagg.enabled = false")
+                               "secagg.enabled = false", *settings)
     run = program.train("simulate", config, "--oracle", oracle, "--continue", start)
     before, after = (load_file(folder / "adapter_model.safetensors")
                      for folder in (start, run.folder / "adapter"))
@@ -84,13 +84,17 @@ def print_row(label: str, oracle: str, figures: list[float]) -> None:
     print(f"  {label:<22}{oracle:<11}" + "".join(f"{figure:9.4f}" for figure in figures))
 
 
-def compare_gradients(program: Program, files: ModelFiles, model: nn.Module, notes: list[Note],
-                      arguments: argparse.Namespace) -> None:
+def save_random_start(model: nn.Module, folder: Path) -> Path:
     for name, value in model.named_parameters():
         if "lora_B" in name:
             nn.init.normal_(value, std=B_DEVIATION)
-    start = program.folder / "start"
-    model.save_pretrained(start, save_embedding_layers=False)
+    model.save_pretrained(folder, save_embedding_layers=False)
+    return folder
+
+
+def compare_gradients(program: Program, files: ModelFiles, model: nn.Module, notes: list[Note],
+                      arguments: argparse.Namespace) -> None:
+    start = save_random_start(model, program.folder / "start")
 
     def measure_group(label: str, group: list[Sentence], oracles: list[str]) -> list[list[float]]:
         reference = torch_gradient(model, group)

@@ -67,7 +67,7 @@ Section small_batch_section(const Options& options) {
   PhaseTimer timer{steady_seconds};
   const model::Transformer transformer{
       (*rig)->config(), (*rig)->client(), (*rig)->oracle(), {threads, &timer}};
-  const double other_bytes = static_cast<double>((*rig)->server_weight_bytes()) / 2 +
+  const double other_bytes = static_cast<double>(model::parameter_counts((*rig)->config()).frozen) +
                              static_cast<double>((*rig)->client().output_head().size()) * 4;
   for (const std::size_t tokens : {1U, 16U, 256U}) {
     const model::Batch batch = (*rig)->batch(1, tokens);

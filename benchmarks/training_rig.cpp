@@ -53,29 +53,20 @@ Result<std::unique_ptr<TrainingRig>> TrainingRig::create(const model::ModelLiter
   if (options.model.empty()) {
     HIPPOCRYPT_TRY(const auto config, model::ModelConfig::create(shape));
     std::unique_ptr<TrainingRig> rig{new TrainingRig{config, random_client(config), threads}};
-    HIPPOCRYPT_TRY_VOID(rig->start(
-        [config]() -> Result<protocol::ServedWeights> {
-          return protocol::ServedWeights::of(config, random_base(config));
-        },
-        options));
+    HIPPOCRYPT_TRY_VOID(rig->start(model::FrozenWeights::of(config, random_base(config)), options));
     return rig;
   }
   HIPPOCRYPT_TRY(model::Model model, model::open_weights(options.model));
   std::unique_ptr<TrainingRig> rig{new TrainingRig{model.config, std::move(model.client), threads}};
   HIPPOCRYPT_TRY_VOID(
-      rig->start([served = protocol::ServedWeights::of(model.config, std::move(model.base))]()
-                     -> Result<protocol::ServedWeights> { return served; },
-                 options));
+      rig->start(model::FrozenWeights::of(model.config, std::move(model.base)), options));
   return rig;
 }
 
-Status TrainingRig::start(protocol::Deployment::WeightSource weights, const Options& options) {
+Status TrainingRig::start(model::FrozenWeights weights, const Options& options) {
   const auto params = crypto::Params::named("rlwe2048").value();
   const auto key = std::make_shared<protocol::CheckKey>();
-  {
-    HIPPOCRYPT_TRY(const auto served, weights());
-    HIPPOCRYPT_TRY(*key, protocol::CheckKey::draw(served.base, {}, random_, threads_));
-  }
+  HIPPOCRYPT_TRY(*key, protocol::CheckKey::draw(weights, config_->blocks, random_, threads_));
   HIPPOCRYPT_TRY(auto deployment,
                  protocol::Deployment::create(config_, std::move(weights),
                                               {.params = params,
@@ -85,7 +76,12 @@ Status TrainingRig::start(protocol::Deployment::WeightSource weights, const Opti
                                               random_));
   deployment_ = std::move(deployment);
   transport_ = std::make_unique<protocol::InProcessTransport>(deployment_);
-  HIPPOCRYPT_TRY(setup_, protocol::ServerSetup::fetch(*transport_, params, config_));
+  const auto hints = std::make_shared<protocol::SharedHints>(
+      [this](const protocol::ProductIds& ids) {
+        return deployment_->service()->setup().hints(ids);
+      },
+      protocol::NeededProducts{});
+  HIPPOCRYPT_TRY(setup_, protocol::ServerSetup::fetch(*transport_, params, config_, hints));
   timer_ = std::make_unique<PhaseTimer>(steady_seconds);
   oracle_ = std::make_unique<protocol::EncryptedOracle>(
       setup_, *transport_, random_,

@@ -36,7 +36,6 @@ class TrainingRig {
   const model::ClientWeights& client() const { return client_; }
   /// Seconds of every phase so far.
   std::map<std::string, double, std::less<>> phase_seconds() const { return timer_->seconds(); }
-  std::size_t server_weight_bytes() const { return deployment_->service()->weight_bytes(); }
 
   /// Random tokens in sequences of `length`, every token predicted.
   model::Batch batch(std::size_t sequences, std::size_t length) const;
@@ -50,7 +49,7 @@ class TrainingRig {
 
  private:
   TrainingRig(model::ModelConfig config, model::ClientWeights client, std::size_t threads);
-  Status start(protocol::Deployment::WeightSource weights, const Options& options);
+  Status start(model::FrozenWeights weights, const Options& options);
 
   const model::ModelConfig config_;
   const model::ClientWeights client_;

@@ -56,6 +56,8 @@ Status check_head(const Document& document, const federation::FederationConfig& 
         {"privacy.dp_forward", config.dp_forward.has_value()},
         {"training.backprop", config.training.backprop != federation::Backprop::exact},
         {"training.hidden_states", config.training.hidden_states == federation::StateKeeping::keep},
+        {"training.max_hospital_tokens", config.training.max_hospital_tokens > 0},
+        {"encryption.local_layers", config.encryption.local_layers > 0},
         {"encryption.two_trips", config.encryption.two_trips},
         {"encryption.blind_head", config.encryption.blind_head}}) {
     if (!is_used) continue;

@@ -87,7 +87,7 @@ class Bench {
     out_.set_up_seconds = all.seconds();
     if (config.head.rounds > 0) HIPPOCRYPT_TRY_VOID(time_head());
     if (!config.trains_lora()) return out_;
-    HIPPOCRYPT_TRY_VOID(config.encryption.uses_server() ? time_padded_steps() : time_local_steps());
+    HIPPOCRYPT_TRY_VOID(steps_ask_server(config, shape) ? time_padded_steps() : time_local_steps());
     return out_;
   }
 
@@ -285,6 +285,7 @@ class Bench {
     const double all = tokens_of(options_.config);
     keep_one_lot(plan);
     config.privacy.patients = plan.data.train.size();
+    config.training.max_hospital_tokens = federation::stored_tokens(plan.data.train);
     config.training.hidden_states = federation::StateKeeping::keep;
     prepared_share_ = tokens_of(config) / all;
   }

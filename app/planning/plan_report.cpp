@@ -67,6 +67,20 @@ std::string traffic_table(const RunPlan& plan) {
   return table.str();
 }
 
+std::string server_text(const RunPlan& plan) {
+  std::string text = fmt::format(
+      "and once, before the first round, {} of hints (precomputed decryption data) to each "
+      "hospital{}\n{:.0f} % of the tokens that the blind server gets are padding\n",
+      planned_bytes_text(plan.server.setup.both()),
+      plan.command == PlannedFor::join ? ", unless it computes them" : "", 100 * plan.padding);
+  if (plan.all_layers_bytes == 0) return text;
+  return text + fmt::format(
+                    "{}; with an adapter on all layers, each hospital's traffic would be {}\n",
+                    plan.server.step.both() == 0 ? "each note crosses the server once"
+                                                 : "the layers below the adapter are computed once",
+                    planned_bytes_text(plan.all_layers_bytes));
+}
+
 /// After "N hospital".
 std::string command_text(const RunPlan& plan) {
   switch (plan.command) {
@@ -143,8 +157,9 @@ std::string memory_text(const RunPlan& plan) {
   if (plan.config.encryption.engine.is_external()) return "without the worker, which has the model";
   const auto& memory = plan.memory;
   if (plan.command == PlannedFor::join) {
-    return fmt::format("{} while the model is opened, {} for a micro-batch; estimated",
-                       planned_bytes_text(memory.model), planned_bytes_text(memory.working));
+    return fmt::format("{} for the model, {} for a micro-batch; estimated",
+                       planned_bytes_text(memory.model + memory.shared),
+                       planned_bytes_text(memory.working));
   }
   if (plan.calibration) {
     const Calibration& calibration = *plan.calibration;
@@ -157,8 +172,8 @@ std::string memory_text(const RunPlan& plan) {
                        planned_bytes_text(calibration.hospital_bytes), idle);
   }
   return fmt::format("{} for the model, {} for the server, {} for each hospital; estimated",
-                     planned_bytes_text(memory.model), planned_bytes_text(memory.server),
-                     planned_bytes_text(memory.working));
+                     planned_bytes_text(memory.model + memory.shared),
+                     planned_bytes_text(memory.server), planned_bytes_text(memory.working));
 }
 
 std::string machine_text(const RunPlan& plan) {
@@ -294,13 +309,7 @@ std::string plan_text(const RunPlan& plan) {
       plan.config.encryption.backend_name(), plan.values);
   text += plan_task_text(plan.config.task) + derived_text(plan) + efforts_text(plan) +
           warnings_text(plan) + head_plan_text(plan) + traffic_table(plan);
-  if (plan.config.encryption.uses_server()) {
-    text += fmt::format(
-        "and once, before the first round, {} of hints (precomputed decryption data) to each "
-        "hospital{}\n",
-        planned_bytes_text(plan.server.setup.both()),
-        plan.command == PlannedFor::join ? ", unless it computes them" : "");
-  }
+  if (plan.config.encryption.uses_server()) text += server_text(plan);
   text += '\n' + planned_budgets_text(plan);
   text += privacy::claim_line(to_string(plan.config.privacy.unit)) +
           wrap_text(without_controls(planned_headline(plan.statement))) + "nothing was charged\n\n";
@@ -342,6 +351,8 @@ ordered_json plan_json(const RunPlan& plan) {
             {"step_hints", to_json(plan.server.step_hints)},
             {"round", to_json(plan.server_round())},
             {"evaluation", to_json(plan.server.evaluation)},
+            {"padding", plan.padding},
+            {"all_layers_bytes", plan.all_layers_bytes},
             {"run", to_json(products)}}},
           {"aggregator", {{"run", to_json(aggregator)}}},
           {"network", network_json(plan)},

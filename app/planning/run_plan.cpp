@@ -15,6 +15,7 @@
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
+#include "federation/client/backend/hidden_states.hpp"
 #include "federation/client/backend/run_engine.hpp"
 #include "federation/client/data/window_draw.hpp"
 #include "federation/client/features/feature_bounds.hpp"
@@ -74,6 +75,7 @@ class Outlook {
     for (const std::size_t i : planned(options_)) {
       HIPPOCRYPT_TRY_VOID(look_at(i, federation::text_codec(text), shape));
     }
+    if (config.encryption.uses_server()) HIPPOCRYPT_TRY_VOID(look_at_server(shape, hint_cache));
     out_.work.weights = static_cast<double>(model::parameter_counts(shape).total());
     out_.work.layers = static_cast<double>(shape->blocks);
     out_.work.tokens = batch_tokens();
@@ -111,6 +113,28 @@ class Outlook {
   /// Returns the expected tokens of a batch, as the mean over the hospitals.
   double batch_tokens() const { return batch_tokens_ / static_cast<double>(out_.hospitals.size()); }
 
+  /// Finds the share of padding, and what it would cost to do without kept states.
+  Status look_at_server(const model::ModelConfig& shape, std::optional<std::uint64_t> hint_cache) {
+    const auto& config = options_.config;
+    const auto room = federation::step_room(config.training, config.encryption);
+    const double stored = stored_tokens_ / static_cast<double>(out_.hospitals.size());
+    double used = batch_tokens() / static_cast<double>(room.passes * room.pass_tokens);
+    if (!config.trains_lora()) {
+      used = stored / static_cast<double>(feature_passes(config) * feature_pass_tokens(config));
+    } else if (!steps_ask_server(config, shape)) {
+      used = stored / static_cast<double>(hidden_state_passes(config) * room.pass_tokens);
+    }
+    out_.padding = std::max(0.0, 1 - used);
+    if (skipped_blocks(config, shape) == 0) return {};
+    federation::FederationConfig all = config;
+    all.adapter.blocks = "all";
+    all.encryption.local_layers = 0;
+    all.encryption.server_blocks = federation::left_open;
+    HIPPOCRYPT_TRY(const auto traffic, federation::server_traffic(all, shape, hint_cache));
+    out_.all_layers_bytes = (traffic.setup + traffic.products(config.lora_steps())).both();
+    return {};
+  }
+
   Status look_at(std::size_t hospital, const federation::TextCodec& codec,
                  const model::ModelConfig& shape) {
     const auto& config = options_.config;
@@ -124,6 +148,8 @@ class Outlook {
     batch_tokens_ +=
         std::min(plan.params.sampling_rate * static_cast<double>(plan.data.training_tokens()),
                  static_cast<double>(room.lot_capacity()));
+    stored_tokens_ += static_cast<double>(federation::stored_tokens(plan.data.train) +
+                                          federation::DataUnit{plan.data.heldout}.token_count());
     count_sequences(plan);
     count_features(config, plan.data, planned(options_).size(), out_.features);
     HospitalPlan found{config.hospitals[hospital].name, plan.data.report.warnings, {}, {}};
@@ -171,7 +197,7 @@ class Outlook {
   std::unique_ptr<federation::LocalPlan> first_plan_;
   double first_plan_seconds_ = 0;
   std::size_t largest_pass_ = 0;
-  double batch_tokens_ = 0;
+  double batch_tokens_ = 0, stored_tokens_ = 0;
   std::map<std::tuple<double, double, double, privacy::NeighbouringRelation>,
            federation::BudgetForecast>
       alike_;
@@ -183,7 +209,8 @@ Result<std::optional<PlacementTable>> plan_placement(PlanInputs& options) {
   HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
   if (!options.calibrate || config.encryption.engine.is_external() || !config.task.uses_encoder) {
     if (config.encryption.is_undecided())
-      config.encryption.server_blocks = least_server_blocks(config, shape);
+      config.encryption.server_blocks =
+          least_server_blocks(config, shape, options.site ? &options.site->file : nullptr);
     return std::optional<PlacementTable>{};
   }
   HIPPOCRYPT_TRY(const Survey found,

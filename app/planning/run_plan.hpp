@@ -59,6 +59,9 @@ struct RunPlan {
   std::size_t processors = 1;
   std::size_t values = 0;            ///< trained values of the adapter
   federation::ServerTraffic server;  ///< of each hospital
+  double padding = 0;                ///< the share of the tokens that a blind server gets
+  /// Holds one hospital's traffic with an adapter on all layers; 0 unless hidden states are kept.
+  std::uint64_t all_layers_bytes = 0;
   federation::MemoryForecast memory;
   StepWork work;
   FeatureWork features;

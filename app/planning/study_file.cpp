@@ -218,6 +218,26 @@ task::TaskConfig StudyAnswers::given_task(std::string_view type) const {
   return given;
 }
 
+bool send_notes_once(StudyAnswers& answers) {
+  constexpr std::size_t least_layers = 8;
+  const auto shape = model::open_config(answers.model);
+  if (!shape || (*shape)->is_encoder() || (*shape)->blocks < least_layers || !answers.start.empty())
+    return false;
+  for (const std::string& setting : answers.settings) {
+    for (const char* key : {"adapter.blocks", "adapter.start", "training.hidden_states", "engine.",
+                            "privacy.dp_forward", "encryption.blind_head", "encryption.oracle",
+                            "encryption.backend", "encryption.local_layers"}) {
+      if (setting.starts_with(key)) return false;
+    }
+  }
+  const std::size_t layers = (*shape)->blocks / 4;
+  answers.settings.push_back(fmt::format("adapter.blocks=\"last:{}\"", layers));
+  answers.settings.emplace_back("training.hidden_states=\"keep\"");
+  if (answers.oracle == "encrypted")
+    answers.settings.push_back(fmt::format("encryption.local_layers={}", layers));
+  return true;
+}
+
 std::string study_text(const StudyAnswers& answers, const std::vector<NotesSource>& sources,
                        const std::vector<HospitalName>& names) {
   const std::filesystem::path output{answers.output};

@@ -45,6 +45,11 @@ struct StudyAnswers {
   task::TaskConfig given_task(std::string_view type) const;
 };
 
+/// With a blind server, chooses an adapter on the last quarter of a decoder's layers and keeps the
+/// hidden states below it, so that each note crosses the server once. Returns false, and changes
+/// nothing, for a shallow model or if the answers decide any of that themselves.
+bool send_notes_once(StudyAnswers& answers);
+
 /// Returns the file for these hospitals, with `names` in the order of their `sources`.
 std::string study_text(const StudyAnswers& answers, const std::vector<NotesSource>& sources,
                        const std::vector<HospitalName>& names);

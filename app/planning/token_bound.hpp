@@ -1,5 +1,5 @@
 #pragma once
-// Suggests head.tokens, to which a hospital pads what it sends to a blind server.
+// Suggests the public bound on tokens, to which a hospital pads what it sends to a blind server.
 
 #include <cstdint>
 

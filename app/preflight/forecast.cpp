@@ -5,10 +5,12 @@
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/lot_packing.hpp"
+#include "federation/common/needed_for_run.hpp"
 #include "federation/plan/aggregator_traffic.hpp"
 #include "federation/plan/link_traffic.hpp"
 #include "federation/plan/memory_forecast.hpp"
 #include "federation/plan/server_traffic.hpp"
+#include "federation/server/product_server.hpp"
 #include "model/files/open_weights.hpp"
 #include "settings/site_config.hpp"
 
@@ -82,12 +84,15 @@ Result<SiteForecast> forecast_server(const SiteFile& site, const FederationConfi
   std::uint64_t opening = 0;
   for (const auto& each : site.server.models) {
     HIPPOCRYPT_TRY(const auto shape, model::open_config(each.path.string()));
-    HIPPOCRYPT_TRY(const auto traffic, federation::server_traffic(config, shape));
     const auto memory = federation::forecast_memory(config, shape, 0);
-    const double share = share_of(each.blocks, shape->blocks);
-    out.memory_bytes += static_cast<std::uint64_t>(share * static_cast<double>(memory.server));
-    out.disk_bytes += static_cast<std::uint64_t>(share * static_cast<double>(traffic.setup.down));
-    opening = std::max(opening, memory.program + memory.model);
+    const auto counts = model::parameter_counts(shape);
+    out.memory_bytes += memory.server;
+    const protocol::NeededProducts needed{
+        .first_backward = needed_for_training(config, shape->blocks).first_backward};
+    out.disk_bytes +=
+        federation::stored_server_bytes(config.encryption, shape, {needed, each.blocks});
+    opening = std::max(
+        opening, memory.program + value_bytes * (counts.client() + counts.frozen / shape->blocks));
   }
   out.memory_bytes += opening;
   return out;

@@ -30,6 +30,7 @@
 #include "federation/common/config_warnings.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/site_messages.hpp"
+#include "federation/server/product_server.hpp"
 #include "inference/scoring/count_details.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/source/open_model.hpp"
@@ -283,7 +284,8 @@ class Preflight {
     if (site.role == PartyRole::hospital)
       return check_disk(site.hospital.folder, bytes, "hints and state");
     if (site.role == PartyRole::aggregator) return check_disk(site.aggregator.runs, bytes, "runs");
-    const auto& cache = options_.config.server.hint_cache;
+    const auto shape = model::open_config(site.server.models.front().path.string());
+    const auto cache = shape ? hint_folder(options_.config.server, *shape) : "";
     if (cache.empty()) return skipped("disk", "no server.hint_cache: nothing is kept");
     return check_disk(cache, bytes, "hints");
   }

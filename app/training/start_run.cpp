@@ -234,10 +234,8 @@ class RunStarter {
   Status start_engine() {
     channel_.monitor().show("loading the model into the engine");
     if (resources_.engine) return {};
-    const federation::Watcher watcher{[this](const Notice& notice) { channel_.note(notice); },
-                                      [this] { return channel_.stop().load(); }};
     HIPPOCRYPT_TRY(resources_.engine, federation::start_engine(config().encryption.engine,
-                                                               config().model.path, watcher));
+                                                               config().model.path, watcher()));
     return {};
   }
 
@@ -247,7 +245,12 @@ class RunStarter {
                    place_blocks(request_.config, resumed_,
                                 request_.site ? &*request_.site : nullptr, &channel_.stop()));
     if (!choice.empty()) channel_.note(Notice::info("backend", std::move(choice)));
-    return {};
+    return check_room_for_server(config(), request_.site.has_value());
+  }
+
+  federation::Watcher watcher() {
+    return {[this](const Notice& notice) { channel_.note(notice); },
+            [this] { return channel_.stop().load(); }};
   }
 
   Status take_folder(const std::filesystem::path& folder) {
@@ -314,7 +317,8 @@ class RunStarter {
     engine.aggregator =
         connector_options(site.tls, site.hospital.aggregator, net::Role::aggregator);
     engine.servers = server_peers(site);
-    engine.hints = site_hints(site.hospital, engine.config);
+    engine.hints =
+        site_hints(site.hospital, engine.config, HintUse::training, watcher().observer());
     engine.folder = site.hospital.folder;
     engine.signing_key = site.hospital.signing_key;
     engine.shared_noise = site.hospital.shared_noise;

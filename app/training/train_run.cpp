@@ -360,8 +360,8 @@ Result<actors::RunResult> train_hospital(const TrainOptions& options) {
   }
   HIPPOCRYPT_TRY(auto start, training_start(options, bundle));
   note_full_lots(options, start.plan.params);
-  HIPPOCRYPT_TRY(auto local,
-                 actors::InProcessModel::create(config, std::move(bundle), options.random));
+  HIPPOCRYPT_TRY(auto local, actors::InProcessModel::create(config, std::move(bundle),
+                                                            options.random, watcher.observer()));
   if (local.server) options.note(Notice::info("backend", "blind server: " + local.server_note));
   if (!options.resume) {
     HIPPOCRYPT_TRY(folder, federation::create_run_folder(options.runs, config.run.name));

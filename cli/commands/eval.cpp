@@ -47,11 +47,16 @@ Result<Score> score_shown(const PerplexityFlags& flags, const std::vector<std::s
                  fmt::format("--window must be from 2 to {}, the model's context length",
                              opened.context_length())};
   }
+  // With a blind server, a single window can take minutes.
+  const bool in_percent = flags.model.backend.starts_with("encrypted") || !flags.model.site.empty();
+  const auto steps = [in_percent](const ScoreOptions::Progress& now) {
+    return in_percent ? static_cast<std::size_t>(100 * now.share_done) : now.windows_done;
+  };
   ScoreOptions::Progress shown;
   const auto show = [&](const ScoreOptions::Progress& now) {
-    if (now.windows_done == 0) return progress.begin("perplexity", now.windows);
-    progress.advance_tokens(now.windows_done - shown.windows_done,
-                            now.tokens_done - shown.tokens_done);
+    if (now.share_done == 0) return progress.begin("perplexity", in_percent ? 100 : now.windows);
+    if (steps(now) <= steps(shown)) return;
+    progress.advance_tokens(steps(now) - steps(shown), now.tokens_done - shown.tokens_done);
     shown = now;
   };
   auto score = opened.score(texts, {flags.window.value_or(0), flags.batch_tokens, show, stop});

@@ -23,6 +23,7 @@
 #include "cli/support/help.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
+#include "federation/client/features/feature_bounds.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "model/files/open_weights.hpp"
 #include "notes/note_file.hpp"
@@ -151,17 +152,18 @@ Result<federation::FederationConfig> write_study(const StudyAnswers& answers,
   return config;
 }
 
-/// Adds head.tokens for a blind server. It is taken from real notes only if the user asks.
+/// Adds the bound on tokens for a blind server. It is taken from real notes only if the user asks.
 Status add_token_bound(InitFlags& flags, const federation::FederationConfig& config) {
   // If the notes cannot be planned, `plan` says why.
   const auto found = suggest_token_bound(config);
   const std::uint64_t suggested = found ? *found : 0;
   if (!flags.is_practice && !flags.accepts_found) return ask_for_token_bound(flags, suggested);
   if (suggested == 0) return {};
-  flags.settings.push_back(fmt::format("head.tokens={}", suggested));
+  const char* const key = federation::token_bound_key(config.has_head());
+  flags.settings.push_back(fmt::format("{}={}", key, suggested));
   print_notice(Notice::info(
       "token_bound",
-      fmt::format("head.tokens = {} is rounded up from the notes, and the blind server will see it",
+      fmt::format("{} = {} is rounded up from the notes, and the blind server will see it", key,
                   suggested)));
   return {};
 }
@@ -254,7 +256,9 @@ Status init(InitFlags flags) {
     return Error{Errc::invalid_config,
                  flags.output + " exists already; remove it, or choose another name with --output"};
   }
-  const bool wants_token_bound = std::erase(flags.settings, "head.tokens=") == 0;
+  const bool wants_token_bound = std::erase(flags.settings, "head.tokens=") +
+                                     std::erase(flags.settings, "training.max_hospital_tokens=") ==
+                                 0;
   task::TaskConfig given = flags.given_task(flags.task_type);
   const task::TaskConfig of_start = task_of_start(flags);
   if (given == task::TaskConfig{} && flags.fields.label.empty()) {
@@ -286,6 +290,7 @@ Status init(InitFlags flags) {
   if (flags.is_internal && flags.patients.empty() && !flags.oracle.starts_with("encrypted"))
     flags.patients = std::to_string(survey.most_patients);
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(flags));
+  const bool sends_once = flags.oracle == "encrypted" && choose_last_layers(flags);
   auto config = write_study(flags, hospitals, names);
   if (!config && flags.task.is_declared() && given == task::TaskConfig{} &&
       flags.task.fields.empty() && !model::is_encoder(flags.model)) {
@@ -294,8 +299,8 @@ Status init(InitFlags flags) {
     flags.task = {};
     config = write_study(flags, hospitals, names);
   }
-  if (config && wants_token_bound && config->head.rounds > 0 && config->head.tokens == 0 &&
-      flags.oracle != "auto" && config->encryption.uses_server()) {
+  if (config && wants_token_bound && (config->head.rounds > 0 || sends_once) &&
+      config->token_bound() == 0 && flags.oracle != "auto" && config->encryption.uses_server()) {
     std::error_code ignored;
     std::filesystem::remove(flags.output, ignored);
     HIPPOCRYPT_TRY_VOID(add_token_bound(flags, *config));

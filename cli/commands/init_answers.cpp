@@ -11,6 +11,7 @@
 #include "cli/support/terminal_user.hpp"
 #include "common/shipped_files.hpp"
 #include "federation/adapter/adapter_record.hpp"
+#include "federation/client/features/feature_bounds.hpp"
 #include "model/files/open_weights.hpp"
 #include "settings/run_lookup.hpp"
 #include "task/config/task_type.hpp"
@@ -196,9 +197,22 @@ Status ask_for_token_bound(StudyAnswers& flags, std::uint64_t suggested) {
           ? ""
           : fmt::format("\nThese notes need {}, which the server learns if you enter it.",
                         suggested));
-  HIPPOCRYPT_TRY(const std::string bound, ask({"--set head.tokens=N", question.c_str()}));
-  if (!bound.empty()) flags.settings.push_back("head.tokens=" + bound);
+  const std::string key = federation::token_bound_key(model::is_encoder(flags.model));
+  const std::string flag = "--set " + key + "=N";
+  HIPPOCRYPT_TRY(const std::string bound, ask({flag.c_str(), question.c_str()}));
+  if (!bound.empty()) flags.settings.push_back(key + '=' + bound);
   return {};
+}
+
+bool choose_last_layers(StudyAnswers& flags) {
+  if (!send_notes_once(flags)) return false;
+  print_notice(Notice::info(
+      "last_layers",
+      fmt::format(
+          "adapter.blocks = {}, so that each note crosses the blind server once; an adapter "
+          "on all layers (--set adapter.blocks=all) learns more, with far more traffic",
+          flags.setting("adapter.blocks"))));
+  return true;
 }
 
 }  // namespace hippocrypt::cli

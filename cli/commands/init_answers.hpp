@@ -32,8 +32,12 @@ Status read_label_names(StudyAnswers& flags);
 /// Asks for epsilon and the patients where they are open. Errors: invalid_config.
 Status ask_for_privacy(StudyAnswers& flags);
 
-/// Asks for head.tokens, and adds it to the settings. It shows `suggested`, unless that is 0, but
-/// takes only what the user enters. It does nothing without a terminal. Errors: those of ask.
+/// Calls send_notes_once(), and says what it has chosen.
+bool choose_last_layers(app::StudyAnswers& flags);
+
+/// Asks for the public bound on tokens, and adds it to the settings. It shows `suggested`, unless
+/// that is 0, but takes only what the user enters. It does nothing without a terminal. Errors:
+/// those of ask.
 Status ask_for_token_bound(StudyAnswers& flags, std::uint64_t suggested = 0);
 
 }  // namespace hippocrypt::cli

@@ -123,25 +123,23 @@ Status smooth(const SmoothFlags& flags) {
   return {};
 }
 
-Status write_part(const PartFlags& flags) {
-  HIPPOCRYPT_TRY(auto bundle, model::open_model(flags.model));
-  if (flags.home_blocks > bundle.model.config->blocks) {
+Status make_part(const PartFlags& flags) {
+  const auto shape = model::open_config(flags.model);  // Opening the model reports any error.
+  if (shape && flags.home_blocks > (*shape)->blocks) {
     return Error{Errc::invalid_config,
                  fmt::format("--local-layers is {}, but the model has only {} layers",
-                             flags.home_blocks, bundle.model.config->blocks)};
+                             flags.home_blocks, (*shape)->blocks)};
   }
-  if (flags.two_trips) HIPPOCRYPT_TRY_VOID(model::offer_composed(bundle.model, machine_threads()));
-  HIPPOCRYPT_TRY(const auto part, make_hospital_part(bundle.model, flags.exact_channels, 2,
-                                                     model::frame_of(bundle.tokenizer)));
+  const WorkObserver observer{[](const Notice& notice) { print_notice(notice); }};
+  HIPPOCRYPT_TRY(const auto bundle,
+                 open_for_part(flags.model, flags.exact_channels, flags.two_trips, observer));
+  const model::HospitalPart& part = bundle.converted->part;
   HIPPOCRYPT_TRY(const auto history,
                  federation::read_model_statement(flags.model, federation::Binding::unchecked));
   const OwnerOnly confidential{history.lacks_noise()};
-  HIPPOCRYPT_TRY(const auto texts, model::write_hospital_part(bundle, part, flags.out));
+  HIPPOCRYPT_TRY(const auto texts, write_part(bundle, flags.out, flags.home_blocks, observer));
   HIPPOCRYPT_TRY_VOID(federation::copy_model_statement(flags.model, flags.out));
   HIPPOCRYPT_TRY_VOID(federation::copy_head_record(flags.model, flags.out));
-  HIPPOCRYPT_TRY_VOID(federation::add_check_key(bundle.model, part, flags.out));
-  HIPPOCRYPT_TRY_VOID(
-      model::save_home_blocks(flags.out, bundle.model, part.weights, flags.home_blocks));
   const std::string key = (std::filesystem::path{flags.out} / protocol::check_key_name).string();
   std::uint64_t bytes = 0;
   for (const auto& file : std::filesystem::directory_iterator{flags.out}) bytes += file.file_size();
@@ -214,7 +212,7 @@ void add_smooth(CLI::App& group, int& exit_code) {
 void add_client_part(CLI::App& group, int& exit_code) {
   CLI::App& command = *group.add_subcommand(
       "client-part", "Write a hospital's part of a model that a blind server holds");
-  auto& flags = set_work<PartFlags>(command, write_part, exit_code);
+  auto& flags = set_work<PartFlags>(command, make_part, exit_code);
   add_required(command, "model", flags.model, model_help);
   add_required(command, "out,-o,--output,--out", flags.out, "Folder to write")->type_name("DIR");
   add_defaulted(command, "--exact-channels", flags.exact_channels,

@@ -46,7 +46,7 @@ void add_model_flags(CLI::App& command, ModelOptions& flags) {
                    "Let the backend compute the output head too: less local work, more traffic");
   command.add_option("--hint-cache", flags.hint_cache,
                      "Folder that caches the encrypted backend's hints (precomputed decryption "
-                     "data) between runs");
+                     "data) between runs; default: the user's cache");
   add_defaulted(command, "--pad-mib", flags.pad_mib,
                 "Memory for encryption randomness that is computed in advance, in MiB")
       ->check(CLI::Range(std::uint32_t{0}, most_pad_mib));

@@ -34,7 +34,9 @@ Result<federation::ServedModels> open_models(const federation::FederationConfig&
   for (const auto& model : site.server.models) {
     models.push_back({model.path.string(), model.blocks});
   }
-  HIPPOCRYPT_TRY(auto served, federation::serve_models(config.encryption, config.server, models));
+  const WorkObserver observer{[&log](const Notice& notice) { log.note(notice); },
+                              [] { return interrupt_flag().load(); }};
+  HIPPOCRYPT_TRY(auto served, federation::serve_models(config, models, {}, observer));
   for (const std::string& note : served.notes) log.note(Notice::info("serving", note));
   return served;
 }
@@ -78,7 +80,12 @@ Status serve(const ServerFlags& flags) {
   ServerPage page{options.counters, ServerPage::Clock::now()};
   const auto text = [&page] { return page.text(ServerPage::Clock::now(), resident_bytes()); };
   HIPPOCRYPT_TRY(const auto metrics, serve_metrics(flags.metrics_port, text, log, "metrics at"));
-  HIPPOCRYPT_TRY(auto served, open_models(config, site, log));
+  auto opened = open_models(config, site, log);
+  if (!opened && opened.error().code == Errc::cancelled) {
+    log.note(Notice::info("serving", "stopped; the next start continues with the stored hints"));
+    return {};
+  }
+  HIPPOCRYPT_TRY(auto served, std::move(opened));
   for (const auto& warning : federation::setting_warnings(config)) log.note(warning);
   options.service = std::move(served.service);
   HIPPOCRYPT_TRY_VOID(actors::run_server(options));

@@ -20,6 +20,7 @@
 #include "common/text_wrap.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/adapter/start_adapter.hpp"
+#include "federation/client/features/feature_bounds.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "model/files/open_weights.hpp"
 #include "privacy/statement/wording.hpp"
@@ -88,8 +89,10 @@ Status ask_for_study(NewStudy& study, const std::string& task_type) {
   HIPPOCRYPT_TRY_VOID(read_label_names(study));
   HIPPOCRYPT_TRY_VOID(check_model_for_task(study.model, study.task));
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(study));
-  const bool pads = !study.server.empty() && !study.oracle.starts_with("plain") &&
-                    model::is_encoder(study.model) && study.setting("head.tokens").empty();
+  if (study.server.empty() || study.oracle.starts_with("plain")) return {};
+  const bool is_encoder = model::is_encoder(study.model);
+  const bool pads = (is_encoder || choose_last_layers(study)) &&
+                    study.setting(federation::token_bound_key(is_encoder)).empty();
   return pads ? ask_for_token_bound(study) : Status{};
 }
 

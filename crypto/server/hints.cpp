@@ -4,7 +4,6 @@
 #include <cmath>
 #include <vector>
 
-#include "base/cpu.hpp"
 #include "base/gemm/gemm.hpp"
 #include "crypto/core/params.hpp"
 #include "crypto/server/exact_double.hpp"
@@ -85,12 +84,10 @@ void write_hints(const Slice& slice, std::size_t out, std::size_t ring_dim, cons
 LanePolys compute_hints(Int8MatrixView weights, LanePolysView masks, int threads) {
   HIPPOCRYPT_CHECK(weights.values.size() == weights.out * weights.in);
   HIPPOCRYPT_CHECK(masks.count() >= weights.in);
-#if defined(__x86_64__)
-  // With AVX-512 or NEON, an FMA on doubles does as much as those integer products.
-  if (simd_level() == SimdLevel::avx2) {
-    return compute_limb_hints(weights, masks, static_cast<std::size_t>(std::max(threads, 1)));
+  if (const auto kernels = hint_kernels(); !kernels.empty()) {
+    return compute_limb_hints(*kernels.front(), weights, masks,
+                              static_cast<std::size_t>(std::max(threads, 1)));
   }
-#endif
   const std::size_t ring_dim = masks.ring_dim();
   LanePolys hints{weights.out, ring_dim};
   std::uint32_t* const words = hints.words().data();

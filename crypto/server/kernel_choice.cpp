@@ -17,7 +17,7 @@ namespace {
 template <auto needs, const LimbKernel& kernel>
 ProductKernel limb_entry() {
   return {kernel.name, to_string(needs), [] { return missing_feature(needs); },
-          [](Int8MatrixView weights) { return pack_limb_weights(kernel, weights); }};
+          [](Int8MatrixView weights) { return pack_limb_weights(kernel, weights); }, &kernel};
 }
 
 /// Products of smaller matrices take too little of a step to be worth a measurement.

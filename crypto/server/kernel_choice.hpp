@@ -4,6 +4,7 @@
 #include <memory>
 #include <span>
 
+#include "crypto/server/limb_kernel.hpp"
 #include "crypto/server/product.hpp"
 
 namespace hippocrypt::crypto {
@@ -16,6 +17,7 @@ struct ProductKernel {
   const char* (*missing)();
   /// `weights` must have been checked (pack_weights does).
   std::unique_ptr<PackedWeights> (*pack)(Int8MatrixView weights);
+  const LimbKernel* limbs = nullptr;  ///< Only an integer kernel has it.
 };
 
 /// Every kernel of this build, the usually fastest first; the last one runs everywhere. Tests

@@ -1,3 +1,4 @@
+#include "crypto/server/limb_hints.inl"
 #include "crypto/server/limb_pairs.inl"
 #include "crypto/server/limb_vector_avx2.inl"
 
@@ -44,10 +45,12 @@ struct Vector : Avx2Vector {
       store(to + 32 * i, _mm256_cvtepi8_epi16(_mm_loadu_si128(half)));
     }
   }
+  static Vec add_pairs(Vec sum, Vec x, Vec y) { return add_in_place(sum, dot_16(x, y)); }
 };
 
 }  // namespace
 
 constexpr LimbKernel avx2_kernel = pair_kernel<Vector>("avx2");
+constexpr HintKernel avx2_hints = hint_kernel<Vector>();
 
 }  // namespace hippocrypt::crypto

@@ -1,3 +1,4 @@
+#include "crypto/server/limb_hints.inl"
 #include "crypto/server/limb_pairs.inl"
 #include "crypto/server/limb_vector_avx2.inl"
 #include "crypto/server/limb_vector_avx512.inl"
@@ -41,10 +42,12 @@ struct Vector : Avx512Vector {
     store(to, _mm512_cvtepi8_epi16(_mm256_loadu_si256(reinterpret_cast<const __m256i*>(from))));
   }
   static std::uint32_t odd_32(const std::int8_t* from) { return Avx2Vector::odd_32(from); }
+  static Vec add_pairs(Vec sum, Vec x, Vec y) { return add_in_place(sum, dot_16(x, y)); }
 };
 
 }  // namespace
 
 constexpr LimbKernel avx512_kernel = pair_kernel<Vector>("avx512");
+constexpr HintKernel avx512_hints = hint_kernel<Vector>();
 
 }  // namespace hippocrypt::crypto

@@ -1,3 +1,4 @@
+#include "crypto/server/limb_hints.inl"
 #include "crypto/server/limb_vector_avx2.inl"
 #include "crypto/server/limb_vnni.inl"
 
@@ -13,10 +14,16 @@ struct Vector : Avx2Vector {
     asm("" : "+x"(sum));  // else GCC 12 keeps every sum twice, once in memory
     return sum;
   }
+  static Vec add_pairs(Vec sum, Vec x, Vec y) {
+    sum = _mm256_dpwssd_avx_epi32(sum, x, y);
+    asm("" : "+x"(sum));
+    return sum;
+  }
 };
 
 }  // namespace
 
 constexpr LimbKernel avx_vnni_kernel = vnni_kernel<Vector>("avx_vnni");
+constexpr HintKernel avx_vnni_hints = hint_kernel<Vector>();
 
 }  // namespace hippocrypt::crypto

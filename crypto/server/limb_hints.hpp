@@ -1,12 +1,19 @@
 #pragma once
-// Internal to crypto/server: hints by integer products of AVX2. A mask of 30 bits is two limbs of
-// 15, and vpmaddwd does twice the work of an FMA on doubles with them.
+// Internal to crypto/server: hints by exact integer products. A centred mask of 30 bits is two
+// signed limbs of 15, which are multiplied by the weights of two inputs at a time.
 
+#include <vector>
+
+#include "crypto/server/limb_kernel.hpp"
 #include "crypto/server/product.hpp"
 
 namespace hippocrypt::crypto {
 
-/// As compute_hints(), for an even ring dimension. The machine must have AVX2.
-LanePolys compute_limb_hints(Int8MatrixView weights, LanePolysView masks, std::size_t threads);
+/// Returns the kernels that this machine runs and HIPPOCRYPT_KERNEL allows, the fastest first.
+std::vector<const HintKernel*> hint_kernels();
+
+/// Does what compute_hints() does, for a ring dimension that is a multiple of four.
+LanePolys compute_limb_hints(const HintKernel& kernel, Int8MatrixView weights, LanePolysView masks,
+                             std::size_t threads);
 
 }  // namespace hippocrypt::crypto

@@ -38,9 +38,24 @@ struct LimbKernel {
                      std::size_t to_stride);
 };
 
+/// Computes hints, whose sums must not wrap. A tile is `outputs` (a multiple of 16) by
+/// `coefficients` of the masks, and a word holds the int16 values of two inputs.
+struct HintKernel {
+  /// 2·512·127·2^14 < 2^31.
+  static constexpr std::size_t most_pairs = 512;
+  static constexpr std::int32_t modulus = 1073479681;
+  std::size_t outputs, coefficients;
+  /// Weights lie as [pair][output] and limbs as [pair][coefficient][low, high]. The products are
+  /// added modulo q to `hints`, of which each 16 outputs lie as [coefficient][16] and
+  /// `group_words` after the last. Only the first `groups` of those exist.
+  void (*add_tile)(const std::uint32_t* weights, const std::uint32_t* limbs, std::size_t pairs,
+                   std::uint32_t* hints, std::size_t group_words, std::size_t groups);
+};
+
 inline void no_thread_state() {}
 
 extern const LimbKernel amx_kernel, avx512_vnni_kernel, avx512_kernel, avx_vnni_kernel, avx2_kernel;
 extern const LimbKernel neon_i8mm_kernel, neon_dot_kernel, neon_kernel;
+extern const HintKernel avx512_vnni_hints, avx512_hints, avx_vnni_hints, avx2_hints;
 
 }  // namespace hippocrypt::crypto

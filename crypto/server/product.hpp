@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "base/shared_bytes.hpp"
 #include "crypto/core/lane_polys.hpp"
 #include "crypto/core/wire_format.hpp"
 #include "hippocrypt/result.hpp"
@@ -37,6 +38,8 @@ class PackedWeights {
   virtual const char* kernel_name() const = 0;
   /// What the packed weights take.
   virtual std::size_t memory_bytes() const = 0;
+  /// Returns what view_packed_weights() takes, or null if these weights cannot be stored.
+  virtual SharedBytes stored_form() const { return {}; }
 
   /// B_i = Σ_j W_ij·b_j mod 2^upload_bits, rounded (half up) to its top download_bits: out rows of
   /// row_bytes(download_bits, tokens). Work is split over `threads`; the result does not depend on
@@ -70,8 +73,14 @@ class PackedWeights {
 /// (base/cpu.hpp). Errors: out_of_range (a weight of -128, an empty matrix, in > 2^22).
 Result<std::unique_ptr<PackedWeights>> pack_weights(Int8MatrixView weights);
 
+/// Names the layout of the stored_form() that pack_weights() gives for this shape; empty: none.
+std::string stored_layout(std::size_t out, std::size_t in);
+/// Uses bytes of that layout where they lie, aligned to 64. Returns null if their size is wrong.
+std::unique_ptr<PackedWeights> view_packed_weights(std::size_t out, std::size_t in,
+                                                   SharedBytes bytes);
+
 /// H_i = Σ_j W_ij·a_j mod q in NTT form (the sum is linear, so no transform is needed). `masks`
-/// holds at least weights.in polynomials. Exact for in ≤ 65,536, blocked beyond.
+/// holds at least weights.in polynomials.
 LanePolys compute_hints(Int8MatrixView weights, LanePolysView masks, int threads);
 
 }  // namespace hippocrypt::crypto

@@ -59,10 +59,9 @@ Result<Opened> open(const HospitalOptions& options, protocol::ProductTransport* 
                                                                    options.resources.engine,
                                                                    opened_layers(config)));
   HIPPOCRYPT_TRY(auto opened, open_notes(options, text_codec(bundle), bundle.model.config));
-  if (config.encryption.blind_head) model::offer_head(bundle.model);
-  HIPPOCRYPT_TRY(auto residuals, residuals_for(config.encryption, bundle, options.threads));
-  HIPPOCRYPT_TRY(opened.model, SharedModel::create(config.encryption, std::move(bundle),
-                                                   std::move(residuals), server, options.hints));
+  HIPPOCRYPT_TRY(opened.model,
+                 SharedModel::create(config.encryption, std::move(bundle),
+                                     {server, options.hints, true, watcher.observer()}));
   return opened;
 }
 

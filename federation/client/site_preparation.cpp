@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <chrono>
+#include <algorithm>
 
 #include "base/byte_reader.hpp"
 #include "base/file.hpp"
@@ -120,7 +120,6 @@ Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher)
     HIPPOCRYPT_TRY(const auto first, first_values());
     return prepare_features(oracle, trainer_->adapter_of(first), watcher);
   }
-  const EncryptionConfig& encryption = config().encryption;
   const std::size_t block = skipped_blocks(config(), model_config_);
   if (block == 0) return {};
   const Hash256 origin = state_origin(oracle, model_config_, *weights_, block);
@@ -141,7 +140,7 @@ Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher)
   states_ = std::move(*states);
   model_->inputs = std::bind_front(&HiddenStates::fill, &*states_);
   // Steps that no longer ask a server need no dummies.
-  model_->is_padded &= encryption.blocks_at_server(model_config_->blocks) > block;
+  model_->is_padded &= model_->asks_server;
   return {};
 }
 
@@ -156,26 +155,30 @@ Result<HiddenStates> LocalSite::compute_states(const HiddenStates::Source& sourc
         std::max<std::size_t>(config().training.max_note_tokens, model_->local_tokens);
   }
   oracle.set_capacity(work.pass_tokens);
-  std::size_t passes = 0, notes = 0;
-  auto told = std::chrono::steady_clock::now();
+  std::uint64_t tokens = 0;
+  for (const TokenSequence* sequence : source.sequences) tokens += sequence->size();
+  const char* const remedy =
+      "name another folder with training.cache, or set training.hidden_states = \"recompute\"";
+  HIPPOCRYPT_TRY_VOID(check_disk_for("the hidden states", tokens * source.width * sizeof(float),
+                                     source.file.parent_path(), remedy));
+  // A blind server's micro-batch can take minutes, so each of its products counts.
+  const std::size_t remote = config().encryption.blocks_at_server(model_config_->blocks);
+  const std::uint64_t layer_weights =
+      model::parameter_counts(model_config_).frozen / model_config_->blocks;
+  const std::uint64_t sent = work.constant_passes * std::min(remote, source.block) * layer_weights;
+  WorkMeter meter{watcher.observer(), "computing the hidden states",
+                  static_cast<double>(sent > 0 ? sent : source.sequences.size())};
   work.pass = [&](const HiddenStates::Sequences& sequences) -> Result<Matrix> {
-    if (watcher.is_stopped()) return Error{Errc::cancelled, "stopped by the user"};
-    if (const auto now = std::chrono::steady_clock::now(); now - told > std::chrono::minutes{1}) {
-      told = now;
-      const std::size_t percent = work.constant_passes > 0 ? 100 * passes / work.constant_passes
-                                                           : 100 * notes / source.sequences.size();
-      watcher.note(
-          Notice::info("progress", fmt::format("{} % of the hidden states are computed", percent)));
-    }
-    ++passes;
-    notes += sequences.size();
-    return model_->states_of(sequences);
+    HIPPOCRYPT_TRY(Matrix states, model_->states_of(sequences));
+    HIPPOCRYPT_TRY_VOID(meter.advance(sent > 0 ? 0 : static_cast<double>(sequences.size())));
+    return states;
   };
+  HIPPOCRYPT_TRY_VOID(meter.advance(0));
+  oracle.set_listener([&meter](double weights) { return meter.advance(weights); });
   Result<HiddenStates> states = HiddenStates::compute(source, work);
+  oracle.set_listener({});
   if (states || states.error().code != Errc::io) return states;
-  return Error{Errc::io, states.error().detail +
-                             "; name another folder with training.cache, or set "
-                             "training.hidden_states = \"recompute\""};
+  return Error{Errc::io, states.error().detail + "; " + remedy};
 }
 
 }  // namespace hippocrypt::federation

@@ -136,6 +136,8 @@ struct TrainingConfig {
   std::uint32_t max_note_tokens = 128;  ///< of one sequence; without a task, longer notes are cut
   /// Of one patient in one step; without a task, the patient's further notes are left out.
   std::uint32_t max_patient_tokens = 256;
+  /// No hospital trains a decoder on more; a public number; 0: not given.
+  std::uint64_t max_hospital_tokens = 0;
   // Of `train` only.
   std::uint32_t log_every = 10;         ///< steps
   std::uint32_t checkpoint_every = 50;  ///< steps
@@ -228,6 +230,8 @@ struct EncryptionConfig {
   bool two_trips = false;  ///< the server offers the composed matrices
   /// The section [engine]. An external engine takes the place of `oracle` at this hospital.
   EngineConfig engine = {};
+  /// With `encrypted`, the hospital computes so many of the last layers itself.
+  std::uint32_t local_layers = 0;
 
   const char* backend_name() const {
     return engine.is_external() ? to_string(engine.type) : to_string(oracle);
@@ -246,7 +250,8 @@ struct EncryptionConfig {
   bool is_undecided() const { return is_automatic() && server_blocks == left_open; }
   std::size_t blocks_at_server(std::size_t model_blocks) const {
     if (is_automatic()) return std::min<std::size_t>(server_blocks, model_blocks);
-    return uses_server() ? model_blocks : 0;
+    if (!uses_server() || model_blocks == 0) return 0;
+    return model_blocks - std::min<std::size_t>(local_layers, model_blocks - 1);
   }
   bool checks_scale() const {
     return scale == ScaleKind::checked && uses_server() && oracle != OracleKind::encrypted_lwe;
@@ -269,7 +274,7 @@ const char* to_string(ServerDevice device);
 struct ServerConfig {
   ServerDevice device = ServerDevice::cpu;
   std::uint32_t threads = 0;         ///< 0: as many as the machine has
-  std::filesystem::path hint_cache;  ///< folder that keeps hints between runs; empty: none
+  std::filesystem::path hint_cache;  ///< keeps hints between runs; empty: hint_folder() decides
 };
 
 struct HospitalConfig {
@@ -349,6 +354,10 @@ struct FederationConfig {
   /// Returns how many of a model's layers the run computes.
   std::size_t layers_used(std::size_t model_blocks) const {
     return has_head() ? head.layer : model_blocks;
+  }
+  /// Returns the public bound on a hospital's training tokens that the file gives, or 0.
+  std::uint64_t token_bound() const {
+    return has_head() ? head.tokens : training.max_hospital_tokens;
   }
   std::uint64_t head_steps() const { return std::uint64_t{head.rounds} * run.steps_per_round; }
   std::uint64_t lora_steps() const {

@@ -5,8 +5,10 @@
 #include "base/parallel.hpp"
 #include "crypto/core/params.hpp"
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/client/backend/hidden_states.hpp"
 #include "federation/client/backend/run_model.hpp"
 #include "federation/client/features/feature_bounds.hpp"
+#include "federation/client/training/lot_packing.hpp"
 #include "federation/client/training/micro_batch_size.hpp"
 #include "federation/plan/server_traffic.hpp"
 #include "model/core/encoder_family.hpp"
@@ -71,10 +73,31 @@ std::uint64_t passing_values(const model::ModelConfig& shape) {
   return 6 * shape->hidden + 4 * shape->ffn + 2 * shape.out_features(LinearGroup::qkv);
 }
 
-/// Frames, plaintexts and polynomials of the tiles under way.
-std::uint64_t tile_bytes(const FederationConfig& config, const model::ModelConfig& shape) {
+/// Returns the values of a token that a forward pass holds at once.
+std::uint64_t forward_values(const model::ModelConfig& shape) {
+  return 4 * shape->hidden + 3 * shape->ffn;
+}
+
+/// Frames, plaintexts and polynomials of the tiles under way, and the pads.
+std::uint64_t sending_bytes(const FederationConfig& config, const model::ModelConfig& shape) {
   const std::uint64_t values = most_features(shape) * config.encryption.tile_tokens;
-  return (config.encryption.tiles_in_flight + 1) * values * 3 * word;
+  const std::uint64_t pads = std::uint64_t{config.encryption.pad_mib} << 20;
+  return (config.encryption.tiles_in_flight + 1) * values * 3 * word + pads;
+}
+
+std::uint64_t residual_bytes(const EncryptionConfig& encryption, const model::ModelConfig& shape) {
+  std::uint64_t outputs = 0;
+  for_each_group([&](LinearGroup group) { outputs += shape.out_features(group); });
+  return shape->blocks * outputs * encryption.exact_channels * word;
+}
+
+/// A large model's weights and hints are mapped, and one matrix at a time is in memory beside the
+/// masks. A small model's are all in memory.
+std::uint64_t server_bytes(const FederationConfig& config, const model::ModelConfig& shape,
+                           std::uint64_t masks) {
+  if (model::gains_by_packing(shape)) return 2 * masks;
+  const auto traffic = server_traffic(config, shape);
+  return 3 * model::parameter_counts(shape).frozen + (traffic ? traffic->kept_hint_bytes : 0);
 }
 
 /// The vectors by which answers are checked: 5 words for an output and 24 for an input.
@@ -125,13 +148,13 @@ MemoryForecast forecast_memory(const FederationConfig& config, const model::Mode
   }
   out.model = (frozen + client) * word;
   out.shared = client * word;
-  if (model::is_hospital_part(config.model.path)) {
-    // Its tables are mapped, and only the head is read whole.
+  if (encryption.uses_server() || model::is_hospital_part(config.model.path)) {
+    // The tables are mapped, and only a decoder's head is read whole.
     out.model = 0;
-    out.shared -= counts.head * word;
+    out.shared -= (model_config->is_encoder() ? counts.embedding : counts.head) * word;
   }
   const std::size_t blocks = model_config->blocks;
-  if (encryption.oracle == OracleKind::automatic) {
+  if (encryption.oracle == OracleKind::automatic || encryption.uses_server()) {
     out.shared += frozen / blocks * (blocks - encryption.blocks_at_server(blocks));
   }
   if (encryption.oracle == OracleKind::plain_fp32) out.shared += frozen * word;
@@ -142,18 +165,18 @@ MemoryForecast forecast_memory(const FederationConfig& config, const model::Mode
     out.model = 0;
     out.shared = model::packed_model_bytes(model_config) - client * word;
   }
-  if (!encryption.uses_server()) {
+  const std::uint64_t sent = encryption.uses_server() ? sending_bytes(config, model_config) : 0;
+  if (!steps_ask_server(config, model_config)) {
     const std::size_t micro = micro_batch_tokens(config, model_config, machine_threads());
     pass_tokens =
         std::min(pass_tokens, std::max<std::size_t>(micro, config.training.max_patient_tokens));
   }
-  const auto params = params_of(encryption);
-  const auto traffic = server_traffic(config, model_config);
-  if (encryption.uses_server() && params && traffic) {
-    out.server = 2 * frozen + traffic->setup.down;
-    out.shared += most_features(model_config) * params->ring_dim() * word;
-    out.shared += check_key_bytes(model_config);
-    out.working += tile_bytes(config, model_config) + (std::uint64_t{encryption.pad_mib} << 20);
+  if (const auto params = params_of(encryption); params && encryption.uses_server()) {
+    const std::uint64_t masks = most_features(model_config) * params->ring_dim() * word;
+    out.server = server_bytes(config, model_config, masks);
+    // Beside the masks, the hints of one product are read at a time.
+    out.shared +=
+        2 * masks + check_key_bytes(model_config) + residual_bytes(encryption, model_config);
   }
   const std::size_t used = config.layers_used(blocks);
   const bool spills = pass_tokens > most_tokens_in_memory(config, model_config);
@@ -167,6 +190,12 @@ MemoryForecast forecast_memory(const FederationConfig& config, const model::Mode
       encryption.uses_server() ? 1 : parallel_micro_batches(config, model_config, threads);
   out.working += std::max(config.trains_lora() ? at_once * a_token * pass_tokens * word : 0,
                           config.has_head() ? feature_work_bytes(config, model_config) : 0);
+  if (steps_ask_server(config, model_config)) {
+    out.working += sent;
+  } else if (encryption.uses_server()) {
+    const std::uint64_t tokens = step_room(config.training, encryption).pass_tokens;
+    out.working = std::max(out.working, sent + forward_values(model_config) * tokens * word);
+  }
   out.features = std::min(feature_bytes(feature_rows, model_config), feature_memory_limit(config));
   return out;
 }

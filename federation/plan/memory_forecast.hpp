@@ -15,7 +15,7 @@ namespace hippocrypt::federation {
 struct MemoryForecast {
   std::uint64_t program = 0;   ///< code, libraries and small things
   std::uint64_t model = 0;     ///< the opened weights, while everybody gets ready
-  std::uint64_t server = 0;    ///< int8 weights both ways and the hints, of the blind server
+  std::uint64_t server = 0;    ///< of the blind server, apart from the files that it maps
   std::uint64_t shared = 0;    ///< weights and masks that the hospitals of one process share
   std::uint64_t working = 0;   ///< activations, gradients and ciphertexts of one hospital
   std::uint64_t features = 0;  ///< that one hospital keeps in memory

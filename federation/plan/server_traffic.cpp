@@ -1,16 +1,15 @@
 #include "federation/plan/server_traffic.hpp"
 
 #include <algorithm>
-#include <functional>
 #include <limits>
 #include <vector>
 
 #include "federation/client/backend/hidden_states.hpp"
-#include "federation/client/backend/hint_keeper.hpp"
 #include "federation/client/backend/scale_calibration.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/lot_packing.hpp"
+#include "federation/common/needed_for_run.hpp"
 #include "protocol/core/envelope.hpp"
 #include "protocol/core/hint_pieces.hpp"
 #include "protocol/core/messages.hpp"
@@ -48,15 +47,13 @@ Status check_limits(const std::vector<protocol::SiteEntry>& sites) {
                "use encryption.oracle = \"plain-int8\" or a smaller model"};
 }
 
-/// How a hospital comes by its hints, in bytes: with the setup, once in pieces, or piece by piece
-/// beside every product whose hints are not kept.
+/// How a hospital comes by its hints, in bytes: once in pieces, or piece by piece beside every
+/// product whose hints are not kept.
 class HintTraffic {
  public:
-  using Needed = std::function<bool(const protocol::SiteEntry&, Direction)>;
-  /// Of these matrices, in the setup's order. `cache`: bytes that the hospital keeps of what comes
-  /// over a network; none: all come with the setup, in one process.
+  /// Of these matrices, in the setup's order. `cache`: bytes that the hospital keeps; none: all.
   HintTraffic(const std::vector<protocol::SiteEntry>& sites, const crypto::Params& params,
-              std::optional<std::uint64_t> cache, const Needed& is_needed)
+              std::optional<std::uint64_t> cache, const protocol::NeededProducts& needed)
       : ring_dim_{params.ring_dim()} {
     protocol::HintLimit limit{cache.value_or(std::numeric_limits<std::uint64_t>::max())};
     const auto layout = protocol::lay_out_setup(sites, ring_dim_);
@@ -65,7 +62,7 @@ class HintTraffic {
         const auto& site = layout.sites[i];
         const auto& hints =
             direction == Direction::forward ? site.forward_hints : site.backward_hints;
-        const bool is_wanted = !cache || is_needed(sites[i], direction);
+        const bool is_wanted = needed.has(sites[i].block, sites[i].group, direction);
         products_.push_back({hints.size_bytes, is_wanted && limit.keeps(hints.size_bytes)});
         if (products_.back().is_kept) kept_bytes_ += hints.size_bytes;
       }
@@ -74,10 +71,6 @@ class HintTraffic {
     protocol::SetupTable table;
     table.params_name = params.name();
     table.sites = sites;
-    if (!cache) {
-      setup_.down = protocol::frame_bytes(protocol::SetupReply{table}, layout.body_bytes);
-      return;
-    }
     setup_.down = protocol::frame_bytes(table, table.body_bytes());
     for (const Product& product : products_) {
       if (product.is_kept) setup_ += pieces_of(product).bytes;
@@ -244,11 +237,8 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
   HIPPOCRYPT_TRY(const auto params, params_of(encryption));
   const auto sites = sites_of(model_config, encryption.blind_head);
   HIPPOCRYPT_TRY_VOID(check_limits(sites));
-  const auto is_needed = [&](const protocol::SiteEntry& site, Direction direction) {
-    return trains_with(config, model_config,
-                       {{site.block, static_cast<model::LinearGroup>(site.group)}, direction});
-  };
-  const HintTraffic hints{sites, params, hint_cache, is_needed};
+  const HintTraffic hints{sites, params, hint_cache,
+                          needed_for_training(config, model_config->blocks)};
   const std::size_t blocks = config.layers_used(model_config->blocks),
                     skipped = skipped_blocks(config, model_config);
   const PassCounter counter{config, blocks, sites, hints};
@@ -290,10 +280,7 @@ Result<InferenceTraffic> inference_traffic(const FederationConfig& config,
   HIPPOCRYPT_TRY(const auto params, params_of(config.encryption));
   const auto sites = sites_of(model_config, false);
   HIPPOCRYPT_TRY_VOID(check_limits(sites));
-  const auto is_needed = [](const protocol::SiteEntry&, Direction direction) {
-    return direction == Direction::forward;
-  };
-  const HintTraffic hints{sites, params, hint_cache, is_needed};
+  const HintTraffic hints{sites, params, hint_cache, protocol::NeededProducts::forward_only(false)};
   const PassCounter counter{config, model_config->blocks, sites, hints};
   InferenceTraffic out{hints.setup(), {}};
   for (const auto& [tokens, count] : batches)

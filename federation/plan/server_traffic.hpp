@@ -50,9 +50,9 @@ struct ServerTraffic {
   }
 };
 
-/// With a `hint_cache` (bytes) as over a network: hints that fit come once in pieces, the others
-/// with every product that needs them. Without: in one process, where all of them are in the setup.
-/// Errors: those of params_of; limit_exceeded (a model beyond the protocol's limits).
+/// The needed hints that fit the `hint_cache` (bytes; none: all) come once in pieces, and the
+/// others with every product that needs them. Errors: those of params_of; limit_exceeded (a model
+/// beyond the protocol's limits).
 Result<ServerTraffic> server_traffic(const FederationConfig& config,
                                      const model::ModelConfig& model_config,
                                      std::optional<std::uint64_t> hint_cache = std::nullopt);

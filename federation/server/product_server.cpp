@@ -4,109 +4,118 @@
 
 #include <algorithm>
 #include <chrono>
-#include <optional>
 #include <utility>
 
+#include "base/local_cache.hpp"
 #include "base/parallel.hpp"
-#include "base/random.hpp"
 #include "federation/server/server_device.hpp"
-#include "model/files/open_weights.hpp"
-#include "model/linear/composed_weights.hpp"
+#include "model/linear/packed_model.hpp"
 #include "protocol/server/deployment.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
-using protocol::ServedWeights;
-
-struct OpenedModel {
-  model::ModelConfig config;
-  ServedWeights served;
-};
-
-/// Keeps the weights of `wanted.blocks` only.
-Result<OpenedModel> open_model(const ModelToServe& wanted, const EncryptionConfig& encryption) {
-  std::optional<model::ModelFingerprint> hash;
-  const auto sink = [&](model::Model& read, std::uint32_t block) {
-    if (!hash) hash.emplace(read.config, read.config->blocks);
-    hash->add(read.base.blocks[block]);
-    if (!wanted.blocks.holds(block)) read.base.blocks[block] = {};
-    return Status{};
-  };
-  HIPPOCRYPT_TRY(auto opened, model::open_weights(wanted.spec, sink));
-  if (encryption.blind_head) model::offer_head(opened);
-  const std::size_t blocks = opened.config->blocks;
-  if (encryption.two_trips && wanted.blocks.within(blocks).count() == blocks) {
-    HIPPOCRYPT_TRY_VOID(model::offer_composed(opened, machine_threads()));
+std::uint64_t bytes_below(const std::filesystem::path& folder) {
+  std::uint64_t sum = 0;
+  std::error_code failure, ignored;
+  for (std::filesystem::recursive_directory_iterator entry{folder, failure}, end;
+       !failure && entry != end; entry.increment(failure)) {
+    if (entry->is_regular_file(ignored)) sum += entry->file_size(ignored);
   }
-  HIPPOCRYPT_CHECK(hash.has_value());  // a model has a block
-  const Hash256 fingerprint = hash->finish(opened.base.head);
-  if (!wanted.blocks.holds(0)) opened.base.head = {};
-  return OpenedModel{opened.config, {std::move(opened.base), fingerprint}};
+  return sum;
 }
 
-/// The weights at hand serve the start; at a rotation of the masks they are read again.
-protocol::Deployment::WeightSource weight_source(ModelToServe model,
-                                                 const EncryptionConfig& encryption,
-                                                 ServedWeights served) {
-  auto first = std::make_shared<std::optional<ServedWeights>>(std::move(served));
-  return
-      [first = std::move(first), model = std::move(model), encryption]() -> Result<ServedWeights> {
-        if (first->has_value()) return std::exchange(*first, std::nullopt).value();
-        HIPPOCRYPT_TRY(auto again, open_model(model, encryption));
-        return std::move(again.served);
-      };
+/// A folder that the user has named must work, but the user's cache need not.
+std::filesystem::path usable_folder(const ServerConfig& server, const model::ModelConfig& config,
+                                    const WorkObserver& observer) {
+  std::filesystem::path folder = hint_folder(server, config);
+  if (folder.empty() || !server.hint_cache.empty()) return folder;
+  const auto lock = FileLock::take(folder / "lock");
+  if (lock) return folder;
+  observer.tell(Notice::warning(
+      "model_not_cached", "the hints cannot be cached (" + lock.error().detail +
+                              "), so every start computes them again; set server.hint_cache or "
+                              "HIPPOCRYPT_CACHE to a writable folder"));
+  return {};
 }
 
-Result<ProductServer> start(const EncryptionConfig& encryption, const ServerConfig& server,
-                            const ModelToServe& model, OpenedModel opened,
-                            std::shared_ptr<RandomSource> random) {
-  if (random == nullptr) random = std::make_shared<SystemRandom>();
+std::string start_note(protocol::ServedMatrices::Prepared hints, double seconds) {
+  const auto megabytes = [](std::uint64_t bytes) { return static_cast<double>(bytes) / 1e6; };
+  std::string text = fmt::format("weights packed and {:.1f} MB of hints {} in {:.2f} s",
+                                 megabytes(hints.computed > 0 ? hints.computed : hints.found),
+                                 hints.computed > 0 ? "computed" : "read from the cache", seconds);
+  if (hints.computed > 0 && hints.found > 0)
+    text += fmt::format(", beside {:.1f} MB from the cache", megabytes(hints.found));
+  return text;
+}
+
+}  // namespace
+
+std::filesystem::path hint_folder(const ServerConfig& server, const model::ModelConfig& config) {
+  if (!server.hint_cache.empty() || !model::gains_by_packing(config)) return server.hint_cache;
+  return cache_folder_named("hints");
+}
+
+std::uint64_t stored_server_bytes(const EncryptionConfig& encryption,
+                                  const model::ModelConfig& config, const ServerStart& start) {
+  const auto sites = protocol::served_sites(config, {}, start.blocks);
+  const auto params = params_of(encryption);
+  if (!sites || !params) return 0;  // The start says what is wrong.
+  std::uint64_t bytes = 0;
+  for (const protocol::SiteEntry& site : *sites) {
+    const auto add = [&](protocol::Direction direction, std::uint64_t out, std::uint64_t in) {
+      if (start.needed.has(site.block, site.group, direction))
+        bytes += out * (in + params->ring_dim() * sizeof(std::uint32_t));
+    };
+    add(protocol::Direction::forward, site.out, site.in);
+    add(protocol::Direction::backward, site.in, site.out);
+  }
+  return bytes;
+}
+
+Status check_server_disk(const EncryptionConfig& encryption, const ServerConfig& server,
+                         const model::ModelConfig& config, const ServerStart& start) {
+  const std::filesystem::path folder = hint_folder(server, config);
+  if (folder.empty()) return {};
+  const std::uint64_t bytes = stored_server_bytes(encryption, config, start);
+  // Which of the folder's files are this model's shows only once it is converted.
+  return check_disk_for("the hints and weights of the blind server",
+                        bytes - std::min(bytes, bytes_below(folder)), folder,
+                        protocol::hint_disk_remedy);
+}
+
+Result<ProductServer> start_product_server(const EncryptionConfig& encryption,
+                                           const ServerConfig& server,
+                                           const model::ModelConfig& config,
+                                           model::FrozenWeights weights, ServerStart start) {
+  if (start.random == nullptr) start.random = std::make_shared<SystemRandom>();
   HIPPOCRYPT_TRY(const auto params, params_of(encryption));
-  const unsigned threads =
-      server.threads > 0 ? server.threads : static_cast<unsigned>(machine_threads());
-  HIPPOCRYPT_TRY(auto device, open_product_device(server.device, static_cast<int>(threads)));
+  const auto threads = static_cast<int>(server.threads > 0 ? server.threads : machine_threads());
+  HIPPOCRYPT_TRY(auto device, open_product_device(server.device, threads));
   // Hospitals stop at the limit by their own count, which includes tiles that never got here.
   const std::uint64_t tiles_per_nonce = params.max_tiles_per_nonce() / 16 * 15;
   const auto began = std::chrono::steady_clock::now();
   HIPPOCRYPT_TRY(
       std::shared_ptr<const protocol::Deployment> deployment,
       protocol::Deployment::create(
-          opened.config, weight_source(model, encryption, std::move(opened.served)),
-          {params, static_cast<int>(threads), server.hint_cache, tiles_per_nonce,
-           encryption.oracle == OracleKind::encrypted_lwe, model.blocks, std::move(device.pack)},
-          *random));
+          config, std::move(weights),
+          {params, threads, start.may_cache ? usable_folder(server, config, start.observer) : "",
+           tiles_per_nonce, encryption.oracle == OracleKind::encrypted_lwe, start.blocks,
+           std::move(device.pack), start.needed, start.is_remote},
+          *start.random, start.observer));
   const std::chrono::duration<double> seconds = std::chrono::steady_clock::now() - began;
-  const double megabytes = static_cast<double>(deployment->service()->setup_frame()->size()) / 1e6;
-  std::string note =
-      fmt::format("weights packed and {:.1f} MB of hints {} in {:.2f} s", megabytes,
-                  deployment->from_cache() ? "read from the cache" : "computed", seconds.count());
+  std::string note = start_note(deployment->prepared(), seconds.count());
   if (!device.note.empty()) note += "; products " + device.note;
-  const protocol::FrameService* service = deployment.get();
-  const Hash256 fingerprint = deployment->model_fingerprint();
-  // The random source goes when the service does.
-  auto kept = std::make_shared<std::pair<decltype(random), decltype(deployment)>>(
-      std::move(random), std::move(deployment));
-  return ProductServer{
-      {std::move(kept), service}, std::move(note), fingerprint, std::move(opened.config)};
-}
-
-}  // namespace
-
-Result<ProductServer> start_product_server(const EncryptionConfig& encryption,
-                                           const ServerConfig& server, const std::string& spec,
-                                           const model::ModelConfig& config,
-                                           model::BaseWeights base,
-                                           std::shared_ptr<RandomSource> random) {
-  return start(encryption, server, {spec, {}}, {config, ServedWeights::of(config, std::move(base))},
-               std::move(random));
-}
-
-Result<ProductServer> open_product_server(const EncryptionConfig& encryption,
-                                          const ServerConfig& server, const ModelToServe& model,
-                                          std::shared_ptr<RandomSource> random) {
-  HIPPOCRYPT_TRY(auto opened, open_model(model, encryption));
-  return start(encryption, server, model, std::move(opened), std::move(random));
+  // The random source goes when the deployment does.
+  const protocol::Deployment* const address = deployment.get();
+  const std::shared_ptr<const protocol::Deployment> kept{
+      std::make_shared<std::pair<decltype(start.random), decltype(deployment)>>(
+          std::move(start.random), std::move(deployment)),
+      address};
+  const auto hints = [kept](const protocol::ProductIds& ids) {
+    return kept->service()->setup().hints(ids);
+  };
+  return ProductServer{kept, hints, std::move(note)};
 }
 
 }  // namespace hippocrypt::federation

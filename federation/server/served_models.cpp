@@ -2,32 +2,51 @@
 
 #include <utility>
 
+#include "federation/common/needed_for_run.hpp"
+#include "model/files/converted_model.hpp"
+#include "model/files/open_weights.hpp"
 #include "protocol/server/model_table.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
-std::string note_of(const ModelToServe& model, const ProductServer& started) {
-  const std::size_t blocks = started.config->blocks;
-  return model.spec + ": " + describe(model.blocks.within(blocks)) + " of " +
-         std::to_string(blocks) + ", " + started.note;
+Result<protocol::ModelTable::Entry> serve_model(const FederationConfig& config,
+                                                const ModelToServe& wanted, ServerStart start,
+                                                std::string& note) {
+  HIPPOCRYPT_TRY(const model::ModelConfig shape, model::open_config(wanted.spec));
+  if (shape->is_foreign()) return model::needs_torch_engine(wanted.spec);
+  const EncryptionConfig& encryption = config.encryption;
+  const protocol::BlockRange range = wanted.blocks.within(shape->blocks);
+  start.needed.first_backward = needed_for_training(config, shape->blocks).first_backward;
+  HIPPOCRYPT_TRY_VOID(check_server_disk(encryption, config.server, shape, start));
+  const model::OfferedSites offered{encryption.two_trips && range.count() == shape->blocks,
+                                    encryption.blind_head};
+  HIPPOCRYPT_TRY(const model::FrozenWeights weights,
+                 model::open_frozen_weights(wanted.spec, shape, {offered, 0, start.observer}));
+  HIPPOCRYPT_TRY(ProductServer server,
+                 start_product_server(encryption, config.server, shape, weights, start));
+  note = wanted.spec + ": " + describe(range) + " of " + std::to_string(shape->blocks) + ", " +
+         server.note;
+  return protocol::ModelTable::Entry{weights.fingerprint, shape.fingerprint(),
+                                     std::move(server.service)};
 }
 
 }  // namespace
 
-Result<ServedModels> serve_models(const EncryptionConfig& encryption, const ServerConfig& server,
+Result<ServedModels> serve_models(const FederationConfig& config,
                                   std::span<const ModelToServe> models,
-                                  const std::shared_ptr<RandomSource>& random) {
+                                  const std::shared_ptr<RandomSource>& random,
+                                  const WorkObserver& observer) {
   std::vector<protocol::ModelTable::Entry> entries;
   ServedModels served;
   for (const ModelToServe& wanted : models) {
-    auto one = open_product_server(encryption, server, wanted, random);
+    auto one = serve_model(config, wanted, {{}, wanted.blocks, true, observer, random},
+                           served.notes.emplace_back());
     if (!one) {
       const bool is_named = one.error().detail.find(wanted.spec) != std::string::npos;
       return one.error().with_detail((is_named ? "" : wanted.spec + ": ") + one.error().detail);
     }
-    served.notes.push_back(note_of(wanted, *one));
-    entries.push_back({one->model_fingerprint, one->config.fingerprint(), std::move(one->service)});
+    entries.push_back(std::move(*one));
   }
   HIPPOCRYPT_TRY(served.service, protocol::ModelTable::create(std::move(entries)));
   return served;

@@ -1,23 +1,30 @@
 #pragma once
-// All models that one blind server has, as one service.
+// All that one server process offers: the models of its file, each with its blocks.
 
 #include <span>
-#include <string>
 #include <vector>
 
 #include "federation/server/product_server.hpp"
 
 namespace hippocrypt::federation {
 
-struct ServedModels {
-  std::shared_ptr<const protocol::FrameService> service;
-  std::vector<std::string> notes;  ///< a line for each, for people
+/// A model, or the blocks of one that are this machine's where several share it.
+struct ModelToServe {
+  std::string spec;  ///< as of model::open_weights
+  protocol::BlockRange blocks;
 };
 
-/// Opens the models one after the other and starts their servers. Errors: those of
-/// open_product_server, naming the model; those of ModelTable::create.
-Result<ServedModels> serve_models(const EncryptionConfig& encryption, const ServerConfig& server,
+struct ServedModels {
+  std::shared_ptr<const protocol::FrameService> service;
+  std::vector<std::string> notes;  ///< what was done to start each, for people
+};
+
+/// Converts the models one after the other, and prepares them for the federation's training and for
+/// inference. Errors: those of open_frozen_weights and start_product_server, naming the model;
+/// those of ModelTable::create.
+Result<ServedModels> serve_models(const FederationConfig& config,
                                   std::span<const ModelToServe> models,
-                                  const std::shared_ptr<RandomSource>& random = {});
+                                  const std::shared_ptr<RandomSource>& random = {},
+                                  const WorkObserver& observer = {});
 
 }  // namespace hippocrypt::federation

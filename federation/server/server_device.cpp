@@ -10,7 +10,7 @@
 namespace hippocrypt::federation {
 
 Result<ProductDevice> open_product_device(ServerDevice wanted, int threads) {
-  const ProductDevice processor{crypto::pack_weights, ""};
+  const ProductDevice processor{{}, ""};
   if (wanted == ServerDevice::cpu) return processor;
   const auto gpu = crypto::GpuDevice::open([](const std::string& sentence) {
     const auto warning = Notice::warning("gpu_failed", sentence);
@@ -26,7 +26,7 @@ Result<ProductDevice> open_product_device(ServerDevice wanted, int threads) {
   const std::string measured =
       fmt::format("{}, {:.2g} times as fast as the processor", gpu->name(), speedup);
   if (wanted == ServerDevice::automatic && speedup < 1) {
-    return ProductDevice{crypto::pack_weights, "not on " + measured};
+    return ProductDevice{{}, "not on " + measured};
   }
   return ProductDevice{[gpu = *gpu](crypto::Int8MatrixView weights) { return gpu.pack(weights); },
                        "on " + measured};

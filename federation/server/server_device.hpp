@@ -4,13 +4,13 @@
 #include <string>
 
 #include "federation/common/federation_config.hpp"
-#include "protocol/server/setup_builder.hpp"
+#include "protocol/server/setup_sources.hpp"
 
 namespace hippocrypt::federation {
 
 struct ProductDevice {
-  protocol::WeightPacker pack;
-  std::string note;  ///< for people; empty: the processor, as asked
+  protocol::WeightPacker pack;  ///< empty: the processor
+  std::string note;             ///< for people; empty: the processor, as asked
 };
 
 /// Opens the GPU that the configuration asks for; with `auto`, if it is faster than `threads` of

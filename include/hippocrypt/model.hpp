@@ -38,7 +38,8 @@ struct ModelOptions {
 
   /// Parameter set of an encrypted backend: "rlwe2048" or "rlwe1024".
   std::string params = "rlwe2048";
-  /// Folder that caches an encrypted backend's hints (precomputed decryption data); empty: none.
+  /// Folder that caches an encrypted backend's hints (precomputed decryption data); empty: the
+  /// user's cache, or for a very small model none.
   std::string hint_cache = {};
   /// Whether the backend also computes the output head.
   bool blind_head = false;
@@ -136,6 +137,7 @@ struct ScoreOptions {
     std::size_t windows_done = 0;
     std::size_t windows = 0;
     std::size_t tokens_done = 0;
+    double share_done = 0;  ///< of all the work, from 0 to 1
   };
 
   /// Texts are cut into windows of this many tokens, which do not overlap or see each other.
@@ -143,7 +145,7 @@ struct ScoreOptions {
   std::size_t window = 0;
   /// Limit of tokens in a batch, which holds at least one window.
   std::size_t batch_tokens = 2048;
-  /// Is called before the first batch and after each.
+  /// Is called before the first batch and after each, and with a blind server after each product.
   std::function<void(const Progress&)> on_progress = {};
   /// Cancels the call after the current batch.
   std::stop_token stop = {};

@@ -26,8 +26,10 @@ void add_name_features(const ModelSession& session, Sha256& hash) {
 std::string digest_of_local_weights(const ModelSession& session) {
   const model::ModelBundle& bundle = session.bundle();
   Sha256 hash;
-  hash.add(
-      model::model_identity(bundle.part ? bundle.part->weights : Hash256{}, bundle.model.client));
+  const model::ClientWeights& client = bundle.model.client;
+  hash.add(bundle.converted
+               ? model::identity_with_tables({}, client)
+               : model::model_identity(bundle.part ? bundle.part->weights : Hash256{}, client));
   if (const model::ClassifierHead* head = session.head()) hash.add(head->fingerprint());
   if (const model::LoraAdapter* adapter = session.adapter()) {
     constexpr auto both = model::Trainable::both;

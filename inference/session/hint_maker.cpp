@@ -1,46 +1,42 @@
 #include "inference/session/hint_maker.hpp"
 
-#include <memory>
 #include <utility>
 
 #include "base/parallel.hpp"
 #include "federation/client/backend/hint_keeper.hpp"
+#include "federation/common/needed_for_run.hpp"
 #include "model/files/open_weights.hpp"
-#include "model/linear/composed_weights.hpp"
-#include "protocol/server/setup_builder.hpp"
+#include "protocol/server/setup_sources.hpp"
 
 namespace hippocrypt::app {
 
-protocol::HintStore::MakerSource hint_maker(std::string spec, bool blind_head, int threads,
-                                            bool composed) {
-  return [spec = std::move(spec), blind_head, threads,
-          composed]() -> Result<protocol::HintStore::Maker> {
-    HIPPOCRYPT_TRY(model::Model model, model::open_weights(spec));
-    if (blind_head) model::offer_head(model);
-    if (composed) HIPPOCRYPT_TRY_VOID(model::offer_composed(model, machine_threads()));
-    const auto base = std::make_shared<const model::BaseWeights>(std::move(model.base));
+protocol::HintStore::MakerSource hint_maker(std::string spec, model::ConversionOptions options) {
+  return [spec = std::move(spec),
+          options = std::move(options)]() -> Result<protocol::HintStore::Maker> {
+    if (model::is_hospital_part(spec)) return model::open_weights(spec).error();
+    HIPPOCRYPT_TRY(const model::ModelConfig shape, model::open_config(spec));
+    HIPPOCRYPT_TRY(const auto weights, model::open_frozen_weights(spec, shape, options));
     return protocol::HintStore::Maker{
-        [base, threads](const protocol::TileKind& kind, crypto::LanePolysView masks) {
-          return protocol::compute_site_hints(*base, kind.site, kind.direction, masks, threads);
+        [weights](const protocol::TileKind& kind, crypto::LanePolysView masks) {
+          return protocol::compute_site_hints(weights, kind.site, kind.direction, masks,
+                                              static_cast<int>(machine_threads()));
         }};
   };
 }
 
 std::shared_ptr<protocol::HintKeeper> site_hints(const federation::HospitalSite& site,
                                                  const federation::FederationConfig& config,
-                                                 HintUse use) {
+                                                 HintUse use, const WorkObserver& observer) {
   const bool composed = use == HintUse::inference && config.encryption.two_trips;
-  const auto is_needed = [config, use, composed](const model::ModelConfig& shape,
-                                                 const protocol::TileKind& kind) {
-    if (use == HintUse::training) return trains_with(config, shape, kind);
-    return kind.direction == protocol::Direction::forward &&
-           (composed || !model::is_composed(kind.site.group));
+  protocol::HintStore::Options options;
+  options.make = hint_maker(config.model.path.string(),
+                            {{composed, config.encryption.blind_head}, 0, observer});
+  options.needed = [config, use, composed](const model::ModelConfig& shape) {
+    return use == HintUse::training ? federation::needed_for_training(config, shape->blocks)
+                                    : protocol::NeededProducts::forward_only(composed);
   };
-  return federation::make_hint_keeper(
-      site,
-      hint_maker(config.model.path.string(), config.encryption.blind_head,
-                 static_cast<int>(machine_threads()), composed),
-      is_needed);
+  options.observer = observer;
+  return federation::make_hint_keeper(site, std::move(options));
 }
 
 }  // namespace hippocrypt::app

@@ -8,14 +8,15 @@
 
 #include "federation/common/federation_config.hpp"
 #include "federation/common/site_config.hpp"
+#include "model/files/converted_model.hpp"
 #include "protocol/client/hint_store.hpp"
 
 namespace hippocrypt::app {
 
-/// Opens the weights of `spec` when asked, and holds them as long as the maker lives; `threads`
-/// multiply. Errors of the source: those of model::open_weights, unsupported for a hospital's part.
-protocol::HintStore::MakerSource hint_maker(std::string spec, bool blind_head, int threads,
-                                            bool composed = false);
+/// Opens the weights of `spec` when asked. Errors of the source: those of
+/// model::open_frozen_weights, unsupported for a hospital's part.
+protocol::HintStore::MakerSource hint_maker(std::string spec,
+                                            model::ConversionOptions options = {});
 
 enum class HintUse : std::uint8_t { training, inference };
 
@@ -23,6 +24,7 @@ enum class HintUse : std::uint8_t { training, inference };
 /// model where that is all here, or from the servers.
 std::shared_ptr<protocol::HintKeeper> site_hints(const federation::HospitalSite& site,
                                                  const federation::FederationConfig& config,
-                                                 HintUse use = HintUse::training);
+                                                 HintUse use = HintUse::training,
+                                                 const WorkObserver& observer = {});
 
 }  // namespace hippocrypt::app

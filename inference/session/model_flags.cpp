@@ -86,7 +86,7 @@ Result<OracleSession::Options> oracle_options(const ModelOptions& flags) {
   options.server.threads = flags.threads;
   options.server.hint_cache = flags.hint_cache;
   options.client_threads = threads_of(flags);
-  options.spec = flags.model;
+  options.needed = protocol::NeededProducts::forward_only(false);
   options.record = flags.record_request;
   return options;
 }

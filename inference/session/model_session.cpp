@@ -14,7 +14,6 @@
 #include "model/files/adapter_lora.hpp"
 #include "model/files/encoder_head.hpp"
 #include "model/files/head_adapter.hpp"
-#include "model/linear/composed_weights.hpp"
 #include "model/linear/packed_oracle.hpp"
 #include "model/tokenizer/chat.hpp"
 #include "model/transformer/encoding_engine.hpp"
@@ -48,7 +47,7 @@ void warn_of_missing_noise(const ModelOptions& flags, const OnNotice& note) {
 }
 
 /// Whether the adapter changes more than LoRA can, and so goes into the float weights. A blind
-/// server reads its weights again from their file, so there it must be a LoRA adapter.
+/// server has the weights of their file, so there it must be a LoRA adapter.
 bool is_folded(const std::optional<model::AdapterFolder>& adapter,
                const federation::EncryptionConfig& encryption) {
   return adapter && !encryption.uses_server() && !model::is_lora_of_projections(*adapter);
@@ -102,17 +101,17 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelOpti
   }
   for (const auto& warning : federation::encryption_warnings(encryption)) note(warning);
   encryption.tile_tokens = federation::most_tile_tokens(encryption);
-  HIPPOCRYPT_TRY(model::ModelBundle bundle, model::open_hospital_model(spec));
+  encryption.local_layers = 0;
+  const WorkObserver observer{note, [&stop] { return stop.load(); }};
+  HIPPOCRYPT_TRY(model::ModelBundle bundle,
+                 model::open_hospital_model(spec, {{encryption.two_trips, encryption.blind_head},
+                                                   encryption.exact_channels,
+                                                   observer}));
   ModelOptions with_model = flags;
   with_model.model = spec;
   HIPPOCRYPT_TRY(const auto files, read_adapter(with_model));
   HIPPOCRYPT_TRY(task::TaskConfig task, recorded_task(with_model));
   HIPPOCRYPT_TRY(auto adapter, apply_adapter(files, flags, encryption, bundle.model));
-  HIPPOCRYPT_TRY(auto residuals, federation::residuals_for(encryption, bundle, threads_of(flags)));
-  if (encryption.blind_head && !bundle.part) model::offer_head(bundle.model);
-  if (encryption.two_trips && !bundle.part) {
-    HIPPOCRYPT_TRY_VOID(model::offer_composed(bundle.model, threads_of(flags)));
-  }
   const std::string unchecked = federation::unchecked_server_warning(federation);
   if (!unchecked.empty()) note(Notice::warning("unchecked_server", unchecked));
   auto servers = server_peers(site);
@@ -120,9 +119,9 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelOpti
     return Error{Errc::invalid_config, flags.site + " has no [[server]] section"};
   for (auto& each : servers) each.connector.is_beside = true;  // a run may be under way
   HIPPOCRYPT_TRY(auto server, actors::ask_servers(servers, stop, note));
+  const auto hints = site_hints(site.hospital, federation, HintUse::inference, observer);
   HIPPOCRYPT_TRY(const auto parts, federation::take_oracle_parts(
-                                       encryption, bundle, std::move(residuals), server.get(),
-                                       site_hints(site.hospital, federation, HintUse::inference)));
+                                       encryption, bundle, {server.get(), hints, false, observer}));
   const auto head = encryption.head_place();
   std::unique_ptr<ModelSession> session{
       new ModelSession{std::move(bundle), {threads_of(flags), nullptr, head}}};
@@ -286,28 +285,26 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_locally(const ModelOpti
     options.encryption.oracle = federation::OracleKind::plain_fp32;
   }
   const federation::Watcher watcher{say, [&stop] { return stop.load(); }};
+  options.observer = watcher.observer();
+  if (files && files->classifier)
+    options.needed.layers = static_cast<std::uint32_t>(files->classifier->shape.layer);
+  if (const auto shape = model::open_config(flags.model);
+      shape && options.encryption.uses_server()) {
+    HIPPOCRYPT_TRY_VOID(federation::check_server_disk(options.encryption, options.server, *shape,
+                                                      {options.needed}));
+  }
   HIPPOCRYPT_TRY(model::ModelBundle bundle,
                  is_folded(files, options.encryption)
                      ? model::open_model(flags.model)
                      : federation::open_unhashed_model_for(options.encryption, flags.model, watcher,
                                                            {}, layers));
   HIPPOCRYPT_TRY(auto adapter, apply_adapter(files, flags, options.encryption, bundle.model));
-  if (flags.blind_head) model::offer_head(bundle.model);
   const auto head = options.encryption.head_place();
   std::unique_ptr<ModelSession> session{
       new ModelSession{std::move(bundle), {threads_of(flags), nullptr, head}}};
   session->adapter_ = std::move(adapter);
   HIPPOCRYPT_TRY(session->task_, recorded_task(flags));
-  if (session->bundle_.packed) {
-    session->oracle_ = OracleSession::of_packed(session->bundle_, options.client_threads);
-    return session;
-  }
-  HIPPOCRYPT_TRY(options.residuals, federation::residuals_for(options.encryption, session->bundle_,
-                                                              options.client_threads));
-  model::BaseWeights base = std::move(session->bundle_.model.base);
-  session->bundle_.model.base = {};
-  HIPPOCRYPT_TRY(session->oracle_,
-                 OracleSession::create(options, session->config(), std::move(base)));
+  HIPPOCRYPT_TRY(session->oracle_, OracleSession::create(options, session->bundle_));
   session->oracle_->set_capacity(0);
   return session;
 }

@@ -4,10 +4,10 @@
 #include <filesystem>
 #include <utility>
 
+#include "actors/in_process_model.hpp"
 #include "base/file.hpp"
 #include "protocol/core/frame.hpp"
 #include "protocol/core/transport.hpp"
-#include "protocol/in_process_transport.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -38,30 +38,22 @@ class RecordingTransport final : public protocol::ProductTransport {
 }  // namespace
 
 Result<std::unique_ptr<OracleSession>> OracleSession::create(const Options& options,
-                                                             const model::ModelConfig& config,
-                                                             model::BaseWeights base) {
+                                                             model::ModelBundle& bundle) {
   std::unique_ptr<OracleSession> session{new OracleSession};
-  HIPPOCRYPT_TRY(auto key, federation::check_key_for(options.encryption, base));
-  if (options.encryption.uses_server()) {
-    HIPPOCRYPT_TRY(auto server, federation::start_product_server(
-                                    options.encryption, options.server, options.spec, config,
-                                    weights_for_server(options.encryption, base)));
-    session->transport_ = std::make_unique<protocol::InProcessTransport>(std::move(server.service));
+  HIPPOCRYPT_TRY(auto local, actors::LocalServer::start(
+                                 options.encryption, options.server, bundle,
+                                 {.needed = options.needed, .observer = options.observer}));
+  session->transport_ = std::move(local.transport);
+  local.access.with_backward = options.needed.has_backward();
+  if (!options.record.empty() && session->transport_) {
+    session->recorder_ = std::make_unique<RecordingTransport>(*session->transport_, options.record);
+    local.access.transport = session->recorder_.get();
   }
-  protocol::ProductTransport* transport = session->transport_.get();
-  if (!options.record.empty() && transport != nullptr) {
-    session->recorder_ = std::make_unique<RecordingTransport>(*transport, options.record);
-    transport = session->recorder_.get();
-  }
-  HIPPOCRYPT_TRY(session->oracle_, federation::HospitalOracle::create(
-                                       options.encryption, config, std::move(base), transport,
-                                       options.client_threads, options.residuals, std::move(key)));
+  HIPPOCRYPT_TRY(const auto parts,
+                 federation::take_oracle_parts(options.encryption, bundle, local.access));
+  session->oracle_ = federation::HospitalOracle::create(
+      options.encryption, parts, local.access.transport, options.client_threads);
   return session;
-}
-
-std::unique_ptr<OracleSession> OracleSession::of_packed(const model::ModelBundle& bundle,
-                                                        std::size_t threads) {
-  return over(nullptr, {}, {.packed = bundle.packed}, threads);
 }
 
 std::unique_ptr<OracleSession> OracleSession::over(

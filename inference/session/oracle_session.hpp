@@ -18,20 +18,17 @@ class OracleSession {
   struct Options {
     federation::EncryptionConfig encryption;
     federation::ServerConfig server;
-    std::size_t client_threads = 1;          ///< of plain products, and of encryption
-    std::string spec;                        ///< where the weights were opened
-    model::ChannelResiduals residuals = {};  ///< federation::residuals_for(); empty: none
+    std::size_t client_threads = 1;  ///< of plain products, and of encryption
     std::string record = {};  ///< file for the first request to the blind server; empty: none
+    /// Without backward products here, a blind server cannot be asked for any.
+    protocol::NeededProducts needed = {};
+    WorkObserver observer = {};
   };
 
-  /// The float weights are dropped where the oracle does not need them. Errors: those of
-  /// start_product_server and HospitalOracle::create.
+  /// Takes the frozen weights out of `bundle`, and starts a blind server for them if the backend
+  /// has one. Errors: those of LocalServer::start and take_oracle_parts.
   static Result<std::unique_ptr<OracleSession>> create(const Options& options,
-                                                       const model::ModelConfig& config,
-                                                       model::BaseWeights base);
-  /// Over the weights of a packed model.
-  static std::unique_ptr<OracleSession> of_packed(const model::ModelBundle& bundle,
-                                                  std::size_t threads);
+                                                       model::ModelBundle& bundle);
 
   /// Over a server of others.
   static std::unique_ptr<OracleSession> over(std::unique_ptr<protocol::ProductTransport> server,

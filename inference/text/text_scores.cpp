@@ -43,11 +43,9 @@ Result<Score> score_in_windows(ModelSession& session, std::span<const std::strin
                                const ScoreOptions& options) {
   HIPPOCRYPT_TRY(const auto windows, scoring_windows(session, texts, options.window));
   ScoreOptions::Progress progress{.windows = windows.size()};
+  const auto all = static_cast<double>(windows.size());
   Status told;
-  const auto continues = [&](std::size_t done) {
-    while (progress.windows_done < done) {
-      progress.tokens_done += windows[progress.windows_done++].size();
-    }
+  const auto tell = [&] {
     if (options.on_progress) {
       told = guarded_call("on_progress", [&] {
         options.on_progress(progress);
@@ -56,11 +54,30 @@ Result<Score> score_in_windows(ModelSession& session, std::span<const std::strin
     }
     return told.has_value() && !options.stop.stop_requested();
   };
-  Result<model::PerplexityReport> report = Error{Errc::cancelled, "stopped before the text's end"};
+  double batch_share = 0;
+  const auto continues = [&](std::size_t done) {
+    while (progress.windows_done < done) {
+      progress.tokens_done += windows[progress.windows_done++].size();
+    }
+    progress.share_done = static_cast<double>(done) / all;
+    batch_share =
+        static_cast<double>(model::batch_end(windows, done, options.batch_tokens) - done) / all;
+    return tell();
+  };
+  const Error stopped{Errc::cancelled, "stopped before the text's end"};
+  const model::ParameterCounts counts = model::parameter_counts(session.config());
+  federation::HospitalOracle& backend = session.oracle().hospital_oracle();
+  backend.set_listener([&](double weights) {
+    progress.share_done +=
+        batch_share * weights / static_cast<double>(counts.frozen + counts.embedding);
+    return tell() ? Status{} : stopped;
+  });
+  Result<model::PerplexityReport> report = stopped;
   if (continues(0)) {
     report = model::perplexity(session.transformer(), session.adapter(), windows,
                                options.batch_tokens, continues);
   }
+  backend.set_listener({});
   if (!told) return told.error();
   if (!report) return report.error();
   return Score{report->mean_nll, report->tokens, report->predicted,

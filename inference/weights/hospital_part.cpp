@@ -1,21 +1,32 @@
 #include "inference/weights/hospital_part.hpp"
 
-#include "model/core/model_fingerprint.hpp"
+#include "federation/client/backend/own_check_key.hpp"
+#include "model/files/home_blocks.hpp"
+#include "model/source/write_model.hpp"
+#include "protocol/client/check_key_file.hpp"
 
 namespace hippocrypt::app {
 
-Result<model::HospitalPart> make_hospital_part(const model::Model& model,
-                                               std::size_t exact_channels, std::size_t threads,
-                                               const model::SequenceFrame& frame) {
-  model::HospitalPart part;
-  part.exact_channels = exact_channels;
-  if (exact_channels > 0) {
-    HIPPOCRYPT_TRY(part.residuals,
-                   model::find_channel_residuals(model, exact_channels, threads, frame));
-  }
-  part.weights = model::model_fingerprint(model, false);
-  part.weights_with_head = model::model_fingerprint(model, true);
-  return part;
+Result<model::ModelBundle> open_for_part(const std::string& spec, std::size_t exact_channels,
+                                         bool two_trips, const WorkObserver& observer) {
+  if (model::is_hospital_part(spec)) return model::open_weights(spec).error();
+  return model::open_hospital_model(spec, {{two_trips, true}, exact_channels, observer});
+}
+
+Result<std::vector<std::string>> write_part(const model::ModelBundle& bundle,
+                                            const std::filesystem::path& folder,
+                                            std::size_t local_layers,
+                                            const WorkObserver& observer) {
+  HIPPOCRYPT_CHECK(bundle.converted.has_value());
+  const model::ConvertedModel& whole = *bundle.converted;
+  const model::ModelConfig& shape = bundle.model.config;
+  HIPPOCRYPT_TRY(const auto key, federation::draw_check_key(shape, whole.frozen, true, observer));
+  HIPPOCRYPT_TRY(auto texts, model::write_hospital_part(bundle, whole.part, folder));
+  HIPPOCRYPT_TRY_VOID(
+      protocol::save_check_key(folder / protocol::check_key_name, *key, whole.part.weights));
+  HIPPOCRYPT_TRY_VOID(
+      model::save_home_blocks(folder, shape, whole.frozen, whole.part.weights, local_layers));
+  return texts;
 }
 
 }  // namespace hippocrypt::app

@@ -1,14 +1,24 @@
 #pragma once
-// A hospital's part of a model, made where the whole model is.
+// Writes a hospital's part of a model, with its check key and any local layers.
 
-#include "model/files/hospital_part.hpp"
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "model/source/open_model.hpp"
 
 namespace hippocrypt::app {
 
-/// The residuals of so many channels, and the names of the weights as a blind server gives them.
-/// Errors: those of find_channel_residuals.
-Result<model::HospitalPart> make_hospital_part(const model::Model& model,
-                                               std::size_t exact_channels, std::size_t threads,
-                                               const model::SequenceFrame& frame = {});
+/// Opens a whole model as write_part() needs it. Errors: those of open_hospital_model; unsupported
+/// (it is a part already).
+Result<model::ModelBundle> open_for_part(const std::string& spec, std::size_t exact_channels,
+                                         bool two_trips = false, const WorkObserver& observer = {});
+
+/// Returns the names of the text files. Errors: those of write_hospital_part, draw_check_key and
+/// save_home_blocks.
+Result<std::vector<std::string>> write_part(const model::ModelBundle& bundle,
+                                            const std::filesystem::path& folder,
+                                            std::size_t local_layers = 0,
+                                            const WorkObserver& observer = {});
 
 }  // namespace hippocrypt::app

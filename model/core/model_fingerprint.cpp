@@ -15,6 +15,23 @@ Hash256 fingerprint_of(const ModelConfig& config, const BaseWeights& base, const
   return hash.finish(head);
 }
 
+Hash256 identity_of(const Hash256& frozen, ConstMatrixView embedding, ConstMatrixView head,
+                    const ClientWeights& client) {
+  Sha256 hash;
+  hash.add_field("hippocrypt training model 1").add_field(frozen);
+  for (const ConstMatrixView table : {embedding, head})
+    hash.add_field(raw_bytes(std::span{table.data(), table.rows() * table.cols()}));
+  for (const BlockVector vector : block_vectors) {
+    for (const auto& values : client.of(vector)) hash.add_field(raw_bytes(values));
+  }
+  for (const ModelVector vector : model_vectors) {
+    if (vector == ModelVector::final_norm || !client.of(vector).empty()) {
+      hash.add_field(raw_bytes(client.of(vector)));
+    }
+  }
+  return hash.finish();
+}
+
 }  // namespace
 
 ModelFingerprint::ModelFingerprint(const ModelConfig& config, std::size_t blocks) {
@@ -28,7 +45,7 @@ void ModelFingerprint::add(const BlockWeights& block) {
 Hash256 ModelFingerprint::finish(const Matrix& head) {
   // Without a head, the fingerprint is what it was before heads could be offered.
   if (head.size() != 0) add_matrix(hash_, head);
-  return hash_.finish();
+  return hash_.so_far();
 }
 
 Hash256 model_fingerprint(const ModelConfig& config, const BaseWeights& base) {
@@ -41,18 +58,13 @@ Hash256 model_fingerprint(const Model& model, bool with_head) {
 }
 
 Hash256 model_identity(const Hash256& frozen, const ClientWeights& client) {
-  Sha256 hash;
-  hash.add_field("hippocrypt training model 1").add_field(frozen);
-  hash.add_field(raw_bytes(client.embedding.values())).add_field(raw_bytes(client.head.values()));
-  for (const BlockVector vector : block_vectors) {
-    for (const auto& values : client.of(vector)) hash.add_field(raw_bytes(values));
-  }
-  for (const ModelVector vector : model_vectors) {
-    if (vector == ModelVector::final_norm || !client.of(vector).empty()) {
-      hash.add_field(raw_bytes(client.of(vector)));
-    }
-  }
-  return hash.finish();
+  return identity_of(frozen, client.embedding, client.head, client);
+}
+
+Hash256 identity_with_tables(const Hash256& frozen, const ClientWeights& client) {
+  const ConstMatrixView embedding = client.embedding_table(), head = client.head_table();
+  return identity_of(frozen, embedding, head.data() == embedding.data() ? head.row_block(0, 0) : head,
+                     client);
 }
 
 }  // namespace hippocrypt::model

@@ -15,7 +15,7 @@ class ModelFingerprint {
  public:
   ModelFingerprint(const ModelConfig& config, std::size_t blocks);
   void add(const BlockWeights& block);
-  /// The head, once, after all blocks.
+  /// Call it after all blocks. It may be called without a head first, and then once with it.
   Hash256 finish(const Matrix& head);
 
  private:
@@ -29,5 +29,7 @@ Hash256 model_fingerprint(const Model& model, bool with_head);
 
 /// Names all weights that decide a training run. `frozen` is their model_fingerprint().
 Hash256 model_identity(const Hash256& frozen, const ClientWeights& client);
+/// Does the same, but also covers tables that are mapped, as if they were in memory.
+Hash256 identity_with_tables(const Hash256& frozen, const ClientWeights& client);
 
 }  // namespace hippocrypt::model

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 #include <complex>
 
@@ -116,15 +117,19 @@ Result<QuantizedMatrix> quantize_rows(ConstMatrixView weights) {
   out.values.resize(weights.rows() * weights.cols());
   out.row_scale.resize(weights.rows());
   for (std::size_t r = 0; r < weights.rows(); ++r) {
-    float largest = 0.0F;
-    for (const float value : weights.row(r)) largest = std::max(largest, std::abs(value));
+    const std::span<const float> row = weights.row(r);
+    std::int32_t largest_bits = 0;  // Sizes of finite floats are ordered as their bits are.
+    for (const float value : row)
+      largest_bits = std::max(largest_bits, std::bit_cast<std::int32_t>(value) & INT32_MAX);
+    const auto largest = std::bit_cast<float>(largest_bits);
     out.row_scale[r] = largest / 127.0F;
     if (out.row_scale[r] == 0.0F) continue;  // a zero row, or one too small for a float's scale
     const double inverse = 127.0 / static_cast<double>(largest);
-    for (std::size_t c = 0; c < weights.cols(); ++c) {
-      const double scaled = std::nearbyint(static_cast<double>(weights(r, c)) * inverse);
-      out.values[r * weights.cols() + c] =
-          static_cast<std::int8_t>(std::clamp(scaled, -127.0, 127.0));
+    std::int8_t* const to = &out.values[r * row.size()];
+    for (std::size_t c = 0; c < row.size(); ++c) {
+      // Adding 1.5·2^52 rounds as nearbyint does, but in vector code.
+      const double scaled = std::min(static_cast<double>(row[c]) * inverse, 127.0);
+      to[c] = static_cast<std::int8_t>(static_cast<std::int32_t>(scaled + 0x1.8p52 - 0x1.8p52));
     }
   }
   return out;

@@ -45,6 +45,15 @@ Int8Block read_int8_block(std::istream& in, const ModelConfig& config) {
   return block;
 }
 
+Result<Int8Block> copy_int8_block(const FrozenWeights& frozen, std::size_t index) {
+  Int8Block block;
+  for (const LinearSite site : linear_sites(index, 1)) {
+    HIPPOCRYPT_TRY(const QuantizedView matrix, frozen.read(site));
+    block[static_cast<std::size_t>(site.group)] = matrix.copy();
+  }
+  return block;
+}
+
 }  // namespace
 
 std::uint64_t int8_block_bytes(const ModelConfig& config) {
@@ -55,9 +64,9 @@ std::uint64_t int8_block_bytes(const ModelConfig& config) {
   return bytes;
 }
 
-Status save_home_blocks(const std::filesystem::path& part, const Model& model,
-                        const Hash256& weights, std::size_t count) {
-  const std::size_t blocks = model.config->blocks;
+Status save_home_blocks(const std::filesystem::path& part, const ModelConfig& config,
+                        const FrozenWeights& frozen, const Hash256& weights, std::size_t count) {
+  const std::size_t blocks = config->blocks;
   HIPPOCRYPT_CHECK(count <= blocks);
   std::error_code ignored;  // a file that stays is held against the weights when it is read
   std::filesystem::remove(part / home_blocks_name, ignored);
@@ -65,15 +74,25 @@ Status save_home_blocks(const std::filesystem::path& part, const Model& model,
   HIPPOCRYPT_TRY(auto file, AtomicFile::create(part / home_blocks_name));
   HIPPOCRYPT_TRY_VOID(file.append(raw_bytes(home_blocks_header)));
   for (std::size_t b = blocks; b-- > blocks - count;) {
-    Int8Block block;
-    for (std::size_t g = 0; g < block.size(); ++g) {
-      HIPPOCRYPT_TRY(block[g], quantize_rows(model.base.blocks[b][g]));
-      HIPPOCRYPT_TRY_VOID(file.append(raw_bytes(block[g].row_scale)));
-      HIPPOCRYPT_TRY_VOID(file.append(raw_bytes(block[g].values)));
+    HIPPOCRYPT_TRY(const Int8Block block, copy_int8_block(frozen, b));
+    for (const QuantizedMatrix& matrix : block) {
+      HIPPOCRYPT_TRY_VOID(file.append(raw_bytes(matrix.row_scale)));
+      HIPPOCRYPT_TRY_VOID(file.append(raw_bytes(matrix.values)));
     }
     HIPPOCRYPT_TRY_VOID(file.append(checksum_of(block, weights, b)));
   }
   return file.commit();
+}
+
+Result<std::shared_ptr<const Int8Weights>> read_home_blocks(const ModelConfig& config,
+                                                            const FrozenWeights& frozen,
+                                                            std::size_t count) {
+  HIPPOCRYPT_TRY_VOID(check_room_for("the local layers", count * int8_block_bytes(config)));
+  Int8Weights out{Int8Weights::Blocks(config->blocks), {}};
+  for (std::size_t b = config->blocks - count; b < config->blocks; ++b) {
+    HIPPOCRYPT_TRY(out.blocks[b], copy_int8_block(frozen, b));
+  }
+  return std::make_shared<const Int8Weights>(std::move(out));
 }
 
 std::size_t count_home_blocks(const std::filesystem::path& part, const ModelConfig& config) {

@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "hippocrypt/result.hpp"
+#include "model/core/frozen_weights.hpp"
 #include "model/linear/plain_oracle.hpp"
 
 namespace hippocrypt::model {
@@ -15,8 +16,13 @@ namespace hippocrypt::model {
 std::uint64_t int8_block_bytes(const ModelConfig& config);
 
 /// `weights` is HospitalPart::weights. A count of 0 removes the file. Errors: io, not_finite.
-Status save_home_blocks(const std::filesystem::path& part, const Model& model,
-                        const Hash256& weights, std::size_t count);
+Status save_home_blocks(const std::filesystem::path& part, const ModelConfig& config,
+                        const FrozenWeights& frozen, const Hash256& weights, std::size_t count);
+
+/// Takes the last `count` blocks of a whole model. Errors: limit_exceeded (memory), the reader's.
+Result<std::shared_ptr<const Int8Weights>> read_home_blocks(const ModelConfig& config,
+                                                            const FrozenWeights& frozen,
+                                                            std::size_t count);
 
 /// How many blocks the part has.
 std::size_t count_home_blocks(const std::filesystem::path& part, const ModelConfig& config);

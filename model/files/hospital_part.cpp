@@ -154,6 +154,10 @@ Status save_hospital_part(const ModelConfig& config, const ClientWeights& client
   HIPPOCRYPT_TRY_VOID(for_each_client_tensor(
       config, client,
       [&](std::string name, std::span<const float> values, const auto& shape) -> Status {
+        if (shape.size() == 2) {  // The tables may be mapped.
+          values = {(name == "head" ? client.head_table() : client.embedding_table()).data(),
+                    shape[0] * shape[1]};
+        }
         tensors.push_back({std::move(name), shape, values});
         return Ok{};
       }));

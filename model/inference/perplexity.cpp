@@ -44,6 +44,16 @@ std::vector<Tokens> windows_of(std::span<const Tokens> documents, std::size_t wi
 
 double PerplexityReport::perplexity() const { return std::exp(mean_nll); }
 
+std::size_t batch_end(std::span<const Tokens> windows, std::size_t first,
+                      std::size_t batch_tokens) {
+  std::size_t end = first;
+  for (std::size_t tokens = 0; end < windows.size(); ++end) {
+    tokens += windows[end].size();
+    if (end > first && tokens > batch_tokens) break;
+  }
+  return end;
+}
+
 Result<PerplexityReport> perplexity(const Transformer& transformer, const LoraAdapter* adapter,
                                     std::span<const Tokens> windows, std::size_t batch_tokens,
                                     const WindowProgress& progress) {
@@ -52,12 +62,12 @@ Result<PerplexityReport> perplexity(const Transformer& transformer, const LoraAd
   double total = 0.0;
   for (std::size_t next = 0; next < windows.size();) {
     Batch batch;
-    do {
+    for (const std::size_t end = batch_end(windows, next, batch_tokens); next < end;) {
       if (windows[next].size() < 2) {
         return Error{Errc::out_of_range, "a window of one token has nothing to predict"};
       }
       append_sequence(batch, windows[next++], 1);
-    } while (next < windows.size() && batch.tokens.size() + windows[next].size() <= batch_tokens);
+    }
     HIPPOCRYPT_TRY(const LossReport losses, transformer.evaluate(batch, adapter));
     total += add_losses(batch, losses, report);
     if (!progress(next)) return Error{Errc::cancelled, "stopped before the text's end"};

@@ -42,4 +42,7 @@ Result<PerplexityReport> perplexity(const Transformer& transformer, const LoraAd
                                     std::span<const Tokens> windows, std::size_t batch_tokens,
                                     const WindowProgress& progress);
 
+/// Returns the window after the batch of perplexity() that begins with `first`.
+std::size_t batch_end(std::span<const Tokens> windows, std::size_t first, std::size_t batch_tokens);
+
 }  // namespace hippocrypt::model

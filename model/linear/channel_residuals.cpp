@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <numeric>
-#include <optional>
 #include <span>
 #include <utility>
 
@@ -16,9 +15,6 @@ namespace {
 constexpr std::size_t sample_sequences = 4;
 constexpr std::size_t sample_tokens = 128;  ///< of each
 
-/// Σ x² of every input channel, by block and group.
-using Energies = std::vector<std::array<std::vector<double>, linear_group_count>>;
-
 Batch random_batch(const ModelConfig& config) {
   SeededSequence random{1, "tokens that show a model's large channels"};
   Batch batch;
@@ -28,19 +24,6 @@ Batch random_batch(const ModelConfig& config) {
     append_sequence(batch, tokens, 0.0F);
   }
   return batch;
-}
-
-Result<Energies> measure_energies(const Model& model, std::size_t threads,
-                                  const SequenceFrame& frame) {
-  const ModelConfig& config = model.config;
-  SamplePass pass{
-      model, config->is_encoder() ? encoder_sample(config, frame) : random_batch(config), threads};
-  Energies energies(model.config->blocks);
-  for (auto& of_block : energies) {
-    HIPPOCRYPT_TRY(const BlockInputs inputs, pass.next_block());
-    for (std::size_t g = 0; g < linear_group_count; ++g) of_block[g] = row_energies(inputs[g]);
-  }
-  return energies;
 }
 
 /// W − Ŵ of one entry.
@@ -68,8 +51,10 @@ Result<ChannelResidual> residual_of_matrix(const Matrix& weights, std::span<cons
   HIPPOCRYPT_TRY(const QuantizedMatrix rounded, quantize_rows(weights));
   std::vector<double> costs(weights.cols());
   for (std::size_t r = 0; r < weights.rows(); ++r) {
-    for (std::size_t c = 0; c < weights.cols(); ++c) {
-      const double error{residual_of(weights, rounded, r, c)};
+    const float* const row = weights.row(r).data();
+    const std::int8_t* const levels = &rounded.values[r * rounded.cols];
+    for (std::size_t c = 0; c < costs.size(); ++c) {
+      const double error{row[c] - static_cast<float>(levels[c]) * rounded.row_scale[r]};
       costs[c] += error * error;
     }
   }
@@ -87,24 +72,37 @@ Result<ChannelResidual> residual_of_matrix(const Matrix& weights, std::span<cons
 
 }  // namespace
 
+ResidualFinder::ResidualFinder(const Model& model, std::size_t channels, std::size_t threads,
+                               const SequenceFrame& frame)
+    : model_{model},
+      channels_{channels},
+      threads_{threads},
+      pass_{model,
+            model.config->is_encoder() ? encoder_sample(model.config, frame)
+                                       : random_batch(model.config),
+            threads} {}
+
+Result<ChannelResiduals::value_type> ResidualFinder::next_block() {
+  HIPPOCRYPT_TRY(const BlockInputs inputs, pass_.next_block());
+  const auto& weights = model_.base.blocks[block_++];
+  ChannelResiduals::value_type found;
+  std::array<Status, linear_group_count> outcomes;
+  run_pieces(linear_group_count, threads_, [&](std::size_t g, std::size_t) {
+    outcomes[g] = [&]() -> Status {
+      HIPPOCRYPT_TRY(found[g], residual_of_matrix(weights[g], row_energies(inputs[g]), channels_));
+      return {};
+    }();
+  });
+  for (const Status& outcome : outcomes) HIPPOCRYPT_TRY_VOID(outcome);
+  return found;
+}
+
 Result<ChannelResiduals> find_channel_residuals(const Model& model, std::size_t channels,
                                                 std::size_t threads, const SequenceFrame& frame) {
-  HIPPOCRYPT_TRY(const Energies energies, measure_energies(model, threads, frame));
-  const std::size_t blocks = model.config->blocks;
-  ChannelResiduals out(blocks);
-  std::vector<std::optional<Error>> errors(blocks);
-  run_pieces(blocks, threads, [&](std::size_t block, std::size_t) {
-    for (std::size_t g = 0; g < linear_group_count; ++g) {
-      auto made = residual_of_matrix(model.base.blocks[block][g], energies[block][g], channels);
-      if (made) {
-        out[block][g] = std::move(made).value();
-      } else {
-        errors[block] = made.error();
-      }
-    }
-  });
-  for (auto& error : errors) {
-    if (error) return std::move(*error);
+  ResidualFinder finder{model, channels, threads, frame};
+  ChannelResiduals out(model.config->blocks);
+  for (auto& block : out) {
+    HIPPOCRYPT_TRY(block, finder.next_block());
   }
   return out;
 }

@@ -39,4 +39,19 @@ Result<ChannelResiduals> find_channel_residuals(const Model& model, std::size_t 
                                                 std::size_t threads,
                                                 const SequenceFrame& frame = {});
 
+/// Finds the same one layer at a time, so the model needs only that layer's matrices in memory.
+class ResidualFinder {
+ public:
+  /// `model` must have its embedding, and must outlive the calls of next_block().
+  ResidualFinder(const Model& model, std::size_t channels, std::size_t threads,
+                 const SequenceFrame& frame);
+  /// Errors: not_finite.
+  Result<ChannelResiduals::value_type> next_block();
+
+ private:
+  const Model& model_;
+  std::size_t channels_, threads_, block_ = 0;
+  SamplePass pass_;
+};
+
 }  // namespace hippocrypt::model

@@ -50,27 +50,36 @@ Matrix compose(const Matrix& reader, std::span<const float> gain, const Matrix& 
 
 }  // namespace
 
-Status offer_composed(Model& model, std::size_t threads) {
-  if (model.config->is_encoder()) {
+Status check_composable(const ModelConfig& config) {
+  if (config->is_encoder()) {
     return Error{Errc::unsupported,
                  "two round trips a layer speed up generation, which an encoder does not do; leave "
                  "out encryption.two_trips and --two-trips"};
   }
-  if (model.config->post_norms) {
+  if (config->post_norms) {
     return Error{Errc::unsupported,
                  "this model normalises the outputs of o and down, so a layer needs four round "
                  "trips; leave out encryption.two_trips and --two-trips"};
   }
-  BaseWeights& base = model.base;
-  base.composed.resize(base.blocks.size());
-  for (std::uint32_t b = 0; b < base.blocks.size(); ++b) {
-    base.at({b, LinearGroup::out_gate_up}) =
-        compose(base.at({b, LinearGroup::gate_up}), model.client.ffn_norm[b],
-                base.at({b, LinearGroup::attention_out}), threads);
-    if (b + 1 == base.blocks.size()) break;
-    base.at({b, LinearGroup::down_qkv}) =
-        compose(base.at({b + 1, LinearGroup::qkv}), model.client.attention_norm[b + 1],
-                base.at({b, LinearGroup::down}), threads);
+  return {};
+}
+
+Matrix composed_matrix(const Model& model, LinearSite site, std::size_t threads) {
+  const BaseWeights& base = model.base;
+  const std::uint32_t b = site.block;
+  if (site.group == LinearGroup::out_gate_up) {
+    return compose(base.at({b, LinearGroup::gate_up}), model.client.ffn_norm[b],
+                   base.at({b, LinearGroup::attention_out}), threads);
+  }
+  return compose(base.at({b + 1, LinearGroup::qkv}), model.client.attention_norm[b + 1],
+                 base.at({b, LinearGroup::down}), threads);
+}
+
+Status offer_composed(Model& model, std::size_t threads) {
+  HIPPOCRYPT_TRY_VOID(check_composable(model.config));
+  model.base.composed.resize(model.base.blocks.size());
+  for (const LinearSite site : linear_sites(0, model.base.blocks.size(), {.composed = true})) {
+    if (is_composed(site.group)) model.base.at(site) = composed_matrix(model, site, threads);
   }
   return {};
 }

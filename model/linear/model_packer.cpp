@@ -136,14 +136,7 @@ Status ModelPacker::finish(const Model& model) {
     HIPPOCRYPT_TRY_VOID(
         add_matrix(head.row_block(row, std::min(packed_head_rows, head.rows() - row)), inputs));
   }
-  HIPPOCRYPT_TRY_VOID(write_(raw_bytes(client.embedding.values())));
-  HIPPOCRYPT_TRY_VOID(write_(raw_bytes(client.head.values())));
-  for (const BlockVector vector : block_vectors) {
-    for (const auto& values : client.of(vector)) HIPPOCRYPT_TRY_VOID(write_(raw_bytes(values)));
-  }
-  for (const ModelVector vector : model_vectors) {
-    HIPPOCRYPT_TRY_VOID(write_(raw_bytes(client.of(vector))));
-  }
+  HIPPOCRYPT_TRY_VOID(write_client_weights(client, write_));
   const Hash256 fingerprint = fingerprint_.finish({});
   HIPPOCRYPT_TRY_VOID(write_(fingerprint));
   HIPPOCRYPT_TRY_VOID(write_(model_identity(fingerprint, client)));

@@ -1,7 +1,6 @@
 #pragma once
 // Writes the packed form of a model (packed_model.hpp).
 
-#include <functional>
 #include <optional>
 #include <utility>
 
@@ -16,8 +15,7 @@ namespace hippocrypt::model {
 /// show how sensitive the model is to rounding.
 class ModelPacker {
  public:
-  /// Takes the next bytes of the packed form.
-  using Writer = std::function<Status(ByteView bytes)>;
+  using Writer = ByteSink;
   /// Only an encoder uses `frame`.
   ModelPacker(const ModelConfig& config, Writer write, std::size_t threads,
               const SequenceFrame& frame = {});

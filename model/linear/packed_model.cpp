@@ -36,8 +36,10 @@ Result<ConstMatrixView> take_table(ByteReader& reader, const ModelConfig& config
                          config->vocab, config->hidden};
 }
 
-Status read_client(ByteReader& reader, const ModelConfig& config, const SharedBytes& bytes,
-                   ClientWeights& client) {
+}  // namespace
+
+Status view_client_weights(ByteReader& reader, const ModelConfig& config, const SharedBytes& bytes,
+                           ClientWeights& client) {
   HIPPOCRYPT_TRY(const ConstMatrixView embedding, take_table(reader, config));
   client.mapped = ClientWeights::MappedTables{bytes, embedding, embedding};
   if (!config->tied_head) {
@@ -57,7 +59,17 @@ Status read_client(ByteReader& reader, const ModelConfig& config, const SharedBy
   return {};
 }
 
-}  // namespace
+Status write_client_weights(const ClientWeights& client, const ByteSink& write) {
+  HIPPOCRYPT_TRY_VOID(write(raw_bytes(client.embedding.values())));
+  HIPPOCRYPT_TRY_VOID(write(raw_bytes(client.head.values())));
+  for (const BlockVector vector : block_vectors) {
+    for (const auto& values : client.of(vector)) HIPPOCRYPT_TRY_VOID(write(raw_bytes(values)));
+  }
+  for (const ModelVector vector : model_vectors) {
+    HIPPOCRYPT_TRY_VOID(write(raw_bytes(client.of(vector))));
+  }
+  return {};
+}
 
 bool gains_by_packing(const ModelConfig& config) {
   return parameter_counts(config).frozen >=
@@ -100,7 +112,7 @@ Result<PackedModel> view_packed_model(const ModelConfig& config, const SharedByt
     const bool is_head = model.weights.matrices.size() == config->blocks * linear_group_count;
     (is_head ? model.client.packed_head : model.weights.matrices).push_back(matrix);
   }
-  HIPPOCRYPT_TRY_VOID(read_client(reader, config, bytes, model.client));
+  HIPPOCRYPT_TRY_VOID(view_client_weights(reader, config, bytes, model.client));
   for (Hash256* hash : {&model.weights.fingerprint, &model.weights.identity}) {
     HIPPOCRYPT_TRY(const ByteView own, reader.take(hash->size()));
     std::ranges::copy(own, hash->begin());

@@ -8,9 +8,11 @@
 // head.
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <vector>
 
+#include "base/byte_reader.hpp"
 #include "base/gemm/packed_matrix.hpp"
 #include "base/sha256.hpp"
 #include "base/shared_bytes.hpp"
@@ -49,6 +51,15 @@ Result<PackedModel> view_packed_model(const ModelConfig& config, const SharedByt
 /// times as long. Returns null if they have it already.
 std::shared_ptr<const PackedWeights> finer_weights(const ModelConfig& config,
                                                    const PackedWeights& weights);
+
+/// Takes the next bytes of a file or a buffer.
+using ByteSink = std::function<Status(ByteView bytes)>;
+
+/// Writes the tables and vectors, ParameterCounts::client() floats in all. Errors: the sink's.
+Status write_client_weights(const ClientWeights& client, const ByteSink& write);
+/// Reads them from `reader`, which reads `bytes`. The tables stay there. Errors: malformed.
+Status view_client_weights(ByteReader& reader, const ModelConfig& config, const SharedBytes& bytes,
+                           ClientWeights& client);
 
 /// Views the bytes of a matrix with that layout at Precision::bytes. Errors: malformed.
 Result<PackedMatrix> view_coarsely(ByteView bytes, const PackedLayout& layout);

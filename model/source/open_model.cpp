@@ -74,6 +74,23 @@ Result<ModelBundle> open_bundle(const std::string& spec, Result<ModelText> text,
                      std::move(text->chat_template)};
 }
 
+Result<ModelBundle> open_converted_bundle(const std::string& spec,
+                                          const ConversionOptions& options) {
+  // The loaders know more about what is wrong with a model than its configuration shows.
+  const auto config = open_config(spec);
+  if (!config || (*config)->is_foreign()) return open_model(spec);
+  HIPPOCRYPT_TRY(ModelText text, open_model_text(spec));
+  ModelBundle bundle{spec,
+                     {*config, {}, {}},
+                     std::move(text.tokenizer),
+                     text.special,
+                     std::move(text.chat_template)};
+  HIPPOCRYPT_TRY(bundle.converted,
+                 open_converted_model(spec, *config, options, frame_of(bundle.tokenizer),
+                                      bundle.model.client));
+  return bundle;
+}
+
 }  // namespace
 
 Result<ModelBundle> open_model(const std::string& spec, std::size_t layers) {
@@ -91,8 +108,8 @@ Result<ModelBundle> open_model(const std::string& spec, std::size_t layers) {
   return open_bundle(spec, gguf_text(spec, file), [&file] { return load_gguf_model(file); });
 }
 
-Result<ModelBundle> open_hospital_model(const std::string& spec) {
-  if (!is_hospital_part(spec)) return open_model(spec);
+Result<ModelBundle> open_hospital_model(const std::string& spec, const ConversionOptions& options) {
+  if (!is_hospital_part(spec)) return open_converted_bundle(spec, options);
   HospitalPart part;
   const auto load = [&]() -> Result<Model> {
     HIPPOCRYPT_TRY(HospitalModel opened, load_hospital_part(spec));
@@ -124,11 +141,13 @@ Result<ModelBundle> open_model_packed(const std::string& spec, const PackingOpti
 
 Hash256 model_fingerprint(const ModelBundle& bundle) {
   if (bundle.engine) return bundle.engine_weights.fingerprint;
+  if (bundle.converted) return bundle.converted->part.weights;
   return bundle.packed ? bundle.packed->fingerprint : model_fingerprint(bundle.model, false);
 }
 
 Hash256 model_identity(const ModelBundle& bundle) {
   if (bundle.engine) return bundle.engine_weights.identity;
+  if (bundle.converted) return bundle.converted->identity;
   if (bundle.packed) return bundle.packed->identity;
   return model_identity(model_fingerprint(bundle), bundle.model.client);
 }

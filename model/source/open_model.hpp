@@ -6,6 +6,7 @@
 
 #include "hippocrypt/result.hpp"
 #include "model/core/weights.hpp"
+#include "model/files/converted_model.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/files/hospital_part.hpp"
 #include "model/files/open_weights.hpp"
@@ -36,6 +37,7 @@ struct ModelBundle {
   std::shared_ptr<const PackedWeights> packed = {};  ///< stands in for the base weights
   std::shared_ptr<GradientEngine> engine = {};       ///< stands in for all weights
   WeightHashes engine_weights = {};
+  std::optional<ConvertedModel> converted = {};  ///< stands in for the base weights
 };
 
 /// `spec` is a Hugging Face folder with config.json, safetensors and a tokenizer, a GGUF file, or
@@ -44,9 +46,11 @@ struct ModelBundle {
 /// for tokens other than added ones. An encoder stops after `layers` layers, unless that is 0.
 Result<ModelBundle> open_model(const std::string& spec, std::size_t layers = 0);
 
-/// The same, or the folder of a hospital's part, for those who need no frozen matrices. Errors:
-/// also those of load_hospital_part.
-Result<ModelBundle> open_hospital_model(const std::string& spec);
+/// The same beside a blind server, without base weights: a whole model comes converted, and `spec`
+/// may also be a hospital's part. Errors: also those of load_hospital_part and
+/// open_converted_model.
+Result<ModelBundle> open_hospital_model(const std::string& spec,
+                                        const ConversionOptions& options = {});
 
 /// The same for local products in int8. A model that gains_by_packing() comes packed and without
 /// its base weights. Errors: also those of open_packed_weights.

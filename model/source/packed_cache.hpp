@@ -1,9 +1,6 @@
 #pragma once
-// Keeps the packed form of models (model/linear/packed_model.hpp) on disk. It is mapped, so a
-// second start reads nothing ahead and all processes of a machine share one copy.
-//
-// A file has "HPPM", a version of 32 bits and a hash of the names, sizes and times of the model's
-// files, padded to 64 bytes; the packed model; and the path of the model. Any file may be deleted.
+// Keeps the packed form of models (model/linear/packed_model.hpp) in the cache of
+// model/files/model_cache.hpp.
 
 #include <filesystem>
 #include <functional>

@@ -26,7 +26,7 @@ const Clauses& not_covered() {
       {"task_settings",
        "epsilon does not cover settings that were taken from the notes, such as labels, their "
        "names, "
-       "kinds, terms, the template, head.tokens or annotated, which other parties can see or "
+       "kinds, terms, the template, a bound on tokens or annotated, which other parties can see or "
        "infer"},
       {"internal_files",
        "the notes, the hospital's run folder and internal report, and tables that the model makes "

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
 #include <deque>
 
 #include "base/byte_reader.hpp"
@@ -14,38 +13,28 @@
 namespace hippocrypt::protocol {
 namespace {
 
-/// Of the rows of W or Wᵀ.
-crypto::RowNormBounds largest_norms(const model::QuantizedMatrix& weights, Transpose transpose) {
-  const bool of_rows = transpose == Transpose::no;
-  std::vector<std::int64_t> squares(of_rows ? weights.rows : weights.cols), sums(squares.size());
-  for (std::size_t r = 0; r < weights.rows; ++r) {
-    for (std::size_t c = 0; c < weights.cols; ++c) {
-      const std::int64_t size = std::abs(weights.values[r * weights.cols + c]);
-      squares[of_rows ? r : c] += size * size;
-      sums[of_rows ? r : c] += size;
-    }
-  }
-  return {std::sqrt(static_cast<double>(*std::max_element(squares.begin(), squares.end()))),
-          static_cast<double>(*std::max_element(sums.begin(), sums.end()))};
-}
-
-Status draw_entry(const Matrix& exact, RandomSource& random, CheckKey::Entry& entry) {
-  HIPPOCRYPT_TRY(const model::QuantizedMatrix weights, model::quantize_rows(exact));
-  const auto draw = [&](Transpose transpose) -> CheckKey::Product {
-    return {largest_norms(weights, transpose),
-            crypto::CheckVectors::draw(weights.values, weights.rows, transpose, random)};
+Status draw_entry(const model::FrozenWeights& frozen, bool with_backward, RandomSource& random,
+                  CheckKey::Entry& entry) {
+  HIPPOCRYPT_TRY(const model::QuantizedView weights, frozen.read(entry.site));
+  const auto draw = [&](Transpose transpose) {
+    return crypto::CheckVectors::draw(weights.values, weights.rows, transpose, random);
   };
+  const model::LargestNorms norms = largest_norms(weights);
   entry.row_scales = sha256(raw_bytes(weights.row_scale));
-  entry.forward = draw(Transpose::no);
-  if (model::is_of_block(entry.site.group)) entry.backward = draw(Transpose::yes);
+  entry.forward = {{norms.row_l2, norms.row_l1}, draw(Transpose::no)};
+  if (!model::is_of_block(entry.site.group)) return {};
+  entry.backward.bounds = {norms.column_l2, norms.column_l1};
+  if (with_backward) entry.backward.vectors = draw(Transpose::yes);
   return {};
 }
 
 bool hints_fit(const CheckKey::Product& own, const SiteProduct& stated,
                crypto::LanePolysView masks) {
-  if (!stated.has_hints()) return true;  // they are checked whenever they are streamed
+  if (!stated.has_hints()) return true;         // they are checked whenever they are streamed
+  if (own.vectors.outputs() == 0) return true;  // The product is never asked for.
   crypto::HintCheck check{own.vectors, masks};
   check.add(stated.hints);
+  release_mapped_pages(raw_bytes(stated.hints.words()));
   return check.passes();
 }
 
@@ -59,18 +48,23 @@ CheckKey CheckKey::empty(std::size_t blocks, model::OfferedSites offered) {
   return key;
 }
 
-Result<CheckKey> CheckKey::draw(const model::BaseWeights& base, const Matrix& head,
-                                RandomSource& random, std::size_t threads) {
-  CheckKey key = empty(base.blocks.size(), {!base.composed.empty(), head.size() != 0});
+Result<CheckKey> CheckKey::draw(const model::FrozenWeights& weights, std::size_t blocks,
+                                RandomSource& random, std::size_t threads, bool with_backward,
+                                const WorkObserver& observer) {
+  CheckKey key = empty(blocks, weights.offered);
+  const std::size_t count = key.entries.size(), at_once = model::linear_group_count * threads;
   std::deque<crypto::StreamRandom> streams;
-  while (streams.size() < key.entries.size()) streams.emplace_back(random);
-  std::vector<Status> drawn(key.entries.size());
-  run_pieces(key.entries.size(), threads, [&](std::size_t i, std::size_t) {
-    const model::LinearSite site = key.entries[i].site;
-    drawn[i] =
-        draw_entry(site == model::head_site ? head : base.at(site), streams[i], key.entries[i]);
-  });
-  for (const Status& status : drawn) HIPPOCRYPT_TRY_VOID(status);
+  while (streams.size() < count) streams.emplace_back(random);
+  WorkMeter meter{observer, "drawing the key that checks the blind server",
+                  static_cast<double>(count)};
+  for (std::size_t first = 0; first < count; first += at_once) {
+    std::vector<Status> drawn(std::min(at_once, count - first));
+    run_pieces(drawn.size(), threads, [&](std::size_t i, std::size_t) {
+      drawn[i] = draw_entry(weights, with_backward, streams[first + i], key.entries[first + i]);
+    });
+    for (const Status& status : drawn) HIPPOCRYPT_TRY_VOID(status);
+    HIPPOCRYPT_TRY_VOID(meter.advance(static_cast<double>(drawn.size())));
+  }
   return key;
 }
 
@@ -83,7 +77,9 @@ const CheckKey::Product& CheckKey::product(const TileKind& kind) const {
   const auto found = std::find_if(entries.begin(), entries.end(),
                                   [&](const Entry& entry) { return entry.site == kind.site; });
   HIPPOCRYPT_CHECK(found != entries.end());
-  return kind.direction == Direction::forward ? found->forward : found->backward;
+  const Product& own = kind.direction == Direction::forward ? found->forward : found->backward;
+  HIPPOCRYPT_CHECK(own.vectors.outputs() > 0, "the key was drawn without this product");
+  return own;
 }
 
 Status CheckKey::check(const ServerSetup& setup, const ProductTransport& transport) const {

@@ -5,8 +5,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/long_work.hpp"
 #include "crypto/client/check_vectors.hpp"
-#include "model/core/weights.hpp"
+#include "model/core/frozen_weights.hpp"
 #include "protocol/client/server_setup.hpp"
 
 namespace hippocrypt::protocol {
@@ -26,10 +27,11 @@ struct CheckKey {
 
   /// Entries that name their matrices and hold nothing else.
   static CheckKey empty(std::size_t blocks, model::OfferedSites offered);
-  /// Draws a key for the blocks and composed matrices of `base`, and for `head` unless that is
-  /// empty. Errors: not_finite.
-  static Result<CheckKey> draw(const model::BaseWeights& base, const Matrix& head,
-                               RandomSource& random, std::size_t threads);
+  /// Draws a key for all that `weights` offers. Without `with_backward` it cannot check backward
+  /// products. Errors: the reader's, cancelled.
+  static Result<CheckKey> draw(const model::FrozenWeights& weights, std::size_t blocks,
+                               RandomSource& random, std::size_t threads, bool with_backward = true,
+                               const WorkObserver& observer = {});
 
   bool contains(model::LinearSite site) const;
   /// The key must have the product.

@@ -4,6 +4,7 @@
 #include <deque>
 #include <optional>
 
+#include "base/byte_reader.hpp"
 #include "crypto/lwe/core/lwe_params.hpp"
 #include "protocol/client/oracle_rows.hpp"
 #include "protocol/core/tile_size.hpp"
@@ -13,6 +14,8 @@ namespace {
 
 /// Pieces of hints under way at once beside a product.
 constexpr std::size_t hint_pieces_in_flight = 8;
+/// From so many tokens on, mapping the hints again costs nothing beside their product.
+constexpr std::size_t least_releasing_tokens = 128;
 
 Matrix times_rows(Matrix x, std::span<const float> scale) {
   for (std::size_t r = 0; r < x.rows(); ++r) {
@@ -54,6 +57,8 @@ Result<Matrix> EncryptedOracle::product(const TileKind& kind, ConstMatrixView x)
   Matrix y = Matrix::for_overwrite(setup_->product(kind).outputs, x.cols());
   HIPPOCRYPT_TRY_VOID(run_tiles(
       kind, x, [&](PendingTile& tile, std::size_t begin) { return finish_tile(tile, begin, y); }));
+  if (x.cols() >= least_releasing_tokens)
+    release_mapped_pages(raw_bytes(setup_->product(kind).hints.words()));
   return y;
 }
 

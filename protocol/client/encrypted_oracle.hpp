@@ -13,8 +13,10 @@
 // With a check key, every answer is checked roughly and a sample exactly
 // (docs/explanation/threat-model.md). A server that has been caught once is sent nothing more.
 
+#include <functional>
 #include <memory>
 #include <optional>
+#include <utility>
 
 #include "base/phase_timer.hpp"
 #include "base/random.hpp"
@@ -98,6 +100,10 @@ class EncryptedOracle final : public model::LinearOracle {
   /// Errors: tampered, once the server has been caught.
   const Status& verdict() const { return verdict_; }
 
+  /// Is told the weights of each matrix after its product. Its error becomes that of the call.
+  using ProductListener = std::function<Status(double weights)>;
+  void set_listener(ProductListener listener) { listener_ = std::move(listener); }
+
   /// Training and evaluation may have different capacities.
   void set_capacity(std::size_t tokens) { options_.capacity_tokens = tokens; }
 
@@ -156,6 +162,7 @@ class EncryptedOracle final : public model::LinearOracle {
   std::optional<crypto::MaskNonce> spent_nonce_;  ///< by this hospital's own count
   std::optional<SpotChecks> spot_checks_;         ///< there if answers are checked
   Status verdict_;
+  ProductListener listener_;
   bool is_whole_ = false;  ///< run_whole() is under way
   std::optional<crypto::LweSecret> scalar_secret_;
   std::uint64_t bytes_up_ = 0, bytes_down_ = 0, requests_ = 0;

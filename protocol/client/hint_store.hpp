@@ -11,6 +11,7 @@
 #include <mutex>
 #include <vector>
 
+#include "base/long_work.hpp"
 #include "protocol/client/server_setup.hpp"
 
 namespace hippocrypt::protocol {
@@ -32,13 +33,15 @@ class HintStore final : public HintKeeper {
     std::size_t pieces_in_flight = 4;
     /// Hints of other products are not fetched, but stay if they are there and fit. Empty: all are
     /// needed.
-    std::function<bool(const model::ModelConfig&, const TileKind&)> is_needed = {};
+    std::function<NeededProducts(const model::ModelConfig&)> needed = {};
+    WorkObserver observer = {};
   };
 
   explicit HintStore(Options options) : options_{std::move(options)} {}
 
   /// Files that have their hash are mapped; missing ones are made or downloaded, from where an
-  /// earlier process was killed, and damaged ones anew. Errors: io (the folder), those of
+  /// earlier process was killed, and damaged ones anew. Errors: io (the folder), limit_exceeded
+  /// (the disk), cancelled, stale (the server has only now made some hints), those of
   /// HintStream and, without leave to download, of the maker and its source; mismatch (the maker's
   /// hints are not those of the server's table, whose weights are others then; hints that the
   /// server sends twice without the hash that its table states).
@@ -50,6 +53,8 @@ class HintStore final : public HintKeeper {
   /// Whether a file's hash is looked at, or was as this process wrote it.
   enum class Trust : std::uint8_t { checked, as_written };
   std::vector<Entry> wanted(const ServerSetup& setup) const;
+  Status ask_server_to_make(const ServerSetup& setup, ProductTransport& transport,
+                            const std::vector<Entry>& entries) const;
   static Status adopt(ServerSetup& setup, const Entry& entry, Trust trust);
   Status make_missing(ServerSetup& setup, std::vector<Entry>& missing);
   Status make_all(ServerSetup& setup, std::vector<Entry>& missing);

@@ -88,6 +88,8 @@ Status EncryptedOracle::call(const TileKind& kind, ConstMatrixView x, const Send
   if (spot_checks_) spot_checks_->begin(options_.capacity_tokens != 0 || is_calibrating_);
   Status status = send(input);
   if (status && spot_checks_) status = spot_checks_->ask();
+  if (status && listener_)
+    status = listener_(static_cast<double>(x.rows() * setup_->product(kind).outputs));
   return status && is_whole_ ? status : conclude(std::move(status));
 }
 

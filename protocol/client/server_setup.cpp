@@ -194,23 +194,36 @@ Result<std::shared_ptr<ServerSetup>> ServerSetup::fetch(ProductTransport& transp
                                                         const model::ModelConfig& config,
                                                         std::shared_ptr<HintKeeper> keeper,
                                                         const Hash256& weights) {
+  constexpr int most_tries = 3;
+  for (int tries = 1;; ++tries) {
+    HIPPOCRYPT_TRY(auto setup, fetch_parts(transport, expected, config, !keeper, weights));
+    if (keeper == nullptr) return setup;
+    const Status provided = keeper->provide(*setup, transport);
+    if (!provided && provided.error().code == Errc::stale && tries < most_tries) continue;
+    HIPPOCRYPT_TRY_VOID(provided);
+    setup->tiles_ = std::make_shared<TileCounts>(keeper->folder(), expected.max_tiles_per_nonce());
+    setup->keeper_ = std::move(keeper);
+    return setup;
+  }
+}
+
+Result<std::shared_ptr<ServerSetup>> ServerSetup::fetch_parts(ProductTransport& transport,
+                                                              const crypto::Params& expected,
+                                                              const model::ModelConfig& config,
+                                                              bool with_hints,
+                                                              const Hash256& weights) {
   std::vector<Part> parts;
   while (next_block(parts) < config->blocks) {
     const std::uint32_t first = next_block(parts);
     const SetupRequest request{expected.fingerprint(), config.fingerprint(),
                                parts.empty() ? weights : parts.front().model_fingerprint, first,
-                               keeper == nullptr};
+                               with_hints};
     HIPPOCRYPT_TRY(SharedBytes frame, transport.exchange(SharedBytes{encode(request)}));
     HIPPOCRYPT_TRY_VOID(open_answer(*frame));
     HIPPOCRYPT_TRY(Part part, parse_part(std::move(frame), expected, config, first));
     parts.push_back(std::move(part));
   }
-  HIPPOCRYPT_TRY(auto setup, make(std::move(parts), expected, config));
-  if (keeper == nullptr) return setup;
-  HIPPOCRYPT_TRY_VOID(keeper->provide(*setup, transport));
-  setup->tiles_ = std::make_shared<TileCounts>(keeper->folder(), expected.max_tiles_per_nonce());
-  setup->keeper_ = std::move(keeper);
-  return setup;
+  return make(std::move(parts), expected, config);
 }
 
 Result<std::shared_ptr<const ServerSetup>> ServerSetup::fetch_again(
@@ -234,6 +247,25 @@ ServerSetup::ServerSetup(std::vector<Part> parts, const crypto::Params& params,
   // The head is the first part's last site, and becomes the model's last.
   std::stable_partition(sites_.begin(), sites_.end(),
                         [](const ServerSite& site) { return site.id != model::head_site; });
+}
+
+std::vector<TileKind> ServerSetup::kinds(const NeededProducts& needed) const {
+  std::vector<TileKind> all;
+  for (const ServerSite& site : sites_) {
+    for (const Direction direction : {Direction::forward, Direction::backward}) {
+      if (needed.has(site.id.block, static_cast<std::uint8_t>(site.id.group), direction))
+        all.push_back({site.id, direction});
+    }
+  }
+  return all;
+}
+
+Status SharedHints::provide(ServerSetup& setup, ProductTransport& /*transport*/) {
+  for (const TileKind& kind : setup.kinds(needed_)) {
+    HIPPOCRYPT_TRY(SharedBytes words, source_(setup.ids(kind, 0)));
+    setup.set_hints(kind, std::move(words));
+  }
+  return {};
 }
 
 void ServerSetup::set_hints(const TileKind& kind, SharedBytes words) {

@@ -4,8 +4,10 @@
 // share there is a frame of each, with masks of its own. One object serves the whole process: share
 // it.
 
+#include <functional>
 #include <memory>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "crypto/client/tile_cipher.hpp"
@@ -15,6 +17,7 @@
 #include "protocol/client/tile_counts.hpp"
 #include "protocol/core/block_range.hpp"
 #include "protocol/core/messages.hpp"
+#include "protocol/core/needed_products.hpp"
 #include "protocol/core/transport.hpp"
 
 namespace hippocrypt::protocol {
@@ -66,10 +69,23 @@ class HintKeeper {
  public:
   virtual ~HintKeeper() = default;
   /// Gives `setup`, of a table, the hints that are to be at hand (ServerSetup::set_hints); those of
-  /// the other products are streamed. May take as long as a download.
+  /// the other products are streamed. May take as long as a download. After the error stale, the
+  /// table is fetched again.
   virtual Status provide(ServerSetup& setup, ProductTransport& transport) = 0;
   /// Where the counts of tiles outlive the process; empty: nowhere.
   virtual std::filesystem::path folder() const { return {}; }
+};
+
+/// Shares the hints of a server in this process, without a copy.
+class SharedHints final : public HintKeeper {
+ public:
+  using Source = std::function<Result<SharedBytes>(const ProductIds&)>;
+  SharedHints(Source source, NeededProducts needed) : source_{std::move(source)}, needed_{needed} {}
+  Status provide(ServerSetup& setup, ProductTransport& transport) override;
+
+ private:
+  Source source_;
+  NeededProducts needed_;
 };
 
 /// Immutable once it is shared; any number of threads may read it.
@@ -119,6 +135,9 @@ class ServerSetup {
   /// and of those that it was fetched again from.
   Result<bool> take_tile(model::LinearSite site) const { return tiles_->take(mask_nonce(site)); }
 
+  /// Returns the products of the model that are among `needed`, in its order.
+  std::vector<TileKind> kinds(const NeededProducts& needed = {}) const;
+
   /// Words that have passed check_hints(), kept as long as the setup.
   void set_hints(const TileKind& kind, SharedBytes words);
 
@@ -134,6 +153,10 @@ class ServerSetup {
   };
   static Result<Part> parse_part(SharedBytes frame, const crypto::Params& expected,
                                  const model::ModelConfig& config, std::uint32_t first_block);
+  static Result<std::shared_ptr<ServerSetup>> fetch_parts(ProductTransport& transport,
+                                                          const crypto::Params& expected,
+                                                          const model::ModelConfig& config,
+                                                          bool with_hints, const Hash256& weights);
   static std::uint32_t next_block(const std::vector<Part>& parts);
   static Result<std::shared_ptr<ServerSetup>> make(std::vector<Part> parts,
                                                    const crypto::Params& params,

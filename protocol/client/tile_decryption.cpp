@@ -42,7 +42,8 @@ Status decrypt_streamed(const RowDecryption& how, std::span<const AnsweredTile> 
       HIPPOCRYPT_TRY_VOID(decrypt_rows(how, tile, first, {words, rows, ring_dim}, y));
     }
   }
-  if (hash.finish() == product.hint_sha256) return Ok{};
+  // The server had not made these hints when it sent its table.
+  if (product.hint_sha256 == Hash256{} || hash.finish() == product.hint_sha256) return Ok{};
   return wrong_hint_hash();
 }
 

@@ -159,7 +159,8 @@ struct SiteBounds {
 };
 
 /// One stacked matrix W (out, in) of the model. The head and composed matrices have no backward
-/// product: backward bounds and hash are 0, and there are no hints.
+/// product: backward bounds and hash are 0, and there are no hints. In a setup table, a hash is
+/// also 0 until the server has computed it, which a request for the hints makes it do.
 struct SiteEntry {
   std::uint32_t block = 0;
   std::uint8_t group = 0;

@@ -3,7 +3,6 @@
 #include <exception>
 #include <utility>
 
-#include "base/file.hpp"
 #include "protocol/core/error_frame.hpp"
 
 namespace hippocrypt::protocol {
@@ -20,10 +19,8 @@ std::string cache_key(const Hash256& model_fingerprint, const Deployment::Option
   return to_hex(hash.finish()).substr(0, 32);
 }
 
-std::filesystem::path book_file(const Deployment::Options& options,
-                                const Hash256& model_fingerprint) {
-  if (options.cache.empty()) return {};
-  return options.cache / (cache_key(model_fingerprint, options) + ".masks.json");
+std::string nonce_suffix(const crypto::MaskNonce& nonce) {
+  return '-' + to_hex(nonce).substr(0, 16);
 }
 
 bool is_product(ByteView reply) {
@@ -34,37 +31,30 @@ bool is_product(ByteView reply) {
 }  // namespace
 
 Result<std::unique_ptr<Deployment>> Deployment::create(const model::ModelConfig& config,
-                                                       WeightSource weights, Options options,
-                                                       RandomSource& random) {
-  HIPPOCRYPT_TRY(const ServedWeights served, weights());
-  HIPPOCRYPT_TRY(auto book, MaskBook::open(book_file(options, served.fingerprint),
-                                           options.tiles_per_nonce, random));
-  std::unique_ptr<Deployment> deployment{
-      new Deployment{config, std::move(weights), std::move(options), std::move(book)}};
-  deployment->model_fingerprint_ = served.fingerprint;
-  HIPPOCRYPT_TRY(deployment->state_, deployment->make_state(served.base));
-  return deployment;
+                                                       model::FrozenWeights weights,
+                                                       Options options, RandomSource& random,
+                                                       const WorkObserver& observer) {
+  std::unique_ptr<Deployment> made{new Deployment{config, std::move(weights), std::move(options)}};
+  HIPPOCRYPT_TRY(made->book_, MaskBook::open(made->in_cache(".masks.json"),
+                                             made->options_.tiles_per_nonce, random));
+  HIPPOCRYPT_TRY(made->state_, made->make_state(observer));
+  return made;
 }
 
-Deployment::Deployment(const model::ModelConfig& config, WeightSource weights, Options options,
-                       std::unique_ptr<MaskBook> book)
-    : config_{config},
-      weights_{std::move(weights)},
-      options_{std::move(options)},
-      book_{std::move(book)} {}
+Deployment::Deployment(const model::ModelConfig& config, model::FrozenWeights weights,
+                       Options options)
+    : config_{config}, weights_{std::move(weights)}, options_{std::move(options)} {}
 
 Deployment::State Deployment::state() const {
   const std::scoped_lock lock{mutex_};
   return state_;
 }
 
-std::filesystem::path Deployment::hint_file(const crypto::MaskNonce& nonce) const {
-  return options_.cache /
-         (cache_key(model_fingerprint_, options_) + "-" + to_hex(nonce).substr(0, 16) + ".hints");
+/// Returns an empty path without a cache.
+std::filesystem::path Deployment::in_cache(const std::string& suffix) const {
+  if (options_.cache.empty()) return {};
+  return options_.cache / (cache_key(weights_.fingerprint, options_) + suffix);
 }
-
-std::shared_ptr<const ProductService> Deployment::service() const { return state().service; }
-bool Deployment::from_cache() const { return state().from_cache; }
 
 void Deployment::answer_all(std::span<const ByteView> requests,
                             const Deliver& deliver) const noexcept {
@@ -92,57 +82,28 @@ Status Deployment::rotate(const crypto::MaskNonce& spent) const {
   const std::scoped_lock lock{rotation_};
   if (state().nonce != spent) return Ok{};  // another thread was here first
   HIPPOCRYPT_TRY_VOID(book_->rotate(spent));
-  HIPPOCRYPT_TRY(const ServedWeights served, weights_());
-  if (served.fingerprint != model_fingerprint_) {
-    return Error{Errc::mismatch,
-                 "the weights changed while the server ran, so no new hints can be made for them: "
-                 "restart the server"};
-  }
-  HIPPOCRYPT_TRY(State fresh, make_state(served.base));
-  if (!options_.cache.empty()) {
-    std::error_code ignored;  // a file left behind costs space only; who maps it keeps it
-    std::filesystem::remove(hint_file(spent), ignored);
-  }
+  std::error_code ignored;  // a file left behind costs space only; who maps it keeps it
+  for (const char* extension : {"", ".hints"})
+    std::filesystem::remove_all(in_cache(nonce_suffix(spent) + extension), ignored);
+  HIPPOCRYPT_TRY(State fresh, make_state({}));
   const std::scoped_lock state_lock{mutex_};
   state_ = std::move(fresh);
   return Ok{};
 }
 
-Result<Deployment::State> Deployment::make_state(const model::BaseWeights& base) const {
+Result<Deployment::State> Deployment::make_state(const WorkObserver& observer) const {
   const crypto::MaskNonce nonce = book_->nonce();
-  const SetupSources sources{config_,
-                             base,
-                             model_fingerprint_,
-                             options_.params,
-                             nonce,
-                             options_.threads,
-                             options_.offer_scalar,
-                             options_.blocks,
-                             options_.pack};
-  Result<ServerParts> parts = parts_from_cache(sources);
-  const bool cached = parts.has_value();
-  if (!cached) {
-    HIPPOCRYPT_TRY(parts, build_server_parts(sources));
-    HIPPOCRYPT_TRY_VOID(save_to_cache(sources, *parts));
-  }
-  return State{std::make_shared<const ProductService>(sources, std::move(*parts)), nonce, cached};
-}
-
-/// Any failure means that the hints are made anew, which also mends the file.
-Result<ServerParts> Deployment::parts_from_cache(const SetupSources& sources) const {
-  if (options_.cache.empty()) return Error{Errc::not_found, "there is no cache folder"};
-  HIPPOCRYPT_TRY(SharedBytes frame, map_file(hint_file(sources.mask_nonce),
-                                             max_setup_body_bytes + max_setup_envelope_bytes));
-  return adopt_setup_frame(sources, std::move(frame));
-}
-
-/// Writes the frame and serves it from the file from then on, so that its pages are shared.
-Status Deployment::save_to_cache(const SetupSources& sources, ServerParts& parts) const {
-  if (options_.cache.empty()) return Ok{};
-  const auto file = hint_file(sources.mask_nonce);
-  HIPPOCRYPT_TRY_VOID(write_file_atomically(file, *parts.setup_frame));
-  HIPPOCRYPT_TRY(parts.setup_frame, map_file(file, parts.setup_frame->size()));
-  return Ok{};
+  const auto earlier = map_file(in_cache(nonce_suffix(nonce) + ".hints"),
+                                max_setup_body_bytes + max_setup_envelope_bytes);
+  HIPPOCRYPT_TRY(
+      auto matrices,
+      ServedMatrices::create(
+          {config_, weights_, options_.params, nonce, options_.threads, options_.offer_scalar,
+           options_.blocks, options_.pack, StoredPieces{in_cache("-weights")},
+           StoredPieces{in_cache(nonce_suffix(nonce))}, earlier ? *earlier : SharedBytes{}}));
+  HIPPOCRYPT_TRY(const auto prepared,
+                 matrices->prepare(options_.needed, options_.states_hashes, observer));
+  return State{std::make_shared<const ProductService>(std::move(matrices)), nonce, prepared};
 }
 
 }  // namespace hippocrypt::protocol

@@ -24,14 +24,13 @@ Status check_answer(std::size_t size_bytes) {
 }
 
 /// The matrix that a request with so many features is for.
-Result<const crypto::PackedWeights*> matrix_of(const PackedSite& site, const ProductIds& ids,
-                                               std::size_t features) {
-  const crypto::PackedWeights* const weights =
-      (ids.direction == Direction::forward ? site.forward : site.backward).get();
-  if (weights == nullptr) {
+Result<const crypto::PackedWeights*> matrix_of(ServedMatrices& matrices, std::size_t site,
+                                               const ProductIds& ids, std::size_t features) {
+  if (ids.direction == Direction::backward && !matrices.sites()[site].has_backward()) {
     const std::string what = ids.group == head_group ? "the output head" : "a composed matrix";
     return Error{Errc::unsupported, what + " has no backward product"};
   }
+  HIPPOCRYPT_TRY(const auto* const weights, matrices.weights({site, ids.direction}));
   if (features == weights->in()) return weights;
   return Error{Errc::mismatch, "this product takes " + std::to_string(weights->in()) +
                                    " features, not " + std::to_string(features)};
@@ -48,22 +47,13 @@ struct ProductService::Job {
   ByteView body;
 };
 
-ProductService::ProductService(const SetupSources& sources, ServerParts parts)
-    : wires_{sources.params.wire(), sources.params.backward().wire()},
-      ring_dim_{sources.params.ring_dim()},
-      threads_{sources.threads},
-      sites_{std::move(parts.sites)},
-      setup_{sources, std::move(parts.setup_frame)} {
+ProductService::ProductService(std::shared_ptr<ServedMatrices> matrices)
+    : wires_{matrices->sources().params.wire(), matrices->sources().params.backward().wire()},
+      ring_dim_{matrices->sources().params.ring_dim()},
+      threads_{matrices->sources().threads},
+      matrices_{std::move(matrices)},
+      setup_{matrices_} {
   failure_frame();
-}
-
-std::size_t ProductService::weight_bytes() const {
-  std::size_t sum = 0;
-  for (const PackedSite& site : sites_) {
-    sum += site.forward->memory_bytes();
-    if (site.backward != nullptr) sum += site.backward->memory_bytes();
-  }
-  return sum;
 }
 
 void ProductService::answer_all(std::span<const ByteView> requests,
@@ -170,30 +160,30 @@ Status ProductService::check_packed(const ProductRequest& request) const {
 Result<ProductService::Job> ProductService::open_product(const FrameView& frame) const {
   HIPPOCRYPT_TRY(const ProductRequest request, decode<ProductRequest>(frame));
   HIPPOCRYPT_TRY(const std::size_t index, setup_.find_site(request.ids));
-  const PackedSite& site = sites_[index];
-  const bool forward = request.ids.direction == Direction::forward;
-  HIPPOCRYPT_TRY(const auto* const weights, matrix_of(site, request.ids, request.features));
+  HIPPOCRYPT_TRY(const auto* const weights,
+                 matrix_of(*matrices_, index, request.ids, request.features));
   if (request.scheme == Scheme::packed) {
     HIPPOCRYPT_TRY_VOID(check_packed(request));
     HIPPOCRYPT_TRY_VOID(check_answer(weights->answer_bytes(request.tokens, wire_of(request))));
     return Job{0, weights, nullptr, request, frame.body};
   }
-  const auto& scalar = forward ? site.scalar_forward : site.scalar_backward;
-  if (scalar == nullptr) {
+  if (!matrices_->sources().offer_scalar) {
     return Error{
         Errc::unsupported,
         "this server does not offer the scalar scheme: start it with the backend encrypted-lwe"};
   }
   HIPPOCRYPT_TRY_VOID(check_answer(crypto::lwe_answer_bytes(weights->out(), request.tokens)));
-  return Job{0, weights, scalar.get(), request, frame.body};
+  HIPPOCRYPT_TRY(const auto* const scalar,
+                 matrices_->scalar_weights({index, request.ids.direction}));
+  return Job{0, weights, scalar, request, frame.body};
 }
 
 Result<SharedBytes> ProductService::answer_low_bits(const FrameView& frame) const {
   HIPPOCRYPT_TRY(const LowBitsRequest request, decode<LowBitsRequest>(frame));
   ProductIds ids = request.ids;
-  ids.mask_nonce = setup_.mask_nonce();  // the tiles may have been the last under their masks
+  ids.mask_nonce = matrices_->sources().mask_nonce;  // The tiles may have been the last of theirs.
   HIPPOCRYPT_TRY(const std::size_t index, setup_.find_site(ids));
-  HIPPOCRYPT_TRY(const auto* const weights, matrix_of(sites_[index], ids, request.rows));
+  HIPPOCRYPT_TRY(const auto* const weights, matrix_of(*matrices_, index, ids, request.rows));
   HIPPOCRYPT_TRY_VOID(check_answer(weights->answer_bytes(request.tokens, {})));
   HIPPOCRYPT_TRY(const Bytes body,
                  weights->multiply_low_bits(frame.body, request.tokens, request.bits, threads_));

@@ -8,25 +8,19 @@
 #include "protocol/core/envelope.hpp"
 #include "protocol/core/frame_service.hpp"
 #include "protocol/core/messages.hpp"
-#include "protocol/server/setup_builder.hpp"
 #include "protocol/server/setup_service.hpp"
 
 namespace hippocrypt::protocol {
 
-/// Serves one set of masks. Immutable once made: any number of threads may call it at once.
+/// Serves one set of masks. Any number of threads may call it at once.
 class ProductService final : public FrameService {
  public:
-  /// `parts` were built from these sources by build_server_parts, which quantises every stacked
-  /// matrix per row, packs W and Wᵀ and computes both directions' hints. The float32 weights are
-  /// not kept.
-  ProductService(const SetupSources& sources, ServerParts parts);
+  explicit ProductService(std::shared_ptr<ServedMatrices> matrices);
 
-  /// The setup reply, built once and shared.
-  SharedBytes setup_frame() const { return setup_.frame(); }
-  /// What the packed weights of both directions take, in bytes.
-  std::size_t weight_bytes() const;
+  const SetupService& setup() const { return setup_; }
+  ServedMatrices& matrices() const { return *matrices_; }
 
-  /// Product requests get a product_reply, setup requests setup_frame() without a copy or a
+  /// Product requests get a product_reply, setup requests a setup_reply or a
   /// setup_table, hint requests a hint_reply, requests for low bits a low_bits_reply; anything else
   /// an error_reply with malformed, unsupported, limit_exceeded (the frame itself), mismatch
   /// (fingerprints, features, bits), unsupported (a scheme that is not offered, the head's backward
@@ -53,7 +47,7 @@ class ProductService final : public FrameService {
   std::array<crypto::WireFormat, 2> wires_;  ///< by direction
   std::size_t ring_dim_;
   int threads_;
-  std::vector<PackedSite> sites_;
+  std::shared_ptr<ServedMatrices> matrices_;
   SetupService setup_;
 };
 

@@ -1,18 +1,21 @@
 #pragma once
-// What the server says about itself: the setup whole, its table, and its hints piece by piece. All
-// of it is looked up in the setup frame, which may be a mapped file.
+// What the server says about itself: its table, its hints piece by piece, and for a small model
+// the setup whole.
+
+#include <memory>
+#include <mutex>
+#include <utility>
 
 #include "protocol/core/envelope.hpp"
-#include "protocol/core/setup_layout.hpp"
-#include "protocol/server/setup_builder.hpp"
+#include "protocol/server/served_matrices.hpp"
 
 namespace hippocrypt::protocol {
 
-/// Serves one set of masks. Immutable: any number of threads may call it at once.
+/// Serves one set of masks. Any number of threads may call it at once.
 class SetupService {
  public:
-  /// `frame` is the setup frame that was built from these sources.
-  SetupService(const SetupSources& sources, SharedBytes frame);
+  explicit SetupService(std::shared_ptr<ServedMatrices> matrices)
+      : matrices_{std::move(matrices)} {}
 
   /// Whether answer() is for messages of this type.
   static bool takes(MessageType type) {
@@ -20,11 +23,15 @@ class SetupService {
   }
   /// The reply's frame. Errors: malformed (the request), mismatch (another model's or other
   /// parameters'), out_of_range (words beyond the hints' end), not_found (a block that is not
-  /// served here), and those of find_site.
+  /// served here), and those of find_site, frame() and ServedMatrices.
   Result<SharedBytes> answer(const FrameView& request) const;
 
-  SharedBytes frame() const { return frame_; }
-  const crypto::MaskNonce& mask_nonce() const { return table_.mask_nonce; }
+  /// Returns the setup reply, which is made once, with all hints. Errors: limit_exceeded (it would
+  /// take more than a gibibyte), those of ServedMatrices.
+  Result<SharedBytes> frame() const;
+  /// Returns all hints of a product where they lie. Errors: those of find_site and ServedMatrices,
+  /// out_of_range (it has no such direction).
+  Result<SharedBytes> hints(const ProductIds& ids) const;
   /// The place in the table of the site that a request is for. Errors: mismatch (parameters,
   /// weights), stale (other masks), out_of_range (no such site in the model), not_found (not served
   /// here).
@@ -35,14 +42,12 @@ class SetupService {
   Result<SharedBytes> answer_hints(const FrameView& frame) const;
   Status check_block(std::uint32_t block) const;
 
-  Hash256 config_fingerprint_;
-  std::size_t blocks_;  ///< of the model
-  BlockRange range_;    ///< that is served
-  SharedBytes frame_;
-  ByteView body_;  ///< in frame_
-  SetupReply table_;
-  SetupLayout layout_;
-  SharedBytes table_frame_;
+  Result<ServedMatrices::Place> find_hints(const ProductIds& ids) const;
+  SharedBytes table_frame() const;
+
+  std::shared_ptr<ServedMatrices> matrices_;
+  mutable std::mutex mutex_;  ///< It guards frame_.
+  mutable SharedBytes frame_;
 };
 
 }  // namespace hippocrypt::protocol

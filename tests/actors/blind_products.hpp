@@ -10,6 +10,7 @@
 #include "protocol/client/hint_store.hpp"
 #include "protocol/in_process_transport.hpp"
 #include "tests/protocol/small_model.hpp"
+#include "tests/support/blind_service.hpp"
 #include "tests/support/seeded_random.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -24,10 +25,9 @@ inline const protocol::test::SmallModel& world() {
 inline std::shared_ptr<const protocol::FrameService> service_of(protocol::BlockRange blocks) {
   const auto& m = world();
   const auto nonce = protocol::test::sample_nonce();
-  const protocol::SetupSources sources{m.config, m.base, m.fingerprint, m.params,
-                                       nonce,    1,      false,         blocks};
-  return std::make_shared<const protocol::ProductService>(
-      sources, protocol::build_server_parts(sources).value());
+  return test_support::blind_service({m.config, model::FrozenWeights::of(m.config, m.base),
+                                      m.params, nonce, 1, false, blocks})
+      .value();
 }
 
 /// All products of both blocks, by an oracle whose randomness is always the same.

@@ -11,6 +11,7 @@
 #include "model/transformer/transformer.hpp"
 #include "tests/integration/agreement.hpp"
 #include "tests/model/files/file_fixture.hpp"
+#include "tests/support/oracle_session.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -34,8 +35,8 @@ TEST_P(FamilyOracle, EncryptedLogitsAreThoseOfInt8Weights) {
 
   OracleSession::Options options;
   options.encryption.oracle = federation::OracleKind::encrypted;
-  options.spec = path.string();
-  const auto session = OracleSession::create(options, opened->config, opened->base);
+  options.encryption.exact_channels = 0;
+  const auto session = test_support::session_over(options, *opened);
   ASSERT_TRUE(session.has_value()) << to_string(session.error());
   (*session)->set_capacity(0);
   const Matrix got = logits((*session)->oracle());

@@ -4,8 +4,10 @@
 
 #include <cmath>
 
+#include "protocol/in_process_transport.hpp"
 #include "tests/integration/agreement.hpp"
 #include "tests/protocol/small_model.hpp"
+#include "tests/support/oracle_session.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -20,13 +22,18 @@ class OracleSessionTest : public testing::Test {
     options.encryption.params = "test512";
     options.encryption.insecure_test = true;
     options.encryption.tile_tokens = 8;
+    options.encryption.exact_channels = 0;
     options.server.threads = 1;
     return options;
   }
+  static model::Model small_model() {
+    const auto config = model::ModelConfig::create(protocol::test::small_literal()).value();
+    return {config, protocol::test::random_weights(config, 1),
+            model::zero_client_weights<float>(config)};
+  }
   static Matrix product(OracleKind kind) {
     const auto config = model::ModelConfig::create(protocol::test::small_literal()).value();
-    auto base = protocol::test::random_weights(config, 1);
-    const auto session = OracleSession::create(options(kind), config, std::move(base)).value();
+    const auto session = test_support::session_over(options(kind), small_model()).value();
     Matrix x{config->hidden, 3};
     for (std::size_t i = 0; i < x.size(); ++i) x.values()[i] = std::sin(static_cast<float>(i));
     session->set_capacity(0);
@@ -53,10 +60,9 @@ TEST_F(OracleSessionTest, ABlindHeadMustBeOffered) {
   for (const auto kind : {OracleKind::plain_int8, OracleKind::encrypted}) {
     auto blind = options(kind);
     blind.encryption.blind_head = true;
-    auto base = protocol::test::random_weights(config, 1);
-    base.head = Matrix{config->vocab, config->hidden};
-    base.head(3, 5) = 0.5F;
-    const auto session = OracleSession::create(blind, config, std::move(base)).value();
+    model::Model weights = small_model();
+    (config->tied_head ? weights.client.embedding : weights.client.head)(3, 5) = 0.5F;
+    const auto session = test_support::session_over(blind, std::move(weights)).value();
     session->set_capacity(0);
     Matrix x{config->hidden, 1};
     x(5, 0) = 2.0F;
@@ -64,10 +70,12 @@ TEST_F(OracleSessionTest, ABlindHeadMustBeOffered) {
     ASSERT_EQ(logits.rows(), config->vocab);
     EXPECT_NEAR(logits(3, 0), 1.0F, 0.02F);
   }
-  auto blind = options(OracleKind::encrypted);
-  blind.encryption.blind_head = true;
-  const auto refused =
-      OracleSession::create(blind, config, protocol::test::random_weights(config, 1));
+  auto encryption = options(OracleKind::encrypted).encryption;
+  const auto weights = model::FrozenWeights::of(config, small_model().base);
+  protocol::InProcessTransport headless{
+      federation::start_product_server(encryption, {}, config, weights).value().service};
+  encryption.blind_head = true;
+  const auto refused = federation::OracleParts::create(encryption, config, {}, &headless, {});
   ASSERT_FALSE(refused.has_value());
   EXPECT_EQ(refused.error().code, Errc::unsupported);
 }
@@ -75,9 +83,7 @@ TEST_F(OracleSessionTest, ABlindHeadMustBeOffered) {
 TEST_F(OracleSessionTest, NamesParametersThatDoNotExist) {
   auto unknown = options(OracleKind::encrypted);
   unknown.encryption.params = "rlwe7";
-  const auto config = model::ModelConfig::create(protocol::test::small_literal()).value();
-  const auto session =
-      OracleSession::create(unknown, config, protocol::test::random_weights(config, 1));
+  const auto session = test_support::session_over(unknown, small_model());
   ASSERT_FALSE(session.has_value());
   EXPECT_EQ(session.error().code, Errc::not_found);
 }

@@ -54,21 +54,19 @@ class HospitalPartTest : public testing::Test {
  protected:
   HospitalPartTest() {
     tiny_.config.privacy.noise_multiplier = 0;
-    const auto bundle = model::open_model(whole()).value();
-    const auto made = make_hospital_part(bundle.model, channels, 2).value();
-    EXPECT_TRUE(model::write_hospital_part(bundle, made, part()));
-    EXPECT_TRUE(federation::add_check_key(bundle.model, made, part()));
+    EXPECT_TRUE(write_part(open_for_part(whole(), channels).value(), part()));
   }
   std::string whole() const { return (tiny_.folder() / "model").string(); }
   std::string part() const { return (tiny_.folder() / "part").string(); }
 
-  std::shared_ptr<const protocol::FrameService> serve(const std::string& spec, model::Model model) {
-    auto server = federation::start_product_server(tiny_.config.encryption, tiny_.config.server,
-                                                   spec, model.config, std::move(model.base));
+  std::shared_ptr<const protocol::FrameService> serve(model::Model model) {
+    auto server = federation::start_product_server(
+        tiny_.config.encryption, tiny_.config.server, model.config,
+        model::FrozenWeights::of(model.config, std::move(model.base)));
     return server->service;
   }
   std::shared_ptr<const protocol::FrameService> serve() {
-    return serve(whole(), model::load_model_folder(whole()).value());
+    return serve(model::load_model_folder(whole()).value());
   }
   HospitalOptions options(const std::string& spec, std::shared_ptr<protocol::HintKeeper> keeper) {
     HospitalOptions made;
@@ -89,7 +87,9 @@ class HospitalPartTest : public testing::Test {
     site.folder = tiny_.folder() / folder;
     site.hint_cache_bytes = bytes;
     site.hint_source = source;
-    return federation::make_hint_keeper(site, hint_maker(whole(), false, 1));
+    protocol::HintStore::Options store;
+    store.make = hint_maker(whole());
+    return federation::make_hint_keeper(site, store);
   }
   std::string refusal(HospitalOptions refused, protocol::ProductTransport* server) {
     const auto hospital = Hospital::create(std::move(refused), server);
@@ -149,12 +149,10 @@ TEST_F(HospitalPartTest, TheShippedModelIsTheSameToo) {
   const std::string shipped = in_source("data/model");
   auto bundle = model::open_model(shipped).value();
   tiny_.config.run.steps_per_round = 1;
-  const auto made =
-      make_hospital_part(bundle.model, tiny_.config.encryption.exact_channels, 2).value();
   const std::string own = (tiny_.folder() / "shipped").string();
-  ASSERT_TRUE(model::write_hospital_part(bundle, made, own));
-  ASSERT_TRUE(federation::add_check_key(bundle.model, made, own));
-  WatchedTransport server{serve(shipped, std::move(bundle.model))};
+  ASSERT_TRUE(
+      write_part(open_for_part(shipped, tiny_.config.encryption.exact_channels).value(), own));
+  WatchedTransport server{serve(std::move(bundle.model))};
   const Round want = one_round(options(shipped, nullptr), server);
   // Half of its hints stay, half are streamed.
   const std::uint64_t half = server.largest / 2;
@@ -175,7 +173,7 @@ TEST_F(HospitalPartTest, WithAKeeperNoMessageIsLarge) {
 TEST_F(HospitalPartTest, TheFolderHoldsNoFrozenMatrix) {
   const auto opened = model::open_hospital_model(part()).value();
   EXPECT_TRUE(opened.model.base.blocks.empty());
-  const auto full = model::open_hospital_model(whole()).value();
+  const auto full = model::open_model(whole()).value();
   EXPECT_FALSE(full.part);
   EXPECT_EQ(opened.model.config.fingerprint(), full.model.config.fingerprint());
   std::size_t frozen = 0;
@@ -211,7 +209,7 @@ TEST_F(HospitalPartTest, PlainOraclesNeedTheWholeModel) {
                 HasSubstr("holds only a hospital's part of a model"));
   }
   EXPECT_EQ(model::open_model(part()).error().code, Errc::unsupported);
-  const auto maker = hint_maker(part(), false, 1)();
+  const auto maker = hint_maker(part())();
   ASSERT_FALSE(maker);
   EXPECT_EQ(maker.error().code, Errc::unsupported);
 }
@@ -226,7 +224,7 @@ TEST_F(HospitalPartTest, OtherWeightsAndChannelsAreRefused) {
   tiny_.config.encryption.exact_channels = channels;
   auto changed = model::load_model_folder(whole()).value();
   changed.base.blocks[1][2](0, 0) += 1;
-  WatchedTransport foreign{serve(whole(), std::move(changed))};
+  WatchedTransport foreign{serve(std::move(changed))};
   EXPECT_NE(refusal(options(part(), nullptr), &foreign).find("made from different weights"),
             std::string::npos);
 }
@@ -236,7 +234,7 @@ TEST_F(HospitalPartTest, ABlindHeadIsNamedToo) {
   tiny_.config.encryption.blind_head = true;
   auto model = model::load_model_folder(whole()).value();
   model::offer_head(model);
-  WatchedTransport server{serve(whole(), std::move(model))};
+  WatchedTransport server{serve(std::move(model))};
   EXPECT_EQ(one_round(options(part(), keeper("s", HintSource::download, 0)), server),
             one_round(options(whole(), nullptr), server));
 }

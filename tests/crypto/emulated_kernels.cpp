@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include "crypto/server/limb_amx.inl"
+#include "crypto/server/limb_hints.inl"
 #include "crypto/server/limb_pairs.inl"
 #include "crypto/server/limb_vnni.inl"
 
@@ -174,6 +175,9 @@ struct EmulatedPairs : EmulatedVector<token_count> {
   static Vec add_16_in_place(const Vec& x, const Vec& y) {
     return map_halves(x, y, [](std::uint32_t a, std::uint32_t b) { return a + b; });
   }
+  static Vec add_pairs(const Vec& sum, const Vec& x, const Vec& y) {
+    return add_in_place(sum, dot_16(x, y));
+  }
   static Vec dot_16(const Vec& x, const Vec& y) {
     const auto product = [](std::uint32_t a, std::uint32_t b) {
       return static_cast<std::uint32_t>(int{static_cast<std::int16_t>(a)} *
@@ -264,6 +268,8 @@ constexpr LimbKernel emulated_avx512_kernel =
 constexpr LimbKernel emulated_avx_vnni_kernel =
     vnni_kernel<EmulatedVnni<8, 4>>("avx_vnni (emulated)");
 constexpr LimbKernel emulated_avx2_kernel = pair_kernel<EmulatedPairs<8, 6, 2>>("avx2 (emulated)");
+constexpr HintKernel emulated_avx512_hints = hint_kernel<EmulatedPairs<16, 12, 1>>();
+constexpr HintKernel emulated_avx2_hints = hint_kernel<EmulatedPairs<8, 6, 2>>();
 constexpr LimbKernel emulated_amx_kernel =
     amx_limb_kernel<EmulatedTiles, EmulatedVector<16>>("amx (emulated)");
 

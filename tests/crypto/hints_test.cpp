@@ -1,10 +1,13 @@
 #include <gtest/gtest.h>
 
-#include "base/cpu.hpp"
+#include <algorithm>
+#include <array>
+
 #include "base/random.hpp"
 #include "crypto/core/modulus.hpp"
 #include "crypto/server/limb_hints.hpp"
 #include "crypto/server/product.hpp"
+#include "tests/crypto/emulated_kernels.hpp"
 
 namespace hippocrypt::crypto {
 namespace {
@@ -16,20 +19,22 @@ void expect_direct_sum(std::size_t out, std::size_t in, std::size_t ring_dim, bo
     w = static_cast<std::int8_t>(extreme ? -127 : static_cast<int>(sequence.below(255)) - 127);
   }
   LanePolys masks{in + 3, ring_dim};  // more masks than inputs are fine
-  for (auto& word : masks.words()) {
-    word = extreme ? modulus_q - 1 : static_cast<std::uint32_t>(sequence.below(modulus_q));
+  // Each coefficient has one of the masks whose value, centred value or limbs are largest.
+  const std::array extremes{modulus_q - 1, modulus_q / 2, modulus_q / 2 + 1, 1U << 14};
+  for (std::size_t i = 0; i < masks.words().size(); ++i) {
+    masks.words()[i] = extreme ? extremes.at(i / lanes % extremes.size())
+                               : static_cast<std::uint32_t>(sequence.below(modulus_q));
   }
   const LanePolys one = compute_hints({weights, out, in}, masks.view(), 1);
   const LanePolys many = compute_hints({weights, out, in}, masks.view(), 3);
   ASSERT_TRUE(std::equal(one.view().words().begin(), one.view().words().end(),
                          many.view().words().begin()));
-#if defined(__x86_64__)
-  if (missing_feature(SimdLevel::avx2) == nullptr) {
-    const LanePolys limbs = compute_limb_hints({weights, out, in}, masks.view(), 2);
-    ASSERT_TRUE(std::equal(one.view().words().begin(), one.view().words().end(),
-                           limbs.view().words().begin()));
+  std::vector<const HintKernel*> kernels = hint_kernels();
+  kernels.insert(kernels.end(), {&emulated_avx512_hints, &emulated_avx2_hints});
+  for (const HintKernel* kernel : kernels) {
+    const LanePolys limbs = compute_limb_hints(*kernel, {weights, out, in}, masks.view(), 2);
+    ASSERT_TRUE(std::ranges::equal(one.view().words(), limbs.view().words())) << kernel->outputs;
   }
-#endif
   ASSERT_EQ(one.view().count(), out);
   for (std::size_t i = 0; i < out; ++i) {
     for (std::size_t k = 0; k < ring_dim; ++k) {

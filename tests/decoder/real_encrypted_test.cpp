@@ -6,6 +6,7 @@
 #include "model/inference/perplexity.hpp"
 #include "model/source/open_model.hpp"
 #include "tests/integration/real_model.hpp"
+#include "tests/support/oracle_session.hpp"
 
 namespace hippocrypt {
 namespace real_encrypted_test {
@@ -31,11 +32,9 @@ class RealEncrypted : public testing::Test {
     app::OracleSession::Options options;
     options.encryption.oracle = federation::OracleKind::encrypted;
     options.client_threads = test_support::test_threads();
-    options.spec = test_support::real_model_path.string();
+    options.needed = protocol::NeededProducts::forward_only(false);
     options.server.hint_cache = test_support::shared_fixture_path("real_hints");
-    options.residuals =
-        federation::residuals_for(options.encryption, model, options.client_threads).value();
-    auto made = app::OracleSession::create(options, model.config, model.base).value();
+    auto made = test_support::session_over(options, model).value();
     made->set_capacity(0);
     return made;
   }

@@ -78,11 +78,16 @@ TEST(RealLeanTest, TwoTripsKeepThePerplexity) {
   auto model = model::open_weights(test_support::real_model_path.string()).value();
   ASSERT_TRUE(model::offer_composed(model, threads));
   auto residuals = federation::residuals_for(encryption, model, threads).value();
-  auto line = std::make_unique<protocol::InProcessTransport>(
-      federation::start_product_server(encryption, {}, "", model.config, std::move(model.base))
-          ->service);
-  const auto parts = federation::OracleParts::create(encryption, model.config, {}, line.get(),
-                                                     std::move(residuals))
+  const auto needed = protocol::NeededProducts::forward_only(true);
+  const auto server = federation::start_product_server(
+                          encryption, {}, model.config,
+                          model::FrozenWeights::of(model.config, std::move(model.base)),
+                          {.needed = needed, .may_cache = false})
+                          .value();
+  auto line = std::make_unique<protocol::InProcessTransport>(server.service);
+  const auto parts = federation::OracleParts::create(
+                         encryption, model.config, {}, line.get(), std::move(residuals),
+                         std::make_shared<protocol::SharedHints>(server.hints, needed))
                          .value();
   const auto session = app::OracleSession::over(std::move(line), encryption, parts, threads);
   session->set_capacity(0);

@@ -14,6 +14,7 @@
 #include "privacy/ledger/ledger.hpp"
 #include "tests/integration/real_model.hpp"
 #include "tests/support/adapter_tensors.hpp"
+#include "tests/support/oracle_session.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::test_support {
@@ -58,11 +59,8 @@ struct RealTraining {
     options.encryption.oracle = kind;
     head = training_head = options.encryption.head_place();
     options.client_threads = test_threads();
-    options.spec = real_model_path.string();
     options.server.hint_cache = shared_fixture_path("real_hints");
-    options.residuals =
-        federation::residuals_for(options.encryption, model, options.client_threads).value();
-    session = app::OracleSession::create(options, model.config, std::move(model.base)).value();
+    session = session_over(options, {model.config, std::move(model.base), model.client}).value();
     session->set_capacity(0);
   }
   explicit RealTraining(model::ModelBundle packed)
@@ -70,7 +68,7 @@ struct RealTraining {
         reference(reference_json("training.json")),
         adapter{reference_adapter(model.config)},
         units{reference_units(reference)},
-        session{app::OracleSession::of_packed(packed, test_threads())} {}
+        session{app::OracleSession::over(nullptr, {}, {.packed = packed.packed}, test_threads())} {}
   RealTraining(const RealTraining&) = delete;
   RealTraining& operator=(const RealTraining&) = delete;
 

@@ -10,9 +10,9 @@
 
 #include "base/gemm/gemm.hpp"
 #include "federation/adapter/adapter_factory.hpp"
-#include "federation/client/backend/hint_keeper.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/local_plan.hpp"
+#include "federation/common/needed_for_run.hpp"
 #include "federation/plan/server_traffic.hpp"
 #include "federation/server/product_server.hpp"
 #include "model/linear/model_packer.hpp"
@@ -81,11 +81,11 @@ class FeatureStoreTest : public testing::Test {
   }
   void use_server() {
     config_.encryption.oracle = OracleKind::encrypted;
-    server_.service = start_product_server(config_.encryption, {}, "", shape(), bundle_.model.base)
-                          .value()
-                          .service;
+    const auto weights = model::FrozenWeights::of(shape(), bundle_.model.base);
+    server_.service =
+        start_product_server(config_.encryption, {}, shape(), weights).value().service;
     make_parts();
-    ASSERT_TRUE(parts_.check_with(check_key_for(config_.encryption, bundle_).value(), &server_));
+    ASSERT_TRUE(parts_.check_with(draw_check_key(shape(), weights).value(), &server_));
   }
 
   /// Opens the store as a new process would. `passes_` counts the micro-batches that it computes.
@@ -266,7 +266,8 @@ TEST_F(FeatureStoreTest, AHeadAloneNeedsOnlyTheForwardHintsBelowIt) {
   using enum protocol::Direction;
   config_.encryption.oracle = OracleKind::encrypted;
   const auto needs = [&](std::uint32_t layer, protocol::Direction direction) {
-    return trains_with(config_, shape(), {{layer, model::LinearGroup::down}, direction});
+    return needed_for_training(config_, shape()->blocks)
+        .has(layer, static_cast<std::uint8_t>(model::LinearGroup::down), direction);
   };
   EXPECT_TRUE(needs(0, forward));
   EXPECT_FALSE(needs(1, forward));

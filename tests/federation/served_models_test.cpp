@@ -32,7 +32,10 @@ struct Rig {
   }
 
   Result<ServedModels> serve(const std::vector<ModelToServe>& models) const {
-    return serve_models(encryption, server, models);
+    FederationConfig config;
+    config.encryption = encryption;
+    config.server = server;
+    return serve_models(config, models);
   }
   Result<std::shared_ptr<protocol::ServerSetup>> fetch(const ServedModels& served) const {
     protocol::InProcessTransport transport{served.service};

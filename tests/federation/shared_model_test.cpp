@@ -30,9 +30,7 @@ class CountingTransport final : public protocol::ProductTransport {
 std::shared_ptr<const SharedModel> share(const FederationConfig& config,
                                          protocol::ProductTransport* server = nullptr) {
   auto bundle = model::open_model(config.model.path.string()).value();
-  auto residuals = residuals_for(config.encryption, bundle.model, 2).value();
-  return SharedModel::create(config.encryption, std::move(bundle), std::move(residuals), server)
-      .value();
+  return SharedModel::create(config.encryption, std::move(bundle), {server}).value();
 }
 
 TEST_F(TrainingTest, AModelThatIsReadByLayersHasTheNameOfItsHiddenStates) {
@@ -76,9 +74,9 @@ TEST(SharedModelTest, UpdatesAreThoseOfAModelOfItsOwn) {
 TEST(SharedModelTest, HintsAreFetchedOnce) {
   TinyFederation tiny{"shared_hints"};
   auto bundle = model::open_model(tiny.config.model.path.string()).value();
-  auto server = start_product_server(tiny.config.encryption, tiny.config.server,
-                                     tiny.config.model.path.string(), bundle.model.config,
-                                     std::move(bundle.model.base))
+  auto server = start_product_server(
+                    tiny.config.encryption, tiny.config.server, bundle.model.config,
+                    model::FrozenWeights::of(bundle.model.config, std::move(bundle.model.base)))
                     .value();
   CountingTransport transport{server.service};
   const auto shared = share(tiny.config, &transport);
@@ -99,11 +97,11 @@ TEST(SharedModelTest, TheServersWeightsAreTheModels) {
   ASSERT_TRUE(model::save_model_folder(other, tiny.folder() / "other"));
   const std::string own = tiny.config.model.path.string(), foreign = tiny.folder() / "other";
   const auto served = [&](const std::vector<ModelToServe>& models) {
-    return serve_models(tiny.config.encryption, tiny.config.server, models).value().service;
+    return serve_models(tiny.config, models).value().service;
   };
   const auto shared = [&](std::shared_ptr<const protocol::FrameService> service) {
     protocol::InProcessTransport transport{std::move(service)};
-    return SharedModel::create(tiny.config.encryption, open(), {}, &transport);
+    return SharedModel::create(tiny.config.encryption, open(), {&transport});
   };
   EXPECT_TRUE(shared(served({{foreign, {}}, {own, {}}}))) << "of one shape, told apart";
   EXPECT_TRUE(fails_with(shared(served({{foreign, {}}})), Errc::mismatch,
@@ -113,9 +111,8 @@ TEST(SharedModelTest, TheServersWeightsAreTheModels) {
 TEST(SharedModelTest, AnEncryptedOracleNeedsAServer) {
   TinyFederation tiny{"shared_no_server"};
   auto bundle = model::open_model(tiny.config.model.path.string()).value();
-  EXPECT_TRUE(
-      fails_with(SharedModel::create(tiny.config.encryption, std::move(bundle), {}, nullptr),
-                 Errc::unavailable));
+  EXPECT_TRUE(fails_with(SharedModel::create(tiny.config.encryption, std::move(bundle)),
+                         Errc::unavailable));
 }
 
 }  // namespace

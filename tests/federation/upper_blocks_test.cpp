@@ -109,13 +109,15 @@ TEST_F(UpperBlocksTest, TwoTripsAreUsedAsFarAsTheyWin) {
 
 TEST_F(UpperBlocksTest, APartCarriesItsLastBlocks) {
   const test_support::TemporaryFolder part;
-  ASSERT_TRUE(save_home_blocks(part.path(), model, {1}, 2));
+  ASSERT_TRUE(save_home_blocks(part.path(), model.config,
+                               FrozenWeights::of(model.config, model.base), {1}, 2));
   const auto loaded = load_home_blocks(part.path(), config, {1}, 1).value();
   EXPECT_EQ(loaded->blocks[2][3].values, quantize_rows(model.base.blocks[2][3])->values);
   EXPECT_TRUE(loaded->blocks[1][3].values.empty());
   EXPECT_EQ(load_home_blocks(part.path(), config, {1}, 3).error().code, Errc::not_found);
   EXPECT_EQ(load_home_blocks(part.path(), config, {2}, 2).error().code, Errc::malformed);
-  ASSERT_TRUE(save_home_blocks(part.path(), model, {1}, 0));
+  ASSERT_TRUE(save_home_blocks(part.path(), model.config,
+                               FrozenWeights::of(model.config, model.base), {1}, 0));
   EXPECT_EQ(count_home_blocks(part.path(), config), 0U);
 }
 
@@ -124,7 +126,8 @@ TEST(HomeBlocksFile, HasItsGoldenBytes) {
   for (Matrix& matrix : model.base.blocks[0])
     std::iota(matrix.values().begin(), matrix.values().end(), -2.0F);
   const test_support::TemporaryFolder part;
-  ASSERT_TRUE(save_home_blocks(part.path(), model, {1}, 1));
+  ASSERT_TRUE(save_home_blocks(part.path(), model.config,
+                               FrozenWeights::of(model.config, model.base), {1}, 1));
   test_support::expect_golden(
       in_source("tests/federation/golden/home_blocks_v1.txt"),
       {{"one block", read_file(part.path() / "home_blocks.bin", 4096).value()}});

@@ -105,24 +105,20 @@ TEST(LargeShapeTest, AStepWithMappedHintsAgreesWithThePlainOne) {
   auto int8 = model::PlainInt8Oracle::create(random_base(config), 2).value();
   const Outcome plain = step(config, int8);
   for (const bool expect_cached : {false, true}) {
-    int loads = 0;
     std::shared_ptr<const protocol::Deployment> deployment =
-        protocol::Deployment::create(
-            config,
-            [&]() -> Result<protocol::ServedWeights> {
-              ++loads;
-              return protocol::ServedWeights::of(config, random_base(config));
-            },
-            {.params = params,
-             .threads = 2,
-             .cache = folder.path(),
-             .tiles_per_nonce = params.max_tiles_per_nonce()},
-            random)
+        protocol::Deployment::create(config, model::FrozenWeights::of(config, random_base(config)),
+                                     {.params = params,
+                                      .threads = 2,
+                                      .cache = folder.path(),
+                                      .tiles_per_nonce = params.max_tiles_per_nonce()},
+                                     random)
             .value();
-    EXPECT_EQ(deployment->from_cache(), expect_cached);
-    EXPECT_EQ(loads, 1);
+    EXPECT_EQ(deployment->prepared().computed == 0, expect_cached);
     protocol::InProcessTransport transport{deployment};
-    const auto setup = protocol::ServerSetup::fetch(transport, params, config).value();
+    const auto hints = std::make_shared<protocol::SharedHints>(
+        [&](const protocol::ProductIds& ids) { return deployment->service()->setup().hints(ids); },
+        protocol::NeededProducts{});
+    const auto setup = protocol::ServerSetup::fetch(transport, params, config, hints).value();
     protocol::EncryptedOracle oracle{
         setup, transport, random, {.tile_tokens = params.ring_dim(), .threads = 2}};
     const Outcome own = step(config, oracle);

@@ -218,25 +218,21 @@ TEST(BlindHeadTest, TheScalarSchemeHasItToo) {
 TEST(BlindHeadTest, OfferingItChangesTheFingerprintAndAddsOneSite) {
   const SmallModel& w = world();
   EXPECT_NE(w.fingerprint, without_head("rlwe1024").fingerprint);
-  const auto reply = envelope_of<SetupReply>(w.service->setup_frame());
+  const auto reply = envelope_of<SetupReply>(w.service->setup().frame().value());
   ASSERT_EQ(reply.sites.size(), 9U);
   EXPECT_EQ(reply.sites.back().backward_sha256, Hash256{});
   EXPECT_EQ(reply.sites.back().backward_bounds, SiteBounds{});
   EXPECT_EQ(setup(w)->masks(model::head_site).count(), 80U);  // its 77 rows would not need as many
-  const SetupSources sources{w.config, w.base, w.fingerprint, w.params, test::sample_nonce(), 1};
-  EXPECT_TRUE(adopt_setup_frame(sources, w.service->setup_frame()));
-  model::BaseWeights plain = w.base;
-  plain.head = {};
-  const SetupSources others{w.config, plain, w.fingerprint, w.params, test::sample_nonce(), 1};
-  EXPECT_EQ(adopt_setup_frame(others, w.service->setup_frame()).error().code, Errc::mismatch);
-  plain.head = Matrix{vocab - 1, hidden};
-  EXPECT_EQ(build_server_parts(others).error().code, Errc::mismatch);
+  SmallModel other = w;
+  other.base.head = Matrix{vocab - 1, hidden};
+  EXPECT_EQ(serve(other).error().code, Errc::mismatch);
 }
 
 TEST(BlindHeadTest, AHostileTableIsRefused) {
   const SmallModel& w = world();
   const auto refused = [&](const Forgery<SetupReply>& change) {
-    return errc_of(setup_from(forged_frame(w.service->setup_frame(), change), w.params, w.config));
+    return errc_of(
+        setup_from(forged_frame(w.service->setup().frame().value(), change), w.params, w.config));
   };
   using Reply = SetupReply;
   EXPECT_EQ(refused([](Reply&, Bytes&) {}), std::nullopt);  // the true one is not

@@ -44,7 +44,7 @@ Matrix product(ProductTransport& transport, std::uint32_t block, LinearGroup gro
 }
 
 SiteEntry first_site(const ProductService& service) {
-  return envelope_of<SetupReply>(service.setup_frame()).sites.front();
+  return envelope_of<SetupReply>(service.setup().frame().value()).sites.front();
 }
 
 TEST(BlockRangeTest, SaysWhatItHolds) {
@@ -65,11 +65,12 @@ TEST(BlockRangeTest, SaysWhatItHolds) {
 
 TEST(BlockRangeTest, AServerKeepsAndListsItsOwnBlocksOnly) {
   const auto whole = server_of({}), low = server_of({0, 0}), high = server_of({1, 1});
-  EXPECT_EQ(low->weight_bytes() + high->weight_bytes(), whole->weight_bytes());
-  EXPECT_LT(low->setup_frame()->size(), whole->setup_frame()->size());
+  EXPECT_EQ(test_support::weight_bytes(*low) + test_support::weight_bytes(*high),
+            test_support::weight_bytes(*whole));
+  EXPECT_LT(low->setup().frame().value()->size(), whole->setup().frame().value()->size());
   EXPECT_EQ(first_site(*low).block, 0U);
   EXPECT_EQ(first_site(*high).block, 1U);
-  EXPECT_TRUE(same_bytes(*server_of({1})->setup_frame(), *high->setup_frame()));
+  EXPECT_TRUE(same_bytes(*server_of({1})->setup().frame().value(), *high->setup().frame().value()));
 }
 
 TEST(BlockRangeTest, TwoServersGiveWhatOneGivesToTheLastBit) {
@@ -114,8 +115,9 @@ TEST(BlockRangeTest, TheServerOfBlockZeroOffersTheHead) {
   SmallModel m = world();
   m.base.head = random_matrix(world().config->vocab, world().config->hidden, 5);
   const auto low = server_of({0, 0}, 1, m), high = server_of({1, 1}, 1, m);
-  const auto setup =
-      setup_from({low->setup_frame(), high->setup_frame()}, world().params, world().config).value();
+  const auto setup = setup_from({low->setup().frame().value(), high->setup().frame().value()},
+                                world().params, world().config)
+                         .value();
   ASSERT_TRUE(setup->contains(model::head_site));
   EXPECT_EQ(setup->at(model::head_site).forward.outputs, world().config->vocab);
   EXPECT_EQ(setup->at({1, LinearGroup::qkv}).forward.inputs, world().config->hidden);
@@ -128,13 +130,15 @@ TEST(BlockRangeTest, SetupsThatDoNotMakeAModelAreRefused) {
     EXPECT_FALSE(setup);
     return setup ? std::string{} : to_string(setup.error());
   };
-  EXPECT_NE(verdict({high->setup_frame()}).find("mismatch"), std::string::npos);
-  EXPECT_NE(verdict({high->setup_frame(), low->setup_frame()}).find("mismatch"), std::string::npos);
-  EXPECT_NE(verdict({low->setup_frame(), low->setup_frame()}).find("mismatch"), std::string::npos);
+  EXPECT_NE(verdict({high->setup().frame().value()}).find("mismatch"), std::string::npos);
+  EXPECT_NE(verdict({high->setup().frame().value(), low->setup().frame().value()}).find("mismatch"),
+            std::string::npos);
+  EXPECT_NE(verdict({low->setup().frame().value(), low->setup().frame().value()}).find("mismatch"),
+            std::string::npos);
   SmallModel other = world();
   other.fingerprint = {};
   const auto others = server_of({1, 1}, 1, other);
-  EXPECT_EQ(verdict({low->setup_frame(), others->setup_frame()}),
+  EXPECT_EQ(verdict({low->setup().frame().value(), others->setup().frame().value()}),
             "mismatch: the servers of layer 0 and of layer 1 have weights of different models; "
             "start them with the same model");
 }
@@ -159,9 +163,9 @@ TEST(BlockRangeTest, BlocksThatTheModelDoesNotHaveCannotBeServed) {
 TEST(BlockRangeTest, EveryRangeHasItsOwnCachedHints) {
   const TemporaryFolder folder;
   for (const BlockRange blocks : {BlockRange{}, BlockRange{0, 0}, BlockRange{1, 1}}) {
-    EXPECT_FALSE(deploy(world(), 1000, folder.path(), blocks).value()->from_cache());
+    EXPECT_EQ(deploy(world(), 1000, folder.path(), blocks).value()->prepared().found, 0U);
     const auto again = deploy(world(), 1000, folder.path(), blocks).value();
-    EXPECT_TRUE(again->from_cache());
+    EXPECT_EQ(again->prepared().computed, 0U);
     EXPECT_EQ(first_site(*again->service()).block, blocks.first);
   }
 }

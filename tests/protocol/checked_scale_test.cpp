@@ -62,7 +62,8 @@ struct CheckedRig {
       random,
       {.capacity_tokens = pass_width,
        .tile_tokens = 101,
-       .check_key = std::make_shared<CheckKey>(CheckKey::draw(small.base, {}, random, 1).value())}};
+       .check_key = std::make_shared<CheckKey>(
+           CheckKey::draw(frozen(small), small.config->blocks, random, 1).value())}};
 };
 
 TEST(CheckedScale, EveryWidthPassesBothChecksWithTheDerivedNoise) {

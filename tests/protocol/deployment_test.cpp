@@ -2,8 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <fstream>
 
+#include "base/byte_reader.hpp"
+#include "base/file.hpp"
+#include "protocol/client/hint_store.hpp"
 #include "tests/protocol/small_world.hpp"
 
 namespace hippocrypt::protocol {
@@ -11,68 +15,126 @@ namespace {
 
 auto start(const std::filesystem::path& cache) { return deploy(world(), 1000, cache); }
 
+SharedBytes frame_of(const Deployment& server) { return server.service()->setup().frame().value(); }
+
+Result<std::shared_ptr<Deployment>> start_forward(const std::filesystem::path& cache,
+                                                  const WorkObserver& observer = {}) {
+  static SystemRandom random;
+  const Deployment::Options options{.params = world().params,
+                                    .cache = cache,
+                                    .tiles_per_nonce = 1000,
+                                    .needed = NeededProducts::forward_only(false)};
+  HIPPOCRYPT_TRY(std::shared_ptr<Deployment> made,
+                 Deployment::create(world().config, frozen(world()), options, random, observer));
+  return made;
+}
+
+constexpr std::size_t all_sites = 8;
+
 TEST(DeploymentTest, WithoutACacheEveryStartHasItsOwnMasks) {
   const auto one = deploy(world()).value(), two = deploy(world()).value();
-  EXPECT_FALSE(one->from_cache());
-  EXPECT_FALSE(same_bytes(*one->service()->setup_frame(), *two->service()->setup_frame()));
+  EXPECT_EQ(one->prepared().found, 0U);
+  EXPECT_FALSE(same_bytes(*frame_of(*one), *frame_of(*two)));
 }
 
-TEST(DeploymentTest, TheSecondStartServesTheFirstsHintsFromTheFile) {
+TEST(DeploymentTest, TheSecondStartServesTheFirstsHintsFromTheirFiles) {
   const TemporaryFolder folder;
-  const auto one = start(folder.path()).value();
-  EXPECT_FALSE(one->from_cache());
-  const auto two = start(folder.path()).value();
-  EXPECT_TRUE(two->from_cache());
-  EXPECT_TRUE(same_bytes(*one->service()->setup_frame(), *two->service()->setup_frame()));
-  ASSERT_EQ(hint_files(folder.path()).size(), 1U);
-  // The file's bytes are the frame's: what hospitals get is what lies there.
-  EXPECT_EQ(std::filesystem::file_size(hint_files(folder.path())[0]),
-            two->service()->setup_frame()->size());
+  const auto one = start(folder.path()).value(), two = start(folder.path()).value();
+  EXPECT_EQ(one->prepared().found, 0U);
+  EXPECT_EQ(two->prepared().computed, 0U);
+  EXPECT_TRUE(same_bytes(*frame_of(*one), *frame_of(*two)));
+  EXPECT_EQ(hint_files(folder.path()).size(), 2 * all_sites);
 }
 
-TEST(DeploymentTest, ADamagedFileIsMadeAnew) {
+TEST(DeploymentTest, AnInterruptedStartContinues) {
   const TemporaryFolder folder;
-  const auto wanted = start(folder.path()).value()->service()->setup_frame();
-  const auto file = hint_files(folder.path()).at(0);
-  const auto size = std::filesystem::file_size(file);
-  for (const std::size_t at :
-       {std::size_t{0}, std::size_t{9}, std::size_t{200}, size / 2, size - 1}) {
-    damage(file, at);
-    const auto again = start(folder.path()).value();
-    EXPECT_FALSE(again->from_cache()) << at;
-    EXPECT_TRUE(same_bytes(*again->service()->setup_frame(), *wanted)) << at;
-    EXPECT_TRUE(start(folder.path()).value()->from_cache()) << at;
+  int looks = 0;
+  EXPECT_EQ(errc_of(start_forward(folder.path(), {{}, [&looks] { return ++looks == 3; }})),
+            Errc::cancelled);
+  EXPECT_EQ(hint_files(folder.path()).size(), 3U);
+  const auto server = start_forward(folder.path()).value();
+  EXPECT_GT(server->prepared().found, 0U);
+  EXPECT_GT(server->prepared().computed, 0U);
+  EXPECT_EQ(hint_files(folder.path()).size(), all_sites) << "inference needs no backward hints";
+}
+
+TEST(DeploymentTest, HintsThatWereNotPreparedAreMadeWhenAHospitalNeedsThem) {
+  const TemporaryFolder folder, kept;
+  const auto server = start_forward(folder.path()).value();
+  InProcessTransport transport{server};
+  const TileKind kind{{1, LinearGroup::down}, Direction::backward};
+  const auto product = [&](const std::shared_ptr<const ServerSetup>& known) {
+    SeededRandom random{1};
+    EncryptedOracle oracle{known, transport, random, {8, 8}};
+    return oracle.backward(kind.site, random_matrix(48, 8, 1)).value();
+  };
+  const auto streaming = fetch_setup(transport, world(), std::make_shared<NoHints>());
+  EXPECT_EQ(streaming->product(kind).hint_sha256, Hash256{});
+  const Matrix streamed = product(streaming);
+  const auto storing =
+      fetch_setup(transport, world(), std::make_shared<HintStore>(HintStore::Options{kept.path()}));
+  EXPECT_TRUE(storing->product(kind).has_hints());
+  EXPECT_TRUE(std::ranges::equal(product(storing).values(), streamed.values()));
+  // A table without their hashes would make the hospital drop them.
+  InProcessTransport restarted{start_forward(folder.path()).value()};
+  EXPECT_EQ(fetch_setup(restarted, world(), std::make_shared<NoHints>())->product(kind).hint_sha256,
+            storing->product(kind).hint_sha256);
+}
+
+TEST(DeploymentTest, AnyDamagedFileIsMadeAnew) {
+  const TemporaryFolder folder;
+  const auto answers = [&] {
+    const auto server = start(folder.path()).value();
+    InProcessTransport transport{server};
+    SeededRandom random{1};
+    EncryptedOracle oracle{fetch_setup(transport), transport, random, {8, 8}};
+    const Matrix y = oracle.forward({0, LinearGroup::qkv}, random_matrix(48, 8, 1)).value();
+    return std::pair{sha256(*frame_of(*server)), sha256(raw_bytes(y.values()))};
+  };
+  const auto wanted = answers();
+  std::vector<std::filesystem::path> files;
+  for (const auto& entry : std::filesystem::recursive_directory_iterator{folder.path()}) {
+    if (entry.path().stem() == "0-qkv-forward") files.push_back(entry.path());
   }
-  std::filesystem::resize_file(file, 100);
-  EXPECT_FALSE(start(folder.path()).value()->from_cache());
+  ASSERT_GE(files.size(), 2U);
+  for (const auto& file : files) {
+    const auto size = std::filesystem::file_size(file);
+    for (const std::size_t at : {std::size_t{0}, size - 1}) {
+      damage(file, at);
+      EXPECT_EQ(answers(), wanted) << file << ' ' << at;
+    }
+    std::filesystem::resize_file(file, 16);
+    EXPECT_EQ(answers(), wanted) << file;
+    EXPECT_EQ(std::filesystem::file_size(file), size);
+  }
 }
 
-TEST(DeploymentTest, OtherWeightsAndParametersHaveTheirOwnFiles) {
+TEST(DeploymentTest, OtherWeightsHaveTheirOwnFiles) {
   const TemporaryFolder folder;
   ASSERT_TRUE(start(folder.path()));
   const SmallModel twin = with_weights(world(), test::random_weights(world().config, 99));
-  const auto other = deploy(twin, 1000, folder.path()).value();
-  EXPECT_FALSE(other->from_cache());
-  EXPECT_EQ(hint_files(folder.path()).size(), 2U);
+  EXPECT_EQ(deploy(twin, 1000, folder.path()).value()->prepared().found, 0U);
+  EXPECT_EQ(hint_files(folder.path()).size(), 4 * all_sites);
 }
 
-TEST(DeploymentTest, AFrameOfOthersIsNotAdopted) {
-  const auto& m = world();
-  const SharedBytes frame = m.service->setup_frame();
-  const auto adopt = [&](const model::BaseWeights& base, const Hash256& fingerprint,
-                         const crypto::MaskNonce& nonce, const char* params = "rlwe1024") {
-    const auto set = crypto::Params::named(params).value();
-    const auto parts = adopt_setup_frame({m.config, base, fingerprint, set, nonce, 1}, frame);
-    return parts ? "" : std::string{to_string(parts.error().code)} + ": " + parts.error().detail;
+TEST(DeploymentTest, TheFrameOfAnEarlierReleaseServesWhereItIsRight) {
+  const TemporaryFolder folder;
+  const SharedBytes frame = frame_of(*start(folder.path()).value());
+  const std::filesystem::path pieces = hint_files(folder.path()).at(0).parent_path();
+  const std::filesystem::path earlier = pieces.string() + ".hints";
+  const auto start_from = [&](const SharedBytes& stored) {
+    std::filesystem::remove_all(pieces);
+    EXPECT_TRUE(write_file_atomically(earlier, *stored));
+    const auto server = start(folder.path()).value();
+    EXPECT_TRUE(same_bytes(*frame_of(*server), *frame));
+    return server->prepared();
   };
-  EXPECT_EQ(adopt(m.base, m.fingerprint, test::sample_nonce()), "");
-  EXPECT_EQ(adopt(m.base, m.fingerprint, {}), "mismatch: these hints were made for other masks");
-  EXPECT_EQ(adopt(m.base, {}, test::sample_nonce()),
-            "mismatch: these hints were made for other weights");
-  EXPECT_EQ(adopt(test::random_weights(m.config, 5), m.fingerprint, test::sample_nonce()),
-            "mismatch: these hints were made for other weights");
-  EXPECT_EQ(adopt(m.base, m.fingerprint, test::sample_nonce(), "rlwe2048"),
-            "mismatch: these hints were made for other encryption parameters");
+  EXPECT_EQ(start_from(frame).computed, 0U);
+  EXPECT_EQ(start_from(world().service->setup().frame().value()).found, 0U) << "other masks";
+  const auto mended = start_from(
+      forged_frame<SetupReply>(frame, [](SetupReply&, Bytes& body) { body.back() ^= 1; }));
+  EXPECT_GT(mended.computed, 0U);
+  EXPECT_GT(mended.found, mended.computed);
 }
 
 TEST(DeploymentTest, ANewNonceComesAfterTheLastTileAndClientsGoOn) {
@@ -86,7 +148,7 @@ TEST(DeploymentTest, ANewNonceComesAfterTheLastTileAndClientsGoOn) {
     std::vector<Hash256> setups;
     for (int i = 0; i < 12; ++i) {
       ASSERT_TRUE(oracle.forward({0, LinearGroup::qkv}, x)) << i;
-      setups.push_back(sha256(*server->service()->setup_frame()));
+      setups.push_back(sha256(*frame_of(*server)));
     }
     EXPECT_EQ(setups[0], setups[4]);
     EXPECT_NE(setups[4], setups[5]);
@@ -94,35 +156,14 @@ TEST(DeploymentTest, ANewNonceComesAfterTheLastTileAndClientsGoOn) {
     EXPECT_NE(setups[9], setups[10]);
     EXPECT_EQ(oracle.requests(), 12U + 2);
   }
-  EXPECT_EQ(hint_files(folder.path()).size(), 1U) << "hints of spent masks are removed";
+  EXPECT_EQ(hint_files(folder.path()).size(), 2 * all_sites) << "hints of spent masks are removed";
 }
 
 TEST(DeploymentTest, RefusalsDoNotCount) {
   const auto server = deploy(world(), 1).value();
-  const auto before = sha256(*server->service()->setup_frame());
+  const auto before = sha256(*frame_of(*server));
   for (int i = 0; i < 5; ++i) static_cast<void>(server->answer(as_bytes("nonsense")));
-  EXPECT_EQ(sha256(*server->service()->setup_frame()), before);
-}
-
-TEST(DeploymentTest, WeightsThatChangedMeanwhileAreNotServed) {
-  static SystemRandom random;
-  int calls = 0;
-  const std::shared_ptr<Deployment> server =
-      Deployment::create(
-          world().config,
-          [&calls]() -> Result<ServedWeights> {
-            return ServedWeights::of(world().config, calls++ == 0
-                                                         ? world().base
-                                                         : test::random_weights(world().config, 6));
-          },
-          {world().params, 1, {}, 1}, random)
-          .value();
-  InProcessTransport transport{server};
-  SeededRandom seeded{1};
-  EncryptedOracle oracle{fetch_setup(transport), transport, seeded, {8, 8}};
-  const Matrix x = random_matrix(48, 8, 1);
-  EXPECT_TRUE(oracle.forward({0, LinearGroup::qkv}, x));
-  EXPECT_EQ(errc_of(oracle.forward({0, LinearGroup::qkv}, x)), Errc::mismatch);
+  EXPECT_EQ(sha256(*frame_of(*server)), before);
 }
 
 TEST(DeploymentTest, ACacheThatCannotBeWrittenIsAnError) {
@@ -133,12 +174,11 @@ TEST(DeploymentTest, ACacheThatCannotBeWrittenIsAnError) {
 
 TEST(DeploymentTest, WeightsThatCannotBeReadAreAnError) {
   SystemRandom random;
-  const auto made = Deployment::create(
-      world().config,
-      []() -> Result<ServedWeights> {
-        return Error{Errc::not_found, "no weights"};
-      },
-      {world().params, 1, {}, 1}, random);
+  model::FrozenWeights weights;
+  weights.read = [](LinearSite) -> Result<model::QuantizedView> {
+    return Error{Errc::not_found, "no weights"};
+  };
+  const auto made = Deployment::create(world().config, weights, {world().params, 1, {}, 1}, random);
   ASSERT_EQ(errc_of(made), Errc::not_found);
 }
 

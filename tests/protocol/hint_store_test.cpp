@@ -211,7 +211,8 @@ TEST(HintStoreTest, WithTheWeightsHintsAreComputed) {
   const auto maker = [](const model::BaseWeights& base) -> HintStore::MakerSource {
     return [&base]() -> Result<HintStore::Maker> {
       return HintStore::Maker{[&base](const TileKind& kind, crypto::LanePolysView masks) {
-        return compute_site_hints(base, kind.site, kind.direction, masks, 1);
+        return compute_site_hints(model::FrozenWeights::of(world().config, base), kind.site,
+                                  kind.direction, masks, 1);
       }};
     };
   };

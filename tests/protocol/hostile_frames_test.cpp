@@ -171,7 +171,7 @@ TEST(HostileFramesTest, AClientSurvivesEveryMutatedSetup) {
   literal.blocks = 1;
   const auto m = test::make_small_model("rlwe1024", literal);
   SeededSequence sequence{2027, "mutated setups"};
-  const SharedBytes shared = m.service->setup_frame();
+  const SharedBytes shared = m.service->setup().frame().value();
   const Bytes original(shared->begin(), shared->end());
   for (int i = 0; i < 200; ++i) {
     auto frame = std::make_shared<const Bytes>(mutated(original, sequence));

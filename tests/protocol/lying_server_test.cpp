@@ -3,13 +3,16 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <atomic>
 #include <fstream>
 #include <mutex>
+#include <utility>
 
 #include "base/file.hpp"
 #include "protocol/client/check_key_file.hpp"
 #include "protocol/client/hint_store.hpp"
+#include "protocol/core/hint_packing.hpp"
 #include "protocol/core/setup_layout.hpp"
 #include "tests/protocol/small_world.hpp"
 #include "tests/support/golden_bytes.hpp"
@@ -44,6 +47,53 @@ struct LyingLine final : ProductTransport {
   std::mutex mutex;
 };
 
+/// Multiplies honestly, but states another setup.
+class ForgedSetup final : public FrameService {
+ public:
+  ForgedSetup(std::shared_ptr<const FrameService> honest, SetupReply table, Bytes body)
+      : honest_{std::move(honest)}, table_{std::move(table)}, body_{std::move(body)} {}
+  void answer_all(std::span<const ByteView> requests,
+                  const Deliver& deliver) const noexcept override {
+    honest_->answer_all(
+        requests, [&](std::size_t i, const SharedBytes& truth) { deliver(i, forged(truth)); });
+  }
+
+ private:
+  SharedBytes forged(const SharedBytes& truth) const {
+    const SetupLayout whole = lay_out_setup(table_.sites, 1024);
+    if (type_of(truth) == MessageType::setup_reply) return SharedBytes{encode(table_, body_)};
+    if (type_of(truth) == MessageType::setup_table) {
+      return forged_frame<SetupTable>(truth, [&](SetupTable& table, Bytes& body) {
+        table.sites = table_.sites;
+        const SetupLayout layout = lay_out_table(table.sites);
+        for (std::size_t i = 0; i < layout.sites.size(); ++i)
+          std::ranges::copy(whole.sites[i].row_scales.of(body_),
+                            &body[layout.sites[i].row_scales.offset]);
+      });
+    }
+    if (type_of(truth) != MessageType::hint_reply) return truth;
+    return forged_frame<HintReply>(truth, [&](HintReply& reply, Bytes& body) {
+      const SiteLayout& site =
+          whole.sites[reply.ids.block * model::linear_group_count + reply.ids.group];
+      const bool is_forward = reply.ids.direction == Direction::forward;
+      const ByteView hints = (is_forward ? site.forward_hints : site.backward_hints).of(body_);
+      pack_hints(
+          {reinterpret_cast<const std::uint32_t*>(hints.data()) + reply.first_word, reply.words},
+          body);
+    });
+  }
+
+  std::shared_ptr<const FrameService> honest_;
+  SetupReply table_;
+  Bytes body_;
+};
+
+model::FrozenWeights with_head(const model::ModelConfig& config, model::BaseWeights base,
+                               Matrix head) {
+  base.head = std::move(head);
+  return test_support::frozen_as(config, std::move(base), {});
+}
+
 template <class T>
 std::string error_of(const Result<T>& result) {
   return result ? "no error" : to_string(result.error());
@@ -65,16 +115,14 @@ class LyingServerTest : public testing::Test {
   /// The server states another setup, with hashes that agree with it.
   void forge(const std::function<void(SiteEntry&, const SiteLayout&, Bytes&)>& change,
              const crypto::MaskNonce& nonce = test::sample_nonce()) {
-    const SetupSources sources{small.config, small.base, small.fingerprint, small.params, nonce};
-    ServerParts parts = build_server_parts(sources).value();
-    const FrameView frame = open_frame(*parts.setup_frame).value();
+    const auto honest = serve(small, {nonce}).value();
+    const FrameView frame = open_frame(*honest->setup().frame().value()).value();
     SetupReply table = decode<SetupReply>(frame).value();
     Bytes body{frame.body.begin(), frame.body.end()};
     const SiteLayout layout = lay_out_setup(table.sites, 1024).sites[site_index];
     change(table.sites[site_index], layout, body);
     table.sites[site_index].backward_sha256 = sha256(layout.backward_hints.of(body));
-    parts.setup_frame = SharedBytes{encode(table, body)};
-    line.service = std::make_shared<ProductService>(sources, std::move(parts));
+    line.service = std::make_shared<ForgedSetup>(honest, table, std::move(body));
   }
   static void wrong_scale(SiteEntry&, const SiteLayout& layout, Bytes& body) {
     body[layout.row_scales.offset + 7] = 0x7e;
@@ -94,7 +142,9 @@ class LyingServerTest : public testing::Test {
   SeededRandom seeded{1};
   SystemRandom random;
   const std::shared_ptr<const CheckKey> key = std::make_shared<CheckKey>(
-      CheckKey::draw(small.base, random_matrix(32, 48, 2), seeded, 2).value());
+      CheckKey::draw(with_head(small.config, small.base, random_matrix(32, 48, 2)),
+                     small.config->blocks, seeded, 2)
+          .value());
   const Matrix x = random_matrix(48, 100, 1);
   TemporaryFolder folder;
   std::shared_ptr<HintKeeper> keeper;
@@ -270,9 +320,11 @@ TEST_F(LyingServerTest, TheKeysFileHasItsGoldenBytes) {
   weights(0, 0) = 1;
   weights(1, 0) = -0.5F;
   const model::BaseWeights base{{{weights, weights, weights, weights}}, {}};
+  const auto one_layer = model::ModelConfig::create({2, 2, 1, 1, 1, 2, 2, 2}).value();
   SeededRandom fixed{2};
   const auto path = folder.path() / check_key_name;
-  ASSERT_TRUE(save_check_key(path, CheckKey::draw(base, weights, fixed, 1).value(), {7}));
+  ASSERT_TRUE(save_check_key(
+      path, CheckKey::draw(with_head(one_layer, base, weights), 1, fixed, 1).value(), {7}));
   test_support::expect_golden(
       in_source("tests/protocol/golden/check_key.v") + std::to_string(check_key_version) + ".txt",
       {{check_key_name, read_file(path, 1 << 20).value()}});

@@ -59,10 +59,10 @@ TEST(ModelTableTest, RepliesOfOneBatchGoToTheirOwnRequests) {
   };
   const Bytes first = setup_for(odd()), second = setup_for(world()), garbage(5);
   const auto replies = answers(*both(), {first, garbage, second, first});
-  EXPECT_TRUE(same_bytes(*replies[0], *odd().service->setup_frame()));
+  EXPECT_TRUE(same_bytes(*replies[0], *odd().service->setup().frame().value()));
   EXPECT_EQ(open_frame(*replies[1])->type, MessageType::error_reply);
-  EXPECT_TRUE(same_bytes(*replies[2], *world().service->setup_frame()));
-  EXPECT_TRUE(same_bytes(*replies[3], *odd().service->setup_frame()));
+  EXPECT_TRUE(same_bytes(*replies[2], *world().service->setup().frame().value()));
+  EXPECT_TRUE(same_bytes(*replies[3], *odd().service->setup().frame().value()));
 }
 
 TEST(ModelTableTest, OfTwoModelsOfOneShapeTheWeightsSayWhich) {
@@ -92,7 +92,7 @@ TEST(ModelTableTest, AnUnclearRequestOfABatchLeavesTheOthersTheirReplies) {
   const Bytes unclear = setup_for({}), second = setup_for(twin().fingerprint);
   const auto replies = answers(*table, {unclear, second, unclear});
   EXPECT_EQ(open_frame(*replies[0])->type, MessageType::error_reply);
-  EXPECT_TRUE(same_bytes(*replies[1], *twin().service->setup_frame()));
+  EXPECT_TRUE(same_bytes(*replies[1], *twin().service->setup().frame().value()));
   EXPECT_EQ(open_frame(*replies[2])->type, MessageType::error_reply);
 }
 

@@ -127,7 +127,7 @@ TEST(ProductServiceTest, RefusesWhatIsNoProductRequest) {
 TEST(ProductServiceTest, SetupRequestsGetTheSharedFrame) {
   const SmallModel& m = world();
   const SetupRequest request{m.params.fingerprint(), m.config.fingerprint()};
-  EXPECT_EQ(m.service->answer(encode(request))->data(), m.service->setup_frame()->data());
+  EXPECT_EQ(m.service->answer(encode(request))->data(), m.service->setup().frame().value()->data());
 }
 
 TEST(ProductServiceTest, SetupRequestsForOthersAreRefused) {
@@ -190,7 +190,8 @@ TEST(ProductServiceTest, WeightsTakeLittleMoreThanAByteEach) {
   const auto m = test::make_small_model("rlwe1024", literal);
   std::size_t weights = 0;
   for (const Matrix& matrix : m.base.blocks[0]) weights += matrix.size();
-  EXPECT_LE(static_cast<double>(m.service->weight_bytes()), 1.3 * 2 * static_cast<double>(weights));
+  EXPECT_LE(static_cast<double>(test_support::weight_bytes(*m.service)),
+            1.3 * 2 * static_cast<double>(weights));
 }
 
 std::optional<Errc> create_failure(const model::ModelConfig& config, const model::BaseWeights& base,

@@ -19,7 +19,7 @@ std::optional<Errc> failure(Bytes frame) { return errc_of(parse(SharedBytes{std:
 
 /// A copy of the true frame.
 Bytes world_frame() {
-  const SharedBytes frame = world().service->setup_frame();
+  const SharedBytes frame = world().service->setup().frame().value();
   return {frame->begin(), frame->end()};
 }
 
@@ -33,12 +33,12 @@ std::optional<Errc> failure_with(const Forgery<SetupReply>& change) {
       reply.sites[i].backward_sha256 = sha256(layout.sites[i].backward_hints.of(body));
     }
   };
-  return errc_of(parse(forged_frame<SetupReply>(world().service->setup_frame(), forge)));
+  return errc_of(parse(forged_frame<SetupReply>(world().service->setup().frame().value(), forge)));
 }
 
 TEST(ServerSetupTest, ViewsScalesAndHintsInPlace) {
   const SmallModel& m = world();
-  const SharedBytes frame = m.service->setup_frame();
+  const SharedBytes frame = m.service->setup().frame().value();
   const auto setup = setup_from(frame, m.params, m.config).value();
   const auto inside = [&](const void* from, std::size_t size_bytes) {
     const auto* const first = static_cast<const std::uint8_t*>(from);
@@ -73,7 +73,7 @@ TEST(ServerSetupTest, ViewsScalesAndHintsInPlace) {
 
 TEST(ServerSetupTest, MakesTheMasksItselfAndEnoughOfThem) {
   const SmallModel& m = world();
-  const auto setup = setup_from(m.service->setup_frame(), m.params, m.config).value();
+  const auto setup = setup_from(m.service->setup().frame().value(), m.params, m.config).value();
   const auto wanted = crypto::make_masks(m.params, m.fingerprint, test::sample_nonce(), 80);
   EXPECT_EQ(setup->masks({0, LinearGroup::qkv}).count(),
             80U);  // gate and up have 80 rows, which backward reads
@@ -92,7 +92,7 @@ TEST(ServerSetupTest, KeepsTheFrameAlive) {
 
 TEST(ServerSetupTest, BoundsAreTheNormsOfTheInt8Rows) {
   const SmallModel& m = world();
-  const auto setup = setup_from(m.service->setup_frame(), m.params, m.config).value();
+  const auto setup = setup_from(m.service->setup().frame().value(), m.params, m.config).value();
   const LinearSite site{1, LinearGroup::down};
   const auto q = model::quantize_rows(m.base.at(site)).value();
   for (const Direction direction : {Direction::forward, Direction::backward}) {
@@ -111,7 +111,7 @@ TEST(ServerSetupTest, BoundsAreTheNormsOfTheInt8Rows) {
 
 TEST(ServerSetupTest, RefusesOtherParameters) {
   const auto other = crypto::Params::named("rlwe2048").value();
-  EXPECT_EQ(errc_of(setup_from(world().service->setup_frame(), other, world().config)),
+  EXPECT_EQ(errc_of(setup_from(world().service->setup().frame().value(), other, world().config)),
             Errc::mismatch);
   EXPECT_EQ(failure_with([](SetupReply& r, Bytes&) { r.params_fingerprint[0] ^= 1; }),
             Errc::mismatch);
@@ -120,7 +120,7 @@ TEST(ServerSetupTest, RefusesOtherParameters) {
 
 TEST(ServerSetupTest, RefusesAnotherModelsSites) {
   const auto other = model::ModelConfig::create(test::odd_literal()).value();
-  EXPECT_EQ(errc_of(setup_from(world().service->setup_frame(), world().params, other)),
+  EXPECT_EQ(errc_of(setup_from(world().service->setup().frame().value(), world().params, other)),
             Errc::mismatch);
   EXPECT_EQ(failure_with([](SetupReply& r, Bytes&) { r.sites.pop_back(); }), Errc::mismatch);
   EXPECT_EQ(failure_with([](SetupReply& r, Bytes&) { std::swap(r.sites[0], r.sites[1]); }),

@@ -24,7 +24,7 @@ TEST(SetupServiceTest, ATableIsTheSetupWithoutItsHints) {
   const SharedBytes bytes = m.service->answer(
       encode(SetupRequest{m.params.fingerprint(), m.config.fingerprint(), {}, 0, false}));
   const FrameView frame = open_frame(*bytes).value(),
-                  whole = open_frame(*m.service->setup_frame()).value();
+                  whole = open_frame(*m.service->setup().frame().value()).value();
   const auto table = decode<SetupTable>(frame);
   ASSERT_TRUE(table);
   EXPECT_TRUE(std::equal(frame.envelope.begin(), frame.envelope.end(), whole.envelope.begin(),
@@ -41,7 +41,7 @@ TEST(SetupServiceTest, ATableIsTheSetupWithoutItsHints) {
 
 TEST(SetupServiceTest, GivesAnyPieceOfHints) {
   const auto& m = world();
-  const FrameView whole = open_frame(*m.service->setup_frame()).value();
+  const FrameView whole = open_frame(*m.service->setup().frame().value()).value();
   const auto sites = decode<SetupReply>(whole).value().sites;
   const SetupLayout layout = lay_out_setup(sites, m.params.ring_dim());
   for (std::size_t i = 0; i < sites.size(); ++i) {

@@ -15,6 +15,7 @@
 #include "protocol/server/deployment.hpp"
 #include "tests/protocol/replayed_setup.hpp"
 #include "tests/protocol/small_model.hpp"
+#include "tests/support/blind_service.hpp"
 #include "tests/support/seeded_random.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/values.hpp"
@@ -46,13 +47,17 @@ struct Serving {
   BlockRange blocks = {};
 };
 
+inline model::FrozenWeights frozen(const SmallModel& m) {
+  return test_support::frozen_as(m.config, m.base, m.fingerprint);
+}
+
 /// Another server of the weights that `m` has now, under the fingerprint that it has now.
 inline Result<std::shared_ptr<const ProductService>> serve(const SmallModel& m,
                                                            const Serving& how = {}) {
-  const SetupSources sources{m.config,  m.base,      m.fingerprint,    m.params,
-                             how.nonce, how.threads, how.offer_scalar, how.blocks};
-  HIPPOCRYPT_TRY(auto parts, build_server_parts(sources));
-  return std::make_shared<const ProductService>(sources, std::move(parts));
+  HIPPOCRYPT_TRY(std::shared_ptr<const ProductService> service,
+                 test_support::blind_service({m.config, frozen(m), m.params, how.nonce, how.threads,
+                                              how.offer_scalar, how.blocks}));
+  return service;
 }
 
 /// The same shape with other weights, their fingerprint and their server.
@@ -68,16 +73,15 @@ inline Result<std::shared_ptr<Deployment>> deploy(const SmallModel& m, std::uint
                                                   const std::filesystem::path& cache = {},
                                                   BlockRange blocks = {}) {
   static SystemRandom random;
-  const auto weights = [m] { return Result{ServedWeights::of(m.config, m.base)}; };
   HIPPOCRYPT_TRY(
       std::shared_ptr<Deployment> made,
-      Deployment::create(m.config, weights, {m.params, 1, cache, tiles, false, blocks}, random));
+      Deployment::create(m.config, frozen(m), {m.params, 1, cache, tiles, false, blocks}, random));
   return made;
 }
 
 /// What a hospital knows of the model's server.
 inline std::shared_ptr<const ServerSetup> setup(const SmallModel& m = world()) {
-  return setup_from(m.service->setup_frame(), m.params, m.config).value();
+  return setup_from(m.service->setup().frame().value(), m.params, m.config).value();
 }
 
 /// The same of the servers behind a transport.
@@ -193,7 +197,7 @@ struct Hospital {
 
 inline std::vector<std::filesystem::path> hint_files(const std::filesystem::path& folder) {
   std::vector<std::filesystem::path> files;
-  for (const auto& entry : std::filesystem::directory_iterator{folder}) {
+  for (const auto& entry : std::filesystem::recursive_directory_iterator{folder}) {
     if (entry.path().extension() == ".hints") files.push_back(entry.path());
   }
   return files;

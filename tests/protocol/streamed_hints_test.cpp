@@ -134,7 +134,7 @@ TEST(StreamedHintsTest, NewMasksOnTheWayAreFollowed) {
   SeededRandom random{1};
   EncryptedOracle oracle{table, transport, random, {16, 8}};
   const Matrix x = random_matrix(48, 16, 1);
-  const Hash256 before = sha256(*server->service()->setup_frame());
+  const Hash256 before = sha256(*server->service()->setup().frame().value());
   // Two tiles each: the second product's last tile comes too late, and both are sent anew.
   for (int i = 0; i < 2; ++i) {
     const auto y = oracle.forward({0, LinearGroup::qkv}, x);
@@ -148,7 +148,7 @@ TEST(StreamedHintsTest, NewMasksOnTheWayAreFollowed) {
       EXPECT_NEAR((*y)(r, 5), want, 0.02);
     }
   }
-  EXPECT_NE(sha256(*server->service()->setup_frame()), before);
+  EXPECT_NE(sha256(*server->service()->setup().frame().value()), before);
 }
 
 }  // namespace streamed_hints_test

@@ -94,10 +94,8 @@ class TinyNetwork {
   /// Takes the whole model from a hospital, whose cache then holds some of its hints: the others
   /// are streamed.
   void leave_only_its_part(const std::string& hospital) const {
-    auto bundle = model::open_model((folder() / "model").string()).value();
-    const auto part = app::make_hospital_part(bundle.model, exact_channels, 1).value();
-    EXPECT_TRUE(model::write_hospital_part(bundle, part, folder() / hospital / "part"));
-    EXPECT_TRUE(federation::add_check_key(bundle.model, part, folder() / hospital / "part"));
+    const auto bundle = app::open_for_part((folder() / "model").string(), exact_channels).value();
+    EXPECT_TRUE(app::write_part(bundle, folder() / hospital / "part"));
     auto text = read_text_file(federation(), 1 << 20).value();
     const std::string whole = "path = \"model\"";
     text.replace(text.find(whole), whole.size(), "path = \"" + hospital + "/part\"");

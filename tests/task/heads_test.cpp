@@ -8,6 +8,7 @@
 
 #include "federation/client/backend/shared_model.hpp"
 #include "federation/plan/server_traffic.hpp"
+#include "federation/server/served_models.hpp"
 #include "inference/session/model_session.hpp"
 #include "model/linear/plain_oracle.hpp"
 #include "task/heads/head_probabilities.hpp"
@@ -171,14 +172,16 @@ TEST(BlindEncoderTest, TrafficIsAsForecastAndALieIsCaught) {
   const auto& encryption = config.encryption;
   bool lies = false;
   protocol::RecordingTransport link{
-      federation::open_product_server(encryption, {}, {spec, {}}).value().service,
+      federation::serve_models(config, std::array{federation::ModelToServe{spec, {}}})
+          .value()
+          .service,
       [&lies](std::size_t, const SharedBytes& truth) -> Result<SharedBytes> {
         Bytes reply{truth->begin(), truth->end()};
         if (lies) reply.back() ^= 0x40;
         return SharedBytes{std::move(reply)};
       }};
   auto bundle = model::open_model(spec).value();
-  const auto parts = federation::take_oracle_parts(encryption, bundle, {}, &link).value();
+  const auto parts = federation::take_oracle_parts(encryption, bundle, {&link}).value();
   const auto oracle = federation::HospitalOracle::create(encryption, parts, &link, 1);
   oracle->set_capacity(0);
   const model::Transformer transformer{bundle.model.config, bundle.model.client, oracle->get()};

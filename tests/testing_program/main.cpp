@@ -133,9 +133,9 @@ Status serve(const std::string& file, bool lies) {
   std::vector<federation::ModelToServe> models;
   for (const auto& model : site.server.models)
     models.push_back({model.path.string(), model.blocks});
-  HIPPOCRYPT_TRY(auto served, federation::serve_models(
-                                  config.encryption, config.server, models,
-                                  make_random(prf_factory(config.run.seed), "blind server")));
+  HIPPOCRYPT_TRY(auto served,
+                 federation::serve_models(
+                     config, models, make_random(prf_factory(config.run.seed), "blind server")));
   actors::ServerProcessOptions options;
   options.service = std::move(served.service);
   if (lies) options.service = std::make_shared<LyingService>(options.service);

@@ -11,13 +11,14 @@
 #include "base/machine_limits.hpp"
 #include "base/text.hpp"
 #include "federation/client/training/lot_packing.hpp"
+#include "federation/common/needed_for_run.hpp"
 #include "federation/common/versioned_json.hpp"
 #include "federation/plan/memory_forecast.hpp"
+#include "federation/server/product_server.hpp"
 #include "model/files/home_blocks.hpp"
 #include "model/files/hospital_part.hpp"
 #include "model/files/json.hpp"
 #include "model/files/open_weights.hpp"
-#include "model/linear/packed_model.hpp"
 #include "settings/network/environment_proxy.hpp"
 
 namespace hippocrypt::app {
@@ -30,13 +31,6 @@ constexpr const char* placement_name = "placement.json";
 constexpr federation::JsonFormat placement_format{
     1, 4096, 4, " is damaged: server_blocks must be a number of layers; delete the file"};
 
-/// Whether this is a whole model that fits the memory only packed. With a server it would be opened
-/// in float32.
-bool fits_only_packed(const FederationConfig& config, const model::ModelConfig& shape) {
-  return !model::is_hospital_part(config.model.path) && model::gains_by_packing(shape) &&
-         !check_room_for("the model", sizeof(float) * model::parameter_counts(shape).total());
-}
-
 /// Without a site the server is in this process. One on this machine may have a GPU of its own.
 bool server_shares_processor(const FederationConfig& config, const federation::SiteFile* site) {
   if (site == nullptr) return true;
@@ -47,9 +41,8 @@ bool server_shares_processor(const FederationConfig& config, const federation::S
 }
 
 /// Returns why no timing could give the server more layers than it must have, or an empty text.
-std::string reason_against_server(const FederationConfig& config, const model::ModelConfig& shape,
+std::string reason_against_server(const FederationConfig& config,
                                   const federation::SiteFile* site) {
-  if (fits_only_packed(config, shape)) return "the model fits in memory only as packed int8";
   if (site != nullptr && site->hospital.servers.empty()) return "the site has no blind server";
   if (server_shares_processor(config, site))
     return "a blind server that shares this processor cannot be faster";
@@ -76,16 +69,19 @@ std::string reason_of_choice(std::uint32_t server_blocks, const Survey& found) {
 
 }  // namespace
 
-std::uint32_t least_server_blocks(const FederationConfig& config, const model::ModelConfig& shape) {
-  // A whole model never takes less memory with a server than without one.
-  if (!model::is_hospital_part(config.model.path)) return 0;
+std::uint32_t least_server_blocks(const FederationConfig& config, const model::ModelConfig& shape,
+                                  const federation::SiteFile* site) {
+  const bool is_part = model::is_hospital_part(config.model.path);
+  if (!is_part && !reason_against_server(config, site).empty()) return 0;
+  const std::uint64_t usable = available_memory().value_or(UINT64_MAX) / 5 * 4;
+  if (!is_part && shape->blocks * model::int8_block_bytes(shape) <= usable) return 0;
   FederationConfig remote = config;
   remote.encryption.oracle = OracleKind::encrypted;
   const std::size_t tokens = step_room(config.training, config.encryption).pass_tokens;
   const std::uint64_t needed = forecast_memory(remote, shape, tokens).hospital_process();
-  const std::uint64_t usable = available_memory().value_or(UINT64_MAX) / 5 * 4;
   const std::size_t fitting = (usable - std::min(usable, needed)) / model::int8_block_bytes(shape);
-  const std::size_t at_home = std::min(fitting, model::count_home_blocks(config.model.path, shape));
+  const std::size_t at_home = std::min(
+      fitting, is_part ? model::count_home_blocks(config.model.path, shape) : shape->blocks);
   return static_cast<std::uint32_t>(shape->blocks - at_home);
 }
 
@@ -93,8 +89,8 @@ Result<Survey> survey(const FederationConfig& config, const model::ModelConfig& 
                       const federation::SiteFile* site, const std::atomic<bool>* stop,
                       SurveyFor purpose) {
   Survey found;
-  found.circumstances.least_server_blocks = least_server_blocks(config, shape);
-  found.against_server = reason_against_server(config, shape, site);
+  found.circumstances.least_server_blocks = least_server_blocks(config, shape, site);
+  found.against_server = reason_against_server(config, site);
   if (purpose == SurveyFor::choice && !found.against_server.empty()) return found;
   HIPPOCRYPT_TRY(found.circumstances.speeds, purpose == SurveyFor::table
                                                  ? recent_speeds(config, shape)
@@ -154,6 +150,22 @@ Status restore_placement(federation::EncryptionConfig& encryption,
   HIPPOCRYPT_TRY(const auto kept, load_json(run_folder / placement_name, placement_format, read));
   if (kept) encryption.server_blocks = *kept;
   return {};
+}
+
+Status check_room_for_server(const FederationConfig& config, bool is_remote) {
+  const auto shape = model::open_config(config.model.path.string());
+  if (!shape || !config.encryption.uses_server()) return {};  // Opening the model reports errors.
+  const auto memory =
+      forecast_memory(config, *shape, step_room(config.training, config.encryption).pass_tokens);
+  const Status fits = check_room_for("the model's local part and a micro-batch",
+                                     is_remote ? memory.hospital_process() : memory.peak(1));
+  if (!fits) {
+    return fits.error().with_detail(fits.error().detail +
+                                    ", or lower encryption.tile_tokens and encryption.train_tiles");
+  }
+  if (is_remote) return {};
+  return check_server_disk(config.encryption, config.server, *shape,
+                           {needed_for_training(config, (*shape)->blocks)});
 }
 
 std::string split_text(std::size_t server_blocks, std::size_t blocks) {

@@ -13,7 +13,8 @@ namespace hippocrypt::app {
 
 /// The blocks for which this machine lacks the weights or the memory.
 std::uint32_t least_server_blocks(const federation::FederationConfig& config,
-                                  const model::ModelConfig& shape);
+                                  const model::ModelConfig& shape,
+                                  const federation::SiteFile* site);
 
 struct Survey {
   federation::Circumstances circumstances;
@@ -53,5 +54,9 @@ Status restore_placement(federation::EncryptionConfig& encryption,
 
 /// "all layers locally", "22 of 30 layers on the blind server".
 std::string split_text(std::size_t server_blocks, std::size_t blocks);
+
+/// Refuses a run with a blind server that the memory or the disk cannot hold. The server is in this
+/// process unless it `is_remote`. Errors: limit_exceeded.
+Status check_room_for_server(const federation::FederationConfig& config, bool is_remote);
 
 }  // namespace hippocrypt::app

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/byte_reader.hpp"
+#include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/lot_packing.hpp"
 
@@ -62,15 +63,14 @@ std::vector<HiddenStates::Sequences> group_into_passes(const HiddenStates::Seque
     passes.back().push_back(sequence);
   }
   if (constant_passes == 0) return passes;
-  HIPPOCRYPT_CHECK(passes.size() <= constant_passes, "more notes than privacy.patients allows");
+  HIPPOCRYPT_CHECK(passes.size() <= constant_passes, "more tokens than their public bound");
   passes.resize(constant_passes);
   return passes;
 }
 
 std::size_t hidden_state_passes(const FederationConfig& config) {
   const TrainingConfig& training = config.training;
-  const std::size_t tokens =
-      config.privacy.patients * training.max_patient_tokens + eval_capacity(config.encryption);
+  const std::size_t tokens = feature_token_bound(config) + eval_capacity(config.encryption);
   const std::size_t surely_used =
       step_room(training, config.encryption).pass_tokens - training.max_note_tokens + 1;
   return (tokens + surely_used - 1) / surely_used;
@@ -83,11 +83,15 @@ std::size_t skipped_blocks(const FederationConfig& config, const model::ModelCon
   if (keeping == StateKeeping::recompute || config.dp_forward) return 0;
   // A task draws new windows in every step, and few of them come twice.
   if (config.task.is_declared() && keeping != StateKeeping::keep) return 0;
-  if (is_watched && config.privacy.patients == 0) return 0;
+  if (is_watched && feature_token_bound(config) == 0) return 0;
   const std::uint64_t steps = std::uint64_t{config.run.rounds} * config.run.steps_per_round;
   const bool pays = is_watched ? steps * config.training.accumulate >= hidden_state_passes(config)
                                : static_cast<double>(steps) * config.privacy.sampling_rate >= 1;
   return pays || keeping == StateKeeping::keep ? config.adapter.first_block(shape->blocks) : 0;
+}
+
+bool steps_ask_server(const FederationConfig& config, const model::ModelConfig& shape) {
+  return config.encryption.blocks_at_server(shape->blocks) > skipped_blocks(config, shape);
 }
 
 HiddenStates::HiddenStates(const Source& source, std::unique_ptr<SealedFile> file)

@@ -17,13 +17,15 @@ namespace hippocrypt::federation {
 /// The folder beside the runs that has the files, unless training.cache names another.
 inline constexpr const char* hidden_states_folder = "hidden_states";
 
-/// Passes that hold the notes of privacy.patients patients and those of an evaluation, however long
-/// they are.
+/// Passes that hold any training notes within the public bound, and those of an evaluation.
 std::size_t hidden_state_passes(const FederationConfig& config);
 
 /// The blocks that steps skip because their hidden states are kept, or 0. It follows from public
 /// settings alone.
 std::size_t skipped_blocks(const FederationConfig& config, const model::ModelConfig& shape);
+
+/// Returns whether steps and evaluations send anything to a blind server.
+bool steps_ask_server(const FederationConfig& config, const model::ModelConfig& shape);
 
 class HiddenStates {
  public:

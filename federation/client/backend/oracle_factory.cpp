@@ -112,6 +112,7 @@ class Encrypted final : public HospitalOracle {
              .check_key = parts.check_key}} {}
   model::LinearOracle& get() override { return oracle_; }
   void set_capacity(std::size_t tokens) override { oracle_.set_capacity(tokens); }
+  void set_listener(const ProductListener& listener) override { oracle_.set_listener(listener); }
   std::uint64_t bytes_up() const override { return oracle_.bytes_up(); }
   std::uint64_t bytes_down() const override { return oracle_.bytes_down(); }
   Status verdict() const override { return oracle_.verdict(); }
@@ -132,6 +133,7 @@ class Wrapping : public HospitalOracle {
  public:
   explicit Wrapping(std::unique_ptr<HospitalOracle> inner) : inner_{std::move(inner)} {}
   void set_capacity(std::size_t tokens) override { inner_->set_capacity(tokens); }
+  void set_listener(const ProductListener& listener) override { inner_->set_listener(listener); }
   std::uint64_t bytes_up() const override { return inner_->bytes_up(); }
   std::uint64_t bytes_down() const override { return inner_->bytes_down(); }
   Status verdict() const override { return inner_->verdict(); }
@@ -210,8 +212,8 @@ std::unique_ptr<HospitalOracle> make_rounded(const EncryptionConfig& encryption,
   HIPPOCRYPT_CHECK(server != nullptr);
   auto remote = std::make_unique<Encrypted>(parts, *server, encryption, threads, std::move(random));
   if (!parts.int8) return remote;
-  return std::make_unique<SplitByBlocks>(std::move(remote), encryption.server_blocks, parts,
-                                         threads);
+  return std::make_unique<SplitByBlocks>(
+      std::move(remote), encryption.blocks_at_server(parts.int8->blocks.size()), parts, threads);
 }
 
 }  // namespace
@@ -229,6 +231,7 @@ Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption
                                               const model::ModelBundle& bundle,
                                               std::size_t threads) {
   if (bundle.packed || bundle.engine) return model::ChannelResiduals{};
+  if (bundle.converted) return bundle.converted->part.residuals;
   if (!bundle.part)
     return residuals_for(encryption, bundle.model, threads, model::frame_of(bundle.tokenizer));
   if (encryption.exact_channels == 0) return model::ChannelResiduals{};
@@ -239,12 +242,6 @@ Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption
                                    std::to_string(encryption.exact_channels) +
                                    " are configured; set encryption.exact_channels to the number "
                                    "in the part, or make the part again"};
-}
-
-model::BaseWeights weights_for_server(const EncryptionConfig& encryption,
-                                      model::BaseWeights& base) {
-  if (encryption.blocks_at_server(base.blocks.size()) < base.blocks.size()) return base;
-  return std::exchange(base, {});
 }
 
 Result<OracleParts> OracleParts::create(const EncryptionConfig& encryption,
@@ -261,10 +258,7 @@ Result<OracleParts> OracleParts::create(const EncryptionConfig& encryption,
   if (encryption.uses_server()) {
     HIPPOCRYPT_TRY(parts.setup,
                    fetch_setup(encryption, config, server, std::move(keeper), weights));
-  }
-  if (const std::size_t remote = encryption.blocks_at_server(config->blocks);
-      remote < base.blocks.size()) {
-    for (std::size_t block = 0; block < remote; ++block) base.blocks[block] = {};
+  } else {
     HIPPOCRYPT_TRY(parts.int8, model::quantize_base(base));
   }
   if (!residuals.empty()) {
@@ -288,16 +282,6 @@ std::unique_ptr<HospitalOracle> HospitalOracle::create(const EncryptionConfig& e
   auto oracle = make_rounded(encryption, parts, server, threads, std::move(random));
   if (parts.residuals == nullptr) return oracle;
   return std::make_unique<Corrected>(std::move(oracle), parts.residuals, threads);
-}
-
-Result<std::unique_ptr<HospitalOracle>> HospitalOracle::create(
-    const EncryptionConfig& encryption, const model::ModelConfig& config, model::BaseWeights base,
-    protocol::ProductTransport* server, std::size_t threads, model::ChannelResiduals residuals,
-    SharedCheckKey key) {
-  HIPPOCRYPT_TRY(auto parts, OracleParts::create(encryption, config, std::move(base), server,
-                                                 std::move(residuals)));
-  HIPPOCRYPT_TRY_VOID(parts.check_with(std::move(key), server));
-  return create(encryption, parts, server, threads);
 }
 
 Status identify_unpacked(const EncryptionConfig& encryption, const std::string& spec,

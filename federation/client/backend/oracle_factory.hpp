@@ -1,6 +1,7 @@
 #pragma once
 // The oracle that a configuration asks for, with what it needs to live.
 
+#include <functional>
 #include <memory>
 
 #include "base/random.hpp"
@@ -24,15 +25,12 @@ Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption
                                               const model::Model& model, std::size_t threads,
                                               const model::SequenceFrame& frame = {});
 
-/// The same of a model as it was opened; a hospital's part has them with it, and a packed model
-/// needs none. Errors: also mismatch (a part that was made for another number of exact channels).
+/// The same of a model as it was opened; a hospital's part and a converted model have them
+/// with them, and a packed model needs none. Errors: also mismatch (a part that was made for
+/// another number of exact channels).
 Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption,
                                               const model::ModelBundle& bundle,
                                               std::size_t threads);
-
-/// The weights for a blind server in this process. They are moved out of `base`, unless some blocks
-/// stay at home.
-model::BaseWeights weights_for_server(const EncryptionConfig& encryption, model::BaseWeights& base);
 
 /// What the oracles of one model have in common, immutable and shared: exact weights, packed
 /// weights, int8 weights or the server's setup, of which one is there (the last two for a split
@@ -46,9 +44,10 @@ struct OracleParts {
   SharedCheckKey check_key = {};
   std::shared_ptr<GradientEngine> engine = {};  ///< stands in for all of the above
 
-  /// The parts of HospitalOracle::create(), and its errors. With a keeper the setup comes without
-  /// hints, and those from it (protocol/client/hint_store.hpp). `weights` as of
-  /// protocol::ServerSetup::fetch.
+  /// Only a local backend needs `base`. `residuals` make up for what int8 takes from some channels.
+  /// With a keeper the setup comes without hints, and those from it. `weights` as of
+  /// protocol::ServerSetup::fetch. Errors: those of fetching the setup; unavailable without a
+  /// server; unsupported (blind_head, but the server does not offer it).
   static Result<OracleParts> create(const EncryptionConfig& encryption,
                                     const model::ModelConfig& config, model::BaseWeights base,
                                     protocol::ProductTransport* server,
@@ -60,21 +59,12 @@ struct OracleParts {
   Status check_with(SharedCheckKey key, const protocol::ProductTransport* server);
 };
 
-/// Owns one LinearOracle: plain over the weights given, or encrypted over a transport. With the
-/// encrypted one the frozen weights are dropped at once: the hospital does not need them.
+/// Owns one LinearOracle: plain over the weights given, or encrypted over a transport.
 class HospitalOracle {
  public:
-  /// `base` holds the head where encryption.blind_head asks for it (model::offer_head). `server` is
-  /// needed with the encrypted oracles and must outlive the object. `threads` multiply, or encrypt;
-  /// they do not change a result. `residuals` make up for what int8 takes from some channels;
-  /// empty: nothing does. Errors: those of fetching and parsing the setup; unavailable without a
-  /// server; unsupported (blind_head, but the server does not offer it); those of check_with().
-  static Result<std::unique_ptr<HospitalOracle>> create(
-      const EncryptionConfig& encryption, const model::ModelConfig& config, model::BaseWeights base,
-      protocol::ProductTransport* server, std::size_t threads = 1,
-      model::ChannelResiduals residuals = {}, SharedCheckKey key = {});
-  /// Of parts made for the same configuration; `server` as above. `random` encrypts; null: the
-  /// operating system's.
+  /// Of parts made for the same configuration. `server` is needed with the encrypted oracles and
+  /// must outlive the object. `threads` multiply, or encrypt; they do not change a result. `random`
+  /// encrypts; null: the operating system's.
   static std::unique_ptr<HospitalOracle> create(const EncryptionConfig& encryption,
                                                 const OracleParts& parts,
                                                 protocol::ProductTransport* server,
@@ -84,6 +74,10 @@ class HospitalOracle {
   virtual model::LinearOracle& get() = 0;
   /// Tokens that every product sends from now on, whatever the data; no effect on plain oracles.
   virtual void set_capacity(std::size_t /*tokens*/) {}
+  /// Is told the weights of each matrix that the blind server has multiplied by, and may end the
+  /// work with an error. It has no effect on plain oracles.
+  using ProductListener = std::function<Status(double weights)>;
+  virtual void set_listener(const ProductListener& /*listener*/) {}
   virtual std::uint64_t bytes_up() const { return 0; }
   virtual std::uint64_t bytes_down() const { return 0; }
   /// Errors: tampered, once the blind server has failed a check; what has ended a worker.

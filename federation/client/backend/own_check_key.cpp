@@ -15,30 +15,26 @@ bool lacks_check_key(const std::filesystem::path& part) {
 
 }  // namespace
 
-Result<SharedCheckKey> check_key_for(const EncryptionConfig& encryption,
-                                     const model::BaseWeights& base) {
-  if (!encryption.uses_server() || base.blocks.empty()) return SharedCheckKey{};
+Result<SharedCheckKey> draw_check_key(const model::ModelConfig& shape,
+                                      const model::FrozenWeights& weights, bool with_backward,
+                                      const WorkObserver& observer) {
   SystemRandom random;
-  HIPPOCRYPT_TRY(auto key, protocol::CheckKey::draw(base, base.head, random, machine_threads()));
+  HIPPOCRYPT_TRY(auto key, protocol::CheckKey::draw(weights, shape->blocks, random,
+                                                    machine_threads(), with_backward, observer));
   return std::make_shared<const protocol::CheckKey>(std::move(key));
 }
 
 Result<SharedCheckKey> check_key_for(const EncryptionConfig& encryption,
-                                     const model::ModelBundle& bundle) {
-  if (!bundle.part) return check_key_for(encryption, bundle.model.base);
+                                     const model::ModelBundle& bundle, bool with_backward,
+                                     const WorkObserver& observer) {
+  if (!encryption.uses_server()) return SharedCheckKey{};
+  if (bundle.converted)
+    return draw_check_key(bundle.model.config, bundle.converted->frozen, with_backward, observer);
   const std::filesystem::path folder = bundle.name;
-  if (!encryption.uses_server() || lacks_check_key(folder)) return SharedCheckKey{};
+  if (!bundle.part || lacks_check_key(folder)) return SharedCheckKey{};
   HIPPOCRYPT_TRY(auto key, protocol::load_check_key(folder / protocol::check_key_name,
                                                     bundle.model.config, bundle.part->weights));
   return std::make_shared<const protocol::CheckKey>(std::move(key));
-}
-
-Status add_check_key(const model::Model& model, const model::HospitalPart& part,
-                     const std::filesystem::path& folder) {
-  SystemRandom random;
-  HIPPOCRYPT_TRY(const auto key, protocol::CheckKey::draw(model.base, model.client.output_head(),
-                                                          random, machine_threads()));
-  return protocol::save_check_key(folder / protocol::check_key_name, key, part.weights);
 }
 
 std::string unchecked_server_warning(const FederationConfig& config) {

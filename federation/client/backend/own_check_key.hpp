@@ -14,17 +14,15 @@ namespace hippocrypt::federation {
 /// Null where no server is asked, or where nothing is known to check it by.
 using SharedCheckKey = std::shared_ptr<const protocol::CheckKey>;
 
-/// Draws a new key. Errors: not_finite.
-Result<SharedCheckKey> check_key_for(const EncryptionConfig& encryption,
-                                     const model::BaseWeights& base);
-/// The same for a whole model; a hospital's part brings its key. Errors: also those of
+/// Draws a new key; without `with_backward`, for inference only. Errors: those of CheckKey::draw.
+Result<SharedCheckKey> draw_check_key(const model::ModelConfig& shape,
+                                      const model::FrozenWeights& weights,
+                                      bool with_backward = true, const WorkObserver& observer = {});
+/// Does the same for a converted model; a hospital's part brings its key. Errors: also those of
 /// protocol::load_check_key.
 Result<SharedCheckKey> check_key_for(const EncryptionConfig& encryption,
-                                     const model::ModelBundle& bundle);
-
-/// Draws a key for the part of `model` in `folder`, and writes it there. Errors: not_finite, io.
-Status add_check_key(const model::Model& model, const model::HospitalPart& part,
-                     const std::filesystem::path& folder);
+                                     const model::ModelBundle& bundle, bool with_backward = true,
+                                     const WorkObserver& observer = {});
 
 /// Why this hospital cannot check its blind server; empty if it can, or has none.
 std::string unchecked_server_warning(const FederationConfig& config);

@@ -13,6 +13,8 @@ Result<model::ModelBundle> open_unhashed_model_for(const EncryptionConfig& encry
     HIPPOCRYPT_TRY(bundle.model.config, model::open_first_config(spec, layers));
     return bundle;
   }
+  if (encryption.uses_server() && !model::is_hospital_part(spec))
+    return model::open_hospital_model(spec, conversion_for(encryption, watcher));
   if (!packs_model(encryption)) return model::open_model(spec, layers);
   return model::open_model_packed(
       spec, {.note = watcher.note, .is_stopped = watcher.is_stopped, .layers = layers});

@@ -16,6 +16,8 @@ struct Watcher {
   OnNotice note = [](const Notice&) {};
   std::function<bool()> is_stopped = [] { return false; };
   WorkListener on_work = {};  ///< It hears of the features, without the hospital's index.
+
+  WorkObserver observer() const { return {note, is_stopped}; }
 };
 
 /// Whether this backend takes a whole model packed, if the model gains by it.
@@ -24,8 +26,14 @@ inline bool packs_model(const EncryptionConfig& encryption) {
          !encryption.blind_head;
 }
 
+/// Returns how a hospital with a blind server converts a whole model for training.
+inline model::ConversionOptions conversion_for(const EncryptionConfig& encryption,
+                                               const Watcher& watcher) {
+  return {{.head = encryption.blind_head}, encryption.exact_channels, watcher.observer()};
+}
+
 /// `running` is the external engine if the run has started one. Errors: those of open_model,
-/// open_model_packed, open_model_in_engine and hash_weights.
+/// open_model_packed, open_hospital_model, open_model_in_engine and hash_weights.
 Result<model::ModelBundle> open_model_for(const EncryptionConfig& encryption,
                                           const std::string& spec, const Watcher& watcher = {},
                                           const std::shared_ptr<GradientEngine>& running = {});

@@ -3,6 +3,7 @@
 #include <array>
 #include <utility>
 
+#include "base/parallel.hpp"
 #include "model/core/model_fingerprint.hpp"
 #include "model/files/home_blocks.hpp"
 
@@ -13,13 +14,10 @@ namespace {
 /// among them; zero where that is not known.
 using WeightNames = std::array<Hash256, 2>;  // without and with the head
 
-WeightNames weight_names(const EncryptionConfig& encryption, const model::ModelBundle& bundle) {
+WeightNames weight_names(const model::ModelBundle& bundle) {
   if (bundle.part) return {bundle.part->weights, bundle.part->weights_with_head};
-  WeightNames names{};
-  if (encryption.uses_server() && !bundle.model.base.blocks.empty()) {
-    names[encryption.blind_head] = model::model_fingerprint(bundle.model.config, bundle.model.base);
-  }
-  return names;
+  if (!bundle.converted) return {};
+  return {bundle.converted->part.weights, bundle.converted->part.weights_with_head};
 }
 
 /// Embedding, head and residuals of one model do not go with another's matrices.
@@ -42,38 +40,56 @@ Status check_weights(const model::ModelBundle& bundle, const WeightNames& names,
 
 }  // namespace
 
+Status convert_for_server(const EncryptionConfig& encryption, model::ModelBundle& bundle) {
+  model::Model& whole = bundle.model;
+  if (!encryption.uses_server() || whole.base.blocks.empty()) return {};
+  HIPPOCRYPT_TRY(auto residuals, residuals_for(encryption, bundle, machine_threads()));
+  model::HospitalPart part{encryption.exact_channels, std::move(residuals)};
+  if (encryption.blind_head) {
+    part.weights = model_fingerprint(whole, false);
+    model::offer_head(whole);
+  }
+  auto frozen = model::FrozenWeights::of(whole.config, std::exchange(whole.base, {}));
+  (encryption.blind_head ? part.weights_with_head : part.weights) = frozen.fingerprint;
+  const Hash256 identity = model_identity(part.weights, whole.client);
+  bundle.converted = {std::move(frozen), std::move(part), identity};
+  return {};
+}
+
 Result<OracleParts> take_oracle_parts(const EncryptionConfig& encryption,
-                                      model::ModelBundle& bundle, model::ChannelResiduals residuals,
-                                      protocol::ProductTransport* server,
-                                      std::shared_ptr<protocol::HintKeeper> keeper,
-                                      SharedCheckKey key) {
+                                      model::ModelBundle& bundle, const ServerAccess& server) {
   if (bundle.engine) return OracleParts{.engine = bundle.engine};
   if (bundle.packed) return OracleParts{.packed = bundle.packed};
-  const WeightNames names = weight_names(encryption, bundle);
-  if (!key) {
-    HIPPOCRYPT_TRY(key, check_key_for(encryption, bundle));
+  HIPPOCRYPT_TRY_VOID(convert_for_server(encryption, bundle));
+  const model::ModelConfig& shape = bundle.model.config;
+  if (encryption.blind_head && !bundle.model.base.blocks.empty()) model::offer_head(bundle.model);
+  HIPPOCRYPT_TRY(auto residuals, residuals_for(encryption, bundle, machine_threads()));
+  if (bundle.converted) bundle.converted->part.residuals.clear();
+  if (bundle.part) bundle.part->residuals.clear();
+  const WeightNames names = weight_names(bundle);
+  std::shared_ptr<const model::Int8Weights> local;
+  const std::size_t at_home = shape->blocks - encryption.blocks_at_server(shape->blocks);
+  if (at_home > 0 && (bundle.part || bundle.converted)) {
+    HIPPOCRYPT_TRY(local, bundle.part
+                              ? model::load_home_blocks(bundle.name, shape, names[0], at_home)
+                              : model::read_home_blocks(shape, bundle.converted->frozen, at_home));
   }
-  HIPPOCRYPT_TRY(auto oracle,
-                 OracleParts::create(encryption, bundle.model.config, std::move(bundle.model.base),
-                                     server, std::move(residuals), std::move(keeper),
-                                     names.at(encryption.blind_head)));
+  HIPPOCRYPT_TRY(auto key,
+                 check_key_for(encryption, bundle, server.with_backward, server.observer));
+  HIPPOCRYPT_TRY(
+      auto oracle,
+      OracleParts::create(encryption, shape, std::exchange(bundle.model.base, {}), server.transport,
+                          std::move(residuals), server.hints, names.at(encryption.blind_head)));
   HIPPOCRYPT_TRY_VOID(check_weights(bundle, names, oracle));
-  HIPPOCRYPT_TRY_VOID(oracle.check_with(std::move(key), server));
-  const std::size_t blocks = bundle.model.config->blocks;
-  const std::size_t at_home = blocks - encryption.blocks_at_server(blocks);
-  if (bundle.part && at_home > 0) {
-    HIPPOCRYPT_TRY(oracle.int8, model::load_home_blocks(bundle.name, bundle.model.config,
-                                                        bundle.part->weights, at_home));
-  }
+  HIPPOCRYPT_TRY_VOID(oracle.check_with(std::move(key), server.transport));
+  if (local) oracle.int8 = std::move(local);
   return oracle;
 }
 
-Result<std::shared_ptr<const SharedModel>> SharedModel::create(
-    const EncryptionConfig& encryption, model::ModelBundle bundle,
-    model::ChannelResiduals residuals, protocol::ProductTransport* server,
-    std::shared_ptr<protocol::HintKeeper> keeper, SharedCheckKey key) {
-  HIPPOCRYPT_TRY(auto oracle, take_oracle_parts(encryption, bundle, std::move(residuals), server,
-                                                std::move(keeper), std::move(key)));
+Result<std::shared_ptr<const SharedModel>> SharedModel::create(const EncryptionConfig& encryption,
+                                                               model::ModelBundle bundle,
+                                                               const ServerAccess& server) {
+  HIPPOCRYPT_TRY(auto oracle, take_oracle_parts(encryption, bundle, server));
   return std::make_shared<const SharedModel>(
       SharedModel{bundle.model.config, std::move(bundle.tokenizer), bundle.special,
                   model::detect_chat_style(bundle.chat_template),

@@ -12,13 +12,24 @@
 
 namespace hippocrypt::federation {
 
-/// What the oracles of an opened model have in common; its frozen weights are taken out of
-/// `bundle`. The parameters and errors are those of SharedModel::create.
+/// Says how a hospital reaches its blind server, if it has one.
+struct ServerAccess {
+  protocol::ProductTransport* transport = nullptr;
+  std::shared_ptr<protocol::HintKeeper> hints = {};  ///< null: they come with the setup
+  bool with_backward = true;                         ///< false: for inference only
+  WorkObserver observer = {};
+};
+
+/// Returns what the oracles of an opened model have in common; its frozen weights are taken out of
+/// `bundle`, where they stay converted. Errors: those of residuals_for, check_key_for,
+/// OracleParts::create, check_with and the local layers; mismatch (the server has other weights
+/// than the model, or than a hospital's part was made from).
 Result<OracleParts> take_oracle_parts(const EncryptionConfig& encryption,
-                                      model::ModelBundle& bundle, model::ChannelResiduals residuals,
-                                      protocol::ProductTransport* server,
-                                      std::shared_ptr<protocol::HintKeeper> keeper = {},
-                                      SharedCheckKey key = {});
+                                      model::ModelBundle& bundle, const ServerAccess& server = {});
+
+/// Converts a model that was opened in float32, if the backend has a blind server. Errors: those of
+/// residuals_for.
+Status convert_for_server(const EncryptionConfig& encryption, model::ModelBundle& bundle);
 
 /// Immutable once made; any number of threads may read it.
 struct SharedModel {
@@ -29,15 +40,10 @@ struct SharedModel {
   std::shared_ptr<const model::ClientWeights> weights;
   OracleParts oracle;
 
-  /// Of a model with its head on offer where the configuration asks for it (model::offer_head); the
-  /// frozen weights may be gone with an encrypted oracle. `residuals` are those of residuals_for().
-  /// With a keeper, hints come from it. `key` is needed only where the weights are gone. Errors:
-  /// those of check_key_for, OracleParts::create and check_with; mismatch (the server has other
-  /// weights than the model, or than a hospital's part was made from).
-  static Result<std::shared_ptr<const SharedModel>> create(
-      const EncryptionConfig& encryption, model::ModelBundle bundle,
-      model::ChannelResiduals residuals, protocol::ProductTransport* server,
-      std::shared_ptr<protocol::HintKeeper> keeper = {}, SharedCheckKey key = {});
+  /// Errors: those of take_oracle_parts.
+  static Result<std::shared_ptr<const SharedModel>> create(const EncryptionConfig& encryption,
+                                                           model::ModelBundle bundle,
+                                                           const ServerAccess& server = {});
   /// How it turns notes into ids; the model must outlive it.
   TextCodec codec() const {
     return {.tokenizer = tokenizer,

@@ -37,7 +37,7 @@ std::size_t feature_unit_tokens(const FederationConfig& config) {
 }
 
 std::uint64_t feature_token_bound(const FederationConfig& config) {
-  if (config.head.tokens > 0) return config.head.tokens;
+  if (config.token_bound() > 0) return config.token_bound();
   return config.privacy.patients * config.training.max_patient_tokens;
 }
 
@@ -105,22 +105,26 @@ Status bound_feature_units(const FederationConfig& config, std::vector<DataUnit>
           draw_windows({std::move(unit.sequences), most}, config.run.seed, 0).sequences;
     tokens += unit.token_count();
   }
+  return check_token_bound(config, tokens);
+}
+
+Status check_token_bound(const FederationConfig& config, std::uint64_t tokens) {
   if (!config.encryption.uses_server()) return {};
   if (feature_passes(config) > most_feature_passes) {
     return Error{
         Errc::invalid_config,
         fmt::format("padding to {} tokens would send the blind server more than {} micro-batches; "
-                    "set head.tokens to a smaller number, such as {}",
-                    feature_token_bound(config), most_feature_passes, round_token_bound(tokens))};
+                    "set {} to a smaller number, such as {}",
+                    feature_token_bound(config), most_feature_passes,
+                    token_bound_key(config.has_head()), round_token_bound(tokens))};
   }
   if (tokens <= feature_token_bound(config)) return {};
-
   return Error{
       Errc::invalid_config,
       fmt::format("the traffic to a blind server is derived from a public bound on a hospital's "
-                  "training tokens, which {}; set head.tokens to an upper bound such as {}",
+                  "training tokens, which {}; set {} to an upper bound such as {}",
                   feature_token_bound(config) == 0 ? "the settings lack" : "these notes exceed",
-                  round_token_bound(tokens))};
+                  token_bound_key(config.has_head()), round_token_bound(tokens))};
 }
 
 std::optional<Notice> padding_warning(const FederationConfig& config,

@@ -12,6 +12,15 @@ std::size_t feature_unit_tokens(const FederationConfig& config);
 /// Returns the public bound on a hospital's training tokens, or 0 if the settings give none.
 std::uint64_t feature_token_bound(const FederationConfig& config);
 
+/// Returns the setting that gives it.
+inline const char* token_bound_key(bool for_head) {
+  return for_head ? "head.tokens" : "training.max_hospital_tokens";
+}
+
+/// Checks a hospital's training tokens against it, if there is a blind server. Errors:
+/// invalid_config.
+Status check_token_bound(const FederationConfig& config, std::uint64_t tokens);
+
 /// Returns the tokens of each micro-batch that goes to a blind server, and how many of those hold
 /// any training and held-out notes within the bounds.
 std::size_t feature_pass_tokens(const FederationConfig& config);

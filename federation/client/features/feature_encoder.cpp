@@ -8,6 +8,7 @@
 #include "federation/client/data/forward_inputs.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "model/core/model_fingerprint.hpp"
+#include "model/files/hospital_part.hpp"
 #include "model/transformer/transformer.hpp"
 #include "task/config/encoder_share.hpp"
 #include "task/heads/head.hpp"
@@ -91,6 +92,8 @@ Hash256 feature_origin(const FeatureSource& source) {
   for (const TokenSequence& sequence : source.public_text)
     hash.add_field(raw_bytes(sequence.tokens));
   source.oracle.identify(hash);
+  if (source.config.encryption.uses_server() && !model::is_hospital_part(source.config.model.path))
+    return model::identity_with_tables(hash.finish(), source.weights);
   // A packed model's identity covers its mapped embedding, and that of a blind server does not.
   if (source.weights.mapped && !packs_model(source.config.encryption))
     hash.add_field(embedding_fingerprint(source.weights.embedding_table()));

@@ -67,8 +67,7 @@ class BackwardSource final : public MicroBatchSource {
     // A unit's gradient is about as large as the tape of `rank` tokens.
     const bool is_smaller =
         batch.members.size() * local().adapter.config().rank() <= batch.tokens();
-    if (is_smaller && !local().config.encryption.uses_server())
-      return add_by_layer(batch, nullptr, sum, discarded);
+    if (is_smaller && !local().asks_server) return add_by_layer(batch, nullptr, sum, discarded);
     HIPPOCRYPT_TRY(Backward step, pass_(local(), batch, phase(), nullptr));
     const UnitSpans spans{batch.spans};
     const std::size_t units = batch.units, threads = local().threads;

@@ -35,7 +35,7 @@ Result<double> heldout_loss_of(LocalSite& site, const std::vector<float>& values
   if (site.config().evaluation.counts_patients()) return std::numeric_limits<double>::quiet_NaN();
   HIPPOCRYPT_TRY(const auto stored, site.model().stored_heldout_loss(values, site.heldout()));
   if (stored) return stored->mean();
-  const auto parts = heldout_parts(site.heldout(), site.config().encryption.uses_server()
+  const auto parts = heldout_parts(site.heldout(), site.model().asks_server
                                                        ? std::numeric_limits<std::size_t>::max()
                                                        : heldout_part_tokens);
   WorkReport report{kind, site.index()};

@@ -43,7 +43,9 @@ struct LocalModel {
   TrainingPhases phases = TrainingPhases::of(config);
   StepRoom room = step_room(config.training, config.encryption);
   std::size_t tokens_in_memory = most_tokens_in_memory(config, shape);
-  /// Without a blind server, micro-batches have this size, and so many are computed at once.
+  bool asks_server = steps_ask_server(config, shape);
+  /// Unless steps ask a blind server, micro-batches have this size, and so many are computed at
+  /// once.
   std::size_t local_tokens = micro_batch_tokens(config, shape, threads);
   std::size_t local_parallel = parallel_micro_batches(config, shape, threads);
 

@@ -5,8 +5,10 @@
 #include <algorithm>
 
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/client/backend/hidden_states.hpp"
 #include "federation/client/data/window_draw.hpp"
 #include "federation/client/evaluation/counting_plan.hpp"
+#include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/features/feature_store.hpp"
 #include "federation/client/features/synthetic_units.hpp"
 #include "federation/client/state/account_check.hpp"
@@ -189,6 +191,8 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
     // Both prepare every sequence in advance, within a public bound for each patient.
     for (DataUnit& unit : data.train) unit = draw_windows(unit, config.run.seed, 0);
   }
+  if (skipped_blocks(config, model_config) > 0 && config.token_bound() > 0)
+    HIPPOCRYPT_TRY_VOID(check_token_bound(config, stored_tokens(data.train)));
   data.report.patients_beyond = chosen.beyond_cap;
   data.report.outside_share = chosen.outside_share;
   std::ranges::move(

@@ -16,7 +16,7 @@ std::vector<std::vector<std::size_t>> group_units(const LocalModel& local,
   std::vector<std::size_t> all(units.size());
   std::iota(all.begin(), all.end(), std::size_t{0});
   const std::vector<std::uint32_t> tokens = token_counts(units);
-  if (!local.config.encryption.uses_server()) return micro_batches(all, tokens, local.local_tokens);
+  if (!local.asks_server) return micro_batches(all, tokens, local.local_tokens);
   if (!are_dummies) return split_lot(all, tokens, local.room);
   auto groups = micro_batches(all, tokens, local.room.pass_tokens);
   groups.resize(std::max(groups.size(), local.room.passes));

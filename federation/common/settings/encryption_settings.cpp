@@ -33,6 +33,10 @@ SettingRows settings_of(EncryptionConfig& config) {
        "`auto` only: number of bottom layers that the blind server computes; the others run "
        "locally",
        "(measured)"},
+      {"local_layers", whole(config.local_layers, {0, 4096}), Use::other,
+       "`encrypted` only: number of a decoder's last layers that the hospital [computes "
+       "itself](how-to/compute-backend.md#adapters-on-the-last-layers); the blind server keeps at "
+       "least one"},
       {"params", Text{&config.params, {"rlwe2048", "rlwe1024", "test512"}}, Use::other,
        "parameter set of the encryption. `rlwe1024` has a smaller security margin, warns on every "
        "run, and halves the hints (data that a hospital downloads once to decrypt products) "
@@ -86,9 +90,11 @@ SettingRows settings_of(ServerConfig& config) {
       {"threads", whole(config.threads, {0, 4096}), Use::other,
        "number of threads of the blind server; 0 uses all cores"},
       {"hint_cache", path(config.hint_cache), Use::other,
-       "folder that caches the server's hints and masks between runs; without it, every start "
-       "computes new ones",
-       "(none)"},
+       "folder that keeps the server's weights, hints and masks between runs. Without it, those of "
+       "a model "
+       "that is large enough to be [packed](explanation/local-compute.md#packed-models) are kept "
+       "in the user's cache",
+       "(the cache)"},
   };
 }
 

@@ -225,6 +225,11 @@ SettingRows settings_of(TrainingConfig& config) {
       {"max_patient_tokens", whole(config.max_patient_tokens, {8, 1'000'000}), Use::result,
        "maximum tokens per privacy unit and step, at least `max_note_tokens`. Without `[task]`, a "
        "patient's further notes are left out; with it, each step draws windows from all of them"},
+      {"max_hospital_tokens", whole(config.max_hospital_tokens, {1, std::int64_t{1} << 40}),
+       Use::result_if_set,
+       "public upper bound on the tokens whose hidden states a hospital keeps, from which the "
+       "traffic to a blind server is derived; an encoder has `head.tokens` instead",
+       "`patients` × `max_patient_tokens`"},
       {"hidden_states", choice(config.hidden_states, keepings), Use::other,
        "with `adapter.blocks`: `keep` the output of the frozen layers below the adapter on disk, "
        "or `recompute` it in every step. `auto` keeps it if that saves time within one run and "

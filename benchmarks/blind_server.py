@@ -1,0 +1,90 @@
+"""Measures the blind server with a decoder of 1.7 billion weights; benchmarks/README.md explains it."""
+
+import argparse
+import os
+import tempfile
+from pathlib import Path
+
+import blind_mission
+from local_federation import deal
+from local_runs import ROOT, Program, read_notes, write_notes
+
+LARGE, SMALL = "HuggingFaceTB/SmolLM2-1.7B-Instruct", "HuggingFaceTB/SmolLM2-135M-Instruct"
+
+
+def perplexity(program: Program, arguments: argparse.Namespace) -> None:
+    for call in ("first", "second"):
+        done = program.run("eval", "perplexity", "--model", arguments.model or LARGE, "--text", arguments.file,
+                           "--backend", "encrypted", "--json", HIPPOCRYPT_CACHE=program.folder / "cache")
+        score = done.result()
+        print(f"{call} call: perplexity {score['perplexity']:.4f} on {score['tokens']} tokens, whose pass took "
+              f"{score['tokens'] * score['seconds_per_token']:.1f} s; {done}")
+
+
+def mission(program: Program, arguments: argparse.Namespace) -> None:
+    adapter = blind_mission.main(program, arguments.model or LARGE)
+    import peft
+    from model_files import ModelFiles
+    from torch_peer import load_model
+
+    tuned = peft.PeftModel.from_pretrained(load_model(ModelFiles(arguments.model or LARGE).folder), adapter)
+    trained = [value for name, value in tuned.named_parameters() if "lora_B" in name and value.any()]
+    print(f"PEFT loads the adapter, with {len(trained)} trained matrices")
+
+
+def gradient(program: Program, arguments: argparse.Namespace) -> None:
+    import local_accuracy
+    from model_files import ModelFiles
+    from torch_peer import add_adapter, load_model
+
+    files = ModelFiles(arguments.model or LARGE)
+    sentences = files.sample(read_notes(arguments.file, "train"), 1)
+    model = add_adapter(load_model(files.folder))
+    start = local_accuracy.save_random_start(model, program.folder / "start")
+    reference = local_accuracy.torch_gradient(model, sentences)
+    del model
+    ours = local_accuracy.program_gradient(
+        program, files, start, sentences, "encrypted", "training.max_patient_tokens = 128",
+        "encryption = {tile_tokens = 128, train_tiles = 1, eval_tiles = 1}")
+    print("cosine with PEFT in fp32: {:.4f} (A {:.4f}, B {:.4f}); ratio of the norms {:.4f}".format(
+        *local_accuracy.compare(ours, reference)))
+
+
+def layers(program: Program, arguments: argparse.Namespace) -> None:
+    model, heldout = arguments.model or SMALL, read_notes(arguments.file, "heldout")
+    notes = deal(read_notes(arguments.file, "train") + heldout[:30], program.folder)
+    test = write_notes(program.folder / "test.jsonl", heldout[::arguments.every])
+    for name, settings in (("last", ()), ("all", ("--set", "adapter.blocks=all"))):
+        config = program.folder / f"{name}.toml"
+        program.run("init", "--output", config, "--model", model, "--epsilon", 8, "--patients", 1000, "--practice",
+                    "--effort", "quick", "--backend", "encrypted", *settings, "--notes", *notes)
+        run = program.train("simulate", config, "--backend", "plain-int8")
+        scores = program.run("eval", "extraction", "--model", model, "--data", test,
+                             "--adapter", run.folder / "adapter", "--json").result()
+        f1, low, high = (100 * scores["models"][-1]["all"]["strict"][key] for key in ("f1", "f1_low", "f1_high"))
+        print(f"{name} layers: strict F1 {f1:.1f} ({low:.1f} to {high:.1f}) on {scores['notes']} sentences; "
+              f"training {run.process}", flush=True)
+
+
+def main() -> None:
+    commands = {command.__name__: command for command in (perplexity, mission, gradient, layers)}
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("command", choices=commands)
+    parser.add_argument("file", nargs="?", type=Path, help="a text for perplexity, or a corpus in JSON Lines")
+    parser.add_argument("--model")
+    parser.add_argument("--every", type=int, default=1, help="score only every so many held-out sentences")
+    parser.add_argument("--build", type=Path, default=ROOT / "build/release", help="folder with the programs")
+    parser.add_argument("--keep", type=Path, help="new folder that keeps all files")
+    arguments = parser.parse_args()
+    if arguments.file is None and arguments.command != "mission":
+        parser.error(f"{arguments.command} needs a file")
+    programs = arguments.build.resolve() / "cli"
+    os.environ["PATH"] = os.pathsep.join([str(programs), str(programs / "server"), os.environ["PATH"]])
+    with tempfile.TemporaryDirectory() as temporary:
+        folder = (arguments.keep or Path(temporary)).resolve()
+        folder.mkdir(exist_ok=True)
+        commands[arguments.command](Program(programs / "hippocrypt", folder), arguments)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,90 @@
+#include "model/files/converted_model.hpp"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <string>
+
+#include "model/core/model_fingerprint.hpp"
+#include "model/files/hf_model.hpp"
+#include "model/linear/composed_weights.hpp"
+#include "model/training/pretrain.hpp"
+#include "tests/support/errors.hpp"
+#include "tests/support/temporary_folder.hpp"
+
+namespace hippocrypt::model {
+namespace converted_model_test {
+
+class ConvertedModelTest : public testing::Test {
+ protected:
+  Model saved(const ModelLiteral& shape) {
+    Model whole = initial_model(ModelConfig::create(shape).value(), 3, 0.1);
+    EXPECT_TRUE(save_model_folder(whole, place));
+    return whole;
+  }
+
+  test_support::TemporaryFolder folder;
+  std::string place = (folder.path() / "model").string();
+  ConversionOptions options{.exact_channels = 2, .cache = folder.path() / "cache"};
+};
+
+TEST_F(ConvertedModelTest, ItHasWhatTheModelInFloat32Gives) {
+  Model whole = saved({.vocab = 41,
+                       .hidden = 32,
+                       .blocks = 3,
+                       .heads = 2,
+                       .kv_heads = 1,
+                       .ffn = 49,
+                       .max_context = 32,
+                       .tied_head = false});
+  options.offered = {true, true};
+  ClientWeights client;
+  const auto made = open_converted_model(place, whole.config, options, {}, client).value();
+  EXPECT_EQ(made.part.weights, model_fingerprint(whole, false));
+  EXPECT_EQ(made.frozen.fingerprint, model_fingerprint(whole, true));
+  EXPECT_EQ(made.identity, model_identity(made.part.weights, whole.client));
+  EXPECT_EQ(identity_with_tables(made.part.weights, client), made.identity);
+  const ChannelResiduals residuals = find_channel_residuals(whole, 2, 1).value();
+  EXPECT_EQ(made.part.residuals[2][3].channels, residuals[2][3].channels);
+  EXPECT_TRUE(std::ranges::equal(made.part.residuals[2][3].values.values(),
+                                 residuals[2][3].values.values()));
+  offer_head(whole);
+  ASSERT_TRUE(offer_composed(whole, 1));
+  for (const LinearSite site : linear_sites(0, 3, options.offered)) {
+    const QuantizedMatrix wanted = quantize_rows(whole.base.at(site)).value();
+    const QuantizedMatrix found = made.frozen.read(site)->copy();
+    EXPECT_EQ(found.values, wanted.values) << site.block << ' ' << to_string(site.group);
+    EXPECT_EQ(found.row_scale, wanted.row_scale);
+  }
+  EXPECT_FALSE(std::filesystem::exists(options.cache)) << "a small model stays in memory";
+}
+
+TEST_F(ConvertedModelTest, ALargeModelIsConvertedOnceAndCanBeStopped) {
+  const Model whole = saved({.vocab = 40,
+                             .hidden = 512,
+                             .blocks = 2,
+                             .heads = 2,
+                             .kv_heads = 2,
+                             .ffn = 4800,
+                             .max_context = 2});
+  int conversions = 0;
+  bool stops = true;
+  options.observer = {[&](const Notice& notice) { conversions += notice.code == "packing_model"; },
+                      [&stops] { return stops; }};
+  EXPECT_TRUE(fails_with(open_frozen_weights(place, whole.config, options), Errc::cancelled));
+  stops = false;
+  const FrozenWeights server = open_frozen_weights(place, whole.config, options).value();
+  for (int start = 0; start < 2; ++start) {
+    conversions = 0;
+    ClientWeights client;
+    const auto made = open_converted_model(place, whole.config, options, {}, client).value();
+    EXPECT_EQ(conversions, start == 0 ? 1 : 0) << "the server's form is shared";
+    EXPECT_EQ(made.frozen.fingerprint, server.fingerprint);
+    EXPECT_EQ(client.embedding_table()(39, 5), whole.client.embedding(39, 5));
+  }
+  EXPECT_EQ(server.read({1, LinearGroup::down})->copy().values,
+            quantize_rows(whole.base.at({1, LinearGroup::down}))->values);
+}
+
+}  // namespace converted_model_test
+}  // namespace hippocrypt::model
