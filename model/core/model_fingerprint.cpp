@@ -63,8 +63,8 @@ Hash256 model_identity(const Hash256& frozen, const ClientWeights& client) {
 
 Hash256 identity_with_tables(const Hash256& frozen, const ClientWeights& client) {
   const ConstMatrixView embedding = client.embedding_table(), head = client.head_table();
-  return identity_of(frozen, embedding, head.data() == embedding.data() ? head.row_block(0, 0) : head,
-                     client);
+  return identity_of(frozen, embedding,
+                     head.data() == embedding.data() ? head.row_block(0, 0) : head, client);
 }
 
 }  // namespace hippocrypt::model

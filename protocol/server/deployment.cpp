@@ -3,6 +3,7 @@
 #include <exception>
 #include <utility>
 
+#include "base/folder_entries.hpp"
 #include "protocol/core/error_frame.hpp"
 
 namespace hippocrypt::protocol {
@@ -21,6 +22,19 @@ std::string cache_key(const Hash256& model_fingerprint, const Deployment::Option
 
 std::string nonce_suffix(const crypto::MaskNonce& nonce) {
   return '-' + to_hex(nonce).substr(0, 16);
+}
+
+/// Removes the hints of masks that were replaced. Whoever maps them keeps them.
+void remove_other_hints(const std::filesystem::path& prefix, const std::filesystem::path& hints,
+                        const std::filesystem::path& weights) {
+  if (prefix.empty()) return;
+  std::error_code ignored;  // A file that stays only costs space.
+  for (const std::filesystem::path& entry : folder_entries(prefix.parent_path())) {
+    if (entry.filename().string().starts_with(prefix.filename().string()) &&
+        entry.stem() != hints.filename() && entry.filename() != weights.filename()) {
+      std::filesystem::remove_all(entry, ignored);
+    }
+  }
 }
 
 bool is_product(ByteView reply) {
@@ -82,9 +96,6 @@ Status Deployment::rotate(const crypto::MaskNonce& spent) const {
   const std::scoped_lock lock{rotation_};
   if (state().nonce != spent) return Ok{};  // another thread was here first
   HIPPOCRYPT_TRY_VOID(book_->rotate(spent));
-  std::error_code ignored;  // a file left behind costs space only; who maps it keeps it
-  for (const char* extension : {"", ".hints"})
-    std::filesystem::remove_all(in_cache(nonce_suffix(spent) + extension), ignored);
   HIPPOCRYPT_TRY(State fresh, make_state({}));
   const std::scoped_lock state_lock{mutex_};
   state_ = std::move(fresh);
@@ -93,6 +104,7 @@ Status Deployment::rotate(const crypto::MaskNonce& spent) const {
 
 Result<Deployment::State> Deployment::make_state(const WorkObserver& observer) const {
   const crypto::MaskNonce nonce = book_->nonce();
+  remove_other_hints(in_cache("-"), in_cache(nonce_suffix(nonce)), in_cache("-weights"));
   const auto earlier = map_file(in_cache(nonce_suffix(nonce) + ".hints"),
                                 max_setup_body_bytes + max_setup_envelope_bytes);
   HIPPOCRYPT_TRY(

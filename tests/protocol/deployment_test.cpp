@@ -13,7 +13,10 @@
 namespace hippocrypt::protocol {
 namespace {
 
-auto start(const std::filesystem::path& cache) { return deploy(world(), 1000, cache); }
+/// A start reserves MaskBook::chunk tiles, and masks that are used up are replaced.
+constexpr std::uint64_t many_tiles = 1'000'000;
+
+auto start(const std::filesystem::path& cache) { return deploy(world(), many_tiles, cache); }
 
 SharedBytes frame_of(const Deployment& server) { return server.service()->setup().frame().value(); }
 
@@ -22,7 +25,7 @@ Result<std::shared_ptr<Deployment>> start_forward(const std::filesystem::path& c
   static SystemRandom random;
   const Deployment::Options options{.params = world().params,
                                     .cache = cache,
-                                    .tiles_per_nonce = 1000,
+                                    .tiles_per_nonce = many_tiles,
                                     .needed = NeededProducts::forward_only(false)};
   HIPPOCRYPT_TRY(std::shared_ptr<Deployment> made,
                  Deployment::create(world().config, frozen(world()), options, random, observer));

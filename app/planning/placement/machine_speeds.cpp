@@ -119,14 +119,14 @@ class SampleServer {
     options_ = {.tile_tokens = encryption.tile_tokens, .threads = machine_threads()};
     const auto weights = model::FrozenWeights::of(sample.config, sample.base);
     HIPPOCRYPT_TRY(options_.check_key, federation::draw_check_key(sample.config, weights));
-    HIPPOCRYPT_TRY(auto server,
-                   federation::start_product_server(encryption, {}, sample.config, weights,
-                                                    {.may_cache = false}));
+    HIPPOCRYPT_TRY(auto server, federation::start_product_server(encryption, {}, sample.config,
+                                                                 weights, {.may_cache = false}));
     transport_ = std::make_unique<protocol::InProcessTransport>(std::move(server.service));
     HIPPOCRYPT_TRY(const auto params, params_of(encryption));
-    HIPPOCRYPT_TRY(setup_, protocol::ServerSetup::fetch(
-                               *transport_, params, sample.config,
-                               std::make_shared<protocol::SharedHints>(server.hints, protocol::NeededProducts{})));
+    HIPPOCRYPT_TRY(setup_,
+                   protocol::ServerSetup::fetch(*transport_, params, sample.config,
+                                                std::make_shared<protocol::SharedHints>(
+                                                    server.hints, protocol::NeededProducts{})));
     return {};
   }
 
