@@ -38,14 +38,15 @@ def gradient(program: Program, arguments: argparse.Namespace) -> None:
     from torch_peer import add_adapter, load_model
 
     files = ModelFiles(arguments.model or LARGE)
-    sentences = files.sample(read_notes(arguments.file, "train"), 1)
+    sentences = files.sample(read_notes(arguments.file, "train"), arguments.sentences)
     model = add_adapter(load_model(files.folder))
     start = local_accuracy.save_random_start(model, program.folder / "start")
     reference = local_accuracy.torch_gradient(model, sentences)
     del model
+    tiles = sum(len(each.tokens) for each in sentences) // 128 + 1
     ours = local_accuracy.program_gradient(
-        program, files, start, sentences, "encrypted", "training.max_patient_tokens = 128",
-        "encryption = {tile_tokens = 128, train_tiles = 1, eval_tiles = 1}")
+        program, files, start, sentences, "encrypted", "training.max_patient_tokens = 128", "training.accumulate = 1",
+        f"encryption = {{tile_tokens = 128, train_tiles = {tiles}, eval_tiles = 1}}")
     print("cosine with PEFT in fp32: {:.4f} (A {:.4f}, B {:.4f}); ratio of the norms {:.4f}".format(
         *local_accuracy.compare(ours, reference)))
 
@@ -72,6 +73,7 @@ def main() -> None:
     parser.add_argument("command", choices=commands)
     parser.add_argument("file", nargs="?", type=Path, help="a text for perplexity, or a corpus in JSON Lines")
     parser.add_argument("--model")
+    parser.add_argument("--sentences", type=int, default=5, help="in the step of `gradient`")
     parser.add_argument("--every", type=int, default=1, help="score only every so many held-out sentences")
     parser.add_argument("--build", type=Path, default=ROOT / "build/release", help="folder with the programs")
     parser.add_argument("--keep", type=Path, help="new folder that keeps all files")

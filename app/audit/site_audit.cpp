@@ -10,7 +10,7 @@
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/backend/oracle_factory.hpp"
-#include "federation/client/backend/run_engine.hpp"
+#include "federation/client/backend/run_model.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/local_site.hpp"
 #include "model/files/adapter_lora.hpp"
@@ -81,11 +81,10 @@ struct Opened {
   federation::LocalPlan plan;
 };
 
-Result<Opened> open(const SiteAuditOptions& options, federation::RunNotes* notes = nullptr) {
-  const federation::EngineConfig& engine = options.config.encryption.engine;
-  const std::string spec = options.config.model.path.string();
-  HIPPOCRYPT_TRY(auto bundle, engine.is_external() ? open_model_in_engine(engine, spec, {})
-                                                   : model::open_model(spec));
+Result<Opened> open(const SiteAuditOptions& options, const federation::EncryptionConfig& backend,
+                    federation::RunNotes* notes = nullptr) {
+  HIPPOCRYPT_TRY(auto bundle,
+                 federation::open_unhashed_model_for(backend, options.config.model.path.string()));
   HIPPOCRYPT_TRY(auto plan, federation::make_local_plan(options.config, options.hospital,
                                                         federation::text_codec(bundle),
                                                         bundle.model.config, notes));
@@ -117,7 +116,10 @@ federation::FederationConfig without_account(federation::FederationConfig config
 Result<MembershipScores> membership_scores(const SiteAuditOptions& options,
                                            const std::filesystem::path& adapter, std::size_t most) {
   federation::RunNotes notes{options.config};
-  HIPPOCRYPT_TRY(auto opened, open(options, &notes));
+  SiteAuditOptions local = options;
+  local.config.encryption.oracle = federation::OracleKind::plain_fp32;
+  local.config.encryption.blind_head = false;
+  HIPPOCRYPT_TRY(auto opened, open(options, local.config.encryption, &notes));
   const auto& config = options.config;
   const model::ModelConfig model_config = opened.bundle.model.config;
   auto codec = federation::text_codec(opened.bundle);
@@ -138,9 +140,6 @@ Result<MembershipScores> membership_scores(const SiteAuditOptions& options,
   const auto after =
       federation::values_of_file(tuned, opened.plan.adapter, config.adapter.mode, model_config);
   if (!after) return after.error().with_detail(adapter.string() + ": " + after.error().detail);
-  SiteAuditOptions local = options;
-  local.config.encryption.oracle = federation::OracleKind::plain_fp32;
-  local.config.encryption.blind_head = false;
   HIPPOCRYPT_TRY(const auto plain,
                  actors::InProcessModel::create(local.config, std::move(opened.bundle)));
   const auto oracle = federation::HospitalOracle::create(
@@ -166,7 +165,7 @@ Result<MembershipScores> membership_scores(const SiteAuditOptions& options,
 
 Result<privacy::audit::CheckResult> check_feature_traffic(const SiteAuditOptions& options,
                                                           SentTiles tiles) {
-  HIPPOCRYPT_TRY(auto opened, open(options));
+  HIPPOCRYPT_TRY(auto opened, open(options, options.config.encryption));
   HIPPOCRYPT_TRY(const auto local,
                  actors::InProcessModel::create(options.config, std::move(opened.bundle)));
   std::vector<DataUnit>& units = opened.plan.data.train;
@@ -204,7 +203,7 @@ Result<std::vector<ObservedStep>> observe_steps(const SiteAuditOptions& options,
   if (!config.encryption.uses_server()) {
     return Error{Errc::unsupported, "a local backend sends nothing to a server"};
   }
-  HIPPOCRYPT_TRY(auto opened, open(options));
+  HIPPOCRYPT_TRY(auto opened, open(options, options.config.encryption));
   HIPPOCRYPT_TRY(const auto local,
                  actors::InProcessModel::create(config, std::move(opened.bundle)));
   CountingTransport recorder{*local.server};
