@@ -23,9 +23,9 @@ def perplexity(program: Program, arguments: argparse.Namespace) -> None:
 
 def mission(program: Program, arguments: argparse.Namespace) -> None:
     adapter = blind_mission.main(program, arguments.model or LARGE)
-    import peft
-    from model_files import ModelFiles
-    from torch_peer import load_model
+    import peft  # noqa: PLC0415
+    from model_files import ModelFiles  # noqa: PLC0415
+    from torch_peer import load_model  # noqa: PLC0415
 
     tuned = peft.PeftModel.from_pretrained(load_model(ModelFiles(arguments.model or LARGE).folder), adapter)
     trained = [value for name, value in tuned.named_parameters() if "lora_B" in name and value.any()]
@@ -33,9 +33,9 @@ def mission(program: Program, arguments: argparse.Namespace) -> None:
 
 
 def gradient(program: Program, arguments: argparse.Namespace) -> None:
-    import local_accuracy
-    from model_files import ModelFiles
-    from torch_peer import add_adapter, load_model
+    import local_accuracy  # noqa: PLC0415
+    from model_files import ModelFiles  # noqa: PLC0415
+    from torch_peer import add_adapter, load_model  # noqa: PLC0415
 
     files = ModelFiles(arguments.model or LARGE)
     sentences = files.sample(read_notes(arguments.file, "train"), arguments.sentences)

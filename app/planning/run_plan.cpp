@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "app/planning/head_plan.hpp"
+#include "app/planning/placement/local_layers.hpp"
 #include "app/planning/planned_budgets.hpp"
 #include "app/planning/recent_timing.hpp"
 #include "app/planning/run_dependencies.hpp"
@@ -207,6 +208,10 @@ class Outlook {
 Result<std::optional<PlacementTable>> plan_placement(PlanInputs& options) {
   auto& config = options.config;
   HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
+  if (std::string reason = fit_local_layers(config); !reason.empty()) {
+    config.derived.push_back({"encryption.local_layers",
+                              std::to_string(config.encryption.local_layers), std::move(reason)});
+  }
   if (!options.calibrate || config.encryption.engine.is_external() || !config.task.uses_encoder) {
     if (config.encryption.is_undecided())
       config.encryption.server_blocks =

@@ -120,7 +120,7 @@ TEST_F(PreflightProgramTest, PlanTakesAHospitalsFile) {
   for (const char* key : {"name", "server_run", "aggregator_round", "privacy"}) {
     EXPECT_EQ(site["hospitals"][0][key], all["hospitals"][0][key]) << key;
   }
-  EXPECT_LT(site["server"]["setup"]["down"], all["server"]["setup"]["down"]) << "packed hints";
+  EXPECT_EQ(site["server"]["setup"], all["server"]["setup"]) << "only the hints that are needed";
 }
 
 TEST_F(PreflightProgramTest, PlanForeseesStreamedHints) {

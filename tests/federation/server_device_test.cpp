@@ -18,7 +18,7 @@ crypto::Int8MatrixView matrix() {
 TEST(ServerDeviceTest, TheProcessorNeedsNoNote) {
   const auto device = open_product_device(ServerDevice::cpu, 1).value();
   EXPECT_EQ(device.note, "");
-  EXPECT_STRNE(device.pack(matrix()).value()->kernel_name(), "gpu");
+  EXPECT_FALSE(device.pack);
 }
 
 TEST(ServerDeviceTest, AMissingGpuIsNamedWhereItIsAskedFor) {
@@ -42,7 +42,7 @@ TEST(ServerDeviceTest, AGpuMultipliesWhereItIsAskedForOrFaster) {
   EXPECT_STREQ(gpu->pack(matrix()).value()->kernel_name(), "gpu");
   const auto either = open_product_device(ServerDevice::automatic, 1).value();
   const bool is_slower = either.note.rfind("not on ", 0) == 0;
-  EXPECT_EQ(std::string{either.pack(matrix()).value()->kernel_name()} == "gpu", !is_slower);
+  EXPECT_EQ(either.pack == nullptr, is_slower);
 }
 
 }  // namespace

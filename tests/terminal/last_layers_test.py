@@ -51,6 +51,14 @@ class LastLayersTest(ProgramTest):
                      "--server=localhost:2", "--hospital", "a", "b", "c", *SMALL)
         self.assertIn("last:2", next(self.folder.rglob("*.invitation*")).read_text())
 
+    def test_a_part_without_the_local_layers_leaves_them_to_the_server(self) -> None:
+        self.init("run.toml", "--backend=encrypted")
+        for layers in (1, 2):
+            self.succeed("model", "client-part", "deep", f"part{layers}", f"--local-layers={layers}")
+            plan = self.succeed("plan", "run.toml", "--no-calibration", f"--set=model.path=part{layers}")
+            self.assertEqual("a part made with --local-layers 2 needs far less" in plan, layers == 1)
+            self.assertEqual("each note crosses the server once" in plan, layers == 2)
+
 
 if __name__ == "__main__":
     unittest.main(verbosity=2)

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "app/planning/placement/local_layers.hpp"
 #include "app/planning/placement/machine_speeds.hpp"
 #include "app/planning/placement/server_probe.hpp"
 #include "app/planning/recent_timing.hpp"
@@ -118,7 +119,7 @@ Result<std::string> place_blocks(FederationConfig& config,
                                  const std::optional<std::filesystem::path>& continued_run,
                                  const federation::SiteFile* site, const std::atomic<bool>* stop) {
   federation::EncryptionConfig& encryption = config.encryption;
-  if (!encryption.is_automatic()) return std::string{};
+  if (!encryption.is_automatic()) return fit_local_layers(config);
   HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
   std::string reason = encryption.is_undecided() ? "as before in this run" : "as configured";
   if (continued_run) HIPPOCRYPT_TRY_VOID(restore_placement(encryption, *continued_run));

@@ -28,6 +28,7 @@ FederationConfig with_every_setting() {
                      3,
                      99,
                      199,
+                     0,
                      13,
                      17,
                      19};
