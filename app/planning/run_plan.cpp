@@ -20,6 +20,7 @@
 #include "federation/client/backend/run_engine.hpp"
 #include "federation/client/data/window_draw.hpp"
 #include "federation/client/features/feature_bounds.hpp"
+#include "federation/client/features/feature_store.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/client/training/simulation_workers.hpp"
