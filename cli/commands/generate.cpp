@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <cstdint>
 #include <iostream>
 #include <optional>
 
@@ -108,7 +109,8 @@ Result<Generation> converse(const GenerateFlags& flags, Model& opened) {
   return all;
 }
 
-void print_generation(const GenerateFlags& flags, const Generation& all, const Model& opened) {
+void print_generation(const GenerateFlags& flags, const Generation& all, std::uint64_t bytes_up,
+                      std::uint64_t bytes_down) {
   const double per_step = all.step_seconds / static_cast<double>(all.steps);
   const double per_token = all.step_seconds / static_cast<double>(all.step_tokens);
   if (flags.json) {
@@ -122,8 +124,8 @@ void print_generation(const GenerateFlags& flags, const Generation& all, const M
                   {"steps", all.steps},
                   {"seconds_per_step", per_step},
                   {"seconds_per_token", per_token},
-                  {"bytes_up", opened.bytes_sent()},
-                  {"bytes_down", opened.bytes_received()}});
+                  {"bytes_up", bytes_up},
+                  {"bytes_down", bytes_down}});
     return;
   }
   std::string line =
@@ -134,8 +136,8 @@ void print_generation(const GenerateFlags& flags, const Generation& all, const M
   if (flags.options.sequences > 1 && all.steps > 0) {
     line += fmt::format(" ({} at a time, {:.4f} s per step)", flags.options.sequences, per_step);
   }
-  const double up = static_cast<double>(opened.bytes_sent()) / 1e6;
-  const double down = static_cast<double>(opened.bytes_received()) / 1e6;
+  const double up = static_cast<double>(bytes_up) / 1e6;
+  const double down = static_cast<double>(bytes_down) / 1e6;
   std::cerr << line << fmt::format("; {:.1f} MB up, {:.1f} MB down\n", up, down);
 }
 
@@ -155,12 +157,18 @@ Status generate(const GenerateFlags& given) {
     return !interrupt_flag().load() && std::cout.good();  // nobody may read any more
   };
   HIPPOCRYPT_TRY_VOID(model::expect_decoder(flags.model.model, "generate or score text"));
-  HIPPOCRYPT_TRY(Model opened, Model::open(flags.model));
+  Result<Model> opening = Model::open(flags.model);
+  if (!opening && opening.error().code == Errc::cancelled && flags.json) {
+    Generation nothing;  // Scripts read a result, however early the command was stopped.
+    nothing.sequences.assign(flags.options.sequences, {{}, {}, "interrupted"});
+    print_generation(flags, nothing, 0, 0);
+  }
+  HIPPOCRYPT_TRY(Model opened, std::move(opening));
   HIPPOCRYPT_TRY(const Generation all, flags.is_chatting()
                                            ? converse(flags, opened)
                                            : opened.generate(flags.prompt, flags.options));
   if (!flags.is_chatting()) end_answer(flags, all);
-  print_generation(flags, all, opened);
+  print_generation(flags, all, opened.bytes_sent(), opened.bytes_received());
   if (interrupt_flag().load()) return Error{Errc::cancelled, "stopped before the end of the text"};
   return {};
 }
