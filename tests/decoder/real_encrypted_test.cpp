@@ -18,14 +18,14 @@ using test_support::largest;
 // reaches 1.36 and 79 of 81.
 constexpr float largest_difference = 1.8F;
 constexpr double least_agreement = 0.96;
-// The encryption's noise is new in every run, and decides between two logits as close as this.
-constexpr float tie = 0.1F;
+// Every token gets new noise, so the agreement is taken over so many copies of each prompt.
+constexpr std::size_t copies = 8;
 
 constexpr std::size_t window = 512;
 
 struct Agreement {
   float worst = 0.0F;
-  std::size_t same = 0, tied = 0, positions = 0;
+  std::size_t same = 0, positions = 0;
 };
 
 class RealEncrypted : public testing::Test {
@@ -57,11 +57,7 @@ class RealEncrypted : public testing::Test {
       for (std::size_t v = 0; v < a.size(); ++v) {
         agreement.worst = std::max(agreement.worst, std::abs(a[v] - b[v]));
       }
-      if (largest(a) == largest(b)) {
-        ++agreement.same;
-      } else if (a[largest(a)] - a[largest(b)] < tie) {
-        ++agreement.tied;
-      }
+      agreement.same += largest(a) == largest(b) ? 1U : 0U;
     }
     return agreement;
   }
@@ -85,8 +81,8 @@ TEST_F(RealEncrypted, IsAsNearToFp32AsInt8WeightsAre) {
 
   model::Batch batch;
   const model::Json prompts = test_support::reference_json("logits.json");
-  for (std::size_t i = 0; i < 3; ++i) {
-    append_sequence(batch, prompts[i].at("ids").get<std::vector<std::uint32_t>>(), 1.0F);
+  for (std::size_t i = 0; i < 3 * copies; ++i) {
+    append_sequence(batch, prompts[i % 3].at("ids").get<std::vector<std::uint32_t>>(), 1.0F);
   }
   const Matrix exact = logits(bundle.model, plain, batch);
   const Matrix blind = logits(bundle.model, encrypted->oracle(), batch);
@@ -94,9 +90,9 @@ TEST_F(RealEncrypted, IsAsNearToFp32AsInt8WeightsAre) {
   for (const model::SequenceSpan& span : batch.sequences) {
     const Agreement one = compare(exact, blind, span);
     std::cout << "prompt of " << span.count << " tokens: largest difference " << one.worst
-              << ", argmax agrees at " << one.same << ", ties " << one.tied << "\n";
+              << ", argmax agrees at " << one.same << "\n";
     EXPECT_LT(one.worst, largest_difference);
-    all.same += one.same + one.tied;
+    all.same += one.same;
     all.positions += one.positions;
   }
   EXPECT_GE(static_cast<double>(all.same), least_agreement * static_cast<double>(all.positions));
