@@ -21,6 +21,16 @@ inline std::vector<std::filesystem::path> folder_entries(const std::filesystem::
   return paths;
 }
 
+/// Returns the folder, or else the nearest one above it that exists.
+inline std::filesystem::path nearest_existing(std::filesystem::path folder) {
+  std::error_code ignored;
+  folder = std::filesystem::absolute(folder, ignored);
+  while (!std::filesystem::exists(folder, ignored) && folder != folder.parent_path()) {
+    folder = folder.parent_path();
+  }
+  return folder;
+}
+
 inline bool has_file(const std::filesystem::path& folder, const char* name) {
   std::error_code ignored;
   return std::filesystem::is_regular_file(folder / name, ignored);

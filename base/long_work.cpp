@@ -7,7 +7,7 @@
 #include <thread>
 #include <utility>
 
-#include "base/file.hpp"
+#include "base/folder_entries.hpp"
 
 namespace hippocrypt {
 namespace {
@@ -70,9 +70,7 @@ Result<FileLock> wait_for_lock(const std::filesystem::path& path, const WorkObse
 Status check_disk_for(std::string_view what, std::uint64_t bytes,
                       const std::filesystem::path& folder, std::string_view remedy) {
   std::error_code unknown;
-  std::filesystem::path nearest = std::filesystem::absolute(folder, unknown);
-  while (nearest.has_relative_path() && !is_there(nearest)) nearest = nearest.parent_path();
-  const std::uintmax_t free = std::filesystem::space(nearest, unknown).available;
+  const std::uintmax_t free = std::filesystem::space(nearest_existing(folder), unknown).available;
   if (unknown || bytes <= free) return {};
   return Error{
       Errc::limit_exceeded,

@@ -10,21 +10,13 @@
 #include <cstring>
 
 #include "base/descriptor.hpp"
+#include "base/folder_entries.hpp"
 #include "common/quantities.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
 std::string size_text(std::uint64_t bytes) { return bytes_text(static_cast<double>(bytes)); }
-
-std::filesystem::path nearest_existing(std::filesystem::path folder) {
-  std::error_code ignored;
-  folder = std::filesystem::absolute(folder, ignored);
-  while (!std::filesystem::exists(folder, ignored) && folder != folder.parent_path()) {
-    folder = folder.parent_path();
-  }
-  return folder;
-}
 
 struct Address {
   sockaddr_storage storage{};
