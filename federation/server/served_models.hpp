@@ -1,7 +1,8 @@
 #pragma once
-// All that one server process offers: the models of its file, each with its blocks.
+// All models that one blind server has, as one service.
 
 #include <span>
+#include <string>
 #include <vector>
 
 #include "federation/server/product_server.hpp"
@@ -16,7 +17,7 @@ struct ModelToServe {
 
 struct ServedModels {
   std::shared_ptr<const protocol::FrameService> service;
-  std::vector<std::string> notes;  ///< what was done to start each, for people
+  std::vector<std::string> notes;  ///< a line for each, for people
 };
 
 /// Converts the models one after the other, and prepares them for the federation's training and for

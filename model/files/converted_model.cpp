@@ -43,6 +43,13 @@ std::size_t stored_bytes(std::size_t rows, std::size_t cols) {
   return (rows * (sizeof(float) + cols) + int8_alignment - 1) / int8_alignment * int8_alignment;
 }
 
+std::uint64_t int8_model_bytes(const ModelConfig& config, bool composed) {
+  std::uint64_t bytes = 2 * sizeof(Hash256);
+  for (const LinearSite site : stored_sites(config, composed))
+    bytes += stored_bytes(config.out_features(site.group), config.in_features(site.group));
+  return bytes;
+}
+
 Status write_int8(const Matrix& weights, const ByteSink& write) {
   HIPPOCRYPT_TRY(QuantizedMatrix matrix, quantize_rows(weights));
   HIPPOCRYPT_TRY_VOID(write(raw_bytes(matrix.row_scale)));
@@ -220,13 +227,6 @@ class Converter {
 };
 
 }  // namespace
-
-std::uint64_t int8_model_bytes(const ModelConfig& config, bool composed) {
-  std::uint64_t bytes = 2 * sizeof(Hash256);
-  for (const LinearSite site : stored_sites(config, composed))
-    bytes += stored_bytes(config.out_features(site.group), config.in_features(site.group));
-  return bytes;
-}
 
 Result<FrozenWeights> open_frozen_weights(const std::string& spec, const ModelConfig& config,
                                           const ConversionOptions& options) {

@@ -30,9 +30,6 @@ struct ConvertedModel {
   Hash256 identity{};  ///< model_identity() of the float model
 };
 
-/// Returns the size of the server's form.
-std::uint64_t int8_model_bytes(const ModelConfig& config, bool composed = false);
-
 /// Opens the model that `spec` names, whose shape is `config`. Errors: those of locate_model,
 /// read_by_layer, open_cached_form and check_composable; not_finite.
 Result<FrozenWeights> open_frozen_weights(const std::string& spec, const ModelConfig& config,

@@ -93,7 +93,7 @@ float hidden_error(const Matrix& exact, const Matrix& rounded) {
 
 }  // namespace
 
-ModelPacker::ModelPacker(const ModelConfig& config, Writer write, std::size_t threads,
+ModelPacker::ModelPacker(const ModelConfig& config, ByteSink write, std::size_t threads,
                          const SequenceFrame& frame)
     : write_{std::move(write)},
       text_{config->is_encoder() ? encoder_sample(config, frame) : stand_in_text(config)},
@@ -153,7 +153,7 @@ std::pair<SharedBytes, std::span<std::uint8_t>> aligned_bytes(std::size_t size) 
   return {SharedBytes{tiles, bytes}, bytes};
 }
 
-ModelPacker::Writer writer_into(std::span<std::uint8_t> memory) {
+ByteSink writer_into(std::span<std::uint8_t> memory) {
   return [memory](ByteView bytes) mutable {
     HIPPOCRYPT_CHECK(bytes.size() <= memory.size());
     std::ranges::copy(bytes, memory.begin());

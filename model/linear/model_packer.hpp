@@ -15,9 +15,8 @@ namespace hippocrypt::model {
 /// show how sensitive the model is to rounding.
 class ModelPacker {
  public:
-  using Writer = ByteSink;
   /// Only an encoder uses `frame`.
-  ModelPacker(const ModelConfig& config, Writer write, std::size_t threads,
+  ModelPacker(const ModelConfig& config, ByteSink write, std::size_t threads,
               const SequenceFrame& frame = {});
 
   /// Packs the next layer, as a BlockSink gets it. Errors: not_finite, those of the writer.
@@ -29,7 +28,7 @@ class ModelPacker {
   /// Writes the next matrix, and returns its bytes.
   Result<SharedBytes> add_matrix(ConstMatrixView weights, ConstMatrixView samples);
 
-  Writer write_;
+  ByteSink write_;
   Batch text_;
   double unseen_energy_;
   std::size_t threads_, next_ = 0;
@@ -42,7 +41,7 @@ class ModelPacker {
 std::pair<SharedBytes, std::span<std::uint8_t>> aligned_bytes(std::size_t size);
 
 /// Returns a writer that fills `memory` from its start.
-ModelPacker::Writer writer_into(std::span<std::uint8_t> memory);
+ByteSink writer_into(std::span<std::uint8_t> memory);
 
 /// Packs a model that is in memory. Errors: not_finite.
 Result<PackedModel> pack_model(const Model& model, std::size_t threads);

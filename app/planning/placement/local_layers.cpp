@@ -20,8 +20,7 @@ std::string fit_local_layers(federation::FederationConfig& config) {
   if (held >= layers) return {};
   return fmt::format(
       "the hospital's part has {} local layers, so every step crosses the blind server; a part "
-      "made "
-      "with --local-layers {} needs far less traffic",
+      "made with --local-layers {} needs far less traffic",
       held, std::exchange(layers, held));
 }
 

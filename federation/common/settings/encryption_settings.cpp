@@ -91,9 +91,8 @@ SettingRows settings_of(ServerConfig& config) {
        "number of threads of the blind server; 0 uses all cores"},
       {"hint_cache", path(config.hint_cache), Use::other,
        "folder that keeps the server's weights, hints and masks between runs. Without it, those of "
-       "a model "
-       "that is large enough to be [packed](explanation/local-compute.md#packed-models) are kept "
-       "in the user's cache",
+       "a model that is large enough to be [packed](explanation/local-compute.md#packed-models) "
+       "are kept in the user's cache",
        "(the cache)"},
   };
 }
