@@ -221,7 +221,7 @@ void add_client_part(CLI::App& group, int& exit_code) {
       ->check(CLI::Range(0, 4096));
   command.add_option(
       "--local-layers,--home-blocks", flags.home_blocks,
-      "Number of final layers to include in int8, which the backend auto may then compute locally");
+      "Number of final layers to include in int8, which the hospital may then compute locally");
   command.add_flag("--two-trips", flags.two_trips,
                    "Include the verification data that encryption.two_trips needs");
   command.add_flag("--json", flags.json, "Print the result as JSON");
