@@ -52,7 +52,8 @@ DIFFERENTIATION = {1: "well differentiated", 2: "moderately differentiated", 3: 
 HISTORIES = ("Mass found at screening.", "Weight loss over three months.", "A biopsy elsewhere showed carcinoma.",
              "Incidental finding on imaging.", "Former smoker with diabetes.", "None given.")
 MARGINS = ("All margins are clear.", "The tumour reaches the inked margin.", "The closest margin is {mm} mm.")
-STAGES = ("Stage: pT{t} pN{n}.", "Pathological stage pT{t}, pN{n}.", "TNM: pT{t} N{n} MX.", "The tumour is staged as T{t}.")
+STAGES = ("Stage: pT{t} pN{n}.", "Pathological stage pT{t}, pN{n}.", "TNM: pT{t} N{n} MX.",
+          "The tumour is staged as T{t}.")
 GRADES = ("The tumour is {words}.", "Histological grade: G{grade}.", "It is {words} (G{grade}).")
 NO_GRADES = ("Grading is deferred to an addendum.", "See the biopsy for grading.", "")
 
