@@ -207,10 +207,25 @@ def stable(line: str, *, exact: bool) -> str:
 def is_shown(shown: list[str], printed: str, *, exact: bool) -> bool:
     pattern = ""
     for line in shown:
-        text = re.escape(stable(line, exact=exact)).replace(r"\.\.\.", ".*")
+        # The dots are replaced first, because a number before them would absorb them.
+        text = re.escape(stable(line.replace("...", "\0"), exact=exact)).replace("\0", ".*")
         pattern += r"(?:.*\n)*?" if line.strip() == "..." else text + r"\n"
     lines = [stable(line, exact=exact) + "\n" for line in printed.splitlines()]
     return re.fullmatch(pattern, "".join(lines)) is not None
+
+
+@dataclass
+class Example:
+    """A command of a page, and the output that the page shows."""
+
+    line: int
+    command: str
+    shown: list[str]
+    exact: bool
+
+    def holds(self, exit_code: int, printed: str) -> bool:
+        fails = any(text.startswith("error:") for text in self.shown)
+        return fails == (exit_code != 0) and is_shown(self.shown, printed, exact=self.exact)
 
 
 def examples_of(block: Block) -> list[tuple[int, str, list[str]]]:
@@ -227,6 +242,19 @@ def examples_of(block: Block) -> list[tuple[int, str, list[str]]]:
             examples[-1][2].append(line)
         continues = (continues or line.startswith("$ ")) and line.endswith("\\")
     return examples
+
+
+def walk_page(page: Path, folder: Path) -> Iterator[Example]:
+    """Yields the examples to run, and writes the page's files into the folder as it passes them."""
+    for block in blocks_of(page):
+        if "file" in block.notes:
+            text = "\n".join(block.lines) + "\n"
+            (folder / block.notes["file"]).write_text(text, encoding="utf-8")
+        if block.kind != "console" or "not run" in block.notes:
+            continue
+        for line, written, shown in examples_of(block):
+            command = f"{written} {block.notes.get('add', '')}".strip()
+            yield Example(line, command, shown, "exact" in block.notes)
 
 
 def prepare(folder: Path, program: Path) -> dict[str, str]:
@@ -250,29 +278,19 @@ def check_page(page: Path, program: Path) -> int:
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         environment = prepare(folder, program)
-        for block in blocks_of(page):
-            if "file" in block.notes:
-                text = "\n".join(block.lines) + "\n"
-                (folder / block.notes["file"]).write_text(text, encoding="utf-8")
-            if block.kind != "console" or "not run" in block.notes:
-                continue
-            for line, written, shown in examples_of(block):
-                command = f"{written} {block.notes.get('add', '')}".strip()
-                print(f"{page}:{line}: {command}", flush=True)
-                done = subprocess.run(
-                    ["bash", "-c", command],
-                    cwd=folder,
-                    env=environment,
-                    stdin=subprocess.DEVNULL,
-                    stdout=subprocess.PIPE,
-                    stderr=subprocess.STDOUT,
-                    text=True,
-                    check=False,
-                )
-                fails = any(text.startswith("error:") for text in shown)
-                exact = "exact" in block.notes
-                if fails == (done.returncode != 0) and is_shown(shown, done.stdout, exact=exact):
-                    continue
+        for example in walk_page(page, folder):
+            print(f"{page}:{example.line}: {example.command}", flush=True)
+            done = subprocess.run(
+                ["bash", "-c", example.command],
+                cwd=folder,
+                env=environment,
+                stdin=subprocess.DEVNULL,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT,
+                text=True,
+                check=False,
+            )
+            if not example.holds(done.returncode, done.stdout):
                 problems += 1
                 print(f"  prints something else, exit code {done.returncode}:")
                 print(done.stdout)

@@ -97,6 +97,11 @@ class CheckDocsTest(unittest.TestCase):
             "<!-- add: more -->\n```console\n$ hippocrypt one\none\nmore\n```\n")
         self.assertEqual(code, 0, output)
 
+    def test_dots_may_follow_a_number(self) -> None:
+        block = "```console\n$ hippocrypt drug,0.93,unknown\n{},0.78,...\n```\n"
+        self.assertEqual(self.example(block.format("drug"))[0], 0)
+        self.assertEqual(self.example(block.format("effect"))[0], 1)
+
     def test_outdated_examples_are_found(self) -> None:
         for shown in ("other", "", "word\nword", "..."):
             code, output = self.example(f"```console\n$ hippocrypt word\n{shown}\n```\n")
