@@ -133,7 +133,9 @@ struct NoteTableWriter {
     if (format().layout == "brat") HIPPOCRYPT_TRY_VOID(prepare_brat_folder(options.out));
     if (format().layout == "label-studio") companion = label_studio_interface(pipeline.task());
     std::string all = settings(format().syntax);
-    if (format().layout == "omop") all += fmt::format(" {} {}", first_id, lines.model_version());
+    if (format().layout == "omop")
+      all +=
+          fmt::format(" {} {}{}", first_id, lines.model_version(), changed_rows_suffix(pipeline));
     HIPPOCRYPT_TRY(out, ResumableFile::open({options.out,
                                              {{"other notes or kept columns", chosen.digest},
                                               {"another model, adapter or backend", model},

@@ -105,7 +105,14 @@ TermStatus term_status(const notes::Mention& mention, const NlpSource& source) {
 std::string nlp_system(const Pipeline& pipeline, const std::string& model_version) {
   const std::string asked = fmt::format("{}{}{}", pipeline.task().kinds, pipeline.task().labels,
                                         pipeline.models().details_digest());
-  return model_version + '-' + to_hex(sha256(as_bytes(asked))).substr(0, 8);
+  return fmt::format("{}-{:.8}{}", model_version, to_hex(sha256(as_bytes(asked))),
+                     changed_rows_suffix(pipeline));
+}
+
+std::string_view changed_rows_suffix(const Pipeline& pipeline) {
+  const PipelineModels& models = pipeline.models();
+  const bool has_links = !models.rule_links.empty() || !pipeline.learned().links.empty();
+  return has_links || models.coder || !models.row_mark.empty() ? " (rows of 0.3.0)" : "";
 }
 
 NlpSource nlp_source(const Pipeline& pipeline, const std::string& model_version) {

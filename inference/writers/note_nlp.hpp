@@ -29,6 +29,10 @@ struct NlpSource {
 /// Returns the model's version with an ending that tells apart jobs which ask it different things.
 std::string nlp_system(const Pipeline& pipeline, const std::string& model_version);
 
+/// Returns the end of nlp_system. It is empty unless an earlier release wrote other rows for this
+/// job. The beginning cannot say so, because all releases recognise a model's output by it.
+std::string_view changed_rows_suffix(const Pipeline& pipeline);
+
 NlpSource nlp_source(const Pipeline& pipeline, const std::string& model_version);
 
 /// Holds null, a whole number or a text for each of note_nlp_columns.

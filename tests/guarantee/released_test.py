@@ -1,4 +1,4 @@
-"""What release 1c0d2f77 stored opens, gives the same rows, and goes on."""
+"""What the releases 1c0d2f77 and 1920d8ad stored opens, gives the same rows, and goes on."""
 
 import csv
 import io
@@ -10,15 +10,15 @@ import unittest
 
 from program import SOURCE, ProgramTest
 
-SAMPLE = SOURCE.parent / "shared/released/1c0d2f77"
+SAMPLES = SOURCE.parent / "shared/released"
+JOB = ("extract", "note.csv", "--run=heads", "--format=omop")
 
 
 class ReleasedTest(ProgramTest):
-    def setUp(self) -> None:
-        super().setUp()
-        if not SAMPLE.is_dir() and os.environ.get("CI") != "true":
+    def copy_sample(self, release: str) -> None:
+        if not SAMPLES.is_dir() and os.environ.get("CI") != "true":
             self.skipTest("the data of the releases is not here")
-        shutil.copytree(SAMPLE, self.folder, dirs_exist_ok=True, copy_function=shutil.copyfile)
+        shutil.copytree(SAMPLES / release, self.folder, dirs_exist_ok=True, copy_function=shutil.copyfile)
         for path in (self.folder, *self.folder.rglob("*")):
             path.chmod(0o700 if path.is_dir() else 0o600)
         for path in self.folder.glob("runs/**/*.json"):
@@ -26,18 +26,28 @@ class ReleasedTest(ProgramTest):
         self.environment["HIPPOCRYPT_HOME"] = str(self.folder / "home")
 
     def test_its_runs_open_and_its_nightly_job_goes_on(self) -> None:
+        self.copy_sample("1c0d2f77")
         runs = json.loads(self.succeed("runs", "--runs=runs", "--json"))["runs"]
         self.assertEqual({(one["run"], one["status"], one["release"]) for one in runs},
                          {("heads", "finished", ""), ("cut", "interrupted", "")})
         self.succeed("ledger", "verify", "home")
         # That release also gave codes for similar terms, such as that of "chest pain" for "a clear chest".
-        stored = re.sub(r",\w+,[a-z ]+,0\.\d+,$", ",,,,", (SAMPLE / "facts.csv").read_text(), flags=re.M)
+        stored = re.sub(r",\w+,[a-z ]+,0\.\d+,$", ",,,,", (self.folder / "facts.csv").read_text(), flags=re.M)
         self.assertEqual(self.succeed("extract", "note.csv", "--run=heads", "--codes=terms.csv"), stored)
-        job = ("extract", "note.csv", "--run=heads", "--format=omop")
-        (system,) = {row["nlp_system"] for row in csv.DictReader(io.StringIO(self.succeed(*job)))}
-        self.assertIn(json.dumps(system), (SAMPLE / "job.state").read_text())
-        self.succeed(*job, "--state=job.state", "-o", "rows.csv")
+        (system,) = {row["nlp_system"] for row in csv.DictReader(io.StringIO(self.succeed(*JOB)))}
+        self.assertIn(json.dumps(system), (self.folder / "job.state").read_text())
+        self.succeed(*JOB, "--state=job.state", "-o", "rows.csv")
         self.assertEqual(len((self.folder / "rows.csv").read_text().splitlines()), 1)
+
+    def test_rows_that_differ_get_a_new_name_and_replace_those_under_the_old(self) -> None:
+        self.copy_sample("1920d8ad")  # Its head has links, whose values are now escaped.
+        stored = json.loads((self.folder / "job.state").read_text().splitlines()[1])[-1]
+        notes = self.folder / "note.csv"
+        notes.write_text(notes.read_text().replace("cough", "fever", 1))
+        self.succeed(*JOB, "--state=job.state", "-o", "rows.csv")
+        for name, system in (("rows.replaced.csv", stored), ("rows.csv", f"{stored} (rows of 0.3.0)")):
+            rows = csv.DictReader(io.StringIO((self.folder / name).read_text()))
+            self.assertEqual({(row["note_id"], row["nlp_system"]) for row in rows}, {("1", system)})
 
 
 if __name__ == "__main__":
