@@ -12,6 +12,7 @@
 
 #include "cli/commands/budget.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/support/flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 #include "federation/adapter/statement_json.hpp"
@@ -30,7 +31,7 @@ namespace {
 struct BudgetFlags {
   std::optional<std::string> run;
   bool json = false, statement = false, watch = false, plan = false, ascii = false,
-       accounts = false;
+       accounts = false, verbose = false;
   std::string png, svg;
   std::size_t columns = 0;
   WhatIf what_if;
@@ -66,9 +67,12 @@ bool has_rounds(const RunView& view) {
 }
 
 std::string view_text(const RunView& view, const BudgetFlags& flags) {
-  std::string text =
-      round_table(view.budgets) + '\n' + summary_table(view.budgets) + account_note(view.budgets);
-  if (has_rounds(view)) text += '\n' + plot_text(view, flags);
+  const bool is_whole = flags.verbose || flags.watch || flags.ascii || flags.columns > 0;
+  std::string text = accounts_summary(view.budgets, is_whole);
+  if (has_rounds(view)) {
+    text += is_whole ? '\n' + round_table(view.budgets) + '\n' + plot_text(view, flags)
+                     : "--verbose lists and plots the rounds of every hospital.\n";
+  }
   const std::string forward_lines = forward_text(view.record, view.forward);
   if (!forward_lines.empty()) text += '\n' + forward_lines;
   return text;
@@ -159,7 +163,7 @@ Status show_view(const RunView& view, const BudgetFlags& flags) {
   if (flags.statement) {
     std::cout << statement_text(view.model, view.record, view.budgets);
   } else if (!asks) {
-    std::cout << view_text(view, flags);
+    std::cout << headline_lines(view.model, view.record) << '\n' << view_text(view, flags);
   }
   std::cout << answers.text;
   return {};
@@ -194,15 +198,13 @@ Status show_budget(const BudgetFlags& flags) {
   } else {
     view.model = statement_of_run(record, folder);
   }
-  HIPPOCRYPT_TRY_VOID(show_view(view, flags));
-  if (!flags.json && !flags.statement && !flags.what_if.asks())
-    std::cout << '\n' << headline_lines(view.model, record);
-  return {};
+  return show_view(view, flags);
 }
 
 void add_flags(CLI::App& command, BudgetFlags& flags) {
   command.add_option("run", flags.run, "Name or folder of the run");
   auto* json = command.add_flag("--json", flags.json, "Print the result as JSON");
+  add_verbose(command, flags.verbose, "Also list and plot the rounds of every hospital");
   auto* plan = command.add_flag("--plan", flags.plan,
                                 "Compute epsilon without a run, from --steps, --sampling-rate, "
                                 "--noise-multiplier and --delta");

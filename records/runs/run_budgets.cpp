@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 
 #include "base/file.hpp"
 #include "base/text_table.hpp"
@@ -28,6 +29,46 @@ std::string optional_text(const std::optional<double>& value) {
 
 std::vector<std::string> remarks_of(const privacy::BudgetReport& report) {
   return privacy::remarks(report.spent, report.steps, report.delta);
+}
+
+/// Returns all that qualifies an account's figure, with what limits the guarantee first.
+std::vector<std::string> qualifications_of(const privacy::BudgetReport& report) {
+  privacy::StepCounts capped;  // the statement has the other caveats
+  capped.all = report.counts.all;
+  capped.replace_one = report.counts.replace_one;
+  std::vector<std::string> all = privacy::caveats(capped);
+  if (report.collusion) all.push_back(collusion_remark(*report.collusion));
+  if (report.steps_of_other_unit > 0) {
+    all.push_back(fmt::format(
+        "{} more steps on its ledger protect a unit other than each {}, and are not in this figure",
+        report.steps_of_other_unit, to_string(report.unit)));
+  }
+  if (!report.evaluation.rows.empty()) all.push_back(report.evaluation_remark());
+  std::ranges::move(remarks_of(report), std::back_inserter(all));
+  return all;
+}
+
+/// Gives each remark once, with the hospitals that it is about, in at most `most` lines.
+std::string remark_lines(const std::vector<HospitalBudget>& budgets, std::size_t most) {
+  std::vector<std::string> remarks;
+  std::map<std::string, std::vector<std::string>> hospitals_of;
+  for (const HospitalBudget& budget : budgets) {
+    for (const std::string& remark : qualifications_of(budget.report)) {
+      if (!hospitals_of.contains(remark)) remarks.push_back(remark);
+      hospitals_of[remark].push_back(budget.name);
+    }
+  }
+  const std::size_t shown = remarks.size() > most ? most - 1 : remarks.size();
+  std::string text;
+  for (const std::string& remark : std::span{remarks}.first(shown)) {
+    const auto& names = hospitals_of[remark];
+    const bool are_many = names.size() > 5 && most != SIZE_MAX;
+    text += fmt::format(
+        "{}: {}\n", are_many ? fmt::format("{} hospitals", names.size()) : word_list(names, "and"),
+        remark);
+  }
+  if (shown == remarks.size()) return text;
+  return text + fmt::format("--verbose shows {} more remarks\n", remarks.size() - shown);
 }
 
 /// Rounds down, so that what is spent and what is left add up to the budget.
@@ -233,29 +274,23 @@ std::string summary_table(const std::vector<HospitalBudget>& budgets) {
   return table.str();
 }
 
-std::string account_note(const std::vector<HospitalBudget>& budgets) {
-  std::string note =
-      privacy::claim_line(budgets.empty() ? "patient" : to_string(budgets.front().report.unit)) +
-      "The budget limits the smaller of two upper bounds: that of Renyi DP (RDP), and the tighter "
-      "one of\nthe privacy loss distribution (PLD)\n";
-  for (const auto& [name, report, last, head] : budgets) {
-    for (const std::string& remark : remarks_of(report)) note += name + ": " + remark + '\n';
-    if (report.collusion)
-      note += fmt::format("{}: {}\n", name, collusion_remark(*report.collusion));
-    privacy::StepCounts capped;  // the statement has the other caveats
-    capped.all = report.counts.all;
-    capped.replace_one = report.counts.replace_one;
-    for (const std::string& caveat : privacy::caveats(capped)) {
-      note += fmt::format("{}: {}\n", name, caveat);
-    }
-    if (!report.evaluation.rows.empty()) note += name + ": " + report.evaluation_remark() + '\n';
-    if (report.steps_of_other_unit == 0) continue;
-    note += fmt::format(
-        "{}: {} more steps on its ledger protect a unit other than each {}, and are not in this "
-        "figure\n",
-        name, report.steps_of_other_unit, to_string(report.unit));
+std::string accounts_summary(std::vector<HospitalBudget> budgets, bool is_whole) {
+  constexpr std::size_t most_accounts = 7, most_remarks = 6;
+  const std::string remarks = remark_lines(budgets, is_whole ? SIZE_MAX : most_remarks);
+  const std::string claim =
+      privacy::claim_line(budgets.empty() ? "patient" : to_string(budgets.front().report.unit));
+  std::string others;
+  if (!is_whole && budgets.size() > most_accounts + 1) {
+    std::ranges::stable_sort(budgets, std::greater{},
+                             [](const HospitalBudget& one) { return one.report.spent.epsilon; });
+    others = fmt::format("{} more hospitals have spent at most as much\n",
+                         budgets.size() - most_accounts);
+    budgets.erase(budgets.begin() + most_accounts, budgets.end());
   }
-  return note;
+  return summary_table(budgets) + others + claim +
+         "The budget limits the smaller of two upper bounds: that of Renyi DP (RDP), and the "
+         "tighter one of\nthe privacy loss distribution (PLD)\n" +
+         remarks;
 }
 
 EpsilonPlot budget_plot(const federation::RunRecord& record,

@@ -46,8 +46,9 @@ std::optional<privacy::Collusion> worst_collusion(const std::vector<HospitalBudg
 std::string round_table(const std::vector<HospitalBudget>& budgets);
 /// One row a hospital.
 std::string summary_table(const std::vector<HospitalBudget>& budgets);
-/// What the columns mean, and what is remarkable.
-std::string account_note(const std::vector<HospitalBudget>& budgets);
+/// Returns that table with its explanation and remarks. Unless it `is_whole`, it has at most 20
+/// lines, and keeps the accounts that have spent the most.
+std::string accounts_summary(std::vector<HospitalBudget> budgets, bool is_whole);
 
 /// The accounts as a plot.
 EpsilonPlot budget_plot(const federation::RunRecord& record,

@@ -66,7 +66,8 @@ std::string rounds_or_where(const federation::RunRecord& record,
   std::size_t rows = 0;
   for (const auto& budget : budgets) rows += budget.report.rows.size();
   if (rows <= most_rows) return round_table(budgets);
-  return fmt::format("({} rows of rounds; to see them: hippocrypt budget {})\n", rows, record.run);
+  return fmt::format("({} rows of rounds; to see them: hippocrypt budget {} --verbose)\n", rows,
+                     record.run);
 }
 
 std::string end_summary(const StoredResult& result) {

@@ -140,7 +140,7 @@ TEST_F(AccountProgramTest, WhoMayOnlyReadCanAudit) {
   const std::string here = shared_folder("auditor");
   const auto look = [&](const Words& words) { return succeeded(run_as_other(words, here)); };
   EXPECT_TRUE(contains(look({"ledger", "verify", "home"}).out, "8 rows, hash chain intact"));
-  EXPECT_EQ(lines_with(look({"budget", "out/tiny"}).out, {"cardiology  tiny"}), 4U);
+  EXPECT_EQ(lines_with(look({"budget", "out/tiny", "--verbose"}).out, {"cardiology  tiny"}), 4U);
   EXPECT_TRUE(contains(look({"budget", "out/tiny", "--statement"}).out, "ledger head"));
   const Outcome refused = run_as_other({"report", "out/tiny"}, here);
   EXPECT_EQ(refused.exit_code, 1) << "no folder here can be written to";

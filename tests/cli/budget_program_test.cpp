@@ -3,6 +3,7 @@
 #include "privacy/accounting/pld_accountant.hpp"
 #include "privacy/accounting/rdp_accountant.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "records/runs/run_budgets.hpp"
 #include "tests/cli/simulate_fixture.hpp"
 
 namespace hippocrypt::cli {
@@ -53,13 +54,29 @@ TEST_F(BudgetProgramTest, JsonGivesTheAccountOfEveryHospitalAndRound) {
 
 TEST_F(BudgetProgramTest, TheTableHasARowForEveryHospitalAndRound) {
   ASSERT_EQ(simulate_plain({"--set", "run.rounds=3"}).exit_code, 0);
-  const Outcome outcome = succeeded(run({"budget", "out/tiny"}));
+  const Outcome outcome = succeeded(run({"budget", "out/tiny", "--verbose"}));
   for (const auto& hospital : tiny_.config.hospitals) {
     EXPECT_EQ(lines_with(outcome.out, {hospital.name + " ", " tiny "}), 3U) << outcome.out;
     EXPECT_EQ(lines_with(outcome.out, {hospital.name}), 3U + 2U)
         << outcome.out;  // and the summary, the legend
   }
-  EXPECT_TRUE(contains(outcome.out, "adding or removing one patient")) << outcome.out;
+  const std::string summary = succeeded(run({"budget", "out/tiny"})).out;
+  EXPECT_TRUE(summary.starts_with("Epsilon ")) << summary;
+  EXPECT_TRUE(contains(summary, "adding or removing one patient")) << summary;
+  EXPECT_EQ(lines_with(summary, {" tiny "}), 0U) << summary;
+}
+
+TEST(AccountsSummary, KeepsTheLargestSpendersOfAHundredWithinTwentyLines) {
+  std::vector<app::HospitalBudget> budgets(100);
+  for (std::size_t i = 0; i < budgets.size(); ++i) {
+    budgets[i].name = "site-" + std::to_string(i);
+    budgets[i].report.spent.epsilon = static_cast<double>(i);
+    budgets[i].report.steps_of_other_unit = i + 1;  // Each has a remark of its own.
+  }
+  const std::string summary = app::accounts_summary(budgets, false);
+  EXPECT_LE(std::ranges::count(summary, '\n'), 20) << summary;
+  EXPECT_TRUE(contains_all(summary, {"site-99 ", "93 more hospitals", "95 more remarks"}));
+  EXPECT_EQ(lines_with(app::accounts_summary(budgets, true), {"site-"}), 200U);
 }
 
 TEST_F(BudgetProgramTest, ANameIsLookedUpUnderRuns) {

@@ -52,7 +52,7 @@ TEST_F(TrainProgramTest, TrainsAndLeavesAnAdapterCheckpointsAndMetrics) {
   EXPECT_EQ(lines_with(metrics, {"\"event\":\"run_end\"", "finished"}), 1U) << metrics;
   const Outcome page = run({"report", "out/tiny", "--out", "-"});
   EXPECT_TRUE(contains(page.out, "Every hospital took part in every round.")) << page.err;
-  const Outcome budget = succeeded(run({"budget", "out/tiny"}));
+  const Outcome budget = succeeded(run({"budget", "out/tiny", "--verbose"}));
   EXPECT_EQ(lines_with(budget.out, {"cardiology", " tiny "}), 2U) << budget.out;
 }
 
