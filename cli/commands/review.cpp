@@ -59,7 +59,8 @@ Status run_review(const ReviewFlags& flags) {
                        imported.refusals.size());
   }
   HIPPOCRYPT_TRY(const auto counts, queue.counts());
-  if (counts["waiting"] == 0) next.clear();
+  if (counts["waiting"] == 0)
+    next = "next: `classify` with the same target now gives their values\n";
   if (!flags.output.empty()) {
     HIPPOCRYPT_TRY(next, write_review_output(flags, queue));
   }

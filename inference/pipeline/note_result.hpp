@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <charconv>
+#include <map>
 
 #include "hippocrypt/model.hpp"
 #include "task/prediction.hpp"
@@ -28,6 +29,8 @@ struct NoteResult : task::Prediction {
   /// Says for each field whether thresholds have left it for review; empty without thresholds.
   std::vector<bool> open_fields = {};
   bool is_check = false;  ///< it was drawn at random for review
+  /// Holds the values that a reviewer has chosen, as places in their field, by the field's place.
+  std::map<std::size_t, std::vector<std::size_t>> reviewed = {};
 
   bool is_open(std::size_t field) const { return field < open_fields.size() && open_fields[field]; }
   bool is_incomplete() const { return is_cut_short || is_unanswered; }

@@ -107,9 +107,9 @@ Status ReviewQueue::write(const ReviewCase& one) {
       std::int64_t{!one.decisions.empty()}, queue_text(one));
 }
 
-Status ReviewQueue::add(std::span<const ReviewCase> cases) {
+Status ReviewQueue::add(std::span<ReviewCase> cases) {
   return database_.in_transaction([&]() -> Status {
-    for (ReviewCase one : cases) {
+    for (ReviewCase& one : cases) {
       const Result<ReviewCase> earlier = find(one.key);
       if (!earlier && earlier.error().code != Errc::not_found) return earlier.error();
       if (earlier) one.decisions = earlier->decisions;

@@ -98,8 +98,9 @@ class ReviewQueue {
 
   const ReviewedModel& model() const { return model_; }
 
-  /// Adds or renews cases, and keeps all decisions. A case without fields no longer waits.
-  Status add(std::span<const ReviewCase> cases);
+  /// Adds or renews cases, and gives them their earlier decisions. A case without fields no longer
+  /// waits.
+  Status add(std::span<ReviewCase> cases);
   /// Errors: not_found.
   Result<ReviewCase> find(const std::string& key);
   /// Returns the key of the waiting case that was shown longest ago or never, or else nothing. Two

@@ -30,6 +30,12 @@ AskedField asked_field(const task::TaskConfig& task, const task::LabelField& fie
   return asked;
 }
 
+void erase_field(const task::LabelField& field, NoteResult& result) {
+  std::erase_if(result.labels, [prefix = field.prefix()](const LabelProbability& one) {
+    return one.label.starts_with(prefix);
+  });
+}
+
 }  // namespace
 
 double field_confidence(std::span<const double> probabilities, bool multi_label) {
@@ -154,21 +160,39 @@ ReviewCase Triage::review_case(const NoteResult& result, std::size_t kept_fields
   return one;
 }
 
+void Triage::take_decisions(const ReviewCase& one, NoteResult& result) const {
+  result.is_check = one.is_check && one.is_waiting();
+  for (std::size_t i = 0; i < fields_.size(); ++i) {
+    const auto decision = one.decisions.find(fields_[i].column());
+    if (decision == one.decisions.end()) continue;
+    result.open_fields[i] = false;
+    erase_field(fields_[i], result);
+    std::vector<std::size_t>& chosen = result.reviewed[i];
+    const std::vector<std::string> values = task::values_of_field(task_.labels, fields_[i].name);
+    for (std::size_t v = 0; v < values.size(); ++v) {
+      if (std::ranges::count(decision->second, values[v]) == 0) continue;
+      chosen.push_back(v);
+      result.labels.push_back({task_.labels[fields_[i].first + v], 1});
+    }
+  }
+}
+
 Status Triage::apply(std::span<NoteResult> results, bool by_case, std::size_t kept_fields) const {
   std::vector<ReviewCase> cases;
   for (NoteResult& result : results) {
     if (result.probabilities.empty()) continue;
     for (std::size_t i = 0; i < fields_.size(); ++i) {
       result.open_fields.push_back(is_open(i, fields_[i].of(result.probabilities), by_case));
-      if (!result.open_fields.back()) continue;
-      std::erase_if(result.labels, [prefix = fields_[i].prefix()](const LabelProbability& one) {
-        return one.label.starts_with(prefix);
-      });
+      if (result.open_fields.back()) erase_field(fields_[i], result);
     }
-    result.is_check = cases.emplace_back(review_case(result, kept_fields)).is_check;
+    cases.push_back(review_case(result, kept_fields));
   }
   const std::lock_guard lock{mutex_};
-  return queue_.add(cases);
+  HIPPOCRYPT_TRY_VOID(queue_.add(cases));
+  auto queued = cases.begin();
+  for (NoteResult& result : results)
+    if (!result.probabilities.empty()) take_decisions(*queued++, result);
+  return {};
 }
 
 }  // namespace hippocrypt::app

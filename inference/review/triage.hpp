@@ -32,13 +32,14 @@ class Triage {
   std::string digest() const;
 
   /// Takes the labels of open fields out of the results, and stores their cases and the random
-  /// checks. Notes that are answered apart from their cases have thresholds of their own. Errors:
-  /// those of ReviewQueue.
+  /// checks. A field that a reviewer has decided gets that answer. Notes that are answered apart
+  /// from their cases have thresholds of their own. Errors: those of ReviewQueue.
   Status apply(std::span<NoteResult> results, bool by_case, std::size_t kept_fields = 0) const;
 
  private:
   bool is_open(std::size_t field, std::span<const double> probabilities, bool by_case) const;
   ReviewCase review_case(const NoteResult& result, std::size_t kept_fields) const;
+  void take_decisions(const ReviewCase& one, NoteResult& result) const;
 
   task::TaskConfig task_;
   std::vector<task::LabelField> fields_ = label_fields(task_);

@@ -32,6 +32,7 @@ constexpr EvidencePart evidence_parts[] = {
 /// Makes the columns of one field.
 struct FieldColumns {
   task::LabelField field;
+  std::size_t index;
   std::vector<std::string> values;
   std::vector<LabelColumn>& columns;
 
@@ -39,10 +40,18 @@ struct FieldColumns {
     return field.name.empty() ? ending : field.name + '_' + ending;
   }
 
-  void add_likeliest(std::size_t index, bool is_wide) const {
-    const auto list = [own = *this, index, is_wide](const NoteResult& result, bool are_values) {
+  /// Returns the reviewer's values if there are any, and else the model's.
+  std::vector<std::size_t> chosen(const NoteResult& result) const {
+    const auto found = result.reviewed.find(index);
+    return found != result.reviewed.end()
+               ? found->second
+               : task::chosen_labels(field.of(result.probabilities), field.multi_label);
+  }
+
+  void add_likeliest(bool is_wide) const {
+    const auto list = [own = *this, is_wide](const NoteResult& result, bool are_values) {
       Cell cell;
-      if (!is_wide && !result.is_open(index)) return cell;
+      if (!is_wide && !result.is_open(own.index)) return cell;
       const auto probabilities = own.field.of(result.probabilities);
       for (const std::size_t i : likeliest_labels(probabilities, own.field.multi_label))
         cell.push_back(are_values ? Cell(own.values[i]) : Cell(as_in_table(probabilities[i])));
@@ -57,9 +66,10 @@ struct FieldColumns {
 
   void add_evidence(std::size_t kept_fields) const {
     for (const EvidencePart& part : evidence_parts) {
-      const auto cell = [own = field, kept_fields, &part](const NoteResult& result) {
-        const auto chosen = task::chosen_labels(own.of(result.probabilities), false);
-        return part.cell(find_evidence(result, own.first + chosen.front(), kept_fields)
+      const auto cell = [own = *this, kept_fields, &part](const NoteResult& result) {
+        const auto chosen = own.chosen(result);
+        if (chosen.empty()) return part.cell({});
+        return part.cell(find_evidence(result, own.field.first + chosen.front(), kept_fields)
                              .value_or(PlacedEvidence{}));
       };
       columns.push_back({name("evidence") + part.ending, part.schema, cell});
@@ -69,7 +79,7 @@ struct FieldColumns {
   void add_evidence_list(std::size_t kept_fields) const {
     const auto cell = [own = *this, kept_fields](const NoteResult& result) {
       Cell list = Cell::array();
-      for (const std::size_t i : task::chosen_labels(own.field.of(result.probabilities), true)) {
+      for (const std::size_t i : own.chosen(result)) {
         const auto found = find_evidence(result, own.field.first + i, kept_fields);
         Cell& entry = list.emplace_back(Cell{{"value", own.values[i]}});
         for (const EvidencePart& part : evidence_parts)
@@ -87,18 +97,24 @@ std::vector<LabelColumn> label_columns(const task::TaskConfig& task, bool has_th
                                        std::size_t kept_fields) {
   std::vector<LabelColumn> columns;
   const std::vector<task::LabelField> fields = label_fields(task);
-  const auto open_fields = [fields](const NoteResult& result) {
-    Cell names = Cell::array();
-    for (std::size_t i = 0; i < fields.size(); ++i) {
-      if (result.is_open(i)) names.push_back(fields[i].column());
-    }
-    return names;
+  const auto add_fields = [&](const char* name, bool (*is_listed)(const NoteResult&, std::size_t)) {
+    const auto cell = [fields, is_listed](const NoteResult& result) {
+      Cell names = Cell::array();
+      for (std::size_t i = 0; i < fields.size(); ++i) {
+        if (is_listed(result, i)) names.push_back(fields[i].column());
+      }
+      return names;
+    };
+    if (has_thresholds) columns.push_back({name, api_texts, cell});
   };
-  if (has_thresholds) columns.push_back({"review", api_texts, open_fields});
+  add_fields("review", [](const NoteResult& one, std::size_t i) { return one.is_open(i); });
+  add_fields("reviewed",
+             [](const NoteResult& one, std::size_t i) { return one.reviewed.contains(i); });
   for (std::size_t i = 0; i < fields.size(); ++i) {
-    const FieldColumns own{fields[i], task::values_of_field(task.labels, fields[i].name), columns};
+    const FieldColumns own{fields[i], i, task::values_of_field(task.labels, fields[i].name),
+                           columns};
     const bool is_wide = is_too_wide(task, fields[i]);
-    if (has_thresholds || is_wide) own.add_likeliest(i, is_wide);
+    if (has_thresholds || is_wide) own.add_likeliest(is_wide);
     if (!task.matches_names()) continue;
     fields[i].multi_label ? own.add_evidence_list(kept_fields) : own.add_evidence(kept_fields);
   }

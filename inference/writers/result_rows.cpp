@@ -46,7 +46,8 @@ Cells ResultRows::label_row(Cells cells, const NoteResult& result,
     for (const LabelProbability& one : labels) {
       if (one.label.starts_with(field.prefix())) chosen.push_back(field.value_of(one.label));
     }
-    cells.push_back(result.is_open(index++) ? Cell{} : field.multi_label ? chosen : chosen.front());
+    const bool is_blank = result.is_open(index++) || (chosen.empty() && !field.multi_label);
+    cells.push_back(is_blank ? Cell{} : field.multi_label ? chosen : chosen.front());
   }
   for (const LabelColumn& column : of_labels_) cells.push_back(column.cell(result));
   for (const std::size_t i : shown_labels_) cells.emplace_back(as_in_table(probabilities[i]));

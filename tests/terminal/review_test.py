@@ -113,6 +113,9 @@ class Review(ProgramTest):
         self.assertEqual([task["data"]["patient_id"] for task in self.tasks()], left)
         self.assertEqual(len(ElementTree.parse(self.folder / "tasks.json.xml").findall("Choices")), 2)
         self.annotate(self.truth)
+        self.assertEqual([(row["p_stage"], row["review"], row["reviewed"])
+                          for row in self.rows("--accuracy", "0.95", "--sampling-rate", "0")],
+                         [(row["p_stage"] or self.truth[row["patient"]]["p_stage"], [], row["review"]) for row in rows])
         self.assertEqual(json.loads(self.succeed(*EVAL, "--json"))["in_use"], [])
         self.succeed("review", "--run", "study", "-o", "labels/reviews.csv")
         self.assertEqual([(row["patient"], row["site"], row["p_stage"])

@@ -121,7 +121,7 @@ class Review {
       one && element("span", { class: "soft" }, element("kbd", {}, "j"), " ", element("kbd", {}, "k"), " Other field"));
     const status = element("p", { role: "status" }, `${whole(reviewed)} reviewed, ${whole(waiting)} waiting. `,
       element("a", { href: reviewPath(this.run, "/table"), download: true }, "Download the labels"));
-    if (!one?.fields.length) return fill(this.view, status, paragraph(one ? "This case needs no review any more." : "No case is waiting."), this.failures, steps);
+    if (!one?.fields.length) return fill(this.view, status, paragraph(one ? "This case needs no review any more." : "No case is waiting. Classify the notes again to get a table with these answers."), this.failures, steps);
     const evidence = (i) => this.asked.likeliest.filter(({ note, begin, end }) => note === i && end > begin).map(({ value, begin, end }) => ({ kind: value, begin, end }));
     const notes = element("div", { class: "notes", tabindex: "0", role: "region", "aria-label": "Notes" }, one.notes.map(({ note, text }, i) =>
       [element("h3", { class: "user-text" }, `Note ${note}`), markedText(text, evidence(i), this.asked.likeliest.map(({ value }) => value))]));
