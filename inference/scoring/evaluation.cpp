@@ -77,9 +77,11 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   std::shared_ptr<ModelSession>& session = models.session;
   for (const EvaluatedModel& model : plan.models) {
     session.reset();
+    std::string title = model.title.empty() ? model.name : model.title;
     if (model.options.adapter.empty() && plan.models.size() > 1) {
       HIPPOCRYPT_TRY(session, ModelSession::untrained_encoder(model.options, model.task));
-      has_untrained_head = session != nullptr;
+      has_untrained_head = session != nullptr && plan.task.terms->empty();
+      if (has_untrained_head) title = plan.task.matches_names() ? "names alone" : "untrained head";
     }
     if (!session) {
       HIPPOCRYPT_TRY(session, open(model.options));
@@ -90,7 +92,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
     const task::TaskConfig& own = has_head ? session->task() : model.task;
     HIPPOCRYPT_TRY(auto asked,
                    answering->question(*session, own, plan.scored.notes, input.request));
-    progress.begin(model.name, asked.documents.size());
+    progress.begin(title, asked.documents.size());
     HIPPOCRYPT_TRY_VOID(answer_question(models, asked, progress, stop));
     progress.end(
         fmt::format("{} notes", documents_of_notes(asked.documents, asked.request.task).size()));
@@ -99,24 +101,20 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
       HIPPOCRYPT_TRY_VOID(write_errors(options, plan, models, asked, examples, stop));
       HIPPOCRYPT_TRY(trade, trade_of_model(options, plan, models, asked, progress, stop));
     }
-    input.models.emplace_back(std::move(asked)).name = model.name;
+    input.models.emplace_back(std::move(asked)).name = title;
   }
   HIPPOCRYPT_TRY(task::Report out, task.report(input));
   for (std::size_t i = 0; i < plan.models.size(); ++i) {
-    const std::string& name = plan.models[i].json_name;
-    if (name.empty()) continue;
-    out.json["models"][i]["model"] = name;
+    if (input.models[i].name == plan.models[i].name) continue;
+    const nlohmann::ordered_json names{{"model", plan.models[i].name},
+                                       {"title", input.models[i].name}};
+    out.json["models"][i].update(names);
     if (!out.json.contains("fields")) continue;
-    for (auto& field : out.json["fields"]) field["models"][i]["model"] = name;
+    for (auto& field : out.json["fields"]) field["models"][i].update(names);
   }
   out.json["scored"] = plan.scored.are_heldout ? "heldout" : "all";
   out.json["notes_passed_over"] = plan.scored.passed_over;
-  if (has_untrained_head && plan.task.terms->empty()) {
-    out.json["untrained_base"] = true;
-    out.text +=
-        "The base model is scored with an untrained head, which answers every note alike; to score "
-        "a head of its own, give only --model\n";
-  }
+  if (has_untrained_head) out.json["untrained_base"] = true;
   out.text += plan.scored.remarks + trade.text;
   if (trade.json.is_object()) out.json.update(trade.json);
   if (input.table) {

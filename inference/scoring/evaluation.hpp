@@ -34,7 +34,7 @@ struct EvaluatedModel {
   std::string name;
   ModelOptions options;
   task::TaskConfig task = {};  ///< its own, or for the base model that of the adapters
-  std::string json_name = {};  ///< replaces `name` in JSON, where scripts rely on it
+  std::string title = {};      ///< replaces `name` except in JSON, where scripts rely on that
 };
 
 struct EvaluationPlan {

@@ -1,7 +1,5 @@
 // Decides which models an evaluation compares, and on which notes.
 
-#include <utility>
-
 #include <fmt/format.h>
 
 #include "base/file.hpp"
@@ -55,7 +53,7 @@ Status add_evaluated_run(const EvaluationOptions& options, ModelOptions& base,
   if (base.model.empty() && !with_base_model(recorded)) base.model = config.model.path.string();
   add_evaluated_adapter("federated", (folder / "adapter").string(), base, plan);
   if (config.hospitals.size() == 1 && invocation_of_run(folder))  // `join` records none.
-    plan.models.back().json_name = std::exchange(plan.models.back().name, "fine-tuned");
+    plan.models.back().title = config.privacy.is_internal ? "own model" : "trained model";
   for (const auto& hospital : config.hospitals) {
     const auto alone = folder / "alone" / hospital.name / "adapter";
     if (is_there(alone))

@@ -33,11 +33,15 @@ Comparison comparison_in(const nlohmann::json& value) {
   return comparison;
 }
 
+std::string title_of_model(const nlohmann::json& model) {
+  return model.at(model.contains("title") ? "title" : "model");
+}
+
 FactResults fact_results_in(const nlohmann::json& value) {
   FactResults results{value.at("notes"), value.at("patients"), {}, value.value("threshold", 0.0)};
   for (const auto& model : value.at("models")) {
     const auto& strict = model.at("all").at("strict");
-    results.adapters.push_back({model.at("model"), strict.at("f1"), strict.at("f1_low"),
+    results.adapters.push_back({title_of_model(model), strict.at("f1"), strict.at("f1_low"),
                                 strict.at("f1_high"), model.at("all").at("lenient").at("f1")});
   }
   return results;
@@ -57,7 +61,7 @@ LabelResults label_results_in(const nlohmann::json& value) {
       if (one.is_null()) return {};
       return LabelEstimate{one.at("value"), one.at("low"), one.at("high")};
     };
-    results.adapters.push_back({model.at("model"), estimate("accuracy"), estimate("macro_f1"),
+    results.adapters.push_back({title_of_model(model), estimate("accuracy"), estimate("macro_f1"),
                                 estimate("auroc"), estimate("calibration_error"),
                                 estimate("micro_f1"), estimate("precision_at_5")});
   };

@@ -73,6 +73,7 @@ class LabelNames(ProgramTest):
         self.succeed("train", "study.toml")
         rows = self.rows("--run", "study")
         self.check_answers(rows)
+        self.assertRegex(self.succeed("eval", "classification", "--run", "study"), "names alone +own model")
         adapter = self.folder / "runs/study/adapter"
         twin = runpy.run_path(str(adapter / "labels.py"))["Classifier"]()
         for row, phone, note in zip(rows, self.notes[::2], self.notes[1::2], strict=True):

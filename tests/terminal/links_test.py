@@ -74,7 +74,7 @@ class LinksTest(ProgramTest):
         self.assertIn("route", self.refusal("eval", "extraction", "--run=run", "--link=route:drug"))
         self.assertIn("--dtype f32", self.refusal("merge", "--adapter=run", "--output=short", "--dtype=bf16"))
         self.assertEqual(json.loads(stored.read_text())["models"][-1]["model"], "federated")
-        self.assertRegex(self.succeed("eval", "extraction", "--run=run"), r"(?m)^fine-tuned ")
+        self.assertRegex(self.succeed("eval", "extraction", "--run=run"), r"(?m)^trained model ")
         self.check_that_the_rule_is_scored_where_it_is_right()
         self.check_errors_and_crowded_outputs()
         self.assertIn("link_dosage=5 mg", self.succeed("extract", "new.csv", "--run=run", "--format=omop"))

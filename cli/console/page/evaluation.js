@@ -77,6 +77,6 @@ export const scoresView = (scores, filter) => [
   paragraph(`${scores.untrained_base ? "The model was" : "The base model and the fine-tuned one were"} scored on ${scoredUnits(scores)} of ${whole(scores.patients)} ${scores.scored === "heldout" ? "held-out " : ""}patients.`),
   scores.scored === "all" && hint("Notes that the model was trained on flatter it."),
   Object.entries(leftOut).map(([key, what]) => scores[key] > 0 && warning(`${whole(scores[key])} ${what} are left out.`)),
-  (scores.fields ? fieldScores : scores.labels ? labelScores : factScores)(scores, filter), tradeView(scores.trade), element("h2", {}, "Errors of the fine-tuned model"),
+  (scores.fields ? fieldScores : scores.labels ? labelScores : factScores)(scores, filter), tradeView(scores.trade), element("h2", {}, "Errors of the trained model"),
   row(Object.entries(scores.errors ?? {}).sort(([, a], [, b]) => b - a)
     .map(([error, count]) => button(`${error}: ${whole(count)}`, () => filter({ "is.kind": "", "is.expected": "", "is.predicted": "", "is.error": error }))))];
