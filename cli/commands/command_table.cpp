@@ -83,7 +83,7 @@ void accept_shipped(CLI::App& app) {
   constexpr std::array inputs = {"--model", "model", "--data", "--notes", "notes", "input"};
   for (CLI::Option* option : app.get_options()) {
     const std::string name = option->get_name();
-    if (name == "config") {
+    if (name == "config" && app.get_name() != "train") {  // It looks for a run of that name first.
       option->transform(own_or_example);
     } else if (std::find(inputs.begin(), inputs.end(), name) != inputs.end()) {
       option->transform(own_or_shipped);

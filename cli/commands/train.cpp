@@ -166,7 +166,9 @@ Status run_train(const TrainFlags& flags) {
                    study.error().detail + "; no such file or example configuration exists either"};
     }
   }
-  HIPPOCRYPT_TRY(const StoredResult result, train_with(flags));
+  TrainFlags of_file = flags;
+  of_file.run.config = own_or_example(flags.run.config);
+  HIPPOCRYPT_TRY(const StoredResult result, train_with(of_file));
   flags.run.json ? print_result(result_json(result)) : print_training(result, flags.run.verbose);
   return {};
 }
