@@ -6,6 +6,7 @@
 #include "federation/adapter/statement_json.hpp"
 #include "federation/client/state/first_adapter.hpp"
 #include "privacy/statement/wording.hpp"
+#include "records/runs/invocation.hpp"
 #include "records/runs/own_model.hpp"
 #include "records/runs/verdict.hpp"
 
@@ -71,6 +72,21 @@ Json run_outcome(const std::filesystem::path& folder) {
     outcome["planned_collusion_epsilon"] = outcome["model_collusion_epsilon"] =
         stated.at("collusion_epsilon");
   return outcome;
+}
+
+Json RunInputs::of(const std::filesystem::path& folder, const std::string& started) {
+  const std::lock_guard lock{mutex_};
+  Json& known = known_[folder.string() + started];
+  if (!known.is_null()) return known;
+  const Json base = field_in(stored_json(folder / "adapter_record.json"), "base_model");
+  const std::string name = text_in(base, "name");
+  known = {{"base_model", name.empty() ? text_in(base, "path") : name},
+           {"note_files", Json::array()}};
+  if (const auto config = app::config_with_notes_of(folder)) {
+    for (const auto& hospital : config->hospitals)
+      if (!hospital.notes.empty()) known["note_files"].push_back(hospital.notes.string());
+  }
+  return known;
 }
 
 }  // namespace hippocrypt::cli

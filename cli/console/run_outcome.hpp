@@ -2,6 +2,10 @@
 // Internal to cli/console: what a finished run has achieved.
 
 #include <filesystem>
+#include <map>
+#include <mutex>
+#include <string>
+
 #include "cli/console/json_fields.hpp"
 
 namespace hippocrypt::cli {
@@ -18,5 +22,16 @@ bool run_has_assertions(const std::filesystem::path& folder);
 /// `study_result` privately on those of all hospitals. Each is null or has {sentence, measure,
 /// before, after}.
 Json run_outcome(const std::filesystem::path& folder);
+
+/// Remembers what each run was trained on, because loading its settings is slow. Thread-safe.
+class RunInputs {
+ public:
+  /// Returns {base_model, note_files}. `started` tells apart runs that have had the same folder.
+  Json of(const std::filesystem::path& folder, const std::string& started);
+
+ private:
+  std::mutex mutex_;
+  std::map<std::string, Json> known_;
+};
 
 }  // namespace hippocrypt::cli

@@ -44,14 +44,17 @@ Status follow(net::HttpCall& call, Workplace& workplace) {
   return {};
 }
 
-Result<Json> list(const net::HttpCall& call, const Workplace& workplace) {
+Result<Json> list(const net::HttpCall& call, const Workplace& workplace, RunInputs& inputs) {
   Json all = Json::array();
   for (const auto& place : workplace.run_places()) {
     HIPPOCRYPT_TRY(Json listed, json_of({"runs", "--runs=" + place.string()}, call.exchange));
     for (Json& run : listed["runs"]) {
       const auto folder = workplace.folder_of(text_in(run, "run"));
       if (folder ? *folder != place / text_in(run, "run") : place != workplace.runs()) continue;
-      if (folder) run.update(run_outcome(*folder));
+      if (folder) {
+        run.update(run_outcome(*folder));
+        run.update(inputs.of(*folder, text_in(run, "started")));
+      }
       all.push_back(std::move(run));
     }
   }
@@ -117,7 +120,9 @@ Result<Json> own_model(const net::HttpCall& call, const Json& body, Workplace& w
 
 void add_run_routes(net::HttpRouter& router, Workplace& workplace) {
   add_json(router, "GET", "/api/runs",
-           [&](const auto& call, const Json&) { return list(call, workplace); });
+           [&, inputs = std::make_shared<RunInputs>()](const auto& call, const Json&) {
+             return list(call, workplace, *inputs);
+           });
   add_json(router, "GET", "/api/runs/*",
            [&](const auto& call, const Json&) { return workplace.look(call.names.front()); });
   add_route(router, "GET", "/api/runs/*/live", [&](auto& call) { return follow(call, workplace); });

@@ -109,9 +109,11 @@ std::string loss_section(const ReportData& data) {
   if (!heldout.series.empty())
     figures += html_figure("Held-out loss by round", line_chart(heldout));
   figures += html_figure("Held-out loss before and after", before_and_after(data));
-  figures += html_figure("Epsilon spent", epsilon_chart(data)) + collusion_figure(data);
+  const bool has_noise = federation::is_private(data.record) || data.record.rounds_planned == 0;
+  if (has_noise)
+    figures += html_figure("Epsilon spent", epsilon_chart(data)) + collusion_figure(data);
   return html_section(
-      "Loss and epsilon",
+      has_noise ? "Loss and epsilon" : "Loss",
       html_figures(figures) + html_paragraph("Held-out loss is measured by each hospital on its "
                                              "own patients that no training step saw."));
 }

@@ -64,6 +64,8 @@ class RegistryTest(unittest.TestCase):
         browser.see("C18")
         check_screen(browser, "note-evidence")
         self.assertEqual(browser.texts("mark"), ["A tumour of the colon."])
+        browser.go("#/")
+        self.assertRegex(browser.see("no encoder"), r"no encoder\s+labelled\.csv")
 
     def join_the_registry(self) -> None:
         browser = self.browser

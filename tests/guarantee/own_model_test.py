@@ -43,6 +43,8 @@ class OwnModelTest(FrontEndTest):
         self.assertEqual(self.read("runs/inside/adapter/privacy_statement.json")["status"], "not_private")
         card = (self.folder / "runs/inside/adapter/README.md").read_text()
         self.assertIn("as confidential as the notes", " ".join(card.split()))
+        self.assertNotIn("Epsilon spent against", self.succeed("report", "inside", "-o", "-"))
+        self.assertIn("Epsilon spent against", self.succeed("report", "anna", "-o", "-"))
         self.assertIn("without noise", self.refusal("train", "anna.toml", "--set", "adapter.start=runs/inside"))
         self.assertIn("either public or", self.refusal("train", "anna.toml", "--internal", "--public"))
         self.assertIn("internal", self.refusal("simulate", "anna.toml", "--set", "privacy.internal=true"))
@@ -66,6 +68,7 @@ class OwnModelTest(FrontEndTest):
         file = next(self.folder.glob("**/study-own/own_model.json"))
         self.assertEqual(file.stat().st_mode & 0o77, 0)
         study, alone, own = json.loads(file.read_text())["models"]
+        self.assertRegex(self.succeed("eval", "extraction", "--run", file.parent), r"(?m)^untrained head .*\nown model ")
         for other in (study, alone):
             self.assertAlmostEqual(other["gain"], own["value"] - other["value"])
         runs = json.loads((file.parent / "adapter/privacy_statement.json").read_text())["runs"]
@@ -75,6 +78,8 @@ class OwnModelTest(FrontEndTest):
         self.write_study("st-anna", "riverside")
         self.finish("simulate", "federation.toml", "--set", "privacy.ledger=run")
         self.assertIn("--hospital: st-anna or riverside", self.refusal("train", "--internal", "study"))
+        (self.folder / "runs/first_run").symlink_to("study")  # An example has that name too.
+        self.assertIn("--hospital: st-anna or riverside", self.refusal("train", "--internal", "first_run"))
         self.assertRegex(self.refusal("train", "--internal", "stduy"), "no run 'stduy'.*no such file")
         shutil.copy(SOURCE / "tests/guarantee/own_model_1.json", self.folder / "runs/study/own_model.json")
         self.finish("report", "study")

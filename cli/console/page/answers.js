@@ -8,8 +8,10 @@ const heading = (text) => element("h2", {}, text);
 const figure = (text, css = "") => element("p", { class: `figure ${css}` }, text);
 
 export const resultOf = (run) => run.study_result ?? run.result;
-const spentText = ({ epsilon_text: epsilon, budget }) => `${epsilon ?? "unlimited"} of ${budget ?? "unlimited"}`;
-export const accountText = (account) => spentText(account) + ifAllCollude(account.collusion_epsilon_text);
+export function accountText({ epsilon_text: epsilon, budget, collusion_epsilon_text: second }) {
+  if (!epsilon) return "no noise";
+  return `${epsilon}${typeof budget === "number" ? ` of ${budget}` : ", without a budget"}${ifAllCollude(second)}`;
+}
 
 /** These measures are shares. Their names are stored with a run, and do not change. */
 const shareMeasures = ["strict F1", "macro F1", "micro F1", "mean F1"];

@@ -1,8 +1,8 @@
 // One run, live. What changes every second comes as events; the charts are the report's, drawn again when a round has
 // ended.
 
-import { benefitAnswer, costAnswer, nextAnswer, ownModelView, progressAnswer } from "./answers.js";
-import { action, badge, busy, confirmed, duration, element, fold, hint, ifAllCollude, moment, named, newTab, number, part, problem, row, table, warning } from "./elements.js";
+import { accountText, benefitAnswer, costAnswer, nextAnswer, ownModelView, progressAnswer } from "./answers.js";
+import { action, badge, busy, confirmed, duration, element, fold, hint, moment, named, newTab, number, part, problem, row, table, warning } from "./elements.js";
 import { Report } from "./run_report.js";
 import { get, remove, runPath } from "./server.js";
 
@@ -15,7 +15,7 @@ const mostListed = 30;
 function spent(hospital) {
   if (hospital.epsilon === null) return ["known to the hospital only", ""];
   const isEndless = typeof hospital.budget !== "number" || typeof hospital.epsilon !== "number";
-  const text = `${hospital.epsilon_text ?? "unlimited"} of ${hospital.budget ?? "unlimited"}${ifAllCollude(hospital.collusion_epsilon_text)}`;
+  const text = accountText(hospital);
   if (isEndless) return [text, ""];
   return [text, element("progress", { max: hospital.budget, value: Math.min(hospital.epsilon, hospital.budget), "aria-label": "Part of the budget that is spent" })];
 }

@@ -12,10 +12,11 @@ export class Report {
   }
   /** There is something new to show. */
   refresh(state) {
-    const stamp = `${state.rounds} ${state.status} ${state.verdict}`;
+    const stamp = `${state.rounds} ${state.status} ${state.verdict} ${state.own_model?.heading}`;
     if (stamp === this.stamp) return;
     this.stamp = stamp;
     this.isOver = state.status !== "running";
+    this.shownAbove = state.own_model?.heading;
     if (!this.isBusy) this.plan();
   }
   plan() {
@@ -46,6 +47,7 @@ export class Report {
     const open = new Set([...this.place.querySelectorAll("details[open] summary")].map((one) => one.textContent));
     for (const one of page.querySelectorAll("details")) one.open = open.has(one.querySelector("summary").textContent);
     for (const one of page.querySelectorAll(".scroll")) one.tabIndex = 0;
-    this.place.replaceChildren(...page.querySelectorAll("main > section"));
+    const isNew = (section) => !this.shownAbove || section.querySelector("h2")?.textContent !== this.shownAbove;
+    this.place.replaceChildren(...[...page.querySelectorAll("main > section")].filter(isNew));
   }
 }

@@ -4,15 +4,25 @@ import { accountText, changeText, resultOf } from "./answers.js";
 import { action, badge, button, checkbox, choice, element, link, moment, pageOf, part, polling, row, table } from "./elements.js";
 import { get, post } from "./server.js";
 
-const columns = [{ name: "Run", css: "name" }, { name: "Status" }, { name: "Measure" }, { name: "Before and after", css: "number" },
-  { name: "Privacy of the model", css: "number" }, { name: "Budget spent", css: "number" }, { name: "Rounds", css: "number" }, { name: "Started" }];
+const columns = [{ name: "Run", css: "name" }, { name: "Status" }, { name: "Model" }, { name: "Notes" }, { name: "Result" },
+  { name: "Privacy of the model" }, { name: "Budget spent" }, { name: "Started" }];
+
+/** Shows the last part of the first path, and all of them on hover. */
+function fileNames(paths) {
+  if (!paths[0]) return "-";
+  const more = paths.length > 1 ? ` and ${paths.length - 1} more` : "";
+  return element("span", { class: "user-text", title: paths.join("\n") }, paths[0].split("/").filter(Boolean).at(-1) + more);
+}
+
+const statusCell = ({ status, rounds, rounds_planned: planned }) =>
+  element("span", {}, badge(status), status !== "finished" && planned > 0 && ` ${rounds}/${planned}`);
 
 function runRow(run, box) {
   const result = resultOf(run);
-  return [choice(box, element("a", { href: pageOf("runs", run.run), class: "user-text" }, run.run)), badge(run.status),
-    result?.measure ?? "-", result ? changeText(result) : "-", run.privacy_figure || "-",
-    run.worst_account ? accountText(run.worst_account) : "-",
-    run.rounds_planned ? `${run.rounds}/${run.rounds_planned}` : "-", run.started ? moment(Date.parse(run.started) / 1000) : "-"];
+  return [choice(box, element("a", { href: pageOf("runs", run.run), class: "user-text" }, run.run)), statusCell(run),
+    run.base_model === "none" ? "no encoder" : fileNames([run.base_model]), fileNames(run.note_files ?? []),
+    result ? `${result.measure} ${changeText(result)}` : "-", run.privacy_figure || "-",
+    run.worst_account?.epsilon_text ? accountText(run.worst_account) : "-", run.started ? moment(Date.parse(run.started) / 1000) : "-"];
 }
 
 function welcome(start) {
@@ -39,7 +49,7 @@ export function showRuns(content) {
     const runs = (await get("/api/runs")).runs.sort((a, b) => (b.started ?? "").localeCompare(a.started ?? ""));
     list.draw(runs, () => (runs.length === 0 ? welcome(start) : [
       row(link("New training run", "#/new", { class: "button main" }), compare, start),
-      table(columns, runs.map((run) => runRow(run, box(run))), { class: "hospitals", "aria-label": "Training runs" })]));
+      table(columns, runs.map((run) => runRow(run, box(run))), { class: "hospitals runs", "aria-label": "Training runs" })]));
   };
   content.append(element("h1", {}, "Training runs"), failures, polling(refresh, 3000), list.place);
 }
