@@ -118,8 +118,8 @@ std::vector<Notice> Triage::describe(bool by_case) const {
                           name, target, known)));
   }
   if (answered.empty()) return notices;
-  notices.push_back(Notice::info(
-      "thresholds", fmt::format("thresholds for {}: {}", target, fmt::join(answered, ", "))));
+  notices.push_back(Notice::info("thresholds", fmt::format("confidence thresholds for {}: {}",
+                                                           target, fmt::join(answered, ", "))));
   return notices;
 }
 

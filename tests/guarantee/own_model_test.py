@@ -68,7 +68,7 @@ class OwnModelTest(FrontEndTest):
         file = next(self.folder.glob("**/study-own/own_model.json"))
         self.assertEqual(file.stat().st_mode & 0o77, 0)
         study, alone, own = json.loads(file.read_text())["models"]
-        self.assertRegex(self.succeed("eval", "extraction", "--run", file.parent), r"(?m)^untrained head .*\nown model ")
+        self.assertRegex(self.succeed("eval", "extraction", "--run", file.parent), r"\nuntrained head .*\nown model ")
         for other in (study, alone):
             self.assertAlmostEqual(other["gain"], own["value"] - other["value"])
         runs = json.loads((file.parent / "adapter/privacy_statement.json").read_text())["runs"]

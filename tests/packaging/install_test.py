@@ -29,6 +29,9 @@ class Install(Scratch):
         text = output_of(PREFIX / "bin/hippocrypt", "simulate", "three_hospitals", *ONE_STEP, folder=user)
         self.assertIn("outcome: finished", text)
         self.assertTrue((user / "runs/three_hospitals/adapter/adapter_model.safetensors").is_file())
+        self.assertIn("are joined on patient_id", output_of(
+            PREFIX / "bin/hippocrypt", "notes", "check", "data/registry/reports.csv.gz",
+            "--label-file", "data/registry/registry.csv", "--label", "site", folder=user))
         for program in ("hippocrypt-server", "hippocrypt-aggregator"):
             self.assertIn("hippocrypt ", output_of(PREFIX / "bin" / program, "--version"))
         for unit in (PREFIX / "lib/systemd/system").glob("*.service"):
@@ -131,7 +134,7 @@ class Library(Scratch):
                   *(f"{header.stem}.cpp" for header in headers), folder=self.folder)
 
     def test_the_library_exports_the_api_and_nothing_else(self) -> None:
-        library = PREFIX / "lib/libhippocrypt.so.0.2"
+        library = PREFIX / "lib/libhippocrypt.so.0.3"
         text = "".join(header.read_text(encoding="utf-8") for header in (PREFIX / "include/hippocrypt").iterdir())
         functions = set(re.findall(r"^[\w\[][^(=\n]*[ *&](\w+)\(", text, re.M)) - {"get"}  # It is a template.
         classes = set(re.findall(r"^(?:class|struct) (\w+) \{", text, re.M))
