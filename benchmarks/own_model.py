@@ -18,8 +18,7 @@ from results_corpora import Note, deal, part, read_corpus, read_lines
 MODEL = "sentence-transformers/all-MiniLM-L6-v2"
 SOURCES = ("abstracts", "criteria", "drug-labels", "reviews", "trials")
 TASKS = {"phee": ("--kinds", "age", "disorder", "dose", "drug", "effect", "route"),
-         "sources": ("--kinds", "condition"),
-         "abstracts": ("--labels", "1", "2", "3", "4", "5", "--set=training.recipe=3")}
+         "sources": ("--kinds", "condition")}
 MODELS = ("study", "alone", "own")
 WATCHED_NOTES = 4  # A run scores its held-out notes after every round, so it gets only a few.
 
@@ -38,8 +37,7 @@ class Study:
 STUDIES = {"phee-twenty": Study("PHEE, twenty of 50", "phee", 20, 50),
            "phee-ten": Study("PHEE, ten of 290", "phee", 10, 290),
            "phee-three": Study("PHEE, three of 966, own noise", "phee", 3, 966, "own"),
-           "sources": Study("five sources, 200 each", "sources", 5, 200),
-           "abstracts": Study("abstracts, twenty of 50 (macro F1)", "abstracts", 20, 50)}
+           "sources": Study("five sources, 200 each", "sources", 5, 200)}
 
 
 @dataclasses.dataclass
@@ -92,13 +90,12 @@ class Measurement:
 
     def score(self, run: str, test: int = 0) -> float:
         kept = self.file(f"runs/{run}/test{test}.json")
-        classifies = self.study.corpus == "abstracts"
         if not kept.exists():
             kept.write_text(self.program.run(
-                "eval", "classification" if classifies else "extraction", "--no-base", "--json", "--adapter",
+                "eval", "extraction", "--no-base", "--json", "--adapter",
                 self.file(f"runs/{run}/adapter"), "--data", self.file(f"test{test}.jsonl")).output)
         model = json.loads(kept.read_text())["models"][-1]
-        return 100 * float(model["macro_f1"]["value"] if classifies else model["all"]["strict"]["f1"])
+        return 100 * float(model["all"]["strict"]["f1"])
 
     def hospital(self, index: int) -> Scores:
         """Returns each model's score on the hospital's kind of notes, followed by the other kinds."""

@@ -209,8 +209,7 @@ class Benchmark:
         names = [row["condition_name"] for row in read_rows(self.corpora / "medical-abstracts/medical_tc_labels.csv")]
         answers = ("--notes", notes, "--labels", "1,2,3,4,5", "--label-names", ",".join(names), "--patients",
                    1700 if held else 2300)
-        for title, name, more in (("recipe 3", "third", (*ENCODER, "--set", "training.recipe=3")),
-                                  ("recipe 4", "fourth", ENCODER), ("`quick`", "quick", QUICK)):
+        for title, name, more in (("MiniLM", "fourth", ENCODER), ("`quick`", "quick", QUICK)):
             print_row(f"abstracts, {title}, macro F1", [self.median("macro_f1", f"abstracts-{name}", *answers, *more)])
 
 

@@ -18,28 +18,14 @@ from local_runs import ROOT, Program
 from results_runs import BERT, MULTILINGUAL, Figures, Row, Trial
 
 FACTS = ("strict F1", "precision", "recall", "minutes", "memory, GB")
-LABELS = ("macro F1", "accuracy", "calibration error", "minutes")
 QUICK = Row("phee-quick", "MiniLM, `quick`", effort="quick", hospitals=3)
 SHARED = ("privacy.noise=shared",)
-
-
-def small_hospitals(corpus: str, title: str, patients: int) -> list[Row]:
-    def row(name: str, text: str) -> Row:
-        return Row(f"small-{corpus}-{name}", text, corpus, hospitals=20, patients=patients)
-
-    return [dataclasses.replace(row("alone", f"{title}: one alone, with noise"), alone=0),
-            row("own", "… own noise"),
-            dataclasses.replace(row("shared", "… **shared noise**"), settings=SHARED),
-            dataclasses.replace(row("pooled", "… all notes in one place"), pooled=True)]
-
 
 # Each heading of the page has its columns and rows.
 TABLES: dict[str, tuple[tuple[str, ...], list[Row]]] = {
     "Drugs and their effects: PHEE": ((*FACTS, "calibration error"), [
         QUICK,
         Row("phee-standard", "MiniLM", hospitals=3, calibration=True),
-        Row("phee-ten", "… ten hospitals of 290, shared noise", hospitals=10, patients=290, settings=SHARED,
-            calibration=True),
         Row("phee-bert", "**BERT-base**", model=BERT, hospitals=3),
         Row("phee-bert-thorough", "… `thorough`", model=BERT, hospitals=3, effort="thorough"),
         Row("phee-bert-epsilon-3", "… epsilon 3", model=BERT, hospitals=3, epsilon="3"),
@@ -48,10 +34,10 @@ TABLES: dict[str, tuple[tuple[str, ...], list[Row]]] = {
     "A kind that one hospital annotates": (("F1 of effect", "strict F1"), [
         Row("effect-alone", "that hospital alone, with noise", hospitals=3, alone=0),
         Row("effect-together", "all three", hospitals=3, own_kind="effect")]),
-    "Twenty small hospitals": (("strict F1", "minutes"), small_hospitals("phee", "PHEE", 50)),
-    "Twenty small hospitals that classify": (("macro F1", "accuracy", "minutes"), [
-        *small_hospitals("abstracts", "abstracts", 50),
-        *small_hospitals("tcga-stage", "T stage", 30)]),
+    "Twenty small hospitals": (("strict F1", "minutes"), [
+        Row("small-phee-alone", "one alone, with noise", hospitals=20, patients=50, alone=0),
+        Row("small-phee-own", "all, each with its own noise", hospitals=20, patients=50),
+        Row("small-phee-pooled", "all notes in one place, with noise", hospitals=20, patients=50, pooled=True)]),
     "Ten and a hundred hospitals": (("minutes", "memory, GB"), [
         Row(f"many-{count}", f"{count} hospitals", hospitals=count, patients=28, settings=SHARED)
         for count in (10, 100)]),
@@ -59,12 +45,6 @@ TABLES: dict[str, tuple[tuple[str, ...], list[Row]]] = {
         Row("ncbi-quick", "MiniLM, `quick`", "ncbi", effort="quick"),
         Row("ncbi-standard", "MiniLM", "ncbi"),
         Row("ncbi-abstracts", "… with an abstract as the unit", "ncbi-abstracts")]),
-    "Classification": (LABELS, [
-        Row("abstracts", "abstracts, epsilon 8", "abstracts"),
-        Row("abstracts-tfidf", "… TF-IDF, no noise", "abstracts", peer="tfidf"),
-        Row("tcga", "TCGA, epsilon 8", "tcga"),
-        Row("tcga-open", "… no noise", "tcga", epsilon="inf"),
-        Row("tcga-tfidf", "… TF-IDF, no noise", "tcga", peer="tfidf")]),
     "Assertion: NegEx and NUBes": (("F1 of absent", "precision", "recall", "F1 of possible", "minutes"), [
         Row("negex", "NegEx, epsilon 8", "negex"),
         Row("negex-three", "… three hospitals", "negex", hospitals=3),
@@ -81,7 +61,6 @@ TABLES: dict[str, tuple[tuple[str, ...], list[Row]]] = {
         Row("ncbi-open", "NCBI, no noise", "ncbi", epsilon="inf"),
         Row("ncbi-peft", "… PEFT", "ncbi", peer="peft")]),
     "Behind a blind server": (("strict F1", "minutes", "memory, GB", "traffic, GB"), [
-        dataclasses.replace(QUICK, title="local"),
         dataclasses.replace(QUICK, name="phee-blind", title="blind server", blind=True)]),
     "Will it learn?": (FACTS[:1], [
         Row(f"learn-{patients}", f"{patients:,} patients", patients=patients)
@@ -104,12 +83,13 @@ def cell(runs: list[Figures], column: str, with_range: bool) -> str:
 
 def table(heading: str, kept: Path) -> str:
     columns, rows = TABLES[heading]
-    lines = [["run", *columns, "runs"], ["---"] * (len(columns) + 2)]
+    lines = [["run", *columns, "runs", "commit"], ["---"] * (len(columns) + 3)]
     for row in rows:
         runs = [json.loads(file.read_text()) for file in kept.glob(f"{row.name}/*/figures.json")]
         cells = [cell(runs, column, column == columns[0]) for column in columns]
         if runs:
-            lines.append([row.title, *cells, str(len(runs))])
+            commits = sorted({file.read_text() for file in kept.glob(f"{row.name}/*/commit")})
+            lines.append([row.title, *cells, str(len(runs)), ", ".join(commits)])
     return "".join(f"| {' | '.join(line)} |\n" for line in lines)
 
 
@@ -136,6 +116,7 @@ def measure_once(row: Row, seed: int, kept: Path, arguments: argparse.Namespace)
     folder.mkdir(parents=True)
     program = Program(arguments.program.absolute(), folder)
     figures = Trial(program, row, seed, arguments.corpora, arguments.heldout).run()
+    (folder / "commit").write_text("".join(re.findall(r"commit (\w+)", program.run("--version").output)))
     (folder / "figures.json").write_text(json.dumps(figures))
     summary = "; ".join(f"{name} {value:.2f}" for name, value in figures.items())
     print(f"{row.name}, seed {seed}: {summary}", file=sys.stderr)

@@ -54,16 +54,7 @@ def reading_flags(corpus: str, folder: Path, heldout: str) -> list[object]:
     brat = ["--patient", "file", "--heldout", heldout]
     if corpus == "phee":
         return [find(folder, "data/clean"), *brat, *(f"--kind={kind}" for kind in PHEE_KINDS)]
-    if corpus.startswith("ncbi"):
-        return [find(folder, "standoff"), *brat, *(f"--kind={kind}=disease" for kind in NCBI_KINDS)]
-    if heldout != "test":
-        raise SystemExit(f"{corpus} has no development split; choose other rows")
-    if corpus == "abstracts":
-        return [find(folder, "medical_tc_test.csv"), "--patient", "none"]
-    reports = [find(folder, "T14_test.csv"), "--patient", "patient_filename", "--patient-pattern", "^.{12}"]
-    if corpus == "tcga-stage":
-        return [*reports]
-    return [*reports, "--label-file", find(folder, "tcga_patient_to_cancer_type.csv")]
+    return [find(folder, "standoff"), *brat, *(f"--kind={kind}=disease" for kind in NCBI_KINDS)]
 
 
 def convert(program: Program, *flags: object) -> list[Note]:
@@ -90,17 +81,7 @@ def read_corpus(program: Program, corpus: str, folder: Path, heldout: str) -> li
         notes = list({text_of(note): note for note in notes}.values())
     if corpus == "ncbi":
         return [sentence for abstract in notes for sentence in sentences_of(abstract)]
-    if corpus == "abstracts":
-        return [note | {"note_id": str(row)} for row, note in enumerate(notes)]
     return notes
-
-
-def largest_sites(notes: list[Note], count: int) -> list[list[Note]]:
-    """Groups TCGA's training reports by the tissue source site in their barcode."""
-    sites: dict[str, list[Note]] = {}
-    for note in part(notes, "train"):
-        sites.setdefault(note["patient_id"].split("-")[1], []).append(note)
-    return sorted(sites.values(), key=len, reverse=True)[:count]
 
 
 def deal(notes: list[Note], hospitals: int, seed: int) -> list[list[Note]]:

@@ -16,9 +16,6 @@ import transformers
 from local_runs import write_notes
 from measured_run import keep_freed_memory
 from results_corpora import Note, part, read_lines, text_of
-from sklearn.feature_extraction.text import TfidfVectorizer
-from sklearn.linear_model import LogisticRegression
-from sklearn.model_selection import GridSearchCV
 
 IGNORED, BATCH, EPOCHS = -100, 16, 3
 PRIVATE_BATCH, PRIVATE_EPOCHS = 192, 5
@@ -123,30 +120,9 @@ class Tagger:
                 yield from self.facts(note, tags)
 
 
-class WordCounts:
-    """TF-IDF with logistic regression, whose settings are cross-validated on the training notes."""
-
-    def __init__(self, notes: list[Note]) -> None:
-        self.notes = notes
-        self.words = TfidfVectorizer(sublinear_tf=True, min_df=2)
-        self.search = GridSearchCV(LogisticRegression(max_iter=300), scoring="f1_macro", cv=3,
-                                   param_grid={"C": [0.3, 3, 30], "class_weight": [None, "balanced"]})
-
-    def train(self) -> None:
-        notes = part(self.notes, "train")
-        self.search.fit(self.words.fit_transform(note["text"] for note in notes),
-                        [note["labels"][0] for note in notes])
-
-    def predict(self) -> Iterator[Note]:
-        notes = part(self.notes, "heldout")
-        labels = self.search.predict(self.words.transform(note["text"] for note in notes))
-        for note, label in zip(notes, labels, strict=True):
-            yield {"patient": note.get("patient_id"), "note": note["note_id"], "label": label}
-
-
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("peer", choices=["peft", "opacus", "tfidf"])
+    parser.add_argument("peer", choices=["peft", "opacus"])
     parser.add_argument("notes", type=Path, metavar="NOTES")
     parser.add_argument("table", type=Path, metavar="TABLE")
     parser.add_argument("--model", required=True)
@@ -157,10 +133,9 @@ def main() -> None:
     torch.set_num_threads(1)  # Idle threads would add to the processor time.
     transformers.set_seed(arguments.seed)
     notes, is_private = read_lines(arguments.notes), arguments.peer == "opacus"
-    peer: WordCounts | Tagger = (WordCounts(notes) if arguments.peer == "tfidf" else
-                                 Tagger(arguments.model, notes, rank=8 if is_private else 16))
+    peer = Tagger(arguments.model, notes, rank=8 if is_private else 16)
     began = time.process_time()
-    if isinstance(peer, Tagger) and is_private:
+    if is_private:
         peer.train_privately(arguments.epsilon)
     else:
         peer.train()

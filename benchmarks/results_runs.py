@@ -13,12 +13,11 @@ from local_parties import Parties
 from local_runs import Program, write_notes
 from measured_run import MeasuredRun, measure
 from results_clinical import cantemist_folders, coded_mentions, write_training_terms
-from results_corpora import PHRASE_CORPORA, deal, largest_sites, part, read_corpus, read_lines, text_of
+from results_corpora import PHRASE_CORPORA, deal, part, read_corpus, read_lines, text_of
 
 MINILM, BERT = "sentence-transformers/all-MiniLM-L6-v2", "google-bert/bert-base-uncased"
 MULTILINGUAL = "sentence-transformers/paraphrase-multilingual-MiniLM-L12-v2"
-PATIENTS = {"phee": 3000, "ncbi": 6000, "ncbi-abstracts": 600, "abstracts": 3000, "tcga": 1000,
-            "negex": 1100, "nubes": 7000, "cantemist": 500}
+PATIENTS = {"phee": 3000, "ncbi": 6000, "ncbi-abstracts": 600, "negex": 1100, "nubes": 7000, "cantemist": 500}
 
 Figures = dict[str, float]
 
@@ -72,12 +71,9 @@ class Trial:
 
     def hospital_files(self) -> list[Path]:
         row = self.row
-        shares = deal(self.notes, row.hospitals, self.seed)
-        sources = largest_sites(self.notes, row.hospitals) if row.corpus == "tcga-stage" else shares
         are_many = row.hospitals > len(HOSPITALS)
-        shares = [part(source, "train")[:row.patients]
-                  + part(share, "heldout")[:1 if are_many else row.patients]
-                  for source, share in zip(sources, shares, strict=True)]
+        shares = [part(share, "train")[:row.patients] + part(share, "heldout")[:1 if are_many else row.patients]
+                  for share in deal(self.notes, row.hospitals, self.seed)]
         if row.alone is not None:
             shares = [shares[row.alone]]
         if row.pooled:
@@ -90,14 +86,12 @@ class Trial:
         row = self.row
         kinds = sorted({span["kind"] for note in self.notes for span in note.get("spans", [])})
         task = ["--task", "assertion"] if row.corpus in PHRASE_CORPORA else ["--kinds", *kinds]
-        labels = sorted({label for note in self.notes for label in note.get("labels", [])})
         patients = row.patients or PATIENTS[row.corpus] // row.hospitals
         self.program.run(
             "init", "--output", self.config, "--notes", *files, "--model", row.model, "--practice",
             "--epsilon", row.epsilon, "--effort", row.effort, "--accept-found",
             "--patients", patients * (row.hospitals if row.pooled else 1),
-            *(["--labels", *labels, "--set=training.recipe=3"] if labels else []),
-            *(task if kinds else []), *self.reading(),
+            *task, *self.reading(),
             "--backend", "encrypted" if row.blind else "auto",
             *(f"--set={setting}" for setting in (f"run.seed={self.seed}", *row.settings)))
 
@@ -153,16 +147,12 @@ class Trial:
         return {"F1 with the code": 200 * len(found & marked) / (len(found) + len(marked))}
 
     def score(self, *source: object) -> Figures:
-        task = "classification" if "labels" in self.notes[0] else "extraction"
-        scored = self.program.run("eval", task, *source, "--data", self.data, *self.reading(), "--json")
+        scored = self.program.run("eval", "extraction", *source, "--data", self.data, *self.reading(), "--json")
         model = scored.result()["models"][-1]
-        if task == "extraction":
-            strict = model["all"]["strict"]
-            return {"strict F1": 100 * strict["f1"], "precision": 100 * strict["precision"],
-                    "recall": 100 * strict["recall"]} | {
-                        f"F1 of {kind}": 100 * own["strict"]["f1"] for kind, own in model["kinds"].items()}
-        keys = {"macro F1": "macro_f1", "accuracy": "accuracy", "calibration error": "calibration_error"}
-        return {name: 100 * model[key]["value"] for name, key in keys.items() if model.get(key)}
+        strict = model["all"]["strict"]
+        return {"strict F1": 100 * strict["f1"], "precision": 100 * strict["precision"],
+                "recall": 100 * strict["recall"]} | {
+                    f"F1 of {kind}": 100 * own["strict"]["f1"] for kind, own in model["kinds"].items()}
 
     def run_peer(self) -> Figures:
         row, table = self.row, self.program.folder / "predictions.jsonl"

@@ -45,7 +45,7 @@ std::string remedies(const FederationConfig& config) {
   return text;
 }
 
-/// Holds fits to docs/reference/results.md: a study scores `best` / (1 + (noise /
+/// Holds fits to runs on public corpora: a study scores `best` / (1 + (noise /
 /// `halving_noise`)^`noise_power`), and a hospital with n patients alone `best_at_home` - `deficit`
 /// / n^`power`.
 struct MeasuredTask {
