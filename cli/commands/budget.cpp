@@ -136,14 +136,15 @@ Status show_reported(const std::filesystem::path& folder, const BudgetFlags& fla
   }
   const auto look = [&folder]() -> Result<Glance> {
     HIPPOCRYPT_TRY(const auto view, read_reported(folder));
-    return Glance{reported_text(view), view.record.status};
+    return Glance{reported_text(view, true), view.record.status};
   };
   if (flags.watch) return watch(look);
   HIPPOCRYPT_TRY(const auto view, read_reported(folder));
   const privacy::Statement model = statement_of_run(view.record, folder);
   auto document = reported_json(view);
   document["privacy"] = federation::headline_json(model);
-  print_either(flags.json, document, reported_text(view) + headline_lines(model, view.record));
+  print_either(flags.json, document,
+               headline_lines(model, view.record) + reported_text(view, flags.verbose));
   return {};
 }
 

@@ -30,6 +30,18 @@ std::string keys_text(const federation::ReportedBudgets& budgets) {
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
+std::vector<federation::ReportedBudget> foremost_reports(const ReportedView& view) {
+  constexpr std::size_t most_reports = 15;
+  std::vector<federation::ReportedBudget> listed = view.latest();
+  std::erase_if(listed, [](const auto& one) { return !one.is_signed; });
+  std::ranges::stable_sort(listed, std::greater{},
+                           [](const auto& one) { return one.statement.epsilon; });
+  for (const auto& one : view.budgets.statements)
+    if (!one.is_signed) listed.insert(listed.begin(), one);
+  if (listed.size() > most_reports) listed.erase(listed.begin() + most_reports, listed.end());
+  return listed;
+}
+
 }  // namespace
 
 bool has_no_ledgers(const federation::RunRecord& record) {
@@ -80,7 +92,7 @@ std::vector<std::vector<std::string>> reported_rows(
   return rows;
 }
 
-std::string reported_text(const ReportedView& view) {
+std::string reported_text(const ReportedView& view, bool is_whole) {
   TextTable table{{{"hospital"},
                    {"round", Align::right},
                    {"epsilon spent", Align::right},
@@ -88,14 +100,18 @@ std::string reported_text(const ReportedView& view) {
                    {"steps", Align::right},
                    {"unit"},
                    {"mark"}}};
-  for (const auto& row : reported_rows(view.budgets.statements)) table.add_row(row);
+  const auto& all = view.budgets.statements;
+  const auto listed = is_whole ? all : foremost_reports(view);
+  for (const auto& row : reported_rows(listed)) table.add_row(row);
   std::string text;
-  if (!view.budgets.statements.empty()) {
+  if (!all.empty()) {
     text += table.str() +
             "the hospitals' own figures, each signed with the key of its certificate (" +
             keys_text(view.budgets) +
             ");\ntheir ledgers stay with them, and nobody else can check the figures\n";
   }
+  if (listed.size() < all.size())
+    text += fmt::format("--verbose lists all {} reports.\n", all.size());
   if (!view.silent.empty()) {
     text += fmt::format("no report from {}: hospitals choose to report with report_budget = true\n",
                         fmt::join(view.silent, ", "));

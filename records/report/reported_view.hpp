@@ -31,8 +31,9 @@ std::string mark_of(const federation::ReportedBudget& reported);
 /// Returns each statement's hospital, round, epsilon, delta, steps, unit and mark.
 std::vector<std::vector<std::string>> reported_rows(
     const std::vector<federation::ReportedBudget>& statements);
-/// One row a hospital and round, and what that is worth.
-std::string reported_text(const ReportedView& view);
+/// One row a hospital and round, and what that is worth. Unless it `is_whole`, it has at most 22
+/// lines, with the reports that are not signed and the largest of the last ones.
+std::string reported_text(const ReportedView& view, bool is_whole);
 /// {reported[{hospital, round, epsilon, delta, steps, unit, signed, key, time}], silent[names],
 /// damaged_lines}; an infinite epsilon is null.
 nlohmann::ordered_json reported_json(const ReportedView& view);

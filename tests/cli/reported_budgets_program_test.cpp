@@ -63,7 +63,8 @@ class ReportedBudgetsProgramTest : public ProgramRunner {
 };
 
 TEST_F(ReportedBudgetsProgramTest, AreShownByHospitalAndRoundAndMarked) {
-  const Outcome outcome = succeeded(run("budget heart"));
+  EXPECT_EQ(lines_with(succeeded(run("budget heart")).out, {"reported (signed)"}), 2U);
+  const Outcome outcome = succeeded(run("budget heart --verbose"));
   EXPECT_EQ(lines_with(outcome.out, {"reported (signed)"}), 3U) << outcome.out;
   EXPECT_TRUE(contains_all(outcome.out, {"2.2713", "no report from northgate"}));
   EXPECT_TRUE(contains(outcome.out, to_hex(key_.public_part()).substr(0, 16))) << outcome.out;
