@@ -31,6 +31,7 @@ inline ReportData sample_report(std::uint32_t hospitals, std::uint32_t rounds) {
   record.oracle = "encrypted";
   record.delta = 1e-5;
   record.rounds = record.rounds_planned = rounds;
+  record.noise_multiplier = 1;
   record.seconds = 321;
   record.bytes_up = 14'497'300'000;
   record.bytes_down = 10'017'800'000;
