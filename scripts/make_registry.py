@@ -141,8 +141,9 @@ def report_of(tumour: Tumour, rng: random.Random) -> str:
         f"Lymph nodes with metastases: {positive} of {rng.randint(5, 24)}.",
     ]
     rng.shuffle(findings)
+    kind = rng.choice(tumour.site.tumours).capitalize()
     diagnosis = [
-        f"{rng.choice(tumour.site.tumours).capitalize()}, {rng.randint(8, 25) + 12 * (tumour.t - 1)} mm.",
+        f"{kind}, {rng.randint(8, 25) + 12 * (tumour.t - 1)} mm.",
         grade.format(words=DIFFERENTIATION[tumour.grade], grade=tumour.grade),
         *findings,
         stage.format(t=tumour.t, n=min(positive, 1)),
