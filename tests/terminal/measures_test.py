@@ -380,7 +380,8 @@ class ModelsTest(MeasuresTest):
                    "macro_f1": {"value": 0.5, "low": 0.4, "high": 0.6}, "calibration_error": None}
         sample = {"version": 1, "notes": 10, "patients": 10, "majority": figures | {"model": "majority class"},
                   "models": [figures | {"model": "<mine>"}]}
-        for content, shown in ((document, "federated"), (sample, "&lt;mine&gt;</td><td class=\"number\">90.0 % (80.0")):
+        for content, shown in ((document, "trained model"),
+                               (sample, "&lt;mine&gt;</td><td class=\"number\">90.0 % (80.0")):
             stored.write_text(json.dumps(content))
             self.succeed("report", "study", "--output", "report.html")
             section = (self.folder / "report.html").read_text().partition("<h2>Classification</h2>")[2]
