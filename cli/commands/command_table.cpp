@@ -80,8 +80,8 @@ constexpr const char* program_footer =
 
 /// Lets the inputs of all commands name what ships with the program.
 void accept_shipped(CLI::App& app) {
-  constexpr std::array inputs = {"--model", "model", "--data",      "--notes",
-                                 "notes",   "input", "--label-file"};
+  constexpr std::array inputs = {"--model", "model", "--data",       "--notes",
+                                 "notes",   "input", "--label-file", "--names"};
   for (CLI::Option* option : app.get_options()) {
     const std::string name = option->get_name();
     if (name == "config" && app.get_name() != "train") {  // It looks for a run of that name first.

@@ -30,8 +30,10 @@ class Install(Scratch):
         self.assertIn("outcome: finished", text)
         self.assertTrue((user / "runs/three_hospitals/adapter/adapter_model.safetensors").is_file())
         self.assertIn("are joined on patient_id", output_of(
-            PREFIX / "bin/hippocrypt", "notes", "check", "data/registry/reports.csv.gz",
-            "--label-file", "data/registry/registry.csv", "--label", "site", folder=user))
+            PREFIX / "bin/hippocrypt", "init", "--notes", "data/registry/reports.csv.gz",
+            "--label-file", "data/registry/registry.csv", "--label", "site,t,grade",
+            "--names", "data/registry/names.csv", "--effort", "quick", "--epsilon", "8", "--patients", "4000",
+            "--practice", "-o", "registry.toml", folder=user))
         for program in ("hippocrypt-server", "hippocrypt-aggregator"):
             self.assertIn("hippocrypt ", output_of(PREFIX / "bin" / program, "--version"))
         for unit in (PREFIX / "lib/systemd/system").glob("*.service"):
