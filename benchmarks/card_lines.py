@@ -36,6 +36,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "ADAPTER").symlink_to(flags.adapter.absolute())
         Path(folder, "base.gguf").symlink_to(flags.base.absolute())
+        Path(folder, "BASE").symlink_to(flags.base.absolute())
         Path(folder, "prompt.txt").write_text(flags.prompt)
         environment = os.environ | {"HOME": folder, "OLLAMA_MODELS": f"{folder}/models", "OLLAMA_NO_CLOUD": "1",
                                     "OLLAMA_HOST": f"127.0.0.1:{port}",

@@ -36,6 +36,7 @@ std::string_view to_string(Role role);
 struct Turn {
   Role role = Role::user;
   std::string text;
+  bool is_learned = true;  ///< It is false for an answer that its file marks as context only.
 
   bool operator==(const Turn&) const = default;
 };

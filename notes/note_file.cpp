@@ -10,6 +10,7 @@
 #include "notes/reading/annotations/label_fields.hpp"
 #include "notes/reading/cases/reviewed_labels.hpp"
 #include "notes/reading/containers/unwrap.hpp"
+#include "notes/reading/field_names.hpp"
 #include "notes/reading/file_formats.hpp"
 #include "notes/reading/folder_notes.hpp"
 #include "notes/reading/foreign_formats.hpp"
@@ -205,6 +206,28 @@ std::vector<std::string> columns_of_label_file(const std::filesystem::path& path
   return labels ? labels->columns() : std::vector<std::string>{};
 }
 
+namespace {
+
+std::vector<std::string> names_in_first_record(const std::filesystem::path& path,
+                                               ReadOptions options) {
+  // Asked for a text that is not there, a reader stops at the first record with all of its names.
+  options.text = "a column that no file has";
+  options.answer.clear();
+  NoteSource first_record{path, options};
+  first_record.keeps_texts = false;
+  (void)read_path_records(first_record);
+  return first_record.catalogue.ignored();
+}
+
+}  // namespace
+
+bool has_column(const std::filesystem::path& path, ReadOptions options, const std::string& name) {
+  std::error_code failure;
+  if (!std::filesystem::is_regular_file(path, failure)) return false;  // A pipe is read only once.
+  options.patient = name;  // A reader recognises the header by a name that has a role.
+  return place_of_field(names_in_first_record(path, options), name).has_value();
+}
+
 NoteColumns columns_of_notes(const std::filesystem::path& path, ReadOptions options) {
   // A source keeps the names that its reader has seen, whether or not that fails.
   NoteSource usual{path, options};
@@ -216,11 +239,7 @@ NoteColumns columns_of_notes(const std::filesystem::path& path, ReadOptions opti
     // A reader recognises the header by a name that has a role.
     options.patient = usual.first_column.name();
   }
-  // Asked for a text that is not there, a reader stops at the first record with all of its names.
-  options.text = "a column that no file has";
-  NoteSource first_record{path, options};
-  (void)read_path_records(first_record);
-  columns.names = first_record.catalogue.ignored();
+  columns.names = names_in_first_record(path, options);
   return columns;
 }
 

@@ -56,6 +56,9 @@ Result<std::vector<std::string>> read_texts(const std::filesystem::path& path,
                                             const ReadOptions& options = {},
                                             const InspectNotes& inspect = {});
 
+/// Returns whether the first record of a regular file has the column.
+bool has_column(const std::filesystem::path& path, ReadOptions options, const std::string& name);
+
 struct NoteColumns {
   std::vector<std::string> names;  ///< in the file's order; none for texts, FHIR and the like
   bool needs_text = false;         ///< the user has to say which one holds the text

@@ -41,6 +41,7 @@ Json to_json(const std::vector<Turn>& turns) {
   Json messages = Json::array();
   for (const Turn& turn : turns) {
     messages.push_back({{"role", to_string(turn.role)}, {"content", turn.text}});
+    if (!turn.is_learned) messages.back()["weight"] = 0;
   }
   return messages;
 }

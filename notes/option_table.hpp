@@ -35,6 +35,8 @@ inline const std::vector<OptionRow>& option_rows() {
   using Options = ReadOptions;
   static const std::vector<OptionRow> rows{
       {"text", "COLUMN", "Column or field that holds the note text", &Options::text},
+      {"answer", "COLUMN", "Column or field that holds the answer to write for the text",
+       &Options::answer},
       {"patient", "COLUMN",
        "Column or field that holds the patient ID; in a folder: folder1, folder2, ... or file",
        &Options::patient},

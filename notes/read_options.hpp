@@ -15,6 +15,8 @@ struct AskedLabels {
   bool multi_label = false;  ///< some field may have several values, or none
   /// The task is older than cases, so that labels are read and joined as in release 0.2.
   bool is_by_note = false;
+  /// The task writes answers, so a completion without a prompt must not be taken for its input.
+  bool reads_inputs = false;
 
   bool operator==(const AskedLabels&) const = default;
 };
@@ -56,7 +58,8 @@ struct ReadOptions {
   std::string within = {};              ///< a case takes the notes within so many days of its date
   std::string uncoded = {};             ///< "unknown" or "none": what a case without any code has
   std::vector<std::string> where = {};  ///< "COLUMN=VALUE": only such notes are read
-  AskedLabels asked = {};               ///< the caller sets it, never the user
+  std::string answer = {};  ///< holds the answer that a decoder learns to write for `text`
+  AskedLabels asked = {};   ///< the caller sets it, never the user
 
   /// False where no guarantee rests on the patient: doubts about it are then remarks, not errors.
   /// The caller sets it, never the user.

@@ -142,11 +142,30 @@ void continue_labels_of_start(const Document& document, FederationConfig& config
   if (document.find("task.names") == nullptr) add_names_of_task(learned, task);
 }
 
+/// Asks as the starting adapter was asked, unless the file says otherwise.
+void continue_prompt_of_start(const Document& document, FederationConfig& config) {
+  task::TaskConfig& task = config.task;
+  if (config.adapter.start.empty() || !task.writes_answers()) return;
+  const auto record = federation::read_adapter_record(start_folder_of(config.adapter.start));
+  if (!record || !*record || !(*record)->task.writes_answers()) return;
+  const task::TaskConfig& learned = (*record)->task;
+  const auto keep = [&](const char* key, auto member, const std::string& text) {
+    if (document.find(key) != nullptr || task.*member == learned.*member) return;
+    task.*member = learned.*member;
+    config.derived.push_back(
+        {key, federation::settings::toml_string(text), "that of adapter.start"});
+  };
+  keep("task.instruction", &task::TaskConfig::instruction, learned.instruction);
+  keep("task.template", &task::TaskConfig::prompt_template, learned.prompt_template);
+  keep("task.format", &task::TaskConfig::format, to_string(learned.format));
+}
+
 }  // namespace
 
 void continue_task_of_start(const Document& document, FederationConfig& config) {
   keep_start_of_internal_run(config);
   continue_labels_of_start(document, config);
+  continue_prompt_of_start(document, config);
   task::TaskConfig& task = config.task;
   if (config.adapter.start.empty() || !type_of(task).has_key("tagging")) return;
   // derive_from_start says what is wrong with the start.

@@ -13,6 +13,7 @@
 #include "settings/head_recipe.hpp"
 #include "settings/sections.hpp"
 #include "task/config/annotated.hpp"
+#include "task/config/answer_lengths.hpp"
 #include "task/config/asked_labels.hpp"
 #include "task/config/assertions.hpp"
 #include "task/config/links.hpp"
@@ -60,14 +61,24 @@ void check_task_labels(SectionReader& reader, const task::TaskConfig& task) {
   if (const std::string fault = name_fault(task); !fault.empty()) reader.complain("names", fault);
 }
 
+void check_prompt_text(SectionReader& reader, const char* key, std::string_view text) {
+  if (text.size() > task::most_template_bytes || valid_utf8_prefix(text) != text.size())
+    reader.complain(key,
+                    fmt::format("must be at most {} bytes of UTF-8", task::most_template_bytes));
+}
+
+void check_task_instruction(SectionReader& reader, std::string_view text) {
+  if (text.find(task::text_placeholder) != text.npos)
+    reader.complain("instruction",
+                    "cannot hold {text}; give words around the input as task.template");
+  check_prompt_text(reader, "instruction", text);
+}
+
 void check_task_template(SectionReader& reader, std::string_view text) {
   if (!task::is_template(text)) {
     reader.complain("template", "must hold {text} exactly once, where the document goes");
   }
-  if (text.size() > task::most_template_bytes || valid_utf8_prefix(text) != text.size()) {
-    reader.complain("template",
-                    fmt::format("must be at most {} bytes of UTF-8", task::most_template_bytes));
-  }
+  check_prompt_text(reader, "template", text);
 }
 
 /// Estimates the tokens of a sequence besides its window and the facts quoted from it. Two bytes
@@ -129,6 +140,36 @@ void derive_window(federation::FederationConfig& config, const SequenceLimit& li
   }
   task.window = static_cast<std::uint32_t>(std::max<std::size_t>(window, 2));
   config.derived.push_back({"task.window", std::to_string(task.window), std::move(reason)});
+}
+
+/// Derives the lengths of an example, an input and an answer for the task generation.
+Status derive_for_answers(const Document& document, const SequenceLimit& limit,
+                          federation::FederationConfig& config) {
+  task::TaskConfig& task = config.task;
+  if (config.training.loss != federation::LossTokens::completion) {
+    return document.problem(
+        "training.loss",
+        "the task generation learns only the answers; leave this out, or set task.type = \"text\"");
+  }
+  const auto derived = [&](const char* key, std::uint32_t value, std::string reason) {
+    if (document.find(key) == nullptr)
+      config.derived.push_back({key, std::to_string(value), std::move(reason)});
+  };
+  std::uint32_t& example = config.training.max_note_tokens;
+  if (document.find("training.max_note_tokens") == nullptr) {
+    const std::size_t answer =
+        task.max_answer_tokens > 0 ? task.max_answer_tokens : task::usual_answer_tokens;
+    const std::size_t wanted = task.window > 0 ? task.window + prompt_frame_tokens(task) + answer
+                                               : std::max(task::usual_example_tokens, 2 * answer);
+    example = static_cast<std::uint32_t>(std::min(wanted, limit.tokens));
+    derived("training.max_note_tokens", example,
+            wanted > example ? "limited by " + limit.source : "fits an input with its answer");
+  }
+  const auto shape = model::open_config(config.model.path.string());
+  derive_answer_lengths(task, example, shape ? (*shape)->max_context : SIZE_MAX);
+  derived("task.window", task.window, "a longer input loses its middle");
+  derived("task.max_answer_tokens", task.max_answer_tokens, "the longest answer that is written");
+  return {};
 }
 
 /// Refuses the settings that only an encoder's head can learn.
@@ -200,6 +241,7 @@ Result<task::TaskConfig> read_task(const Document& document) {
     reader.complain("links",
                     fmt::format("needs a task with at most {} kinds", task::most_linked_kinds));
   if (type.has_key("labels")) check_task_labels(reader, task);
+  check_task_instruction(reader, task.instruction);
   if (reader.has("template")) check_task_template(reader, task.prompt_template);
   HIPPOCRYPT_TRY_VOID(reader.finish());
   if (!task.fields.empty() && task.case_field.empty()) task.case_field = "note";
@@ -252,6 +294,7 @@ Status derive_from_task(const Document& document, federation::FederationConfig& 
         "task.window", fmt::format("does not fit into {} ({} tokens); lower it or leave it out",
                                    limit.source, limit.tokens));
   }
+  if (task.writes_answers()) return derive_for_answers(document, limit, config);
   const std::size_t copies = generates ? type_of(task).lengths.copies : 1;
   if (task.window == 0) derive_window(config, limit, copies);
   if (document.find("training.max_note_tokens") != nullptr) return {};

@@ -92,6 +92,8 @@ struct Prediction {
   /// Such a head explains the chosen labels and the three likeliest of each field. A label for
   /// which no sentence stands out has no entry.
   std::vector<Evidence> evidence = {};
+  std::string answer = {};    ///< is what a decoder has written, without outer white space
+  bool is_input_cut = false;  ///< it has not read the whole input for that answer
 };
 using Predictions = std::vector<Prediction>;
 

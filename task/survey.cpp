@@ -13,6 +13,7 @@
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
 #include "notes/fact_place.hpp"
+#include "task/answers/exchange.hpp"
 #include "task/config/assertions.hpp"
 #include "task/config/task_type.hpp"
 #include "task/example.hpp"
@@ -109,6 +110,7 @@ void TaskSurvey::add_note(const notes::Note& note, std::size_t patient, bool cou
   if (note.has_facts() || !completion.empty()) {
     add_prompt(note);
     prompts_.add(once);
+    if (!note.has_facts()) ++free_answers_;
   }
   if (!note.known().labels.empty()) {
     ++labelled_notes_;
@@ -141,6 +143,9 @@ void TaskSurvey::add_note(const notes::Note& note, std::size_t patient, bool cou
 }
 
 void TaskSurvey::add_prompt(const notes::Note& note) {
+  const bool has_system = !note.turns.empty() && note.turns.front().role == notes::Role::system;
+  const std::string system = has_system ? turns_of(note, {}).front().text : "";
+  system_ = system_.value_or(system) == system ? system : "";
   std::string_view prompt = document_of(note, {});
   // Such a note has a default template.
   if (note.has_facts() || prompt.size() < note.prompt.size()) prompt = {};
@@ -155,11 +160,11 @@ void TaskSurvey::add_prompt(const notes::Note& note) {
 
 /// Returns the instruction that all prompts have around their documents, in whole lines or up to a
 /// colon; empty if there is none. Without it, only a document's first window would have it.
-std::string TaskSurvey::shared_template() const {
+std::string TaskSurvey::shared_template(bool needs_whole_lines) const {
   if (!beginning_ || !ending_ || beginning_ == ending_ || prompts_.is_rare()) return {};
   std::size_t size = beginning_->rfind('\n') + 1;  // 0 without a line break
   const std::size_t colon = beginning_->rfind(": ");
-  if (colon != std::string::npos) size = std::max(size, colon + 2);
+  if (colon != std::string::npos && !needs_whole_lines) size = std::max(size, colon + 2);
   const std::string before = beginning_->substr(0, size);
   const std::string after = ending_->substr(std::min(ending_->find('\n'), ending_->size()));
   const std::string both = before + after;
@@ -254,6 +259,7 @@ TaskProposal TaskSurvey::recognise(TaskConfig task, bool prefers_labels, bool ha
                          shown(label_column_));
   }
   task.type = has_quotes ? extraction_type().name : text_type().name;
+  if (!has_quotes && 2 * free_answers_ > notes_) task.type = generation_type().name;
   return {std::move(task), std::move(remark)};
 }
 
@@ -293,12 +299,34 @@ Result<TaskProposal> TaskSurvey::propose(TaskConfig given, bool prefers_labels,
     for (const auto& [kind, tally] : kinds_for(task)) task.kinds.push_back(kind);
   }
   if (task.type != text_type().name && task.prompt_template.empty()) {
-    task.prompt_template = shared_template();
+    task.prompt_template = shared_template(task.writes_answers());
   }
+  if (task.writes_answers() && task.instruction.empty() && !prompts_.is_rare() && system_ &&
+      system_->size() <= most_template_bytes)
+    task.instruction = *system_;
   return proposal;
 }
 
+TaskSummary TaskSurvey::answer_summary(const TaskConfig& task) const {
+  std::string text = fmt::format(
+      "task: generation, from {} inputs with their answers; only the answers are learned\n",
+      prompts_.notes);
+  if (prompts_.notes < notes_)
+    text += fmt::format("{} notes are left out, as they lack an input or an answer.\n",
+                        notes_ - prompts_.notes);
+  for (const auto& [key, value] :
+       {std::pair{"instruction", task.instruction}, {"template", task.prompt_template}}) {
+    if (!value.empty())
+      text += fmt::format("{} (public): {}\n", key,
+                          shown(nlohmann::json(value).dump(), most_template_bytes));
+  }
+  if (task.instruction.empty() && task.prompt_template.empty())
+    text += "--instruction tells the model in one public sentence what to write.\n";
+  return {std::move(text)};
+}
+
 TaskSummary TaskSurvey::summary(const TaskConfig& task) const {
+  if (task.writes_answers()) return answer_summary(task);
   TaskSummary out = task.fields.empty() ? value_summary(task) : field_summary(task);
   out.text += link_summary(task);
   if (task.assertions.empty()) return out;

@@ -70,6 +70,8 @@ class TaskSurvey {
   bool lacks_annotations() const {
     return notes_ > 0 && fact_notes_ == 0 && cells().empty() && prompts_.notes == 0;
   }
+  /// Returns whether any note has an input with its answer.
+  bool has_pairs() const { return prompts_.notes > 0; }
   /// Returns an ignored column whose name suggests labels, if there is one.
   const std::string& label_column() const { return label_column_; }
 
@@ -101,7 +103,8 @@ class TaskSurvey {
   }
   Result<std::string> leave_out_rare_values(TaskConfig& task, const TaskConfig& given) const;
   TaskSummary value_summary(const TaskConfig& task) const;
-  std::string shared_template() const;
+  TaskSummary answer_summary(const TaskConfig& task) const;
+  std::string shared_template(bool needs_whole_lines) const;
   /// Maps the key of each label that is not rare to a spelling that is not rare either.
   std::map<std::string, std::string> common_labels() const;
   /// Returns the task's values that a file never marks.
@@ -126,6 +129,9 @@ class TaskSurvey {
   ValueTally prompts_;
   /// What all prompts begin and end with; nothing before the first prompt.
   std::optional<std::string> beginning_, ending_;
+  /// Holds the system message that all conversations share; nothing before the first prompt.
+  std::optional<std::string> system_;
+  std::size_t free_answers_ = 0;  ///< counts the pairs and conversations that are no annotations
   /// Exports name the type of a note in a column "category", which is no reason to classify.
   bool has_categories_ = false;
   std::string label_column_;  ///< an ignored column whose name suggests labels

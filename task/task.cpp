@@ -10,7 +10,7 @@ namespace {
 
 std::vector<const Task*>& known_tasks() {
   static std::vector tasks{&generated_text(), &generated_facts(), &generated_labels(),
-                           &marked_assertions()};
+                           &marked_assertions(), &generated_answers()};
   return tasks;
 }
 

@@ -61,6 +61,10 @@ class Task {
   virtual void assume_counts(const Request& request, const Document& document, bool is_wrong,
                              std::span<double> counts) const;
 
+  /// Returns ways to answer the same documents without a model, which a useful model must beat.
+  virtual std::vector<ScoredModel> baselines(const ScoredModel&) const { return {}; }
+  /// Returns a warning if the model's measure is misleading. It quotes no note.
+  virtual std::optional<Notice> measure_warning(const ScoredModel&) const { return {}; }
   /// Returns the scores of models or of a table. The default gives each model's measure.
   virtual Result<Report> report(const ReportInput& input) const;
 

@@ -54,6 +54,8 @@ class TaskModel {
   TextCodec codec(const TaskConfig& asked) const {
     return {.tokenizer = bundle().tokenizer,
             .special = bundle().special,
+            .chat = asked.writes_answers() ? model::detect_chat_style(bundle().chat_template)
+                                           : std::nullopt,
             .task = asked,
             .is_encoder = config()->is_encoder()};
   }

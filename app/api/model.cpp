@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/guarded_call.hpp"
+#include "base/text.hpp"
 #include "inference/pipeline/case_labels.hpp"
 #include "inference/pipeline/label_evidence.hpp"
 #include "inference/pipeline/pipeline.hpp"
@@ -15,6 +16,7 @@
 #include "inference/text/text_scores.hpp"
 #include "inference/writers/result_rows.hpp"
 #include "notes/origin_marks.hpp"
+#include "task/generation/answer_prompt.hpp"
 #include "task/generation/task_prompt.hpp"
 #include "task/labels/label_task.hpp"
 
@@ -50,6 +52,25 @@ struct Model::State {
 
   Status warn_if_closed_early(const Generation& generation) {
     return app::was_closed_early(generation) ? tell(app::closed_early_warning()) : Status{};
+  }
+
+  /// Answers an input in the format that the adapter records.
+  Result<Generation> answer(std::string_view input, const GenerateOptions& options) {
+    if (after_spaces(input).empty()) return Error{Errc::invalid_config, "the prompt is empty"};
+    const task::Messages asked{{"user", std::string{input}}};
+    HIPPOCRYPT_TRY(const auto prompt,
+                   task::prompt_before_answer(session().codec(session().task()), asked,
+                                              session().config()->max_context));
+    if (prompt.is_cut) {
+      HIPPOCRYPT_TRY_VOID(tell(Notice::warning(
+          "long_prompt", fmt::format("the adapter was trained on inputs of up to {} tokens, so the "
+                                     "middle of this one is left out",
+                                     session().task().window))));
+    }
+    HIPPOCRYPT_CHECK(generator.has_value());
+    HIPPOCRYPT_TRY(Generation generation, generator->answer_prompt(prompt.tokens, options));
+    HIPPOCRYPT_TRY_VOID(warn_if_closed_early(generation));
+    return generation;
   }
 
   Status expect_decoder() const {
@@ -181,6 +202,8 @@ Result<std::vector<FieldAnswer>> Model::classify_case(std::span<const std::strin
 
 Result<Generation> Model::generate(std::string_view prompt, const GenerateOptions& options) {
   HIPPOCRYPT_TRY_VOID(state_->expect_decoder());
+  if (state_->session().task().writes_answers() && !options.raw_prompt)
+    return state_->answer(prompt, options);
   const auto asked = options.raw_prompt ? task::TaskPrompt{std::string{prompt}}
                                         : task::prompt_for_task(state_->session(), prompt);
   for (const auto& message : asked.messages) HIPPOCRYPT_TRY_VOID(state_->tell(message));
@@ -192,6 +215,13 @@ Result<Generation> Model::generate(std::string_view prompt, const GenerateOption
 Result<Chat> Model::chat(const ChatOptions& options) {
   HIPPOCRYPT_TRY_VOID(state_->expect_decoder());
   if (options.context == 0) return Error{Errc::invalid_config, "context must be at least 1"};
+  if (const task::TaskConfig& own = state_->session().task();
+      type_of(own).has_answers && !own.writes_answers()) {
+    HIPPOCRYPT_TRY_VOID(state_->tell(Notice::warning(
+        "other_task", fmt::format("the adapter was trained for {}, and not on conversations; "
+                                  "`hippocrypt {}` asks it in its own format",
+                                  own.type, type_of(own).command))));
+  }
   app::Conversation::Options start{.system = options.system,
                                    .max_tokens = options.context,
                                    .cache_limit_bytes = app::cache_limit_bytes(options.cache_mib)};

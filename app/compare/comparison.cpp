@@ -115,6 +115,7 @@ Status read_head(const Document& document, Comparison& comparison) {
   const auto named = measures_named(measures);
   if (!named) return document.problem("compare.measures", named.error().detail);
   comparison.measures = *named;
+  comparison.has_default_measures = false;
   return {};
 }
 
@@ -162,6 +163,18 @@ Result<std::vector<Measure>> measures_named(const std::vector<std::string>& keys
     return Error{Errc::invalid_config, "no measure is called '" + *unknown + "'" + advice};
   if (keys.empty()) return Error{Errc::invalid_config, "no measure is named" + advice};
   return measures;
+}
+
+Status fit_measures_to_task(bool writes_answers, Comparison& comparison) {
+  std::vector<std::string> keys;
+  if (writes_answers && comparison.has_default_measures) keys.emplace_back("rouge");
+  for (const Measure& measure : comparison.measures)
+    keys.emplace_back(writes_answers && measure.kind == MeasureKind::f1 ? "rouge" : measure.key);
+  if (!writes_answers && std::ranges::count(keys, "rouge") > 0)
+    return Error{Errc::invalid_config,
+                 "the measure rouge needs the task generation; use f1 or loss"};
+  HIPPOCRYPT_TRY(comparison.measures, measures_named(keys));
+  return {};
 }
 
 Result<Comparison> read_comparison(const std::filesystem::path& file) {

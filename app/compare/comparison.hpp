@@ -29,9 +29,10 @@ struct Measure {
   bool is_random() const { return is_quality() || kind == MeasureKind::seconds; }
 };
 
-inline constexpr std::array<Measure, 6> all_measures{{
+inline constexpr std::array<Measure, 7> all_measures{{
     {MeasureKind::loss, "loss", "held-out loss", 1, 4},
     {MeasureKind::f1, "f1", "the task's F1 in %", 100, 1},
+    {MeasureKind::f1, "rouge", "ROUGE-L in %", 100, 1},
     {MeasureKind::accuracy, "accuracy", "accuracy in %", 100, 1},
     {MeasureKind::epsilon, "epsilon", "epsilon spent", 1, 2},
     {MeasureKind::bytes, "bytes", "MB to and from the blind server", 1e-6, 1},
@@ -62,6 +63,7 @@ struct Comparison {
   std::filesystem::path questions;  ///< for MeasureKind::accuracy
   std::uint32_t seeds = 5;
   std::vector<Measure> measures;
+  bool has_default_measures = true;
   std::vector<double> epsilons;  ///< every section is run at each; empty: as it is
   Changes common;
   std::vector<ArmSection> sections;  ///< at least one, which may have no name
@@ -72,6 +74,10 @@ Result<Comparison> read_comparison(const std::filesystem::path& file);
 
 /// Errors: invalid_config (an unknown key, or none).
 Result<std::vector<Measure>> measures_named(const std::vector<std::string>& keys);
+
+/// Takes ROUGE as the measure of the task generation, also by default. Errors: invalid_config (it
+/// is asked of another task).
+Status fit_measures_to_task(bool writes_answers, Comparison& comparison);
 
 struct Arm {
   std::string name;

@@ -67,6 +67,12 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
                                  study_run / "own.toml", given));
   toml::table settings = own.root();
   if (const toml::node* task = shared.find("task")) settings.insert("task", *task);
+  if (study.task.writes_answers()) {  // The study may have taken its prompt from its start.
+    toml::table& own_task = *settings["task"].as_table();
+    own_task.insert("instruction", study.task.instruction);
+    own_task.insert("template", std::string{template_of(study.task)});
+    own_task.insert("format", to_string(study.task.format));
+  }
   if (const toml::node* engine = shared.find("engine")) settings.insert("engine", *engine);
   if (written.site) {
     HIPPOCRYPT_TRY(const Document site, Document::parse(written.site->text, written.site->path,
@@ -85,9 +91,7 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
 
 ComparedModel compared_with(const char* name, const std::filesystem::path& run,
                             const task::TaskMeasure& score, const task::TaskMeasure& own) {
-  std::vector<double> gains = own.draws;
-  for (std::size_t i = 0; i < gains.size(); ++i) gains[i] -= score.draws.at(i);
-  const auto [low, high] = notes::interval_of(std::move(gains));
+  const auto [low, high] = gain_interval(own, score);
   return {name,       run_name_of(run),        score.value, score.low,
           score.high, own.value - score.value, low,         high};
 }

@@ -171,7 +171,9 @@ Result<double> Yardstick::loss(ModelSession& session, const std::string& model) 
 
 Result<double> Yardstick::f1(const std::shared_ptr<ModelSession>& session,
                              const std::atomic<bool>& stop) const {
-  const task::TaskConfig task = measured_task(base_.task);
+  // Arms may differ in their prompts, and each is asked as it was trained.
+  const bool has_own_prompt = base_.task.writes_answers() && session->task().writes_answers();
+  const task::TaskConfig task = has_own_prompt ? session->task() : measured_task(base_.task);
   ProgressListener quiet;
   HIPPOCRYPT_TRY(const auto measure, task_measure(session, task, scored_.notes, quiet, stop));
   return measure.value;

@@ -217,6 +217,10 @@ std::string derived_text(const RunPlan& plan) {
 
 std::string plan_task_text(const task::TaskConfig& task) {
   if (!task.is_declared()) return {};
+  if (task.writes_answers()) {
+    return fmt::format("task: generation, in the {} format, with inputs of up to {} tokens\n\n",
+                       to_string(task.format), task.window);
+  }
   const std::size_t values = task.kinds.size() + task.labels.size();
   const std::string list =
       fmt::format(" (public {}: {})", task.kinds.empty() ? "labels" : "kinds", values);

@@ -19,6 +19,7 @@
 #include "settings/model_scales.hpp"
 #include "settings/recipe.hpp"
 #include "task/config/label_fields.hpp"
+#include "task/generation/answer_prompt.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -92,6 +93,11 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
   if (!answers.task.is_declared()) return {};
   task::TaskConfig task = answers.task, unset;
   task.terms = task.names = {};
+  if (task.writes_answers()) {
+    const auto model_text = model::open_model_text(answers.model);
+    if (model_text && !task::has_chat_format(model_text->chat_template))
+      task.format = task::PromptFormat::plain;
+  }
   if (!task.labels.empty()) task.case_field = sources.empty() ? "note" : sources.front().case_field;
   const auto written = federation::settings_of(task), defaults = federation::settings_of(unset);
   std::string text = "\n[task]\n";
@@ -213,6 +219,8 @@ task::TaskConfig StudyAnswers::given_task(std::string_view type) const {
   complete_list(given.fields, setting("task.fields"));
   complete_list(given.multi_label_fields, setting("task.multi_label_fields"));
   given.multi_label |= setting("task.multi_label") == "true";
+  given.instruction = task::typed_template(given.instruction);
+  if (!setting("task.instruction").empty()) given.instruction = setting("task.instruction");
   given.prompt_template = task::typed_template(given.prompt_template);
   if (!setting("task.template").empty()) given.prompt_template = setting("task.template");
   return given;

@@ -183,6 +183,8 @@ void add_study_terms(Proposal& proposal) {
                           "model's weights. It gets no notes, keys or adapters.")});
     return;
   }
+  if (!config.task.instruction.empty())
+    terms.push_back({term("Instruction:", without_controls(config.task.instruction))});
   if (const std::string names = name_count_words(config.task); !names.empty())
     terms.push_back({term("Labels:", fmt::format("They have {}, in task.names.", names))});
   federation::RunNotes notes{config};

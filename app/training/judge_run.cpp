@@ -10,6 +10,7 @@
 #include "app/training/likely_cause.hpp"
 #include "base/text_table.hpp"
 #include "common/without_exceptions.hpp"
+#include "inference/scoring/error_list.hpp"
 #include "inference/scoring/evaluation.hpp"
 #include "model/files/hospital_part.hpp"
 #include "records/runs/verdict.hpp"
@@ -17,8 +18,6 @@
 namespace hippocrypt::app {
 namespace {
 
-/// With fewer patients, not even a gain for each of them is significant at 5 %.
-constexpr std::size_t least_judged_patients = 6;
 /// A run keeps no loss of single notes, so this is assumed for the change of one token's loss.
 constexpr double token_change_variance = 1.5 * 1.5;
 
@@ -66,7 +65,8 @@ std::optional<Finding> compare_losses(const FinishedRun& run) {
   finding.outcome = outcome_of_gain(finding.before - finding.after, 2 * std::sqrt(variance));
   finding.before /= count;
   finding.after /= count;
-  std::string basis = heldout_count(finding.notes, run.config.task.is_declared());
+  std::string basis = heldout_count(
+      finding.notes, run.config.task.is_declared() && !run.config.task.writes_answers());
   if (count > 1) basis += fmt::format(" of {:.0f} hospitals", count);
   const char* start = run.first_adapter.empty() ? "" : " (starting adapter)";
   finding.sentence = "the " + change_clause(finding, fmt::format("{:.4f}{}", finding.before, start),
@@ -84,7 +84,8 @@ std::optional<Finding> compare_losses(const FinishedRun& run) {
 /// long the notes and the answers are.
 Result<task::TaskMeasure> measure_locally(const FinishedRun& run,
                                           const std::filesystem::path& adapter, const char* title,
-                                          HeldoutSample& sample, RunChannel& channel) {
+                                          HeldoutSample& sample, ModelExamples& examples,
+                                          RunChannel& channel) {
   const federation::FederationConfig& config = run.config;
   if (channel.stop()) return Error{Errc::cancelled, "stopped by the user"};
   channel.monitor().show("opening the model");
@@ -98,10 +99,11 @@ Result<task::TaskMeasure> measure_locally(const FinishedRun& run,
   }
   ProgressListener& progress = channel.monitor().stages();
   progress.begin(fmt::format("{} {}", task_measure_name(config.task), title), sample.cases);
-  ModelExamples examples;
+  const std::vector<ComparedAnswer> earlier = examples.answers;
   HIPPOCRYPT_TRY(const auto measure, task_measure(session, config.task, sample.notes, progress,
                                                   channel.stop(), &examples));
   if (adapter != run.first_adapter) {
+    add_answers_before(earlier, examples);
     const Status saved = save_examples(run.result.run_folder, examples);
     if (!saved) channel.note(Notice::warning("not_saved", saved.error().detail));
   }
@@ -145,16 +147,43 @@ std::string score_clause(const federation::FederationConfig& config, const task:
                          : fmt::format(", where guessing gives {:.1f} %", 100 * score.chance));
 }
 
+const char* name_of_start(const FinishedRun& run) {
+  if (!run.first_adapter.empty()) return "starting adapter";
+  return run.config.task.terms->empty() ? "base model" : "list alone";
+}
+
+/// Training has helped only if the model beats both its start and every baseline.
+void judge_with_baselines(const task::TaskMeasure& before, const task::TaskMeasure& after,
+                          const char* start, const std::string& basis, Finding& finding) {
+  if (is_clearly_better(after, before)) finding.outcome = Verdict::helped;
+  if (is_clearly_better(before, after)) finding.outcome = Verdict::worse;
+  finding.sentence = change_clause(finding, fmt::format("{:.1f} % ({})", 100 * before.value, start),
+                                   fmt::format("{:.1f} %", 100 * after.value), basis);
+  std::vector<std::string> beaten, unbeaten;
+  for (const task::TaskMeasure& baseline : after.baselines) {
+    (is_clearly_better(after, baseline) ? beaten : unbeaten)
+        .push_back(fmt::format("{} ({:.1f} %)", baseline.model, 100 * baseline.value));
+  }
+  if (!beaten.empty()) finding.sentence += ". It beats " + word_list(beaten, "and");
+  if (!unbeaten.empty()) {
+    finding.sentence += ". It does not clearly beat " + word_list(unbeaten, "or");
+    if (finding.outcome == Verdict::helped) finding.outcome = Verdict::unclear;
+  }
+  if (after.warning) finding.sentence += ". Warning: " + after.warning->text;
+}
+
 Result<Finding> compare_task_measures(const FinishedRun& run, RunChannel& channel) {
   HeldoutSample sample;
+  ModelExamples examples;
   // An untrained head finds no fact, and its one constant label would lose even to guessing.
   const bool has_new_head = began_with_new_head(run);
   task::TaskMeasure before;
   if (!has_new_head) {
-    HIPPOCRYPT_TRY(before, measure_locally(run, run.first_adapter, "before", sample, channel));
+    HIPPOCRYPT_TRY(before,
+                   measure_locally(run, run.first_adapter, "before", sample, examples, channel));
   }
-  HIPPOCRYPT_TRY(const auto after,
-                 measure_locally(run, run.result.run_folder / "adapter", "after", sample, channel));
+  HIPPOCRYPT_TRY(const auto after, measure_locally(run, run.result.run_folder / "adapter", "after",
+                                                   sample, examples, channel));
   if (has_new_head) before.value = before.low = before.high = after.chance;
   Finding finding{.measure = task_measure_name(run.config.task),
                   .before = before.value,
@@ -167,13 +196,14 @@ Result<Finding> compare_task_measures(const FinishedRun& run, RunChannel& channe
   const std::string basis = scored_count(run.config.task, sample, after);
   if (has_new_head) {
     finding.sentence = score_clause(run.config, after, basis);
+  } else if (!after.baselines.empty()) {
+    judge_with_baselines(before, after, name_of_start(run), basis, finding);
+    if (after.warning) channel.note(*after.warning);
   } else {
-    if (after.patients >= least_judged_patients)
+    if (after.patients >= task::least_judged_patients)
       finding.outcome = outcome_of_gain(after.value - before.value, margin);
-    const char* start = run.config.task.terms->empty() ? "base model" : "list alone";
-    if (!run.first_adapter.empty()) start = "starting adapter";
     finding.sentence =
-        change_clause(finding, fmt::format("{:.1f} % ({})", 100 * before.value, start),
+        change_clause(finding, fmt::format("{:.1f} % ({})", 100 * before.value, name_of_start(run)),
                       fmt::format("{:.1f} %", 100 * after.value), basis);
   }
   add_field_scores(after, finding);
@@ -234,6 +264,9 @@ void judge_with_list(const FinishedRun& run, const Finding& loss, RunChannel& ch
 Finding judge_task(const FinishedRun& run, const Finding& loss, RunChannel& channel) {
   const std::string measure = task_measure_name(run.config.task);
   Finding by_loss = loss;
+  // The loss also falls when a model learns to give everybody the same answer.
+  if (run.config.task.writes_answers() && loss.outcome == Verdict::helped)
+    by_loss.outcome = Verdict::unclear;
   if (model::is_hospital_part(run.config.model.path)) {
     by_loss.sentence += "; " + measure + " was not measured, as it needs the whole model locally";
     return by_loss;

@@ -22,6 +22,7 @@
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/client/backend/run_engine.hpp"
 #include "federation/client/state/first_adapter.hpp"
+#include "federation/client/state/own_account.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "inference/scoring/count_details.hpp"
 #include "inference/scoring/unit_counts.hpp"

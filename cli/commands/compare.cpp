@@ -30,6 +30,7 @@ Result<compare::Comparison> comparison_of(const CompareFlags& flags) {
   if (flags.seeds > 0) comparison.seeds = flags.seeds;
   if (!flags.measures.empty()) {
     HIPPOCRYPT_TRY(comparison.measures, compare::measures_named(flags.measures));
+    comparison.has_default_measures = false;
   }
   auto& epsilons = comparison.epsilons;
   if (!flags.epsilons.empty()) epsilons = flags.epsilons;
@@ -43,8 +44,9 @@ Result<compare::Comparison> comparison_of(const CompareFlags& flags) {
 }
 
 Status run_compare(const CompareFlags& flags) {
-  HIPPOCRYPT_TRY(const auto comparison, comparison_of(flags));
+  HIPPOCRYPT_TRY(auto comparison, comparison_of(flags));
   HIPPOCRYPT_TRY(const auto arms, compare::make_arms(comparison));
+  HIPPOCRYPT_TRY_VOID(fit_measures_to_task(arms.base.task.writes_answers(), comparison));
   std::filesystem::path folder = flags.out;
   if (folder.empty()) folder = "comparisons" / std::filesystem::path{flags.file}.stem();
   HIPPOCRYPT_TRY_VOID(create_private_folder(folder));
@@ -88,9 +90,10 @@ void add_compare(CLI::App& app, int& exit_code) {
   command
       .add_option("--seeds", flags.seeds, "Number of runs of each arm; default: the file's, or 5")
       ->check(CLI::Range(compare::fewest_seeds, compare::most_seeds));
-  add_repeatable(command, "--measures", flags.measures,
-                 "What to compare, out of loss,f1,accuracy,epsilon,bytes,seconds; default: the "
-                 "file's, or loss,epsilon,seconds")
+  add_repeatable(
+      command, "--measures", flags.measures,
+      "What to compare, out of loss,f1,rouge,accuracy,epsilon,bytes,seconds; default: the "
+      "file's, or loss,epsilon,seconds and for written answers rouge")
       ->delimiter(',');
   add_repeatable(command, "--set", flags.overrides,
                  "Override a setting of the federation, such as run.rounds=3; repeatable");

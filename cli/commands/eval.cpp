@@ -19,7 +19,10 @@
 #include "cli/support/progress.hpp"
 #include "common/interrupt.hpp"
 #include "hippocrypt/model.hpp"
+#include "inference/session/adapter_source.hpp"
 #include "inference/session/model_session.hpp"
+#include "inference/session/trained_columns.hpp"
+#include "inference/text/text_scores.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/inference/choice.hpp"
 #include "model/inference/confidence.hpp"
@@ -64,18 +67,13 @@ Result<Score> score_shown(const PerplexityFlags& flags, const std::vector<std::s
   return Error{Errc::out_of_range, flags.text + ": " + score.error().detail};
 }
 
-Status evaluate(const PerplexityFlags& flags) {
-  const InterruptToken interrupt;
-  HIPPOCRYPT_TRY(const auto texts, read_input_texts(flags.text, flags.reading));
-  Progress progress{std::cerr, Progress::for_stderr()};
-  ModelOptions options = reporting_to(progress, flags.model);
-  options.stop = interrupt.token();
-  progress.show({"opening the model"});
-  HIPPOCRYPT_TRY_VOID(model::expect_decoder(flags.model.model, "generate or score text"));
-  HIPPOCRYPT_TRY(Model opened, Model::open(options));
-  progress.hide();
-  const auto begin = std::chrono::steady_clock::now();
-  HIPPOCRYPT_TRY(const Score report, score_shown(flags, texts, opened, progress, options.stop));
+struct ScoringTraffic {
+  std::uint64_t up = 0, down = 0;
+};
+
+void print_perplexity(const PerplexityFlags& flags, const Score& report,
+                      std::chrono::steady_clock::time_point begin, ScoringTraffic bytes,
+                      Progress& progress) {
   const std::chrono::duration<double> time = std::chrono::steady_clock::now() - begin;
   const double per_token = time.count() / static_cast<double>(report.tokens);
   const std::size_t windows = report.window_mean_nll.size();
@@ -89,10 +87,59 @@ Status evaluate(const PerplexityFlags& flags) {
        {"windows", windows},
        {"window_mean_nll", report.window_mean_nll},
        {"seconds_per_token", per_token},
-       {"bytes_up", opened.bytes_sent()},
-       {"bytes_down", opened.bytes_received()}},
+       {"bytes_up", bytes.up},
+       {"bytes_down", bytes.down}},
       fmt::format("perplexity {:.4f}: {:.6f} nats per token, over {} of {} tokens in {} windows\n",
                   report.perplexity(), report.mean_nll, report.predicted, report.tokens, windows));
+}
+
+Status evaluate_answers(const PerplexityFlags& flags, std::span<const notes::Note> pairs) {
+  if (flags.window)
+    return Error{Errc::invalid_config,
+                 "each answer is scored after its own input; leave out --window"};
+  Progress progress{std::cerr, Progress::for_stderr()};
+  HIPPOCRYPT_TRY(const auto session, open_session(flags.model, progress));
+  const auto begin = std::chrono::steady_clock::now();
+  progress.begin("perplexity of the answers", pairs.size());
+  HIPPOCRYPT_TRY(const Score report,
+                 app::score_answers(*session, pairs, progress, interrupt_flag()));
+  print_perplexity(flags, report, begin,
+                   {session->oracle().bytes_up(), session->oracle().bytes_down()}, progress);
+  return {};
+}
+
+Status evaluate(const PerplexityFlags& flags) {
+  const InterruptToken interrupt;
+  const auto learned = app::recorded_task(flags.model);  // Opening the model reports an error.
+  const bool writes_answers = learned && learned->writes_answers();
+  notes::ReadOptions reading = flags.reading;
+  for (const auto option : {&notes::ReadOptions::text, &notes::ReadOptions::answer}) {
+    if (writes_answers) app::take_trained_column(flags.model, flags.text, option, reading);
+  }
+  std::vector<notes::Note> pairs;
+  const auto keep_pairs = [&](const notes::NoteFile& file) {
+    if (writes_answers)
+      std::ranges::remove_copy_if(file.notes, std::back_inserter(pairs), &notes::Note::is_plain);
+    return Status{};
+  };
+  HIPPOCRYPT_TRY(const auto texts, read_input_texts(flags.text, reading, keep_pairs));
+  if (!pairs.empty()) return evaluate_answers(flags, pairs);
+  if (writes_answers) {
+    print_notice(
+        Notice::warning("other_task",
+                        "the adapter was trained to write answers, but these texts have none and "
+                        "are scored as plain text; name their column with --answer"));
+  }
+  Progress progress{std::cerr, Progress::for_stderr()};
+  ModelOptions options = reporting_to(progress, flags.model);
+  options.stop = interrupt.token();
+  progress.show({"opening the model"});
+  HIPPOCRYPT_TRY_VOID(model::expect_decoder(flags.model.model, "generate or score text"));
+  HIPPOCRYPT_TRY(Model opened, Model::open(options));
+  progress.hide();
+  const auto begin = std::chrono::steady_clock::now();
+  HIPPOCRYPT_TRY(const Score report, score_shown(flags, texts, opened, progress, options.stop));
+  print_perplexity(flags, report, begin, {opened.bytes_sent(), opened.bytes_received()}, progress);
   return {};
 }
 
@@ -115,7 +162,7 @@ void add_eval_perplexity(CLI::App& eval, int& exit_code) {
   command.footer(
       "Each text is cut into windows, which do not overlap or see each other; the first token "
       "of\neach is not predicted. All notes of a file are scored, the held-out ones and the "
-      "others.\n"
+      "others.\nWith an adapter for generation, only the answers are scored, in its own format.\n"
       "Example:\n"
       "  hippocrypt eval perplexity --model model.gguf --text notes.jsonl --backend encrypted");
 }

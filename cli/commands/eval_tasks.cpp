@@ -41,7 +41,9 @@ Status evaluate_task(const TaskEvalFlags& flags) {
     errors += "--errors FILE lists every error in its passage\n";
   print_either(flags.json, result.json, result.text + (errors.empty() ? "" : '\n' + errors));
   if (plan.results_file.empty()) return {};
-  if (options.model.adapter.empty())
+  // The stored answers would otherwise lose those of the base model.
+  const bool lacks_before = options.skips_base && !result.examples.answers.empty();
+  if (options.model.adapter.empty() && !lacks_before)
     HIPPOCRYPT_TRY_VOID(save_examples(plan.results_file.parent_path(), result.examples));
   // The stored scores are those of the run's own model.
   if (!options.model.assertion.empty() || !options.model.links.empty() ||

@@ -1,4 +1,4 @@
-// hippocrypt generate: text behind a prompt, as it comes.
+// hippocrypt generate: text behind a prompt, as it comes, or a table of answers.
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -10,11 +10,14 @@
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
+#include "cli/commands/task_commands.hpp"
 #include "cli/support/interrupt_token.hpp"
 #include "cli/support/line_reader.hpp"
+#include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "common/interrupt.hpp"
 #include "hippocrypt/model.hpp"
+#include "inference/session/adapter_source.hpp"
 #include "inference/text/conversation.hpp"
 #include "inference/text/text_generator.hpp"
 #include "model/files/open_weights.hpp"
@@ -35,6 +38,11 @@ struct GenerateFlags {
   bool chat = false;
   bool greedy = false;
   bool json = false;
+  TableOptions table;
+  task::TaskConfig asked;  ///< holds the flags that say how a table's rows are asked
+  const CLI::App* command = nullptr;
+
+  bool has(const char* flag) const { return command->count(flag) > 0; }
 
   bool is_chatting() const { return chat || !message.empty(); }
 };
@@ -141,8 +149,41 @@ void print_generation(const GenerateFlags& flags, const Generation& all, std::ui
   std::cerr << line << fmt::format("; {:.1f} MB up, {:.1f} MB down\n", up, down);
 }
 
+Status generate_table(const GenerateFlags& flags) {
+  for (const char* flag : {"--temperature", "--top-k", "--top-p", "--seed", "--raw-prompt",
+                           "--system", "--thinking", "--context", "--cache-mib", "--schema"}) {
+    if (!flags.has(flag)) continue;
+    return Error{
+        Errc::invalid_config,
+        fmt::format("a table is written greedily and in the adapter's own format; leave out {}",
+                    flag)};
+  }
+  if (flags.table.input.find(' ') != std::string::npos && !is_there(flags.table.input))
+    return Error{Errc::not_found, "there is no such file of notes; give a text with --prompt"};
+  TableFlags table{flags.model, flags.table, {.flags = flags.asked}};
+  table.request.flags.type = task::generation_type().name;
+  if (flags.json && !flags.has("--format") && flags.table.out == "-") table.table.format = "jsonl";
+  if (flags.has("--batch")) table.table.batch = flags.options.sequences;
+  if (flags.has("--max-tokens")) {
+    table.request.flags.max_answer_tokens =
+        static_cast<std::uint32_t>(std::min<std::size_t>(flags.options.max_tokens, UINT32_MAX));
+  }
+  return write_task_table(table);
+}
+
+/// An adapter that writes answers is asked as in a table, unless the user says otherwise.
+void take_defaults_of_adapter(GenerateFlags& flags) {
+  const auto learned = app::recorded_task(flags.model);  // Opening the model reports an error.
+  if (!learned || !learned->writes_answers()) return;
+  if (!flags.has("--max-tokens")) flags.options.max_tokens = learned->max_answer_tokens;
+  flags.greedy |= !flags.has("--temperature") && !flags.has("--top-k") && !flags.has("--top-p") &&
+                  !flags.has("--seed");
+}
+
 Status generate(const GenerateFlags& given) {
+  if (!given.table.input.empty()) return generate_table(given);
   HIPPOCRYPT_TRY(GenerateFlags flags, with_files_read(given));
+  take_defaults_of_adapter(flags);
   if (flags.greedy) flags.options.temperature = 0.0;
   if (!flags.thinking.empty()) flags.options.thinking = flags.thinking == "on";
   HIPPOCRYPT_TRY_VOID(check_generate_flags(flags));
@@ -185,15 +226,33 @@ void add_sampling_flags(CLI::App& command, GenerateFlags& flags) {
   command.add_flag("--greedy", flags.greedy, "Greedy decoding: always take the likeliest token");
 }
 
+void add_answer_table_flags(CLI::App& command, GenerateFlags& flags, CLI::Option* notes) {
+  const std::size_t others = command.get_options().size();
+  add_output_flags(command, flags.table);
+  command
+      .add_option("--format", flags.table.format,
+                  "Format of the table; default: by the output's name, or else csv")
+      ->check(CLI::IsMember({"csv", "tsv", "jsonl", "json"}));
+  add_answer_flags(command, flags.asked);
+  add_note_flags(command, flags.table.reading);
+  const std::vector<CLI::Option*> all = command.get_options();
+  for (CLI::Option* option : std::span{all}.subspan(others)) option->needs(notes);
+}
+
 }  // namespace
 
 void add_generate(CLI::App& app, int& exit_code) {
   CLI::App& command =
-      *app.add_subcommand("generate", "Generate text from a prompt, or chat with a model");
+      *app.add_subcommand("generate", "Write an answer for each note, continue a prompt, or chat");
   auto& flags = set_work<GenerateFlags>(command, generate, exit_code);
+  flags.command = &command;
   add_model_flags(command, flags.model);
   CLI::Option_group* source = command.add_option_group("prompt", "The input; give exactly one");
-  source->add_option("--prompt", flags.prompt, "Text to continue");
+  CLI::Option* notes = source->add_option(
+      "notes", flags.table.input,
+      "Notes to write a table of answers for, in any format that `notes check` reads");
+  source->add_option("--prompt", flags.prompt,
+                     "Text to continue, or an input for an adapter that writes answers");
   source->add_option("--prompt-file", flags.prompt_file, "File with the text to continue");
   source->add_option("--message", flags.message, "User message for a chat model to answer");
   source->add_option(
@@ -218,9 +277,9 @@ void add_generate(CLI::App& app, int& exit_code) {
                 "Maximum number of tokens to generate")
       ->check(CLI::PositiveNumber);
   add_sampling_flags(command, flags);
-  add_defaulted(
-      command, "--batch", flags.options.sequences,
-      "Sequences to generate as one batch, for benchmarks; only the first is printed as text")
+  add_defaulted(command, "--batch", flags.options.sequences,
+                "Sequences to generate as one batch; a table takes 32, and of a prompt only the "
+                "first is printed")
       ->check(CLI::Range(std::size_t{1}, std::size_t{4096}));
   add_defaulted(command, "--cache-mib", flags.options.cache_mib,
                 "Memory limit of the KV cache, in MiB")
@@ -231,9 +290,13 @@ void add_generate(CLI::App& app, int& exit_code) {
                      "Write the first request to the blind server into this file, as it was sent");
   command.add_flag("--json", flags.json,
                    "Print the texts, timings and network traffic as JSON at the end");
+  add_answer_table_flags(command, flags, notes);
   command.footer(
       "Text is streamed to standard output; timings and network traffic go to standard error.\n"
+      "An adapter that writes answers decodes greedily by default, up to its own token limit.\n"
+      "After an interruption, the same command continues a table.\n"
       "Examples:\n"
+      "  hippocrypt generate notes.csv --run summaries -o answers.csv\n"
       "  hippocrypt generate --model model.gguf --greedy --prompt 'The patient presents with'\n"
       "  hippocrypt generate --model model.gguf --chat --backend encrypted");
 }

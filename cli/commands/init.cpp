@@ -15,9 +15,9 @@
 #include "base/utf8.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/init_answers.hpp"
-#include "cli/commands/init_cases.hpp"
 #include "cli/commands/init_found.hpp"
 #include "cli/commands/init_hospital.hpp"
+#include "cli/commands/init_notes.hpp"
 #include "cli/commands/init_party.hpp"
 #include "cli/commands/init_terms.hpp"
 #include "cli/support/help.hpp"
@@ -27,9 +27,6 @@
 #include "federation/common/ledger_place.hpp"
 #include "model/files/open_weights.hpp"
 #include "notes/note_file.hpp"
-#include "notes/reading/field_names.hpp"
-#include "notes/reading/fields.hpp"
-#include "notes/suggestions.hpp"
 #include "privacy/statement/clauses.hpp"
 #include "settings/load_config.hpp"
 #include "task/config/asked_labels.hpp"
@@ -52,84 +49,6 @@ struct InitFlags : StudyAnswers {
     return !is_practice && !is_internal && setting("privacy.ledger") != "run";
   }
 };
-
-struct NotesSurvey : task::TaskSurvey {
-  std::size_t most_patients = 0;  ///< that one hospital trains on
-  ListMatches matches;
-};
-
-constexpr Question notes_question{
-    "--notes", "Notes of a hospital: an exported file, an archive or a folder (empty: no more)"};
-constexpr Question text_question{"--text",
-                                 "Which field holds the text? (empty: take another file)"};
-constexpr Question patient_question{"--patient",
-                                    "Which field holds the patient ID? (empty: take another file)"};
-/// Adds usable notes to `survey`. Errors: those of read_notes, invalid_config (no field names the
-/// patient), unsupported (a folder does not say whose the texts are).
-Status check_source(NotesSource& source, NotesSurvey& survey) {
-  HIPPOCRYPT_TRY(const auto file, read_and_show_cases(source));
-  if (file.report.has_patients || notes::is_switched_off(source.fields.patient)) {
-    survey.add(file);
-    survey.matches.add(file.notes);
-    survey.most_patients = std::max(survey.most_patients, file.report.train_patients);
-    if (const auto dropped = notes::dropped_marks_warning(file.report, source.path))
-      print_notice(*dropped);
-    if (const std::size_t count = file.report.count_of(notes::unreviewed_suggestions.key)) {
-      print_notice(Notice::warning(
-          "notes_left_out",
-          fmt::format("{}: {}: {}", source.path, notes::unreviewed_suggestions.words, count)));
-    }
-    return {};
-  }
-  const std::string alone = ", or, if no two notes are of the same patient, give --patient none";
-  if (file.report.format == notes::NoteFormat::folder) {
-    return Error{Errc::unsupported,
-                 source.path +
-                     ": the texts are not assigned to patients; put the texts of each patient into "
-                     "a sub-folder named after the patient ID" +
-                     alone};
-  }
-  const auto& others = file.report.ignored;
-  return Error{
-      Errc::invalid_config,
-      fmt::format("{}: no field is known to hold the patient's id{}; name "
-                  "it with --patient NAME{}",
-                  source.path,
-                  others.empty() ? "" : "; the fields are " + notes::list_names(others), alone)};
-}
-
-/// Asks for the fields without which `source` cannot be read, and returns whether it is usable.
-/// Errors: those of ask.
-Result<bool> ask_for_fields(NotesSource& source, NotesSurvey& survey) {
-  Status checked = check_source(source, survey);
-  for (const auto& [cause, question, field] :
-       {std::tuple{Errc::malformed, text_question, &source.fields.text},
-        std::tuple{Errc::invalid_config, patient_question, &source.fields.patient}}) {
-    if (checked || checked.error().code != cause) continue;
-    std::cerr << checked.error().detail << '\n';
-    HIPPOCRYPT_TRY(*field, ask(question));
-    if (field->empty()) return false;
-    checked = check_source(source, survey);
-  }
-  if (!checked) std::cerr << checked.error().detail << '\n';
-  return checked.has_value();
-}
-
-Result<std::vector<NotesSource>> notes_of(const InitFlags& flags, NotesSurvey& survey) {
-  std::vector<NotesSource> all;
-  for (const std::string& path : flags.notes) {
-    all.push_back({path, flags.fields});
-    HIPPOCRYPT_TRY_VOID(check_source(all.back(), survey));
-  }
-  while (flags.notes.empty()) {
-    HIPPOCRYPT_TRY(std::string path, ask(notes_question));
-    if (path.empty()) break;
-    NotesSource source{std::move(path), flags.fields};
-    HIPPOCRYPT_TRY(const bool is_usable, ask_for_fields(source, survey));
-    if (is_usable) all.push_back(std::move(source));
-  }
-  return all;
-}
 
 /// Returns the ledger home that the new file will charge; empty if it charges no account.
 std::filesystem::path charged_home(const InitFlags& flags) {
@@ -177,6 +96,8 @@ constexpr const char* way_to_annotations =
 Status check_annotations(const InitFlags& flags, task::TaskConfig given,
                          const task::TaskSurvey& survey) {
   given.type = task::implied_type(given);
+  if (given.writes_answers() && !survey.has_pairs())
+    return Error{Errc::invalid_config, task::generation_type().no_answers};
   const bool are_needed =
       given.is_declared() ? task::type_of(given).has_answers : model::is_encoder(flags.model);
   if (!are_needed || !given.terms->empty() || !survey.lacks_annotations()) return {};
@@ -209,15 +130,23 @@ Result<task::TaskProposal> propose_task(const InitFlags& flags, const task::Task
   HIPPOCRYPT_TRY(auto proposal, survey.propose(given, flags.names_labels(), learns_assertions));
   if (survey.lacks_annotations() && !given.is_declared() && proposal.remark.empty()) {
     proposal.remark = fmt::format(
-        "The notes have no annotations, so the model only learns to write such text. For facts or "
+        "The notes have no annotations, so the model only learns to write such text. For answers, "
+        "name their column with --answer. For facts or "
         "labels, {}.",
         way_to_annotations);
   }
+  // Either of these asks for whole texts to be learned, and not only answers.
+  const bool learns_text =
+      flags.setting("training.loss") == "all" || of_start.type == task::text_type().name;
+  if (learns_text && proposal.task.writes_answers() && task::implied_type(given).empty())
+    proposal.task = {.type = task::text_type().name, .prompt_template = given.prompt_template};
   if (flags.setting("task.multi_label") == "false") proposal.task.multi_label = given.multi_label;
   if (!flags.charges_account()) return proposal;
   HIPPOCRYPT_TRY(const std::string left_out, survey.leave_out_rare(proposal.task, given));
   if (!left_out.empty()) print_notice(Notice::warning("rare_values", left_out));
-  if (!flags.accepts_found) HIPPOCRYPT_TRY_VOID(confirm_found_settings(proposal.task, given));
+  if (flags.accepts_found) return proposal;
+  leave_shared_words_in_inputs(proposal.task, given);
+  HIPPOCRYPT_TRY_VOID(confirm_found_settings(proposal.task, given));
   return proposal;
 }
 
@@ -261,6 +190,8 @@ Status init(InitFlags flags) {
                                  0;
   task::TaskConfig given = flags.given_task(flags.task_type);
   const task::TaskConfig of_start = task_of_start(flags);
+  if (!flags.fields.answer.empty() && !flags.names_labels() && task::implied_type(given).empty())
+    given.type = task::generation_type().name;
   if (given == task::TaskConfig{} && flags.fields.label.empty()) {
     given.fields = of_start.fields;
     given.multi_label_fields = of_start.multi_label_fields;
@@ -273,7 +204,7 @@ Status init(InitFlags flags) {
   NotesSurvey survey;
   HIPPOCRYPT_TRY(survey.matches.list, add_listed_terms(flags, may_publish, given));
   read_for_list(given, flags.fields);
-  HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags, survey));
+  HIPPOCRYPT_TRY(const auto hospitals, survey_notes(flags.notes, flags.fields, survey));
   if (notes_decide) HIPPOCRYPT_TRY_VOID(settle_model_by_notes(flags, given, survey));
   HIPPOCRYPT_TRY(const std::string matches, survey.matches.summary());
   if (given.assertions.empty() && (!given.is_declared() || type_of(given).has_key("assertions")))

@@ -93,6 +93,10 @@ void add_task_answer_flags(CLI::App& command, StudyAnswers& flags, std::string& 
       ->type_name("FILE");
   command.add_flag("--multi-label", flags.task.multi_label, "Allow a note several labels, or none");
   command
+      .add_option("--instruction", flags.task.instruction,
+                  "Sentence that tells a decoder what answer to write, which becomes public")
+      ->type_name("TEXT");
+  command
       .add_option("--template", flags.task.prompt_template,
                   "Prompt, in which {text} stands for the document")
       ->type_name("PROMPT");
@@ -101,7 +105,8 @@ void add_task_answer_flags(CLI::App& command, StudyAnswers& flags, std::string& 
 Result<std::string> ask_for_model() {
   const std::string question = fmt::format(
       "For extraction or classification, take an encoder such as {}.\n"
-      "For text, take a decoder such as {}. `hippocrypt model download NAME` fetches one.\n"
+      "For written answers or text, take a decoder such as {}. `hippocrypt model download NAME` "
+      "fetches one.\n"
       "Base model: a folder, a GGUF file, a Hugging Face name or ollama:NAME (data/model is a "
       "small one to try)",
       suggested_encoder, suggested_decoder);

@@ -8,6 +8,7 @@
 #include "base/text_table.hpp"
 #include "base/utf8.hpp"
 #include "cli/commands/init_party.hpp"
+#include "cli/support/output.hpp"
 #include "cli/support/terminal_user.hpp"
 
 namespace hippocrypt::cli {
@@ -27,6 +28,7 @@ Status confirm_found_settings(const task::TaskConfig& task, const task::TaskConf
   add("multi_label", "--multi-label", &task::TaskConfig::multi_label);
   add("multi_label_fields", "--set task.multi_label_fields", &task::TaskConfig::multi_label_fields);
   add("template", "--template", &task::TaskConfig::prompt_template);
+  add("instruction", "--instruction", &task::TaskConfig::instruction);
   if (found.empty()) return {};
   const std::string effect =
       fmt::format("notes give {}, which every party and whoever gets the adapter would see",
@@ -45,6 +47,18 @@ Status confirm_found_settings(const task::TaskConfig& task, const task::TaskConf
   if (lower(answer) == "yes" || lower(answer) == "y") return {};
   return Error{Errc::invalid_config,
                "the settings were not confirmed, so no file was written; " + remedy};
+}
+
+void leave_shared_words_in_inputs(task::TaskConfig& task, const task::TaskConfig& given) {
+  if (!task.writes_answers() || has_terminal_user()) return;
+  if (task.instruction == given.instruction && task.prompt_template == given.prompt_template)
+    return;
+  task.instruction = given.instruction;
+  task.prompt_template = given.prompt_template;
+  print_notice(Notice::warning(
+      "shared_words",
+      "all inputs share a system message or some lines, so new inputs must have them too; with "
+      "--accept-found they become public, and the adapter adds them itself"));
 }
 
 std::string list_advice(const task::TaskConfig& task, bool is_shared) {

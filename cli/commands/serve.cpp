@@ -1,4 +1,4 @@
-// hippocrypt serve: extraction or classification over HTTP.
+// hippocrypt serve: written answers, extraction or classification over HTTP.
 
 #include <chrono>
 #include <iostream>
@@ -56,7 +56,7 @@ void add_listening_flags(CLI::App& command, app::ModelServiceOptions& options) {
 
 void add_serve(CLI::App& app, int& exit_code) {
   CLI::App& command = *app.add_subcommand(
-      "serve", "Extract or classify over HTTP, for other software and Label Studio");
+      "serve", "Write answers, extract or classify over HTTP, for other software");
   const auto flags = std::make_shared<ServeFlags>();
   command.callback([flags, &exit_code] { exit_code = serve_until_signal(*flags); });
   add_model_flags(command, flags->service.model);
@@ -81,7 +81,9 @@ void add_serve(CLI::App& app, int& exit_code) {
   add_listening_flags(command, flags->service);
   flags->log.add_to(command);
   command.footer(
-      "POST {\"text\": \"...\"} to /v1/extract or /v1/classify; /openapi.json describes the routes "
+      "POST {\"text\": \"...\"} to /v1/generate, /v1/extract or /v1/classify. A model that writes "
+      "answers also has OpenAI's /v1/chat/completions, and the others are backends for Label "
+      "Studio. /openapi.json describes the routes "
       "and their limits. Ctrl-C and SIGTERM finish the accepted requests.\n"
       "Examples:\n"
       "  hippocrypt serve --run extraction\n"

@@ -102,11 +102,25 @@ Status write_new_terms(const app::TableOptions& options, const notes::NoteStream
 
 }  // namespace
 
-void add_table_flags(CLI::App& command, app::TableOptions& options) {
-  add_required(command, "notes", options.input, "Notes in any format that `notes check` reads");
+void add_output_flags(CLI::App& command, app::TableOptions& options) {
   allow_standard_output(
       add_defaulted(command, "-o,--output,--out", options.out, "File to write; -: standard output"),
       Messages::are_kept_apart_by_command);
+  add_repeatable(command, "--keep", options.reading.kept_fields,
+                 "Column of the notes to copy into every row; repeatable")
+      ->type_name("COLUMN");
+  command.add_flag("--restart", options.restart,
+                   "Discard an unfinished output instead of continuing it");
+  command
+      .add_option(
+          "--state", options.state,
+          "File that remembers processed notes, so that only new and changed ones are written")
+      ->type_name("FILE");
+}
+
+void add_table_flags(CLI::App& command, app::TableOptions& options) {
+  add_required(command, "notes", options.input, "Notes in any format that `notes check` reads");
+  add_output_flags(command, options);
   command
       .add_option("--format", options.format,
                   "csv, tsv, jsonl or json; omop for NOTE_NLP; label-studio, doccano or brat for "
@@ -116,11 +130,6 @@ void add_table_flags(CLI::App& command, app::TableOptions& options) {
       ->check(CLI::IsMember(
           {"csv", "tsv", "jsonl", "json", "omop", "label-studio", "doccano", "brat", "new-terms"}))
       ->type_name("NAME");
-  command
-      .add_option(
-          "--state", options.state,
-          "File that remembers processed notes, so that only new and changed ones are written")
-      ->type_name("FILE");
   add_defaulted(command, "--first-id", options.first_id, "Lowest note_nlp_id, with --format omop")
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1} << 62));
   command
@@ -129,11 +138,6 @@ void add_table_flags(CLI::App& command, app::TableOptions& options) {
           "Write only notes whose least certain result has a confidence of at most 1 minus this")
       ->type_name("FRACTION")
       ->check(CLI::Range(0.0, 1.0));
-  add_repeatable(command, "--keep", options.reading.kept_fields,
-                 "Column of the notes to copy into every row; repeatable")
-      ->type_name("COLUMN");
-  command.add_flag("--restart", options.restart,
-                   "Discard an unfinished output instead of continuing it");
   add_defaulted(command, "--batch", options.batch,
                 "Maximum number of windows per batch; an encoder takes one batch per thread")
       ->check(CLI::Range(std::size_t{1}, std::size_t{4096}));
@@ -151,6 +155,7 @@ Status write_task_table(const TableFlags& flags) {
   print_notices(fit_table_to_model(flags.model, table));
   HIPPOCRYPT_TRY_VOID(check_table_options(table, type, is_table_file(table.out)));
   notes::ReadOptions reading = notes::verbatim_reading(table.reading);
+  reading.asked.reads_inputs = flags.request.flags.writes_answers();
   if (table.format == "omop" && reading.markup.empty()) reading.markup = "keep";
   Progress progress{std::cerr, Progress::for_stderr()};
   progress.show({"reading the notes"});

@@ -84,7 +84,38 @@ void add_eval_assertion(CLI::App& eval, int& exit_code) {
       "  hippocrypt eval assertion --adapter my/adapter --no-base --data phrases.csv");
 }
 
+void add_eval_generation(CLI::App& eval, int& exit_code) {
+  CLI::App& command = *eval.add_subcommand(
+      "generation", "Measure written answers: ROUGE-1, ROUGE-2 and ROUGE-L beside baselines");
+  EvaluationOptions& options = add_task_eval_flags(command, exit_code);
+  options.request.flags.type = command.get_name();
+  add_answer_flags(command, options.request.flags);
+  command
+      .add_option("--max-tokens", options.request.flags.max_answer_tokens,
+                  "Maximum number of tokens of an answer; default: the adapter's, or 256")
+      ->check(CLI::PositiveNumber);
+  add_note_flags(command, options.reading);
+  command.footer(
+      "ROUGE counts the words that an answer shares with its reference, not whether it is true.\n"
+      "Examples:\n"
+      "  hippocrypt eval generation --run summaries\n"
+      "  hippocrypt eval generation --run summaries --data other.csv --text note --answer summary\n"
+      "  hippocrypt eval generation --predictions answers.csv --data pairs.csv");
+}
+
 }  // namespace
+
+void add_answer_flags(CLI::App& command, task::TaskConfig& flags) {
+  command
+      .add_option("--instruction", flags.instruction,
+                  "Sentence that tells a model without a trained task what to write")
+      ->type_name("TEXT");
+  command
+      .add_option("--window", flags.window,
+                  "Maximum number of tokens of an input; a longer one loses its middle; default: "
+                  "the adapter's")
+      ->check(CLI::Range(std::uint32_t{2}, std::uint32_t{1} << 20));
+}
 
 void add_assertion_flag(CLI::App& command, std::string& run) {
   command
@@ -130,6 +161,7 @@ void add_mention_flags(CLI::App& command, ModelOptions& options) {
 }
 
 void add_eval_tasks(CLI::App& eval, int& exit_code) {
+  add_eval_generation(eval, exit_code);
   add_eval_extraction(eval, exit_code);
   add_eval_classification(eval, exit_code);
   add_eval_assertion(eval, exit_code);

@@ -25,6 +25,11 @@ void add_review_flags(CLI::App& command, app::ReviewOptions& options);
 /// Adds the notes, --output, --format, --keep, --batch, --restart and the flags for reading notes.
 /// Call it after the command's own flags, as add_note_flags.
 void add_table_flags(CLI::App& command, TableOptions& options);
+/// Adds those of them that every table has, which are --output, --state, --keep and --restart.
+void add_output_flags(CLI::App& command, TableOptions& options);
+
+/// Adds --instruction and --window, which say how a decoder is asked for a written answer.
+void add_answer_flags(CLI::App& command, task::TaskConfig& flags);
 
 /// Writes or continues the table of a task's predictions, and prints its summary.
 Status write_task_table(const TableFlags& flags);

@@ -44,6 +44,9 @@ Result<PythonJson> roles_of_frame(const PythonJson& request) {
                                   {"note", FieldRole::note}}) {
     if (const auto place = choice[role]) fields[key] = names[*place];
   }
+  if (const auto input = choice[FieldRole::input], instruction = choice[FieldRole::instruction];
+      input.has_value() != instruction.has_value())
+    fields["prompt"] = names[input.value_or(instruction.value_or(0))];
   return fields;
 }
 
@@ -163,7 +166,7 @@ Result<std::vector<notes::Note>> PythonRequests::notes_of(const PythonJson& requ
         "notes in RTF or HTML are read with their markup, so that offsets count "
         "in NOTE; Model(..., markup=\"convert\") may find more, but its offsets do not"));
   }
-  if (!report.findings.empty() && (!pipeline_->classifies() || pipeline_->task().matches_names())) {
+  if (!report.findings.empty() && pipeline_->gives_offsets()) {
     note(Notice::warning("converted_offsets",
                          "where a note was converted from RTF or HTML, offsets count in the "
                          "converted text; Model(..., markup=\"keep\") reads notes as they are"));
@@ -182,7 +185,8 @@ Result<PythonJson> PythonRequests::result_of(const PythonJson& request) {
   ProgressListener silent;
   HIPPOCRYPT_TRY(auto results, pipeline_->run(app::list_of(input), silent));
   if (pipeline_->classifies()) HIPPOCRYPT_TRY_VOID(answer_by_case(*pipeline_, request, results));
-  if (std::ranges::any_of(results, &app::NoteResult::is_incomplete)) {
+  if (!pipeline_->task().writes_answers() &&
+      std::ranges::any_of(results, &app::NoteResult::is_incomplete)) {
     note(Notice::warning("closed_early",
                          "some notes reached the model's token limit, so facts may be missing; "
                          "give a smaller window"));

@@ -33,12 +33,15 @@ int run_python_worker(int argc, const char* const* argv) {
   auto& [options, request, markup, review] = set_work<PythonFlags>(command, answer_python, code);
   add_model_flags(command, options);
   command.get_option("--model")->transform(own_or_shipped);
-  constexpr const char* help = "As in `extract` and `classify`";
+  constexpr const char* help = "As in `generate`, `extract` and `classify`";
   add_repeatable(command, "--kind", request.flags.kinds, help);
   add_repeatable(command, "--labels", request.flags.labels, help)->delimiter(',');
   add_repeatable(command, "--label-names", request.flags.label_names, help)->delimiter(',');
   command.add_flag("--multi-label", request.flags.multi_label, help);
   command.add_option("--template", request.flags.prompt_template, help);
+  command.add_option("--instruction", request.flags.instruction, help);
+  command.add_option("--max-tokens", request.flags.max_answer_tokens, help)
+      ->check(CLI::PositiveNumber);
   command.add_option("--window", request.flags.window, help)->check(CLI::PositiveNumber);
   command.add_option("--threshold", request.threshold, help)->check(CLI::Range(0.0, 1.0));
   command.add_flag("--free", request.is_free, help);

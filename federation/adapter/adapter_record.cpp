@@ -21,7 +21,7 @@ using AdapterRecordJson = nlohmann::ordered_json;
 
 constexpr JsonFormat adapter_record_format{
     1,     32U << 20, 8, ": this record of the task and the base model is damaged; copy it again",
-    false, 4};
+    false, 5};
 constexpr std::uint64_t most_recorded_window = 1'000'000;
 
 /// Spells the template out, so that a later default cannot change what this adapter is asked.
@@ -43,6 +43,11 @@ AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
   if (!task.fields.empty())
     value.update({{"fields", task.fields}, {"multi_label_fields", task.multi_label_fields}});
   if (task.structure > 1) value["structure"] = task.structure;
+  if (task.writes_answers()) {
+    value.update({{"instruction", task.instruction},
+                  {"format", to_string(task.format)},
+                  {"max_answer_tokens", task.max_answer_tokens}});
+  }
   if (task.matches_names()) {
     value.update({{"matching", task.matching},
                   {"selected_words", task.selected_words},
@@ -59,6 +64,18 @@ void read_recorded_names(const nlohmann::json& value, task::TaskConfig& task) {
   value.at("uses_encoder").get_to(task.uses_encoder);
   value.at("names").get_to(task.names.edit());
   require_json(name_fault(task).empty());
+}
+
+void read_recorded_prompt(const nlohmann::json& value, task::TaskConfig& task) {
+  value.at("instruction").get_to(task.instruction);
+  if (value.at("format") == to_string(task::PromptFormat::plain))
+    task.format = task::PromptFormat::plain;
+  const nlohmann::json& tokens = value.at("max_answer_tokens");
+  require_json(value.at("format") == to_string(task.format) &&
+               task.instruction.size() <= task::most_template_bytes &&
+               tokens.is_number_unsigned() && tokens >= 1 && tokens <= most_recorded_window &&
+               task.kinds.empty() && task.labels.empty());
+  tokens.get_to(task.max_answer_tokens);
 }
 
 /// Refuses a task that no configuration could declare.
@@ -80,6 +97,7 @@ task::TaskConfig recorded_task_in(const nlohmann::json& value) {
   task.multi_label_fields = value.value("multi_label_fields", task.multi_label_fields);
   require_json(field_fault(task).empty());
   if (value.contains("matching")) read_recorded_names(value, task);
+  if (task.writes_answers()) read_recorded_prompt(value, task);
   const auto prompt = value.at("template").get<std::string>();
   if (prompt != task::template_of(task)) task.prompt_template = prompt;
   const auto answer = value.value("answer", std::string{to_string(task.answer)});
@@ -128,6 +146,7 @@ AdapterRecord adapter_record_in(const nlohmann::json& value) {
 
 /// Earlier releases still read every record that has nothing new.
 std::uint64_t record_version(const task::TaskConfig& task) {
+  if (task.writes_answers()) return 5;
   if (task.matches_names() || !task.terms->empty()) return 4;
   if (!task.fields.empty() || task.labels.size() > task::most_task_values ||
       has_joint_cases(task) || task.structure > 1)

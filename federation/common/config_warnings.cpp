@@ -49,7 +49,9 @@ std::vector<Notice> setting_warnings(const FederationConfig& config) {
   }
   const bool keeps_states =
       config.training.hidden_states == StateKeeping::keep && config.adapter.last_blocks() > 0;
-  if (config.task.is_declared() && (config.dp_forward || keeps_states)) {
+  // For the task generation, each hospital counts the examples that this leaves out.
+  if (config.task.is_declared() && !config.task.writes_answers() &&
+      (config.dp_forward || keeps_states)) {
     warnings.push_back(Notice::warning(
         "fixed_windows",
         std::string{config.dp_forward ? "with [privacy.dp_forward]"

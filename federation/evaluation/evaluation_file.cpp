@@ -21,7 +21,11 @@ constexpr JsonFormat patient_count_format{
 /// Only the scores of fields and of many codes have version 3.
 constexpr JsonFormat field_scores_format{3, evaluation_format.max_bytes, 8,
                                          evaluation_format.if_damaged};
-constexpr std::array count_kind_names{"loss", "facts", "confusion", "labels", "codes", "fields"};
+/// Only ROUGE has version 4.
+constexpr JsonFormat rouge_scores_format{
+    4, evaluation_format.max_bytes, field_scores_format.max_depth, evaluation_format.if_damaged};
+constexpr std::array count_kind_names{"loss",  "facts",  "confusion", "labels",
+                                      "codes", "fields", "rouge"};
 
 task::CountKind count_kind_in(const nlohmann::json& json) {
   for (std::size_t i = 0; i < count_kind_names.size(); ++i) {
@@ -63,6 +67,7 @@ void count_setting_fields(const Field& field, Evaluation& result) {
 }
 
 const JsonFormat& format_of_result(const EvaluationResult& result) {
+  if (result.layout.kind == task::CountKind::rouge) return rouge_scores_format;
   if (result.layout.kind >= task::CountKind::codes) return field_scores_format;
   return result.settings.counts_patients() ? patient_count_format : evaluation_format;
 }
@@ -219,7 +224,7 @@ Result<std::optional<EvaluationResult>> load_evaluation(const std::filesystem::p
   const auto read = [](const nlohmann::json& json) {
     return with_history_in(json, evaluation_settings_in(json));
   };
-  JsonFormat any = field_scores_format;
+  JsonFormat any = rouge_scores_format;
   any.version = evaluation_format.version;
   return load_json(adapter / evaluation_file, any, read);
 }

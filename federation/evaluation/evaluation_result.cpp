@@ -23,6 +23,8 @@ std::string comparison_sentence(const EvaluationResult& result, const EvaluatedR
   const double gain = gain_of(kind, before, after);
   const bool are_alike = first.has_hospitals_of(last);
   const char* opening = gain > 0 ? "Training helped" : "Training made the model worse";
+  // Only a hospital's own verdict also compares with copying and with the commonest answer.
+  if (gain > 0 && kind == task::CountKind::rouge) opening = "The score rose";
   if (std::abs(gain) <= margin || !are_alike) opening = "It is unclear whether training helped";
   return fmt::format("{}: {} went from {} to {}{}.", opening, after.name,
                      estimate_text(kind, before), estimate_text(kind, after),

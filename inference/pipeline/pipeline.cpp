@@ -25,6 +25,10 @@ Status check_request(const PipelineModels& models, const task::TaskConfig& flags
   } else if ((models.judge || models.coder || models.terms || !models.rule_links.empty()) &&
              type_of(flags).has_key("labels")) {
     conflict = "this model classifies; leave out --codes and --assertion, and any --link";
+  } else if ((models.judge || models.coder || models.terms || !models.rule_links.empty()) &&
+             flags.writes_answers()) {
+    conflict =
+        "this model writes answers; leave out --codes, --terms and --assertion, and any --link";
   } else if (models.judge && std::ranges::any_of(flags.kinds, task::assertions_of_kind)) {
     conflict =
         "--kind chooses mentions before --assertion judges them; name kinds without prefixes, and "
@@ -116,6 +120,13 @@ Result<Pipeline> Pipeline::create(PipelineModels models, task::Request request,
   const bool guesses_kinds = models.has_adapter && !session.has_head() && flags.kinds.empty() &&
                              session.task().kinds.empty() && !request.task.kinds.empty();
   HIPPOCRYPT_TRY(Pipeline pipeline, for_task(std::move(models), std::move(request), stop));
+  if (session.task().type == task::text_type().name) {
+    pipeline.warnings_.push_back(Notice::warning(
+        "other_task",
+        fmt::format("the adapter was trained to continue text, and not for {0}, so it may answer "
+                    "poorly; `hippocrypt init --task {0}` prepares a run for that",
+                    pipeline.task().type)));
+  }
   if (guesses_kinds) {
     pipeline.warnings_.push_back(Notice::warning(
         "unrecorded_kinds",

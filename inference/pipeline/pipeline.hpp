@@ -51,6 +51,9 @@ class Pipeline {
   /// Returns what is asked, with the assertions of both models.
   const task::TaskConfig& task() const { return task_; }
   bool classifies() const { return !task_.labels.empty(); }
+  bool gives_offsets() const {
+    return classifies() ? task_.matches_names() : !task_.writes_answers();
+  }
   double threshold() const;
   const std::vector<Notice>& warnings() const { return warnings_; }
 

@@ -11,6 +11,7 @@
 
 #include "base/characters.hpp"
 #include "inference/tables/table_lines.hpp"
+#include "task/answers/exchange.hpp"
 #include "task/config/assertions.hpp"
 #include "task/labels/label_task.hpp"
 
@@ -137,8 +138,33 @@ ModelExamples examples_of(const PipelineModels& models, const task::ScoredModel&
     marked.name = key.first.empty() ? key.second : key.first + ", note " + key.second;
     if (!marked.mentions.empty()) examples.marked.push_back(std::move(marked));
   }
+  examples.answers = compared_answers(model);
   sort_by_frequency(examples);
   return examples;
+}
+
+std::vector<ComparedAnswer> compared_answers(const task::ScoredModel& model) {
+  constexpr std::size_t most_answers = 20, most_bytes = 4000;
+  const auto beginning = [](std::string_view text) {
+    return std::string{text.substr(0, character_start(text, most_bytes))} +
+           (text.size() > most_bytes ? " ..." : "");
+  };
+  std::vector<ComparedAnswer> answers;
+  if (!model.request.task.writes_answers()) return answers;
+  for (std::size_t i = 0; i < std::min(most_answers, model.documents.size()); ++i) {
+    const task::Exchange known = task::last_exchange(*model.documents[i].note, model.request.task);
+    std::string input;
+    for (const auto& [role, content] : known.asked)
+      input += known.asked.size() == 1 ? content : fmt::format("{}: {}\n", role, content);
+    answers.push_back(
+        {beginning(input), beginning(known.reference), "", beginning(model.predictions[i].answer)});
+  }
+  return answers;
+}
+
+void add_answers_before(std::span<const ComparedAnswer> earlier, ModelExamples& examples) {
+  for (std::size_t i = 0; i < std::min(earlier.size(), examples.answers.size()); ++i)
+    examples.answers[i].before = earlier[i].after;
 }
 
 std::string error_table(const ModelExamples& examples, const TableFormat& format,

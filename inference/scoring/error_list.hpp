@@ -26,4 +26,10 @@ Status write_error_tasks(const PipelineModels& models, const task::ScoredModel& 
                          const task::ScoredNotes& scored, const std::string& file,
                          const std::string& format, const std::atomic<bool>& stop);
 
+/// Returns the first examples of the task generation, with the model's answers as `after`.
+std::vector<ComparedAnswer> compared_answers(const task::ScoredModel& model);
+
+/// Adds an earlier model's answers to the same examples as `before`.
+void add_answers_before(std::span<const ComparedAnswer> earlier, ModelExamples& examples);
+
 }  // namespace hippocrypt::app

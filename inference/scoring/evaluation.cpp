@@ -98,6 +98,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
         fmt::format("{} notes", documents_of_notes(asked.documents, asked.request.task).size()));
     if (input.models.size() == input.detailed) {
       examples = examples_of(models, asked, plan.scored.notes, plan.scored.keys);
+      if (input.detailed > 0) add_answers_before(compared_answers(input.models.front()), examples);
       HIPPOCRYPT_TRY_VOID(write_errors(options, plan, models, asked, examples, stop));
       HIPPOCRYPT_TRY(trade, trade_of_model(options, plan, models, asked, progress, stop));
     }
@@ -135,6 +136,9 @@ Result<task::TaskMeasure> task_measure(const std::shared_ptr<ModelSession>& sess
   if (examples != nullptr) *examples = examples_of({session}, question, input);
   task::TaskMeasure measure = measure_of(*answering, question);
   if (!config.labels.empty()) measure.chance = measure_by_chance(*answering, question);
+  for (const task::ScoredModel& baseline : answering->baselines(question))
+    measure.baselines.push_back(measure_of(*answering, baseline));
+  measure.warning = answering->measure_warning(question);
   return measure;
 }
 

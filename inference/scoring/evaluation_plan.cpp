@@ -6,6 +6,7 @@
 #include "inference/pipeline/term_lists.hpp"
 #include "inference/scoring/evaluation.hpp"
 #include "inference/session/adapter_source.hpp"
+#include "inference/session/trained_columns.hpp"
 #include "notes/option_table.hpp"
 #include "records/runs/invocation.hpp"
 #include "records/runs/trained_notes.hpp"
@@ -124,7 +125,12 @@ Result<EvaluationPlan> plan_evaluation(const EvaluationOptions& options) {
   reading.is_verbatim = !options.predictions.empty();
   std::vector<NoteFileSpec> sources;
   sources.reserve(options.data.size());
-  for (const std::string& path : options.data) sources.push_back({path, reading});
+  for (const std::string& path : options.data) {
+    sources.push_back({path, reading});
+    if (!plan.task.writes_answers()) continue;
+    for (const auto option : {&notes::ReadOptions::text, &notes::ReadOptions::answer})
+      take_trained_column(options.model, path, option, sources.back().fields);
+  }
   HIPPOCRYPT_TRY(plan.scored, read_scored_notes(sources, ScoredPart::heldout_or_all));
   return plan;
 }

@@ -10,12 +10,13 @@
 
 #include <fmt/ranges.h>
 
-#include "base/json_nesting.hpp"
 #include "base/parallel.hpp"
 #include "base/sha256.hpp"
 #include "base/utf8.hpp"
 #include "inference/pipeline/model_digest.hpp"
 #include "inference/scoring/heldout_scores.hpp"
+#include "inference/serve/chat_completions.hpp"
+#include "inference/serve/json_messages.hpp"
 #include "inference/serve/labeling_interface.hpp"
 #include "inference/serve/note_queue.hpp"
 #include "inference/serve/openapi.hpp"
@@ -26,32 +27,18 @@
 #include "net/http/http_server.hpp"
 #include "net/http/router.hpp"
 #include "net/link/place.hpp"
+#include "task/generation/answer_prompt.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
-net::HttpAnswer served_json(const nlohmann::ordered_json& value, int status = 200) {
-  return {status, "application/json",
-          value.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n'};
-}
-
-net::HttpAnswer served_error(int status, const std::string& sentence) {
-  net::HttpAnswer answer = served_json({{"error", sentence}}, status);
-  if (status == 401) answer.headers["WWW-Authenticate"] = R"(Basic realm="hippocrypt", Bearer)";
-  if (status == 429 || status == 503) answer.headers["Retry-After"] = "1";
-  return answer;
-}
-
-/// Returns an upper bound on the values in JSON, without parsing it.
-std::size_t count_json_values(std::string_view text) {
-  std::size_t values = 1;
-  bool is_in_string = false;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    if (text[at] == '"') is_in_string = !is_in_string;
-    if (!is_in_string && (text[at] == ',' || text[at] == '[' || text[at] == '{')) ++values;
-    if (text[at] == '\\') ++at;
-  }
-  return values;
+/// A chat model that has learned no task writes answers, unless the flags ask for another task.
+task::Request served_request(task::Request request, const PipelineModels& models) {
+  if (models.session && !type_of(models.task()).has_answers &&
+      implied_type(request.flags).empty() &&
+      task::has_chat_format(models.session->bundle().chat_template))
+    request.flags.type = task::generation_type().name;
+  return request;
 }
 
 /// Small batches are faster side by side than with each operation divided among the cores. Workers
@@ -83,7 +70,13 @@ class RunningService final : public ModelService {
   void add(const char* method, const std::string& path, const Route& route);
   std::optional<net::HttpAnswer> refusal(const net::HttpExchange& exchange, bool is_probe) const;
   net::HttpAnswer unavailable() const;
-  Result<NoteRequest> read(net::HttpExchange& exchange, const Reader& reader);
+  net::HttpAnswer refuse_for_now();
+  net::HttpAnswer refuse(const Error& error);
+  template <class Read>
+  auto read(net::HttpExchange& exchange, const Read& reader) -> decltype(reader(nlohmann::json{}));
+  Result<std::shared_ptr<const Pipeline>> start_workers(const PipelineModels& models);
+  void add_chat_routes();
+  net::HttpAnswer chat(net::HttpExchange& exchange, RequestGate::Ticket& ticket);
   net::HttpAnswer ask(net::HttpExchange& exchange, RequestGate::Ticket& ticket,
                       const Reader& reader);
   Result<NoteRequest> set_up(const nlohmann::json& body);
@@ -96,6 +89,8 @@ class RunningService final : public ModelService {
   std::optional<ResultRows> table_;
   std::string row_mark_;
   std::string version_, origin_, last_warning_;
+  ModelTurns turns_;  // Chats and tables share a model that writes answers.
+  std::unique_ptr<ChatCompletions> chat_;
   std::unique_ptr<NoteQueue> queue_;
   std::mutex parsing_, warning_;
   RequestGate gate_;
@@ -103,6 +98,29 @@ class RunningService final : public ModelService {
   net::HttpRouter router_;
   std::unique_ptr<net::HttpServer> server_;  // It is last, because its threads use all the others.
 };
+
+/// Returns the pipeline of one of the workers.
+Result<std::shared_ptr<const Pipeline>> RunningService::start_workers(
+    const PipelineModels& models) {
+  const task::Request request = served_request(options_.request, models);
+  std::size_t count = models.session ? serving_workers(*models.session, options_.model) : 4;
+  if (models.judge) count = std::min(count, serving_workers(*models.judge, options_.model));
+  if (request.flags.writes_answers() || models.task().writes_answers()) count = 1;
+  std::vector<NoteQueue::Worker> workers(count);
+  std::shared_ptr<const Pipeline> pipeline;
+  for (NoteQueue::Worker& worker : workers) {
+    HIPPOCRYPT_TRY(Pipeline own, Pipeline::create(models, request, never_stops_));
+    pipeline = std::make_shared<const Pipeline>(std::move(own));
+    worker = [this, pipeline](const NoteList& input) {
+      std::optional<ModelTurns::Turn> turn;
+      if (pipeline->task().writes_answers()) turn.emplace(turns_).wait();
+      ProgressListener silent;
+      return pipeline->run(input, silent);
+    };
+  }
+  queue_ = std::make_unique<NoteQueue>(std::move(workers));
+  return pipeline;
+}
 
 Status RunningService::load() {
   if (!options_.token_file.empty()) {
@@ -113,18 +131,9 @@ Status RunningService::load() {
   NoticeListener log{options_.model.on_notice};
   HIPPOCRYPT_TRY_VOID(
       add_triage(options_.review, options_.request, true, models, log, never_stops_));
-  std::size_t count = models.session ? serving_workers(*models.session, options_.model) : 4;
-  if (models.judge) count = std::min(count, serving_workers(*models.judge, options_.model));
-  std::vector<NoteQueue::Worker> workers(count);
-  std::shared_ptr<const Pipeline> pipeline;
-  for (NoteQueue::Worker& worker : workers) {
-    HIPPOCRYPT_TRY(Pipeline own, Pipeline::create(models, options_.request, never_stops_));
-    pipeline = std::make_shared<const Pipeline>(std::move(own));
-    worker = [pipeline](const NoteList& input) {
-      ProgressListener silent;
-      return pipeline->run(input, silent);
-    };
-  }
+  HIPPOCRYPT_TRY(const auto pipeline, start_workers(models));
+  if (options_.request.threshold && pipeline->task().writes_answers())
+    return Error{Errc::invalid_config, "this model writes answers; leave out --threshold"};
   if (options_.request.threshold && pipeline->classifies())
     return Error{Errc::invalid_config, "this model classifies; leave out --threshold"};
   for (const Notice& warning : pipeline->warnings()) warn(warning);
@@ -147,7 +156,8 @@ Status RunningService::load() {
                          "training may not recognise this model's suggestions by their version: " +
                              kept.error().detail));
   }
-  queue_ = std::make_unique<NoteQueue>(std::move(workers));
+  if (task_.writes_answers())
+    chat_ = std::make_unique<ChatCompletions>(*pipeline, version_, turns_);
   return {};
 }
 
@@ -165,7 +175,6 @@ void RunningService::add_routes() {
   get("/openapi.json",
       {200, "application/json",
        openapi_description(task_, *table_, !row_mark_.empty(), token_.has_value())});
-  get("/labeling-interface", {.body = label_studio_interface(task_)});
   add("GET", "/ready", [this, up](auto&, auto&) { return gate_.is_closed() ? unavailable() : up; });
   add("GET", "/metrics", [this](auto&, auto&) -> net::HttpAnswer {
     return {200, "text/plain; version=0.0.4; charset=utf-8",
@@ -175,12 +184,27 @@ void RunningService::add_routes() {
     return read_table_request(body, *table_, options_.markup == "keep", row_mark_);
   });
   const std::string own = table_route(task_);
-  add("POST", own == "/v1/extract" ? "/v1/classify" : "/v1/extract", [own](auto&, auto&) {
+  const Route of_other_task = [own](auto&, auto&) {
     return served_error(404, "this model does another task; send the request to " + own);
-  });
+  };
+  for (const char* path : {"/v1/extract", "/v1/classify", "/v1/generate"}) {
+    if (path != own) add("POST", path, of_other_task);
+  }
+  if (chat_) return add_chat_routes();
+  add("POST", chat_route, of_other_task);
+  add("GET", models_route, of_other_task);
+  get("/labeling-interface", {.body = label_studio_interface(task_)});
   post("/setup", [this](const nlohmann::json& body) { return set_up(body); });
   post("/predict", [this](const nlohmann::json& body) {
     return read_prediction_request(body, task_, version_, origin_);
+  });
+}
+
+void RunningService::add_chat_routes() {
+  add("POST", chat_route, [this](auto& exchange, auto& ticket) { return chat(exchange, ticket); });
+  add("GET", models_route, [this](auto&, auto&) {
+    return served_json(
+        {{"object", "list"}, {"data", nlohmann::ordered_json::array({chat_->description()})}});
   });
 }
 
@@ -196,8 +220,8 @@ Status RunningService::listen() {
   http.body_timeout = std::chrono::seconds{10};
   HIPPOCRYPT_TRY(server_, net::HttpServer::start(http, [this](auto& one) { router_.handle(one); }));
   options_.model.on_notice(Notice::info(
-      "serving",
-      fmt::format("{} answers POST {}, as /openapi.json describes", version_, table_route(task_))));
+      "serving", fmt::format("{} answers POST {}{}, as /openapi.json describes", version_,
+                             table_route(task_), chat_ ? std::string{" and "} + chat_route : "")));
   return {};
 }
 
@@ -208,7 +232,8 @@ void RunningService::add(const char* method, const std::string& path, const Rout
     net::HttpAnswer answer = refused ? *refused : route(call.exchange, ticket);
     answer.headers["X-Content-Type-Options"] = "nosniff";
     metrics_.count(path, answer.status);
-    call.exchange.answer(answer);
+    if (path == chat_route || path == models_route) reword_for_chat_clients(answer);
+    if (!answer.type.empty()) call.exchange.answer(answer);
   });
 }
 
@@ -232,7 +257,23 @@ net::HttpAnswer RunningService::unavailable() const {
                            : served_error(429, "the service is overloaded; try again later");
 }
 
-Result<NoteRequest> RunningService::read(net::HttpExchange& exchange, const Reader& reader) {
+net::HttpAnswer RunningService::refuse_for_now() {
+  if (!gate_.is_closed()) warn(Notice::warning("request_refused", "the service is overloaded"));
+  return unavailable();
+}
+
+net::HttpAnswer RunningService::refuse(const Error& error) {
+  // Label Studio shows its users no error.
+  const bool is_mismatch = error.code == Errc::mismatch;
+  warn(Notice::warning(is_mismatch ? "labeling_interface" : "request_refused", error.detail));
+  if (is_mismatch) return served_error(409, error.detail);
+  if (error.code == Errc::not_found) return served_error(404, error.detail);
+  return served_error(error.code == Errc::limit_exceeded ? 413 : 400, error.detail);
+}
+
+template <class Read>
+auto RunningService::read(net::HttpExchange& exchange, const Read& reader)
+    -> decltype(reader(nlohmann::json{})) {
   std::string text;
   HIPPOCRYPT_TRY_VOID(exchange.read_body(most_served_body_bytes, [&text](std::string_view piece) {
     text += piece;
@@ -241,34 +282,15 @@ Result<NoteRequest> RunningService::read(net::HttpExchange& exchange, const Read
   // Parsed JSON can take thirty times its size, so only one large body is parsed at a time.
   std::unique_lock lock{parsing_, std::defer_lock};
   if (text.size() > 65'536) lock.lock();
-  if (is_nested_deeper(text, 64))
-    return Error{Errc::malformed, "the JSON is nested deeper than 64 levels; send only the notes"};
-  if (count_json_values(text) > most_served_values) {
-    return Error{Errc::out_of_range,
-                 fmt::format("the JSON has more than {} values; send fewer notes at once",
-                             most_served_values)};
-  }
-  const auto body = nlohmann::json::parse(text, nullptr, false);
-  if (body.is_object()) return reader(body);
-  return Error{Errc::malformed, "the body is not a JSON object in UTF-8; see /openapi.json"};
+  HIPPOCRYPT_TRY(const nlohmann::json body, parse_request_body(text));
+  return reader(body);
 }
 
 net::HttpAnswer RunningService::ask(net::HttpExchange& exchange, RequestGate::Ticket& ticket,
                                     const Reader& reader) {
-  const auto refuse_for_now = [this] {
-    if (!gate_.is_closed()) warn(Notice::warning("request_refused", "the service is overloaded"));
-    return unavailable();
-  };
   if (!ticket.enter()) return refuse_for_now();
   const auto request = read(exchange, reader);
-  if (!request) {
-    const Error& error = request.error();
-    // Label Studio shows its users no error.
-    const bool is_mismatch = error.code == Errc::mismatch;
-    warn(Notice::warning(is_mismatch ? "labeling_interface" : "request_refused", error.detail));
-    if (is_mismatch) return served_error(409, error.detail);
-    return served_error(error.code == Errc::limit_exceeded ? 413 : 400, error.detail);
-  }
+  if (!request) return refuse(request.error());
   if (!request->warning.empty()) warn(Notice::warning("request_refused", request->warning));
   std::size_t bytes = 0;
   for (const notes::Note& note : request->input) bytes += note.text.size();
@@ -277,7 +299,7 @@ net::HttpAnswer RunningService::ask(net::HttpExchange& exchange, RequestGate::Ti
   const auto answers = queue_->answer(request->input);
   if (!answers) {
     warn(Notice::warning("request_failed", answers.error().detail));
-    return served_error(500, "the model has failed; the service's log has the cause");
+    return served_error(500, model_failure);
   }
   const std::chrono::duration<double> time = std::chrono::steady_clock::now() - began;
   if (!answers->empty()) metrics_.observe(time.count());
@@ -288,6 +310,27 @@ net::HttpAnswer RunningService::ask(net::HttpExchange& exchange, RequestGate::Ti
   }
   (*reply)["model_version"] = request->version.empty() ? version_ : request->version;
   return served_json(*reply);
+}
+
+net::HttpAnswer RunningService::chat(net::HttpExchange& exchange, RequestGate::Ticket& ticket) {
+  constexpr int client_has_left = 499;  // This is how nginx counts it.
+  if (!ticket.enter()) return refuse_for_now();
+  const auto request = read(exchange, [this](const nlohmann::json& body) {
+    return read_chat_request(body, task_.max_answer_tokens);
+  });
+  if (!request) return refuse(request.error());
+  if (!ticket.reserve(request->bytes())) return refuse_for_now();
+  const auto prompt = chat_->prompt_of(*request);
+  if (!prompt) return refuse(prompt.error());
+  const auto began = std::chrono::steady_clock::now();
+  const auto reply = chat_->complete(*request, *prompt, exchange);
+  if (!reply && reply.error().code == Errc::cancelled) return nothing_to_send(client_has_left);
+  if (!reply) {
+    warn(Notice::warning("request_failed", reply.error().detail));
+    return request->streams ? nothing_to_send(500) : served_error(500, model_failure);
+  }
+  metrics_.observe(std::chrono::duration<double>{std::chrono::steady_clock::now() - began}.count());
+  return request->streams ? nothing_to_send(200) : served_json(*reply);
 }
 
 Result<NoteRequest> RunningService::set_up(const nlohmann::json& body) {

@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "inference/serve/chat_request.hpp"
 #include "inference/serve/labeling_interface.hpp"
 #include "inference/serve/note_request.hpp"
 #include "notes/origin_marks.hpp"
@@ -55,6 +56,34 @@ constexpr const char* api_fixed_schemas = R"({
   "Error": {"type": "object", "required": ["error"], "properties": {"error": {"type": "string"}}}
 })";
 
+constexpr const char* api_chat_schemas = R"({
+  "Message": {"type": "object", "required": ["role", "content"], "properties": {
+    "role": {"type": "string", "enum": ["system", "developer", "user", "assistant"]},
+    "content": {"oneOf": [{"type": "string"}, {"type": "array", "items": {"type": "object"}}]}}},
+  "Chat": {"type": "object", "required": ["messages"], "properties": {
+    "model": {"type": "string"},
+    "messages": {"type": "array", "minItems": 1, "items": {"$ref": "#/components/schemas/Message"}},
+    "max_tokens": {"type": "integer", "minimum": 1},
+    "max_completion_tokens": {"type": "integer", "minimum": 1},
+    "temperature": {"type": "number", "minimum": 0, "maximum": 2, "default": 0},
+    "top_p": {"type": "number", "minimum": 0, "exclusiveMinimum": true, "maximum": 1},
+    "top_k": {"type": "integer", "minimum": 0},
+    "seed": {"type": "integer"},
+    "stop": {"oneOf": [
+      {"type": "string"}, {"type": "array", "maxItems": 4, "items": {"type": "string"}}]},
+    "stream": {"type": "boolean"},
+    "stream_options": {"type": "object", "properties": {"include_usage": {"type": "boolean"}}}}},
+  "Completion": {"type": "object", "required": ["choices", "usage"], "properties": {
+    "usage": {"type": "object"},
+    "choices": {"type": "array", "items": {"type": "object", "properties": {
+      "message": {"$ref": "#/components/schemas/Message"},
+      "finish_reason": {"type": "string", "enum": ["stop", "length"]}}}}}},
+  "Models": {"type": "object", "required": ["data"], "properties": {"data": {"type": "array",
+    "items": {"type": "object", "properties": {"id": {"type": "string"}}}}}},
+  "ChatError": {"type": "object", "required": ["error"], "properties": {
+    "error": {"type": "object", "properties": {"message": {"type": "string"}}}}}
+})";
+
 ApiJson api_reference(const std::string& name) {
   return {{"$ref", "#/components/schemas/" + name}};
 }
@@ -62,7 +91,10 @@ ApiJson api_reference(const std::string& name) {
 ApiJson api_row_schema(const task::TaskConfig& task, const ResultRows& table, bool is_marked) {
   const ApiJson fraction{{"type", "number"}, {"minimum", 0}, {"maximum", 1}};
   ApiJson cells{{"patient", api_reference("Id")}, {"note", api_reference("Id")}};
-  if (task.labels.empty()) {
+  if (task.writes_answers()) {
+    for (const LabelColumn& column : table.of_answers())
+      cells[column.name] = ApiJson::parse(column.schema);
+  } else if (task.labels.empty()) {
     for (const MentionColumn& column : table.of_mentions())
       cells[column.name] = ApiJson::parse(column.schema);
     cells["kind"] = {{"type", "string"}, {"enum", suggested_values(task)}};
@@ -99,6 +131,7 @@ ApiJson api_schemas(const task::TaskConfig& task, const ResultRows& table, bool 
   schemas["Notes"]["properties"]["notes"]["maxItems"] = most_served_notes;
   schemas["Tasks"]["properties"]["tasks"]["maxItems"] = most_served_notes;
   schemas["Row"] = api_row_schema(task, table, is_marked);
+  if (task.writes_answers()) schemas.update(ApiJson::parse(api_chat_schemas));
   if (task.labels.empty()) return schemas;
   schemas["Note"]["properties"]["case_id"] = api_reference("Id");
   schemas["Row"]["properties"]["case"] = api_reference("Id");
@@ -137,6 +170,36 @@ ApiJson api_path(const char* id, const ApiJson& success, bool needs_token,
   return {{sent != nullptr ? "post" : "get", operation}};
 }
 
+void add_label_studio_paths(ApiJson& paths, bool has_token) {
+  paths["/labeling-interface"] = api_path(
+      "labelingInterface",
+      api_body("A Label Studio interface for this model.", "Text", "text/plain"), has_token);
+  paths["/setup"] =
+      api_path("setup", api_body("The Label Studio project fits the model.", "Version"), has_token,
+               "Project");
+  paths["/predict"] = api_path("predict", api_body("Suggestions for Label Studio.", "Predictions"),
+                               has_token, "Tasks");
+  for (const char* path : {"/setup", "/predict"}) {
+    paths[path]["post"]["responses"]["409"] =
+        api_body("The labeling interface does not fit the model or the tasks.");
+  }
+}
+
+void add_chat_paths(ApiJson& paths, bool has_token) {
+  ApiJson completion = api_body("A chat completion, as in OpenAI's API.", "Completion");
+  completion["content"]["text/event-stream"]["schema"] = api_reference("Text");
+  paths[chat_route] = api_path("chatCompletions", completion, has_token, "Chat");
+  paths[chat_route]["post"]["responses"]["404"] = api_body("The request names another model.");
+  paths[models_route] =
+      api_path("models", api_body("The one model of this service.", "Models"), has_token);
+  for (const char* path : {chat_route, models_route}) {
+    for (ApiJson& response : paths[path].front()["responses"]) {
+      ApiJson& schema = response["content"]["application/json"]["schema"];
+      if (schema == api_reference("Error")) schema = api_reference("ChatError");
+    }
+  }
+}
+
 }  // namespace
 
 std::string table_route(const task::TaskConfig& task) {
@@ -154,17 +217,10 @@ std::string openapi_description(const task::TaskConfig& task, const ResultRows& 
   paths["/ready"]["get"]["responses"]["503"] = api_body("The service is stopping.");
   paths["/metrics"] =
       api_path("metrics", api_body("Prometheus metrics.", "Text", "text/plain"), has_token);
-  paths["/labeling-interface"] = api_path(
-      "labelingInterface",
-      api_body("A Label Studio interface for this model.", "Text", "text/plain"), has_token);
-  paths["/setup"] =
-      api_path("setup", api_body("The Label Studio project fits the model.", "Version"), has_token,
-               "Project");
-  paths["/predict"] = api_path("predict", api_body("Suggestions for Label Studio.", "Predictions"),
-                               has_token, "Tasks");
-  for (const char* path : {"/setup", "/predict"}) {
-    paths[path]["post"]["responses"]["409"] =
-        api_body("The labeling interface does not fit the model or the tasks.");
+  if (task.writes_answers()) {
+    add_chat_paths(paths, has_token);
+  } else {
+    add_label_studio_paths(paths, has_token);
   }
   ApiJson all{{"openapi", "3.0.3"},
               {"info", {{"title", "Hippocrypt: " + type_of(task).name}, {"version", "1"}}},

@@ -84,6 +84,9 @@ struct NoteTableWriter {
         fmt::format("{} {} {}{} {} {} {} {} {} {} {}", type_of(task).command, asked, syntax,
                     format().layout, columns, task.kinds, task.labels, task.label_names,
                     task.multi_label, task.window, task::template_of(task));
+    if (task.writes_answers())
+      text += fmt::format(" {} {} {}", to_string(task.format), task.max_answer_tokens,
+                          task.instruction);
     if (options.min_uncertainty) text += fmt::format(" {}", *options.min_uncertainty);
     return text;
   }
@@ -271,18 +274,23 @@ struct NoteTableWriter {
 };
 
 Status check_suggestions(const TableFormat& format, const task::TaskConfig& task) {
+  if (task.writes_answers() && !format.layout.empty())
+    return Error{Errc::invalid_config,
+                 "written answers have no such format; use csv, tsv or jsonl"};
   if (!format.is_for_annotators() || !task.kinds.empty() || !task.labels.empty()) return {};
   return Error{Errc::invalid_config,
                "this model finds no mentions to suggest; use one that does, and name this one with "
                "--assertion"};
 }
 
-/// Suggestions and chosen notes may be trained on, so they name their models and keep their marks.
-/// Other tables say only whether a model without noise has touched them or their notes.
+/// Suggestions, written answers and chosen notes may be trained on, so they name their models and
+/// keep their marks. Other tables say only whether a model without noise has touched them or their
+/// notes.
 Result<std::string> table_origins(const TableOptions& options, const TableFormat& format,
                                   notes::OriginMarks marks, const Pipeline& pipeline,
                                   const std::string& version) {
-  if (!format.is_for_annotators() && !options.min_uncertainty) {
+  if (!format.is_for_annotators() && !options.min_uncertainty &&
+      !pipeline.task().writes_answers()) {
     const std::string& own = pipeline.models().row_mark;
     return own.empty() ? not_private_mark(inherited_history(models_of_marks(marks, {}))) : own;
   }
@@ -304,7 +312,7 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
   const PipelineModels& models = pipeline.models();
   ModelSession* const session = models.session ? models.session.get() : models.judge.get();
   std::string version;
-  if (!format.layout.empty()) {
+  if (!format.layout.empty() || pipeline.task().writes_answers()) {
     HIPPOCRYPT_TRY(version, models.version());
   }
   HIPPOCRYPT_TRY(const auto origins,
@@ -339,7 +347,9 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
   const std::size_t batch = options.batch * (session != nullptr ? session->parallel_batches() : 1);
   // A piece ends with nearly empty micro-batches, which take as long on a GPU as full ones.
   const std::size_t least = session != nullptr && session->bundle().engine ? 4 * batch : 1;
-  auto counts = table.write_pieces(least, batch, print, stop);
+  // The longest answers of a piece are finished nearly alone, so a piece has many batches.
+  const std::size_t full = pipeline.task().writes_answers() ? 8 * options.batch : batch;
+  auto counts = table.write_pieces(least, full, print, stop);
   if (!counts && table.done() > 0) {
     return counts.error().with_detail(fmt::format("{}; {}, and the same command continues it",
                                                   counts.error().detail, table.kept()));

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "inference/session/adapter_source.hpp"
+#include "inference/session/trained_columns.hpp"
 #include "inference/tables/resumable_file.hpp"
 #include "inference/writers/suggested_spans.hpp"
 #include "notes/reading/markup.hpp"
@@ -83,6 +84,8 @@ std::vector<Notice> fit_table_to_model(const ModelOptions& model, TableOptions& 
   const task::TaskConfig task = recorded ? *recorded : task::TaskConfig{};
   notes::ReadOptions& reading = options.reading;
   read_for_task(task, reading);
+  if (task.writes_answers())
+    take_trained_column(model, options.input, &notes::ReadOptions::text, reading);
   if (options.per != "auto") return {};
   options.per = "note";
   if (!task.kinds.empty()) return {};
@@ -122,7 +125,7 @@ std::vector<Notice> table_warnings(const TableOptions& options, const TableForma
                                    const notes::NoteFileReport& report, std::size_t unnamed,
                                    const Pipeline& pipeline) {
   std::vector<Notice> warnings;
-  if (!pipeline.classifies() || pipeline.task().matches_names()) warn_of_offsets(report, warnings);
+  if (pipeline.gives_offsets()) warn_of_offsets(report, warnings);
   std::ranges::copy(pipeline.warnings(), std::back_inserter(warnings));
   if (options.per == "patient" && unnamed > 0) {
     warnings.push_back(Notice::warning(

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/text.hpp"
+#include "inference/writers/answer_columns.hpp"
 #include "task/facts/assertion.hpp"
 
 namespace hippocrypt::app {
@@ -44,6 +45,28 @@ std::string mention_summary(TableCounts& counts) {
   return text;
 }
 
+void count_answer(const task::TaskConfig& task, const NoteResult& result, TableCounts& counts) {
+  if (result.answer.empty()) ++counts[result.windows == 0 ? "empty" : "unanswered"];
+  if (result.is_input_cut) ++counts["input_cut"];
+  if (result.is_cut_short) ++counts["cut_short"];
+  if (!new_numbers_of(result, task).empty()) ++counts["new_numbers"];
+}
+
+std::string answer_summary(TableCounts& counts) {
+  constexpr std::pair<const char*, const char*> phrases[] = {
+      {"empty", "empty inputs"},
+      {"unanswered", "empty answers"},
+      {"input_cut", "inputs were shortened (input_cut)"},
+      {"cut_short", "answers were cut at the token limit (answer_cut)"},
+      {"new_numbers", "answers have a number that is not in their input (new_numbers)"}};
+  std::string text = fmt::format("{} notes, {} answers", counts["items"],
+                                 counts["items"] - counts["empty"] - counts["unanswered"]);
+  for (const auto& [key, words] : phrases) {
+    if (counts[key] > 0) text += fmt::format("; {} {}", counts[key], words);
+  }
+  return text;
+}
+
 std::string label_summary(TableCounts& counts, const std::string& per) {
   const std::string items = per == "window" ? "notes" : per + 's';
   std::string text = fmt::format("{} {}, {} windows", counts["items"], items, counts["windows"]);
@@ -62,6 +85,7 @@ std::string label_summary(TableCounts& counts, const std::string& per) {
 
 void count_result(const Pipeline& pipeline, const std::string& per, const NoteResult& result,
                   TableCounts& counts) {
+  if (pipeline.task().writes_answers()) return count_answer(pipeline.task(), result, counts);
   if (!pipeline.classifies()) return count_mentions(result, counts);
   counts["windows"] += result.windows;
   const bool is_open = std::ranges::count(result.open_fields, true) > 0;
@@ -79,6 +103,7 @@ void count_result(const Pipeline& pipeline, const std::string& per, const NoteRe
 }
 
 std::string table_summary(const Pipeline& pipeline, const std::string& per, TableCounts counts) {
+  if (pipeline.task().writes_answers()) return answer_summary(counts) + '\n';
   std::string text = pipeline.classifies() ? label_summary(counts, per) : mention_summary(counts);
   if (per != "patient" && counts["without_patient"] > 0)
     text += fmt::format("; {} notes without a patient", counts["without_patient"]);

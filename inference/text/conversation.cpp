@@ -5,6 +5,7 @@
 
 #include "inference/text/token_text.hpp"
 #include "model/files/json.hpp"
+#include "task/generation/answer_prompt.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -42,24 +43,36 @@ Result<std::vector<ChatOptions::Message>> read_messages(std::string_view json,
                                     "[{\"role\": \"user\", \"content\": \"Hello\"}]"};
 }
 
-Conversation::Conversation(ModelSession& session, model::ChatStyle style, model::KvCache cache,
+Conversation::Conversation(ModelSession& session, task::TextCodec codec, model::KvCache cache,
                            std::uint64_t cache_limit_bytes)
     : session_{session},
-      style_{std::move(style)},
+      codec_{std::move(codec)},
       cache_{std::move(cache)},
       decoder_{session.decoder(cache_.capacity_tokens())},
       cache_limit_bytes_{cache_limit_bytes} {}
 
 Result<Conversation> Conversation::create(ModelSession& session, const Options& options) {
-  HIPPOCRYPT_TRY(model::ChatStyle style, style_of(session.bundle()));
+  task::TextCodec codec = session.codec(session.task());
+  if (!codec.task.writes_answers()) {
+    HIPPOCRYPT_TRY(codec.chat, style_of(session.bundle()));
+  }
   const std::size_t room = std::min(options.max_tokens, session.config()->max_context);
   HIPPOCRYPT_TRY(model::KvCache cache,
                  model::KvCache::create(session.config(), room, options.cache_limit_bytes));
-  Conversation conversation{session, std::move(style), std::move(cache), options.cache_limit_bytes};
+  Conversation conversation{session, std::move(codec), std::move(cache), options.cache_limit_bytes};
   auto& messages = conversation.messages_;
   if (!options.system.empty()) messages.push_back({"system", options.system});
   messages.insert(messages.end(), options.said.begin(), options.said.end());
   return conversation;
+}
+
+Result<task::TokenIds> Conversation::prompt_of(const std::vector<model::ChatMessage>& messages,
+                                               std::optional<bool> thinking) const {
+  if (codec_.task.writes_answers() || !codec_.chat)
+    return task::whole_prompt(codec_, messages, thinking);
+  HIPPOCRYPT_TRY(const model::RenderedChat text,
+                 render_chat(*codec_.chat, messages, true, thinking));
+  return encode_chat(codec_.tokenizer, text);
 }
 
 Result<model::GenerationReport> Conversation::answer(const std::string& message,
@@ -70,8 +83,7 @@ Result<model::GenerationReport> Conversation::answer(const std::string& message,
   const model::Tokenizer& tokenizer = session_.bundle().tokenizer;
   std::vector<model::ChatMessage> messages = messages_;
   messages.push_back({"user", message});
-  HIPPOCRYPT_TRY(const model::RenderedChat text, render_chat(style_, messages, true, thinking));
-  HIPPOCRYPT_TRY(const auto prompt, encode_chat(tokenizer, text));
+  HIPPOCRYPT_TRY(const auto prompt, prompt_of(messages, thinking));
   if (prompt.size() >= cache_.capacity_tokens()) {
     return Error{Errc::limit_exceeded,
                  "the conversation has grown to " + std::to_string(prompt.size()) +

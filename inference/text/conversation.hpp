@@ -47,11 +47,14 @@ class Conversation {
   std::size_t prompt_tokens() const { return prompt_tokens_; }
 
  private:
-  Conversation(ModelSession& session, model::ChatStyle style, model::KvCache cache,
+  Conversation(ModelSession& session, task::TextCodec codec, model::KvCache cache,
                std::uint64_t cache_limit_bytes);
 
+  Result<task::TokenIds> prompt_of(const std::vector<model::ChatMessage>& messages,
+                                   std::optional<bool> thinking) const;
+
   ModelSession& session_;
-  model::ChatStyle style_;
+  task::TextCodec codec_;
   model::KvCache cache_;
   model::Decoder decoder_;
   std::uint64_t cache_limit_bytes_;

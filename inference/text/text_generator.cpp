@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/guarded_call.hpp"
+#include "base/trim.hpp"
 #include "inference/text/token_text.hpp"
 #include "model/inference/json_schema.hpp"
 
@@ -17,8 +18,10 @@ namespace {
 /// Passes the first sequence to the caller as text, and says after each token whether to continue.
 class GeneratedTextStream {
  public:
-  GeneratedTextStream(const model::Tokenizer& tokenizer, const GenerateOptions& options)
-      : tokenizer_{tokenizer}, text_{tokenizer}, options_{options} {}
+  /// An answer of the task generation loses the white space around it, as it does in a table.
+  GeneratedTextStream(const model::Tokenizer& tokenizer, const GenerateOptions& options,
+                      bool is_answer)
+      : tokenizer_{tokenizer}, text_{tokenizer}, options_{options}, is_answer_{is_answer} {}
 
   bool operator()(std::size_t sequence, std::uint32_t token) {
     if (sequence == 0) send(text_.push(token));
@@ -36,14 +39,25 @@ class GeneratedTextStream {
                           .step_tokens = report.stepped_tokens,
                           .step_seconds = report.step_time.count()};
     for (const model::GeneratedSequence& one : report.sequences) {
-      generation.sequences.push_back(
-          {text_of(tokenizer_, one.tokens), one.tokens, model::to_string(one.reason)});
+      const std::string text = text_of(tokenizer_, one.tokens);
+      generation.sequences.push_back({is_answer_ ? std::string{without_outer_spaces(text)} : text,
+                                      one.tokens, model::to_string(one.reason)});
     }
     return generation;
   }
 
  private:
-  void send(const std::string& piece) {
+  /// Holds white space back until more of the answer follows it.
+  std::string inner_text(std::string_view piece) {
+    spaces_ += has_begun_ ? piece : after_spaces(piece);
+    std::string text = spaces_.substr(0, spaces_.find_last_not_of(" \t\r\n") + 1);
+    spaces_.erase(0, text.size());
+    has_begun_ |= !text.empty();
+    return text;
+  }
+
+  void send(std::string piece) {
+    if (is_answer_) piece = inner_text(piece);
     if (piece.empty() || !is_wanted_ || !options_.on_text) return;
     is_wanted_ = false;
     status_ = guarded_call("on_text", [&] {
@@ -55,6 +69,8 @@ class GeneratedTextStream {
   const model::Tokenizer& tokenizer_;
   TokenText text_;
   const GenerateOptions& options_;
+  bool is_answer_, has_begun_ = false;
+  std::string spaces_;
   bool is_wanted_ = true;
   Status status_;
 };
@@ -115,16 +131,29 @@ Result<model::GenerationOptions> TextGenerator::engine_options(const GenerateOpt
 
 Result<Generation> TextGenerator::continue_prompt(std::string_view prompt,
                                                   const GenerateOptions& options) {
-  HIPPOCRYPT_TRY(const auto engine, engine_options(options));
   if (prompt.empty() && session_.bundle().tokenizer.parts().prefix.empty())
     return Error{Errc::invalid_config, "the prompt is empty"};
   HIPPOCRYPT_TRY(const auto tokens, session_.encode(prompt));
+  return continue_tokens(tokens, options, false);
+}
+
+Result<Generation> TextGenerator::answer_prompt(std::span<const std::uint32_t> prompt,
+                                                const GenerateOptions& options) {
+  return continue_tokens(prompt, options, true);
+}
+
+Result<Generation> TextGenerator::continue_tokens(std::span<const std::uint32_t> tokens,
+                                                  const GenerateOptions& options, bool is_answer) {
+  HIPPOCRYPT_TRY(const auto engine, engine_options(options));
   HIPPOCRYPT_TRY(model::KvCache cache, prompt_cache(session_.config(), tokens.size(), options));
   const model::Decoder decoder = session_.decoder(cache.capacity_tokens());
-  GeneratedTextStream stream{session_.bundle().tokenizer, options};
+  GeneratedTextStream stream{session_.bundle().tokenizer, options, is_answer};
+  const auto sink = [&](std::size_t sequence, std::uint32_t token) {
+    return stream(sequence, token) && !(gives_up_ && gives_up_());
+  };
   HIPPOCRYPT_TRY(const auto report,
                  model::generate(decoder, session_.config(), cache, tokens, engine,
-                                 cache_limit_bytes(options.cache_mib), std::ref(stream)));
+                                 cache_limit_bytes(options.cache_mib), sink));
   return stream.finish(report, tokens.size());
 }
 
@@ -134,7 +163,8 @@ Result<Generation> TextGenerator::answer(Conversation& conversation, std::string
   if (options.sequences > 1) {
     return Error{Errc::invalid_config, "a chat has one answer at a time; set sequences to 1"};
   }
-  GeneratedTextStream stream{session_.bundle().tokenizer, options};
+  GeneratedTextStream stream{session_.bundle().tokenizer, options,
+                             session_.task().writes_answers()};
   // A schema allows no thinking block, so the model is told that it has none.
   std::optional<bool> thinking = options.thinking;
   if (!thinking && !options.json_schema.empty()) thinking = false;

@@ -8,6 +8,7 @@
 
 #include "base/guarded_call.hpp"
 #include "model/inference/perplexity.hpp"
+#include "task/task.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -84,8 +85,42 @@ Result<Score> score_in_windows(ModelSession& session, std::span<const std::strin
                std::move(report->window_mean_nll)};
 }
 
+Result<Score> score_answers(ModelSession& session, std::span<const notes::Note> input,
+                            ProgressListener& progress, const std::atomic<bool>& stop) {
+  const task::TextCodec codec = session.codec(session.task());
+  task::SequenceReport report;
+  const task::SequenceBuilder builder{codec, false, session.config()->max_context, report};
+  Score score;
+  double sum = 0;
+  for (const notes::Note& note : input) {
+    if (stop) return Error{Errc::cancelled, "stopped before the last note"};
+    HIPPOCRYPT_TRY(const task::Sequences sequences,
+                   task::task_of(codec.task).sequences(note, builder));
+    for (const task::TokenSequence& sequence : sequences) {
+      model::Batch batch;
+      task::append_sequences(batch, {sequence}, 1);
+      HIPPOCRYPT_TRY(const auto losses, session.losses(batch));
+      sum += losses.weighted_nll;
+      score.predicted += losses.predicted;
+      score.window_mean_nll.push_back(losses.weighted_nll / losses.weight);
+    }
+    progress.advance_tokens(1, report.tokens - score.tokens);
+    score.tokens = report.tokens;
+  }
+  if (score.predicted == 0) return too_short_to_score();
+  score.mean_nll = sum / static_cast<double>(score.predicted);
+  return score;
+}
+
 Result<Score> score_after_prompt(ModelSession& session, std::string_view prompt,
                                  std::string_view completion) {
+  if (session.task().writes_answers()) {
+    notes::Note pair;
+    pair.prompt = prompt;
+    pair.text = completion;
+    ProgressListener silent;
+    return score_answers(session, {&pair, 1}, silent, std::atomic<bool>{false});
+  }
   HIPPOCRYPT_TRY(auto tokens, session.encode(prompt));
   HIPPOCRYPT_TRY(const auto scored, session.bundle().tokenizer.encode(completion));
   std::vector<bool> is_scored(tokens.size(), false);

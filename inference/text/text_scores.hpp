@@ -5,8 +5,10 @@
 #include <string>
 #include <string_view>
 
+#include "base/progress_listener.hpp"
 #include "hippocrypt/model.hpp"
 #include "inference/session/model_session.hpp"
+#include "notes/note.hpp"
 
 namespace hippocrypt::app {
 
@@ -17,5 +19,11 @@ Result<Score> score_in_windows(ModelSession& session, std::span<const std::strin
 /// Errors: those of Model::score_completion.
 Result<Score> score_after_prompt(ModelSession& session, std::string_view prompt,
                                  std::string_view completion);
+
+/// Scores the answers of the notes in the format of the session's task, which is generation. Each
+/// note advances `progress` by one. Errors: out_of_range (none has an answer); cancelled; the
+/// model's.
+Result<Score> score_answers(ModelSession& session, std::span<const notes::Note> input,
+                            ProgressListener& progress, const std::atomic<bool>& stop);
 
 }  // namespace hippocrypt::app

@@ -5,6 +5,7 @@
 #include "federation/evaluation/evaluation_file.hpp"
 #include "inference/session/adapter_source.hpp"
 #include "inference/session/run_checkpoint.hpp"
+#include "inference/weights/ollama_modelfile.hpp"
 #include "model/files/adapter_fold.hpp"
 #include "model/files/adapter_gguf.hpp"
 #include "model/files/adapter_lora.hpp"
@@ -22,6 +23,17 @@ Result<MergedModel> merge_into_decoder(const ModelOptions& found, const std::str
   HIPPOCRYPT_TRY(const auto adapter, open_adapter(found));
   HIPPOCRYPT_TRY_VOID(model::fold_adapter(adapter, bundle.model));
   HIPPOCRYPT_TRY(auto text_files, model::write_model(bundle, out, {.dtype = dtype}));
+  HIPPOCRYPT_TRY(const task::TaskConfig task, recorded_task(found));
+  if (task.writes_answers()) {
+    HIPPOCRYPT_TRY(const std::string text,
+                   ollama_modelfile({.tokenizer = bundle.tokenizer,
+                                     .special = bundle.special,
+                                     .chat = model::detect_chat_style(bundle.chat_template),
+                                     .task = task}));
+    HIPPOCRYPT_TRY_VOID(
+        write_file_atomically(std::filesystem::path{out} / "Modelfile", as_bytes(text)));
+    text_files.emplace_back("Modelfile");
+  }
   const auto& only = adapter.config.only_blocks;
   return MergedModel{adapter.config.rank, only.empty() ? bundle.model.config->blocks : only.size(),
                      adapter.config.target_modules.size(), std::move(text_files)};

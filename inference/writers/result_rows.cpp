@@ -2,12 +2,18 @@
 
 #include <fmt/ranges.h>
 
+#include "inference/writers/answer_columns.hpp"
 #include "inference/writers/link_columns.hpp"
 
 namespace hippocrypt::app {
 
 ResultRows::ResultRows(const Pipeline& pipeline, RowOptions options)
     : task_{pipeline.task()}, per_window_{options.per_window}, triage_{pipeline.models().triage} {
+  if (task_.writes_answers()) {
+    of_answers_ = answer_columns(task_);
+    for (const LabelColumn& column : of_answers_) names_.push_back(column.name);
+    return;
+  }
   if (pipeline.classifies()) {
     if (per_window_) names_ = {"begin", "end", "tokens"};
     if (!per_window_) of_labels_ = label_columns(task_, triage_ != nullptr, options.kept_fields);
@@ -56,6 +62,10 @@ Cells ResultRows::label_row(Cells cells, const NoteResult& result,
 
 std::vector<Cells> ResultRows::rows(const NoteResult& result) const {
   std::vector<Cells> rows;
+  if (task_.writes_answers()) {
+    Cells& cells = rows.emplace_back();
+    for (const LabelColumn& column : of_answers_) cells.push_back(column.cell(result));
+  }
   for (const notes::Mention& mention : result.mentions) {
     Cells& cells = rows.emplace_back();
     for (const MentionColumn& column : of_mentions_) {

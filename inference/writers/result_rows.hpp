@@ -1,5 +1,6 @@
 #pragma once
-// Writes results as rows: one for each mention, or one with the labels of a note or a window.
+// Writes results as rows: one for each mention, or one with an answer or with the labels of a note
+// or a window.
 
 #include "inference/pipeline/pipeline.hpp"
 #include "inference/writers/label_columns.hpp"
@@ -27,6 +28,7 @@ class ResultRows {
   /// Return those that follow the fields of a table of labels.
   const std::vector<LabelColumn>& of_labels() const { return of_labels_; }
   const std::vector<std::size_t>& shown_labels() const { return shown_labels_; }
+  const std::vector<LabelColumn>& of_answers() const { return of_answers_; }
   const Triage* triage() const { return triage_.get(); }
   /// Removes a column about mentions, and returns whether it was there.
   bool remove_column(std::string_view name);
@@ -43,7 +45,7 @@ class ResultRows {
   std::vector<task::LabelField> fields_ = label_fields(task_);
   bool per_window_;
   std::vector<MentionColumn> of_mentions_;
-  std::vector<LabelColumn> of_labels_;
+  std::vector<LabelColumn> of_labels_, of_answers_;
   std::vector<std::size_t> shown_labels_;  // have a column of probabilities
   std::shared_ptr<const Triage> triage_;
   std::vector<std::string> names_;

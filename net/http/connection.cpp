@@ -106,6 +106,7 @@ class Exchange final : public HttpExchange {
     return is_chunked_ ? write(http::make_chunk(bytes)) : write(bytes);
   }
   bool is_open() const override { return !stream_.is_closed(); }
+  bool has_client_left() override { return is_gone_ || !is_open() || stream_.has_peer_left(); }
 
   /// What is left to do once the handler is back. Whether another request may follow.
   bool finish() {

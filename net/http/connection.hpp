@@ -2,6 +2,8 @@
 // Internal to net/http: a connection whose reads and writes block, but never for longer than
 // allowed, and the requests that are taken from it.
 
+#include <poll.h>
+
 #include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
@@ -45,6 +47,11 @@ class BlockingStream {
     });
   }
   bool is_closed() const { return is_closed_; }
+  /// Returns whether the peer has ended or reset the connection, without reading from it.
+  bool has_peer_left() {
+    pollfd watched{stream_->socket().native_handle(), POLLRDHUP, 0};
+    return ::poll(&watched, 1, 0) > 0;
+  }
   /// For the thread that it belongs to: nothing follows.
   void end() {
     close();

@@ -41,6 +41,8 @@ class HttpExchange {
   virtual bool send(std::string_view piece) = 0;
   /// False once the server ends; a handler that waits looks at this.
   virtual bool is_open() const = 0;
+  /// Returns whether the client has closed its end of the connection. It does not wait.
+  virtual bool has_client_left() { return !is_open(); }
 };
 
 using HttpHandler = std::function<void(HttpExchange& exchange)>;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "base/text.hpp"
@@ -48,23 +49,72 @@ Result<std::string> read_words(JsonField field) {
   return std::move(text).value_or(std::move(field.value));
 }
 
-Result<Turn> read_message(const JsonField& entry) {
+constexpr Finding unlearned_answers{
+    "unlearned_answers", "answers that are not learned, as their weight is 0 or they are masked"};
+constexpr Finding ignored_weights{
+    "ignored_weights", "messages whose weight is ignored, as it is neither 0 nor 1", true};
+constexpr Finding ignored_tool_calls{"ignored_tool_calls",
+                                     "tool calls that are left out of their messages", true};
+constexpr Finding ignored_reasoning{
+    "ignored_reasoning", "messages whose reasoning_content or thinking is left out", true};
+constexpr Finding ignored_parts{
+    "ignored_message_fields",
+    "further fields of messages that are left out, such as name or refusal", true};
+constexpr Finding chat_markers{
+    "chat_markers",
+    "notes with the special tokens of a chat template, which are read as ordinary letters (give "
+    "messages, or inputs and answers, without them)",
+    true};
+
+/// Returns whether the field says that its message is not to be learned, and counts what is
+/// ignored.
+bool read_further_field(const JsonField& field, NoteFileReport& report) {
+  if (is_among({"", "null", "[]", "{}"}, field.value)) return false;
+  if (is_among({"weight", "loss_weight", "train", "training", "loss", "masked"}, field.name)) {
+    const bool is_zero = is_among({"0", "0.0", "false"}, lower(field.value));
+    const bool is_one = is_among({"1", "1.0", "true"}, lower(field.value));
+    if (!is_zero && !is_one) report.count(ignored_weights);
+    return field.name == "masked" ? is_one : is_zero;
+  }
+  if (is_among({"tool_calls", "function_call"}, field.name)) {
+    report.count(ignored_tool_calls);
+  } else if (is_among({"reasoning_content", "reasoning", "thinking"}, field.name)) {
+    report.count(ignored_reasoning);
+  } else {
+    report.count(ignored_parts);
+  }
+  return false;
+}
+
+bool has_chat_marker(std::string_view text) {
+  return std::ranges::any_of(
+      std::array{"<|im_start|>", "<|start_header_id|>", "<|user|>", "<start_of_turn>", "[/INST]",
+                 "<|im_end|>", "<|eot_id|>", "<|assistant|>"},
+      [text](const char* marker) { return text.find(marker) != std::string_view::npos; });
+}
+
+Result<Turn> read_message(const JsonField& entry, NoteFileReport& report) {
   if (entry.type != JsonType::object) {
     return Error{
         Errc::malformed,
         fmt::format("an entry of the messages is {}; it must be an object", to_string(entry.type))};
   }
-  HIPPOCRYPT_TRY(std::vector<JsonField> fields, split_message(entry.value));
+  HIPPOCRYPT_TRY(std::vector<JsonField> fields, split_json(entry.value));
+  bool is_masked = false;
   std::optional<Role> speaker;
   std::optional<std::string> words;
   for (JsonField& field : fields) {
     if (names_speaker(field.name)) {
       HIPPOCRYPT_TRY(speaker, read_speaker(field));
-    } else {
+    } else if (names_words(field.name)) {
       HIPPOCRYPT_TRY(words, read_words(std::move(field)));
+    } else {
+      is_masked |= read_further_field(field, report);
     }
   }
-  if (speaker && words) return Turn{*speaker, std::move(*words)};
+  const bool is_learned = !is_masked || speaker != Role::assistant;
+  if (!is_learned) report.count(unlearned_answers);
+  if (speaker && words) return Turn{*speaker, std::move(*words), is_learned};
   return Error{Errc::malformed,
                fmt::format("a message has no '{}'; it needs role and content, or from and value",
                            speaker ? "content" : "role")};
@@ -85,12 +135,12 @@ bool begins_with_message(std::string_view json) {
          std::ranges::any_of(*fields, names_words, &JsonField::name);
 }
 
-Result<std::vector<Turn>> read_messages(std::string_view list) {
+Result<std::vector<Turn>> read_messages(std::string_view list, NoteFileReport& report) {
   HIPPOCRYPT_TRY(const std::vector<JsonField> entries, split_json(list));
   std::vector<Turn> turns;
   turns.reserve(entries.size());
   for (const JsonField& entry : entries) {
-    HIPPOCRYPT_TRY(Turn turn, read_message(entry));
+    HIPPOCRYPT_TRY(Turn turn, read_message(entry, report));
     turns.push_back(std::move(turn));
   }
   return turns;
@@ -124,9 +174,10 @@ Result<std::optional<std::string>> read_text_parts(std::string_view json) {
   return joined;
 }
 
-Result<std::vector<Turn>> read_history(std::string_view list) {
+Result<std::vector<Turn>> read_history(std::string_view list, NoteFileReport& report) {
   HIPPOCRYPT_TRY(std::vector<JsonField> entries, split_json(list));
-  if (!entries.empty() && entries.front().type == JsonType::object) return read_messages(list);
+  if (!entries.empty() && entries.front().type == JsonType::object)
+    return read_messages(list, report);
   Error unreadable{Errc::malformed,
                    "the history must be a list of pairs of a question and its answer, or of "
                    "messages; rename the field if it is no conversation"};
@@ -147,6 +198,12 @@ Result<std::vector<Turn>> read_history(std::string_view list) {
   }
   if (turns.size() % 2 != 0) return unreadable;
   return turns;
+}
+
+void count_chat_markers(const Note& note, NoteFileReport& report) {
+  if (has_chat_marker(note.text) || has_chat_marker(note.prompt) ||
+      std::ranges::any_of(note.turns, has_chat_marker, &Turn::text))
+    report.count(chat_markers);
 }
 
 }  // namespace hippocrypt::notes

@@ -8,6 +8,7 @@
 
 #include "hippocrypt/result.hpp"
 #include "notes/note.hpp"
+#include "notes/note_report.hpp"
 
 namespace hippocrypt::notes {
 
@@ -15,8 +16,8 @@ namespace hippocrypt::notes {
 bool begins_with_message(std::string_view json);
 
 /// Reads a list of messages. A text that is a list of parts is joined, and one that is other JSON
-/// stays compact JSON. Errors: malformed.
-Result<std::vector<Turn>> read_messages(std::string_view list);
+/// stays compact JSON. `report` counts the parts of messages that are left out. Errors: malformed.
+Result<std::vector<Turn>> read_messages(std::string_view list, NoteFileReport& report);
 
 /// Returns the text of a list of parts such as {"type": "text", "text": "..."}, a line for each,
 /// and nothing for other JSON. Errors: malformed (a part is an image or the like).
@@ -24,6 +25,9 @@ Result<std::optional<std::string>> read_text_parts(std::string_view json);
 
 /// Reads a list of messages, of pairs of a question and its answer, or of both in turn. Errors:
 /// malformed.
-Result<std::vector<Turn>> read_history(std::string_view list);
+Result<std::vector<Turn>> read_history(std::string_view list, NoteFileReport& report);
+
+/// Counts the note if its text holds the special tokens of a chat template.
+void count_chat_markers(const Note& note, NoteFileReport& report);
 
 }  // namespace hippocrypt::notes

@@ -50,7 +50,7 @@ Result<ChatContext> read_context(std::string system, const std::string& history,
   }
   if (is_empty_field(history)) return context;
   if (after_spaces(history).starts_with('[') && split_json(history)) {
-    HIPPOCRYPT_TRY(context.history, read_history(history));
+    HIPPOCRYPT_TRY(context.history, read_history(history, report));
   } else {
     context.preamble = join_paragraphs(std::move(context.preamble), history);
   }
@@ -84,14 +84,24 @@ Result<bool> compose_chat(const FieldChoice& choice, Record& record, Note& note,
   HIPPOCRYPT_TRY(ChatContext context,
                  read_context(take(FieldRole::system), take(FieldRole::history), source.report));
   const bool is_alpaca = choice[FieldRole::instruction].has_value();
+  // A table has its messages as JSON in a cell, or a dialogue as plain text.
+  std::string dialogue = take(FieldRole::messages);
+  if (begins_with_message(dialogue)) {
+    HIPPOCRYPT_TRY(record.turns, read_messages(std::exchange(dialogue, {}), source.report));
+  }
   if (choice[FieldRole::text]) {
     note.text = take(FieldRole::text);
+  } else if (!is_blank(dialogue)) {
+    note.text = std::move(dialogue);
   } else if (choice[FieldRole::messages] || (!is_alpaca && !record.turns.empty())) {
+    if (std::string answer = take(FieldRole::completion);
+        !source.options().answer.empty() && !answer.empty())
+      record.turns.push_back({Role::assistant, std::move(answer)});
     // Answers in the history alone do not make a record that has none worth learning.
     if (has_answer(record.turns) || source.options().is_verbatim)
       note.turns = with_context(std::move(context), std::move(record.turns));
   } else {
-    note.text = take(is_alpaca ? FieldRole::output : FieldRole::completion);
+    note.text = take(choice[FieldRole::output] ? FieldRole::output : FieldRole::completion);
     std::string prompt = take(is_alpaca ? FieldRole::instruction : FieldRole::prompt);
     const std::string input = take(FieldRole::input);
     if (!context.history.empty() && !is_blank(note.text)) {
@@ -100,10 +110,11 @@ Result<bool> compose_chat(const FieldChoice& choice, Record& record, Note& note,
                                             {Role::assistant, std::exchange(note.text, {})}});
     } else {
       // A system text alone makes no conversation, on which only chat models could train.
-      if (!is_blank(input)) prompt.append("\n\n").append(input);
+      if (!is_blank(input)) prompt.append(is_alpaca ? "\n\n" : "").append(input);
       if (!context.preamble.empty()) prompt = join_paragraphs(std::move(context.preamble), prompt);
       if (is_alpaca) prompt.append("\n\n");
       if (!is_blank(prompt)) note.prompt = std::move(prompt);
+      if (note.prompt.empty() && source.options().asked.reads_inputs) note.text.clear();
     }
   }
   Marks& marks = record.marks;

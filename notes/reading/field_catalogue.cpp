@@ -38,9 +38,10 @@ Result<FieldChoice> FieldCatalogue::choose(const std::vector<std::string>& names
 
 Error FieldCatalogue::explain(const std::vector<std::string>& names, const Error& error) {
   const auto is_text = [this](const auto& name) { return role_of(name) >= FieldRole::text; };
-  if (std::any_of(names.begin(), names.end(), is_text)) return error;
+  const bool has_text = std::ranges::count_if(names, is_text) > 0;  // This records every name.
+  if (has_text && (finder_.names().answer.empty() || !last_names_.empty())) return error;
   std::vector<std::string> all = ignored();
-  all.erase(std::remove_if(all.begin(), all.end(), is_text), all.end());
+  if (!has_text) std::erase_if(all, is_text);
   const auto again = finder_.choose(all);
   return again ? error : again.error();
 }

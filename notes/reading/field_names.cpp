@@ -8,6 +8,7 @@
 #include <span>
 
 #include "base/text.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -169,6 +170,10 @@ int rank_plain_id_name(std::string_view name) {
 
 bool is_abstract_name(std::string_view name) {
   return has_last_word(name, "abstract") && name.find(' ') == name.rfind(' ');
+}
+
+bool is_pair_name(std::string_view name) {
+  return is_among({"question", "context", "response", "answer"}, simplified(name));
 }
 
 std::optional<std::size_t> best_name(std::span<const std::string> names,

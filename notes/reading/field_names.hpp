@@ -44,6 +44,9 @@ int rank_plain_id_name(std::string_view name);  ///< id, record_id, filename
 /// Returns whether a field with this name is the text where no other is: "medical_abstract".
 bool is_abstract_name(std::string_view name);
 
+/// Returns whether a field is part of an input with its answer where no other field is the text.
+bool is_pair_name(std::string_view name);
+
 /// Returns the place of the name with the highest rank, unless several have it.
 std::optional<std::size_t> best_name(std::span<const std::string> names,
                                      int (*rank)(std::string_view));

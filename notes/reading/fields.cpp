@@ -87,13 +87,23 @@ bool may_be_an_id(const std::string& name) {
 Error no_text(std::span<const std::string> found, const ReadOptions& given) {
   std::vector<std::string> names{found.begin(), found.end()};
   std::replace_if(names.begin(), names.end(), may_be_an_id, "(a name that may be an id)");
+  if (!given.text.empty() && place_of_field(found, given.text)) {
+    return Error{Errc::malformed,
+                 fmt::format("the field '{}' is one half of an input with its answer; name the "
+                             "input with --text, and the answer with {}",
+                             shown(given.text), how_to_set("answer", "NAME"))};
+  }
   if (!given.text.empty()) {
     return Error{Errc::malformed, fmt::format("there is no field '{}'; the fields are {}",
                                               shown(given.text), list_names(names))};
   }
-  return Error{Errc::malformed, fmt::format("no field is known to hold the text; the fields are {}",
-                                            list_names(names)) +
-                                    name_it("NAME")};
+  return Error{
+      Errc::malformed,
+      fmt::format("no field is known to hold the text; the fields are {}", list_names(names)) +
+          name_it("NAME") +
+          (given.is_verbatim || !given.answer.empty()
+               ? ""
+               : "; --answer names a field that the model learns to write")};
 }
 
 /// One of the fields that could hold the text, and the form of a note that it stands for.
@@ -117,16 +127,47 @@ void add_pairs(const FieldChoice& choice, std::vector<TextCandidate>& candidates
   }
 }
 
-/// Adds an abstract, or an instruction that a model is yet to answer.
+/// Adds the abstracts, unless there is an instruction that a model is yet to answer.
 void add_last_resort(const FieldChoice& choice, std::span<const std::string> names,
                      const ReadOptions& options, std::vector<TextCandidate>& candidates) {
-  if (const auto place = choice[FieldRole::instruction]; place && options.is_verbatim) {
-    candidates.push_back({FieldRole::output, *place});
-    return;
-  }
+  if (choice[FieldRole::instruction] && options.is_verbatim) return;
   for (std::size_t i = 0; i < names.size() && options.text.empty(); ++i) {
     if (is_abstract_name(names[i]) && !choice.uses(i)) candidates.push_back({FieldRole::text, i});
   }
+}
+
+/// Returns the first of the `wanted` fields that the user has given no other role.
+std::optional<std::size_t> first_field(std::initializer_list<std::string_view> wanted,
+                                       const FieldChoice& choice,
+                                       std::span<const std::string> names) {
+  for (const std::string_view name : wanted) {
+    const auto place = place_of_field(names, name);
+    const auto has_it = [&](const NamedRole& named) { return choice[named.role] == place; };
+    if (place && std::ranges::none_of(named_roles, has_it)) return place;
+  }
+  return {};
+}
+
+/// Chooses such pairs as input and output, or instruction and response, and returns whether there
+/// is one. These names also stand beside texts, so they count only where nothing else is the text.
+bool choose_other_pair(FieldChoice& choice, std::span<const std::string> names, bool needs_answer) {
+  const auto answer = first_field({"output", "completion", "response", "answer"}, choice, names);
+  const auto question = first_field({"instruction", "question"}, choice, names);
+  auto input = first_field({"input"}, choice, names);
+  if (question && !input) input = first_field({"context"}, choice, names);
+  if (needs_answer && !answer) return false;
+  if (choice[FieldRole::prompt]) {
+    choice.set(FieldRole::completion, answer);
+    for (const auto role : {FieldRole::instruction, FieldRole::input, FieldRole::output})
+      choice.set(role, {});
+    return true;
+  }
+  if (!question && !input) return false;
+  choice.set(FieldRole::instruction, question);
+  choice.set(FieldRole::input, input);
+  choice.set(FieldRole::output, answer);
+  choice.set(FieldRole::completion, {});
+  return true;
 }
 
 /// Leaves only the roles of one form of text.
@@ -158,6 +199,7 @@ bool FieldChoice::uses(std::size_t place) const {
 
 FieldFinder::FieldFinder(ReadOptions names, bool needs_text)
     : names_{std::move(names)}, needs_text_{needs_text} {
+  if (is_switched_off(names_.answer) || !needs_text_) names_.answer.clear();
   if (names_.text.empty()) return;
   text_form_ = form_of(alias_role(names_.text));
   if (text_form_ == FieldRole::other) text_form_ = FieldRole::text;
@@ -168,10 +210,13 @@ FieldRole FieldFinder::role_of(std::string_view name) const {
   const auto is_named = [&simple](const std::string& given) {
     return !given.empty() && simplified(given) == simple;
   };
+  if (is_named(names_.answer)) return FieldRole::output;
   if (is_whole(text_form_) && is_named(names_.text)) return text_form_;
   const FieldRole role = alias_role(name);
   bool is_other = form_of(role) != FieldRole::other && !names_.text.empty() &&
                   (is_whole(text_form_) || form_of(role) != text_form_);
+  is_other |=
+      !names_.answer.empty() && (role == FieldRole::output || role == FieldRole::completion);
   for (const NamedRole& named : named_roles) {
     const std::string& given = names_.*named.option;
     if (is_named(given)) return named.role;
@@ -181,7 +226,7 @@ FieldRole FieldFinder::role_of(std::string_view name) const {
 }
 
 bool FieldFinder::is_weak_column(std::string_view name) const {
-  if (needs_text_) return is_abstract_name(name);
+  if (needs_text_) return is_abstract_name(name) || is_pair_name(name);
   return rank_plain_id_name(name) > 0 || case_id_kind(name) > 0 ||
          rank_id_name(name).kind <= IdName::personal;
 }
@@ -219,26 +264,45 @@ Status FieldFinder::keep_rows_with_note(FieldChoice& choice,
   return {};
 }
 
-Result<FieldChoice> FieldFinder::choose(std::span<const std::string> names) const {
-  FieldChoice choice;
+Status FieldFinder::choose_named_pair(FieldChoice& choice,
+                                      std::span<const std::string> names) const {
+  if (simplified(names_.text) == simplified(names_.answer))
+    return Error{Errc::malformed,
+                 "the text and the answer are the same field; name two different ones"};
+  const auto answer = choice[FieldRole::output];
+  // The input is chosen as if there were no answer, so new notes are later read in the same way.
+  ReadOptions of_input = names_;
+  of_input.is_verbatim = true;
+  of_input.answer.clear();
+  std::vector<std::string> others{names.begin(), names.end()};
+  if (answer) others[*answer] = "(the answer)";
+  HIPPOCRYPT_TRY(choice, FieldFinder{of_input}.choose(others));
+  if (!answer) return no_text(names, {.text = names_.answer});
+  for (const auto role : {FieldRole::text, FieldRole::messages}) {
+    if (choice[role]) choice.set(FieldRole::prompt, choice[role]);
+    choice.set(role, {});
+  }
+  choice.set(choice[FieldRole::prompt] ? FieldRole::completion : FieldRole::output, answer);
+  return {};
+}
+
+Status FieldFinder::choose_text(FieldChoice& choice, std::span<const std::string> names) const {
   std::vector<TextCandidate> candidates;
   for (std::size_t i = 0; i < names.size(); ++i) {
-    const FieldRole role = role_of(names[i]);
-    if (role == FieldRole::other) continue;
-    if (is_whole(role)) {
-      candidates.push_back({role, i});
-    } else if (const auto taken = choice[role];
-               !taken || is_better(role, names[i], names[*taken])) {
-      choice.set(role, i);
-    }
+    if (const FieldRole role = role_of(names[i]); is_whole(role)) candidates.push_back({role, i});
   }
-  if (!needs_text_) return choice;
   const auto is_given = [&](const TextCandidate& text) { return names[text.place] == names_.text; };
   if (std::any_of(candidates.begin(), candidates.end(), is_given)) {
     std::erase_if(candidates, [&](const TextCandidate& text) { return !is_given(text); });
   }
   add_pairs(choice, candidates);
   if (candidates.empty()) add_last_resort(choice, names, names_, candidates);
+  const bool is_half = candidates.size() == 1 && candidates.front().form == FieldRole::completion &&
+                       !(choice[FieldRole::prompt] && choice[FieldRole::completion]);
+  const bool allows_pair = names_.text.empty() || place_of_field(names, names_.text);
+  if ((candidates.empty() || is_half) && allows_pair &&
+      choose_other_pair(choice, names, !names_.is_verbatim))
+    return {};
   if (candidates.empty()) return no_text(names, names_);
   if (candidates.size() > 1) {
     const std::string first = shown(names[candidates[0].place]);
@@ -255,6 +319,20 @@ Result<FieldChoice> FieldFinder::choose(std::span<const std::string> names) cons
                                half == FieldRole::prompt ? "prompt" : "completion")};
     }
   }
+  return {};
+}
+
+Result<FieldChoice> FieldFinder::choose(std::span<const std::string> names) const {
+  FieldChoice choice;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    const FieldRole role = role_of(names[i]);
+    if (role == FieldRole::other || is_whole(role)) continue;
+    const auto taken = choice[role];
+    if (!taken || is_better(role, names[i], names[*taken])) choice.set(role, i);
+  }
+  if (!needs_text_) return choice;
+  HIPPOCRYPT_TRY_VOID(names_.answer.empty() ? choose_text(choice, names)
+                                            : choose_named_pair(choice, names));
   HIPPOCRYPT_TRY_VOID(keep_rows_with_note(choice, names));
   return choice;
 }

@@ -87,6 +87,10 @@ class FieldFinder {
  private:
   /// Returns whether `name` is taken rather than `other`, which has the same role.
   bool is_better(FieldRole role, const std::string& name, const std::string& other) const;
+  /// Completes the choice where the user has named the answer. Errors: malformed.
+  Status choose_named_pair(FieldChoice& choice, std::span<const std::string> names) const;
+  /// Chooses the text in one of its forms.
+  Status choose_text(FieldChoice& choice, std::span<const std::string> names) const;
   /// Drops the line number unless there are a note's ID and a plain text to join.
   Status keep_rows_with_note(FieldChoice& choice, std::span<const std::string> names) const;
 

@@ -205,8 +205,10 @@ void RecordBuilder::note_wrong_type(const JsonField& field, FieldRole role) {
 }
 
 void RecordBuilder::add_messages(JsonField field) {
+  const bool is_named = simplified(field.name) == simplified(source_->options().text);
+  if (is_named && field.type == JsonType::string) return keep(std::move(field));
   if (field.type != JsonType::array) return note_wrong_type(field, FieldRole::messages);
-  auto turns = read_messages(field.value);
+  auto turns = read_messages(field.value, source_->report);
   if (!turns) return note_problem(turns.error().detail);
   record_.turns = std::move(*turns);
   roles_ |= 1U << static_cast<unsigned>(FieldRole::messages);
@@ -231,11 +233,18 @@ void RecordBuilder::add_part(JsonField field, FieldRole role) {
 Status RecordBuilder::add(JsonField field) {
   constexpr std::size_t most_fields = 64, most_watched = 16;
   const FieldRole role = source_->catalogue.role_of(field.name);
-  if (role == FieldRole::other && !source_->catalogue.is_watched(field.name)) return {};
+  const bool is_of_pair = role == FieldRole::other && is_pair_name(field.name);
+  if (role == FieldRole::other && !is_of_pair && !source_->catalogue.is_watched(field.name))
+    return {};
   const bool is_repeated = std::ranges::find(record_.names, field.name) != record_.names.end() ||
                            has_json_field(structures_, field.name);
   const bool is_word = field.type == JsonType::string || field.type == JsonType::number;
   const bool is_aside = role >= FieldRole::line && role < FieldRole::text;
+  if (is_of_pair) {
+    if (field.type == JsonType::null) field.value.clear();
+    if (!place_of_field(record_.names, field.name)) keep(std::move(field));
+    return {};
+  }
   if (field.type == JsonType::number && role < FieldRole::text) field.value = plain_id(field.value);
   if (role == FieldRole::other) {
     if (is_word && !is_repeated && watched_++ < most_watched) keep(std::move(field));
@@ -274,7 +283,7 @@ Status RecordBuilder::make_conversation(const FieldChoice& choice, std::size_t f
   for (const std::size_t place : {*prompt, *completion}) {
     std::string& value = record_.values[place];
     if (has_messages(place)) {
-      HIPPOCRYPT_TRY(std::vector<Turn> turns, read_messages(value));
+      HIPPOCRYPT_TRY(std::vector<Turn> turns, read_messages(value, source_->report));
       std::ranges::move(turns, std::back_inserter(record_.turns));
     } else if (place < first_structure || value != "[]") {
       record_.turns.push_back({place == *prompt ? Role::user : Role::assistant, std::move(value)});
@@ -293,7 +302,8 @@ Status RecordBuilder::take(std::size_t line) {
   for (JsonField& field : structures_) {
     const bool is_input = catalogue.role_of(field.name) == FieldRole::input;
     if (is_input && is_alpaca) source_->report.count(structured_inputs);
-    if (is_input || !is_whole) keep(std::move(field));
+    const bool is_answer = simplified(field.name) == simplified(source_->options().answer);
+    if (is_input || is_answer || !is_whole) keep(std::move(field));
   }
   const auto is_label = [&](const std::string& name) {
     return catalogue.role_of(name) == FieldRole::label;
@@ -337,7 +347,7 @@ Status FieldRecords::add_object(std::string_view json, std::size_t line) {
     names.add(name);
     has_marks |= names.are_found() || name == "phrase" ||
                  (name == "sentence" && source.options().text.empty());
-    return has_marks || is_metadata_field(name) || is_abstract_name(name) ||
+    return has_marks || is_metadata_field(name) || is_abstract_name(name) || is_pair_name(name) ||
            catalogue.role_of(name) != FieldRole::other || catalogue.is_watched(name) ||
            source.side_fields.wants(name);
   };

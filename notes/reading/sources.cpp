@@ -11,6 +11,7 @@
 #include "notes/prompt_pair.hpp"
 #include "notes/reading/annotations/label_fields.hpp"
 #include "notes/reading/cases/case_columns.hpp"
+#include "notes/reading/chat_messages.hpp"
 #include "notes/reading/chat_record.hpp"
 #include "notes/reading/gathering/note_rows.hpp"
 #include "notes/reading/gathering/splits.hpp"
@@ -98,6 +99,7 @@ Result<bool> NoteSource::finish_text(Note& note) {
     ++report.without_text;
     return false;
   }
+  count_chat_markers(note, report);
   note.text.shrink_to_fit();  // as it has grown cell by cell
   return true;
 }

@@ -31,12 +31,12 @@ from hippocrypt._run import (
     number,
 )
 from hippocrypt._settings import Settings
-from hippocrypt._tasks import classify, evaluate, extract
+from hippocrypt._tasks import classify, evaluate, extract, generate_table
 
 __version__ = "0.3.0"
 __all__ = ["HippocryptError", "HippocryptWarning", "HospitalBudget", "HospitalResult", "Model", "Plan", "Report",
            "Round", "RoundBudget", "Run", "Table", "call", "classify", "download", "evaluate", "extract", "generate",
-           "plan", "print_round", "simulate", "train"]
+           "generate_table", "plan", "print_round", "simulate", "train"]
 
 
 @dataclass(frozen=True)
@@ -190,13 +190,15 @@ def download(name: str) -> Path:
 
 
 def generate(prompt: str, *, model: str | Path | None = None, adapter: str | Path | Run | None = None,
-             max_tokens: int = 256, greedy: bool = False) -> str:
-    """Continues a prompt.
+             max_tokens: int | None = None, greedy: bool = False) -> str:
+    """Continues a prompt, or answers it if the adapter writes answers. generate_table() takes many notes.
 
     `model` is a folder, a GGUF file, a Hugging Face name or ollama:NAME. The default is the base model that the
-    adapter records, or else the one that ships with the program.
+    adapter records, or else the one that ships with the program. `max_tokens` is the adapter's limit, or else 256.
     """
-    arguments: list[str | Path] = ["generate", "--max-tokens", str(max_tokens), f"--prompt={prompt}"]
+    arguments: list[str | Path] = ["generate", f"--prompt={prompt}"]
+    if max_tokens is not None:
+        arguments.append(f"--max-tokens={max_tokens}")
     folder = adapter.adapter if isinstance(adapter, Run) else adapter
     if folder is not None:
         arguments += ["--adapter", folder]

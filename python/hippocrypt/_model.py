@@ -24,7 +24,7 @@ REQUEST_NOTES, REQUEST_CHARACTERS = 512, 1 << 20
 
 
 class Model:
-    """A model for classification or extraction that stays loaded. Only a review queue puts notes on the disk.
+    """A model for answers, labels or facts that stays loaded. Only a review queue puts notes on the disk.
 
     `source` is a Run, the name or folder of one, an adapter, or a whole model. Keywords are flags of `extract` and
     `classify`, such as threads=2, labels=[...], accuracy=0.95, codes="terms.csv", assertion= with a second run, and
@@ -42,7 +42,7 @@ class Model:
         self._loaded = LoadedModel(os.urandom(16))
         found = self._loaded.open(with_assertion_folder(flags, runs))
         self._name: str = found["adapter"] or found["model"] or "a list of terms"
-        self.task: str | None = found["task"] or None  #: "classification" or "extraction"
+        self.task: str | None = found["task"] or None  #: "generation", "classification" or "extraction"
         self.labels: list[str] = found["labels"]
         self.fields: list[str] = found["fields"]  #: with these, each label is "FIELD=VALUE"
         self._case: str = found["case"]
@@ -92,6 +92,15 @@ class Model:
         rows = given.result(found, columns, {})
         return rows[0] if isinstance(notes, str) else in_form_of(given, rows)
 
+    def generate(self, notes: Texts, *, text: str | None = None) -> Any:  # noqa: ANN401
+        """Returns the row of `hippocrypt generate` for each note: a dict, a list of dicts, or a DataFrame.
+
+        A row has the answer, input_cut, answer_cut and new_numbers. `text` names a column.
+        """
+        given = self._given(notes, text=text)
+        rows = given.result(*self._rows(given, ask="rows", task="generation"), {})
+        return rows[0] if isinstance(notes, str) else in_form_of(given, rows)
+
     def extract(self, notes: Texts, *, threshold: float | None = None, text: str | None = None,  # noqa: PLR0913
                 patient: str | None = None, note: str | None = None, keep: Iterable[str] = ()) -> Any:  # noqa: ANN401
         """Returns a row for each mention: a DataFrame with the index of its note, or else a list of dicts.
@@ -120,8 +129,8 @@ class Model:
         given = self._given(notes, text=text, note=note)
         if given.frame is None or "note" not in given.ids or given.frame[given.ids["note"]].isna().any():
             raise ValueError("NOTE_NLP needs every note's ID; pass a DataFrame with note_id, or name it with note=")
-        found, columns = self._rows(given, threshold, ask="note_nlp", task=self.task or "extraction",
-                                    time=int(time.time()))
+        found, columns = self._rows(given, threshold, ask="note_nlp", time=int(time.time()),
+                                    task=self.task if self.task not in (None, "generation") else "extraction")
         for number, (_, row) in enumerate(found, 1):
             row["note_nlp_id"] = number
         return given.result(found, columns, {"note_id": given.ids["note"]}).to_pandas()
@@ -151,7 +160,7 @@ class Model:
               **request: object) -> tuple[list[tuple[int, dict[str, Any]]], list[str]]:
         """Returns each row with the position of its note, and the columns."""
         if self.task not in (None, request["task"]):
-            method = "extract" if self.task == "extraction" else "predict or predict_proba"
+            method = {"extraction": "extract", "generation": "generate"}.get(str(self.task), "predict or predict_proba")
             raise TypeError(f"this model is for {self.task}; use {method}")
         if threshold is not None:
             if not 0 <= threshold <= 1:

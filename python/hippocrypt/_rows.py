@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 DTYPES = {"begin": "int64", "end": "int64", "tokens": "int64", "in_note": "bool", "confidence": "float64",
           "note_nlp_id": "int64", "section_concept_id": "Int64", "note_nlp_concept_id": "Int64",
           "note_nlp_source_concept_id": "Int64", "code_score": "float64", "concept_id": "Int64",
-          "is_standard": "boolean"}
+          "is_standard": "boolean", "input_cut": "bool", "answer_cut": "bool"}
 
 
 class Rows(Table[Dict[str, Any]]):

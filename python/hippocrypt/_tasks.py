@@ -1,4 +1,4 @@
-"""Applies a model to notes: labels, facts, and the measures of both."""
+"""Applies a model to notes: written answers, labels, facts, and their measures."""
 
 from __future__ import annotations
 
@@ -53,10 +53,21 @@ def extract(notes: Notes | Iterable[str], *, adapter: str | Path | Run | None = 
     return rows_of("extract", notes, output, {**model_flags(adapter, model, runs), **(read_options or {}), **flags})
 
 
+def generate_table(notes: Notes | Iterable[str], *, adapter: str | Path | Run | None = None,  # noqa: PLR0913
+                   model: str | Path | None = None, output: str | Path | None = None,
+                   read_options: ReadOptions | None = None, runs: str | Path = "runs",
+                   **flags: object) -> Table[dict[str, Any]]:
+    """Returns a written answer for each note, with input_cut, answer_cut and new_numbers.
+
+    The arguments are those of classify(). Flags of the command are, for example, text="dialogue" and max_tokens=100.
+    """
+    return rows_of("generate", notes, output, {**model_flags(adapter, model, runs), **(read_options or {}), **flags})
+
+
 def evaluate(task: str, notes: Notes | None = None, *, adapter: str | Path | Run | None = None,  # noqa: PLR0913
              model: str | Path | None = None, read_options: ReadOptions | None = None, runs: str | Path = "runs",
              **flags: object) -> dict[str, Any]:
-    """Returns the measures of "classification" or "extraction" on notes whose answers are known.
+    """Returns the measures of "generation", "classification" or "extraction" on notes whose answers are known.
 
     Without `notes`, `adapter` must be a Run or the name of one, whose held-out patients are scored.
     The rest is as for classify().
@@ -125,7 +136,8 @@ def columns_of(command: str, rows: list[dict[str, Any]], flags: Mapping[str, obj
         return list(rows[0])
     blank = {**dict.fromkeys(names_of(flags.get("keep")), "1"), "patient_id": "1", "text": ""}
     words = words_of({key: flags.get(key) for key in COLUMN_FLAGS})
-    table = call_on([command, *words, "--text=text", "--patient=patient_id"], [json.dumps(blank).encode()])
+    table = call_on([command, *words, "--text=text", "--patient=patient_id", "--format=csv"],
+                    [json.dumps(blank).encode()])
     return next(csv.reader(table.splitlines()))
 
 
@@ -144,14 +156,17 @@ def rows_of(command: str, notes: Notes | Iterable[str], output: str | Path | Non
         position = f"input_{position}"
     flags = {**flags, "keep": [*keep, position]}
     rows = printed_rows(command, given.lines(position), output, flags)
-    *columns, last = columns_of(command, rows, flags)
+    names = columns_of(command, rows, flags)
+    marks = [names.pop()] if names[-1] == "hippocrypt_origin" else []
+    *columns, last = names
     sources = {role: name for role, name in given.ids.items() if role in columns}
     if flags.get("patient_pattern"):  # The patient is only a part of the caller's value.
         sources.pop("patient", None)
     if "note" in sources and command == "classify" and any("; " in row["note"] for row in rows):
         del sources["note"]  # The row of a case lists all its notes.
     sources.update((column, name) for column, name in zip(reversed(columns), reversed(keep)) if given.has(name))
-    return given.result([(int(row.pop(last)), row) for row in rows], columns, sources, indexed="note" in columns)
+    return given.result([(int(row.pop(last)), row) for row in rows], columns + marks, sources,
+                        indexed="note" in columns)
 
 
 def term_lists(terms: object) -> list[str]:

@@ -1,4 +1,5 @@
-// Shows held-out notes with the mentions that the model has found, and its most frequent errors.
+// Shows held-out notes with the mentions that the model has found and its most frequent errors, or
+// with its answers.
 
 #include <fmt/format.h>
 
@@ -58,12 +59,28 @@ std::string error_html(const ModelError& one) {
       markup_text(one.after));
 }
 
+std::string answers_html(std::span<const ComparedAnswer> answers) {
+  std::vector<std::vector<std::string>> rows;
+  for (const ComparedAnswer& one : answers)
+    rows.push_back({one.input, one.reference, one.before, one.after});
+  return html_long_table("examples",
+                         {{"Input", "compared"},
+                          {"Reference", "compared"},
+                          {"Before training", "compared"},
+                          {"After training", "compared"}},
+                         rows);
+}
+
 }  // namespace
 
 std::string example_section(const ReportData& data) {
   if (!data.examples) return {};
   std::map<std::string, std::size_t> colours;
   std::string body = html_paragraph("This section quotes held-out notes."), others;
+  if (!data.examples->answers.empty()) {
+    body += html_paragraph("Read the answers: ROUGE does not measure whether they are true.");
+    return html_section("The model at work", body + answers_html(data.examples->answers));
+  }
   for (const MarkedNote& note : data.examples->marked) {
     std::string& part = colours.empty() ? body : others;
     part += marked_html(note, colours);

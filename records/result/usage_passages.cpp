@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "model/files/vision_family.hpp"
+#include "task/config/answer_lengths.hpp"
 #include "task/config/task_type.hpp"
 #include "task/generation/answer_text.hpp"
 
@@ -191,6 +192,49 @@ std::string card_answer_lines(const task::TaskConfig& config) {
                                           string_literal(task::no_answer));
 }
 
+constexpr const char* card_input_lines =
+    R"(text = NOTE.replace("\r\n", "\n").replace("\r", "\n").strip(" \t\n")
+places = tokenizer(text, add_special_tokens=False, return_offsets_mapping=True)["offset_mapping"]
+if len(places) > {0}:
+    text = text[:places[{1}][0]] + {2} + text[places[-{1}][0]:]
+text = {3}.replace("{{text}}", text)
+)";
+
+constexpr const char* card_chat_lines = R"(ids = tokenizer.apply_chat_template(
+    {},
+    add_generation_prompt=True, return_dict=False,
+    enable_thinking=False, date_string="26 Jul 2024")  # as in training, if the template has these
+)";
+
+constexpr const char* card_writing_lines =
+    R"(output = model.generate(
+    torch.tensor([ids]), attention_mask=torch.ones(1, len(ids), dtype=torch.long),
+    do_sample=False, repetition_penalty=1.0, max_new_tokens={})
+answer = tokenizer.decode(output[0, len(ids):], skip_special_tokens=True).strip())";
+
+/// Returns the messages in a form that JSON and Python both read. `content` is the user's, as code.
+std::string messages_literal(const task::TaskConfig& task, const std::string& content) {
+  const std::string system =
+      fmt::format(R"({{"role": "system", "content": {}}}, )", string_literal(task.instruction));
+  return fmt::format(R"([{}{{"role": "user", "content": {}}}])",
+                     task.instruction.empty() ? "" : system, content);
+}
+
+std::string instruction_paragraph(const task::TaskConfig& task) {
+  return task.instruction.empty() ? "" : task.instruction + "\n\n";
+}
+
+std::string card_written_answer_lines(const task::TaskConfig& task) {
+  const std::string plain =
+      task.instruction.empty() ? "text" : string_literal(instruction_paragraph(task)) + " + text";
+  return fmt::format(card_input_lines, task.window, task.window / 2,
+                     string_literal(task::omission_mark), string_literal(template_of(task))) +
+         (task.format == task::PromptFormat::chat
+              ? fmt::format(card_chat_lines, messages_literal(task, "text"))
+              : fmt::format(card_prompt_lines, plain)) +
+         fmt::format(card_writing_lines, task.max_answer_tokens);
+}
+
 Passage transformers_lines(const task::TaskConfig& config, const std::string& base_model) {
   const char* const loader = model::vision_family_of(base_model) == model::VisionFamily::image_text
                                  ? "AutoModelForImageTextToText"
@@ -200,12 +244,14 @@ Passage transformers_lines(const task::TaskConfig& config, const std::string& ba
           ? fmt::format("{}.replace({}, NOTE)", string_literal(template_of(config)),
                         string_literal(task::text_placeholder))
           : "NOTE";
+  const std::string asking =
+      config.writes_answers() ? card_written_answer_lines(config)
+                              : fmt::format(card_prompt_lines, prompt) + card_answer_lines(config);
   return {.heading = "With transformers",
           .paragraphs = {"NOTE is a text, and BASE must be in Hugging Face's format. If the run "
                          "used a GGUF file or a hospital's part of Gemma 3, first export the "
                          "adapter for BASE with hippocrypt adapter export."},
-          .code = fmt::format(card_decoder_lines, loader) + fmt::format(card_prompt_lines, prompt) +
-                  card_answer_lines(config)};
+          .code = fmt::format(card_decoder_lines, loader) + asking};
 }
 
 Passage llama_cpp_lines() {
@@ -221,10 +267,10 @@ Passage llama_cpp_lines() {
 
 Passage ollama_lines() {
   return {.heading = "With Ollama",
-          .paragraphs = {"These lines use the same three files."},
-          .code = R"sh(cat > Modelfile <<'END'
-FROM ./base.gguf
-ADAPTER ./adapter.gguf
+          .paragraphs = {"Ollama gets merged weights, and the same prompt.txt."},
+          .code = R"sh(hippocrypt merge --model BASE --adapter ADAPTER -o merged --dtype f16
+cat > Modelfile <<'END'
+FROM ./merged
 TEMPLATE {{ .Prompt }}
 PARAMETER temperature 0
 PARAMETER repeat_penalty 1
@@ -234,7 +280,45 @@ ollama create study
 ollama run study "$(cat prompt.txt)")sh"};
 }
 
+Passage llama_server_lines(const task::TaskConfig& task) {
+  const bool is_chat = task.format == task::PromptFormat::chat;
+  return {.heading = "With llama.cpp",
+          .paragraphs = {fmt::format(
+              "base.gguf is the base model as GGUF. Send the prompt above to this server's {}.",
+              is_chat ? "/v1/chat/completions" : "/v1/completions")},
+          .code = fmt::format(
+              "hippocrypt adapter export --model base.gguf --adapter ADAPTER --gguf adapter.gguf\n"
+              "llama-server -m base.gguf --lora adapter.gguf --temp 0 -n {}{}",
+              task.max_answer_tokens, is_chat ? " --jinja --reasoning-budget 0" : "")};
+}
+
+Passage ollama_answer_lines() {
+  return {
+      .heading = "With Ollama",
+      .paragraphs =
+          {"The merged folder has a Modelfile with the prompt, so note.txt holds only an input."},
+      .code =
+          "hippocrypt merge --model BASE --adapter ADAPTER -o merged --dtype f16\n"
+          "ollama create study -f merged/Modelfile\n"
+          "ollama run study \"$(cat note.txt)\""};
+}
+
 }  // namespace
+
+Passage answer_prompt_passage(const task::TaskConfig& task) {
+  const bool is_chat = task.format == task::PromptFormat::chat;
+  const std::string form{template_of(task)};
+  return {
+      .heading = "Prompt",
+      .paragraphs = {fmt::format("Other software must use exactly {}. Replace {} with an input of "
+                                 "at most {} tokens, and decode greedily. An answer can be fluent "
+                                 "and false, so it needs to be checked against its input.",
+                                 is_chat ? "these messages, in the base model's chat template"
+                                         : "this prompt, without a chat template",
+                                 task::text_placeholder, task.window)},
+      .code = is_chat ? messages_literal(task, string_literal(form))
+                      : instruction_paragraph(task) + form};
+}
 
 std::vector<Passage> usage_passages(const task::TaskConfig& task,
                                     const model::HeadDescription& head,
@@ -248,6 +332,15 @@ std::vector<Passage> usage_passages(const task::TaskConfig& task,
        .code = fmt::format("hippocrypt {} --model BASE --adapter ADAPTER {}",
                            type.has_answers ? type.command : "generate",
                            type.has_answers ? "notes.csv" : "--prompt 'The patient'")}};
+  if (task.writes_answers()) {
+    return {passages.front(), answer_prompt_passage(task), transformers_lines(task, base_model),
+            llama_server_lines(task), ollama_answer_lines()};
+  }
+  if (!type.has_answers) {
+    passages.front().paragraphs.emplace_back(
+        "These recipes continue plain text. If the run trained on conversations, use --message, "
+        "and in other software the base model's chat template.");
+  }
   if (!task.terms->empty()) {
     passages.front().paragraphs.emplace_back(
         "The head adds to the list of terms in adapter_record.json. Other software gets only the "

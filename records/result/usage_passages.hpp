@@ -13,4 +13,7 @@ std::vector<Passage> usage_passages(const task::TaskConfig& task,
                                     const model::HeadDescription& head = {},
                                     const std::string& base_model = {});
 
+/// Returns the exact prompt of the task generation.
+Passage answer_prompt_passage(const task::TaskConfig& task);
+
 }  // namespace hippocrypt::app

@@ -20,6 +20,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MarkedMention, begin, end, kind, details)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MarkedNote, name, text, mentions)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ModelError, patient, note, error, kind, value, expected,
                                    predicted, count, begin, end, before, marked, after)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ComparedAnswer, input, reference, before, after)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ModelExamples, notes, marked, errors, totals)
 
 namespace {
@@ -59,6 +60,7 @@ Status save_examples(const std::filesystem::path& run_folder, const ModelExample
     for (const ModelError* one : group.distinct) kept.errors.push_back(*one);
   }
   nlohmann::json json = kept;
+  if (!examples.answers.empty()) json["answers"] = examples.answers;
   json["version"] = examples_format.version;
   const auto text = json.dump(1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n';
   return write_file_atomically(run_folder / examples_file, as_bytes(text), Readers::owner);
@@ -67,6 +69,7 @@ Status save_examples(const std::filesystem::path& run_folder, const ModelExample
 Result<std::optional<ModelExamples>> load_examples(const std::filesystem::path& run_folder) {
   return load_json(run_folder / examples_file, examples_format, [](const nlohmann::json& json) {
     auto examples = json.get<ModelExamples>();
+    examples.answers = json.value("answers", examples.answers);
     for (const ModelError& one : examples.errors)
       federation::require_json(examples.totals.contains(one.error));
     for (const MarkedNote& note : examples.marked) {
@@ -96,6 +99,12 @@ std::string errors_text(const ModelExamples& examples) {
 
 std::string example_text(const ModelExamples& examples) {
   constexpr std::size_t most_bytes = 170, most_facts = 4;
+  if (!examples.answers.empty()) {
+    const ComparedAnswer& one = examples.answers.front();
+    return wrap_text(one_line(one.input, most_bytes), "input:   ") +
+           wrap_text(one_line(one.before, most_bytes), "before:  ") +
+           wrap_text(one_line(one.after, most_bytes), "after:   ");
+  }
   const auto size = [](const MarkedNote& note) { return note.text.size(); };
   const auto note = std::ranges::min_element(examples.marked, {}, size);
   if (note == examples.marked.end()) return {};

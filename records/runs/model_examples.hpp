@@ -39,12 +39,18 @@ struct ModelError {
 using ErrorKey = std::array<std::string, 5>;
 ErrorKey key_of_error(const ModelError& error);
 
+/// Holds one held-out example of the task generation, with the answers before and after training.
+struct ComparedAnswer {
+  std::string input, reference, before, after;
+};
+
 struct ModelExamples {
   std::size_t notes = 0;  ///< that were scored
   std::vector<MarkedNote> marked = {};
   /// The most frequent kind of error comes first, and within it the highest count.
   std::vector<ModelError> errors = {};
   std::map<std::string, std::size_t> totals = {};  ///< by kind of error
+  std::vector<ComparedAnswer> answers = {};
 };
 
 inline constexpr std::size_t most_shown_errors = 20;  ///< of each kind
@@ -64,7 +70,8 @@ Result<std::optional<ModelExamples>> load_examples(const std::filesystem::path& 
 
 /// Returns a table of the most frequent errors for a terminal.
 std::string errors_text(const ModelExamples& examples);
-/// Returns a short note and a line for each of its first facts; nothing if no note has any.
+/// Returns a short note and a line for each of its first facts or its answers; nothing if no note
+/// has any.
 std::string example_text(const ModelExamples& examples);
 
 }  // namespace hippocrypt::app

@@ -13,6 +13,7 @@ inline void read_for_list(const TaskConfig& task, notes::ReadOptions& options) {
 
 inline void read_for_task(const TaskConfig& task, notes::ReadOptions& options) {
   read_for_list(task, options);
+  options.asked.reads_inputs = task.writes_answers();
   if (task.labels.empty() && options.label_file.empty()) return;
   options.asked = {task.labels, task.fields, task.case_field, has_multi_label(task),
                    task.case_field.empty()};

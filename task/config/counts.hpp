@@ -15,7 +15,8 @@ enum class CountKind : std::uint8_t {
   confusion,  ///< notes by true label (row) and predicted label (column)
   labels,     ///< true, false and missed predictions of each label in turn
   codes,      ///< those of all labels together
-  fields      ///< the counts of each field in turn
+  fields,     ///< the counts of each field in turn
+  rouge       ///< each answer's ROUGE-L, and what that leaves of 1
 };
 
 struct CountLayout {
@@ -26,7 +27,7 @@ struct CountLayout {
   std::string name = {};                 ///< of a field
 
   std::size_t size() const {
-    if (kind == CountKind::loss) return 2;
+    if (kind == CountKind::loss || kind == CountKind::rouge) return 2;
     if (kind == CountKind::facts || kind == CountKind::codes) return 3;
     std::size_t sum = labels * (kind == CountKind::confusion ? labels : 3);
     for (const CountLayout& field : fields) sum += field.size();

@@ -142,12 +142,14 @@ Estimate field_score(const NoisyCounts& counts) {
 const char* measure_name(CountKind kind) {
   if (kind == CountKind::loss) return "loss";
   if (kind == CountKind::codes) return "micro F1";
+  if (kind == CountKind::rouge) return "ROUGE-L";
   if (kind == CountKind::fields) return "mean F1";
   return kind == CountKind::facts ? "strict F1" : "macro F1";
 }
 
 double exact_measure(const CountLayout& layout, std::span<const double> sums) {
   if (layout.kind == CountKind::loss) return sums[0] / (sums[0] + sums[1]);
+  if (layout.kind == CountKind::rouge) return sums[0] > 0 ? sums[0] / (sums[0] + sums[1]) : 0;
   double sum = 0, averaged = 0;
   for (const NoisyCounts& field : counts_by_field({layout, sums})) {
     sum += exact_measure(field.layout, field.sums);
@@ -174,6 +176,7 @@ std::vector<Estimate> estimates_of(const NoisyCounts& counts) {
     for (double* figure : {&loss.value, &loss.low, &loss.high}) *figure *= counts.clip;
     return {loss};
   }
+  if (kind == CountKind::rouge) return {first_against(measure_name(kind), 1)};
   if (kind == CountKind::fields) return {estimate_mean_f1(counts)};
   if (kind == CountKind::confusion || kind == CountKind::labels)
     return {estimate_macro_f1(counts, margin), estimate_over_labels(counts, margin)};

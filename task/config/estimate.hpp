@@ -24,7 +24,8 @@ struct NoisyCounts {
   std::uint32_t candidates = 1;
 };
 
-/// Returns "loss", "strict F1", "macro F1", "micro F1", or "mean F1" over the measures of fields.
+/// Returns "loss", "strict F1", "macro F1", "micro F1", "ROUGE-L", or "mean F1" over the measures
+/// of fields.
 const char* measure_name(CountKind kind);
 
 /// Returns the measure of counts without noise, from 0 to 1; a loss is a share of its clip. Macro

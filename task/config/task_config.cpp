@@ -36,6 +36,8 @@ std::string term_fault(const TaskConfig& task) {
 }
 
 std::string_view template_of(const TaskConfig& task) {
+  // Without a chat template, only these words show where the input ends.
+  if (task.prompt_template.empty() && task.format == PromptFormat::plain) return "{text}\nAnswer:";
   return task.prompt_template.empty() ? type_of(task).default_template : task.prompt_template;
 }
 

@@ -27,6 +27,14 @@ inline const char* to_string(Tagging tagging) {
   return tagging == Tagging::words ? "words" : "mentions";
 }
 
+/// How a decoder is asked to write an answer: in its chat template, or as plain text.
+enum class PromptFormat : std::uint8_t { chat, plain };
+inline constexpr std::array prompt_formats{PromptFormat::chat, PromptFormat::plain};
+
+inline const char* to_string(PromptFormat format) {
+  return format == PromptFormat::chat ? "chat" : "plain";
+}
+
 inline constexpr std::uint32_t newest_structure = 2;
 
 /// Marks the place of the document in a template.
@@ -86,9 +94,15 @@ struct TaskConfig {
   SharedList names = {};
   bool selected_words = false;  ///< such a head also has weights for words that a run selects
   bool uses_encoder = true;     ///< It is false for such a head on the model "none".
+  // The next three belong to the task generation.
+  std::string instruction = {};  ///< is the system message, or the first paragraph of plain text
+  PromptFormat format = PromptFormat::chat;
+  std::uint32_t max_answer_tokens = 0;  ///< limits the answers that are written, not those learned
 
   /// Returns whether the head has name features, and so gives evidence for its answers.
   bool matches_names() const { return matching > 0; }
+  /// Returns whether the task is to write an answer in free text.
+  bool writes_answers() const { return type == "generation"; }
   bool is_declared() const { return !type.empty(); }
   bool operator==(const TaskConfig&) const = default;
 };

@@ -126,11 +126,26 @@ const TaskType& assertion_type() {
   return type;
 }
 
+const TaskType& generation_type() {
+  static const TaskType type{
+      .name = "generation",
+      .purpose = [](auto&) { return std::string{"to write an answer for each input"}; },
+      .description = [](auto&) { return std::string{"text generation from an input"}; },
+      .counts = [](auto&) { return CountLayout{CountKind::rouge}; },
+      .keys = {"instruction", "format", "max_answer_tokens"},
+      .command = "generate",
+      .no_answers =
+          "no note has both an input and an answer; name their columns with --text and --answer, "
+          "or with notes = {path = \"...\", text = \"NAME\", answer = \"NAME\"}",
+      .missing_answer = "no input or no answer; check the fields with `hippocrypt notes check`"};
+  return type;
+}
+
 bool TaskType::has_key(std::string_view key) const { return std::ranges::count(keys, key) > 0; }
 
 std::vector<const TaskType*>& task_types() {
   static std::vector types{&text_type(), &extraction_type(), &classification_type(),
-                           &assertion_type()};
+                           &assertion_type(), &generation_type()};
   return types;
 }
 
@@ -153,6 +168,7 @@ const TaskType& type_of(const TaskConfig& task) {
 
 std::string implied_type(const TaskConfig& task) {
   if (task.is_declared()) return task.type;
+  if (!task.instruction.empty()) return generation_type().name;
   for (const TaskType* type : task_types()) {
     if (type->list.key != nullptr && !(task.*type->list.values).empty()) return type->name;
   }

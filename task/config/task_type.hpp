@@ -59,8 +59,9 @@ const TaskType& text_type();
 const TaskType& extraction_type();
 const TaskType& classification_type();
 const TaskType& assertion_type();
+const TaskType& generation_type();
 
-/// Returns these four, and those that add_task has appended.
+/// Returns these five, and those that add_task has appended.
 std::vector<const TaskType*>& task_types();
 std::vector<std::string> type_names();
 

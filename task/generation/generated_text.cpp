@@ -41,6 +41,7 @@ class GeneratedText final : public Task {
         return Status{};
       });
     }
+    if (template_of(builder.codec.task) != text_placeholder) ++builder.report.without_template;
     Sequences one(1);
     HIPPOCRYPT_TRY(one.front(), builder.whole(note));
     if (one.front().predicted() > 0) return one;

@@ -8,6 +8,7 @@ namespace hippocrypt::task {
 const Task& generated_text();
 const Task& generated_facts();
 const Task& generated_labels();
+const Task& generated_answers();
 
 /// Returns the most tokens of a prompt for facts. Its answer needs about two thirds as many.
 inline std::size_t longest_fact_prompt(const TaskModel& model) {

@@ -15,14 +15,28 @@ double measure_by_chance(const Task& task, const ScoredModel& answered) {
   return task.measure(answered.request.task, counts);
 }
 
+notes::ScoreInterval gain_interval(const TaskMeasure& model, const TaskMeasure& other) {
+  std::vector<double> gains = model.draws;
+  for (std::size_t i = 0; i < gains.size(); ++i) gains[i] -= other.draws.at(i);
+  return notes::interval_of(std::move(gains));
+}
+
 TaskMeasure measure_of(const Task& task, const ScoredModel& answered) {
+  return measure_of(task, answered, [&](std::size_t i, std::span<double> counts) {
+    task.count(answered.request, answered.documents[i], answered.predictions[i], counts);
+  });
+}
+
+TaskMeasure measure_of(
+    const Task& task, const ScoredModel& answered,
+    const std::function<void(std::size_t document, std::span<double>)>& add_counts) {
   const TaskConfig& config = answered.request.task;
   const CountLayout layout = task.type().counts(config);
   std::map<std::string_view, std::vector<double>> patients;
   for (std::size_t i = 0; i < answered.documents.size(); ++i) {
     const Document& document = answered.documents[i];
     auto& counts = patients.try_emplace(document.note->patient_id, layout.size()).first->second;
-    task.count(answered.request, document, answered.predictions[i], counts);
+    add_counts(i, counts);
   }
   const auto weighted = [&](const std::vector<double>& weights) {
     std::vector<double> all(layout.size());
@@ -52,6 +66,7 @@ TaskMeasure measure_of(const Task& task, const ScoredModel& answered) {
                       0,
                       std::move(draws),
                       answered.documents.size()};
+  measure.model = answered.name;
   for (const Document& one : answered.documents) measure.notes += 1 + one.other_notes.size();
   for (const NoisyCounts& field : counts_by_field({layout, sums})) {
     const Estimate score = field_score(field);

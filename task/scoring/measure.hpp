@@ -1,6 +1,7 @@
 #pragma once
 // The one figure that says how well a model does its task on notes whose answers are known.
 
+#include "notes/bootstrap.hpp"
 #include "task/config/estimate.hpp"
 #include "task/task.hpp"
 
@@ -29,9 +30,28 @@ struct TaskMeasure : Estimate {
   std::vector<double> draws = {};
   std::size_t cases = 0;
   std::vector<FieldMeasure> fields = {};  ///< that are known in any of them
+  std::string model = {};                 ///< is the name of what was scored, if it has one
+  /// task_measure sets these two from Task::baselines and Task::measure_warning.
+  std::vector<TaskMeasure> baselines = {};
+  std::optional<Notice> warning = {};
 };
 
 TaskMeasure measure_of(const Task& task, const ScoredModel& answered);
+
+/// Does the same with counts of the task's shape that `add_counts` adds for each document.
+TaskMeasure measure_of(
+    const Task& task, const ScoredModel& answered,
+    const std::function<void(std::size_t document, std::span<double>)>& add_counts);
+
+/// Returns the 95 % interval of the gain of `model` over `other`, which has the same patients.
+notes::ScoreInterval gain_interval(const TaskMeasure& model, const TaskMeasure& other);
+
+/// With fewer patients, not even a gain for each of them is significant at 5 %.
+inline constexpr std::size_t least_judged_patients = 6;
+
+inline bool is_clearly_better(const TaskMeasure& model, const TaskMeasure& other) {
+  return model.patients >= least_judged_patients && gain_interval(model, other).low > 0;
+}
 
 /// Returns the measure of the predictions when they are paired with arbitrary documents.
 double measure_by_chance(const Task& task, const ScoredModel& answered);

@@ -44,7 +44,7 @@ struct Report {
 
 struct Mistake {
   /// Is "missed", "spurious", "wrong boundary", "wrong kind", "wrong assertion", "wrong label",
-  /// "missed link" or "spurious link".
+  /// "missed link", "spurious link", "different answer", "cut answer" or "new number".
   std::string error;
   std::string kind = {}, value = {};  ///< of the annotated mention, or else of the predicted one
   std::string expected = {}, predicted = {};  ///< what differs: words, kinds or labels

@@ -36,15 +36,16 @@ Result<TokenSequence> chat_sequence(const model::Tokenizer& tokenizer,
   TokenSequence sequence;
   sequence.tokens.assign(all.begin(), all.end());
   sequence.learned.assign(all.size(), learns_all);
-  if (!learns_all) {
+  for (std::size_t answers = 0; const notes::Turn& turn : turns) {
+    if (turn.role != notes::Role::assistant) continue;
+    const model::ByteRange answer = chat.answers.at(answers++);
     // An assistant that opens the conversation answers nothing.
-    const bool opens = turns.front().role == notes::Role::assistant;
-    for (const auto& answer : std::span{chat.answers}.subspan(opens ? 1 : 0)) {
-      HIPPOCRYPT_TRY(const std::size_t begin, tokens_within(tokenizer, chat, all, answer.begin));
-      if (begin >= max_tokens) break;
-      HIPPOCRYPT_TRY(const std::size_t end, tokens_within(tokenizer, chat, all, answer.end));
-      for (std::size_t t = begin; t < end; ++t) sequence.learned[t] = true;
-    }
+    const bool is_learned = turn.is_learned && (learns_all || &turn != &turns.front());
+    if (is_learned == learns_all) continue;
+    HIPPOCRYPT_TRY(const std::size_t begin, tokens_within(tokenizer, chat, all, answer.begin));
+    if (begin >= max_tokens) break;
+    HIPPOCRYPT_TRY(const std::size_t end, tokens_within(tokenizer, chat, all, answer.end));
+    for (std::size_t t = begin; t < end; ++t) sequence.learned[t] = is_learned;
   }
   if (!sequence.learned.empty()) sequence.learned.front() = false;
   return sequence;

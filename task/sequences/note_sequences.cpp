@@ -11,15 +11,6 @@ namespace {
 
 constexpr std::size_t shortest_window = 4;
 
-Hash256 sequence_identity(const notes::Note& note, std::optional<std::size_t> window_begin,
-                          const TokenIds& tokens) {
-  Sha256 hash;
-  hash.add_field(note.patient_id).add_field(note.note_id);
-  if (window_begin) hash.add_u64(*window_begin);
-  for (const std::uint32_t token : tokens) hash.add_u64(token);
-  return hash.finish();
-}
-
 /// Starts a sequence with `prompt`, whose beginning is never learned.
 TokenSequence prompted_sequence(const TextCodec& codec, TokenIds prompt, bool is_learned) {
   TokenSequence sequence{std::move(prompt), std::vector<bool>(codec.beginning().size())};
@@ -58,6 +49,15 @@ Result<TokenSequence> uncut_sequence(const notes::Note& note, const SequenceBuil
 
 }  // namespace
 
+Hash256 sequence_identity(const notes::Note& note, std::optional<std::size_t> place,
+                          const TokenIds& tokens) {
+  Sha256 hash;
+  hash.add_field(note.patient_id).add_field(note.note_id);
+  if (place) hash.add_u64(*place);
+  for (const std::uint32_t token : tokens) hash.add_u64(token);
+  return hash.finish();
+}
+
 Result<TokenSequence> SequenceBuilder::whole(const notes::Note& note) const {
   ++report.notes;
   HIPPOCRYPT_TRY(TokenSequence sequence, uncut_sequence(note, *this));
@@ -65,7 +65,7 @@ Result<TokenSequence> SequenceBuilder::whole(const notes::Note& note) const {
   report.tokens += sequence.size();
   if (sequence.size() > max_tokens) {
     ++report.truncated_notes;
-    report.truncated_answers += note.is_plain() || !note.turns.empty() ? 0U : 1U;
+    report.truncated_answers += note.is_plain() ? 0U : 1U;
     report.lost_tokens += sequence.size() - max_tokens;
     sequence.tokens.resize(max_tokens);
     sequence.learned.resize(max_tokens);

@@ -15,7 +15,7 @@ struct SequenceReport {
   std::size_t tokens = 0;             ///< of all notes, before any was cut
   std::size_t lost_tokens = 0;        ///< cut off
   std::size_t truncated_notes = 0;    ///< longer than max_note_tokens
-  std::size_t truncated_answers = 0;  ///< those of them that are a prompt with its completion
+  std::size_t truncated_answers = 0;  ///< those of them that are no plain text
   std::size_t longest_note = 0;       ///< in tokens, before it was cut
   std::size_t empty_notes = 0;  ///< nothing to predict, as where a prompt fills max_note_tokens
   std::size_t windows = 0;
@@ -30,11 +30,22 @@ struct SequenceReport {
   std::map<std::string, std::size_t> unquoted_facts = {};
   /// Holds, by name, the links that are out of reach or join other kinds than the task says.
   std::map<std::string, std::size_t> unlearned_links = {};
+  std::size_t without_template =
+      0;  ///< pairs and conversations to which task.template is not applied
+  // The task generation counts these.
+  std::size_t answers = 0;
+  std::size_t cut_inputs = 0;    ///< answers whose input was shortened
+  std::size_t cut_answers = 0;   ///< too long for a sequence, even with a shortened input
+  std::size_t long_answers = 0;  ///< longer than task.max_answer_tokens
 };
 
 class NameMatcher;
 class TermList;
 using Sequences = std::vector<TokenSequence>;
+
+/// Returns a hash that tells a sequence from all others. `place` is where it begins in its note.
+Hash256 sequence_identity(const notes::Note& note, std::optional<std::size_t> place,
+                          const TokenIds& tokens);
 
 struct SequenceBuilder {
   /// Appends the answer for a window to the sequence that holds its prompt.

@@ -13,6 +13,7 @@ from pathlib import Path
 from console import PROGRAM, SOURCE, Browser, Console, need_a_browser
 from exports import write_annotated, write_labelled
 from mock_hub import NAME, MockHub
+from pairs import INSTRUCTION, write_pairs
 from screens import check_screen, printed_pages
 from seeded import seeded_entropy
 
@@ -87,6 +88,37 @@ class TasksTest(unittest.TestCase):
         self.screen("wizard-shared-noise", "shared noise (chosen)")
         self.assertRegex(browser.find(".facts").text, r"If all other hospitals collude\s+1\d\.\d\d")
         self.assertIn('noise = "shared"', (self.console.folder / "training.toml").read_text())
+        self.assertEqual(browser.complaints(), [])
+
+    def test_from_two_columns_to_answers_side_by_side(self) -> None:
+        browser = self.browser
+        write_pairs(self.files / "pairs.csv")
+        browser.choose_file(self.files / "pairs.csv")
+        browser.choose("text", "complaint")
+        browser.see("needs a column with the answer")
+        browser.choose("answer", "advice")
+        browser.see("Instruction (optional)")
+        browser.fill("hospital", "st-anna")
+        browser.fill("instruction", INSTRUCTION)
+        browser.click("Next")
+        browser.see("million")
+        browser.click("Next")
+        for name, value in (("rounds", "1"), ("patients", "10"), ("epsilon", "8")):
+            browser.fill(name, value)
+        browser.see("Epsilon after each round")
+        browser.click("Next")
+        self.start("advice")
+        browser.see("Before training")
+        record = json.loads((self.console.folder / "runs/advice/adapter/adapter_record.json").read_text())
+        self.assertEqual(record["task"]["instruction"], INSTRUCTION)
+        browser.click("Use the model")
+        browser.fill("note", "She has a rash")
+        browser.click("Write the answer")
+        browser.see(self.command("generate", "--run=advice", "--prompt=She has a rash").strip())
+        browser.go("#/use/advice/evaluation")
+        browser.click("Evaluate on the held-out notes")
+        self.screen("result-answers", "the commonest answer")
+        self.assertEqual(browser.texts("td.compared")[:2], ["She has a cough", "codeine 30 mg"])
         self.assertEqual(browser.complaints(), [])
 
     def test_from_a_spreadsheet_to_a_table_of_labels(self) -> None:

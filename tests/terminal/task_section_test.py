@@ -71,7 +71,7 @@ class SectionTest(TaskTest):
         many = f"labels = {list(range(90))}"
         for task, cause in (
                 ('kinds = ["drug"]', "task.type: missing"), ('type = "extraction"', "task.kinds: missing"),
-                ('type = "ner"', "text, extraction, classification or assertion"),
+                ('type = "ner"', "text, extraction, classification, assertion or generation"),
                 ('type = "assertion"\nassertions = ["negated"]', "must list some of absent"),
                 ('type = "extraction"\nkinds = ["past_a"]\nassertions = ["past"]', "without these prefixes"),
                 ('type = "assertion"\nassertions = ["absent"]', "needs an encoder"),

@@ -4,9 +4,11 @@ import json
 import re
 import subprocess
 import unittest
+from pathlib import Path
 
-from program import SOURCE
-from with_torch import PYTHON, TorchTest, flags
+from pairs import INSTRUCTION, write_chat_model, write_pairs
+from program import MODEL, SOURCE
+from with_torch import PYTHON, TORCH, TorchTest, flags
 
 NOTE = "This man of 43 years has a cough. We diagnosed"
 RUN_LINES = """
@@ -26,9 +28,21 @@ class CardTest(TorchTest):
         """Returns the card's lines and the names that they use."""
         self.succeed("train", "study.toml", *flags(f"run.name={name}", "training.learning_rate=0.02", *TASKS[name],
                                                    "training.max_note_tokens=96", "training.max_patient_tokens=96"))
+        return self.card_of(name, MODEL)
+
+    def train_answers(self, form: str) -> dict[str, str]:
+        """Does the same for written answers. The note is longer than the window."""
+        self.succeed("init", "--model=chat", "--notes=pairs.csv", "--text=complaint", "--answer=advice", "--internal",
+                     "--instruction", INSTRUCTION, "--hospital=a", "--rounds=2", f"--output={form}.toml",
+                     *flags(f"task.format={form}", "task.window=7", "task.max_answer_tokens=8"))
+        self.succeed("train", f"{form}.toml")
+        card = self.card_of(form, self.folder / "chat")
+        return card | {"lines": card["lines"] + "answer = [answer, len(ids)]"}
+
+    def card_of(self, name: str, base: Path) -> dict[str, str]:
         adapter = self.folder / "runs" / name / "adapter"
         (lines,) = re.findall(r"^import torch\n.*?(?=^```)", (adapter / "README.md").read_text(), re.M | re.S)
-        return {"lines": lines, "BASE": str(SOURCE / "data/model"), "ADAPTER": str(adapter), "NOTE": NOTE}
+        return {"lines": lines, "BASE": str(base), "ADAPTER": str(adapter), "NOTE": NOTE}
 
     def test_the_lines_give_our_answers(self) -> None:
         (self.folder / "a.csv").write_text(
@@ -36,6 +50,9 @@ class CardTest(TorchTest):
         (self.folder / "new.csv").write_text(f"patient_id,text\n1,{NOTE}\n")
         self.write_config("study.toml", {"a": "a.csv"}, 'ledger = "run"\nnoise_multiplier = 0\nsampling_rate = 1')
         cases = [self.train(name) for name in TASKS]
+        write_chat_model(MODEL, self.folder / "chat")
+        write_pairs(self.folder / "pairs.csv")
+        cases += [self.train_answers(form) for form in ("chat", "plain")]
         page = (SOURCE / "docs/how-to/other-software.md").read_text()
         _, encoder, decoder = re.findall(r"^```python\n(.*?)^```", page, re.M | re.S)
         self.assertEqual(decoder, cases[0]["lines"])
@@ -45,7 +62,11 @@ class CardTest(TorchTest):
         (self.folder / "merged").symlink_to(SOURCE / "tests/terminal/encoders/bert-tags")
         printed = subprocess.check_output([PYTHON, "-c", RUN_LINES], text=True, cwd=self.folder, env=self.environment,
                                           input=json.dumps([*cases, {"lines": encoder, "NOTE": "a dry cough"}]))
-        text, one, several, mentions = map(json.loads, printed.splitlines())
+        text, one, several, chat, plain, mentions = map(json.loads, printed.splitlines())
+        for form, theirs in (("chat", chat), ("plain", plain)):
+            written = self.result("generate", "--run", form, "--backend=plain-fp32", "--prompt", NOTE)
+            self.assertEqual([written["outputs"][0]["text"], written["prompt_tokens"]], theirs)
+        self.assertEqual(self.result("generate", "new.csv", "--run=chat", *TORCH)["answer"], chat[0])
         ours = self.result("generate", "--run=text", "--backend=plain-fp32", "--greedy", "--max-tokens=16",
                            "--prompt", NOTE)["outputs"][0]["text"]
         self.assertTrue(ours and text.startswith(ours), (ours, text))

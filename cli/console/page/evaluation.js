@@ -1,6 +1,7 @@
 // The scores of an evaluation. Each count of errors filters the table of errors below them.
 
 import { button, element, fill, hint, named, paragraph, percent, row, table, warning, whole } from "./elements.js";
+import { rougeScores } from "./written_answers.js";
 
 const numbers = (...names) => names.map((name) => ({ name, css: "number" }));
 const errorColumns = numbers("Known", "Right", "False negatives", "False positives", "Precision", "Recall", "F1");
@@ -73,10 +74,16 @@ const scoredUnits = ({ cases, notes, fields, unit }) => (fields || unit === "cas
 
 const leftOut = { notes_without_label: "notes without a usable label", notes_without_facts: "notes without annotations", facts_of_other_kinds: "facts of other kinds" };
 
+function viewOf(scores) {
+  if (scores.answers) return rougeScores;
+  if (scores.fields) return fieldScores;
+  return scores.labels ? labelScores : factScores;
+}
+
 export const scoresView = (scores, filter) => [
   paragraph(`${scores.untrained_base ? "The model was" : "The base model and the fine-tuned one were"} scored on ${scoredUnits(scores)} of ${whole(scores.patients)} ${scores.scored === "heldout" ? "held-out " : ""}patients.`),
   scores.scored === "all" && hint("Notes that the model was trained on flatter it."),
   Object.entries(leftOut).map(([key, what]) => scores[key] > 0 && warning(`${whole(scores[key])} ${what} are left out.`)),
-  (scores.fields ? fieldScores : scores.labels ? labelScores : factScores)(scores, filter), tradeView(scores.trade), element("h2", {}, "Errors of the trained model"),
+  viewOf(scores)(scores, filter), tradeView(scores.trade), element("h2", {}, "Errors of the trained model"),
   row(Object.entries(scores.errors ?? {}).sort(([, a], [, b]) => b - a)
     .map(([error, count]) => button(`${error}: ${whole(count)}`, () => filter({ "is.kind": "", "is.expected": "", "is.predicted": "", "is.error": error }))))];

@@ -6,7 +6,7 @@ import { get, jobPath, post, remove } from "./server.js";
 
 const bundled = { "data/model": "The bundled toy model, for trying things out", "data/extraction/model": "The bundled toy model for extraction",
   "data/encoder": "The bundled toy encoder", none: "No model: the labels' names and selected words, which need no download" };
-const suggested = { encoder: "sentence-transformers/all-MiniLM-L6-v2", decoder: "HuggingFaceTB/SmolLM2-135M" };
+const suggested = { encoder: "sentence-transformers/all-MiniLM-L6-v2", decoder: "HuggingFaceTB/SmolLM2-135M-Instruct" };
 
 export const modelAdvice = "An encoder learns to find facts or give labels about as well as a decoder or better, in a fraction of the time. " +
   "Text, and answers that are not quoted from the note, need a decoder.";

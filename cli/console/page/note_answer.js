@@ -1,10 +1,11 @@
-// One pasted note, with the facts or labels of the base model beside those of the fine-tuned one.
+// One pasted note, with the answer, facts or labels of the base model beside those of the fine-tuned one.
 
 import { action, busy, element, field, fill, fold, hint, percent, problem, row, table, warning } from "./elements.js";
 import { markedText } from "./marked_text.js";
 import { shares } from "./note_source.js";
 import { post, runPath } from "./server.js";
 import { tasks } from "./tasks.js";
+import { writtenAnswerView } from "./written_answers.js";
 
 function factsView(text, facts, kinds, title) {
   const hasCodes = facts.some((fact) => "code" in fact);
@@ -44,6 +45,7 @@ export function noteView({ run, task, has_head: hasHead }, details) {
   const answer = async (text, base, title) => {
     const { columns, rows, warnings, ...names } = await post(runPath(run, "/answer"), { text, base, ...details.request() });
     const found = rows.map((cells) => Object.fromEntries(cells.map((cell, i) => [columns[i], cell])));
+    if (task === "generation") return [writtenAnswerView(found[0]), warnings.map(warning)];
     return [names.kinds.length > 0 ? factsView(text, found, names.kinds, title) : labelsView(found[0], names), warnings.map(warning)];
   };
   const ask = async () => {

@@ -8,7 +8,7 @@ import { get, post, remove, upload } from "./server.js";
 export const practiceNotes = "data/hospitals/lakeview.jsonl";
 export const isInvented = (source) => source.path === practiceNotes;
 
-const columnLabels = { text: "Column with the text", patient: "Column with the patient ID", label: "Column with the label" };
+const columnLabels = { text: "Column with the text", patient: "Column with the patient ID", label: "Column with the label", answer: "Column with the answer to write" };
 const withoutColumn = { patient: "None: protect each note on its own", label: "None" };
 
 /** Offers an upload, the earlier uploads and a path. Calls `chosen` and `deleted` with a path. */
@@ -187,7 +187,7 @@ export class NoteSource {
       return field(label, textBox(key, { value, placeholder: this.asked.get(key), onchange: (event) => set(event.target.value.trim()) }));
     }
     const recognised = !value && this.found?.fields[key];
-    const none = isColumn && key !== "text" ? [["none", (!this.isInference && withoutColumn[key]) || "None"]] : [];
+    const none = isColumn && !["text", "answer"].includes(key) ? [["none", (!this.isInference && withoutColumn[key]) || "None"]] : [];
     const foreign = value && value !== "none" && !offered.includes(value) ? [value] : [];
     return field(label, select(key, [["", recognised ? `${recognised} (recognised)` : "Not chosen"], ...offered, ...foreign, ...none], value, set));
   }

@@ -6,6 +6,7 @@ import { modelAdvice, modelChoice } from "./model_choice.js";
 import { settingsForm } from "./settings.js";
 import { afterTicking, fileLink, fingerprint, heading, processView, step, studyFile } from "./study_parts.js";
 import { tasks } from "./tasks.js";
+import { instructionField } from "./written_answers.js";
 import { noiseChoice, privacyFields } from "./wizard_privacy.js";
 
 const assignments = (settings) => Object.entries(settings).filter(([, value]) => value !== "").map(([key, value]) => `${key}=${value}`);
@@ -20,14 +21,18 @@ function required(values) {
 export function creationForm(created) {
   const [answers, settings, failures] = [{ model: "", effort: "standard" }, {}, element("div")];
   const [name, hospitals, aggregator, server, values] = ["study", "hospitals", "aggregator", "server", "values"].map((key) => textBox(key));
+  const instruction = element("div", { hidden: true }, instructionField(answers));
   const task = select("task", Object.entries(tasks).filter(([name]) => name !== "assertion").map(([name, { title }]) => [name, title]), Object.keys(tasks)[0],
-    (chosen) => (values.disabled = !tasks[chosen].list));
+    (chosen) => {
+      values.disabled = !tasks[chosen].list;
+      instruction.hidden = chosen !== "generation";
+    });
   const create = action("Create the study", async () => {
     required({ "the name": name.value, "the hospitals": hospitals.value, "the aggregator's address": aggregator.value,
       "the kinds or labels": values.disabled ? "none" : values.value, epsilon: answers.epsilon, "the number of patients": answers.patients });
     await created(adviceView(await step("create", { ...answers, name: name.value.trim(), hospitals: listIn(hospitals.value),
       aggregator: aggregator.value.trim(), server: server.value.trim(), task: task.value, values: values.disabled ? [] : listIn(values.value),
-      settings: assignments(settings) })));
+      instruction: instruction.hidden ? "" : answers.instruction, settings: assignments(settings) })));
   }, failures, { class: "main", disabled: true });
   return card("A new study", fields(
     field("Name of the study", name, "Use letters, digits and hyphens."),
@@ -37,7 +42,7 @@ export function creationForm(created) {
     field("Address of a blind server", server, "Leave it empty if the hospitals compute locally."),
     field("Tokens per hospital", textBox("head-tokens", { inputmode: "numeric", oninput: (event) => (settings["head.tokens"] = event.target.value.trim()) }),
       "For an encoder with a blind server: a public upper bound on a hospital's training tokens, about twice its words. The traffic is padded to it.")),
-  hint(modelAdvice), modelChoice(answers, (isUsable) => (create.disabled = !isUsable)), privacyFields(answers), noiseChoice(answers, () => {}),
+  instruction, hint(modelAdvice), modelChoice(answers, (isUsable) => (create.disabled = !isUsable)), privacyFields(answers), noiseChoice(answers, () => {}),
   settingsForm(settings, () => {}, ["privacy.noise", "head.tokens"]), failures, row(create));
 }
 

@@ -64,7 +64,7 @@ export async function showUse(content, run = "", tab = "note") {
   const { adapters } = await get("/api/models");
   const model = adapters.filter(hasTask).find((one) => !run || one.run === run);
   fill(content, element("h1", {}, "Use a model"), model ? modelView(adapters, model, tab in tabs ? tab : "note")
-    : card(run ? `${run} has no model that extracts or classifies` : "No model here extracts or classifies yet",
-      hint("Train one on annotated notes, or on a table with a column of labels."),
+    : card(run ? `${run} has no model that writes answers, extracts or classifies` : "No model here writes answers, extracts or classifies yet",
+      hint("Train one on annotated notes, or on a table with a column of answers or labels."),
       row(link("New training run", "#/new", { class: "button main" }), link("Text and chat", "#/try"))), resultList());
 }

@@ -7,27 +7,31 @@ import { modelAdvice, modelChoice } from "./model_choice.js";
 import { isInvented, NoteSource, practiceNotes, sourcePicker } from "./note_source.js";
 import { withRegistry } from "./registry.js";
 import { get } from "./server.js";
-import { hasTask, tasks } from "./tasks.js";
+import { tasks } from "./tasks.js";
 import { termFields } from "./term_list.js";
 import { costStep } from "./wizard_cost.js";
 import { privacyStep } from "./wizard_privacy.js";
+import { instructionField } from "./written_answers.js";
 
 /** An empty `answers.task` leaves the task to the program, which recognises the same one as is shown here. */
 function taskQuestion(answers, summaries, changed) {
-  const isPossible = (task) => !tasks[task].list || task === "extraction" || summaries.some((found) => found.task === task || found[tasks[task].list].distinct > 0);
+  const isPossible = (task) => !tasks[task].needs || summaries.some((found) => found.task === task
+    || (task === "generation" ? found.has_pairs : found[tasks[task].list].distinct > 0));
   const recognised = (answers.recognised = summaries[0].task);
   answers.hasFields = summaries[0].cases.fields.length > 1;
   if (answers.task && !isPossible(answers.task)) answers.task = "";
   if (recognised === "assertion" || summaries.some((found) => found.task !== summaries[0].task)) answers.task ||= recognised;
   const list = termFields(answers.list, changed);
+  const instruction = element("div", {}, instructionField(answers));
   const choose = (task) => {
     answers.task = task;
     list.hidden = (task || recognised) !== "extraction";
+    instruction.hidden = (task || recognised) !== "generation";
   };
   choose(answers.task);
   return element("fieldset", { onchange: changed }, element("legend", {}, "What should the model learn?"), Object.entries(tasks).map(([task, { title, needs }]) => choice(
     element("input", { type: "radio", name: "task", value: task, checked: task === (answers.task || recognised), disabled: !isPossible(task),
-      onchange: () => choose(task) }), title, !isPossible(task) && element("span", { class: "soft" }, ` (needs ${needs})`))), list);
+      onchange: () => choose(task) }), title, !isPossible(task) && element("span", { class: "soft" }, ` (needs ${needs})`))), list, instruction);
 }
 
 function notesStep(answers, allow, { accounts }) {
@@ -79,7 +83,7 @@ function notesStep(answers, allow, { accounts }) {
 }
 
 function modelStep(answers, allow) {
-  const writesText = !hasTask({ task: answers.task || answers.recognised });
+  const writesText = ["text", "generation"].includes(answers.task || answers.recognised);
   const hasLabels = (answers.task || answers.recognised) === "classification";
   const hasFields = answers.hasFields && hasLabels;
   if (!hasLabels) Object.assign(answers, { names: "", model: answers.model === "none" ? "" : answers.model });

@@ -50,6 +50,8 @@ Result<Json> evaluation_work(const Json& request, const Job& job, JobProgress& p
   };
   HIPPOCRYPT_TRY(Evaluation found, app::evaluate(options, plan, open, progress, interrupt_flag()));
   found.json["errors"] = found.examples.totals;
+  for (const app::ComparedAnswer& one : found.examples.answers)
+    found.json["answers"].push_back({one.input, one.reference, one.before, one.after});
   for (const app::TradeTable& table : app::trade_tables(found.json))
     found.json["trade"].push_back({{"rows", table.rows}, {"caption", table.caption}});
   return std::move(found.json);

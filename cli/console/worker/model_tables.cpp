@@ -1,4 +1,4 @@
-// Extracts facts or classifies, for one pasted note or for a whole file.
+// Writes answers, extracts facts or classifies, for one pasted note or for a whole file.
 
 #include "base/text.hpp"
 #include "cli/console/worker/works.hpp"
@@ -59,7 +59,7 @@ Result<Json> answer_work(const Json& request) {
   const ResultRows table{pipeline, {.has_all_probabilities = true}};
   answer["columns"] = table.columns();
   answer["rows"] = table.rows(result);
-  if (result.is_cut_short)
+  if (result.is_cut_short && !pipeline.task().writes_answers())
     answer["warnings"].push_back("the answer was cut short, so facts may be missing");
   const task::TaskConfig& task = pipeline.task();
   answer.update({{"kinds", task.kinds},

@@ -115,6 +115,7 @@ Json annotation_summary(const notes::NoteFile& file, const notes::ReadOptions& o
       survey.propose({}, !options.label.empty() || !options.label_file.empty(), true);
   return {{"labels", tally_json(labels)},
           {"kinds", tally_json(kinds)},
+          {"has_pairs", survey.has_pairs()},
           {"task", type_of(proposal ? proposal->task : task::TaskConfig{}).name}};
 }
 

@@ -191,6 +191,9 @@ std::string describe(const DataReport& report, std::size_t training_units) {
     if (count > 0) text += ", " + std::to_string(count) + ' ' + what;
   };
   add(report.windows, "windows");
+  add(report.answers, "answers");
+  add(report.cut_inputs, "inputs shortened");
+  add(report.cut_answers, "answers cut");
   add(report.unannotated_notes, "notes without the task's annotations left out");
   add(report.outside_values, "kinds or labels outside the task's list left out");
   add(report.unplaced_facts, "facts that lie in no window left out");

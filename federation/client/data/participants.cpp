@@ -77,6 +77,41 @@ void add_lot_warnings(std::vector<Notice>& warnings, const PrivacyConfig& privac
   }
 }
 
+/// Counts what the task generation shortens or leaves out.
+void add_answer_warnings(std::vector<Notice>& warnings, const FederationConfig& config,
+                         const DataReport& report, std::size_t max_context) {
+  const std::size_t most = std::min<std::size_t>(config.training.max_note_tokens, max_context);
+  const char* remedy = most == max_context ? "choose a model with a longer context"
+                                           : "raise training.max_note_tokens";
+  if (report.cut_inputs > 0) {
+    warnings.push_back(Notice::warning(
+        "inputs_cut",
+        fmt::format("{} of {} inputs are too long and lose their middle, so that they fit "
+                    "task.window ({} tokens) and, with their answers, {} tokens; to keep more, {}",
+                    report.cut_inputs, report.answers, config.task.window, most, remedy)));
+  }
+  if (report.cut_answers > 0) {
+    warnings.push_back(Notice::warning(
+        "answers_cut", fmt::format("{} of {} answers do not fit into {} tokens even with a "
+                                   "shortened input, so their ends are not learned; {}",
+                                   report.cut_answers, report.answers, most, remedy)));
+  }
+  if (20 * report.long_answers > report.answers) {
+    warnings.push_back(Notice::warning(
+        "answers_cut",
+        fmt::format("{} of {} answers are longer than the {} tokens after which the trained model "
+                    "stops writing; raise task.max_answer_tokens",
+                    report.long_answers, report.answers, config.task.max_answer_tokens)));
+  }
+  if (report.dropped_notes > 0) {
+    warnings.push_back(Notice::warning(
+        "fixed_windows",
+        fmt::format("{} examples are never learned, because this run draws each patient's examples "
+                    "only once, up to training.max_patient_tokens; raise that setting to use them",
+                    report.dropped_notes)));
+  }
+}
+
 void add_quotation_warning(std::vector<Notice>& warnings, const DataReport& report) {
   std::size_t unquoted = 0;
   std::string kinds;
@@ -205,6 +240,13 @@ std::vector<Notice> training_warnings(const FederationConfig& config, const Data
             report.outside_values)));
   }
   add_quotation_warning(warnings, report);
+  if (config.task.writes_answers()) add_answer_warnings(warnings, config, report, max_context);
+  if (report.without_template > 0) {
+    warnings.push_back(Notice::warning(
+        "template_unused", fmt::format("task.template is not applied to {} pairs or conversations, "
+                                       "because the task is text; set task.type = \"generation\"",
+                                       report.without_template)));
+  }
   for (const auto& [name, count] : report.unlearned_links) {
     warnings.push_back(Notice::warning(
         "links_left_out",

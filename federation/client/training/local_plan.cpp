@@ -189,7 +189,11 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
     HIPPOCRYPT_TRY(synthetic, synthetic_units(config, codec, model_config));
   } else if (config.dp_forward || config.training.hidden_states == StateKeeping::keep) {
     // Both prepare every sequence in advance, within a public bound for each patient.
-    for (DataUnit& unit : data.train) unit = draw_windows(unit, config.run.seed, 0);
+    for (DataUnit& unit : data.train) {
+      const std::size_t before = unit.sequences.size();
+      unit = draw_windows(unit, config.run.seed, 0);
+      if (config.task.writes_answers()) data.report.dropped_notes += before - unit.sequences.size();
+    }
   }
   if (skipped_blocks(config, model_config) > 0 && config.token_bound() > 0)
     HIPPOCRYPT_TRY_VOID(check_token_bound(config, stored_tokens(data.train)));

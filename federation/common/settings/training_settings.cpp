@@ -67,7 +67,8 @@ SettingRows settings_of(task::TaskConfig& config) {
                     [&config, names](std::size_t index) { config.type = names[index]; }};
   return {
       {"type", type, Use::result_if_set,
-       "what the model learns: to continue `text`, to quote facts (`extraction`), to label "
+       "what the model learns: to write an answer for an input (`generation`), to continue `text`, "
+       "to quote facts (`extraction`), to label "
        "documents (`classification`), or to tell whether marked mentions hold (`assertion`)",
        "no task"},
       {"kinds", Values{&config.kinds}, Use::result_if_set,
@@ -107,13 +108,25 @@ SettingRows settings_of(task::TaskConfig& config) {
        "those of a `patient`, or those with one value in this column. Without it, a label file is "
        "joined by patient and note only, and each note is learned alone",
        "none; `note` with `fields`"},
+      {"instruction", text(config.instruction), Use::result_if_set,
+       "`generation` only: a public sentence that says [what to write](how-to/generation.md). It "
+       "is the system message, or the first paragraph of a plain prompt",
+       "none"},
+      {"format", choice(config.format, task::prompt_formats), Use::result_if_set,
+       "`generation` only: the prompt is in the model's `chat` template, or is `plain` text. "
+       "`init` chooses `plain` for a model without a chat template"},
+      {"max_answer_tokens", whole(config.max_answer_tokens, {1, 1'000'000}), Use::result_if_set,
+       "`generation` only: the most tokens that the trained model writes. Longer answers are still "
+       "learned whole",
+       "a quarter of `max_note_tokens`, and at least 256 if the model's context allows"},
       {"template", text(config.prompt_template), Use::result_if_set,
        "the prompt, in which `{text}` stands for a window of the document",
-       R"(`"{text}"`, `"{text}\nFacts:"` or `"{text}\nLabel:"`)"},
+       R"(`"{text}"`, `"{text}\nAnswer:"`, `"{text}\nFacts:"` or `"{text}\nLabel:"`)"},
       {"window", whole(config.window, {2, 1'000'000}), Use::result_if_set,
        "tokens of a document that the model sees at once; longer documents are divided at the "
-       "ends of sentences",
-       "96 for extraction, 224 for classification, `max_note_tokens` - 2 for text; 126 with an "
+       "ends of sentences, but for generation they lose their middle",
+       "96 for extraction, 224 for classification, `max_note_tokens` - 2 for text, and what the "
+       "prompt leaves of it for generation; 126 with an "
        "encoder"},
       {"answer", choice(config.answer, task::answer_formats), Use::result_if_set,
        "`extraction` only: the model writes its facts as a `json` object, or as `lines` such as "
@@ -211,7 +224,7 @@ SettingRows settings_of(TrainingConfig& config) {
       {"loss", choice(config.loss, losses), Use::result,
        "tokens that count in the loss. `completion` leaves out prompts and the turns of system and "
        "user. All tokens of a plain text count",
-       R"(`"all"`; `"completion"` for extraction and classification)"},
+       R"(`"all"`; `"completion"` for every task but text)"},
       {"backprop", choice(config.backprop, backprops), Use::result,
        "how gradients are computed. `top_gradient` is an "
        "[approximation](decisions/008-top-gradient.md) that needs no backward products, for the "
@@ -221,7 +234,7 @@ SettingRows settings_of(TrainingConfig& config) {
        "without more memory"},
       {"max_note_tokens", whole(config.max_note_tokens, {8, 1'000'000}), Use::result,
        "maximum tokens per sequence. Without `[task]`, longer notes are truncated; with it, the "
-       "default fits a window with its prompt and answer"},
+       "default fits a window with its prompt and answer, and is 1,024 for generation"},
       {"max_patient_tokens", whole(config.max_patient_tokens, {8, 1'000'000}), Use::result,
        "maximum tokens per privacy unit and step, at least `max_note_tokens`. Without `[task]`, a "
        "patient's further notes are left out; with it, each step draws windows from all of them"},

@@ -1,0 +1,127 @@
+#!/usr/bin/env python3
+"""Measures the task generation on MeQSum and MTS-Dialog; README.md describes the commands."""
+
+import argparse
+import contextlib
+import csv
+import os
+import subprocess
+import time
+from pathlib import Path
+
+from local_parties import free_port
+from local_runs import ROOT, Program
+
+MODEL = "HuggingFaceTB/SmolLM2-135M-Instruct"
+STUDY = ("--model", MODEL, "--epsilon=8", "--effort=quick")
+LAST_LAYERS = ("--backend=plain-int8", "--set=adapter.blocks=last:7", "--set=training.hidden_states=keep")
+MEQSUM = ("--text=message", "--answer=summary")
+QUESTION = "--instruction=Summarize the patient's message as one short question."
+HOSPITALS = ("anna", "river", "north")
+
+
+def meqsum_rows(corpora: Path, split: str) -> list[dict[str, str]]:
+    with (corpora / "meqsum/questions.csv").open(newline="", encoding="utf-8") as file:
+        return [row for row in csv.DictReader(file) if row["split"] == split]
+
+
+def write_rows(file: Path, rows: list[dict[str, str]]) -> Path:
+    with file.open("w", newline="", encoding="utf-8") as out:
+        table = csv.DictWriter(out, list(rows[0]))
+        table.writeheader()
+        table.writerows(rows)
+    return file
+
+
+def train(program: Program, name: str, *flags: object) -> None:
+    program.run("init", f"--output={name}.toml", "--practice", *STUDY, *LAST_LAYERS, *flags)
+    done = program.run("train", f"{name}.toml")
+    print(f"{done.output}training with its verdict: {done}", flush=True)
+
+
+def meqsum(program: Program, corpora: Path) -> None:
+    notes = corpora / "meqsum/questions.csv"
+    train(program, "meqsum", "--notes", notes, *MEQSUM, "--heldout=dev", "--patients=700", QUESTION)
+    print(program.run("eval", "generation", "--run=meqsum", "--data", notes, "--heldout=test").output)
+
+
+def mts_dialog(program: Program, corpora: Path) -> None:
+    train(program, "mts", "--notes", corpora / "mts-dialog/MTS-Dialog-TrainingSet.csv", "--patient=ID",
+          "--text=dialogue", "--answer=section_text", "--patients=1100",
+          "--instruction=Write the section of the clinical note that summarizes this conversation.")
+    print(program.run("eval", "generation", "--run=mts", "--patient=ID",
+                      "--data", corpora / "mts-dialog/MTS-Dialog-ValidationSet.csv").output)
+
+
+def make_study(program: Program, corpora: Path) -> None:
+    """Gives each hospital 100 training patients, and a third of the development part."""
+    program.run("study", "create", "questions", "--folder=centre", "--hospital", *HOSPITALS, *STUDY, QUESTION,
+                f"--aggregator=localhost:{free_port()}", f"--server=localhost:{free_port()}", "--backend=encrypted",
+                "--patients=100", "--set=training.max_hospital_tokens=14000")
+    accept = ("study", "accept", "centre/questions.invitation", "--yes")
+    for at, name in enumerate(HOSPITALS):
+        rows = meqsum_rows(corpora, "train")[at:300:3] + meqsum_rows(corpora, "dev")[at::3]
+        notes = write_rows(program.folder / f"{name}.csv", rows)
+        program.run(*accept, "--folder", name, "--name", name, "--notes", notes, *MEQSUM)
+    program.run(*accept, "--folder=server", "--role=server")
+    program.run("study", "approve", "--folder=centre", *Path().glob("*/*.request"), "--yes")
+    for name in (*HOSPITALS, "server"):
+        program.run("study", "accept", f"centre/{name}.answer", "--folder", name)
+
+
+def mission(program: Program, corpora: Path) -> None:
+    make_study(program, corpora)
+    with contextlib.ExitStack() as stack:
+        def start(name: str, *words: object) -> subprocess.Popen[bytes]:
+            process = subprocess.Popen(
+                list(map(str, words)), stdin=subprocess.DEVNULL, stderr=subprocess.STDOUT,
+                stdout=stack.enter_context(Path(f"{name}.log").open("w")),
+                env=os.environ | {"HIPPOCRYPT_HOME": str(program.folder / "ledgers"), "OMP_WAIT_POLICY": "passive"})
+            stack.enter_context(process)
+            stack.callback(process.terminate)
+            return process
+
+        began = time.monotonic()
+        start("server", f"{program.path}-server", "server/server.toml")
+        start("aggregator", f"{program.path}-aggregator", "centre/aggregator/aggregator.toml")
+        hospitals = [start(name, program.path, "join", f"{name}/site.toml", "--first-use") for name in HOSPITALS]
+        if any(one.wait() != 0 for one in hospitals):
+            raise SystemExit(f"a hospital has failed; see the logs in {program.folder}")
+        print(f"{Path('anna.log').read_text()}the five processes took {time.monotonic() - began:.0f} s", flush=True)
+        adapter = next(Path("anna").glob("**/adapter"))
+        test = meqsum_rows(corpora, "test")
+        done = program.run("generate", write_rows(Path("few.csv"), test[:16]), "--site=anna/site.toml",
+                           "--adapter", adapter, "-o", "blind.csv")
+        print(f"16 answers through the blind server: {done}")
+    notes = write_rows(Path("test.csv"), test)
+    program.run("generate", notes, "--adapter", adapter, "-o", "study.csv")
+    print(program.run("eval", "generation", "--predictions=study.csv", "--data", notes, *MEQSUM).output)
+
+
+def peers(program: Program, corpora: Path) -> None:
+    import written_answers_peers  # noqa: PLC0415 (only this command needs PyTorch)
+
+    rows = meqsum_rows(corpora, "test")
+    plain = [row for row in rows if (row["message"] + row["summary"]).isascii()]
+    for name, part in (("test", rows), ("twenty", rows[:20]), ("ascii", plain)):
+        write_rows(Path(f"{name}.csv"), part)
+    written_answers_peers.compare(program, MODEL, rows, plain)
+
+
+def main() -> None:
+    commands = {"meqsum": meqsum, "mts-dialog": mts_dialog, "peers": peers, "mission": mission}
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("command", choices=commands)
+    parser.add_argument("corpora", type=Path, help="folder with meqsum/ and mts-dialog/")
+    parser.add_argument("work", type=Path, help="folder for the runs")
+    parser.add_argument("--program", type=Path, default=ROOT / "build/release/cli/hippocrypt")
+    flags = parser.parse_args()
+    program, corpora = Program(flags.program.resolve(), flags.work.resolve()), flags.corpora.resolve()
+    program.folder.mkdir(parents=True, exist_ok=True)
+    os.chdir(program.folder)
+    program.run("model", "download", MODEL)
+    commands[flags.command](program, corpora)
+
+
+if __name__ == "__main__":
+    main()

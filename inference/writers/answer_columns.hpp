@@ -1,0 +1,24 @@
+#pragma once
+// The columns about a written answer. They reach `generate`, `serve`, Python and the console.
+
+#include "inference/writers/label_columns.hpp"
+#include "task/answers/new_numbers.hpp"
+
+namespace hippocrypt::app {
+
+inline std::vector<std::string> new_numbers_of(const NoteResult& result,
+                                               const task::TaskConfig& task) {
+  return task::new_numbers(result.answer, task::last_exchange(*result.note, task).asked);
+}
+
+inline std::vector<LabelColumn> answer_columns(const task::TaskConfig& task) {
+  constexpr const char* flag = R"({"type": "boolean"})";
+  return {
+      {"answer", R"({"type": "string"})", [](const NoteResult& one) { return Cell(one.answer); }},
+      {"input_cut", flag, [](const NoteResult& one) { return Cell(one.is_input_cut); }},
+      {"answer_cut", flag, [](const NoteResult& one) { return Cell(one.is_cut_short); }},
+      {"new_numbers", R"({"type": "array", "items": {"type": "string"}})",
+       [task](const NoteResult& one) { return Cell(new_numbers_of(one, task)); }}};
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,148 @@
+// Writes what `eval generation` says: ROUGE beside the baselines, and whether the model beats them.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include "base/text_table.hpp"
+#include "task/answers/answer_task.hpp"
+#include "task/answers/answer_variety.hpp"
+#include "task/answers/new_numbers.hpp"
+#include "task/answers/rouge.hpp"
+#include "task/scoring/measure.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+TaskMeasure measure_ngrams(const Task& task, const ScoredModel& model, std::size_t n) {
+  return measure_of(task, model, [&](std::size_t i, std::span<double> counts) {
+    const std::string reference =
+        last_exchange(*model.documents[i].note, model.request.task).reference;
+    const double score =
+        rouge_n(rouge_words(reference), rouge_words(model.predictions[i].answer), n);
+    counts[0] += score;
+    counts[1] += 1 - score;
+  });
+}
+
+/// Adds the model's three scores to the table and the list, and returns its ROUGE-L.
+TaskMeasure add_rouge_row(const Task& task, const ScoredModel& model, TextTable& table,
+                          nlohmann::ordered_json& list) {
+  constexpr std::array keys{"rouge1", "rouge2", "rougeL"};
+  const std::array scores{measure_ngrams(task, model, 1), measure_ngrams(task, model, 2),
+                          measure_of(task, model)};
+  std::vector<std::string> cells{model.name};
+  nlohmann::ordered_json entry{{"model", model.name}};
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    cells.push_back(estimate_text(CountKind::rouge, scores[i]));
+    entry[keys[i]] = {{"value", scores[i].value}, {"low", scores[i].low}, {"high", scores[i].high}};
+  }
+  table.add_row(std::move(cells));
+  list.push_back(std::move(entry));
+  return scores.back();
+}
+
+/// Returns the table's answers as a model. A note without a row has an empty answer.
+Result<ScoredModel> answers_in_table(const Task& task, const ReportInput& input,
+                                     const PredictionTable& table) {
+  if (!table.places.contains("answer"))
+    return Error{
+        Errc::malformed,
+        table.path + " has no column 'answer'; give a table as `hippocrypt generate` writes it"};
+  std::map<const notes::Note*, std::string_view> answers;
+  for (const PredictionRow& row : table.rows) {
+    for (const std::size_t note : row.notes) {
+      if (!answers.emplace(&input.scored.notes[note], table.cell(row, "answer")).second)
+        return table.error_at(row, "this note already has an answer; keep one row for each note");
+    }
+  }
+  HIPPOCRYPT_TRY(Documents documents, task.known_documents(input.scored.notes, input.request.task));
+  ScoredModel model{input.request, std::move(documents), {}, "predictions"};
+  for (const Document& one : model.documents)
+    model.predictions.push_back({.answer = std::string{answers[one.note]}});
+  return model;
+}
+
+void add_answer_verdict(const TaskMeasure& own, std::span<const TaskMeasure> others, bool has_base,
+                        Report& out) {
+  std::vector<std::string> beaten, unbeaten;
+  for (const TaskMeasure& other : others)
+    (is_clearly_better(own, other) ? beaten : unbeaten).push_back(other.model);
+  std::string sentence = unbeaten.empty()
+                             ? "ROUGE-L is clearly above that of " + word_list(beaten, "and")
+                             : "ROUGE-L is not clearly above that of " + word_list(unbeaten, "or");
+  if (has_base) {
+    sentence.insert(0, unbeaten.empty() ? "Training helped: " : "Training is not shown to help: ");
+    out.json["helped"] = unbeaten.empty();
+  }
+  out.json["verdict"] = sentence + '.';
+  out.text += sentence +
+              ".\nROUGE counts the words that two texts share. It does not measure whether an "
+              "answer is true.\n";
+}
+
+void add_answer_details(const ScoredModel& model, const ReportInput& input, Report& out) {
+  std::size_t cut_inputs = 0, cut_answers = 0, empty = 0, with_numbers = 0;
+  for (std::size_t i = 0; i < model.documents.size(); ++i) {
+    const Prediction& one = model.predictions[i];
+    if (one.is_input_cut) ++cut_inputs;
+    if (one.is_cut_short) ++cut_answers;
+    if (one.answer.empty()) ++empty;
+    if (!new_numbers(one.answer, last_exchange(*model.documents[i].note, model.request.task).asked)
+             .empty())
+      ++with_numbers;
+  }
+  const auto add = [&out](const char* key, std::size_t count, const char* words) {
+    out.json[key] = count;
+    out.remark(count, words);
+  };
+  add("cut_inputs", cut_inputs, "inputs were shortened");
+  add("cut_answers", cut_answers, "answers were cut at the token limit");
+  add("empty_answers", empty, "answers are empty or missing, and score 0");
+  add("answers_with_new_numbers", with_numbers, "answers have a number that is not in their input");
+  add("notes_without_answer", input.scored.notes.size() - model.documents.size(),
+      "notes are left out, as they lack an input or a final answer");
+  const AnswerVariety variety = variety_of(model);
+  const std::optional<Notice> warning = variety.warning();
+  if (warning) input.progress.note(*warning);
+  out.json["variety"] = {{"same_answer", warning.has_value()},
+                         {"alike_answers", variety.alike_answers},
+                         {"alike_references", variety.alike_references},
+                         {"rougeL_against_other_patients", variety.other_score}};
+}
+
+}  // namespace
+
+Result<Report> AnswerTask::report(const ReportInput& input) const {
+  std::vector<ScoredModel> of_table;
+  if (input.table) {
+    HIPPOCRYPT_TRY(of_table.emplace_back(), answers_in_table(*this, input, *input.table));
+  }
+  const std::vector<ScoredModel>& models = input.table ? of_table : input.models;
+  const ScoredModel& detailed = models.at(input.detailed);
+  Report out{{{"version", report_version}}};
+  TextTable table{{{"answers of"},
+                   {"ROUGE-1", Align::right},
+                   {"ROUGE-2", Align::right},
+                   {"ROUGE-L", Align::right}}};
+  std::vector<TaskMeasure> others, scores;
+  for (const ScoredModel& baseline : baselines(detailed))
+    others.push_back(add_rouge_row(*this, baseline, table, out.json["baselines"]));
+  scores.reserve(models.size());
+  for (const ScoredModel& model : models)
+    scores.push_back(add_rouge_row(*this, model, table, out.json["models"]));
+  const bool has_base = input.detailed > 0;
+  if (has_base) others.emplace_back(scores.front()).model = "the base model";
+  const TaskMeasure& own = scores[input.detailed];
+  out.json["notes"] = own.notes;
+  out.json["patients"] = own.patients;
+  out.text = fmt::format("ROUGE on {}, with 95 % intervals\n\n{}\n",
+                         input.scope(own.notes, own.patients), table.str());
+  add_answer_verdict(own, others, has_base, out);
+  add_answer_details(detailed, input, out);
+  return out;
+}
+
+}  // namespace hippocrypt::task

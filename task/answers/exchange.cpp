@@ -1,0 +1,48 @@
+#include "task/answers/exchange.hpp"
+
+#include <utility>
+
+#include "base/trim.hpp"
+#include "notes/windows.hpp"
+#include "task/example.hpp"
+
+namespace hippocrypt::task {
+
+std::vector<notes::Turn> turns_of(const notes::Note& note, const TaskConfig& task) {
+  std::vector<notes::Turn> turns = note.turns;
+  if (turns.empty()) {
+    turns.push_back({notes::Role::user, std::string{document_of(note, task)}});
+    if (!note.is_plain()) turns.push_back({notes::Role::assistant, completion_of(note)});
+  }
+  for (notes::Turn& turn : turns)
+    turn.text = notes::with_line_feeds(without_outer_spaces(turn.text));
+  return turns;
+}
+
+Exchange last_exchange(const notes::Note& note, const TaskConfig& task) {
+  std::vector<notes::Turn> turns = turns_of(note, task);
+  Exchange exchange;
+  for (; !turns.empty() && turns.back().role != notes::Role::user; turns.pop_back()) {
+    notes::Turn& last = turns.back();
+    if (last.role == notes::Role::assistant && last.is_learned)
+      exchange.reference = std::move(last.text);
+  }
+  if (turns.empty() || turns.back().text.empty()) return {};
+  for (notes::Turn& turn : turns)
+    exchange.asked.push_back({std::string{to_string(turn.role)}, std::move(turn.text)});
+  return exchange;
+}
+
+std::string bare_input(std::string_view message, const TaskConfig& task) {
+  const std::string_view form = without_outer_spaces(template_of(task));
+  const std::size_t place = form.find(text_placeholder);
+  const std::string_view before = form.substr(0, place);
+  const std::string_view after = form.substr(place + text_placeholder.size());
+  const std::string whole = notes::with_line_feeds(without_outer_spaces(message));
+  std::string_view input = whole;
+  if (input.starts_with(before)) input.remove_prefix(before.size());
+  if (input.ends_with(after)) input.remove_suffix(after.size());
+  return std::string{without_outer_spaces(input)};
+}
+
+}  // namespace hippocrypt::task

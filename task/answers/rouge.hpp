@@ -1,0 +1,23 @@
+#pragma once
+// Computes ROUGE (Lin, 2004) without stemming. On ASCII text it equals the package rouge-score.
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hippocrypt::task {
+
+using RougeWords = std::vector<std::string>;
+
+/// Returns the runs of letters and digits, after compatibility normalization and case folding. In
+/// scripts that are written without spaces, each character is a word.
+RougeWords rouge_words(std::string_view text);
+
+/// Returns the F1 of the n-grams that both texts have.
+double rouge_n(const RougeWords& reference, const RougeWords& answer, std::size_t n);
+
+/// Returns the F1 of the longest common subsequence.
+double rouge_l(const RougeWords& reference, const RougeWords& answer);
+
+}  // namespace hippocrypt::task

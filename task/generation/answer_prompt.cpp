@@ -1,0 +1,180 @@
+#include "task/generation/answer_prompt.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/characters.hpp"
+#include "base/trim.hpp"
+#include "task/config/answer_lengths.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+/// Old turns are dropped rather than leaving each message fewer tokens than this.
+constexpr std::size_t least_message_tokens = 48;
+
+std::string plain_answer(const TaskConfig& task, const std::string& answer) {
+  return is_space(template_of(task).back()) ? answer : ' ' + answer;
+}
+
+std::string plain_prompt(const TaskConfig& task, const Messages& messages) {
+  std::string text;
+  for (const auto& [role, content] : messages) {
+    if (role == "assistant") {
+      text += plain_answer(task, content);
+    } else {
+      text.append(text.empty() ? "" : "\n\n").append(content);
+    }
+  }
+  return text;
+}
+
+void add_instruction(const std::string& instruction, Messages& messages) {
+  if (instruction.empty()) return;
+  if (messages.empty() || messages.front().role != "system") {
+    messages.insert(messages.begin(), {"system", instruction});
+  } else if (!messages.front().content.starts_with(instruction)) {
+    messages.front().content.insert(0, instruction + "\n\n");
+  }
+}
+
+/// Holds a message with the place of each of its tokens.
+struct MeasuredMessage {
+  model::ChatMessage message;
+  std::vector<model::LocatedToken> tokens;
+
+  model::ChatMessage shortened_to(std::size_t count) const {
+    if (tokens.size() <= count) return message;
+    const std::string& text = message.content;
+    const std::size_t half = std::max<std::size_t>(count / 2, 1);
+    const auto start_of = [&](std::size_t token) {
+      return character_start(text, tokens[token].begin);
+    };
+    return {message.role, text.substr(0, start_of(half)) + std::string{omission_mark} +
+                              text.substr(start_of(tokens.size() - half))};
+  }
+};
+
+Result<MeasuredMessage> measure_message(const TextCodec& codec, model::ChatMessage message) {
+  if (message.role == "user") message.content = bare_input(message.content, codec.task);
+  if (message.role == "system" && message.content == codec.task.instruction)
+    return MeasuredMessage{std::move(message), {}};  // The instruction is no part of the input.
+  HIPPOCRYPT_TRY(auto tokens, codec.tokenizer.locate(message.content));
+  return MeasuredMessage{std::move(message), std::move(tokens)};
+}
+
+/// Returns the system message, and the newest turns that have a place within `budget` tokens.
+Result<std::vector<MeasuredMessage>> newest_messages(const TextCodec& codec,
+                                                     std::span<const model::ChatMessage> messages,
+                                                     std::size_t budget) {
+  const std::size_t first = messages.front().role == "system" ? 1 : 0;
+  std::vector<MeasuredMessage> kept;
+  for (std::size_t needed = 0, at = messages.size(); at-- > first;) {
+    HIPPOCRYPT_TRY(MeasuredMessage one, measure_message(codec, messages[at]));
+    needed += std::clamp<std::size_t>(one.tokens.size(), 1, least_message_tokens);
+    if (needed > budget && !kept.empty()) {
+      while (kept.size() > 1 && kept.back().message.role != "user") kept.pop_back();
+      break;
+    }
+    kept.push_back(std::move(one));
+  }
+  if (first > 0) {
+    HIPPOCRYPT_TRY(kept.emplace_back(), measure_message(codec, messages.front()));
+  }
+  std::ranges::reverse(kept);
+  return kept;
+}
+
+/// Returns the largest length to which the messages can be cut, so that they have `budget` tokens.
+std::size_t common_limit(std::span<const MeasuredMessage> messages, std::size_t budget) {
+  std::vector<std::size_t> sizes;
+  for (const MeasuredMessage& one : messages) sizes.push_back(one.tokens.size());
+  std::ranges::sort(sizes);
+  for (std::size_t i = 0; i < sizes.size(); ++i) {
+    const std::size_t share = budget / (sizes.size() - i);
+    if (sizes[i] > share) return std::max<std::size_t>(share, 2);
+    budget -= sizes[i];
+  }
+  return SIZE_MAX;
+}
+
+}  // namespace
+
+bool has_chat_format(std::string_view chat_template) {
+  const auto style = model::detect_chat_style(chat_template);
+  return style && style->refusal.empty();
+}
+
+Result<model::RenderedChat> render_prompt(const TextCodec& codec, Messages messages,
+                                          std::optional<bool> thinking) {
+  const TaskConfig& task = codec.task;
+  for (auto& [role, content] : messages) {
+    if (role == "user") content = prompt_of(task, bare_input(content, task));
+    if (role == "assistant") content = std::string{without_outer_spaces(content)};
+  }
+  add_instruction(task.instruction, messages);
+  if (task.format == PromptFormat::plain)
+    return model::RenderedChat{plain_prompt(task, messages), {}};
+  if (!codec.chat || !codec.chat->refusal.empty()) {
+    return Error{Errc::unsupported,
+                 "the task's format is chat, but the model has no known chat template; use an "
+                 "instruction-tuned model, or train with task.format = \"plain\""};
+  }
+  return render_chat(*codec.chat, messages, true, thinking.value_or(false));
+}
+
+Result<TokenIds> whole_prompt(const TextCodec& codec, Messages messages,
+                              std::optional<bool> thinking) {
+  HIPPOCRYPT_TRY(const auto prompt, render_prompt(codec, std::move(messages), thinking));
+  if (codec.task.format == PromptFormat::plain) return codec.start_with(prompt.text);
+  return encode_chat(codec.tokenizer, prompt);
+}
+
+Result<FittedPrompt> fitted_prompt(const TextCodec& codec,
+                                   std::span<const model::ChatMessage> messages,
+                                   std::size_t most_tokens) {
+  HIPPOCRYPT_CHECK(!messages.empty());
+  for (std::size_t budget = codec.task.window;;) {
+    HIPPOCRYPT_TRY(const auto kept, newest_messages(codec, messages, budget));
+    const std::size_t limit = common_limit(kept, budget);
+    Messages shortened;
+    std::size_t used = 0;
+    for (const MeasuredMessage& one : kept) {
+      shortened.push_back(one.shortened_to(limit));
+      used += std::min(one.tokens.size(), limit);
+    }
+    HIPPOCRYPT_TRY(TokenIds tokens, whole_prompt(codec, std::move(shortened)));
+    if (tokens.size() <= most_tokens || budget <= 2)
+      return FittedPrompt{std::move(tokens), limit != SIZE_MAX || kept.size() < messages.size()};
+    // A dropped turn also frees the tokens around it, so the budget is at most halved at once.
+    budget = std::min(budget, used);
+    budget -= std::min(tokens.size() - most_tokens, budget / 2);
+  }
+}
+
+Result<FittedPrompt> prompt_before_answer(const TextCodec& codec,
+                                          std::span<const model::ChatMessage> messages,
+                                          std::size_t context) {
+  const std::size_t room =
+      context - std::min<std::size_t>(codec.task.max_answer_tokens, context / 2);
+  HIPPOCRYPT_TRY(FittedPrompt prompt, fitted_prompt(codec, messages, room));
+  if (prompt.tokens.size() <= room) return prompt;
+  return Error{Errc::invalid_config,
+               fmt::format("the instruction, the template and the answer leave no room for an "
+                           "input in the model's context of {} tokens; shorten them",
+                           context)};
+}
+
+Result<TokenIds> answer_tokens(const TextCodec& codec, const std::string& answer) {
+  const bool is_plain = codec.task.format == PromptFormat::plain;
+  HIPPOCRYPT_TRY(TokenIds tokens,
+                 codec.encode(is_plain ? plain_answer(codec.task, answer) : answer));
+  std::optional<model::TokenId> end;
+  if (!is_plain && codec.chat) end = codec.tokenizer.special(end_of_turn(codec.chat->format));
+  if (!end && codec.special.eos) end = static_cast<model::TokenId>(*codec.special.eos);
+  if (end) tokens.push_back(*end);
+  return tokens;
+}
+
+}  // namespace hippocrypt::task

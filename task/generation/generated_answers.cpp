@@ -1,0 +1,201 @@
+// Teaches a decoder to write the answer to an input, and lets it write many answers side by side.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/trim.hpp"
+#include "model/inference/many_prompts.hpp"
+#include "model/inference/utf8_gate.hpp"
+#include "task/answers/answer_task.hpp"
+#include "task/config/answer_lengths.hpp"
+#include "task/generation/answer_prompt.hpp"
+#include "task/generation/tasks.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+/// Returns the sequence that teaches one answer; it is empty if not even the prompt fits. The input
+/// gives way to the answer, down to a sixteenth of the sequence.
+Result<TokenSequence> answer_sequence(const Messages& asked, const std::string& text,
+                                      const SequenceBuilder& builder) {
+  const TextCodec& codec = builder.codec;
+  const std::size_t most = builder.max_tokens;
+  HIPPOCRYPT_TRY(TokenIds answer, answer_tokens(codec, text));
+  HIPPOCRYPT_TRY(const TokenIds frame, whole_prompt(codec, {{"user", ""}}));
+  const std::size_t room = std::max(most - std::min(most, answer.size()), frame.size() + most / 16);
+  HIPPOCRYPT_TRY(FittedPrompt prompt, fitted_prompt(codec, asked, room));
+  SequenceReport& report = builder.report;
+  if (prompt.tokens.empty() || prompt.tokens.size() >= most) {
+    ++report.unfit_windows;
+    return TokenSequence{};
+  }
+  ++report.answers;
+  if (prompt.is_cut) ++report.cut_inputs;
+  if (answer.size() > codec.task.max_answer_tokens) ++report.long_answers;
+  if (prompt.tokens.size() + answer.size() > most) {
+    ++report.cut_answers;
+    answer.resize(most - prompt.tokens.size());
+  }
+  TokenSequence sequence{prompt.tokens, std::vector<bool>(prompt.tokens.size())};
+  sequence.tokens.insert(sequence.tokens.end(), answer.begin(), answer.end());
+  sequence.learned.resize(sequence.size(), true);
+  return sequence;
+}
+
+/// Appends `next`, or lets it replace the last sequence if it only continues that conversation.
+void add_or_continue(TokenSequence next, Sequences& sequences) {
+  if (!sequences.empty()) {
+    const TokenSequence& last = sequences.back();
+    if (last.size() < next.size() &&
+        std::equal(last.tokens.begin(), last.tokens.end(), next.tokens.begin())) {
+      std::copy(last.learned.begin(), last.learned.end(), next.learned.begin());
+      sequences.pop_back();
+    }
+  }
+  sequences.push_back(std::move(next));
+}
+
+class AnswerWriter final : public Predictor {
+ public:
+  AnswerWriter(TaskModel& model, const Request& request)
+      : model_{model},
+        codec_{model.codec(request.task)},
+        batch_{request.batch},
+        decoder_{model.decoder(model.config()->max_context)} {}
+
+  Result<Predictions> predict(std::span<const Document> documents, ProgressListener& progress,
+                              const std::atomic<bool>& stop) override {
+    Predictions predictions(documents.size());
+    std::vector<TokenIds> prompts;
+    std::vector<Prediction*> open;  // one for each prompt
+    for (std::size_t i = 0; i < documents.size(); ++i) {
+      const Messages asked = last_exchange(*documents[i].note, codec_.task).asked;
+      if (asked.empty()) {
+        progress.advance_tokens(1, 0);
+        continue;
+      }
+      HIPPOCRYPT_TRY(FittedPrompt prompt,
+                     prompt_before_answer(codec_, asked, model_.config()->max_context));
+      predictions[i] = {.windows = 1, .is_input_cut = prompt.is_cut};
+      prompts.push_back(std::move(prompt.tokens));
+      open.push_back(&predictions[i]);
+    }
+    const auto take = [&](std::size_t i, const model::GeneratedSequence& written) {
+      open[i]->answer = text_of(written.tokens);
+      open[i]->is_cut_short = written.reason != model::FinishReason::stop;
+      progress.advance_tokens(1, prompts[i].size() + written.tokens.size());
+      return true;
+    };
+    HIPPOCRYPT_TRY_VOID(
+        model::answer_prompts(decoder_, model_.config(), prompts, greedy_options(stop), take));
+    return predictions;
+  }
+
+ private:
+  model::ManyPromptsOptions greedy_options(const std::atomic<bool>& stop) const {
+    const auto greedy = model::SamplingConfig::create({}).value();
+    const std::size_t vocab =
+        std::min<std::size_t>(codec_.tokenizer.vocab_size(), model_.config()->vocab);
+    const auto choose = [&stop, greedy, vocab](
+                            std::size_t,
+                            std::span<const float> logits) -> Result<model::ChosenToken> {
+      if (stop) return Error{Errc::cancelled, "stopped before the last note"};
+      HIPPOCRYPT_TRY(const auto best, model::candidates(logits.first(vocab), greedy));
+      return model::ChosenToken{best.front().token};
+    };
+    return {.generation = {.sampling = greedy,
+                           .max_tokens = codec_.task.max_answer_tokens,
+                           .stop = model_.stop_tokens()},
+            .side_by_side = batch_,
+            .share_beginning = !model_.has_server(),
+            .choose = choose};
+  }
+
+  std::string text_of(const TokenIds& tokens) const {
+    model::Utf8Gate gate;
+    std::string text = gate.push(codec_.tokenizer.decode(tokens).value());
+    text += gate.finish();
+    return std::string{without_outer_spaces(text)};
+  }
+
+  TaskModel& model_;
+  TextCodec codec_;
+  std::size_t batch_;
+  model::Decoder decoder_;
+};
+
+/// Returns how a model that has learned `own` is asked. The flags give the prompt of a model that
+/// has learned no task.
+Result<TaskConfig> settle_answer_task(const TaskModel& model, TaskConfig own,
+                                      const TaskConfig& flags) {
+  if (own.writes_answers()) {
+    if (!flags.instruction.empty() && flags.instruction != own.instruction) {
+      return Error{Errc::invalid_config,
+                   "the adapter is asked as it was trained; leave out --instruction"};
+    }
+  } else if (type_of(own).has_answers) {
+    return Error{
+        Errc::invalid_config,
+        fmt::format(
+            "the adapter was trained for {0}; use `hippocrypt {1}` or `hippocrypt eval {0}`",
+            own.type, type_of(own).command)};
+  } else {
+    own = {.type = generation_type().name, .instruction = flags.instruction};
+    if (!has_chat_format(model.bundle().chat_template)) own.format = PromptFormat::plain;
+  }
+  if (flags.window > 0) own.window = flags.window;
+  if (flags.max_answer_tokens > 0) own.max_answer_tokens = flags.max_answer_tokens;
+  derive_answer_lengths(own, usual_example_tokens, model.config()->max_context);
+  return own;
+}
+
+class GeneratedAnswers final : public AnswerTask {
+  Result<Sequences> sequences(const notes::Note& note,
+                              const SequenceBuilder& builder) const override {
+    Sequences sequences;
+    Messages asked;
+    bool has_input = false;
+    for (notes::Turn& turn : turns_of(note, builder.codec.task)) {
+      if (turn.role == notes::Role::assistant && turn.is_learned && has_input &&
+          !turn.text.empty()) {
+        HIPPOCRYPT_TRY(TokenSequence next, answer_sequence(asked, turn.text, builder));
+        next.identity = sequence_identity(note, asked.size(), next.tokens);
+        if (next.size() > 0) add_or_continue(std::move(next), sequences);
+      }
+      has_input |= turn.role != notes::Role::assistant && !turn.text.empty();
+      asked.push_back({std::string{to_string(turn.role)}, std::move(turn.text)});
+    }
+    if (sequences.empty()) return builder.unannotated();
+    ++builder.report.notes;
+    for (const TokenSequence& sequence : sequences) builder.report.tokens += sequence.size();
+    return sequences;
+  }
+
+  Result<std::unique_ptr<Predictor>> predictor(TaskModel& model,
+                                               const Request& request) const override {
+    return std::unique_ptr<Predictor>{std::make_unique<AnswerWriter>(model, request)};
+  }
+
+  Result<TaskConfig> settled(const TaskModel& model, const TaskConfig& flags) const override {
+    return settle_answer_task(model, model.task(), flags);
+  }
+
+  Result<ScoredModel> question(const TaskModel& model, const TaskConfig& own,
+                               std::span<const notes::Note> notes,
+                               const Request& request) const override {
+    Request asked = request;
+    HIPPOCRYPT_TRY(asked.task, settle_answer_task(model, own.is_declared() ? own : request.task,
+                                                  request.flags));
+    return Task::question(model, own, notes, asked);
+  }
+};
+
+}  // namespace
+
+const Task& generated_answers() {
+  static const GeneratedAnswers task;
+  return task;
+}
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,182 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "base/random.hpp"
+#include "base/utf8.hpp"
+#include "model/source/open_model.hpp"
+#include "task/answers/answer_variety.hpp"
+#include "task/answers/new_numbers.hpp"
+#include "task/answers/rouge.hpp"
+#include "task/generation/answer_prompt.hpp"
+#include "task/scoring/measure.hpp"
+#include "tests/support/paths.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+using ::testing::ElementsAre;
+
+TEST(Rouge, CountsClippedNgramsAndTheLongestSubsequence) {
+  const auto reference = rouge_words("The cat sat on the mat."),
+             answer = rouge_words("the the the CAT, on mat");
+  EXPECT_DOUBLE_EQ(rouge_n(reference, answer, 1), 5.0 / 6);
+  EXPECT_DOUBLE_EQ(rouge_n(reference, answer, 2), 1.0 / 5);
+  EXPECT_DOUBLE_EQ(rouge_l(reference, answer), 4.0 / 6);
+  EXPECT_EQ(rouge_l({}, {}), 0);
+  EXPECT_EQ(rouge_n({"one"}, {"one"}, 2), 0);
+}
+
+TEST(Rouge, ReadsEveryScript) {
+  EXPECT_THAT(rouge_words("x_ray 2.5mg don't"), ElementsAre("x", "ray", "2", "5mg", "don", "t"));
+  EXPECT_EQ(rouge_words("FIE\u0300VRE, Größe, БОЛЬ"), rouge_words("fièvre grösse боль"));
+  EXPECT_THAT(rouge_words("胸部CT正常。"), ElementsAre("胸", "部", "ct", "正", "常"));
+  EXPECT_THAT(rouge_words("बुखार नहीं ألم"), ElementsAre("बुखार", "नहीं", "ألم"));
+  EXPECT_THAT(rouge_words("A\xFFz"), ElementsAre("a", "z"));
+}
+
+TEST(NewNumbers, AreComparedByValue) {
+  const Messages asked{{"user", "On 03.04.2021: 2.50 mg, .5 ml, 1,000 IU, BP 120/80, ٤٢ years."}};
+  EXPECT_THAT(new_numbers("2,5 mg and 0.5 ml, 1000 IU; 80; 42; 3/4/2021.", asked), ElementsAre());
+  EXPECT_THAT(new_numbers("25 mg, 5 ml, 12, 100 and 25 again", asked),
+              ElementsAre("25", "5", "12", "100"));
+}
+
+class WrittenAnswers : public ::testing::Test {
+ protected:
+  static notes::Note pair(const std::string& input, const std::string& answer) {
+    return {"p", "n", "", answer, notes::Split::train, input};
+  }
+
+  /// Returns each sequence's text, with its learned tokens in braces.
+  std::vector<std::string> taught(const notes::Note& note, std::size_t most = 128) {
+    const Sequences sequences =
+        task_of(codec_.task).sequences(note, {codec_, false, most, report_}).value();
+    std::vector<std::string> texts;
+    for (const TokenSequence& one : sequences) {
+      EXPECT_LE(one.size(), most);
+      std::string& text = texts.emplace_back();
+      for (std::size_t t = 1; t < one.size(); ++t) {
+        if (one.learned[t] != one.learned[t - 1]) text += one.learned[t] ? '{' : '}';
+        const TokenIds token{one.tokens[t]};
+        text += token[0] == codec_.special.eos ? "$" : text_.tokenizer.decode(token).value();
+      }
+      text += '}';
+    }
+    return texts;
+  }
+
+  /// Gives each reference a patient, and repeats the answers as needed.
+  ScoredModel scored(const std::vector<std::string>& references,
+                     const std::vector<std::string>& answers) {
+    notes_.clear();
+    for (const std::string& reference : references) {
+      notes_.push_back(pair("findings", reference));
+      notes_.back().patient_id = std::to_string(notes_.size());
+    }
+    ScoredModel model{{codec_.task},
+                      task_of(codec_.task).known_documents(notes_, codec_.task).value()};
+    for (std::size_t i = 0; i < references.size(); ++i)
+      model.predictions.push_back({.answer = answers[i % answers.size()]});
+    return model;
+  }
+
+  model::ModelText text_ = model::open_model_text(in_source("data/model")).value();
+  TextCodec codec_{.tokenizer = text_.tokenizer,
+                   .special = text_.special,
+                   .task = {.type = "generation",
+                            .window = 100,
+                            .format = PromptFormat::plain,
+                            .max_answer_tokens = 64}};
+  SequenceReport report_;
+  std::vector<notes::Note> notes_;
+};
+
+TEST_F(WrittenAnswers, OnlyTheAnswerIsLearnedAndTheTemplateIsNotRepeated) {
+  codec_.task.instruction = "Name it.";
+  for (const char* input : {"A\r\nrash ", "A\nrash\nAnswer: "})
+    EXPECT_THAT(taught(pair(input, "eczema\n")),
+                ElementsAre("Name it.\n\nA\nrash\nAnswer:{ eczema$}"));
+  EXPECT_THAT(taught(pair("", "a plain note")), ElementsAre());
+  EXPECT_EQ(report_.unannotated_notes, 1);
+}
+
+TEST_F(WrittenAnswers, EveryAnswerOfALongConversationIsLearnedOnce) {
+  SeededSequence random{1, "conversations"};
+  for (int round = 0; round < 30; ++round) {
+    notes::Note note;
+    std::string expected, learned;
+    const auto words = [&](std::size_t most) {
+      std::string text = "pain";
+      for (auto left = random.below(most); left > 0; --left)
+        text += random.below(4) > 0 ? " and" : " 痛";
+      return text;
+    };
+    if (round % 2 == 0) note.turns.push_back({notes::Role::system, words(200)});
+    for (auto left = 1 + random.below(6); left > 0; --left) {
+      note.turns.push_back({notes::Role::user, words(150) + " end"});
+      note.turns.push_back({notes::Role::assistant, words(15), random.below(4) > 0});
+      if (note.turns.back().is_learned) expected += "{ " + note.turns.back().text + "$}";
+    }
+    for (const std::string& text : taught(note)) {
+      EXPECT_EQ(valid_utf8_prefix(text), text.size());
+      EXPECT_THAT(text, ::testing::HasSubstr("end\nAnswer:{"));
+      learned += text.substr(text.find('{'));
+    }
+    EXPECT_EQ(learned, expected);
+  }
+  EXPECT_GT(report_.cut_inputs, 0);
+  EXPECT_EQ(report_.cut_answers, 0);
+}
+
+TEST_F(WrittenAnswers, AnAnswerBeyondTheWholeSequenceIsCountedAndTeachesNoEnd) {
+  EXPECT_THAT(taught(pair("pain", std::string(400, 'x'))), ElementsAre(::testing::EndsWith("xx}")));
+  EXPECT_EQ(report_.cut_answers, 1);
+}
+
+TEST_F(WrittenAnswers, TheCommonestAnswerIsNeverOnlyThePatientsOwn) {
+  EXPECT_THAT(commonest_answers(scored({"a mass", "Normal.", "normal"}, {""})),
+              ::testing::Each("Normal."));
+  EXPECT_THAT(commonest_answers(scored({"left mass", "left lung mass", "lung"}, {""})),
+              ElementsAre("left lung mass", "left mass", "left lung mass"));
+}
+
+TEST_F(WrittenAnswers, VariantsOfOneAnswerGetAWarningAndRightAnswersDoNot) {
+  std::vector<std::string> references{"Left effusion.", "Mild cardiomegaly.", "Rib fracture.",
+                                      "Emphysema.",     "Right nodule.",      "Pneumonia."};
+  references.resize(12, "No acute disease.");
+  EXPECT_TRUE(
+      variety_of(scored(references, {"No acute disease.", "No acute lung disease."})).warning());
+  EXPECT_TRUE(variety_of(scored(references, {"No acute disease.", "Normal chest.", "Clear lungs."}))
+                  .warning());
+  EXPECT_FALSE(variety_of(scored(references, references)).warning());
+  for (std::size_t i = 0; i < references.size(); ++i)
+    references[i] = "The patient has had pain for days: " + std::to_string(i);
+  EXPECT_FALSE(variety_of(scored(references, references)).warning());
+  EXPECT_TRUE(variety_of(scored(references, {references[0]})).warning());
+}
+
+TEST_F(WrittenAnswers, BeatingTheBaseModelAloneIsNoHelp) {
+  std::vector<std::string> references{"effusion",  "cardiomegaly", "fracture",
+                                      "emphysema", "nodule",       "pneumonia"};
+  references.resize(16, "normal");
+  ScoredModel base = scored(references, {"hello"}), constant = base, right = base;
+  for (std::size_t i = 0; i < references.size(); ++i) {
+    constant.predictions[i].answer = "normal";
+    right.predictions[i].answer = references[i];
+  }
+  ScoredNotes all;
+  all.notes = notes_;
+  ProgressListener silent;
+  const auto helped = [&](const ScoredModel& model) {
+    return task_of(codec_.task)
+        .report({all, base.request, silent, {base, model}, {}, 1})
+        .value()
+        .json.at("helped")
+        .get<bool>();
+  };
+  EXPECT_FALSE(helped(constant));
+  EXPECT_TRUE(helped(right));
+}
+
+}  // namespace
+}  // namespace hippocrypt::task
