@@ -41,7 +41,7 @@ def train(program: Program, name: str, *flags: object) -> None:
 
 def meqsum(program: Program, corpora: Path) -> None:
     notes = corpora / "meqsum/questions.csv"
-    train(program, "meqsum", "--notes", notes, *MEQSUM, "--heldout=dev", "--patients=700", QUESTION)
+    train(program, "meqsum", "--notes", notes, *MEQSUM, "--heldout=development", "--patients=700", QUESTION)
     print(program.run("eval", "generation", "--run=meqsum", "--data", notes, "--heldout=test").output)
 
 
@@ -60,7 +60,7 @@ def make_study(program: Program, corpora: Path) -> None:
                 "--patients=100", "--set=training.max_hospital_tokens=14000")
     accept = ("study", "accept", "centre/questions.invitation", "--yes")
     for at, name in enumerate(HOSPITALS):
-        rows = meqsum_rows(corpora, "train")[at:300:3] + meqsum_rows(corpora, "dev")[at::3]
+        rows = meqsum_rows(corpora, "train")[at:300:3] + meqsum_rows(corpora, "development")[at::3]
         notes = write_rows(program.folder / f"{name}.csv", rows)
         program.run(*accept, "--folder", name, "--name", name, "--notes", notes, *MEQSUM)
     program.run(*accept, "--folder=server", "--role=server")
@@ -82,7 +82,7 @@ def mission(program: Program, corpora: Path) -> None:
             return process
 
         began = time.monotonic()
-        start("server", f"{program.path}-server", "server/server.toml")
+        start("server", program.path.parent / "server/hippocrypt-server", "server/server.toml")
         start("aggregator", f"{program.path}-aggregator", "centre/aggregator/aggregator.toml")
         hospitals = [start(name, program.path, "join", f"{name}/site.toml", "--first-use") for name in HOSPITALS]
         if any(one.wait() != 0 for one in hospitals):

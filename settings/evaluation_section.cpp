@@ -38,7 +38,8 @@ void derive_evaluation_clip(federation::FederationConfig& config) {
                                 std::pair{1.0, "a patient counts as one note"},
                                 std::pair{2.0, "a note with four labels counts fully"},
                                 std::pair{8.0, "a patient counts with about so many codes at most"},
-                                std::pair{0.0, "a case counts fully in every field"}};
+                                std::pair{0.0, "a case counts fully in every field"},
+                                std::pair{1.0, "a patient counts as about one answer"}};
   const task::CountLayout layout = count_layout(config.task);
   auto [clip, reason] = defaults.at(static_cast<std::size_t>(layout.kind));
   for (const task::CountLayout& field : layout.fields)

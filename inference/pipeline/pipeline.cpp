@@ -21,7 +21,7 @@ Status check_request(const PipelineModels& models, const task::TaskConfig& flags
   if (!type_of(flags).has_answers) {
     conflict =
         "this model was trained for neither extraction nor classification; use a run of one of "
-        "these tasks, or name the kinds of fact or the labels";
+        "these tasks, or name the kinds of fact or the labels, or give a decoder an --instruction";
   } else if ((models.judge || models.coder || models.terms || !models.rule_links.empty()) &&
              type_of(flags).has_key("labels")) {
     conflict = "this model classifies; leave out --codes and --assertion, and any --link";

@@ -34,6 +34,7 @@ namespace {
 
 /// A chat model that has learned no task writes answers, unless the flags ask for another task.
 task::Request served_request(task::Request request, const PipelineModels& models) {
+  if (!request.flags.instruction.empty()) request.flags.type = task::generation_type().name;
   if (models.session && !type_of(models.task()).has_answers &&
       implied_type(request.flags).empty() &&
       task::has_chat_format(models.session->bundle().chat_template))

@@ -58,6 +58,9 @@ struct NoteTableWriter {
   bool is_per_patient() const { return options.per == "patient"; }
   std::string unit() const { return chosen.has_groups() ? options.per + 's' : "notes"; }
 
+  std::size_t first_piece_items() const {
+    return pipeline.task().writes_answers() ? options.batch : 4;
+  }
   std::size_t done() const {
     if (!out || !out->counts().contains("items")) return 0;
     return std::min<std::size_t>(out->counts().at("items"), items);
@@ -195,7 +198,7 @@ struct NoteTableWriter {
     TableCounts counts = out ? out->counts() : TableCounts{};
     counts["first_id"] = first_id;
     counts.emplace("time", static_cast<std::uint64_t>(std::time(nullptr)));
-    std::size_t size = std::max(least, std::min<std::size_t>(batch, 4));
+    std::size_t size = std::max(least, std::min(batch, first_piece_items()));
     bool is_read = true;
     const auto write = [&](std::span<const NoteList> part) -> Status {
       if (stop) return Error{Errc::cancelled, "interrupted"};
@@ -283,15 +286,15 @@ Status check_suggestions(const TableFormat& format, const task::TaskConfig& task
                "--assertion"};
 }
 
-/// Suggestions, written answers and chosen notes may be trained on, so they name their models and
-/// keep their marks. Other tables say only whether a model without noise has touched them or their
-/// notes.
+/// Suggestions, chosen notes and answers with kept columns may be trained on, so they name their
+/// models and keep their marks. Other tables say only whether a model without noise has touched
+/// them or their notes.
 Result<std::string> table_origins(const TableOptions& options, const TableFormat& format,
                                   notes::OriginMarks marks, const Pipeline& pipeline,
                                   const std::string& version) {
-  if (!format.is_for_annotators() && !options.min_uncertainty &&
-      !pipeline.task().writes_answers()) {
-    const std::string& own = pipeline.models().row_mark;
+  const std::string& own = pipeline.models().row_mark;
+  const bool has_pairs = pipeline.task().writes_answers() && !options.reading.kept_fields.empty();
+  if (!format.is_for_annotators() && !options.min_uncertainty && !(has_pairs && own.empty())) {
     return own.empty() ? not_private_mark(inherited_history(models_of_marks(marks, {}))) : own;
   }
   HIPPOCRYPT_TRY(std::string mark, pipeline.models().origin_mark(version));

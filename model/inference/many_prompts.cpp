@@ -17,6 +17,7 @@ struct Place {
   KvCache cache;
   GenerationOptions options;
   SequenceWriter writer;
+  std::span<const std::uint32_t> unread;  ///< the part of the prompt that is in no pass yet
 
   Place(std::size_t index, KvCache room, GenerationOptions own)
       : prompt{index},
@@ -41,6 +42,21 @@ Status write_next(Place& place, std::span<const float> logits, const ManyPrompts
     HIPPOCRYPT_TRY_VOID(place.writer.write(logits));
   }
   return {};
+}
+
+/// Returns what the place adds to a pass, and counts it in `joined`. Without chunks, only the
+/// tokens of prompts count.
+Continuation next_tokens(Place& place, std::size_t chunk_tokens, std::size_t& joined) {
+  if (place.unread.empty()) {
+    if (chunk_tokens > 0) ++joined;
+    return place.writer.next();
+  }
+  std::size_t count = place.unread.size();
+  if (chunk_tokens > 0) count = std::min(count, chunk_tokens - std::min(chunk_tokens - 1, joined));
+  const auto tokens = place.unread.first(count);
+  place.unread = place.unread.subspan(count);
+  joined += count;
+  return {&place.cache, tokens};
 }
 
 /// Long prompts tend to have long answers, which would be written alone if they began last.
@@ -84,29 +100,31 @@ Status answer_prompts(const Decoder& decoder, const ModelConfig& config,
       common_beginning(decoder, config, options.share_beginning ? prompts : prompts.first(0),
                        options.cache_limit_bytes));
   const std::vector<std::size_t> order = longest_first(prompts);
+  const std::size_t full = options.chunk_tokens > 0 ? options.chunk_tokens : pass_prompt_tokens;
   std::list<Place> places;
   std::uint64_t bytes = 0;
   for (std::size_t waiting = 0; waiting < prompts.size() || !places.empty();) {
     std::vector<Continuation> next;
-    for (Place& place : places) next.push_back(place.writer.next());
-    for (std::size_t joined = 0; joined < pass_prompt_tokens && waiting < prompts.size() &&
-                                 places.size() < options.side_by_side;) {
+    std::size_t joined = 0;
+    for (Place& place : places) next.push_back(next_tokens(place, options.chunk_tokens, joined));
+    while (joined < full && waiting < prompts.size() && places.size() < options.side_by_side) {
       const std::span<const std::uint32_t> prompt = prompts[order[waiting]];
       const GenerationOptions own = options_for(prompt.size(), options);
       const std::size_t room = std::min(config->max_context, prompt.size() + own.max_tokens);
       if (!places.empty() && bytes + room * token_bytes > options.cache_limit_bytes) break;
       HIPPOCRYPT_TRY(KvCache cache, KvCache::create(config, room, options.cache_limit_bytes));
       cache.begin_with(beginning);
-      const auto rest = prompt.subspan(beginning.tokens());
-      next.push_back({&places.emplace_back(order[waiting++], std::move(cache), own).cache, rest});
+      Place& place = places.emplace_back(order[waiting++], std::move(cache), own);
+      place.unread = prompt.subspan(beginning.tokens());
+      if (place.unread.empty()) return Error{Errc::out_of_range, "a prompt has no tokens"};
+      next.push_back(next_tokens(place, options.chunk_tokens, joined));
       bytes += room * token_bytes;
-      joined += rest.size();
     }
     HIPPOCRYPT_TRY(const Matrix logits, decoder.advance(next));
     const Matrix rows = transposed<float>(logits);
     std::size_t row = 0;
-    for (auto place = places.begin(); place != places.end();) {
-      HIPPOCRYPT_TRY_VOID(write_next(*place, rows.row(row++), options));
+    for (auto place = places.begin(); place != places.end(); ++row) {
+      if (place->unread.empty()) HIPPOCRYPT_TRY_VOID(write_next(*place, rows.row(row), options));
       if (!place->writer.done()) {
         ++place;
         continue;

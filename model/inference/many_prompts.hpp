@@ -25,6 +25,9 @@ struct ManyPromptsOptions {
   std::function<std::size_t(std::size_t prompt_tokens)> answer_tokens = {};
   /// Chooses the next token of a prompt's answer. If it is empty, `generation` says how.
   std::function<Result<ChosenToken>(std::size_t prompt, std::span<const float> logits)> choose = {};
+  /// Above 0, prompts are read in chunks that fill each pass up to so many tokens. Small, full
+  /// passes suit local products, whereas a blind server or a GPU gains from few large ones.
+  std::size_t chunk_tokens = 0;
 };
 
 /// Told of every finished answer, in any order; false ends everything. An answer that was closed

@@ -215,8 +215,8 @@ FieldRole FieldFinder::role_of(std::string_view name) const {
   const FieldRole role = alias_role(name);
   bool is_other = form_of(role) != FieldRole::other && !names_.text.empty() &&
                   (is_whole(text_form_) || form_of(role) != text_form_);
-  is_other |=
-      !names_.answer.empty() && (role == FieldRole::output || role == FieldRole::completion);
+  is_other |= !names_.answer.empty() && !is_named(names_.text) &&
+              (role == FieldRole::output || role == FieldRole::completion);
   for (const NamedRole& named : named_roles) {
     const std::string& given = names_.*named.option;
     if (is_named(given)) return named.role;
@@ -269,13 +269,18 @@ Status FieldFinder::choose_named_pair(FieldChoice& choice,
   if (simplified(names_.text) == simplified(names_.answer))
     return Error{Errc::malformed,
                  "the text and the answer are the same field; name two different ones"};
-  const auto answer = choice[FieldRole::output];
+  const auto input = place_of_field(names, names_.text);
+  if (!names_.text.empty() && !input) return no_text(names, names_);
+  const auto answer = place_of_field(names, names_.answer);
   // The input is chosen as if there were no answer, so new notes are later read in the same way.
   ReadOptions of_input = names_;
   of_input.is_verbatim = true;
   of_input.answer.clear();
   std::vector<std::string> others{names.begin(), names.end()};
   if (answer) others[*answer] = "(the answer)";
+  const FieldRole usual = alias_role(names_.text);
+  if (input && (usual == FieldRole::output || usual == FieldRole::completion))
+    others[*input] = of_input.text = "(the input)";
   HIPPOCRYPT_TRY(choice, FieldFinder{of_input}.choose(others));
   if (!answer) return no_text(names, {.text = names_.answer});
   for (const auto role : {FieldRole::text, FieldRole::messages}) {

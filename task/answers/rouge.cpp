@@ -66,8 +66,8 @@ double rouge_n(const RougeWords& reference, const RougeWords& answer, std::size_
 double rouge_l(const RougeWords& reference, const RougeWords& answer) {
   std::unordered_map<std::string_view, std::vector<std::size_t>> places;  // descending
   for (std::size_t i = reference.size(); i-- > 0;) places[reference[i]].push_back(i);
-  std::vector<std::size_t>
-      ends;  // A common subsequence of k + 1 words ends at ends[k] at the earliest.
+  // A common subsequence of k + 1 words ends at ends[k] at the earliest.
+  std::vector<std::size_t> ends;
   for (const std::string& word : answer) {
     const auto found = places.find(word);
     if (found == places.end()) continue;

@@ -15,6 +15,8 @@
 namespace hippocrypt::task {
 namespace {
 
+constexpr std::size_t local_chunk_tokens = 256;
+
 /// Returns the sequence that teaches one answer; it is empty if not even the prompt fits. The input
 /// gives way to the answer, down to a sixteenth of the sequence.
 Result<TokenSequence> answer_sequence(const Messages& asked, const std::string& text,
@@ -104,12 +106,14 @@ class AnswerWriter final : public Predictor {
       HIPPOCRYPT_TRY(const auto best, model::candidates(logits.first(vocab), greedy));
       return model::ChosenToken{best.front().token};
     };
+    const bool is_local = !model_.has_server() && !model_.bundle().engine;
     return {.generation = {.sampling = greedy,
                            .max_tokens = codec_.task.max_answer_tokens,
                            .stop = model_.stop_tokens()},
             .side_by_side = batch_,
             .share_beginning = !model_.has_server(),
-            .choose = choose};
+            .choose = choose,
+            .chunk_tokens = is_local ? local_chunk_tokens : 0};
   }
 
   std::string text_of(const TokenIds& tokens) const {

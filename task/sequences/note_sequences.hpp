@@ -30,8 +30,8 @@ struct SequenceReport {
   std::map<std::string, std::size_t> unquoted_facts = {};
   /// Holds, by name, the links that are out of reach or join other kinds than the task says.
   std::map<std::string, std::size_t> unlearned_links = {};
-  std::size_t without_template =
-      0;  ///< pairs and conversations to which task.template is not applied
+  /// Counts the pairs and conversations to which task.template is not applied.
+  std::size_t without_template = 0;
   // The task generation counts these.
   std::size_t answers = 0;
   std::size_t cut_inputs = 0;    ///< answers whose input was shortened

@@ -10,7 +10,7 @@ ANSWERS = {"cough": "codeine 30 mg", "fever": "=aspirin", "rash": "cream, twice 
 CHATML = ("{% for m in messages %}{{ '<|im_start|>' + m['role'] + '\n' + m['content'] + '<|im_end|>\n' }}{% endfor %}"
           "{% if add_generation_prompt %}{{ '<|im_start|>assistant\n' }}{% endif %}")
 #: Full batches without noise leave nothing to chance.
-LEARNING = [f"--set={one}" for one in ("privacy.sampling_rate=1", "run.steps_per_round=40",
+LEARNING = [f"--set={one}" for one in ("privacy.sampling_rate=1", "run.steps_per_round=100",
                                        "training.learning_rate=0.004", "task.max_answer_tokens=16")]
 
 

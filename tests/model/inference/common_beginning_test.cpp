@@ -28,7 +28,7 @@ class TokenCounter final : public LinearOracle {
 
 /// Returns the answers and the number of tokens that were computed.
 std::pair<Prompts, std::size_t> answer(const Prompts& prompts, bool shares,
-                                       std::function<std::size_t(std::size_t)> answer_tokens = {}) {
+                                       std::function<std::size_t(std::size_t)> answer_tokens = {}, std::size_t chunk_tokens = 0) {
   const auto config = ModelConfig::create({.vocab = 30,
                                            .hidden = 16,
                                            .blocks = 2,
@@ -44,7 +44,8 @@ std::pair<Prompts, std::size_t> answer(const Prompts& prompts, bool shares,
       .generation = {.sampling = SamplingConfig::create({}).value(), .max_tokens = 6},
       .side_by_side = 2,
       .share_beginning = shares,
-      .answer_tokens = std::move(answer_tokens)};
+      .answer_tokens = std::move(answer_tokens),
+.chunk_tokens = chunk_tokens};
   Prompts answers(prompts.size());
   EXPECT_TRUE(
       answer_prompts(decoder, config, prompts, options, [&](std::size_t i, GeneratedSequence own) {
@@ -66,6 +67,12 @@ TEST(CommonBeginningTest, IsComputedOnceAndChangesNoAnswer) {
     EXPECT_EQ(shared.first, apart.first);
     EXPECT_EQ(apart.second - shared.second, tokens);
   }
+}
+
+TEST(PromptChunkTest, ChangesNoAnswerAndComputesNoTokenTwice) {
+  const Prompts prompts{{1, 2, 3, 4, 5, 6, 7, 8, 9}, {1, 9}, {1, 2, 3, 4, 7, 8}, {1, 5, 5, 2}};
+  for (const std::size_t chunk : {1U, 2U, 5U, 100U})
+    EXPECT_EQ(answer(prompts, true, {}, chunk), answer(prompts, true)) << chunk;
 }
 
 TEST(AnswerLimitTest, FollowsFromTheOwnPromptAlone) {
