@@ -41,7 +41,7 @@ def train(program: Program, name: str, *flags: object) -> None:
 
 def meqsum(program: Program, corpora: Path) -> None:
     notes = corpora / "meqsum/questions.csv"
-    train(program, "meqsum", "--notes", notes, *MEQSUM, "--heldout=development", "--patients=700", QUESTION)
+    train(program, "meqsum", "--notes", notes, *MEQSUM, "--heldout=dev", "--patients=700", QUESTION)
     print(program.run("eval", "generation", "--run=meqsum", "--data", notes, "--heldout=test").output)
 
 
@@ -54,13 +54,13 @@ def mts_dialog(program: Program, corpora: Path) -> None:
 
 
 def make_study(program: Program, corpora: Path) -> None:
-    """Gives each hospital 100 training patients, and a third of the development part."""
+    """Gives each hospital 60 training patients, and 8 of the development part."""
     program.run("study", "create", "questions", "--folder=centre", "--hospital", *HOSPITALS, *STUDY, QUESTION,
                 f"--aggregator=localhost:{free_port()}", f"--server=localhost:{free_port()}", "--backend=encrypted",
-                "--patients=100", "--set=training.max_hospital_tokens=14000")
+                "--patients=60", "--set=training.max_hospital_tokens=9000", "--set=task.max_answer_tokens=32")
     accept = ("study", "accept", "centre/questions.invitation", "--yes")
     for at, name in enumerate(HOSPITALS):
-        rows = meqsum_rows(corpora, "train")[at:300:3] + meqsum_rows(corpora, "development")[at::3]
+        rows = meqsum_rows(corpora, "train")[at:180:3] + meqsum_rows(corpora, "development")[at:24:3]
         notes = write_rows(program.folder / f"{name}.csv", rows)
         program.run(*accept, "--folder", name, "--name", name, "--notes", notes, *MEQSUM)
     program.run(*accept, "--folder=server", "--role=server")
@@ -90,9 +90,9 @@ def mission(program: Program, corpora: Path) -> None:
         print(f"{Path('anna.log').read_text()}the five processes took {time.monotonic() - began:.0f} s", flush=True)
         adapter = next(Path("anna").glob("**/adapter"))
         test = meqsum_rows(corpora, "test")
-        done = program.run("generate", write_rows(Path("few.csv"), test[:16]), "--site=anna/site.toml",
+        done = program.run("generate", write_rows(Path("few.csv"), test[:8]), "--site=anna/site.toml",
                            "--adapter", adapter, "-o", "blind.csv")
-        print(f"16 answers through the blind server: {done}")
+        print(f"8 answers through the blind server: {done}")
     notes = write_rows(Path("test.csv"), test)
     program.run("generate", notes, "--adapter", adapter, "-o", "study.csv")
     print(program.run("eval", "generation", "--predictions=study.csv", "--data", notes, *MEQSUM).output)

@@ -28,7 +28,8 @@ class TokenCounter final : public LinearOracle {
 
 /// Returns the answers and the number of tokens that were computed.
 std::pair<Prompts, std::size_t> answer(const Prompts& prompts, bool shares,
-                                       std::function<std::size_t(std::size_t)> answer_tokens = {}, std::size_t chunk_tokens = 0) {
+                                       std::function<std::size_t(std::size_t)> answer_tokens = {},
+                                       std::size_t chunk_tokens = 0) {
   const auto config = ModelConfig::create({.vocab = 30,
                                            .hidden = 16,
                                            .blocks = 2,
@@ -45,7 +46,7 @@ std::pair<Prompts, std::size_t> answer(const Prompts& prompts, bool shares,
       .side_by_side = 2,
       .share_beginning = shares,
       .answer_tokens = std::move(answer_tokens),
-.chunk_tokens = chunk_tokens};
+      .chunk_tokens = chunk_tokens};
   Prompts answers(prompts.size());
   EXPECT_TRUE(
       answer_prompts(decoder, config, prompts, options, [&](std::size_t i, GeneratedSequence own) {
