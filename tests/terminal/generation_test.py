@@ -134,7 +134,7 @@ class Writing(PairsTest):
         import hippocrypt  # noqa: PLC0415
         self.enterContext(mock.patch.dict("os.environ", self.environment | {"HIPPOCRYPT_PROGRAM": str(PROGRAM)}))
         run, inputs = hippocrypt.Run(self.folder / "runs/study"), [f"She has a {sign}" for sign in ANSWERS]
-        with hippocrypt.Model(run) as model:
+        with self.assertWarnsRegex(Warning, "without noise"), hippocrypt.Model(run) as model:
             for rows in (model.generate(inputs), hippocrypt.generate_table(inputs, adapter=run)):
                 self.assertEqual([row["answer"] for row in rows], list(ANSWERS.values()))
                 self.assertIn("hippocrypt_origin", rows[0])

@@ -34,7 +34,8 @@ class CardTest(TorchTest):
         """Does the same for written answers. The note is longer than the window."""
         self.succeed("init", "--model=chat", "--notes=pairs.csv", "--text=complaint", "--answer=advice", "--internal",
                      "--instruction", INSTRUCTION, "--hospital=a", "--rounds=2", f"--output={form}.toml",
-                     *flags(f"task.format={form}", "task.window=7", "task.max_answer_tokens=8"))
+                     *flags(f"task.format={form}", "task.window=7", "task.max_answer_tokens=8",
+                            "training.max_note_tokens=96"))
         self.succeed("train", f"{form}.toml")
         card = self.card_of(form, self.folder / "chat")
         return card | {"lines": card["lines"] + "answer = [answer, len(ids)]"}
