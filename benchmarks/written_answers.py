@@ -98,29 +98,33 @@ def mission(program: Program, corpora: Path) -> None:
     print(program.run("eval", "generation", "--predictions=study.csv", "--data", notes, *MEQSUM).output)
 
 
-def peers(program: Program, corpora: Path) -> None:
+def peers(program: Program, corpora: Path, repeats: int) -> None:
     import written_answers_peers  # noqa: PLC0415 (only this command needs PyTorch)
 
     rows = meqsum_rows(corpora, "test")
     plain = [row for row in rows if (row["message"] + row["summary"]).isascii()]
     for name, part in (("test", rows), ("twenty", rows[:20]), ("ascii", plain)):
         write_rows(Path(f"{name}.csv"), part)
-    written_answers_peers.compare(program, MODEL, rows, plain)
+    written_answers_peers.compare(program, MODEL, rows, plain, repeats)
 
 
 def main() -> None:
-    commands = {"meqsum": meqsum, "mts-dialog": mts_dialog, "peers": peers, "mission": mission}
+    commands = {"meqsum": meqsum, "mts-dialog": mts_dialog, "mission": mission}
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("command", choices=commands)
+    parser.add_argument("command", choices=[*commands, "peers"])
     parser.add_argument("corpora", type=Path, help="folder with meqsum/ and mts-dialog/")
     parser.add_argument("work", type=Path, help="folder for the runs")
     parser.add_argument("--program", type=Path, default=ROOT / "build/release/cli/hippocrypt")
+    parser.add_argument("--repeats", type=int, default=3, help="timed runs of each peer")
     flags = parser.parse_args()
     program, corpora = Program(flags.program.resolve(), flags.work.resolve()), flags.corpora.resolve()
     program.folder.mkdir(parents=True, exist_ok=True)
     os.chdir(program.folder)
     program.run("model", "download", MODEL)
-    commands[flags.command](program, corpora)
+    if flags.command == "peers":
+        peers(program, corpora, flags.repeats)
+    else:
+        commands[flags.command](program, corpora)
 
 
 if __name__ == "__main__":

@@ -36,7 +36,7 @@ def equal(ours: list[str], theirs: list[str]) -> str:
 def check_rouge(program: Program, rows: list[Note]) -> None:
     answers = our_answers(program, "ascii.csv")
     scores = program.run("eval", "generation", "--predictions=answers.jsonl", "--data=ascii.csv", "--text=message",
-                         "--answer=summary", "--json").result()
+                         "--answer=summary", "--markup=keep", "--json").result()
     for ours, texts in ((scores["models"][0], answers), (scores["baselines"][0], [row["message"] for row in rows])):
         for key in ("rouge1", "rouge2", "rougeL"):
             theirs = statistics.mean(RougeScorer([key]).score(row["summary"], text)[key].fmeasure
@@ -102,10 +102,10 @@ def check_client(program: Program, notes: list[str]) -> None:
     print(f"openai {openai.__version__}: {equal(ours, whole)}; streamed, {equal(ours, streamed)}", flush=True)
 
 
-def compare_speed(writers: dict[str, Callable[[], list[str]]]) -> None:
+def compare_speed(writers: dict[str, Callable[[], list[str]]], repeats: int) -> None:
     seconds: dict[str, list[float]] = {name: [] for name in writers}
     answers = {}
-    for _ in range(3):
+    for _ in range(repeats):
         for name, write in writers.items():
             began = time.monotonic()
             answers[name] = write()
@@ -115,7 +115,7 @@ def compare_speed(writers: dict[str, Callable[[], list[str]]]) -> None:
         print(f"{name}: {times} s, {ratio:.2f} times ours; {equal(answers['Hippocrypt'], answers[name])}")
 
 
-def compare(program: Program, model: str, rows: list[Note], ascii_rows: list[Note]) -> None:
+def compare(program: Program, model: str, rows: list[Note], ascii_rows: list[Note], repeats: int) -> None:
     keep_freed_memory()
     files, notes = ModelFiles(model), [row["message"] for row in rows]
     card = CardRecipe(files.folder)
@@ -135,4 +135,4 @@ def compare(program: Program, model: str, rows: list[Note], ascii_rows: list[Not
 
         compare_speed({"Hippocrypt": lambda: our_answers(program, "test.csv"),
                        "transformers with PEFT": lambda: card.answer_in_batches(prompts, SLOTS),
-                       "llama-server": lambda: list(pool.map(ask, prompts))})
+                       "llama-server": lambda: list(pool.map(ask, prompts))}, repeats)

@@ -248,9 +248,6 @@ void add_generate(CLI::App& app, int& exit_code) {
   flags.command = &command;
   add_model_flags(command, flags.model);
   CLI::Option_group* source = command.add_option_group("prompt", "The input; give exactly one");
-  CLI::Option* notes = source->add_option(
-      "notes", flags.table.input,
-      "Notes to write a table of answers for, in any format that `notes check` reads");
   source->add_option("--prompt", flags.prompt,
                      "Text to continue, or an input for an adapter that writes answers");
   source->add_option("--prompt-file", flags.prompt_file, "File with the text to continue");
@@ -261,6 +258,9 @@ void add_generate(CLI::App& app, int& exit_code) {
       "is answered");
   source->add_flag("--chat", flags.chat,
                    "Interactive chat: each line of standard input is a message");
+  CLI::Option* notes = source->add_option(
+      "notes", flags.table.input,
+      "Notes to write a table of answers for, in any format that `notes check` reads");
   source->require_option(1);
   command.add_flag("--raw-prompt", flags.options.raw_prompt,
                    "Do not put the prompt into the template of the adapter's task");

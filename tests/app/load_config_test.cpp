@@ -149,6 +149,10 @@ TEST(ShippedConfigs, AreSound) {
     if (entry.path().stem() == "phee") {  // Users download its model and its notes.
       overrides = {"model.path=../data/encoder", "group.0.notes=../data/hospitals"};
     }
+    if (entry.path().stem() == "smollm2_blind") {  // Users download its model.
+      overrides = {"model.path=../data/model", "adapter.blocks=last:1",
+                   "encryption.local_layers=1"};
+    }
     const auto config = load_config(entry.path(), overrides);
     EXPECT_TRUE(config.has_value()) << config.error().detail;
   }

@@ -51,7 +51,7 @@ TEST_F(ShippedFilesTest, BashCompletesCommandsFlagsAndExamples) {
   const std::string script = "cd '" + folder().string() + "' && bash complete.sh >offers.txt";
   ASSERT_EQ(std::system(script.c_str()), 0);
   EXPECT_EQ(read("offers.txt"),
-            "simulate\nperplexity choice extraction classification assertion\n"
+            "simulate\nperplexity choice generation extraction classification assertion\n"
             "--resume\nthree_hospitals\n--prompt-file\n");
 }
 
