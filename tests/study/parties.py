@@ -1,8 +1,12 @@
 """Runs the parties of a small study, each in its own folder and with its own ledger home."""
 
+import contextlib
 import json
+import shutil
 import socket
+import sqlite3
 import subprocess
+import tempfile
 import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
@@ -23,6 +27,17 @@ def free_address() -> str:
     with socket.socket() as free:
         free.bind(("127.0.0.1", 0))
         return f"localhost:{free.getsockname()[1]}"
+
+
+def content_of(file: Path) -> bytes:
+    """Returns a database's rows instead of its bytes, because even a reader may move them out of the log."""
+    if file.suffix != ".sqlite":
+        return file.read_bytes()
+    with tempfile.TemporaryDirectory() as folder:
+        for part in filter(Path.exists, (file, file.with_suffix(".sqlite-wal"))):
+            shutil.copy(part, folder)
+        with contextlib.closing(sqlite3.connect(Path(folder, file.name))) as database:
+            return "\n".join(database.iterdump()).encode()
 
 
 class Process:
@@ -95,7 +110,8 @@ class StudyTest(FrontEndTest):
         return {hospital["name"]: hospital["state"] for hospital in status["hospitals"]}
 
     def files_of(self, party: str) -> dict[Path, bytes]:
-        return {path: path.read_bytes() for path in (self.folder / party).rglob("*") if path.is_file()}
+        return {path: content_of(path) for path in (self.folder / party).rglob("*")
+                if path.is_file() and path.suffix not in (".sqlite-wal", ".sqlite-shm")}
 
     def refuses(self, party: str, cause: str, *arguments: str | Path) -> str:
         """Checks that the command fails with one error that names `cause`, and that it changes no file."""
