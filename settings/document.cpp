@@ -64,10 +64,11 @@ std::string real_text(double value) {
 
 /// The line of the first string with a control character, which a Windows path such as
 /// "C:\\notes" has by mistake; 0: there is none. `prose` may have line breaks.
-toml::source_index line_of_escape(const toml::node& node, const toml::node* prose) {
+toml::source_index line_of_escape(const toml::node& node,
+                                  std::span<const toml::node* const> prose) {
   toml::source_index line = 0;
   const auto look = [&line, prose](const toml::node& child) {
-    if (line == 0 && &child != prose) line = line_of_escape(child, prose);
+    if (line == 0 && std::ranges::count(prose, &child) == 0) line = line_of_escape(child, prose);
   };
   if (const toml::table* table = node.as_table()) {
     for (const auto& [key, child] : *table) look(child);
@@ -114,7 +115,9 @@ Result<Document> Document::parse(std::string_view text, const std::filesystem::p
   auto parsed = parse_toml(text, path.string());
   if (!parsed) return invalid(parsed.error().detail);
   Document document{path, std::move(*parsed)};
-  const toml::node* const prose = document.find("task.template");
+  const std::array prose{document.find("task.template"), document.find("task.instruction"),
+                         document.find("task.example_inputs"),
+                         document.find("task.example_answers")};
   if (const auto line = line_of_escape(document.root_, prose); line > 0) {
     return invalid(path.string() + ":" + std::to_string(line) + ": " + backslash_advice);
   }

@@ -65,14 +65,14 @@ class Reading(PairsTest):
             self.assertIn(words, summary)
 
     def test_a_shared_system_message_is_published_only_with_consent(self) -> None:
-        self.write_lines([{"messages": [{"role": "system", "content": "Ward Zebulon."},
+        self.write_lines([{"messages": [{"role": "system", "content": "Ward\nZebulon."},
                                         {"role": "user", "content": f"{at} days"},
                                         {"role": "assistant", "content": "Rest."}]} for at in range(8)])
         init = ("init", "--model", MODEL, "--notes=a.jsonl", "--hospital=a", "--epsilon=8", "--patients=10")
         self.assertIn("--accept-found", self.said(*init))
         self.assertNotIn("Zebulon", (self.folder / "study.toml").read_text())
         self.succeed(*init, "--accept-found", "--output=found.toml")
-        self.assertIn('instruction = "Ward Zebulon."\nformat = "plain"', (self.folder / "found.toml").read_text())
+        self.assertIn('instruction = "Ward\\nZebulon."\nformat = "plain"', (self.folder / "found.toml").read_text())
 
 
 class Writing(PairsTest):
