@@ -32,18 +32,32 @@ Status check_evaluation(const Document& document, const federation::FederationCo
                   most_evaluations));
 }
 
+/// Returns the default of evaluation.clip, and its reason.
+std::pair<double, const char*> default_evaluation_clip(task::CountKind kind) {
+  switch (kind) {
+    case task::CountKind::loss:
+      return {10, "about the loss of a model that guesses"};
+    case task::CountKind::facts:
+      return {8, "a patient counts with about so many facts at most"};
+    case task::CountKind::confusion:
+      return {1, "a patient counts as one note"};
+    case task::CountKind::labels:
+      return {2, "a note with four labels counts fully"};
+    case task::CountKind::codes:
+      return {8, "a patient counts with about so many codes at most"};
+    case task::CountKind::rouge:
+      return {1, "a patient counts as about one answer"};
+    case task::CountKind::fields:
+      break;
+  }
+  return {0, "a case counts fully in every field"};
+}
+
 void derive_evaluation_clip(federation::FederationConfig& config) {
-  constexpr std::array defaults{std::pair{10.0, "about the loss of a model that guesses"},
-                                std::pair{8.0, "a patient counts with about so many facts at most"},
-                                std::pair{1.0, "a patient counts as one note"},
-                                std::pair{2.0, "a note with four labels counts fully"},
-                                std::pair{8.0, "a patient counts with about so many codes at most"},
-                                std::pair{0.0, "a case counts fully in every field"},
-                                std::pair{1.0, "a patient counts as about one answer"}};
   const task::CountLayout layout = count_layout(config.task);
-  auto [clip, reason] = defaults.at(static_cast<std::size_t>(layout.kind));
+  auto [clip, reason] = default_evaluation_clip(layout.kind);
   for (const task::CountLayout& field : layout.fields)
-    clip = std::hypot(clip, defaults.at(static_cast<std::size_t>(field.kind)).first);
+    clip = std::hypot(clip, default_evaluation_clip(field.kind).first);
   config.evaluation.clip = clip = std::ceil(10 * clip) / 10;
   config.derived.push_back({"evaluation.clip", fmt::format("{:g}", clip), reason});
 }

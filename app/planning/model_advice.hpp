@@ -9,7 +9,7 @@
 namespace hippocrypt::app {
 
 inline constexpr const char* suggested_encoder = "sentence-transformers/all-MiniLM-L6-v2";
-inline constexpr const char* suggested_decoder = "HuggingFaceTB/SmolLM2-135M";
+inline constexpr const char* suggested_decoder = "HuggingFaceTB/SmolLM2-135M-Instruct";
 
 /// Refuses an encoder for what only a decoder can learn. Errors: unsupported.
 Status check_model_for_task(const std::string& model, const task::TaskConfig& task,

@@ -113,9 +113,9 @@ Status evaluate(const PerplexityFlags& flags) {
   const auto learned = app::recorded_task(flags.model);  // Opening the model reports an error.
   const bool writes_answers = learned && learned->writes_answers();
   notes::ReadOptions reading = flags.reading;
-  for (const auto option : {&notes::ReadOptions::text, &notes::ReadOptions::answer}) {
-    if (writes_answers) app::take_trained_column(flags.model, flags.text, option, reading);
-  }
+  if (writes_answers)
+    app::take_trained_columns(flags.model, flags.text, app::TrainedColumns::input_and_answer,
+                              reading);
   std::vector<notes::Note> pairs;
   const auto keep_pairs = [&](const notes::NoteFile& file) {
     if (writes_answers)

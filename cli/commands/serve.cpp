@@ -74,12 +74,7 @@ void add_serve(CLI::App& app, int& exit_code) {
                   "Lowest confidence of a fact to return; default: as in `extract`")
       ->type_name("FRACTION")
       ->check(CLI::Range(0.0, 1.0));
-  command
-      .add_option("--instruction", request.flags.instruction,
-                  "Sentence that tells a decoder without a trained task what to write")
-      ->type_name("TEXT")
-      ->excludes(kinds)
-      ->excludes("--labels");
+  add_instruction_flag(command, request.flags)->excludes(kinds)->excludes("--labels");
   add_mention_flags(command, flags->service.model);
   add_review_flags(command, flags->service.review);
   add_choice(command, "--markup", flags->service.markup,

@@ -105,11 +105,15 @@ void add_eval_generation(CLI::App& eval, int& exit_code) {
 
 }  // namespace
 
-void add_answer_flags(CLI::App& command, task::TaskConfig& flags) {
-  command
+CLI::Option* add_instruction_flag(CLI::App& command, task::TaskConfig& flags) {
+  return command
       .add_option("--instruction", flags.instruction,
-                  "Sentence that tells a model without a trained task what to write")
+                  "Sentence that tells a decoder without a trained task what to write")
       ->type_name("TEXT");
+}
+
+void add_answer_flags(CLI::App& command, task::TaskConfig& flags) {
+  add_instruction_flag(command, flags);
   command
       .add_option("--window", flags.window,
                   "Maximum number of tokens of an input; a longer one loses its middle; default: "

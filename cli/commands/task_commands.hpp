@@ -28,6 +28,8 @@ void add_table_flags(CLI::App& command, TableOptions& options);
 /// Adds those of them that every table has, which are --output, --state, --keep and --restart.
 void add_output_flags(CLI::App& command, TableOptions& options);
 
+CLI::Option* add_instruction_flag(CLI::App& command, task::TaskConfig& flags);
+
 /// Adds --instruction and --window, which say how a decoder is asked for a written answer.
 void add_answer_flags(CLI::App& command, task::TaskConfig& flags);
 

@@ -128,8 +128,8 @@ Result<EvaluationPlan> plan_evaluation(const EvaluationOptions& options) {
   for (const std::string& path : options.data) {
     sources.push_back({path, reading});
     if (!plan.task.writes_answers()) continue;
-    for (const auto option : {&notes::ReadOptions::text, &notes::ReadOptions::answer})
-      take_trained_column(options.model, path, option, sources.back().fields);
+    take_trained_columns(options.model, path, TrainedColumns::input_and_answer,
+                         sources.back().fields);
   }
   HIPPOCRYPT_TRY(plan.scored, read_scored_notes(sources, ScoredPart::heldout_or_all));
   return plan;

@@ -6,19 +6,21 @@
 
 namespace hippocrypt::app {
 
-void take_trained_column(const ModelOptions& model, const std::string& file,
-                         std::string notes::ReadOptions::*option, notes::ReadOptions& reading) {
-  if (!(reading.*option).empty()) return;
+void take_trained_columns(const ModelOptions& model, const std::string& file, TrainedColumns wanted,
+                          notes::ReadOptions& reading) {
   const auto found = with_base_model(model);
   if (!found || found->adapter.empty()) return;
   const auto config =
       config_with_notes_of((std::filesystem::absolute(found->adapter) / "..").lexically_normal());
   if (!config) return;
+  const auto take = [&](const std::string& column, std::string& option) {
+    if (option.empty() && !column.empty() && notes::has_column(file, reading, column))
+      option = column;
+  };
   for (const federation::HospitalConfig& hospital : config->hospitals) {
-    const std::string& column = hospital.note_fields.*option;
-    if (column.empty() || !notes::has_column(file, reading, column)) continue;
-    reading.*option = column;
-    return;
+    take(hospital.note_fields.text, reading.text);
+    if (wanted == TrainedColumns::input_and_answer)
+      take(hospital.note_fields.answer, reading.answer);
   }
 }
 

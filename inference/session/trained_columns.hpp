@@ -8,9 +8,11 @@
 
 namespace hippocrypt::app {
 
-/// Sets an `option` of `reading` that the user has left open to the value that it had in the
-/// model's run, if that run is on this machine and the file has such a column.
-void take_trained_column(const ModelOptions& model, const std::string& file,
-                         std::string notes::ReadOptions::*option, notes::ReadOptions& reading);
+enum class TrainedColumns : bool { input, input_and_answer };
+
+/// Sets these columns of `reading`, where the user has left them open, to those of the model's run.
+/// That run must be on this machine, and the file must have such a column.
+void take_trained_columns(const ModelOptions& model, const std::string& file, TrainedColumns wanted,
+                          notes::ReadOptions& reading);
 
 }  // namespace hippocrypt::app

@@ -85,7 +85,7 @@ std::vector<Notice> fit_table_to_model(const ModelOptions& model, TableOptions& 
   notes::ReadOptions& reading = options.reading;
   read_for_task(task, reading);
   if (task.writes_answers())
-    take_trained_column(model, options.input, &notes::ReadOptions::text, reading);
+    take_trained_columns(model, options.input, TrainedColumns::input, reading);
   if (options.per != "auto") return {};
   options.per = "note";
   if (!task.kinds.empty()) return {};

@@ -96,14 +96,14 @@ void add_answer_details(const ScoredModel& model, const ReportInput& input, Repo
   }
   const auto add = [&out](const char* key, std::size_t count, const char* words) {
     out.json[key] = count;
-    out.remark(count, words);
+    if (count > 0) out.text += fmt::format("{}: {}\n", words, count);
   };
-  add("cut_inputs", cut_inputs, "inputs were shortened");
-  add("cut_answers", cut_answers, "answers were cut at the token limit");
-  add("empty_answers", empty, "answers are empty or missing, and score 0");
-  add("answers_with_new_numbers", with_numbers, "answers have a number that is not in their input");
+  add("cut_inputs", cut_inputs, "Inputs that were shortened");
+  add("cut_answers", cut_answers, "Answers that were cut at the token limit");
+  add("empty_answers", empty, "Answers that are empty or missing, and score 0");
+  add("answers_with_new_numbers", with_numbers, "Answers with a number that is not in their input");
   add("notes_without_answer", input.scored.notes.size() - model.documents.size(),
-      "notes are left out, as they lack an input or a final answer");
+      "Notes that are left out, as they lack an input or a final answer");
   const AnswerVariety variety = variety_of(model);
   const std::optional<Notice> warning = variety.warning();
   if (warning) input.progress.note(*warning);
