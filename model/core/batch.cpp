@@ -62,9 +62,10 @@ Status check_batch(const Batch& batch, const ModelConfig& config) {
                                "the {} tokens of the batch",
                                span.count, span.begin, batch.tokens.size())};
     }
-    if (span.count > config->max_context) {
+    if (const std::size_t length = batch.prefix_tokens() + span.count;
+        length > config->max_context) {
       return Error{Errc::limit_exceeded,
-                   fmt::format("a sequence has {} tokens; the model takes at most {}", span.count,
+                   fmt::format("a sequence has {} tokens; the model takes at most {}", length,
                                config->max_context)};
     }
     HIPPOCRYPT_CHECK(span.past == 0);  // only a decoder has caches

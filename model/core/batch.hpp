@@ -6,6 +6,7 @@
 #include <vector>
 
 #include <algorithm>
+#include <memory>
 #include "base/matrix.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/core/config.hpp"
@@ -19,6 +20,16 @@ struct SequenceSpan {
   std::size_t count = 0;
   std::size_t past = 0;  ///< tokens of the sequence before these, whose keys a cache holds
   friend bool operator==(const SequenceSpan&, const SequenceSpan&) = default;
+};
+
+/// Holds public tokens that stand before every sequence of a batch, and what the first layers have
+/// made of them. No gradient passes through them.
+struct PromptPrefix {
+  std::vector<std::uint32_t> tokens;
+  /// Has [keys; values] (2·kv_width, tokens) for each computed layer, after the rotary embedding.
+  /// The matrices of layers that batches skip may be empty.
+  std::vector<Matrix> layers = {};
+  Matrix stream = {};  ///< is the output of those layers (hidden, tokens)
 };
 
 /// Tokens outside every sequence are dummies: they cost a column in every product and touch
@@ -39,7 +50,10 @@ struct Batch {
   bool head_takes_all = false;
   /// Holds what the first positions predict. All later ones predict their next token.
   std::vector<std::uint32_t> targets = {};
+  /// Unless it is null, every sequence continues it. It must have the layers that the batch passes.
+  std::shared_ptr<const PromptPrefix> prefix = {};
 
+  std::size_t prefix_tokens() const { return prefix ? prefix->tokens.size() : 0; }
   std::uint32_t target(std::size_t t) const {
     return t < targets.size() ? targets[t] : tokens[std::min(t + 1, tokens.size() - 1)];
   }

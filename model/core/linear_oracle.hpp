@@ -104,6 +104,8 @@ class LinearOracleT {
   /// An oracle that encrypts runs `work`, a pass over public tokens, to see how large products
   /// get, and uses the checked scale from then on. Others do nothing.
   virtual Status calibrate(const std::function<Status()>& /*work*/) { return {}; }
+  /// Runs work on public tokens. Their number may show, so no product is padded.
+  virtual Status run_unpadded(const std::function<Status()>& work) { return work(); }
   /// Gives the lengths of the privacy units that lie side by side in the next products. No unit may
   /// influence the result of another. They hold until the next call or the end of run_whole().
   virtual void set_units(std::span<const std::size_t> /*tokens*/) {}

@@ -34,14 +34,17 @@ class TorchEngine final : public DecodingEngine {
 
   Status gradients(const LoraValues& adapter, std::span<const PatientTokens> patients,
                    const Sink& sink) override {
+    const std::lock_guard lock{mutex_};
     Json request{{"kind", "gradients"}, {"patients", Json::array()}};
     for (const PatientTokens& patient : patients) {
       Json& sequences = request["patients"].emplace_back(Json::array());
-      for (const WeightedTokens& sequence : patient) sequences.push_back(sequence_json(sequence));
+      for (const WeightedTokens& sequence : patient) {
+        sequences.push_back(sequence_json(sequence));
+        if (continues_prefix(sequence.tokens, prefix_)) sequences.back()["prefix"] = prefix_.size();
+      }
     }
     SecretArray<float> memory(adapter.gradient_size() + 1);
     const std::span<float> answer = memory.reveal();
-    const std::lock_guard lock{mutex_};
     HIPPOCRYPT_TRY_VOID(ask(adapter, request));
     for (std::size_t i = 0; i < patients.size(); ++i) {
       HIPPOCRYPT_TRY_VOID(worker_->receive(answer));
@@ -87,6 +90,11 @@ class TorchEngine final : public DecodingEngine {
     return answers;
   }
 
+  void detach_prefix(const std::vector<std::uint32_t>& tokens) override {
+    const std::lock_guard lock{mutex_};
+    prefix_ = tokens;
+  }
+
   Status status() const override {
     const std::lock_guard lock{mutex_};
     return worker_->status();
@@ -121,6 +129,7 @@ class TorchEngine final : public DecodingEngine {
   std::unique_ptr<WorkerProcess> worker_;
   std::size_t vocab_;
   SentAdapter sent_;
+  std::vector<std::uint32_t> prefix_;
   std::map<std::uint64_t, std::weak_ptr<const ExternalCache>> caches_;
   std::uint64_t last_cache_ = 0;
 };

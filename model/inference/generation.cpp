@@ -68,6 +68,7 @@ Result<GenerationReport> generate(const Decoder& decoder, const ModelConfig& con
                                   const TokenSink& sink) {
   HIPPOCRYPT_TRY_VOID(check(options));
   const auto begin = Clock::now();
+  HIPPOCRYPT_TRY(prompt, decoder.skip_prefix(cache, prompt));
   const Continuation first{&cache, prompt};
   HIPPOCRYPT_TRY(const Matrix logits, decoder.advance({&first, 1}));
   HIPPOCRYPT_TRY(auto forks, fork(cache, config, options, cache_limit_bytes));

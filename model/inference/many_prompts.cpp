@@ -81,8 +81,10 @@ Result<KvCache> common_beginning(const Decoder& decoder, const ModelConfig& conf
     const auto own = prompt.first(std::max<std::size_t>(prompt.size(), 1) - 1);
     common = {common.begin(), std::ranges::mismatch(common, own).in1};
   }
+  if (common.size() <= decoder.prefix_tokens()) common = {};  // The decoder has them already.
   HIPPOCRYPT_TRY(KvCache cache,
                  KvCache::create(config, std::max<std::size_t>(common.size(), 1), limit_bytes));
+  HIPPOCRYPT_TRY(common, decoder.skip_prefix(cache, common));
   const Continuation first{&cache, common};
   if (!common.empty()) HIPPOCRYPT_TRY_VOID(decoder.advance({&first, 1}));
   return cache;
@@ -115,7 +117,8 @@ Status answer_prompts(const Decoder& decoder, const ModelConfig& config,
       HIPPOCRYPT_TRY(KvCache cache, KvCache::create(config, room, options.cache_limit_bytes));
       cache.begin_with(beginning);
       Place& place = places.emplace_back(order[waiting++], std::move(cache), own);
-      place.unread = prompt.subspan(beginning.tokens());
+      HIPPOCRYPT_TRY(place.unread,
+                     decoder.skip_prefix(place.cache, prompt.subspan(beginning.tokens())));
       if (place.unread.empty()) return Error{Errc::out_of_range, "a prompt has no tokens"};
       next.push_back(next_tokens(place, options.chunk_tokens, joined));
       bytes += room * token_bytes;

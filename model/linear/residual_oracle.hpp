@@ -28,6 +28,9 @@ class ResidualOracle final : public LinearOracle {
   Status run_whole(const std::function<Status()>& work) override {
     return rounded_.run_whole(work);
   }
+  Status run_unpadded(const std::function<Status()>& work) override {
+    return rounded_.run_unpadded(work);
+  }
   Status calibrate(const std::function<Status()>& work) override {
     return rounded_.calibrate(work);
   }

@@ -14,6 +14,9 @@ class SplitOracle final : public LinearOracle {
   Result<Matrix> forward(LinearSite site, ConstMatrixView x) override;
   Result<Matrix> backward(LinearSite site, ConstMatrixView dy) override;
   Status run_whole(const std::function<Status()>& work) override;
+  Status run_unpadded(const std::function<Status()>& work) override {
+    return server_.run_unpadded(work);
+  }
   Status calibrate(const std::function<Status()>& work) override { return server_.calibrate(work); }
   void set_units(std::span<const std::size_t> tokens) override { server_.set_units(tokens); }
 

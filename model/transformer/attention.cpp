@@ -16,10 +16,13 @@
 #include "model/core/wide_loops.hpp"
 #include "model/transformer/attention_tile.hpp"
 #include "model/transformer/gaussian_kernel.hpp"
+#include "model/transformer/seen_tokens.hpp"
 
 namespace hippocrypt::model {
 namespace {
 
+using attention::SeenGradient;
+using attention::SeenTokens;
 using attention::Tile;
 using attention::tile_queries;
 
@@ -33,17 +36,6 @@ Tile make_tile(const ModelConfig& config, std::size_t block, const SequenceSpan&
   const std::size_t ahead = config->is_encoder() ? to_each_side : 0;
   const std::size_t after = std::min(ahead, span.count - column - count);
   return {column, hidden, position - hidden, count, reach, ahead, after};
-}
-
-/// Row ranges of one head within qkv.
-struct HeadRows {
-  std::size_t query, key, value;
-};
-
-HeadRows head_rows(const ModelConfig& config, std::size_t head) {
-  const std::size_t group = head / (config->heads / config->kv_heads);
-  return {head * config->head_dim, config.query_width() + group * config->head_dim,
-          config.query_width() + config.kv_width() + group * config->head_dim};
 }
 
 template <class T>
@@ -132,20 +124,6 @@ void for_tiles_of_group(const ModelConfig& config, const SequenceSpan& span, std
       body(head, make_tile(config, block, span, column));
     }
   }
-}
-
-/// Calls body(worker, head, span, tile) for every tile of every sequence of every head. The heads
-/// of one sequence that share keys are one piece of work, in order, as they add to one gradient.
-template <class Body>
-void for_each_tile(const ModelConfig& config, std::span<const SequenceSpan> sequences,
-                   std::size_t block, std::size_t threads, const Body& body) {
-  run_pieces(sequences.size() * config->kv_heads, threads,
-             [&](std::size_t piece, std::size_t worker) {
-               const SequenceSpan& span = sequences[piece / config->kv_heads];
-               for_tiles_of_group(
-                   config, span, block, piece % config->kv_heads,
-                   [&](std::size_t head, const Tile& tile) { body(worker, head, span, tile); });
-             });
 }
 
 /// Scratch of every worker: `count` matrices of a tile's scores.
@@ -253,23 +231,27 @@ void attend_with_one_token(const ModelConfig& config, ConstMatrixViewT<T> query,
 template <class T>
 void attention_forward(const ModelConfig& config, std::span<const SequenceSpan> sequences,
                        std::size_t block, ConstMatrixViewT<T> qkv, MatrixViewT<T> out,
-                       std::size_t threads) {
+                       std::size_t threads, const Matrix* prefix) {
   HIPPOCRYPT_CHECK(qkv.rows() == config.out_features(LinearGroup::qkv));
   HIPPOCRYPT_CHECK(out.rows() == config.query_width() && out.cols() == qkv.cols());
   fill_zero(out);
   const std::size_t dim = config->head_dim;
   ScoreScratch<T> scratch{sequences, threads, 1};
-  for_each_tile(
-      config, sequences, block, threads,
-      [&](std::size_t worker, std::size_t head, const SequenceSpan& span, const Tile& tile) {
-        const HeadRows rows = head_rows(config, head);
-        const std::size_t column = span.begin + tile.column, keys = span.begin + tile.hidden;
-        attend<T>(config, tile,
-                  {window(qkv, rows.query, dim, column, tile.count),
-                   window(qkv, rows.key, dim, keys, tile.keys()),
-                   window(qkv, rows.value, dim, keys, tile.keys())},
-                  scratch.view(worker, 0, tile), window(out, rows.query, dim, column, tile.count));
-      });
+  const auto attend_group = [&](std::size_t piece, std::size_t worker) {
+    const SequenceSpan& span = sequences[piece / config->kv_heads];
+    const std::size_t kv_head = piece % config->kv_heads;
+    const SeenTokens<T> keys{config, qkv, prefix, span, kv_head * dim};
+    const SeenTokens<T> values{config, qkv, prefix, span, config.kv_width() + kv_head * dim};
+    for_tiles_of_group(config, span, block, kv_head, [&](std::size_t head, const Tile& tile) {
+      const std::size_t column = span.begin + tile.column;
+      attend<T>(config, tile,
+                {window(qkv, head * dim, dim, column, tile.count),
+                 keys.view().columns(tile.hidden, tile.keys()),
+                 values.view().columns(tile.hidden, tile.keys())},
+                scratch.view(worker, 0, tile), window(out, head * dim, dim, column, tile.count));
+    });
+  };
+  run_pieces(sequences.size() * config->kv_heads, threads, attend_group);
 }
 
 template <class T>
@@ -320,52 +302,61 @@ void attention_extend(const ModelConfig& config, std::span<const SequenceSpan> s
 template <class T>
 void attention_backward(const ModelConfig& config, std::span<const SequenceSpan> sequences,
                         std::size_t block, ConstMatrixViewT<T> qkv, ConstMatrixViewT<T> dout,
-                        MatrixViewT<T> dqkv, std::size_t threads) {
+                        MatrixViewT<T> dqkv, std::size_t threads, const Matrix* prefix) {
   HIPPOCRYPT_CHECK(qkv.rows() == config.out_features(LinearGroup::qkv));
   HIPPOCRYPT_CHECK(dout.rows() == config.query_width() && dout.cols() == qkv.cols());
   HIPPOCRYPT_CHECK(dqkv.rows() == qkv.rows() && dqkv.cols() == qkv.cols());
   fill_zero(dqkv);
   const std::size_t dim = config->head_dim;
   ScoreScratch<T> scratch{sequences, threads, 2};
-  for_each_tile(
-      config, sequences, block, threads,
-      [&](std::size_t worker, std::size_t head, const SequenceSpan& span, const Tile& tile) {
-        const HeadRows rows = head_rows(config, head);
-        const std::size_t column = span.begin + tile.column, keys = span.begin + tile.hidden;
-        const auto query = window(qkv, rows.query, dim, column, tile.count);
-        const auto key = window(qkv, rows.key, dim, keys, tile.keys());
-        const auto value = window(qkv, rows.value, dim, keys, tile.keys());
-        const auto d = window(dout, rows.query, dim, column, tile.count);
-        const MatrixViewT<T> p = scratch.view(worker, 0, tile);
-        const MatrixViewT<T> dp = scratch.view(worker, 1, tile);
-        weigh_keys<T>(config, tile, {query, key, value}, p);
-        gemm<T>(Transpose::no, d, Transpose::yes, p,
-                window(dqkv, rows.value, dim, keys, tile.keys()), true);
-        gemm<T>(Transpose::yes, value, Transpose::no, d, dp);
-        const auto dquery = window(dqkv, rows.query, dim, column, tile.count);
-        const auto dkey = window(dqkv, rows.key, dim, keys, tile.keys());
-        const bool is_gaussian = config->attention == Attention::gaussian;
-        if (is_gaussian) {
-          attention::gaussian_backward<T>(score_scale<T>(config), p, dp);
-        } else {
-          softmax_backward<T>(tile, score_scale<T>(config), p, dp);
-        }
-        gemm<T>(Transpose::no, key, Transpose::no, dp, dquery);
-        gemm<T>(Transpose::no, query, Transpose::yes, dp, dkey, true);
-        if (is_gaussian) attention::add_length_gradients<T>(dp, query, key, dquery, dkey);
-      });
+  // The heads of a sequence that share keys are one piece of work, as they add to one gradient.
+  const auto backward_group = [&](std::size_t piece, std::size_t worker) {
+    const SequenceSpan& span = sequences[piece / config->kv_heads];
+    const std::size_t kv_head = piece % config->kv_heads;
+    const std::size_t key_row = kv_head * dim, value_row = config.kv_width() + key_row;
+    const SeenTokens<T> keys{config, qkv, prefix, span, key_row};
+    const SeenTokens<T> values{config, qkv, prefix, span, value_row};
+    SeenGradient<T> dkeys{config, dqkv, span, key_row}, dvalues{config, dqkv, span, value_row};
+    for_tiles_of_group(config, span, block, kv_head, [&](std::size_t head, const Tile& tile) {
+      const std::size_t column = span.begin + tile.column;
+      const auto query = window(qkv, head * dim, dim, column, tile.count);
+      const auto key = keys.view().columns(tile.hidden, tile.keys());
+      const auto value = values.view().columns(tile.hidden, tile.keys());
+      const auto d = window(dout, head * dim, dim, column, tile.count);
+      const MatrixViewT<T> p = scratch.view(worker, 0, tile);
+      const MatrixViewT<T> dp = scratch.view(worker, 1, tile);
+      weigh_keys<T>(config, tile, {query, key, value}, p);
+      gemm<T>(Transpose::no, d, Transpose::yes, p, dvalues.view().columns(tile.hidden, tile.keys()),
+              true);
+      gemm<T>(Transpose::yes, value, Transpose::no, d, dp);
+      const auto dquery = window(dqkv, head * dim, dim, column, tile.count);
+      const auto dkey = dkeys.view().columns(tile.hidden, tile.keys());
+      const bool is_gaussian = config->attention == Attention::gaussian;
+      if (is_gaussian) {
+        attention::gaussian_backward<T>(score_scale<T>(config), p, dp);
+      } else {
+        softmax_backward<T>(tile, score_scale<T>(config), p, dp);
+      }
+      gemm<T>(Transpose::no, key, Transpose::no, dp, dquery);
+      gemm<T>(Transpose::no, query, Transpose::yes, dp, dkey, true);
+      if (is_gaussian) attention::add_length_gradients<T>(dp, query, key, dquery, dkey);
+    });
+    dkeys.finish();
+    dvalues.finish();
+  };
+  run_pieces(sequences.size() * config->kv_heads, threads, backward_group);
 }
 
 #define HIPPOCRYPT_INSTANTIATE(T)                                                            \
   template void attention_forward<T>(const ModelConfig&, std::span<const SequenceSpan>,      \
                                      std::size_t, ConstMatrixViewT<T>, MatrixViewT<T>,       \
-                                     std::size_t);                                           \
+                                     std::size_t, const Matrix*);                            \
   template void attention_extend<T>(const ModelConfig&, std::span<const SequenceSpan>,       \
                                     std::size_t, std::span<KvCacheT<T>* const>,              \
                                     ConstMatrixViewT<T>, MatrixViewT<T>, std::size_t);       \
   template void attention_backward<T>(const ModelConfig&, std::span<const SequenceSpan>,     \
                                       std::size_t, ConstMatrixViewT<T>, ConstMatrixViewT<T>, \
-                                      MatrixViewT<T>, std::size_t);
+                                      MatrixViewT<T>, std::size_t, const Matrix*);
 HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE
 

@@ -20,10 +20,11 @@ namespace hippocrypt::model {
 /// and below, share heads and sequences; the result does not depend on their number.
 /// Attention::gaussian has the weights of gaussian_kernel.hpp in place of the softmax.
 /// In an encoder, a token also sees the tokens u > t, as far as it sees back.
+/// With `prefix`, a layer of a PromptPrefix, every sequence also sees its span.past tokens.
 template <class T>
 void attention_forward(const ModelConfig& config, std::span<const SequenceSpan> sequences,
                        std::size_t block, ConstMatrixViewT<T> qkv, MatrixViewT<T> out,
-                       std::size_t threads = 1);
+                       std::size_t threads = 1, const Matrix* prefix = nullptr);
 
 /// The same out where sequence i's earlier tokens, span.past of them, left their keys and values in
 /// block `block` of caches[i]; what the new tokens leave is added there, uncommitted. qkv and out
@@ -37,6 +38,7 @@ void attention_extend(const ModelConfig& config, std::span<const SequenceSpan> s
 template <class T>
 void attention_backward(const ModelConfig& config, std::span<const SequenceSpan> sequences,
                         std::size_t block, ConstMatrixViewT<T> qkv, ConstMatrixViewT<T> dout,
-                        MatrixViewT<T> dqkv, std::size_t threads = 1);
+                        MatrixViewT<T> dqkv, std::size_t threads = 1,
+                        const Matrix* prefix = nullptr);
 
 }  // namespace hippocrypt::model

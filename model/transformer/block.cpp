@@ -171,7 +171,8 @@ MatrixT<T> block_attention(const BlockContextT<T>& context, std::size_t block, M
     rope_forward<T>(context.ropes.at(block), context.sequences, turned, threads);
   }
   if (context.kv_caches.empty()) {
-    attention_forward<T>(config, context.sequences, block, qkv, attended.view(), threads);
+    attention_forward<T>(config, context.sequences, block, qkv, attended.view(), threads,
+                         context.prefix_at(block));
   } else {
     attention_extend<T>(config, context.sequences, block, context.kv_caches, qkv, attended.view(),
                         threads);
@@ -250,7 +251,7 @@ Result<MatrixT<T>> block_backward(const BlockContextT<T>& context, std::size_t b
   {
     const PhaseTimer::Span span{context.options.timer, "attention"};
     attention_backward<T>(config, context.sequences, block, cache.qkv, dattended, dqkv.view(),
-                          threads);
+                          threads, context.prefix_at(block));
     const MatrixViewT<T> dturned = queries_and_keys(config, dqkv);
     if (!config->learned_positions) {
       rope_backward<T>(context.ropes.at(block), context.sequences, dturned, threads);

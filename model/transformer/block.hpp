@@ -28,8 +28,14 @@ struct BlockContextT {
   std::span<const SequenceSpan> sequences;
   const BlockRopesT<T>& ropes;
   TransformerOptions options = {};
-  /// One a sequence where earlier tokens are not in this pass; else empty, and every `past` is 0.
+  /// One a sequence where earlier tokens are not in this pass; else empty.
   std::span<KvCacheT<T>* const> kv_caches = {};
+  /// Without caches, it has the `past` tokens of every sequence. It is null if there are none.
+  const PromptPrefix* prefix = nullptr;
+
+  const Matrix* prefix_at(std::size_t block) const {
+    return prefix == nullptr ? nullptr : &prefix->layers.at(block);
+  }
 };
 
 /// What the backward of one block needs; the rest it computes again.

@@ -153,6 +153,29 @@ Result<std::vector<std::vector<T>>> DecoderT<T>::score(
   return losses;
 }
 
+bool continues_prefix(std::span<const std::uint32_t> tokens,
+                      std::span<const std::uint32_t> prefix) {
+  return !prefix.empty() && tokens.size() > prefix.size() &&
+         std::ranges::equal(tokens.first(prefix.size()), prefix);
+}
+
+template <class T>
+Result<std::span<const std::uint32_t>> DecoderT<T>::skip_prefix(
+    KvCacheT<T>& cache, std::span<const std::uint32_t> prompt) const {
+  if (!prefix_ || cache.tokens() > 0 || prompt.size() > cache.capacity_tokens() ||
+      !continues_prefix(prompt, prefix_->tokens))
+    return prompt;
+  std::optional<KvCacheT<T>>& kept = prefix_->cache;
+  if (!kept) {
+    KvCacheT<T> filled = cache.fork(prefix_tokens());
+    const ContinuationT<T> first{&filled, prefix_->tokens};
+    HIPPOCRYPT_TRY_VOID(advance({&first, 1}));
+    kept = std::move(filled);
+  }
+  cache.begin_with(*kept);
+  return prompt.subspan(prefix_tokens());
+}
+
 HIPPOCRYPT_INSTANTIATE_CLASS(DecoderT)
 
 }  // namespace hippocrypt::model

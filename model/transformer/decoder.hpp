@@ -8,6 +8,8 @@
 #include <span>
 #include <vector>
 
+#include <memory>
+#include <optional>
 #include "base/matrix.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/core/batch.hpp"
@@ -29,6 +31,17 @@ struct ContinuationT {
   std::span<const std::uint32_t> tokens;
 };
 using Continuation = ContinuationT<float>;
+
+/// Returns whether there is a prefix, and `tokens` begin with it and have more.
+bool continues_prefix(std::span<const std::uint32_t> tokens, std::span<const std::uint32_t> prefix);
+
+/// Holds public tokens with which prompts begin. The first such prompt fills the cache.
+template <class T>
+struct PrefixCacheT {
+  std::vector<std::uint32_t> tokens;
+  std::optional<KvCacheT<T>> cache = {};
+};
+using PrefixCache = PrefixCacheT<float>;
 
 /// Not thread-safe with respect to the oracle.
 template <class T>
@@ -53,6 +66,14 @@ class DecoderT {
   /// all before it; one vector a sequence.
   Result<std::vector<std::vector<T>>> score(std::span<const ContinuationT<T>> next) const;
 
+  /// Only decoders with the same weights and adapter may share a prefix.
+  void use_prefix(std::shared_ptr<PrefixCacheT<T>> prefix) { prefix_ = std::move(prefix); }
+  std::size_t prefix_tokens() const { return prefix_ ? prefix_->tokens.size() : 0; }
+  /// Puts the prefix into an empty cache if `prompt` continues it. Returns the tokens that are
+  /// still to be read.
+  Result<std::span<const std::uint32_t>> skip_prefix(KvCacheT<T>& cache,
+                                                     std::span<const std::uint32_t> prompt) const;
+
   /// Passes of up to `most_tokens` take two trips a block from now on. The oracles must outlive the
   /// decoder.
   void use_two_trips(const TripOracles& oracles, std::size_t most_tokens) {
@@ -75,6 +96,7 @@ class DecoderT {
   BlockRopesT<T> ropes_;
   TripOracles trip_oracles_{};
   std::size_t two_trip_tokens_ = 0;
+  std::shared_ptr<PrefixCacheT<T>> prefix_;
 };
 using Decoder = DecoderT<float>;
 

@@ -32,7 +32,11 @@ WeightedTokens weighted_tokens(const Batch& batch, const SequenceSpan& span) {
   const auto tokens = std::span{batch.tokens}.subspan(span.begin, span.count);
   HIPPOCRYPT_CHECK(batch.targets.empty(), "a gradient engine predicts only next tokens");
   const auto weights = std::span{batch.loss_weight}.subspan(span.begin, span.count);
-  return {{tokens.begin(), tokens.end()}, {weights.begin(), weights.end()}};
+  WeightedTokens sequence;
+  if (batch.prefix) sequence = {batch.prefix->tokens, std::vector<float>(batch.prefix_tokens())};
+  sequence.tokens.insert(sequence.tokens.end(), tokens.begin(), tokens.end());
+  sequence.weights.insert(sequence.weights.end(), weights.begin(), weights.end());
+  return sequence;
 }
 
 Result<LossReport> engine_losses(GradientEngine& engine, const Batch& batch,
@@ -41,13 +45,14 @@ Result<LossReport> engine_losses(GradientEngine& engine, const Batch& batch,
   LossReport report;
   report.nll.resize(batch.tokens.size());
   for (const SequenceSpan& span : batch.sequences) {
-    HIPPOCRYPT_TRY(const auto losses, engine.losses(values, weighted_tokens(batch, span)));
-    if (losses.size() != span.count) {
+    HIPPOCRYPT_TRY(const auto all, engine.losses(values, weighted_tokens(batch, span)));
+    if (all.size() != batch.prefix_tokens() + span.count) {
       return Error{Errc::mismatch,
                    fmt::format("the gradient engine returned {} losses for {} tokens; it must "
                                "return one for each",
-                               losses.size(), span.count)};
+                               all.size(), batch.prefix_tokens() + span.count)};
     }
+    const auto losses = std::span{all}.last(span.count);
     for (std::size_t t = 0; t < span.count; ++t) {
       const auto weight = static_cast<double>(batch.loss_weight[span.begin + t]);
       if (weight == 0) continue;

@@ -27,11 +27,14 @@ class DecodingEngine : public WorkerEngine {
   virtual Result<std::vector<std::vector<float>>> advance(const LoraValues& adapter,
                                                           std::span<const Continuation> next,
                                                           bool scores) = 0;
+  /// From now on, no gradient passes through these tokens where a sequence begins with them.
+  virtual void detach_prefix(const std::vector<std::uint32_t>& tokens) = 0;
 };
 
 /// Returns a view of `adapter`, which may be null. A core is trained through the gradient of B.
 LoraValues lora_values(const LoraAdapter* adapter, Trainable trainable = Trainable::b_only);
 
+/// Returns the sequence after the batch's prefix, whose tokens have no weight.
 WeightedTokens weighted_tokens(const Batch& batch, const SequenceSpan& span);
 
 /// Does what Transformer::evaluate does. Errors: the engine's; mismatch (a wrong length).

@@ -23,6 +23,22 @@ std::size_t longest(const Batch& batch) {
   return result;
 }
 
+std::vector<SequenceSpan> after_prefix(const Batch& batch) {
+  std::vector<SequenceSpan> sequences = batch.sequences;
+  for (SequenceSpan& span : sequences) span.past = batch.prefix_tokens();
+  return sequences;
+}
+
+template <class T>
+Matrix float_copy(ConstMatrixViewT<T> from) {
+  Matrix copy = Matrix::for_overwrite(from.rows(), from.cols());
+  for (std::size_t r = 0; r < from.rows(); ++r) {
+    for (std::size_t c = 0; c < from.cols(); ++c)
+      copy(r, c) = static_cast<float>(real_part(from(r, c)));
+  }
+  return copy;
+}
+
 Status check_predicts_tokens(const ModelConfig& config) {
   if (!config->is_encoder()) return {};
   return Error{Errc::unsupported,
@@ -36,13 +52,18 @@ Status check_predicts_tokens(const ModelConfig& config) {
 template <class T>
 struct TransformerT<T>::Pass {
   Pass(const TransformerT& model, const Batch& batch_in, const LoraAdapterT<T>* adapter)
-      : batch{batch_in}, ropes{model.config_, longest(batch_in)}, context{model.config_,
-                                                                          model.weights_,
-                                                                          model.oracle_,
-                                                                          adapter,
-                                                                          batch_in.sequences,
-                                                                          ropes,
-                                                                          model.options_} {}
+      : batch{batch_in},
+        sequences{after_prefix(batch_in)},
+        ropes{model.config_, batch_in.prefix_tokens() + longest(batch_in)},
+        context{model.config_,
+                model.weights_,
+                model.oracle_,
+                adapter,
+                sequences,
+                ropes,
+                model.options_,
+                {},
+                batch_in.prefix.get()} {}
   Pass(const Pass&) = delete;
   Pass& operator=(const Pass&) = delete;
 
@@ -129,6 +150,7 @@ struct TransformerT<T>::Pass {
   }
 
   const Batch& batch;
+  const std::vector<SequenceSpan> sequences;
   const SpillT<T>* spill = nullptr;
   const BlockRopesT<T> ropes;
   const BlockContextT<T> context;
@@ -291,6 +313,33 @@ Result<MatrixT<T>> TransformerT<T>::hidden(const Batch& batch, const LoraAdapter
     }
   }
   return compute(batch);
+}
+
+template <class T>
+Result<PromptPrefix> TransformerT<T>::extend_prefix(PromptPrefix prefix,
+                                                    const LoraAdapterT<T>* adapter,
+                                                    std::size_t blocks) const {
+  HIPPOCRYPT_CHECK(!prefix.tokens.empty() && !config_->is_encoder());
+  if (oracle_.engine() != nullptr) return prefix;
+  Batch batch;
+  append_sequence(batch, prefix.tokens, 0);
+  batch.inputs = std::move(prefix.stream);
+  batch.first_block = prefix.layers.size();
+  HIPPOCRYPT_TRY_VOID(check_batch(batch, config_));
+  const Pass pass{*this, batch, adapter};
+  MatrixT<T> x = first_stream<T>(config_, weights_, batch, options_.threads);
+  const auto forward = [&]() -> Status {
+    for (std::size_t b = batch.first_block; b < blocks; ++b) {
+      BlockCacheT<T> cache;
+      HIPPOCRYPT_TRY(x, block_forward<T>(pass.context, b, std::move(x), &cache));
+      prefix.layers.push_back(
+          float_copy<T>(cache.qkv.view().row_block(config_.query_width(), 2 * config_.kv_width())));
+    }
+    return {};
+  };
+  HIPPOCRYPT_TRY_VOID(oracle_.run_unpadded([&] { return oracle_.run_whole(forward); }));
+  prefix.stream = float_copy<T>(x);
+  return prefix;
 }
 
 HIPPOCRYPT_INSTANTIATE_CLASS(TransformerT)

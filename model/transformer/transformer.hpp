@@ -84,6 +84,11 @@ class TransformerT {
   Result<MatrixT<T>> hidden(const Batch& batch, const LoraAdapterT<T>* adapter,
                             std::size_t blocks) const;
 
+  /// Takes the prefix through the layers below `blocks` that it lacks, without padding. With an
+  /// engine, which gets the prefix as tokens, nothing is computed.
+  Result<PromptPrefix> extend_prefix(PromptPrefix prefix, const LoraAdapterT<T>* adapter,
+                                     std::size_t blocks) const;
+
   /// Takes hidden() of all blocks, and returns the gradient of a loss with respect to it.
   using HiddenGradient = std::function<Result<MatrixT<T>>(const MatrixT<T>& hidden)>;
   /// Does what forward_backward() does, for the caller's own loss. Errors: also the caller's.

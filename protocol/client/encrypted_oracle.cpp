@@ -4,7 +4,9 @@
 #include <deque>
 #include <optional>
 
+#include <utility>
 #include "base/byte_reader.hpp"
+#include "base/guarded_call.hpp"
 #include "crypto/lwe/core/lwe_params.hpp"
 #include "protocol/client/oracle_rows.hpp"
 #include "protocol/core/tile_size.hpp"
@@ -100,6 +102,14 @@ Status EncryptedOracle::run_tiles(const TileKind& kind, ConstMatrixView x, const
 std::size_t EncryptedOracle::tile_width(const TileKind& kind) const {
   return protocol::tile_width(options_.scheme, setup_->product(kind).outputs, options_.tile_tokens,
                               setup_->params(kind.direction).wire().download_bits);
+}
+
+Status EncryptedOracle::run_unpadded(const std::function<Status()>& work) {
+  const std::size_t capacity = std::exchange(options_.capacity_tokens, 0);
+  // The padding must come back even if `work` throws.
+  Status status = guarded_call("computing public tokens", work);
+  options_.capacity_tokens = capacity;
+  return status;
 }
 
 /// From tile `done`, which counts those that were taken.

@@ -106,6 +106,7 @@ class EncryptedOracle final : public model::LinearOracle {
 
   /// Training and evaluation may have different capacities.
   void set_capacity(std::size_t tokens) { options_.capacity_tokens = tokens; }
+  Status run_unpadded(const std::function<Status()>& work) override;
 
   /// Bytes given to the transport for products, checks and streamed hints, with repeated attempts.
   std::uint64_t bytes_up() const {

@@ -26,6 +26,7 @@ class AdaptedModel:
         self._lora: peft.LoraModel | None = None
         self._layout: object = None
         self._trained: list[torch.Tensor] = []
+        self._prefix_tokens = 0
 
     def set_adapter(self, adapter: dict[str, Any], values: torch.Tensor) -> None:
         rank, matrices = adapter["rank"], adapter["matrices"]
@@ -55,6 +56,7 @@ class AdaptedModel:
         for sequence in sequences:
             if not any(sequence["weights"]):
                 continue
+            self._prefix_tokens = sequence.get("prefix", 0)
             flat = flat_gradient(partial(self._weighted_loss, sequence), self._trained, self._model.dtype)
             total = flat if total is None else total.add_(flat)
         return torch.zeros(sum(part.numel() for part in self._trained) + 1) if total is None else total
@@ -92,3 +94,12 @@ class AdaptedModel:
             targets = [self._paths[name] for name in names]
             config = peft.LoraConfig(r=rank, lora_alpha=scale * rank, target_modules=targets)
             self._lora = peft.LoraModel(self._model, config, "default").eval()
+            for target in targets:
+                self._model.get_submodule(target).lora_B["default"].register_forward_hook(self._detach_prefix)
+
+    def _detach_prefix(self, _module: object, _inputs: object, output: torch.Tensor) -> torch.Tensor:
+        """Passes no gradient to the adapter from the tokens of the few-shot examples, as in the built-in engine."""
+        count = self._prefix_tokens
+        if count == 0 or not output.requires_grad:
+            return output
+        return torch.cat([output[..., :count, :].detach(), output[..., count:, :]], dim=-2)
