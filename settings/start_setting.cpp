@@ -15,6 +15,7 @@
 #include "task/config/annotated.hpp"
 #include "task/config/assertions.hpp"
 #include "task/config/name_list.hpp"
+#include "task/config/prompt_examples.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -160,12 +161,31 @@ void continue_prompt_of_start(const Document& document, FederationConfig& config
   keep("task.format", &task::TaskConfig::format, to_string(learned.format));
 }
 
+/// Keeps the starting adapter's examples, unless the file has its own or they do not fit its task.
+void continue_examples_of_start(const Document& document, FederationConfig& config) {
+  if (config.adapter.start.empty() || document.find("task.example_inputs") != nullptr) return;
+  const auto record = federation::read_adapter_record(start_folder_of(config.adapter.start));
+  if (!record || !*record || (*record)->task.type != config.task.type) return;
+  task::TaskConfig task = config.task;
+  task.example_inputs = (*record)->task.example_inputs;
+  task.example_answers = (*record)->task.example_answers;
+  if (!task.has_examples() || !example_fault(task).empty()) return;
+  for (const auto& [key, texts] : {std::pair{"task.example_inputs", &task.example_inputs},
+                                   {"task.example_answers", &task.example_answers}}) {
+    const federation::settings::Field list{federation::settings::Values{texts}};
+    config.derived.push_back(
+        {key, federation::settings::value_text(list), "those of adapter.start"});
+  }
+  config.task = std::move(task);
+}
+
 }  // namespace
 
 void continue_task_of_start(const Document& document, FederationConfig& config) {
   keep_start_of_internal_run(config);
   continue_labels_of_start(document, config);
   continue_prompt_of_start(document, config);
+  continue_examples_of_start(document, config);
   task::TaskConfig& task = config.task;
   if (config.adapter.start.empty() || !type_of(task).has_key("tagging")) return;
   // derive_from_start says what is wrong with the start.

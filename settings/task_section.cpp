@@ -18,6 +18,7 @@
 #include "task/config/assertions.hpp"
 #include "task/config/links.hpp"
 #include "task/config/name_list.hpp"
+#include "task/config/prompt_examples.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -194,6 +195,10 @@ Status check_needs_encoder(const Document& document, const federation::Federatio
                             "needs an encoder as model.path, with training.recipe = 3; with other "
                             "models, `hippocrypt extract --link` takes the nearest mention");
   }
+  if (!generates && task.has_examples())
+    return document.problem(
+        "task.example_inputs",
+        "needs a decoder as model.path, because an encoder has no prompt; leave the examples out");
   if (generates && task.matches_names())
     return document.problem("task.matching",
                             "needs an encoder or \"none\" as model.path; leave it out");
@@ -241,6 +246,8 @@ Result<task::TaskConfig> read_task(const Document& document) {
     reader.complain("links",
                     fmt::format("needs a task with at most {} kinds", task::most_linked_kinds));
   if (type.has_key("labels")) check_task_labels(reader, task);
+  if (const std::string fault = example_fault(task); !fault.empty())
+    reader.complain("example_inputs", fault);
   check_task_instruction(reader, task.instruction);
   if (reader.has("template")) check_task_template(reader, task.prompt_template);
   HIPPOCRYPT_TRY_VOID(reader.finish());

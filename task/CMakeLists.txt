@@ -1,5 +1,6 @@
 # Every party links this library, so it holds nothing that reads notes or tokens.
-hippocrypt_library(task_config VECTORIZED config/note_words.cpp config/word_selection.cpp COLD config
+hippocrypt_library(task_config VECTORIZED config/note_words.cpp config/word_selection.cpp
+  COLD config generation/example_texts.cpp
   LIBS base PRIVATE PkgConfig::RE2 PkgConfig::UTF8PROC)
 hippocrypt_library(task HOT codes heads/assertion_pooling.cpp heads/head_loss.cpp heads/link_pairs.cpp
   heads/case_head.cpp heads/head.cpp heads/word_head.cpp heads/mention_chain.cpp

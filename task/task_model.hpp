@@ -24,6 +24,10 @@ class TaskModel {
   virtual bool has_server() const = 0;
   /// Returns a view for sequences of up to `positions` tokens, which must not outlive the model.
   virtual model::Decoder decoder(std::size_t positions) = 0;
+  /// Does the same for the prompts of a task, whose examples the model may compute only once.
+  virtual model::Decoder task_decoder(const TaskConfig& /*asked*/, std::size_t positions) {
+    return decoder(positions);
+  }
   /// Returns the tokens that end a text or a message of a conversation.
   virtual TokenIds stop_tokens() const = 0;
   virtual Result<model::LossReport> losses(const model::Batch& batch) = 0;

@@ -77,13 +77,13 @@ Result<AloneComparison> evaluate_adapters(const federation::FederationConfig& co
   HIPPOCRYPT_TRY(const auto session, config.has_head() ? ModelSession::of_run(config, "", stop)
                                                        : ModelSession::open(base, stop));
   HIPPOCRYPT_TRY(const auto batches, heldout_batches(config, session->bundle(), read));
-  HIPPOCRYPT_TRY(const PooledLoss start, pooled_loss(*session, batches));
+  HIPPOCRYPT_TRY(const PooledLoss start, pooled_loss(*session, batches, config.task));
   const auto loss_with = [&](const std::filesystem::path& folder) -> Result<double> {
     if (stop) return alone_stopped();
     if (folder.empty()) return start.loss;
     HIPPOCRYPT_TRY(auto adapter, model::load_lora_adapter(folder, session->config()));
     session->use_adapter(std::move(adapter), config.task);
-    HIPPOCRYPT_TRY(const PooledLoss pooled, pooled_loss(*session, batches));
+    HIPPOCRYPT_TRY(const PooledLoss pooled, pooled_loss(*session, batches, config.task));
     return pooled.loss;
   };
   AloneComparison out;

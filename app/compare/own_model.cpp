@@ -73,6 +73,14 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
     own_task.insert("template", std::string{template_of(study.task)});
     own_task.insert("format", to_string(study.task.format));
   }
+  if (study.task.has_examples()) {
+    for (const auto& [key, texts] : {std::pair{"example_inputs", &study.task.example_inputs},
+                                     {"example_answers", &study.task.example_answers}}) {
+      toml::array list;
+      for (const std::string& text : *texts) list.push_back(text);
+      settings["task"].as_table()->insert(key, std::move(list));
+    }
+  }
   if (const toml::node* engine = shared.find("engine")) settings.insert("engine", *engine);
   if (written.site) {
     HIPPOCRYPT_TRY(const Document site, Document::parse(written.site->text, written.site->path,

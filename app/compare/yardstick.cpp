@@ -58,7 +58,9 @@ Result<std::vector<task::Sequences>> heldout_batches(const federation::Federatio
   return batches;
 }
 
-Result<PooledLoss> pooled_loss(ModelSession& session, const std::vector<task::Sequences>& batches) {
+Result<PooledLoss> pooled_loss(ModelSession& session, const std::vector<task::Sequences>& batches,
+                               const task::TaskConfig& asked) {
+  HIPPOCRYPT_TRY(const auto prefix, session.batch_prefix(asked));
   double sum = 0, tokens = 0;
   for (const task::Sequences& sequences : batches) {
     if (session.trained_head() != nullptr) {
@@ -68,6 +70,7 @@ Result<PooledLoss> pooled_loss(ModelSession& session, const std::vector<task::Se
       continue;
     }
     model::Batch batch;
+    batch.prefix = prefix;
     task::append_sequences(batch, sequences, 1);
     HIPPOCRYPT_TRY(const auto report, session.losses(batch));
     sum += report.weighted_nll;
@@ -165,7 +168,7 @@ Result<double> Yardstick::loss(ModelSession& session, const std::string& model) 
   if (batches.empty()) {
     HIPPOCRYPT_TRY(batches, heldout_batches(base_, session.bundle(), read_));
   }
-  HIPPOCRYPT_TRY(const PooledLoss pooled, pooled_loss(session, batches));
+  HIPPOCRYPT_TRY(const PooledLoss pooled, pooled_loss(session, batches, base_.task));
   return pooled.loss;
 }
 
@@ -173,7 +176,13 @@ Result<double> Yardstick::f1(const std::shared_ptr<ModelSession>& session,
                              const std::atomic<bool>& stop) const {
   // Arms may differ in their prompts, and each is asked as it was trained.
   const bool has_own_prompt = base_.task.writes_answers() && session->task().writes_answers();
-  const task::TaskConfig task = has_own_prompt ? session->task() : measured_task(base_.task);
+  task::TaskConfig task = has_own_prompt ? session->task() : measured_task(base_.task);
+  if (const task::TaskConfig& own = session->task();
+      own.type == task.type && own.labels == task.labels && own.multi_label == task.multi_label) {
+    task.example_inputs = own.example_inputs;
+    task.example_answers = own.example_answers;
+    if (own.has_examples()) task.answer = own.answer;
+  }
   ProgressListener quiet;
   HIPPOCRYPT_TRY(const auto measure, task_measure(session, task, scored_.notes, quiet, stop));
   return measure.value;

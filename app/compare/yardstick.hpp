@@ -27,7 +27,8 @@ struct PooledLoss {
 
 /// Evaluates all batches together with the session's adapter. Errors: those of
 /// Transformer::evaluate.
-Result<PooledLoss> pooled_loss(ModelSession& session, const std::vector<task::Sequences>& batches);
+Result<PooledLoss> pooled_loss(ModelSession& session, const std::vector<task::Sequences>& batches,
+                               const task::TaskConfig& asked);
 
 /// A hash of the notes that the hospitals have. Errors: those of read_notes.
 Result<Hash256> notes_identity(const federation::FederationConfig& config,

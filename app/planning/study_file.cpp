@@ -218,6 +218,10 @@ task::TaskConfig StudyAnswers::given_task(std::string_view type) const {
   complete_list(given.label_names, setting("task.label_names"));
   complete_list(given.fields, setting("task.fields"));
   complete_list(given.multi_label_fields, setting("task.multi_label_fields"));
+  for (const auto& [key, texts] : {std::pair{"task.example_inputs", &given.example_inputs},
+                                   {"task.example_answers", &given.example_answers}}) {
+    if (!setting(key).empty()) complete_list(*texts, setting(key));
+  }
   given.multi_label |= setting("task.multi_label") == "true";
   given.instruction = task::typed_template(given.instruction);
   if (!setting("task.instruction").empty()) given.instruction = setting("task.instruction");

@@ -37,6 +37,7 @@ struct StudyAnswers {
   std::vector<std::string> name_tables;  ///< files with the names of labels
   task::TaskConfig task;
   std::vector<std::string> term_lists, skipped_terms;  ///< as in ModelOptions
+  std::string example_file;
 
   /// Returns the text that the last of `settings` gives `key`; empty if none does.
   std::string setting(const std::string& key) const;

@@ -23,6 +23,7 @@
 #include "privacy/statement/wording.hpp"
 #include "settings/suggest.hpp"
 #include "task/config/name_list.hpp"
+#include "task/config/prompt_examples.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -185,6 +186,13 @@ void add_study_terms(Proposal& proposal) {
   }
   if (!config.task.instruction.empty())
     terms.push_back({term("Instruction:", without_controls(config.task.instruction))});
+  for (std::size_t i = 0; i < config.task.example_inputs.size(); ++i) {
+    const auto in_one_line = [](const std::string& text) {
+      return fmt::format("{}", fmt::join(task::example_lines(text), " / "));
+    };
+    terms.push_back({term("Example:", in_one_line(config.task.example_inputs[i])) +
+                     term("Its answer:", in_one_line(config.task.example_answers[i]))});
+  }
   if (const std::string names = name_count_words(config.task); !names.empty())
     terms.push_back({term("Labels:", fmt::format("They have {}, in task.names.", names))});
   federation::RunNotes notes{config};

@@ -15,6 +15,7 @@
 #include "base/utf8.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/init_answers.hpp"
+#include "cli/commands/init_examples.hpp"
 #include "cli/commands/init_found.hpp"
 #include "cli/commands/init_hospital.hpp"
 #include "cli/commands/init_notes.hpp"
@@ -197,6 +198,7 @@ Status init(InitFlags flags) {
     given.multi_label_fields = of_start.multi_label_fields;
   }
   flags.fields.asked = {given.labels, given.fields, flags.setting("task.case"), given.multi_label};
+  const bool is_interview = flags.model.empty();
   const bool notes_decide =
       can_do_without_encoder(flags) && !flags.notes.empty() && flags.term_lists.empty();
   if (!notes_decide) HIPPOCRYPT_TRY_VOID(settle_model(flags, !of_start.uses_encoder));
@@ -221,10 +223,11 @@ Status init(InitFlags flags) {
   if (flags.is_internal && flags.patients.empty() && !flags.oracle.starts_with("encrypted"))
     flags.patients = std::to_string(survey.most_patients);
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(flags));
+  HIPPOCRYPT_TRY_VOID(settle_examples(flags, hospitals, is_interview));
   const bool sends_once = flags.oracle == "encrypted" && choose_last_layers(flags);
   auto config = write_study(flags, hospitals, names);
   if (!config && flags.task.is_declared() && given == task::TaskConfig{} &&
-      flags.task.fields.empty() && !model::is_encoder(flags.model)) {
+      flags.task.fields.empty() && !flags.task.has_examples() && !model::is_encoder(flags.model)) {
     proposal.remark = "The file declares no task, because its other settings do not allow " +
                       std::string{flags.task.type} + ": " + config.error().detail;
     flags.task = {};

@@ -97,6 +97,11 @@ void add_task_answer_flags(CLI::App& command, StudyAnswers& flags, std::string& 
                   "Sentence that tells a decoder what answer to write, which becomes public")
       ->type_name("TEXT");
   command
+      .add_option("--examples", flags.example_file,
+                  "Table with a few invented inputs and answers for a decoder's prompt, which "
+                  "become public")
+      ->type_name("FILE");
+  command
       .add_option("--template", flags.task.prompt_template,
                   "Prompt, in which {text} stands for the document")
       ->type_name("PROMPT");
@@ -137,9 +142,9 @@ bool can_do_without_encoder(const StudyAnswers& flags) {
   return given("training.effort", flags.effort) == "quick" &&
          given("training.recipe", "4") == "4" && given("task.matching", "1") == "1" &&
          given("adapter.start", flags.start).empty() && !backend.starts_with("encrypted") &&
-         !is_decoder && std::ranges::none_of(flags.settings, [](const std::string& one) {
-           return one.starts_with("head.");
-         });
+         !is_decoder && flags.example_file.empty() &&
+         std::ranges::none_of(flags.settings,
+                              [](const std::string& one) { return one.starts_with("head."); });
 }
 
 Status settle_model(StudyAnswers& flags, bool needs_none) {

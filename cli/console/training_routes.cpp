@@ -124,9 +124,10 @@ Result<std::vector<std::string>> init_flags_of(const Json& body, const AllowedPa
   std::vector<std::string> flags;
   HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "model"), AllowedPaths::Purpose::model));
   HIPPOCRYPT_TRY_VOID(add_reading_flags(flags, body, paths));
-  HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "names"), AllowedPaths::Purpose::notes));
+  for (const char* key : {"names", "examples"})
+    HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, key), AllowedPaths::Purpose::notes));
   for (const char* key : {"model", "names", "epsilon", "patients", "effort", "rounds", "oracle",
-                          "task", "instruction"}) {
+                          "task", "instruction", "examples"}) {
     add_flag(flags, "--" + std::string{key}, text_in(body, key));
   }
   for (const std::string& path : texts_in(body, "notes")) {

@@ -14,6 +14,7 @@
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/init_answers.hpp"
+#include "cli/commands/init_examples.hpp"
 #include "cli/commands/init_terms.hpp"
 #include "cli/study/study_commands.hpp"
 #include "cli/support/notices.hpp"
@@ -82,6 +83,7 @@ Status ask_for_study(NewStudy& study, const std::string& task_type) {
   HIPPOCRYPT_TRY_VOID(
       ask_if_open(study.aggregator, "--aggregator",
                   "Address at which the hospitals reach the aggregator: HOST or HOST:PORT"));
+  const bool is_interview = study.model.empty();
   const bool has_labels = !study.given_task(task_type).labels.empty();
   HIPPOCRYPT_TRY_VOID(
       settle_model(study, has_labels && study.server.empty() && can_do_without_encoder(study)));
@@ -89,6 +91,7 @@ Status ask_for_study(NewStudy& study, const std::string& task_type) {
   HIPPOCRYPT_TRY_VOID(read_label_names(study));
   HIPPOCRYPT_TRY_VOID(check_model_for_task(study.model, study.task));
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(study));
+  HIPPOCRYPT_TRY_VOID(settle_examples(study, {}, is_interview));
   if (study.server.empty() || study.oracle.starts_with("plain")) return {};
   const bool is_encoder = model::is_encoder(study.model);
   const bool pads = (is_encoder || choose_last_layers(study)) &&

@@ -13,6 +13,7 @@
 #include "task/config/label_fields.hpp"
 #include "task/config/links.hpp"
 #include "task/config/name_list.hpp"
+#include "task/config/prompt_examples.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -21,7 +22,7 @@ using AdapterRecordJson = nlohmann::ordered_json;
 
 constexpr JsonFormat adapter_record_format{
     1,     32U << 20, 8, ": this record of the task and the base model is damaged; copy it again",
-    false, 5};
+    false, 6};
 constexpr std::uint64_t most_recorded_window = 1'000'000;
 
 /// Spells the template out, so that a later default cannot change what this adapter is asked.
@@ -48,6 +49,9 @@ AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
                   {"format", to_string(task.format)},
                   {"max_answer_tokens", task.max_answer_tokens}});
   }
+  if (task.has_examples())
+    value.update(
+        {{"example_inputs", task.example_inputs}, {"example_answers", task.example_answers}});
   if (task.matches_names()) {
     value.update({{"matching", task.matching},
                   {"selected_words", task.selected_words},
@@ -98,6 +102,9 @@ task::TaskConfig recorded_task_in(const nlohmann::json& value) {
   require_json(field_fault(task).empty());
   if (value.contains("matching")) read_recorded_names(value, task);
   if (task.writes_answers()) read_recorded_prompt(value, task);
+  task.example_inputs = value.value("example_inputs", task.example_inputs);
+  task.example_answers = value.value("example_answers", task.example_answers);
+  require_json(example_fault(task).empty());
   const auto prompt = value.at("template").get<std::string>();
   if (prompt != task::template_of(task)) task.prompt_template = prompt;
   const auto answer = value.value("answer", std::string{to_string(task.answer)});
@@ -146,6 +153,7 @@ AdapterRecord adapter_record_in(const nlohmann::json& value) {
 
 /// Earlier releases still read every record that has nothing new.
 std::uint64_t record_version(const task::TaskConfig& task) {
+  if (task.has_examples()) return 6;
   if (task.writes_answers()) return 5;
   if (task.matches_names() || !task.terms->empty()) return 4;
   if (!task.fields.empty() || task.labels.size() > task::most_task_values ||

@@ -146,6 +146,7 @@ Status LocalSite::set_up_trainer(LocalPlan plan, model::LinearOracle& backend) {
   const bool is_padded = options_.fill_passes && config().encryption.uses_server();
   model_.emplace(LocalModel{config(), model_config_, engine_->params(), backend, transformer,
                             std::move(plan.adapter), options_.threads, is_padded, cache_folder()});
+  model_->frozen_prefix.tokens = std::move(plan.data.prefix);
   if (config().has_head()) {
     model_->phases.taught_rows = task::taught_outputs(
         config().task, config().hospitals[options_.index].note_fields.annotated);

@@ -122,9 +122,16 @@ Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher)
   }
   const std::size_t block = skipped_blocks(config(), model_config_);
   if (block == 0) return {};
-  const Hash256 origin = state_origin(oracle, model_config_, *weights_, block);
-  HiddenStates::Source source{
-      states_file(cache_folder(), *this, origin), origin, block, model_config_->hidden, {}};
+  model::PromptPrefix& prefix = model_->frozen_prefix;
+  Hash256 origin = state_origin(oracle, model_config_, *weights_, block);
+  if (!prefix.tokens.empty())
+    origin = Sha256{}.add_field(origin).add_field(raw_bytes(prefix.tokens)).finish();
+  HiddenStates::Source source{states_file(cache_folder(), *this, origin),
+                              origin,
+                              block,
+                              model_config_->hidden,
+                              {},
+                              prefix.tokens.size()};
   for (const DataUnit& unit : trainer_->units()) {
     for (const TokenSequence& sequence : unit.sequences) source.sequences.push_back(&sequence);
   }
@@ -137,6 +144,9 @@ Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher)
                                    states ? "found" : "computing", block, source.file.string())));
   if (!states) states = compute_states(source, oracle, watcher);
   if (!states) return states.error();
+  HIPPOCRYPT_TRY(prefix.stream, states->prefix());
+  prefix.layers.assign(block, {});
+  model_->prefix.reset();
   states_ = std::move(*states);
   model_->inputs = std::bind_front(&HiddenStates::fill, &*states_);
   // Steps that no longer ask a server need no dummies.
@@ -161,6 +171,11 @@ Result<HiddenStates> LocalSite::compute_states(const HiddenStates::Source& sourc
       "name another folder with training.cache, or set training.hidden_states = \"recompute\"";
   HIPPOCRYPT_TRY_VOID(check_disk_for("the hidden states", tokens * source.width * sizeof(float),
                                      source.file.parent_path(), remedy));
+  if (model::PromptPrefix& prefix = model_->frozen_prefix; !prefix.tokens.empty()) {
+    HIPPOCRYPT_TRY(prefix,
+                   model_->transformer.extend_prefix({prefix.tokens}, nullptr, source.block));
+    work.prefix = prefix.stream;
+  }
   // A blind server's micro-batch can take minutes, so each of its products counts.
   const std::size_t remote = config().encryption.blocks_at_server(model_config_->blocks);
   const std::uint64_t layer_weights =

@@ -6,6 +6,7 @@
 
 #include "federation/client/backend/hidden_states.hpp"
 #include "federation/client/backend/scale_calibration.hpp"
+#include "federation/client/data/prefix_tokens.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/lot_packing.hpp"
@@ -124,6 +125,7 @@ struct Route {
   std::size_t first = 0, end = 0, tokens = 0;
   bool with_backward = false;
   bool is_calibration = false;  ///< it sends only its tokens: no full tiles, retries or head
+  bool is_prefix = false;       ///< it is sent like a calibration, but with retries
 };
 
 /// Tiles and, where they are streamed, hints.
@@ -178,7 +180,8 @@ class PassCounter {
                                                    shape.wire.download_bits);
     std::vector<std::size_t> tiles((route.tokens + width - 1) / width, width);
     if (route.is_calibration) tiles.back() -= tiles.size() * width - route.tokens;
-    const bool retries = encryption_.checks_scale() && !route.is_calibration && !site.is_head();
+    const bool retries =
+        encryption_.checks_scale() && (!route.is_calibration || route.is_prefix) && !site.is_head();
     if (retries) {
       const std::size_t tokens = protocol::retry_tokens(route.tokens);
       tiles.insert(tiles.end(), (tokens + width - 1) / width, std::min(tokens, width));
@@ -269,6 +272,14 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
   out.step_hints = pass.hints * room.passes;
   out.step_frames = pass.frames * room.passes;
   out.evaluation = look.both();
+  HIPPOCRYPT_TRY(const std::size_t prefix, prefix_tokens_of(config));
+  if (prefix == 0) return out;
+  out.preparation += counter.count({0, skipped, prefix, false, true, true}).both();
+  const Pass examples = counter.count({skipped, blocks, prefix, false, true, true});
+  out.step += examples.both();
+  out.step_hints += examples.hints;
+  out.step_frames += examples.frames;
+  out.evaluation += examples.both();
   return out;
 }
 

@@ -63,11 +63,15 @@ class ModelSession final : public task::TaskModel {
   void use_adapter(model::LoraAdapter adapter, task::TaskConfig task) {
     adapter_ = std::move(adapter);
     task_ = std::move(task);
+    prefix_.reset();
   }
 
   /// The views below must not outlive the session.
   model::Transformer transformer();
   model::Decoder decoder(std::size_t positions) override;
+  model::Decoder task_decoder(const task::TaskConfig& asked, std::size_t positions) override;
+  /// Returns the prefix for batches of a task's training sequences, or null if it has no examples.
+  Result<std::shared_ptr<const model::PromptPrefix>> batch_prefix(const task::TaskConfig& asked);
   Result<model::LossReport> losses(const model::Batch& batch) override {
     return transformer().evaluate(batch, adapter());
   }
@@ -115,6 +119,7 @@ class ModelSession final : public task::TaskModel {
   model::TransformerOptions options_;
   std::optional<model::LoraAdapter> adapter_;
   task::TaskConfig task_;
+  std::shared_ptr<model::PrefixCache> prefix_;  ///< of the task that was asked last
   ModelOptions source_;
   std::unique_ptr<OracleSession> oracle_;
   std::size_t two_trip_tokens_ = 0;

@@ -90,6 +90,8 @@ struct NoteTableWriter {
     if (task.writes_answers())
       text += fmt::format(" {} {} {}", to_string(task.format), task.max_answer_tokens,
                           task.instruction);
+    if (task.has_examples())
+      text += fmt::format(" {} {}", task.example_inputs, task.example_answers);
     if (options.min_uncertainty) text += fmt::format(" {}", *options.min_uncertainty);
     return text;
   }

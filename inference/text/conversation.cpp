@@ -48,7 +48,7 @@ Conversation::Conversation(ModelSession& session, task::TextCodec codec, model::
     : session_{session},
       codec_{std::move(codec)},
       cache_{std::move(cache)},
-      decoder_{session.decoder(cache_.capacity_tokens())},
+      decoder_{session.task_decoder(session.task(), cache_.capacity_tokens())},
       cache_limit_bytes_{cache_limit_bytes} {}
 
 Result<Conversation> Conversation::create(ModelSession& session, const Options& options) {

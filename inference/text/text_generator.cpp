@@ -133,7 +133,10 @@ Result<Generation> TextGenerator::continue_prompt(std::string_view prompt,
                                                   const GenerateOptions& options) {
   if (prompt.empty() && session_.bundle().tokenizer.parts().prefix.empty())
     return Error{Errc::invalid_config, "the prompt is empty"};
-  HIPPOCRYPT_TRY(const auto tokens, session_.encode(prompt));
+  const bool has_examples = session_.task().has_examples() && !options.raw_prompt;
+  HIPPOCRYPT_TRY(const auto tokens, has_examples
+                                        ? session_.codec(session_.task()).after_examples(prompt)
+                                        : session_.encode(prompt));
   return continue_tokens(tokens, options, false);
 }
 
@@ -146,7 +149,7 @@ Result<Generation> TextGenerator::continue_tokens(std::span<const std::uint32_t>
                                                   const GenerateOptions& options, bool is_answer) {
   HIPPOCRYPT_TRY(const auto engine, engine_options(options));
   HIPPOCRYPT_TRY(model::KvCache cache, prompt_cache(session_.config(), tokens.size(), options));
-  const model::Decoder decoder = session_.decoder(cache.capacity_tokens());
+  const model::Decoder decoder = session_.task_decoder(session_.task(), cache.capacity_tokens());
   GeneratedTextStream stream{session_.bundle().tokenizer, options, is_answer};
   const auto sink = [&](std::size_t sequence, std::uint32_t token) {
     return stream(sequence, token) && !(gives_up_ && gives_up_());

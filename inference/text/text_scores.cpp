@@ -89,7 +89,9 @@ Result<Score> score_answers(ModelSession& session, std::span<const notes::Note> 
                             ProgressListener& progress, const std::atomic<bool>& stop) {
   const task::TextCodec codec = session.codec(session.task());
   task::SequenceReport report;
-  const task::SequenceBuilder builder{codec, false, session.config()->max_context, report};
+  HIPPOCRYPT_TRY(const auto prefix, session.batch_prefix(codec.task));
+  const std::size_t room = session.config()->max_context - (prefix ? prefix->tokens.size() : 0);
+  const task::SequenceBuilder builder{codec, false, room, report};
   Score score;
   double sum = 0;
   for (const notes::Note& note : input) {
@@ -98,6 +100,7 @@ Result<Score> score_answers(ModelSession& session, std::span<const notes::Note> 
                    task::task_of(codec.task).sequences(note, builder));
     for (const task::TokenSequence& sequence : sequences) {
       model::Batch batch;
+      batch.prefix = prefix;
       task::append_sequences(batch, {sequence}, 1);
       HIPPOCRYPT_TRY(const auto losses, session.losses(batch));
       sum += losses.weighted_nll;

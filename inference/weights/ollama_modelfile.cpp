@@ -28,7 +28,14 @@ std::string go_template_text(std::string_view text) {
 Result<std::string> ollama_modelfile(const task::TextCodec& codec) {
   const task::TaskConfig& task = codec.task;
   const std::string input = "\xFF";  // No instruction or template has it, since they are UTF-8.
-  HIPPOCRYPT_TRY(const auto prompt, task::render_prompt(codec, {{"user", input}}));
+  HIPPOCRYPT_TRY(auto prompt, task::render_prompt(codec, {{"user", input}}));
+  if (task.has_examples() && task.format == task::PromptFormat::plain) {
+    HIPPOCRYPT_TRY(const task::TokenIds tokens, codec.plain_examples());
+    HIPPOCRYPT_TRY(const std::string examples,
+                   codec.tokenizer.decode(std::span{tokens}.subspan(codec.beginning().size()),
+                                          {.keep_special = true}));
+    prompt.text.insert(0, examples);
+  }
   const std::size_t at = prompt.text.find(input);
   std::string text = fmt::format(
       "FROM .\n"

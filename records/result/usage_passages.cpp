@@ -2,20 +2,14 @@
 
 #include <fmt/format.h>
 
-#include <nlohmann/json.hpp>
-
 #include "model/files/vision_family.hpp"
+#include "records/result/card_prompt.hpp"
 #include "task/config/answer_lengths.hpp"
 #include "task/config/task_type.hpp"
 #include "task/generation/answer_text.hpp"
 
 namespace hippocrypt::app {
 namespace {
-
-/// Shows spaces and line breaks, in a form that JSON and Python both read.
-std::string string_literal(std::string_view text) {
-  return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-}
 
 Passage label_answers(const task::TaskConfig& config) {
   Passage passage{"Answer"};
@@ -141,11 +135,6 @@ base = {0}.from_pretrained(BASE, dtype="float32")
 model = PeftModel.from_pretrained(base, ADAPTER)
 )";
 
-constexpr const char* card_prompt_lines = R"(ids = tokenizer.encode({})
-if not tokenizer.encode("") and "<|bos|>" in tokenizer.get_vocab():
-    ids.insert(0, base.generation_config.bos_token_id)  # for models that Hippocrypt has pretrained
-)";
-
 constexpr const char* card_generation_lines =
     R"(output = model.generate(torch.tensor([ids]), do_sample=False, max_new_tokens=128)
 answer = tokenizer.decode(output[0, len(ids):], skip_special_tokens=True))";
@@ -212,26 +201,12 @@ constexpr const char* card_writing_lines =
     do_sample=False, repetition_penalty=1.0, max_new_tokens={})
 answer = tokenizer.decode(output[0, len(ids):], skip_special_tokens=True).strip())";
 
-/// Returns the messages in a form that JSON and Python both read. `content` is the user's, as code.
-std::string messages_literal(const task::TaskConfig& task, const std::string& content) {
-  const std::string system =
-      fmt::format(R"({{"role": "system", "content": {}}}, )", string_literal(task.instruction));
-  return fmt::format(R"([{}{{"role": "user", "content": {}}}])",
-                     task.instruction.empty() ? "" : system, content);
-}
-
-std::string instruction_paragraph(const task::TaskConfig& task) {
-  return task.instruction.empty() ? "" : task.instruction + "\n\n";
-}
-
 std::string card_written_answer_lines(const task::TaskConfig& task) {
-  const std::string plain =
-      task.instruction.empty() ? "text" : string_literal(instruction_paragraph(task)) + " + text";
   return fmt::format(card_input_lines, task.window, task.window / 2,
                      string_literal(task::omission_mark), string_literal(template_of(task))) +
          (task.format == task::PromptFormat::chat
               ? fmt::format(card_chat_lines, messages_literal(task, "text"))
-              : fmt::format(card_prompt_lines, plain)) +
+              : plain_prompt_lines(task, "text")) +
          fmt::format(card_writing_lines, task.max_answer_tokens);
 }
 
@@ -244,9 +219,9 @@ Passage transformers_lines(const task::TaskConfig& config, const std::string& ba
           ? fmt::format("{}.replace({}, NOTE)", string_literal(template_of(config)),
                         string_literal(task::text_placeholder))
           : "NOTE";
-  const std::string asking =
-      config.writes_answers() ? card_written_answer_lines(config)
-                              : fmt::format(card_prompt_lines, prompt) + card_answer_lines(config);
+  const std::string asking = config.writes_answers()
+                                 ? card_written_answer_lines(config)
+                                 : plain_prompt_lines(config, prompt) + card_answer_lines(config);
   return {.heading = "With transformers",
           .paragraphs = {"NOTE is a text, and BASE must be in Hugging Face's format. If the run "
                          "used a GGUF file or a hospital's part of Gemma 3, first export the "
@@ -315,9 +290,9 @@ Passage answer_prompt_passage(const task::TaskConfig& task) {
                                  "and false, so it needs to be checked against its input.",
                                  is_chat ? "these messages, in the base model's chat template"
                                          : "this prompt, without a chat template",
-                                 task::text_placeholder, task.window)},
-      .code = is_chat ? messages_literal(task, string_literal(form))
-                      : instruction_paragraph(task) + form};
+                                 task::text_placeholder, task.window) +
+                     (is_chat ? "" : end_of_text_remark(task))},
+      .code = is_chat ? messages_literal(task, string_literal(form)) : plain_prompt_text(task)};
 }
 
 std::vector<Passage> usage_passages(const task::TaskConfig& task,
@@ -365,14 +340,14 @@ std::vector<Passage> usage_passages(const task::TaskConfig& task,
   passages.insert(passages.end(),
                   {transformers_lines(task, base_model), llama_cpp_lines(), ollama_lines()});
   if (!type.has_answers) return passages;
-  const std::string form{template_of(task)};
   passages.push_back(
       {.heading = "Prompt",
        .paragraphs = {fmt::format("Other software must use exactly this prompt, with its spaces "
                                   "and line breaks, and without a chat template. Replace {} with "
                                   "at most {} tokens of a note, and divide longer notes.",
-                                  task::text_placeholder, task.window)},
-       .code = form});
+                                  task::text_placeholder, task.window) +
+                      end_of_text_remark(task)},
+       .code = plain_prompt_text(task)});
   if (!task.labels.empty()) passages.push_back(label_answers(task));
   if (!task.kinds.empty()) passages.push_back(fact_answers(task));
   return passages;

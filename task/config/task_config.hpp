@@ -98,11 +98,14 @@ struct TaskConfig {
   std::string instruction = {};  ///< is the system message, or the first paragraph of plain text
   PromptFormat format = PromptFormat::chat;
   std::uint32_t max_answer_tokens = 0;  ///< limits the answers that are written, not those learned
+  /// A decoder sees these invented examples before every note (task/config/prompt_examples.hpp).
+  std::vector<std::string> example_inputs = {}, example_answers = {};
 
   /// Returns whether the head has name features, and so gives evidence for its answers.
   bool matches_names() const { return matching > 0; }
   /// Returns whether the task is to write an answer in free text.
   bool writes_answers() const { return type == "generation"; }
+  bool has_examples() const { return !example_inputs.empty(); }
   bool is_declared() const { return !type.empty(); }
   bool operator==(const TaskConfig&) const = default;
 };

@@ -61,7 +61,8 @@ const TaskType& extraction_type() {
           [](auto& task) { return "information extraction of " + word_list(task.kinds, "and"); },
       .counts = [](auto&) { return CountLayout{CountKind::facts}; },
       .default_template = "{text}\nFacts:",
-      .keys = {"kinds", "answer", "assertions", "tagging", "structure", "links", "terms"},
+      .keys = {"kinds", "answer", "assertions", "tagging", "structure", "links", "terms",
+               "example_inputs", "example_answers"},
       .list = {"kinds", &TaskConfig::kinds, "Kinds of facts to extract",
                R"(the kinds of facts, for example ["diagnosis", "drug"])"},
       // The bundled model misses facts in longer windows, and invents some in shorter ones.
@@ -88,7 +89,7 @@ const TaskType& classification_type() {
       .counts = label_layout,
       .default_template = "{text}\nLabel:",
       .keys = {"labels", "label_names", "multi_label", "fields", "multi_label_fields", "case",
-               "matching", "names", "selected_words"},
+               "matching", "names", "selected_words", "example_inputs", "example_answers"},
       .list = {"labels", &TaskConfig::labels, "Labels to learn",
                R"(the labels, for example ["benign", "malignant"])"},
       .lengths = {.window = 224},
@@ -132,7 +133,7 @@ const TaskType& generation_type() {
       .purpose = [](auto&) { return std::string{"to write an answer for each input"}; },
       .description = [](auto&) { return std::string{"text generation from an input"}; },
       .counts = [](auto&) { return CountLayout{CountKind::rouge}; },
-      .keys = {"instruction", "format", "max_answer_tokens"},
+      .keys = {"instruction", "format", "max_answer_tokens", "example_inputs", "example_answers"},
       .command = "generate",
       .no_answers =
           "no note has both an input and an answer; name their columns with --text and --answer, "

@@ -7,16 +7,14 @@
 #include "base/characters.hpp"
 #include "base/trim.hpp"
 #include "task/config/answer_lengths.hpp"
+#include "task/generation/answer_text.hpp"
+#include "task/generation/example_texts.hpp"
 
 namespace hippocrypt::task {
 namespace {
 
 /// Old turns are dropped rather than leaving each message fewer tokens than this.
 constexpr std::size_t least_message_tokens = 48;
-
-std::string plain_answer(const TaskConfig& task, const std::string& answer) {
-  return is_space(template_of(task).back()) ? answer : ' ' + answer;
-}
 
 std::string plain_prompt(const TaskConfig& task, const Messages& messages) {
   std::string text;
@@ -37,6 +35,26 @@ void add_instruction(const std::string& instruction, Messages& messages) {
   } else if (!messages.front().content.starts_with(instruction)) {
     messages.front().content.insert(0, instruction + "\n\n");
   }
+}
+
+/// Nothing of a note may stand before the examples, so its system message joins its first turn.
+void add_examples(const TaskConfig& task, Messages& messages) {
+  if (!messages.empty() && messages.front().role == "system") {
+    std::string_view own = messages.front().content;
+    if (own.starts_with(task.instruction)) own = after_spaces(own.substr(task.instruction.size()));
+    if (own.empty()) {
+      messages.erase(messages.begin());
+    } else if (messages.size() > 1 && messages[1].role == "user") {
+      messages[1].content.insert(0, std::string{own} + "\n\n");
+      messages.erase(messages.begin());
+    } else {
+      messages.front() = {"user", std::string{own}};
+    }
+  }
+  if (task.format == PromptFormat::plain) return;
+  const Messages examples = example_turns(task);
+  messages.insert(messages.begin(), examples.begin(), examples.end());
+  add_instruction(task.instruction, messages);
 }
 
 /// Holds a message with the place of each of its tokens.
@@ -113,7 +131,11 @@ Result<model::RenderedChat> render_prompt(const TextCodec& codec, Messages messa
     if (role == "user") content = prompt_of(task, bare_input(content, task));
     if (role == "assistant") content = std::string{without_outer_spaces(content)};
   }
-  add_instruction(task.instruction, messages);
+  if (task.has_examples()) {
+    add_examples(task, messages);
+  } else {
+    add_instruction(task.instruction, messages);
+  }
   if (task.format == PromptFormat::plain)
     return model::RenderedChat{plain_prompt(task, messages), {}};
   if (!codec.chat || !codec.chat->refusal.empty()) {
@@ -127,8 +149,25 @@ Result<model::RenderedChat> render_prompt(const TextCodec& codec, Messages messa
 Result<TokenIds> whole_prompt(const TextCodec& codec, Messages messages,
                               std::optional<bool> thinking) {
   HIPPOCRYPT_TRY(const auto prompt, render_prompt(codec, std::move(messages), thinking));
-  if (codec.task.format == PromptFormat::plain) return codec.start_with(prompt.text);
+  if (codec.task.format == PromptFormat::plain) return codec.after_examples(prompt.text);
   return encode_chat(codec.tokenizer, prompt);
+}
+
+Result<TokenIds> prompt_prefix(const TextCodec& codec) {
+  const TaskConfig& task = codec.task;
+  if (!task.has_examples() || !task.writes_answers() || task.format == PromptFormat::plain)
+    return codec.plain_examples();
+  HIPPOCRYPT_TRY(TokenIds common, whole_prompt(codec, {{"user", "a"}}));
+  // A chat template may move the system message, or refuse a conversation of one of these shapes.
+  for (const Messages& other :
+       {Messages{{"system", "1"}, {"user", "b"}}, Messages{{"assistant", "b"}, {"user", "b"}},
+        Messages{{"user", "b"}, {"assistant", "b"}, {"user", "b"}}}) {
+    if (const auto tokens = whole_prompt(codec, other))
+      common.erase(std::ranges::mismatch(common, *tokens).in1, common.end());
+  }
+  // The tokenizer may join the last two with the first characters of a note.
+  common.resize(common.size() - std::min<std::size_t>(common.size(), 2));
+  return common;
 }
 
 Result<FittedPrompt> fitted_prompt(const TextCodec& codec,
@@ -160,10 +199,11 @@ Result<FittedPrompt> prompt_before_answer(const TextCodec& codec,
       context - std::min<std::size_t>(codec.task.max_answer_tokens, context / 2);
   HIPPOCRYPT_TRY(FittedPrompt prompt, fitted_prompt(codec, messages, room));
   if (prompt.tokens.size() <= room) return prompt;
-  return Error{Errc::invalid_config,
-               fmt::format("the instruction, the template and the answer leave no room for an "
-                           "input in the model's context of {} tokens; shorten them",
-                           context)};
+  return Error{
+      Errc::invalid_config,
+      fmt::format("the instruction, the examples, the template and the answer leave no room for an "
+                  "input in the model's context of {} tokens; shorten them",
+                  context)};
 }
 
 Result<TokenIds> answer_tokens(const TextCodec& codec, const std::string& answer) {

@@ -11,15 +11,20 @@ namespace hippocrypt::task {
 /// Returns whether conversations can be written in a model's chat template.
 bool has_chat_format(std::string_view chat_template);
 
-/// Returns the text before the answer: the instruction, and the messages with the user's in the
-/// template. A model that can think is told not to, unless `thinking` says so. Errors: unsupported
-/// (the format is chat, and the model has none); those of render_chat.
+/// Returns the text before the answer: the instruction, the examples, and the messages with the
+/// user's in the template. A plain text leaves out TextCodec::plain_examples(). A model that can
+/// think is told not to, unless `thinking` says so. Errors: unsupported (the format is chat, and
+/// the model has none); those of render_chat.
 Result<model::RenderedChat> render_prompt(const TextCodec& codec, Messages messages,
                                           std::optional<bool> thinking = {});
 
 /// Returns the tokens of that text, however many they are. Errors: also the tokenizer's.
 Result<TokenIds> whole_prompt(const TextCodec& codec, Messages messages,
                               std::optional<bool> thinking = {});
+
+/// Returns the public tokens that begin every prompt of a task with examples, of any type, and
+/// nothing for other tasks. Training sequences leave them out. Errors: those of whole_prompt.
+Result<TokenIds> prompt_prefix(const TextCodec& codec);
 
 struct FittedPrompt {
   TokenIds tokens;  ///< exceed the limit only if hardly any input is left

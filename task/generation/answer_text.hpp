@@ -1,6 +1,7 @@
 #pragma once
 // The words of answers, which training teaches and inference expects.
 
+#include "base/text.hpp"
 #include "notes/facts.hpp"
 #include "task/config/task_config.hpp"
 
@@ -8,6 +9,11 @@ namespace hippocrypt::task {
 
 inline std::string print_answer(const std::vector<notes::Mention>& facts, AnswerFormat format) {
   return format == AnswerFormat::lines ? print_fact_lines(facts) : print_facts(facts);
+}
+
+/// Returns a written answer as it follows a plain prompt.
+inline std::string plain_answer(const TaskConfig& task, const std::string& answer) {
+  return is_space(template_of(task).back()) ? answer : ' ' + answer;
 }
 
 /// Returns what follows the prompt of a document with one label, before the end-of-text token.

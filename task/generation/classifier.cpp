@@ -30,7 +30,7 @@ class Classifier final : public Predictor {
       : config_{model.config()},
         codec_{model.codec(request.task)},
         scorer_{std::move(scorer)},
-        decoder_{model.decoder(config_->max_context)},
+        decoder_{model.task_decoder(request.task, config_->max_context)},
         batch_{request.batch},
         template_tokens_{template_tokens} {}
 

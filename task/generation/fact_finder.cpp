@@ -97,8 +97,8 @@ class FactFinder final : public Predictor {
         request_{request},
         codec_{session.codec(request.task)},
         kinds_{std::move(kinds)},
-        format_{session.task().answer},
-        decoder_{session.decoder(session.config()->max_context)},
+        format_{request.task.has_examples() ? request.task.answer : session.task().answer},
+        decoder_{session.task_decoder(request.task, session.config()->max_context)},
         tokens_{session.bundle().tokenizer, session.config()->vocab, session.stop_tokens()} {}
 
   Result<Predictions> predict(std::span<const Document> documents, ProgressListener& progress,
@@ -162,12 +162,17 @@ Status FactFinder::ask(std::vector<FactQuery>& queries, const std::atomic<bool>&
     asked.push_back(&query);
   }
   std::map<std::size_t, model::QuoteWriter> writers;  // of the prompts under way
+  HIPPOCRYPT_TRY(const TokenIds examples, codec_.plain_examples());
   const model::ManyPromptsOptions options{
       .generation = {.sampling = model::SamplingConfig::create({}).value()},
       .side_by_side = request_.batch,
       .share_beginning = !session_.has_server(),
       // Facts are not much longer than what they stand in.
-      .answer_tokens = [](std::size_t prompt) { return prompt + prompt / 4 + 64; },
+      .answer_tokens =
+          [shared = examples.size()](std::size_t prompt) {
+            const std::size_t own = prompt - std::min(prompt, shared);
+            return own + own / 4 + 64;
+          },
       .choose = [&](std::size_t i, std::span<const float> logits) -> Result<model::ChosenToken> {
         if (stop.load()) return Error{Errc::cancelled, "stopped before the last note"};
         model::QuoteWriter& writer =

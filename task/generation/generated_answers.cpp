@@ -22,13 +22,17 @@ constexpr std::size_t local_chunk_tokens = 256;
 Result<TokenSequence> answer_sequence(const Messages& asked, const std::string& text,
                                       const SequenceBuilder& builder) {
   const TextCodec& codec = builder.codec;
-  const std::size_t most = builder.max_tokens;
+  HIPPOCRYPT_TRY(const TokenIds prefix, prompt_prefix(codec));
+  const std::size_t most = prefix.size() + builder.max_tokens;
   HIPPOCRYPT_TRY(TokenIds answer, answer_tokens(codec, text));
   HIPPOCRYPT_TRY(const TokenIds frame, whole_prompt(codec, {{"user", ""}}));
-  const std::size_t room = std::max(most - std::min(most, answer.size()), frame.size() + most / 16);
+  const std::size_t room =
+      std::max(most - std::min(most, answer.size()), frame.size() + builder.max_tokens / 16);
   HIPPOCRYPT_TRY(FittedPrompt prompt, fitted_prompt(codec, asked, room));
   SequenceReport& report = builder.report;
-  if (prompt.tokens.empty() || prompt.tokens.size() >= most) {
+  const bool has_own_tokens =
+      prefix.empty() ? !prompt.tokens.empty() : model::continues_prefix(prompt.tokens, prefix);
+  if (!has_own_tokens || prompt.tokens.size() >= most) {
     ++report.unfit_windows;
     return TokenSequence{};
   }
@@ -39,6 +43,7 @@ Result<TokenSequence> answer_sequence(const Messages& asked, const std::string& 
     ++report.cut_answers;
     answer.resize(most - prompt.tokens.size());
   }
+  prompt.tokens.erase(prompt.tokens.begin(), prompt.tokens.begin() + std::ssize(prefix));
   TokenSequence sequence{prompt.tokens, std::vector<bool>(prompt.tokens.size())};
   sequence.tokens.insert(sequence.tokens.end(), answer.begin(), answer.end());
   sequence.learned.resize(sequence.size(), true);
@@ -64,7 +69,7 @@ class AnswerWriter final : public Predictor {
       : model_{model},
         codec_{model.codec(request.task)},
         batch_{request.batch},
-        decoder_{model.decoder(model.config()->max_context)} {}
+        decoder_{model.task_decoder(request.task, model.config()->max_context)} {}
 
   Result<Predictions> predict(std::span<const Document> documents, ProgressListener& progress,
                               const std::atomic<bool>& stop) override {
@@ -86,7 +91,9 @@ class AnswerWriter final : public Predictor {
     const auto take = [&](std::size_t i, const model::GeneratedSequence& written) {
       open[i]->answer = text_of(written.tokens);
       open[i]->is_cut_short = written.reason != model::FinishReason::stop;
-      progress.advance_tokens(1, prompts[i].size() + written.tokens.size());
+      progress.advance_tokens(1, prompts[i].size() -
+                                     std::min(prompts[i].size(), decoder_.prefix_tokens()) +
+                                     written.tokens.size());
       return true;
     };
     HIPPOCRYPT_TRY_VOID(

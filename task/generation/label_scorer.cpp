@@ -40,11 +40,12 @@ class LabelScorer::Sequences {
  public:
   Sequences(const model::Decoder& decoder, std::span<const TokenIds> prompts,
             std::vector<model::KvCache> caches, const std::atomic<bool>& stop)
-      : decoder_{decoder},
-        prompts_{prompts},
-        caches_{std::move(caches)},
-        unread_{prompts.begin(), prompts.end()},
-        stop_{stop} {}
+      : decoder_{decoder}, prompts_{prompts}, caches_{std::move(caches)}, stop_{stop} {
+    for (std::size_t i = 0; i < prompts.size(); ++i) {
+      const auto rest = std::span{prompts[i]}.subspan(caches_[i].tokens());
+      unread_.emplace_back(rest.begin(), rest.end());
+    }
+  }
 
   void append(std::size_t i, const TokenIds& tokens) {
     unread_[i].insert(unread_[i].end(), tokens.begin(), tokens.end());
@@ -163,6 +164,7 @@ Result<LabelScorer::Probabilities> LabelScorer::score(const model::Decoder& deco
   for (const TokenIds& prompt : prompts) {
     HIPPOCRYPT_TRY(auto cache, model::KvCache::create(*config_, prompt.size() + answer_tokens_,
                                                       std::uint64_t{4} << 30));
+    HIPPOCRYPT_TRY_VOID(decoder.skip_prefix(cache, prompt));
     caches.push_back(std::move(cache));
   }
   Sequences sequences{decoder, prompts, std::move(caches), stop};

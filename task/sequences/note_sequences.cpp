@@ -89,11 +89,13 @@ Result<Sequences> SequenceBuilder::windows(const notes::Note& note,
     return {};
   };
   HIPPOCRYPT_TRY_VOID(add_parts({0, document.size()}, codec.task.window));
+  HIPPOCRYPT_TRY(const TokenIds prefix, codec.plain_examples());
   Sequences sequences;
   while (!open.empty()) {
     const auto [window, limit] = open.back();
     open.pop_back();
     HIPPOCRYPT_TRY(TokenIds prompt, codec.prompt(text_at(document, window)));
+    prompt.erase(prompt.begin(), prompt.begin() + std::ssize(prefix));
     TokenSequence sequence = prompted_sequence(codec, std::move(prompt), is_learned);
     HIPPOCRYPT_TRY_VOID(answer(window, sequence));
     if (!sequence.learned.empty()) sequence.learned.front() = false;

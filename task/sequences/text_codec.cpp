@@ -1,6 +1,7 @@
 #include "task/sequences/text_codec.hpp"
 
 #include "notes/windows.hpp"
+#include "task/generation/example_texts.hpp"
 
 namespace hippocrypt::task {
 
@@ -24,8 +25,32 @@ Result<TokenIds> TextCodec::start_with(std::string_view text) const {
   return tokens;
 }
 
+Result<TokenIds> TextCodec::plain_examples() const {
+  if (!task.has_examples()) return TokenIds{};
+  if (!special.eos) {
+    return Error{Errc::unsupported,
+                 "the model has no end-of-text token to end each example with; leave the examples "
+                 "out, or choose another model"};
+  }
+  TokenIds tokens = beginning();
+  for (const std::string& text : example_texts(task)) {
+    HIPPOCRYPT_TRY(const TokenIds ids, encode(text));
+    tokens.insert(tokens.end(), ids.begin(), ids.end());
+    tokens.push_back(static_cast<model::TokenId>(*special.eos));
+  }
+  return tokens;
+}
+
+Result<TokenIds> TextCodec::after_examples(std::string_view text) const {
+  if (!task.has_examples()) return start_with(text);
+  HIPPOCRYPT_TRY(TokenIds tokens, plain_examples());
+  HIPPOCRYPT_TRY(const TokenIds ids, encode(text));
+  tokens.insert(tokens.end(), ids.begin(), ids.end());
+  return tokens;
+}
+
 Result<TokenIds> TextCodec::prompt(std::string_view window) const {
-  return start_with(prompt_of(task, notes::with_line_feeds(window)));
+  return after_examples(prompt_of(task, notes::with_line_feeds(window)));
 }
 
 Result<std::vector<notes::TextPlace>> TextCodec::windows(std::string_view document,

@@ -30,6 +30,11 @@ struct TextCodec {
   Result<TokenIds> encode(std::string_view text) const;
   /// Returns the beginning, followed by `text`.
   Result<TokenIds> start_with(std::string_view text) const;
+  /// Returns the beginning and the task's examples as plain text, each with an end-of-text token.
+  /// It is empty if the task has no examples.
+  Result<TokenIds> plain_examples() const;
+  /// Does what start_with() does, with those examples before the text.
+  Result<TokenIds> after_examples(std::string_view text) const;
   /// Returns all tokens before the answer for one window of a document.
   Result<TokenIds> prompt(std::string_view window) const;
   /// Cuts a document into windows of at most `limit` tokens.

@@ -102,6 +102,8 @@ class TasksTest(unittest.TestCase):
         browser.fill("instruction", INSTRUCTION)
         browser.click("Next")
         browser.see("million")
+        (self.files / "examples.csv").write_text("input,answer\nHe has asthma,salbutamol\n")
+        browser.fill("examples", str(self.files / "examples.csv"))
         browser.click("Next")
         for name, value in (("rounds", "1"), ("patients", "10"), ("epsilon", "8")):
             browser.fill(name, value)
@@ -111,6 +113,7 @@ class TasksTest(unittest.TestCase):
         browser.see("Before training")
         record = json.loads((self.console.folder / "runs/advice/adapter/adapter_record.json").read_text())
         self.assertEqual(record["task"]["instruction"], INSTRUCTION)
+        self.assertEqual(record["task"]["example_answers"], ["salbutamol"])
         browser.click("Use the model")
         browser.fill("note", "She has a rash")
         browser.click("Write the answer")

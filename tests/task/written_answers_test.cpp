@@ -8,6 +8,8 @@
 #include "task/answers/new_numbers.hpp"
 #include "task/answers/rouge.hpp"
 #include "task/generation/answer_prompt.hpp"
+#include "task/generation/answer_text.hpp"
+#include "task/generation/example_texts.hpp"
 #include "task/scoring/measure.hpp"
 #include "tests/support/paths.hpp"
 
@@ -176,6 +178,43 @@ TEST_F(WrittenAnswers, BeatingTheBaseModelAloneIsNoHelp) {
   };
   EXPECT_FALSE(helped(constant));
   EXPECT_TRUE(helped(right));
+}
+
+TEST_F(WrittenAnswers, ExamplesCountTowardsNoSequence) {
+  codec_.task.format = PromptFormat::chat;
+  codec_.task.example_inputs = {"She has a dry cough", "He has a fever"};
+  codec_.task.example_answers = {"codeine", "aspirin"};
+  notes::Note with_system{"p", "n", "", ""};
+  with_system.turns = {{notes::Role::system, "Ward 4"},
+                       {notes::Role::user, "rash"},
+                       {notes::Role::assistant, "cream"}};
+  for (const auto format :
+       {model::ChatFormat::chatml, model::ChatFormat::qwen3, model::ChatFormat::llama3_dated}) {
+    codec_.chat = model::ChatStyle{format};
+    for (const notes::Note& note : {pair("rash", "cream"), with_system}) {
+      TokenIds joined = prompt_prefix(codec_).value();
+      EXPECT_THAT(text_.tokenizer.decode(joined).value(), ::testing::HasSubstr("aspirin"));
+      const Sequences own =
+          task_of(codec_.task).sequences(note, {codec_, false, 128, report_}).value();
+      ASSERT_EQ(own.size(), 1U);
+      for (std::size_t t = 0; !own[0].learned[t]; ++t) joined.push_back(own[0].tokens[t]);
+      EXPECT_EQ(joined, whole_prompt(codec_, last_exchange(note, codec_.task).asked).value());
+    }
+  }
+}
+
+TEST(ExampleTexts, HaveFactsInTheFormThatIsTrained) {
+  TaskConfig task{.type = "extraction",
+                  .kinds = {"sign", "drug"},
+                  .example_inputs = {"A", "B"},
+                  .example_answers = {"sign: \"fièvre\"\r\ndrug: zinc\n\ndrug: iron: 5 mg", ""}};
+  const std::vector<notes::Mention> facts{
+      {"sign", "\"fièvre\""}, {"drug", "zinc"}, {"drug", "iron: 5 mg"}};
+  for (const AnswerFormat format : answer_formats) {
+    task.answer = format;
+    EXPECT_THAT(example_texts(task), ElementsAre("A\nFacts:" + print_answer(facts, format),
+                                                 "B\nFacts:" + print_answer({}, format)));
+  }
 }
 
 }  // namespace

@@ -20,7 +20,9 @@ for names in json.load(sys.stdin):
 LABELS = ("task.type=classification", 'task.labels=["0", "1", "2"]',
           'task.label_names=["dry cough", "dry rash", "fever"]',
           r'task.template="\"{x}\" {text}\nSign:"')
-TASKS = {"text": (), "one": LABELS, "several": (*LABELS, "task.multi_label=true")}
+EXAMPLES = ('task.example_inputs=["A rash.", "A \\"{fever}\\"."]', 'task.example_answers=["1", "2"]')
+TASKS = {"text": (), "one": LABELS, "several": (*LABELS, "task.multi_label=true", *EXAMPLES)}
+FORMS = {"chat": ("task.format=chat", *EXAMPLES), "plain": ("task.format=plain",)}
 
 
 class CardTest(TorchTest):
@@ -34,7 +36,7 @@ class CardTest(TorchTest):
         """Does the same for written answers. The note is longer than the window."""
         self.succeed("init", "--model=chat", "--notes=pairs.csv", "--text=complaint", "--answer=advice", "--internal",
                      "--instruction", INSTRUCTION, "--hospital=a", "--rounds=2", f"--output={form}.toml",
-                     *flags(f"task.format={form}", "task.window=7", "task.max_answer_tokens=8",
+                     *flags(*FORMS[form], "task.window=7", "task.max_answer_tokens=8",
                             "training.max_note_tokens=96"))
         self.succeed("train", f"{form}.toml")
         card = self.card_of(form, self.folder / "chat")
@@ -53,7 +55,7 @@ class CardTest(TorchTest):
         cases = [self.train(name) for name in TASKS]
         write_chat_model(MODEL, self.folder / "chat")
         write_pairs(self.folder / "pairs.csv")
-        cases += [self.train_answers(form) for form in ("chat", "plain")]
+        cases += [self.train_answers(form) for form in FORMS]
         page = (SOURCE / "docs/how-to/other-software.md").read_text()
         _, encoder, decoder = re.findall(r"^```python\n(.*?)^```", page, re.M | re.S)
         self.assertEqual(decoder, cases[0]["lines"])

@@ -6,6 +6,7 @@ import subprocess
 import unittest
 
 import warm_worker
+from pairs import write_pairs
 from parties import free_address
 from program import MODEL, SOURCE
 from with_torch import TORCH, TorchTest, flags
@@ -53,6 +54,17 @@ class CommandsTest(TorchTest):
             theirs = self.result("simulate", "study.toml", *exact, *TORCH, *engine)
             self.assertIn("gpu_unused", [notice["code"] for notice in theirs["notices"]])
             self.assertAlmostEqual(theirs["loss_after"], ours["loss_after"], delta=error * gain, msg=precision)
+
+    def test_training_after_examples(self) -> None:
+        write_pairs(self.folder / "pairs.csv")
+        (self.folder / "e.csv").write_text("input,answer\nHe has asthma,salbutamol\n")
+        self.succeed("init", "-o", "pairs.toml", "--model", MODEL, "--notes=pairs.csv", "--text=complaint",
+                     "--answer=advice", "--examples=e.csv", "--internal", "--hospital=a", "--rounds=1",
+                     "--backend=plain-fp32", *flags("run.steps_per_round=3", "task.max_answer_tokens=4",
+                                                    "privacy.sampling_rate=1"))
+        ours = self.result("train", "pairs.toml")
+        theirs = self.result("train", "pairs.toml", *TORCH, *flags("engine.gradient_checkpointing=true"))
+        self.assertAlmostEqual(theirs["loss_after"], ours["loss_after"], delta=1e-3)
 
     def test_one_patient_moves_a_step_by_at_most_the_clip_norm(self) -> None:
         self.succeed("train", "study.toml", *TORCH)

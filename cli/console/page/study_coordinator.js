@@ -6,6 +6,7 @@ import { modelAdvice, modelChoice } from "./model_choice.js";
 import { settingsForm } from "./settings.js";
 import { afterTicking, fileLink, fingerprint, heading, processView, step, studyFile } from "./study_parts.js";
 import { tasks } from "./tasks.js";
+import { promptExamples } from "./public_tables.js";
 import { instructionField } from "./written_answers.js";
 import { noiseChoice, privacyFields } from "./wizard_privacy.js";
 
@@ -42,7 +43,8 @@ export function creationForm(created) {
     field("Address of a blind server", server, "Leave it empty if the hospitals compute locally."),
     field("Tokens per hospital", textBox("head-tokens", { inputmode: "numeric", oninput: (event) => (settings["head.tokens"] = event.target.value.trim()) }),
       "For an encoder with a blind server: a public upper bound on a hospital's training tokens, about twice its words. The traffic is padded to it.")),
-  instruction, hint(modelAdvice), modelChoice(answers, (isUsable) => (create.disabled = !isUsable)), privacyFields(answers), noiseChoice(answers, () => {}),
+  instruction, hint(modelAdvice), modelChoice(answers, (isUsable) => (create.disabled = !isUsable)), promptExamples(answers),
+  privacyFields(answers), noiseChoice(answers, () => {}),
   settingsForm(settings, () => {}, ["privacy.noise", "head.tokens"]), failures, row(create));
 }
 

@@ -2,7 +2,7 @@
 
 import { hospitalQuestion } from "./accounts.js";
 import { button, choice, element, fill, hint, paragraph, part, problem, row } from "./elements.js";
-import { labelNames } from "./label_names.js";
+import { labelNames, promptExamples } from "./public_tables.js";
 import { modelAdvice, modelChoice } from "./model_choice.js";
 import { isInvented, NoteSource, practiceNotes, sourcePicker } from "./note_source.js";
 import { withRegistry } from "./registry.js";
@@ -86,11 +86,13 @@ function modelStep(answers, allow) {
   const writesText = ["text", "generation"].includes(answers.task || answers.recognised);
   const hasLabels = (answers.task || answers.recognised) === "classification";
   const hasFields = answers.hasFields && hasLabels;
+  const takesExamples = !hasFields && ["generation", "extraction", "classification"].includes(answers.task || answers.recognised);
+  if (!takesExamples) answers.examples = "";
   if (!hasLabels) Object.assign(answers, { names: "", model: answers.model === "none" ? "" : answers.model });
   if (!answers.model && (writesText || answers.notes.every(isInvented))) answers.model = "data/model";
   return [element("h2", {}, "Which base model?"), !writesText && paragraph(modelAdvice),
     paragraph("These are the suitable models in the Hugging Face cache, in Ollama and in the console's folders."), modelChoice(answers, allow, { writesText, hasFields, hasLabels }),
-    hasLabels && labelNames(answers)];
+    hasLabels && labelNames(answers), takesExamples && promptExamples(answers)];
 }
 
 const steps = [["Notes and task", notesStep, "To continue, add notes, name their hospital, and answer any question above. Extraction needs annotations or a list of terms."],

@@ -95,7 +95,10 @@ bool steps_ask_server(const FederationConfig& config, const model::ModelConfig& 
 }
 
 HiddenStates::HiddenStates(const Source& source, std::unique_ptr<SealedFile> file)
-    : file_{std::move(file)}, block_{source.block}, width_{source.width} {
+    : file_{std::move(file)},
+      block_{source.block},
+      width_{source.width},
+      prefix_tokens_{source.prefix_tokens} {
   HIPPOCRYPT_CHECK(!source.sequences.empty());
   for (const TokenSequence* sequence : source.sequences) {
     index_.emplace(sequence->identity, records_.size());
@@ -107,7 +110,7 @@ HiddenStates::HiddenStates(const Source& source, std::unique_ptr<SealedFile> fil
 Result<HiddenStates> HiddenStates::open(const Source& source) {
   HIPPOCRYPT_TRY(auto file, SealedFile::open(source.file, secret_of(source).reveal()));
   HiddenStates states{source, std::move(file)};
-  HIPPOCRYPT_TRY_VOID(states.file_->read(states.end_, {}));
+  HIPPOCRYPT_TRY_VOID(states.prefix());
   for (const Record& record : states.records_) {
     HIPPOCRYPT_TRY_VOID(states.read(record, Matrix{}.view()));
   }
@@ -128,9 +131,9 @@ Result<HiddenStates> HiddenStates::compute(const Source& source, const Work& wor
     HIPPOCRYPT_TRY(const auto waste, SealedFile::temporary(source.file.parent_path()));
     HIPPOCRYPT_TRY_VOID(append_states(states.view().columns(at, states.cols() - at), *waste));
   }
-  // Only this empty record completes the file. A server that breaks off earlier sees all passes
-  // again, and so does not learn where the notes ended.
-  HIPPOCRYPT_TRY_VOID(file->append({}));
+  // Only this record, which may be empty, completes the file. A server that breaks off earlier sees
+  // all passes again, and so does not learn where the notes ended.
+  HIPPOCRYPT_TRY_VOID(append_states(work.prefix, *file));
   return HiddenStates{source, std::move(file)};
 }
 
@@ -139,6 +142,12 @@ Status HiddenStates::read(const Record& record, MatrixView to) const {
   HIPPOCRYPT_TRY_VOID(file_->read(record.place, std::as_writable_bytes(states.values())));
   copy_states(states, to);
   return {};
+}
+
+Result<Matrix> HiddenStates::prefix() const {
+  Matrix states{width_, prefix_tokens_};
+  HIPPOCRYPT_TRY_VOID(file_->read(end_, std::as_writable_bytes(states.values())));
+  return states;
 }
 
 Status HiddenStates::fill(model::Batch& batch, const Sequences& sequences) {

@@ -35,12 +35,14 @@ class HiddenStates {
     Hash256 model{};                   ///< of everything besides the notes that decides the states
     std::size_t block = 0, width = 0;  ///< the states are this block's input
     Sequences sequences;               ///< at least one
+    std::size_t prefix_tokens = 0;     ///< of the examples that all sequences continue
   };
   struct Work {
     std::size_t pass_tokens = 0;
     std::size_t constant_passes = 0;  ///< 0: as many as the sequences need
     /// Returns the states (width, tokens) of these sequences side by side. Dummies may follow them.
     std::function<Result<Matrix>(const Sequences&)> pass;
+    Matrix prefix = {};  ///< has the states of those examples
   };
 
   /// Reads the whole file once, so that damage does not show later with one patient's lot. Errors:
@@ -52,6 +54,8 @@ class HiddenStates {
   /// Lets the batch start from the states. It begins with `sequences`, which must be among the
   /// source's. The dummies behind them get a fixed public state. Errors: io.
   Status fill(model::Batch& batch, const Sequences& sequences);
+  /// Returns the states of the examples (width, prefix_tokens). Errors: io.
+  Result<Matrix> prefix() const;
 
  private:
   struct Record {
@@ -62,7 +66,7 @@ class HiddenStates {
   Status read(const Record& record, MatrixView to) const;
 
   std::unique_ptr<SealedFile> file_;
-  std::size_t block_, width_;
+  std::size_t block_, width_, prefix_tokens_;
   std::vector<Record> records_;
   std::map<Hash256, std::size_t> index_;  ///< by the sequence's identity
   std::uint64_t end_ = SealedFile::first_record;

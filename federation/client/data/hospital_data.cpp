@@ -9,6 +9,7 @@
 #include "notes/reading/gathering/splits.hpp"
 #include "privacy/deidentify/driver.hpp"
 #include "task/config/head_outputs.hpp"
+#include "task/generation/answer_prompt.hpp"
 #include "task/heads/head_sequences.hpp"
 #include "task/heads/head_tasks.hpp"
 
@@ -249,6 +250,13 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
                                         std::size_t eval_capacity_tokens) {
   HIPPOCRYPT_TRY_VOID(check_privacy_unit(file.report, name, unit));
   HospitalData data;
+  HIPPOCRYPT_TRY(data.prefix, task::prompt_prefix(codec));
+  if (data.prefix.size() > max_context / 2) {
+    return Error{Errc::invalid_config,
+                 fmt::format("the task's examples have {} tokens, more than half of the model's "
+                             "context of {}; give fewer or shorter ones",
+                             data.prefix.size(), max_context)};
+  }
   data.fingerprint = notes::dataset_fingerprint(file.notes);
   data.report.reading = notes::describe(file.report);
   data.report.highlights = notes::describe_highlights(file.report);
@@ -258,9 +266,10 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
     HIPPOCRYPT_TRY_VOID(
         mask_identifiers(file.notes, unit, codec.task, data.report, codec.is_encoder));
   }
-  const task::SequenceBuilder cut{codec, training.loss == LossTokens::all,
-                                  std::min<std::size_t>(training.max_note_tokens, max_context),
-                                  data.report};
+  const task::SequenceBuilder cut{
+      codec, training.loss == LossTokens::all,
+      std::min<std::size_t>(training.max_note_tokens, max_context - data.prefix.size()),
+      data.report};
   const Positions train = positions_by_unit(file.notes, notes::Split::train, unit);
   const Positions heldout = notes::positions_by_patient(file.notes, notes::Split::heldout);
   HIPPOCRYPT_TRY(data.train,
@@ -285,6 +294,8 @@ Result<std::vector<DataUnit>> heldout_units(notes::NoteFile file, TextCodec code
   if (codec.deidentify) {
     HIPPOCRYPT_TRY_VOID(mask_identifiers(file.notes, unit, codec.task, report, codec.is_encoder));
   }
+  HIPPOCRYPT_TRY(const task::TokenIds prefix, task::prompt_prefix(codec));
+  max_context -= std::min(max_context, prefix.size());
   const task::SequenceBuilder cut{codec, training.loss == LossTokens::all,
                                   std::min<std::size_t>(training.max_note_tokens, max_context),
                                   report};

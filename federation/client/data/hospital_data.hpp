@@ -60,6 +60,8 @@ struct HospitalData {
     for (const DataUnit& unit : train) sum += std::min(unit.token_count(), unit.step_tokens);
     return sum;
   }
+  /// Every sequence continues these public tokens of the task's examples.
+  task::TokenIds prefix = {};
 };
 
 /// Tokenises and cuts the notes that errors call `name`, and frees each text as it becomes tokens.

@@ -56,6 +56,7 @@ class EngineDecoderSource final : public GradientSource {
   using GradientSource::GradientSource;
 
   Result<UnitLosses> add(const SampledBatch& batch, ClippedSum& sum) override {
+    HIPPOCRYPT_TRY_VOID(local().update_prefix());
     std::vector<PatientTokens> patients(batch.units.size());
     for (std::size_t i = 0; i < patients.size(); ++i) {
       const model::Batch own = local().pack(batch.units, {i}).packed;

@@ -5,6 +5,7 @@
 
 #include "base/flush_denormals.hpp"
 #include "federation/client/features/feature_encoder.hpp"
+#include "model/transformer/external_engine.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -76,13 +77,30 @@ std::optional<task::NameHead> LocalModel::name_head() const {
 }
 
 std::size_t LocalModel::longest_sequence() const {
-  return std::min<std::size_t>(config.training.max_note_tokens, shape->max_context);
+  return std::min<std::size_t>(config.training.max_note_tokens,
+                               shape->max_context - frozen_prefix.tokens.size());
+}
+
+Status LocalModel::update_prefix() {
+  if (frozen_prefix.tokens.empty()) return {};
+  std::vector<float> values = phases.whole().values(adapter);
+  // What a blind server sees must not depend on the values.
+  if (prefix && !asks_server && values == prefix_values) return {};
+  const FloatMode mode = flush_denormals();
+  HIPPOCRYPT_TRY(auto computed,
+                 transformer.extend_prefix(frozen_prefix, &adapter, adapter.blocks()));
+  prefix = std::make_shared<const model::PromptPrefix>(std::move(computed));
+  prefix_values = std::move(values);
+  if (auto* worker = dynamic_cast<model::DecodingEngine*>(backend.engine()))
+    worker->detach_prefix(prefix->tokens);
+  return {};
 }
 
 MicroBatch LocalModel::pack(std::span<const DataUnit> units,
                             const std::vector<std::size_t>& group) const {
   MicroBatch batch;
   batch.packed.head_takes_all = is_padded;
+  batch.packed.prefix = prefix;
   batch.units = group.size();
   for (const std::size_t unit : group) {
     const std::vector<TokenSequence>& sequences = units[unit].sequences;
@@ -112,6 +130,8 @@ Status LocalModel::replace_inputs(MicroBatch& batch) const {
 Result<Matrix> LocalModel::states_of(const HiddenStates::Sequences& sequences) {
   MicroBatch batch = one_by_one(sequences, 0);
   if (is_padded || sequences.empty()) add_dummies(batch);
+  if (!frozen_prefix.tokens.empty())
+    batch.packed.prefix = std::make_shared<const model::PromptPrefix>(frozen_prefix);
   const FloatMode mode = flush_denormals();
   return compute_whole<Matrix>(backend, [&] {
     backend.set_units(batch.lengths);
@@ -137,6 +157,8 @@ Result<LossSum> LocalModel::sum_losses(const std::vector<float>& values,
     if (const auto names = name_head()) names->add_logits(rows, logits.view());
     return sum_document_losses(*this, std::move(logits), sequences);
   }
+  HIPPOCRYPT_TRY_VOID(update_prefix());
+  batch.packed.prefix = prefix;
   const auto decode = [&] { return transformer.evaluate(batch.packed, &adapter); };
   HIPPOCRYPT_TRY(const auto report, compute_whole<model::LossReport>(backend, decode));
   LossSum sum;

@@ -58,6 +58,11 @@ struct LocalModel {
       config.has_head() ? task::make_head(config.task) : nullptr;
   Status engine_status = {};           ///< It has the error of an engine's last batch.
   std::uint64_t rejected_heldout = 0;  ///< It counts the losses that were not finite.
+  /// Holds the task's examples, with the layers below the kept hidden states if there are any.
+  model::PromptPrefix frozen_prefix = {};
+  /// Holds them with all layers, under the adapter `prefix_values`. It is null without examples.
+  std::shared_ptr<const model::PromptPrefix> prefix = {};
+  std::vector<float> prefix_values = {};
 
   void load(std::span<const float> values) { model::scatter(values, phases.trainable, adapter); }
   bool has_features_for(const model::LoraAdapter& other) const {
@@ -74,6 +79,9 @@ struct LocalModel {
 
   /// Returns the tokens of the longest sequence that the settings allow.
   std::size_t longest_sequence() const;
+  /// Computes `prefix` under the loaded adapter. It depends on no patient of the next batch.
+  /// Errors: the backend's.
+  Status update_prefix();
   /// Packs the units that `group` names, each with the weight of its mean loss, and pads them.
   MicroBatch pack(std::span<const DataUnit> units, const std::vector<std::size_t>& group) const;
   /// Fills a micro-batch up to the size that a blind server sees.

@@ -42,6 +42,7 @@ Status for_each_micro_batch(LocalModel& local, std::size_t count,
 }  // namespace
 
 Result<UnitLosses> MicroBatchSource::add(const SampledBatch& batch, ClippedSum& sum) {
+  HIPPOCRYPT_TRY_VOID(local().update_prefix());
   ClippedSum discarded{sum.layers(), sum.rule()};  // It is never read.
   const auto groups = group_units(local(), batch.units, false);
   UnitLosses losses(batch.units.size());
@@ -67,9 +68,12 @@ Result<Seconds> MicroBatchSource::time(const SampledBatch& dummies, ClippedSum& 
     HIPPOCRYPT_TRY_VOID(add_micro_batch(part, sum, sum));
     return {};
   };
+  HIPPOCRYPT_TRY_VOID(local().update_prefix());
   // The first micro-batch of a process also loads the weights.
   HIPPOCRYPT_TRY_VOID(for_each_micro_batch(local(), 1, [&](std::size_t) { return work({}); }));
   const auto began = std::chrono::steady_clock::now();
+  local().prefix.reset();  // A real step has new values, so it computes the prefix too.
+  HIPPOCRYPT_TRY_VOID(local().update_prefix());
   HIPPOCRYPT_TRY_VOID(
       for_each_micro_batch(local(), groups.size(), [&](std::size_t i) { return work(groups[i]); }));
   return Seconds{std::chrono::steady_clock::now() - began};

@@ -119,6 +119,14 @@ SettingRows settings_of(task::TaskConfig& config) {
        "`generation` only: the most tokens that the trained model writes. Longer answers are still "
        "learned whole",
        "a quarter of `max_note_tokens`, and at least 256 if the model's context allows"},
+      {"example_inputs", Values{&config.example_inputs}, Use::result_if_set,
+       "decoders only: the inputs of up to 16 invented, public [few-shot "
+       "examples](how-to/examples.md), which stand before every note",
+       "none"},
+      {"example_answers", Values{&config.example_answers}, Use::result_if_set,
+       "the answer of each example: a text, a line for each label, or a line `KIND: VALUE` for "
+       "each fact",
+       "none"},
       {"template", text(config.prompt_template), Use::result_if_set,
        "the prompt, in which `{text}` stands for a window of the document",
        R"(`"{text}"`, `"{text}\nAnswer:"`, `"{text}\nFacts:"` or `"{text}\nLabel:"`)"},

@@ -1,0 +1,71 @@
+#include "cli/commands/init_examples.hpp"
+
+#include <fmt/format.h>
+
+#include "app/planning/example_file.hpp"
+#include "cli/commands/init_answers.hpp"
+#include "cli/support/output.hpp"
+#include "cli/support/terminal_user.hpp"
+#include "model/files/open_weights.hpp"
+#include "task/config/task_type.hpp"
+
+namespace hippocrypt::cli {
+namespace {
+
+/// A model with a shorter context has little room for examples, and is too small to follow them.
+constexpr std::size_t least_context_for_examples = 1024;
+
+Status offer_examples(app::StudyAnswers& flags, bool may_ask) {
+  const auto shape = model::open_config(flags.model);
+  if (!shape || (*shape)->is_encoder() || (*shape)->max_context < least_context_for_examples ||
+      !type_of(flags.task).has_key("example_inputs") || task_of_start(flags).is_declared())
+    return {};
+  if (!may_ask || !has_terminal_user()) {
+    print_notice(Notice::info(
+        "no_examples",
+        "a few invented examples in the prompt show a decoder its task, and cost no epsilon; "
+        "give about three with --examples FILE, as a table with the columns input and answer"));
+    return {};
+  }
+  HIPPOCRYPT_TRY(
+      flags.example_file,
+      ask({"--examples",
+           "A few examples in the prompt show the model its task, and cost no epsilon.\n"
+           "They become public, so they must be invented.\n"
+           "Table with about three examples, in the columns input and answer (empty: none)"}));
+  return {};
+}
+
+}  // namespace
+
+Status settle_examples(app::StudyAnswers& flags, const std::vector<app::NotesSource>& own,
+                       bool may_ask) {
+  task::TaskConfig& task = flags.task;
+  if (flags.setting("task.example_inputs").empty() &&
+      flags.setting("task.example_answers").empty()) {
+    if (flags.example_file.empty()) HIPPOCRYPT_TRY_VOID(offer_examples(flags, may_ask));
+    if (flags.example_file.empty()) return {};
+    HIPPOCRYPT_TRY_VOID(app::read_example_file(
+        flags.example_file, own.empty() ? notes::ReadOptions{} : own.front().fields, task));
+  } else if (flags.example_file.empty()) {
+    const task::TaskConfig given = flags.given_task("");
+    task.example_inputs = given.example_inputs;
+    task.example_answers = given.example_answers;
+  } else {
+    return Error{Errc::invalid_config,
+                 "both --examples and --set give examples; leave one of them out"};
+  }
+  HIPPOCRYPT_TRY_VOID(app::check_own_examples(task, own));
+  if (!task.has_examples()) return {};
+  const std::size_t count = task.example_inputs.size();
+  print_notice(Notice::info(
+      "examples",
+      fmt::format("the prompt has {} example{}, which every party and the adapter get{}", count,
+                  count == 1 ? "" : "s",
+                  own.empty() ? "; there are no notes here to compare with, so make sure that "
+                                "nothing in them comes from a patient"
+                              : "")));
+  return {};
+}
+
+}  // namespace hippocrypt::cli

@@ -1,0 +1,20 @@
+// Takes the optional tables that become a public part of a task.
+
+import { element, field, fields, fill, hint, problem, textBox } from "./elements.js";
+import { upload } from "./server.js";
+
+/** Sets `answers[key]` to the path of a file that is uploaded or named. */
+function tableChoice(answers, key, title, purpose) {
+  const failures = element("div");
+  const path = textBox(key, { value: answers[key] ?? "", placeholder: `/data/${key}.csv`, oninput: () => (answers[key] = path.value.trim()) });
+  const send = ({ target }) => target.files[0] && upload(target.files[0]).then((stored) => (answers[key] = path.value = stored), (error) => fill(failures, problem(error)));
+  return element("fieldset", {}, element("legend", {}, title), hint(purpose),
+    fields(field(`Upload the ${key}`, element("input", { type: "file", name: `${key}-upload`, onchange: send })), field("or name their file", path)), failures);
+}
+
+export const labelNames = (answers) => tableChoice(answers, "names", "Names of the labels (optional)",
+  "Labels are learned better if the model knows what notes call them. Give a table with the columns field, value and name, or a terminology. The names become public.");
+
+export const promptExamples = (answers) => tableChoice(answers, "examples", "Examples for a decoder (optional)",
+  "About three examples in the prompt show a decoder its task, and cost no epsilon. Give a table with the columns input and answer, "
+  + "in which a fact is a line such as \"drug: aspirin\". The examples become public, so they must be invented.");
