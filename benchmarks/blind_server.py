@@ -55,10 +55,11 @@ def layers(program: Program, arguments: argparse.Namespace) -> None:
     model, heldout = arguments.model or SMALL, read_notes(arguments.file, "heldout")
     notes = deal(read_notes(arguments.file, "train") + heldout[:30], program.folder)
     test = write_notes(program.folder / "test.jsonl", heldout[::arguments.every])
+    examples = ["--examples", arguments.examples.resolve()] if arguments.examples else []
     for name, settings in (("last", ()), ("all", ("--set", "adapter.blocks=all"))):
         config = program.folder / f"{name}.toml"
         program.run("init", "--output", config, "--model", model, "--epsilon", 8, "--patients", 1000, "--practice",
-                    "--effort", "quick", "--backend", "encrypted", *settings, "--notes", *notes)
+                    "--effort", "quick", "--backend", "encrypted", *settings, *examples, "--notes", *notes)
         run = program.train("simulate", config, "--backend", "plain-int8")
         scores = program.run("eval", "extraction", "--model", model, "--data", test,
                              "--adapter", run.folder / "adapter", "--json").result()
@@ -74,6 +75,7 @@ def main() -> None:
     parser.add_argument("file", nargs="?", type=Path, help="a text for perplexity, or a corpus in JSON Lines")
     parser.add_argument("--model")
     parser.add_argument("--sentences", type=int, default=5, help="in the step of `gradient`")
+    parser.add_argument("--examples", type=Path, help="table of few-shot examples for `layers`")
     parser.add_argument("--every", type=int, default=1, help="score only every so many held-out sentences")
     parser.add_argument("--build", type=Path, default=ROOT / "build/release", help="folder with the programs")
     parser.add_argument("--keep", type=Path, help="new folder that keeps all files")

@@ -14,7 +14,7 @@ from local_runs import ROOT, Program
 
 MODEL = "HuggingFaceTB/SmolLM2-135M-Instruct"
 STUDY = ("--model", MODEL, "--epsilon=8", "--effort=quick")
-LAST_LAYERS = ("--backend=plain-int8", "--set=adapter.blocks=last:7", "--set=training.hidden_states=keep")
+LAST_LAYERS = ("--set=adapter.blocks=last:7", "--set=training.hidden_states=keep")
 MEQSUM = ("--text=message", "--answer=summary")
 QUESTION = "--instruction=Summarize the patient's message as one short question."
 HOSPITALS = ("anna", "river", "north")
@@ -34,30 +34,30 @@ def write_rows(file: Path, rows: list[dict[str, str]]) -> Path:
 
 
 def train(program: Program, name: str, *flags: object) -> None:
-    program.run("init", f"--output={name}.toml", "--practice", *STUDY, *LAST_LAYERS, *flags)
+    program.run("init", f"--output={name}.toml", "--practice", *STUDY, "--backend=plain-int8", *flags)
     done = program.run("train", f"{name}.toml")
     print(f"{done.output}training with its verdict: {done}", flush=True)
 
 
-def meqsum(program: Program, corpora: Path) -> None:
+def meqsum(program: Program, corpora: Path, *flags: str) -> None:
     notes = corpora / "meqsum/questions.csv"
-    train(program, "meqsum", "--notes", notes, *MEQSUM, "--heldout=dev", "--patients=700", QUESTION)
+    train(program, "meqsum", "--notes", notes, *MEQSUM, "--heldout=dev", "--patients=700", QUESTION, *flags)
     print(program.run("eval", "generation", "--run=meqsum", "--data", notes, "--heldout=test").output)
 
 
-def mts_dialog(program: Program, corpora: Path) -> None:
+def mts_dialog(program: Program, corpora: Path, *flags: str) -> None:
     train(program, "mts", "--notes", corpora / "mts-dialog/MTS-Dialog-TrainingSet.csv", "--patient=ID",
-          "--text=dialogue", "--answer=section_text", "--patients=1100",
+          "--text=dialogue", "--answer=section_text", "--patients=1100", *flags,
           "--instruction=Write the section of the clinical note that summarizes this conversation.")
     print(program.run("eval", "generation", "--run=mts", "--patient=ID",
                       "--data", corpora / "mts-dialog/MTS-Dialog-ValidationSet.csv").output)
 
 
-def make_study(program: Program, corpora: Path) -> None:
+def make_study(program: Program, corpora: Path, *flags: str) -> None:
     """Gives each hospital 60 training patients, and 8 of the development part."""
     program.run("study", "create", "questions", "--folder=centre", "--hospital", *HOSPITALS, *STUDY, QUESTION,
                 f"--aggregator=localhost:{free_port()}", f"--server=localhost:{free_port()}", "--backend=encrypted",
-                "--patients=60", "--set=training.max_hospital_tokens=9000", "--set=task.max_answer_tokens=32")
+                "--patients=60", "--set=training.max_hospital_tokens=9000", "--set=task.max_answer_tokens=32", *flags)
     accept = ("study", "accept", "centre/questions.invitation", "--yes")
     for at, name in enumerate(HOSPITALS):
         rows = meqsum_rows(corpora, "train")[at:180:3] + meqsum_rows(corpora, "development")[at:24:3]
@@ -69,8 +69,8 @@ def make_study(program: Program, corpora: Path) -> None:
         program.run("study", "accept", f"centre/{name}.answer", "--folder", name)
 
 
-def mission(program: Program, corpora: Path) -> None:
-    make_study(program, corpora)
+def mission(program: Program, corpora: Path, *flags: str) -> None:
+    make_study(program, corpora, *flags)
     with contextlib.ExitStack() as stack:
         def start(name: str, *words: object) -> subprocess.Popen[bytes]:
             process = subprocess.Popen(
@@ -116,7 +116,10 @@ def main() -> None:
     parser.add_argument("work", type=Path, help="folder for the runs")
     parser.add_argument("--program", type=Path, default=ROOT / "build/release/cli/hippocrypt")
     parser.add_argument("--repeats", type=int, default=3, help="timed runs of each peer")
+    parser.add_argument("--examples", type=Path, help="table of few-shot examples")
+    parser.add_argument("--all-layers", action="store_true", help="for meqsum and mts-dialog, instead of the last 7")
     flags = parser.parse_args()
+    examples = [f"--examples={flags.examples.resolve()}"] if flags.examples else []
     program, corpora = Program(flags.program.resolve(), flags.work.resolve()), flags.corpora.resolve()
     program.folder.mkdir(parents=True, exist_ok=True)
     os.chdir(program.folder)
@@ -124,7 +127,8 @@ def main() -> None:
     if flags.command == "peers":
         peers(program, corpora, flags.repeats)
     else:
-        commands[flags.command](program, corpora)
+        layers = () if flags.all_layers or flags.command == "mission" else LAST_LAYERS
+        commands[flags.command](program, corpora, *examples, *layers)
 
 
 if __name__ == "__main__":
