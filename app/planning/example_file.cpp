@@ -32,6 +32,11 @@ std::string example_answer_of(const notes::Note& note, const task::TaskConfig& t
   return fmt::format("{}", fmt::join(note.known().labels, "\n"));
 }
 
+bool has_word_run(const task::RougeWords& text, const task::RougeWords& run) {
+  return !run.empty() &&
+         std::search(text.begin(), text.end(), run.begin(), run.end()) != text.end();
+}
+
 /// Holds the words of one example, so that case, punctuation and line breaks do not hide a copy.
 class ExampleWords {
  public:
@@ -45,8 +50,7 @@ class ExampleWords {
 
   bool is_copied_from(const task::RougeWords& note) const {
     if (note == input_) return true;
-    if (input_.size() >= least_copied_input_words && !std::ranges::search(note, input_).empty())
-      return true;
+    if (input_.size() >= least_copied_input_words && has_word_run(note, input_)) return true;
     for (std::size_t at = 0; at + copied_words <= note.size(); ++at) {
       if (passages_.contains(std::span{note}.subspan(at, copied_words))) return true;
     }
@@ -54,8 +58,7 @@ class ExampleWords {
   }
 
   bool has(const task::RougeWords& words) const {
-    return !std::ranges::search(input_, words).empty() ||
-           !std::ranges::search(answer_, words).empty();
+    return has_word_run(input_, words) || has_word_run(answer_, words);
   }
 
  private:
