@@ -102,17 +102,14 @@ Status check_start_assertions(const Document& document, const task::TaskConfig& 
 }
 
 /// An internal run keeps a start whose head has learned its whole task.
-void keep_start_of_internal_run(FederationConfig& config) {
-  if (!config.privacy.is_internal || config.adapter.start.empty() || config.training.recipe == 0 ||
+void keep_start_of_internal_run(const task::TaskConfig& learned, FederationConfig& config) {
+  if (!config.privacy.is_internal || config.training.recipe == 0 ||
       !model::is_encoder(config.model.path.string()))
     return;
-  const auto record = federation::read_adapter_record(start_folder_of(config.adapter.start));
-  if (!record || !*record || (*record)->task.type != config.task.type ||
-      (*record)->task.matches_names())
-    return;
-  const std::vector<std::string> learned = task::task_values((*record)->task);
+  if (learned.type != config.task.type || learned.matches_names()) return;
+  const std::vector<std::string> known = task::task_values(learned);
   for (const std::string& value : task::task_values(config.task)) {
-    if (std::ranges::count(learned, value) == 0) return;
+    if (std::ranges::count(known, value) == 0) return;
   }
   config.privacy.keeps_start = true;
   config.derived.push_back(
@@ -124,14 +121,12 @@ void keep_start_of_internal_run(FederationConfig& config) {
 
 /// A head for labels keeps its kind, its selected words, and its names unless the file gives
 /// others.
-void continue_labels_of_start(const Document& document, FederationConfig& config) {
+void continue_labels_of_start(const Document& document, const task::TaskConfig& learned,
+                              FederationConfig& config) {
   task::TaskConfig& task = config.task;
-  if (config.adapter.start.empty() || task.labels.empty() ||
+  if (learned.labels.empty() || task.labels.empty() ||
       !model::is_encoder(config.model.path.string()))
     return;
-  const auto record = federation::read_adapter_record(start_folder_of(config.adapter.start));
-  if (!record || !*record || (*record)->task.labels.empty()) return;
-  const task::TaskConfig& learned = (*record)->task;
   if (!learned.matches_names() && config.training.recipe < 4) return;
   task.matching = learned.matching;
   config.derived.push_back(
@@ -144,12 +139,10 @@ void continue_labels_of_start(const Document& document, FederationConfig& config
 }
 
 /// Asks as the starting adapter was asked, unless the file says otherwise.
-void continue_prompt_of_start(const Document& document, FederationConfig& config) {
+void continue_prompt_of_start(const Document& document, const task::TaskConfig& learned,
+                              FederationConfig& config) {
   task::TaskConfig& task = config.task;
-  if (config.adapter.start.empty() || !task.writes_answers()) return;
-  const auto record = federation::read_adapter_record(start_folder_of(config.adapter.start));
-  if (!record || !*record || !(*record)->task.writes_answers()) return;
-  const task::TaskConfig& learned = (*record)->task;
+  if (!task.writes_answers() || !learned.writes_answers()) return;
   const auto keep = [&](const char* key, auto member, const std::string& text) {
     if (document.find(key) != nullptr || task.*member == learned.*member) return;
     task.*member = learned.*member;
@@ -162,14 +155,13 @@ void continue_prompt_of_start(const Document& document, FederationConfig& config
 }
 
 /// Keeps the starting adapter's examples, unless the file has its own or they do not fit its task.
-void continue_examples_of_start(const Document& document, FederationConfig& config) {
-  if (config.adapter.start.empty() || document.find("task.example_inputs") != nullptr) return;
-  const auto record = federation::read_adapter_record(start_folder_of(config.adapter.start));
-  if (!record || !*record || (*record)->task.type != config.task.type) return;
+void continue_examples_of_start(const Document& document, const task::TaskConfig& learned,
+                                FederationConfig& config) {
+  if (!learned.has_examples() || document.find("task.example_inputs") != nullptr) return;
   task::TaskConfig task = config.task;
-  task.example_inputs = (*record)->task.example_inputs;
-  task.example_answers = (*record)->task.example_answers;
-  if (!task.has_examples() || !example_fault(task).empty()) return;
+  task.example_inputs = learned.example_inputs;
+  task.example_answers = learned.example_answers;
+  if (learned.type != task.type || !example_fault(task).empty()) return;
   for (const auto& [key, texts] : {std::pair{"task.example_inputs", &task.example_inputs},
                                    {"task.example_answers", &task.example_answers}}) {
     const federation::settings::Field list{federation::settings::Values{texts}};
@@ -182,17 +174,18 @@ void continue_examples_of_start(const Document& document, FederationConfig& conf
 }  // namespace
 
 void continue_task_of_start(const Document& document, FederationConfig& config) {
-  keep_start_of_internal_run(config);
-  continue_labels_of_start(document, config);
-  continue_prompt_of_start(document, config);
-  continue_examples_of_start(document, config);
-  task::TaskConfig& task = config.task;
-  if (config.adapter.start.empty() || !type_of(task).has_key("tagging")) return;
+  if (config.adapter.start.empty()) return;
   // derive_from_start says what is wrong with the start.
   const auto record = federation::read_adapter_record(start_folder_of(config.adapter.start));
-  if (!record || !*record || !type_of((*record)->task).has_key("tagging")) return;
-  if (!model::is_encoder(config.model.path.string())) return;
+  if (!record || !*record) return;
   const task::TaskConfig& learned = (*record)->task;
+  keep_start_of_internal_run(learned, config);
+  continue_labels_of_start(document, learned, config);
+  continue_prompt_of_start(document, learned, config);
+  continue_examples_of_start(document, learned, config);
+  task::TaskConfig& task = config.task;
+  if (!type_of(task).has_key("tagging") || !type_of(learned).has_key("tagging")) return;
+  if (!model::is_encoder(config.model.path.string())) return;
   const bool is_third = config.training.recipe >= 3;
   if (document.find("task.tagging") == nullptr && (is_third || learned.tagging != task.tagging)) {
     task.tagging = learned.tagging;

@@ -35,6 +35,18 @@ std::optional<double> kept_value(const std::filesystem::path& file) {
   return is_whole && std::isfinite(value) ? std::optional{value} : std::nullopt;
 }
 
+/// Arms may differ in their prompts, and each is asked as it was trained.
+task::TaskConfig with_prompt_of(const task::TaskConfig& trained, task::TaskConfig task) {
+  if (task.writes_answers() && trained.writes_answers()) return trained;
+  if (trained.type != task.type || trained.labels != task.labels ||
+      trained.multi_label != task.multi_label)
+    return task;
+  task.example_inputs = trained.example_inputs;
+  task.example_answers = trained.example_answers;
+  if (trained.has_examples()) task.answer = trained.answer;
+  return task;
+}
+
 }  // namespace
 
 Result<std::vector<task::Sequences>> heldout_batches(const federation::FederationConfig& config,
@@ -164,25 +176,20 @@ Result<std::unique_ptr<ModelSession>> Yardstick::open(const ModelOptions& flags,
 }
 
 Result<double> Yardstick::loss(ModelSession& session, const std::string& model) {
-  auto& batches = heldout_[model];
+  federation::FederationConfig asked = base_;
+  asked.task = with_prompt_of(session.task(), base_.task);
+  std::vector<task::Sequences> with_own_prompt;
+  auto& batches = asked.task == base_.task ? heldout_[model] : with_own_prompt;
   if (batches.empty()) {
-    HIPPOCRYPT_TRY(batches, heldout_batches(base_, session.bundle(), read_));
+    HIPPOCRYPT_TRY(batches, heldout_batches(asked, session.bundle(), read_));
   }
-  HIPPOCRYPT_TRY(const PooledLoss pooled, pooled_loss(session, batches, base_.task));
+  HIPPOCRYPT_TRY(const PooledLoss pooled, pooled_loss(session, batches, asked.task));
   return pooled.loss;
 }
 
 Result<double> Yardstick::f1(const std::shared_ptr<ModelSession>& session,
                              const std::atomic<bool>& stop) const {
-  // Arms may differ in their prompts, and each is asked as it was trained.
-  const bool has_own_prompt = base_.task.writes_answers() && session->task().writes_answers();
-  task::TaskConfig task = has_own_prompt ? session->task() : measured_task(base_.task);
-  if (const task::TaskConfig& own = session->task();
-      own.type == task.type && own.labels == task.labels && own.multi_label == task.multi_label) {
-    task.example_inputs = own.example_inputs;
-    task.example_answers = own.example_answers;
-    if (own.has_examples()) task.answer = own.answer;
-  }
+  const task::TaskConfig task = with_prompt_of(session->task(), measured_task(base_.task));
   ProgressListener quiet;
   HIPPOCRYPT_TRY(const auto measure, task_measure(session, task, scored_.notes, quiet, stop));
   return measure.value;

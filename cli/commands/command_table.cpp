@@ -95,8 +95,9 @@ void accept_shipped(CLI::App& app) {
 
 /// Leaves the flags of `init` that a first run does not need to --help-all.
 void shorten_init_help(CLI::App& init) {
-  constexpr std::array first_run{"--output",   "--notes",    "--hospital", "--model", "--epsilon",
-                                 "--patients", "--practice", "--task",     "--help"};
+  constexpr std::array first_run{"--output",      "--notes",    "--hospital", "--model",
+                                 "--epsilon",     "--patients", "--practice", "--task",
+                                 "--instruction", "--examples", "--help"};
   for (CLI::Option* option : init.get_options()) {
     if (option->get_group().empty() || option->get_group() == note_flags_heading) continue;
     if (std::ranges::count(first_run, option->get_name()) == 0) option->group(more_flags_heading);

@@ -7,6 +7,8 @@
 #include "cli/support/output.hpp"
 #include "cli/support/terminal_user.hpp"
 #include "model/files/open_weights.hpp"
+#include "settings/suggest.hpp"
+#include "task/config/prompt_examples.hpp"
 #include "task/config/task_type.hpp"
 
 namespace hippocrypt::cli {
@@ -36,6 +38,19 @@ Status offer_examples(app::StudyAnswers& flags, bool may_ask) {
   return {};
 }
 
+void warn_of_kinds_without_example(const task::TaskConfig& task) {
+  std::vector<std::string> missing = task.kinds;
+  for (const std::string& answer : task.example_answers) {
+    for (const std::string& line : task::example_lines(answer))
+      std::erase(missing, line.substr(0, line.find(task::example_fact_separator)));
+  }
+  if (missing.empty()) return;
+  print_notice(Notice::warning("kind_without_example",
+                               fmt::format("no example has a fact of the kind {}, so the model may "
+                                           "never write one; show every kind at least once",
+                                           word_list(missing, "or"))));
+}
+
 }  // namespace
 
 Status settle_examples(app::StudyAnswers& flags, const std::vector<app::NotesSource>& own,
@@ -57,6 +72,7 @@ Status settle_examples(app::StudyAnswers& flags, const std::vector<app::NotesSou
   }
   HIPPOCRYPT_TRY_VOID(app::check_own_examples(task, own));
   if (!task.has_examples()) return {};
+  warn_of_kinds_without_example(task);
   const std::size_t count = task.example_inputs.size();
   print_notice(Notice::info(
       "examples",

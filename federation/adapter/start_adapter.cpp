@@ -126,6 +126,14 @@ Result<std::vector<Notice>> start_adapter_warnings(const FederationConfig& confi
   const std::string name = config.adapter.start.string();
   HIPPOCRYPT_TRY(const auto record, read_adapter_record(config.adapter.start));
   if (!record) return warnings;
+  if (record->task.has_examples() && !config.task.has_examples()) {
+    warnings.push_back(Notice::warning(
+        "examples_dropped",
+        fmt::format(
+            "adapter.start ({}) was trained with examples in its prompt, which this run's task "
+            "does not keep; give examples that fit the task with `hippocrypt init --examples`",
+            name)));
+  }
   const model::ModelSample here = model::sample_model(config.model.path.string());
   std::string difference = model::sample_difference(record->base_sample, here);
   for (const auto& [option, was_on] : record->base_sample.tokenizer_options) {

@@ -38,7 +38,8 @@ Result<std::vector<privacy::Dependency>> initial_dependencies(
 /// A run without noise of its own claims no privacy, so it accepts every model.
 privacy::NotPrivate decision_on_privacy(const FederationConfig& config, bool is_joining);
 
-/// Warns if the start was trained on another base model. Errors: those of read_adapter_record.
+/// Warns if the start was trained on another base model, or with examples that the run lacks.
+/// Errors: those of read_adapter_record.
 Result<std::vector<Notice>> start_adapter_warnings(const FederationConfig& config);
 
 }  // namespace hippocrypt::federation

@@ -124,8 +124,8 @@ class HintTraffic {
 struct Route {
   std::size_t first = 0, end = 0, tokens = 0;
   bool with_backward = false;
-  bool is_calibration = false;  ///< it sends only its tokens: no full tiles, retries or head
-  bool is_prefix = false;       ///< it is sent like a calibration, but with retries
+  bool is_padded = true;  ///< or else it sends only its tokens: no full tiles and no head
+  bool has_retries = true;
 };
 
 /// Tiles and, where they are streamed, hints.
@@ -159,7 +159,7 @@ class PassCounter {
         add_call(i, Direction::backward, route, out);
       }
     }
-    if (sites_.back().is_head() && route.end == blocks_ && !route.is_calibration) {
+    if (sites_.back().is_head() && route.end == blocks_ && route.is_padded) {
       add_call(sites_.size() - 1, Direction::forward, route, out);
     }
     return out;
@@ -179,9 +179,8 @@ class PassCounter {
     const std::size_t width = protocol::tile_width(scheme_, shape.outputs, encryption_.tile_tokens,
                                                    shape.wire.download_bits);
     std::vector<std::size_t> tiles((route.tokens + width - 1) / width, width);
-    if (route.is_calibration) tiles.back() -= tiles.size() * width - route.tokens;
-    const bool retries =
-        encryption_.checks_scale() && (!route.is_calibration || route.is_prefix) && !site.is_head();
+    if (!route.is_padded) tiles.back() -= tiles.size() * width - route.tokens;
+    const bool retries = encryption_.checks_scale() && route.has_retries && !site.is_head();
     if (retries) {
       const std::size_t tokens = protocol::retry_tokens(route.tokens);
       tiles.insert(tiles.end(), (tokens + width - 1) / width, std::min(tokens, width));
@@ -263,7 +262,7 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
   }
   if (encryption.checks_scale()) {
     out.preparation +=
-        counter.count({0, blocks, calibration_tokens, config.trains_lora(), true}).both();
+        counter.count({0, blocks, calibration_tokens, config.trains_lora(), false, false}).both();
   }
   out.setup = hints.setup();
   out.kept_hint_bytes = hints.kept_bytes();
@@ -274,8 +273,8 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
   out.evaluation = look.both();
   HIPPOCRYPT_TRY(const std::size_t prefix, prefix_tokens_of(config));
   if (prefix == 0) return out;
-  out.preparation += counter.count({0, skipped, prefix, false, true, true}).both();
-  const Pass examples = counter.count({skipped, blocks, prefix, false, true, true});
+  out.preparation += counter.count({0, skipped, prefix, false, false}).both();
+  const Pass examples = counter.count({skipped, blocks, prefix, false, false});
   out.step += examples.both();
   out.step_hints += examples.hints;
   out.step_frames += examples.frames;
@@ -295,7 +294,8 @@ Result<InferenceTraffic> inference_traffic(const FederationConfig& config,
   const PassCounter counter{config, model_config->blocks, sites, hints};
   InferenceTraffic out{hints.setup(), {}};
   for (const auto& [tokens, count] : batches)
-    out.products += counter.count({0, model_config->blocks, tokens, false, true}).both() * count;
+    out.products +=
+        counter.count({0, model_config->blocks, tokens, false, false, false}).both() * count;
   return out;
 }
 

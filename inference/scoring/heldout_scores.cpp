@@ -53,8 +53,10 @@ Result<ReviewedModel> reviewed_model(const Pipeline& pipeline) {
   const task::TaskConfig& task = pipeline.task();
   HIPPOCRYPT_TRY(const std::string version, model_version(*pipeline.models().session));
   HIPPOCRYPT_TRY(const std::string mark, pipeline.models().origin_mark(version));
-  const std::string asked = fmt::format("{} {} {} {} {} {}", version, task.labels, task.label_names,
-                                        task.multi_label, task.window, task::template_of(task));
+  std::string asked = fmt::format("{} {} {} {} {} {}", version, task.labels, task.label_names,
+                                  task.multi_label, task.window, task::template_of(task));
+  if (task.has_examples())
+    asked += fmt::format(" {} {}", task.example_inputs, task.example_answers);
   ReviewedModel model{to_hex(sha256(as_bytes(asked))), mark + ' ' + review_mark};
   std::map<std::string, std::string> names;
   for (const std::string& entry : *task.names) {

@@ -8,6 +8,7 @@ namespace hippocrypt::app {
 
 void take_trained_columns(const ModelOptions& model, const std::string& file, TrainedColumns wanted,
                           notes::ReadOptions& reading) {
+  if (!reading.text.empty() && (wanted == TrainedColumns::input || !reading.answer.empty())) return;
   const auto found = with_base_model(model);
   if (!found || found->adapter.empty()) return;
   const auto config =

@@ -226,6 +226,23 @@ void attend_with_one_token(const ModelConfig& config, ConstMatrixViewT<T> query,
   for (std::size_t r = 0; r < out.rows(); ++r) out(r, 0) = taken.data()[r];
 }
 
+/// Attends with all heads of one sequence that share `kv_head`. `whole` has the queries of the
+/// batch, and all keys and values that the sequence sees.
+template <class T>
+void attend_by_tile(const ModelConfig& config, const SequenceSpan& span, std::size_t block,
+                    std::size_t kv_head, const HeadTile<T>& whole, ScoreScratch<T>& scratch,
+                    std::size_t worker, MatrixViewT<T> out) {
+  const std::size_t dim = config->head_dim;
+  for_tiles_of_group(config, span, block, kv_head, [&](std::size_t head, const Tile& tile) {
+    const std::size_t column = span.begin + tile.column;
+    attend<T>(config, tile,
+              {window(whole.query, head * dim, dim, column, tile.count),
+               whole.key.columns(tile.hidden, tile.keys()),
+               whole.value.columns(tile.hidden, tile.keys())},
+              scratch.view(worker, 0, tile), window(out, head * dim, dim, column, tile.count));
+  });
+}
+
 }  // namespace
 
 template <class T>
@@ -242,14 +259,8 @@ void attention_forward(const ModelConfig& config, std::span<const SequenceSpan> 
     const std::size_t kv_head = piece % config->kv_heads;
     const SeenTokens<T> keys{config, qkv, prefix, span, kv_head * dim};
     const SeenTokens<T> values{config, qkv, prefix, span, config.kv_width() + kv_head * dim};
-    for_tiles_of_group(config, span, block, kv_head, [&](std::size_t head, const Tile& tile) {
-      const std::size_t column = span.begin + tile.column;
-      attend<T>(config, tile,
-                {window(qkv, head * dim, dim, column, tile.count),
-                 keys.view().columns(tile.hidden, tile.keys()),
-                 values.view().columns(tile.hidden, tile.keys())},
-                scratch.view(worker, 0, tile), window(out, head * dim, dim, column, tile.count));
-    });
+    attend_by_tile<T>(config, span, block, kv_head, {qkv, keys.view(), values.view()}, scratch,
+                      worker, out);
   };
   run_pieces(sequences.size() * config->kv_heads, threads, attend_group);
 }
@@ -262,7 +273,6 @@ void attention_extend(const ModelConfig& config, std::span<const SequenceSpan> s
   HIPPOCRYPT_CHECK(out.rows() == config.query_width() && out.cols() == qkv.cols());
   HIPPOCRYPT_CHECK(caches.size() == sequences.size());
   fill_zero(out);
-  const std::size_t dim = config->head_dim;
   const std::size_t queries = config.query_width();
   const auto new_keys = qkv.row_block(queries, config.kv_width());
   const auto new_values = qkv.row_block(queries + config.kv_width(), config.kv_width());
@@ -287,15 +297,8 @@ void attention_extend(const ModelConfig& config, std::span<const SequenceSpan> s
                                           window(out, kv_head * width, width, span.begin, 1));
         }
         const MatrixT<T> keys = transposed<T>(key_rows), values = transposed<T>(value_rows);
-        for_tiles_of_group(config, span, block, kv_head, [&](std::size_t head, const Tile& tile) {
-          const std::size_t column = span.begin + tile.column;
-          attend<T>(config, tile,
-                    {window(qkv, head * dim, dim, column, tile.count),
-                     keys.view().columns(tile.hidden, tile.keys()),
-                     values.view().columns(tile.hidden, tile.keys())},
-                    scratch.view(worker, 0, tile),
-                    window(out, head * dim, dim, column, tile.count));
-        });
+        attend_by_tile<T>(config, span, block, kv_head, {qkv, keys.view(), values.view()}, scratch,
+                          worker, out);
       });
 }
 

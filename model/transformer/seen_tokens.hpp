@@ -21,9 +21,7 @@ class SeenTokens {
     HIPPOCRYPT_CHECK(prefix != nullptr && prefix->cols() == span.past);
     joined_ = MatrixT<T>::for_overwrite(own_.rows(), span.past + span.count);
     for (std::size_t r = 0; r < own_.rows(); ++r) {
-      std::ranges::transform(prefix->row(row + r), joined_.row(r).begin(), [](float value) {
-        return from_double<T>(static_cast<double>(value));
-      });
+      std::ranges::transform(prefix->row(row + r), joined_.row(r).begin(), from_float<T>);
       std::ranges::copy(own_.row(r), joined_.row(r).data() + span.past);
     }
   }

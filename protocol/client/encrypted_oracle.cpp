@@ -6,7 +6,6 @@
 
 #include <utility>
 #include "base/byte_reader.hpp"
-#include "base/guarded_call.hpp"
 #include "crypto/lwe/core/lwe_params.hpp"
 #include "protocol/client/oracle_rows.hpp"
 #include "protocol/core/tile_size.hpp"
@@ -105,11 +104,14 @@ std::size_t EncryptedOracle::tile_width(const TileKind& kind) const {
 }
 
 Status EncryptedOracle::run_unpadded(const std::function<Status()>& work) {
-  const std::size_t capacity = std::exchange(options_.capacity_tokens, 0);
   // The padding must come back even if `work` throws.
-  Status status = guarded_call("computing public tokens", work);
-  options_.capacity_tokens = capacity;
-  return status;
+  struct CapacityGuard {
+    std::size_t& capacity;
+    std::size_t padded;
+    ~CapacityGuard() { capacity = padded; }
+  };
+  const CapacityGuard guard{options_.capacity_tokens, std::exchange(options_.capacity_tokens, 0)};
+  return work();
 }
 
 /// From tile `done`, which counts those that were taken.

@@ -122,7 +122,7 @@ class HelpTest(ProgramTest):
     def test_init_shows_the_flags_of_a_first_run(self) -> None:
         self.assertCountEqual([names[-1] for names in flag_lists(helps("--help")["init"])],
                               ["--out", "--notes", "--hospital", "--model", "--epsilon", "--patients", "--practice",
-                               "--task", "--text", "--patient", "--help", "--help-all"])
+                               "--task", "--instruction", "--examples", "--text", "--patient", "--help", "--help-all"])
 
     def test_the_completion_knows_what_the_short_help_leaves_out(self) -> None:
         words = dict(re.findall(r'"hippocrypt ([^"]*)"\]="(.*)"', output_of(PROGRAM, "completion", "bash")))

@@ -21,8 +21,10 @@ LABELS = ("task.type=classification", 'task.labels=["0", "1", "2"]',
           'task.label_names=["dry cough", "dry rash", "fever"]',
           r'task.template="\"{x}\" {text}\nSign:"')
 EXAMPLES = ('task.example_inputs=["A rash.", "A \\"{fever}\\"."]', 'task.example_answers=["1", "2"]')
-TASKS = {"text": (), "one": LABELS, "several": (*LABELS, "task.multi_label=true", *EXAMPLES)}
-FORMS = {"chat": ("task.format=chat", *EXAMPLES), "plain": ("task.format=plain",)}
+SEVERAL = (*LABELS, "task.multi_label=true")
+TASKS = {"text": (), "one": LABELS, "several": SEVERAL, "several-examples": (*SEVERAL, *EXAMPLES)}
+FORMS = {"chat": ("task.format=chat",), "chat-examples": ("task.format=chat", *EXAMPLES),
+         "plain": ("task.format=plain",)}
 
 
 class CardTest(TorchTest):
@@ -65,19 +67,21 @@ class CardTest(TorchTest):
         (self.folder / "merged").symlink_to(SOURCE / "tests/terminal/encoders/bert-tags")
         printed = subprocess.check_output([PYTHON, "-c", RUN_LINES], text=True, cwd=self.folder, env=self.environment,
                                           input=json.dumps([*cases, {"lines": encoder, "NOTE": "a dry cough"}]))
-        text, one, several, chat, plain, mentions = map(json.loads, printed.splitlines())
-        for form, theirs in (("chat", chat), ("plain", plain)):
+        *results, mentions = map(json.loads, printed.splitlines())
+        theirs = dict(zip([*TASKS, *FORMS], results, strict=True))
+        for form in FORMS:
             written = self.result("generate", "--run", form, "--backend=plain-fp32", "--prompt", NOTE)
-            self.assertEqual([written["outputs"][0]["text"], written["prompt_tokens"]], theirs)
-        self.assertEqual(self.result("generate", "new.csv", "--run=chat", *TORCH)["answer"], chat[0])
+            self.assertEqual([written["outputs"][0]["text"], written["prompt_tokens"]], theirs[form])
+        self.assertEqual(self.result("generate", "new.csv", "--run=chat-examples", *TORCH)["answer"],
+                         theirs["chat-examples"][0])
         ours = self.result("generate", "--run=text", "--backend=plain-fp32", "--greedy", "--max-tokens=16",
                            "--prompt", NOTE)["outputs"][0]["text"]
-        self.assertTrue(ours and text.startswith(ours), (ours, text))
-        for name, theirs in (("one", one), ("several", several)):
+        self.assertTrue(ours and theirs["text"].startswith(ours), (ours, theirs["text"]))
+        for name in ("one", "several", "several-examples"):
             row = json.loads(self.succeed("classify", "new.csv", "--run", name, "--backend=plain-fp32",
                                           "--format=jsonl"))
             for label in "012":
-                self.assertAlmostEqual(theirs[label] / row[f"p_{label}"], 1, delta=1e-3)
+                self.assertAlmostEqual(theirs[name][label] / row[f"p_{label}"], 1, delta=1e-3)
         self.assertIn(mentions[0]["entity_group"], ("drug", "sign"))
 
 
