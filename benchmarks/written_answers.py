@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""Measures the task generation on MeQSum and MTS-Dialog; README.md describes the commands."""
+"""Measures the task generation on public corpora; README.md describes the commands."""
 
 import argparse
 import contextlib
 import csv
+import json
 import os
 import subprocess
 import time
@@ -13,10 +14,10 @@ from local_parties import free_port
 from local_runs import ROOT, Program
 
 MODEL = "HuggingFaceTB/SmolLM2-135M-Instruct"
-STUDY = ("--model", MODEL, "--epsilon=8", "--effort=quick")
 LAST_LAYERS = ("--set=adapter.blocks=last:7", "--set=training.hidden_states=keep")
 MEQSUM = ("--text=message", "--answer=summary")
 QUESTION = "--instruction=Summarize the patient's message as one short question."
+NO_DISORDER = "No disorder is named."
 HOSPITALS = ("anna", "river", "north")
 
 
@@ -34,7 +35,7 @@ def write_rows(file: Path, rows: list[dict[str, str]]) -> Path:
 
 
 def train(program: Program, name: str, *flags: object) -> None:
-    program.run("init", f"--output={name}.toml", "--practice", *STUDY, "--backend=plain-int8", *flags)
+    program.run("init", f"--output={name}.toml", "--practice", *flags)
     done = program.run("train", f"{name}.toml")
     print(f"{done.output}training with its verdict: {done}", flush=True)
 
@@ -53,10 +54,28 @@ def mts_dialog(program: Program, corpora: Path, *flags: str) -> None:
                       "--data", corpora / "mts-dialog/MTS-Dialog-ValidationSet.csv").output)
 
 
+def disorder(program: Program, corpora: Path, *flags: str) -> None:
+    """Asks for the treated disorder in a sentence of PHEE, which most sentences lack."""
+    def rows_of(file: str, split: str) -> list[dict[str, str]]:
+        notes = map(json.loads, (corpora / "phee" / file).read_text().splitlines())
+        return [{"patient_id": note["patient_id"], "split": split, "input": note["prompt"].removesuffix("\nFacts:"),
+                 "answer": ", ".join(json.loads(note["completion"]).get("disorder", [])) or NO_DISORDER}
+                for note in notes if note["split"] == split]
+
+    rows = rows_of("tuning.jsonl", "train") + rows_of("tuning.jsonl", "heldout")[::8]
+    train(program, "disorder", "--notes", write_rows(Path("disorder.csv"), rows), "--patients=2900", *flags,
+          "--instruction=Name the disorder that was treated.", "--set=task.max_answer_tokens=24")
+    test = write_rows(Path("test.csv"), rows_of("official.jsonl", "heldout")[::2])
+    program.run("generate", test, "--run=disorder", "-o", "answers.csv")
+    print(program.run("eval", "generation", "--predictions=answers.csv", "--data", test).output)
+    for file in (test, Path("answers.csv")):
+        print(f'{file} has "{NO_DISORDER}" {file.read_text().count(NO_DISORDER)} times')
+
+
 def make_study(program: Program, corpora: Path, *flags: str) -> None:
     """Gives each hospital 60 training patients, and 8 of the development part."""
-    program.run("study", "create", "questions", "--folder=centre", "--hospital", *HOSPITALS, *STUDY, QUESTION,
-                f"--aggregator=localhost:{free_port()}", f"--server=localhost:{free_port()}", "--backend=encrypted",
+    program.run("study", "create", "questions", "--folder=centre", "--hospital", *HOSPITALS, QUESTION,
+                f"--aggregator=localhost:{free_port()}", f"--server=localhost:{free_port()}",
                 "--patients=60", "--set=training.max_hospital_tokens=9000", "--set=task.max_answer_tokens=32", *flags)
     accept = ("study", "accept", "centre/questions.invitation", "--yes")
     for at, name in enumerate(HOSPITALS):
@@ -109,26 +128,33 @@ def peers(program: Program, corpora: Path, repeats: int) -> None:
 
 
 def main() -> None:
-    commands = {"meqsum": meqsum, "mts-dialog": mts_dialog, "mission": mission}
+    commands = {"meqsum": meqsum, "mts-dialog": mts_dialog, "disorder": disorder, "mission": mission}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("command", choices=[*commands, "peers"])
-    parser.add_argument("corpora", type=Path, help="folder with meqsum/ and mts-dialog/")
+    parser.add_argument("corpora", type=Path, help="folder with meqsum/, mts-dialog/ and phee/")
     parser.add_argument("work", type=Path, help="folder for the runs")
     parser.add_argument("--program", type=Path, default=ROOT / "build/release/cli/hippocrypt")
     parser.add_argument("--repeats", type=int, default=3, help="timed runs of each peer")
     parser.add_argument("--examples", type=Path, help="table of few-shot examples")
-    parser.add_argument("--all-layers", action="store_true", help="for meqsum and mts-dialog, instead of the last 7")
+    parser.add_argument("--all-layers", action="store_true", help="instead of the last 7")
+    parser.add_argument("--model", default=MODEL)
+    parser.add_argument("--epsilon", default="8")
+    parser.add_argument("--effort", default="quick")
+    parser.add_argument("--encrypted", action="store_true", help="train one hospital through a blind server")
     flags = parser.parse_args()
     examples = [f"--examples={flags.examples.resolve()}"] if flags.examples else []
     program, corpora = Program(flags.program.resolve(), flags.work.resolve()), flags.corpora.resolve()
     program.folder.mkdir(parents=True, exist_ok=True)
     os.chdir(program.folder)
-    program.run("model", "download", MODEL)
+    program.run("model", "download", flags.model)
     if flags.command == "peers":
         peers(program, corpora, flags.repeats)
     else:
-        layers = () if flags.all_layers or flags.command == "mission" else LAST_LAYERS
-        commands[flags.command](program, corpora, *examples, *layers)
+        is_blind = flags.encrypted or flags.command == "mission"
+        layers = ("--set=adapter.blocks=all",) if flags.all_layers else () if is_blind else LAST_LAYERS
+        commands[flags.command](program, corpora, *examples, *layers, f"--model={flags.model}",
+                                f"--epsilon={flags.epsilon}", f"--effort={flags.effort}",
+                                f"--backend={'encrypted' if is_blind else 'plain-int8'}")
 
 
 if __name__ == "__main__":

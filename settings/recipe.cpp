@@ -8,6 +8,7 @@
 
 #include "model/files/open_weights.hpp"
 #include "model/lora/lora_config.hpp"
+#include "settings/factor_setting.hpp"
 #include "settings/head_recipe.hpp"
 #include "settings/model_scales.hpp"
 #include "settings/open_settings.hpp"
@@ -30,6 +31,10 @@ struct EffortRule {
 constexpr std::array effort_rules{EffortRule{16, 64, 2}, EffortRule{24, 125, 6},
                                   EffortRule{40, 200, 16}};
 
+/// A step on kept hidden states computes about a quarter of the layers, and asks no server.
+constexpr std::uint32_t steps_on_kept_states = 3;
+constexpr double full_weight_loss = 3;
+
 constexpr double noiseless_batch = 8;
 /// From here on, extraction is limited by the number of steps rather than by the noise.
 constexpr double patients_times_epsilon_for_more_steps = 12'000;
@@ -41,6 +46,10 @@ constexpr double largest_step_size = 8.5, limiting_noise = 0.008;
 constexpr double reference_factors = 8 * 7 * 30, reference_width = 576, reference_scale = 0.16;
 /// The usual length of a batch's mean gradient, as a share of the clipping norm.
 constexpr double mean_gradient_length = 0.3;
+
+/// The same limit for a measured factor A, and the most noise that all steps together add to a
+/// value.
+constexpr double largest_whitened_step = 12, most_whitened_noise = 0.28;
 
 LoraRules lora_rules(const FederationConfig& config) {
   if (config.has_head()) return encoder_lora_rules(config.task);
@@ -68,8 +77,14 @@ class DecoderRecipe : OpenSettings {
  private:
   void with_noise() {
     const task::RecipeValues& values = type_of(config_.task).recipe;
-    if (values.gains_from_more_steps &&
-        patients_ * config_.privacy.epsilon >= patients_times_epsilon_for_more_steps) {
+    if (config_.training.recipe >= answer_recipe && config_.task.writes_answers()) {
+      set("training.full_weight_loss", config_.training.full_weight_loss, full_weight_loss,
+          "a frequent answer counts less once it is learned");
+    }
+    if (trains_on_kept_states(config_)) {
+      effort_.rounds *= steps_on_kept_states;
+    } else if (values.gains_from_more_steps &&
+               patients_ * config_.privacy.epsilon >= patients_times_epsilon_for_more_steps) {
       effort_.rounds *= 2;
       batch_ /= 2;
     }
@@ -133,8 +148,14 @@ class LoraRecipe : OpenSettings {
     set("privacy.clip", config_.privacy.clip, values.clip, values.clip_reason);
     set("adapter.mode", config_.adapter.mode, AdapterMode::ffa,
         "noise enters one factor only, and the hospitals' mean is exact");
-    set("adapter.rank", config_.adapter.rank, std::min(values.rank, largest_rank()),
-        "on all targets; more gains little");
+    if (config_.adapter.frozen_factor->empty()) {
+      set("adapter.rank", config_.adapter.rank, std::min(values.rank, largest_rank()),
+          "on all targets; more gains little");
+    } else {
+      set("adapter.rank", config_.adapter.rank, config_.adapter.rank,
+          "that of adapter.frozen_factor");
+      set("adapter.alpha", config_.adapter.alpha, 2.0 * config_.adapter.rank, "twice the rank");
+    }
     if (config_.has_head())
       set("adapter.alpha", config_.adapter.alpha, 1.0 * config_.adapter.rank, "the rank");
     if (config_.training.optimizer == federation::OptimizerKind::adamw) {
@@ -208,7 +229,14 @@ AdapterSize adapter_size(const FederationConfig& config, const model::ModelConfi
   return size;
 }
 
-double lora_learning_rate(const FederationConfig& config, const model::ModelConfig& shape,
+/// A measured factor gives public gradients the length 1, so the model's size plays no part.
+double measured_factor_step(const FederationConfig& config, std::size_t hospitals) {
+  const double noise =
+      step_noise(config, hospitals) * std::sqrt(static_cast<double>(config.lora_steps()));
+  return 1 / std::hypot(1 / largest_whitened_step, noise / most_whitened_noise);
+}
+
+double random_factor_step(const FederationConfig& config, const model::ModelConfig& shape,
                           std::size_t hospitals) {
   const AdapterSize size = adapter_size(config, shape);
   const double noise = step_noise(config, hospitals) / limiting_noise;
@@ -217,6 +245,15 @@ double lora_learning_rate(const FederationConfig& config, const model::ModelConf
                             std::sqrt(static_cast<double>(shape->hidden) / reference_width);
   const double step_size = largest_step_size * lora_rules(config).step_share * row_length *
                            std::sqrt(reference_factors / size.factors / (1 + noise * noise));
+  return trains_on_kept_states(config) ? step_size / std::sqrt(steps_on_kept_states) : step_size;
+}
+
+double lora_learning_rate(const FederationConfig& config, const model::ModelConfig& shape,
+                          std::size_t hospitals) {
+  const AdapterSize size = adapter_size(config, shape);
+  const double step_size = config.adapter.frozen_factor->empty()
+                               ? random_factor_step(config, shape, hospitals)
+                               : measured_factor_step(config, hospitals);
   // Adam divides by the size of the gradient values that it gets, which are mostly noise.
   const double own_noise = step_noise(config, config.shares_noise() ? hospitals : 1);
   const double value_size =
@@ -239,6 +276,7 @@ Status apply_recipe(const Document& document, FederationConfig& config) {
         "the recipe derives the batch size from privacy.patients; set that to an upper bound on "
         "the patients per hospital, such as 500");
   }
+  settle_frozen_factor(document, config);
   if (has_head) {
     apply_head_recipe(document, *shape, config);
   } else if (version > 0) {
@@ -272,7 +310,8 @@ void fit_learning_rate(FederationConfig& config, std::size_t hospitals) {
     // Whoever opens the model says what is wrong with it.
     if (const auto shape = model::open_config(config.model.path.string())) {
       fit(config.training.learning_rate, lora_learning_rate(config, *shape, hospitals),
-          ", the adapter's size and the weights");
+          config.adapter.frozen_factor->empty() ? ", the adapter's size and the weights"
+                                                : " and the steps");
     }
   }
 }

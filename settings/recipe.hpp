@@ -10,8 +10,8 @@
 
 namespace hippocrypt::app {
 
-/// The version that `init` writes.
-inline constexpr std::uint32_t newest_recipe = 4;
+/// The version that gives a head for labels its name features.
+inline constexpr std::uint32_t name_feature_recipe = 4;
 
 /// Fills in what the file leaves open, except for the learning rate, which needs the noise. A file
 /// without a recipe gets only an encoder's head. Errors: invalid_config (privacy.patients is

@@ -55,7 +55,7 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
   source.fields.label_file = absolute(source.fields.label_file);
   std::vector<std::string> given{
       "model.path=" + toml_string(absolute(study.model.path)),
-      fmt::format("training.recipe={}", study.task.matches_names() ? newest_recipe : 3),
+      fmt::format("training.recipe={}", study.task.matches_names() ? name_feature_recipe : 3),
       "privacy.internal=true",
       fmt::format("privacy.patients={}", std::max<std::size_t>(notes.report.train_patients, 1)),
       "encryption.oracle=plain-int8"};

@@ -16,6 +16,7 @@
 #include "model/files/open_weights.hpp"
 #include "notes/option_table.hpp"
 #include "settings/document.hpp"
+#include "settings/factor_setting.hpp"
 #include "settings/model_scales.hpp"
 #include "settings/recipe.hpp"
 #include "task/config/label_fields.hpp"
@@ -147,13 +148,29 @@ std::string weight_scale_line(const StudyAnswers& answers) {
              value_text(federation::settings::Field{federation::settings::Values{&matrices}}));
 }
 
+/// Returns the newest version that has rules for the task.
+std::uint32_t recipe_for(const StudyAnswers& answers) {
+  if (model::is_encoder(answers.model))
+    return answers.task.labels.empty() ? 3 : name_feature_recipe;
+  return has_answer_rules(answers.task) ? answer_recipe : 3;
+}
+
+/// Moves [adapter] to the end, where the long list hides nothing.
+void add_frozen_factor(std::string& text, const std::vector<std::string>& entries) {
+  const std::size_t begin = text.find("\n[adapter]\n");
+  HIPPOCRYPT_CHECK(begin != std::string::npos, "the answers choose no layers");
+  const std::string section = text.substr(begin, text.find("\n[", begin + 1) - begin);
+  text.erase(begin, section.size());
+  text += section + "frozen_factor = [  # LoRA's factor A, measured on public text\n";
+  for (const std::string& entry : entries) text += toml_string(entry) + ",\n";
+  text += "]\n";
+}
+
 std::string recipe_section(const StudyAnswers& answers) {
   std::string text = "\n[training]\n";
   if (answers.setting("training.recipe").empty()) {
-    text += fmt::format(
-        "recipe = {}  # derives the steps, the batch size and the learning rate\n",
-        // Version 4 has rules only for the labels of a head.
-        !answers.task.labels.empty() && model::is_encoder(answers.model) ? newest_recipe : 3);
+    text += fmt::format("recipe = {}  # derives the steps, the batch size and the learning rate\n",
+                        recipe_for(answers));
   }
   if (answers.setting("training.recipe") != "0" && answers.setting("training.effort").empty()) {
     text +=
@@ -316,6 +333,7 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
     add_setting(text, "adapter.start=" + toml_string(from_folder(answers.start, folder)));
   }
   for (const std::string& setting : answers.settings) add_setting(text, setting);
+  if (!answers.frozen_factor.empty()) add_frozen_factor(text, answers.frozen_factor);
   return text;
 }
 

@@ -38,6 +38,7 @@ struct StudyAnswers {
   task::TaskConfig task;
   std::vector<std::string> term_lists, skipped_terms;  ///< as in ModelOptions
   std::string example_file;
+  std::vector<std::string> frozen_factor;  ///< as add_public_factor() has measured it
 
   /// Returns the text that the last of `settings` gives `key`; empty if none does.
   std::string setting(const std::string& key) const;

@@ -7,6 +7,7 @@
 #include "actors/processes/members.hpp"
 #include "app/planning/model_advice.hpp"
 #include "app/planning/placement/server_probe.hpp"
+#include "app/planning/public_factor.hpp"
 #include "app/provision/site_request.hpp"
 #include "app/provision/site_text.hpp"
 #include "base/file.hpp"
@@ -195,7 +196,8 @@ Result<Invitation> CoordinatorFolder::invitation() const {
   return read;
 }
 
-Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, WallTime now) {
+Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, WallTime now,
+                             const OnNotice& note) {
   if (!is_plain_name(study.name)) {
     return Error{Errc::invalid_config,
                  "'" + study.name + "' is not a name; use letters, digits, '-', '_' and '.'"};
@@ -207,6 +209,9 @@ Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, Wa
   } else if (study.oracle == "auto") {
     study.oracle = "plain-int8";
   }
+  HIPPOCRYPT_TRY(const Document draft, first_settings(folder, study));
+  HIPPOCRYPT_TRY(const auto drafted, read_federation(draft, federation::PartyRole::hospital));
+  if (wants_public_factor(drafted, study)) add_public_factor(drafted, study, note);
   HIPPOCRYPT_TRY(const Document document, first_settings(folder, study));
   HIPPOCRYPT_TRY(auto config, fill_invitation(document, invitation));
   SystemRandom random;

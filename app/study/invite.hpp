@@ -6,6 +6,7 @@
 #include "app/planning/study_file.hpp"
 #include "app/study/study_files.hpp"
 #include "federation/common/federation_config.hpp"
+#include "hippocrypt/notice.hpp"
 #include "settings/shared_settings.hpp"
 
 namespace hippocrypt::app {
@@ -39,7 +40,8 @@ struct Invited {
 };
 
 /// Checks everything before it writes anything. Errors: invalid_config, io, those of the model.
-Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, WallTime now);
+Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, WallTime now,
+                             const OnNotice& note);
 
 /// Applies `overrides`, replaces the hospitals if any are given, and writes a new invitation.
 /// Errors: those of create_study, invalid_config (the run has begun with other settings).

@@ -10,6 +10,7 @@
 
 #include "app/planning/learning_advice.hpp"
 #include "app/planning/model_advice.hpp"
+#include "app/planning/public_factor.hpp"
 #include "app/planning/token_bound.hpp"
 #include "base/file.hpp"
 #include "base/utf8.hpp"
@@ -233,11 +234,16 @@ Status init(InitFlags flags) {
     flags.task = {};
     config = write_study(flags, hospitals, names);
   }
+  std::error_code ignored;  // An interruption must leave no incomplete file.
   if (config && wants_token_bound && (config->head.rounds > 0 || sends_once) &&
       config->token_bound() == 0 && flags.oracle != "auto" && config->encryption.uses_server()) {
-    std::error_code ignored;
     std::filesystem::remove(flags.output, ignored);
     HIPPOCRYPT_TRY_VOID(add_token_bound(flags, *config));
+    config = write_study(flags, hospitals, names);
+  }
+  if (config && wants_public_factor(*config, flags)) {
+    std::filesystem::remove(flags.output, ignored);
+    add_public_factor(*config, flags, print_notice);
     config = write_study(flags, hospitals, names);
   }
   if (!config) return config.error();

@@ -154,7 +154,8 @@ Status run_study_create(const CoordinatorFlags& flags) {
   NewStudy study = flags.study;
   study.settings = flags.settings();
   HIPPOCRYPT_TRY_VOID(ask_for_study(study, flags.task_type));
-  HIPPOCRYPT_TRY(const Invited invited, create_study(flags.folder, study, WallTime::clock::now()));
+  HIPPOCRYPT_TRY(const Invited invited,
+                 create_study(flags.folder, study, WallTime::clock::now(), print_notice));
   if (const std::string advice = model_advice(invited.config); !advice.empty())
     print_advice(advice);
   report_invitation(invited);

@@ -5,6 +5,7 @@
 
 #include "base/byte_reader.hpp"
 #include "base/gemm/gemm.hpp"
+#include "federation/adapter/frozen_factor.hpp"
 #include "federation/adapter/matrix_scales.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "model/files/adapter_lora.hpp"
@@ -137,6 +138,8 @@ Result<model::LoraAdapter> make_initial_adapter(const FederationConfig& config,
     HIPPOCRYPT_TRY_VOID(begin_with_start(config, model_config, adapter));
   }
   HIPPOCRYPT_TRY_VOID(scale_factors(config.model.matrix_scales, adapter));
+  if (!config.adapter.frozen_factor->empty())
+    HIPPOCRYPT_TRY_VOID(load_frozen_factor(*config.adapter.frozen_factor, adapter));
   return adapter;
 }
 

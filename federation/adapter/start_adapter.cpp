@@ -43,7 +43,8 @@ Status take_over_names(const FederationConfig& config, const model::LoraAdapter&
 }
 
 Status keep_scaled_start(const FederationConfig& config, const std::filesystem::path& folder) {
-  if (config.model.matrix_scales.empty() || is_there(folder / "adapter_config.json")) return {};
+  const bool is_drawn = config.model.matrix_scales.empty() && config.adapter.frozen_factor->empty();
+  if (is_drawn || is_there(folder / "adapter_config.json")) return {};
   HIPPOCRYPT_TRY(const auto model_config, model::open_config(config.model.path.string()));
   HIPPOCRYPT_TRY(const auto adapter, make_initial_adapter(config, model_config));
   return model::save_lora_adapter(adapter, "", folder);

@@ -12,8 +12,8 @@
 
 namespace hippocrypt::federation {
 
-/// A run with model.matrix_scales and no start keeps its first adapter here, because its stored
-/// settings may abbreviate the scales.
+/// A run with model.matrix_scales or adapter.frozen_factor, and no start, keeps its first adapter
+/// here, because its stored settings may abbreviate both.
 inline constexpr const char* scaled_start_folder = "scaled_start";
 
 /// Returns a hash of all that decides how the adapter changes a model.

@@ -1,5 +1,6 @@
 #include "federation/common/config_warnings.hpp"
 #include "base/text_table.hpp"
+#include "federation/common/run_settings.hpp"
 #include "privacy/statement/clauses.hpp"
 
 namespace hippocrypt::federation {
@@ -46,6 +47,13 @@ std::vector<Notice> setting_warnings(const FederationConfig& config) {
     warnings.push_back(Notice::warning(
         "no_lora_rounds", "this run trains only a head, so it ignores " + word_list(keys, "and") +
                               "; use the settings of [head], or set head.rounds below run.rounds"));
+  }
+  if (std::ranges::count(config.derived, frozen_factor_key, &DerivedSetting::key) > 0) {
+    warnings.push_back(
+        Notice::warning("random_factor",
+                        "adapter.frozen_factor is damaged, or was measured for another model, "
+                        "rank, layers or targets, so a random factor replaces it; remove it, or "
+                        "write the file again with these settings"));
   }
   const bool keeps_states =
       config.training.hidden_states == StateKeeping::keep && config.adapter.last_blocks() > 0;

@@ -114,6 +114,7 @@ struct AdapterConfig {
   std::string blocks = "all";        ///< or "last:N"
   std::filesystem::path start = {};  ///< folder of the adapter that training goes on from, if any
   std::string start_hash = {};       ///< of its weights; set when the configuration is loaded
+  task::SharedList frozen_factor = {};  ///< See federation/adapter/frozen_factor.hpp.
 
   /// The N of `blocks`; 0 for any other text.
   std::size_t last_blocks() const;
@@ -150,6 +151,8 @@ struct TrainingConfig {
   /// Version of the rules that fill in what the file leaves open; 0: the defaults above.
   std::uint32_t recipe = 0;
   Effort effort = Effort::standard;
+  /// A patient whose answers have a smaller loss than this counts less; 0: all count alike.
+  double full_weight_loss = 0;
 };
 
 struct PrivacyConfig {

@@ -48,7 +48,8 @@ struct SettingList {
     for (const settings::Row& row : settings_of(section)) {
       if (row.use != use) continue;
       found.push_back({name + "." + row.key, value_text(row.field)});
-      if (found.back().key == "task.names" || found.back().key == "task.terms")
+      if (found.back().key == "task.names" || found.back().key == "task.terms" ||
+          found.back().key == frozen_factor_key)
         fit_into_message(found.back().value);
     }
   }

@@ -26,6 +26,7 @@ inline constexpr const char* notes_windows_key = "hospital.notes (their windows 
 
 /// The key under which a run keeps the hash of adapter.start, if it has one.
 inline constexpr const char* start_weights_key = "adapter.start (its weights)";
+inline constexpr const char* frozen_factor_key = "adapter.frozen_factor";
 
 /// Of the hospital `index`. Left out: what may change from one day to the next without changing
 /// what is learned (budgets, threads, paths, logging, the ciphertexts' parameters).

@@ -146,13 +146,15 @@ std::vector<double> LotAccumulator::factors_of(const UnitGradients& gradients) {
       continue;
     }
     below_clip_ += norm <= rule_.clip ? rule_.counter : -rule_.counter;
+    const double weight =
+        gradients.weights.empty() ? 1 : std::fmin(std::fmax(gradients.weights[u], 0.0), 1.0);
     bool is_clipped = false;
     for (std::size_t l = 0; l < gradients.layers; ++l) {
       const bool by_layer = rule_.kind == Clipping::per_layer;
       const double length = by_layer ? std::sqrt(squares[l]) : norm;
       const double bound = by_layer ? layer_target : target;
       is_clipped |= length > bound;
-      factors[u * gradients.layers + l] = (length > bound ? bound / length : 1.0) / unit;
+      factors[u * gradients.layers + l] = weight * (length > bound ? bound / length : 1.0) / unit;
     }
     if (is_clipped) ++clipped_;
   }
@@ -186,6 +188,7 @@ std::vector<double> LotAccumulator::add_integers(const UnitGradients& gradients,
 void LotAccumulator::add_units(const UnitGradients& gradients, std::size_t threads) {
   HIPPOCRYPT_CHECK(gradients.layers == layers_.size(), "gradients of other layers");
   HIPPOCRYPT_CHECK(gradients.squares.size() == gradients.units * gradients.layers);
+  HIPPOCRYPT_CHECK(gradients.weights.empty() || gradients.weights.size() == gradients.units);
   std::vector<double> factors = factors_of(gradients);
   const auto squares = add_integers(gradients, factors, false, threads);
   const double bound = largest_square(rule_, size());

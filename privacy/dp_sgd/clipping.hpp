@@ -51,6 +51,9 @@ struct UnitGradients {
   /// once, with different workers.
   std::function<std::span<const float>(std::size_t unit, std::size_t layer, std::size_t worker)>
       layer;
+  /// Multiplies each clipped gradient, after it is limited to [0, 1]; empty: 1. A weight must not
+  /// depend on another unit.
+  std::span<const double> weights = {};
 };
 
 /// Clips every unit's gradient, rounds it to the grid and adds it. The sum can be had only with

@@ -38,13 +38,13 @@ std::string example_fact_text(const TaskConfig& task, const std::string& answer)
   return text;
 }
 
+}  // namespace
+
 std::string example_answer_text(const TaskConfig& task, const std::string& answer) {
   if (task.writes_answers()) return plain_answer(task, answer);
   if (!task.labels.empty()) return example_label_text(task, answer);
   return example_fact_text(task, answer);
 }
-
-}  // namespace
 
 Messages example_turns(const TaskConfig& task) {
   Messages turns;

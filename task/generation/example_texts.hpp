@@ -8,6 +8,9 @@
 
 namespace hippocrypt::task {
 
+/// Returns an example's answer as it follows a plain prompt.
+std::string example_answer_text(const TaskConfig& task, const std::string& answer);
+
 /// Returns the examples as turns of a conversation, with each input in the task's template.
 Messages example_turns(const TaskConfig& task);
 

@@ -69,6 +69,12 @@ class Examples(ProgramTest):
                 written = (self.folder / "study.toml").replace(self.folder / "written.toml").read_text()
                 self.assertEqual(tomllib.loads(written)["task"]["example_answers"], expected)
 
+    def test_a_kind_without_an_example_is_named(self) -> None:
+        self.write("e.csv", "input,answer\nOn tea,drug: tea\n")
+        _, errors = self.start(*INIT, "--epsilon=8", "--practice", f"--notes={SOURCE}/data/extraction/st-anna.jsonl",
+                               "--kinds=drug,diagnosis", "--examples=e.csv").communicate()
+        self.assertIn("no example has a fact of the kind diagnosis,", errors)
+
     def test_kept_states_and_a_blind_server_train_alike(self) -> None:
         write_pairs(self.folder / "pairs.csv")
         settings = ("privacy.sampling_rate=1", "run.steps_per_round=3", "adapter.blocks=last:1",
@@ -81,6 +87,8 @@ class Examples(ProgramTest):
         for name, error, *flags in (("computed", 1e-3), ("found", 1e-3), ("blind", gain / 3, "--backend=encrypted")):
             run = self.result("train", "study.toml", f"--set=run.name={name}", keep, *flags)
             self.assertAlmostEqual(run["loss_after"], plain["loss_after"], delta=error, msg=name)
+        learned = self.result("train", "study.toml", "--set=run.name=learned", "--set=training.full_weight_loss=1e9")
+        self.assertEqual(learned["loss_after"], learned["loss_before"])
         other = self.result("train", "study.toml", "--set=run.name=other", keep,
                             '--set=task.example_answers=["aspirin", "salbutamol"]')
         self.assertNotAlmostEqual(other["loss_before"], plain["loss_before"], delta=1e-3)

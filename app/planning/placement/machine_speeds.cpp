@@ -57,6 +57,7 @@ Result<model::LoraAdapter> sample_adapter(FederationConfig config,
                                           const model::ModelConfig& shape) {
   config.adapter.blocks = "all";
   config.adapter.start.clear();
+  config.adapter.frozen_factor = {};
   if (config.has_head()) config.head = {.layer = 1};
   config.adapter.mode = federation::AdapterMode::lora;
   config.adapter.rank = std::min<std::uint32_t>(config.adapter.rank, sample_width / 2);

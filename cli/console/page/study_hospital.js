@@ -12,8 +12,11 @@ const termsView = (terms) => element("dl", { class: "terms user-text" }, terms.t
   return [element("dt", {}, term.slice(0, colon)), element("dd", {}, term.slice(colon + 1))];
 }));
 
+/** A list of terms or a frozen factor may have megabytes. */
+const settingValue = (text) => (text.length > 4000 ? `${text.slice(0, 200)} ...` : text || "the default");
+
 const changesView = (changes) => table([{ name: "Setting", css: "name" }, { name: "Accepted so far", css: "text" }, { name: "Offered", css: "text" }, { name: "Concerns privacy" }],
-  changes.map((change) => [change.key, change.before || "the default", change.after || "the default",
+  changes.map((change) => [change.key, settingValue(change.before), settingValue(change.after),
     change.concerns_privacy ? element("strong", { class: "warn" }, "yes") : "no"]), { class: "hospitals", "aria-label": "Changed settings" });
 
 function checksView(checks) {

@@ -39,7 +39,7 @@ export function costStep(answers, _allow, { back, isUnseen }) {
     const { oracle } = answers;
     fill(result, busy("Measuring a few steps ..."));
     try {
-      toml.textContent = (await answers.drafting).toml;
+      toml.textContent = (await answers.drafting).toml.replace(/^(.{80}).{2000,}$/gm, "$1 ..."); // The frozen factor has very long lines.
       const { time, memory, server } = await post("/api/plan", { config: answers.draft.file });
       if (oracle !== answers.oracle) return;
       fill(result, facts([["Time", duration(time.run_seconds)], ["Memory", bytes(memory.peak_bytes)], ["Base model", answers.model],

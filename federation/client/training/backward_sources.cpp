@@ -12,7 +12,8 @@ using TapeSink = model::SpillT<float>;
 struct Backward {
   model::LoraTape tape;
   UnitLosses losses;
-  Matrix heads;  ///< It holds HeadGradients.
+  Matrix heads;                      ///< It holds HeadGradients.
+  std::vector<double> weights = {};  ///< A decoder's units have them.
 
   HeadGradients unit_heads(std::size_t units) const { return heads.view().row_block(0, units); }
   HeadGradients dummy_heads(std::size_t units) const {
@@ -28,6 +29,8 @@ Result<Backward> decoder_backward(const LocalModel& local, const MicroBatch& bat
   Backward result{std::move(step.tape), {}, Matrix{batch.members.size(), 0}};
   for (std::size_t i = 0; i < batch.members.size(); ++i)
     result.losses.push_back(batch.weighted_loss(i, step.report));
+  for (std::size_t i = 0; i < batch.units; ++i)
+    result.weights.push_back(local.gradient_weight(batch.members[i], result.losses[i]));
   return result;
 }
 
@@ -72,7 +75,7 @@ class BackwardSource final : public MicroBatchSource {
     const UnitSpans spans{batch.spans};
     const std::size_t units = batch.units, threads = local().threads;
     const auto guard = lock();
-    add_units(step.tape, spans.first(units), sum, threads, step.unit_heads(units));
+    add_units(step.tape, spans.first(units), sum, threads, step.unit_heads(units), step.weights);
     add_units(step.tape, spans.subspan(units), discarded, threads, step.dummy_heads(units));
     return std::move(step.losses);
   }
@@ -89,7 +92,7 @@ class BackwardSource final : public MicroBatchSource {
                         }};
     HIPPOCRYPT_TRY(Backward step, pass_(local(), batch, phase(), &sink));
     const auto guard = lock();
-    HIPPOCRYPT_TRY_VOID(units.add_to_sum(step.unit_heads(batch.units)));
+    HIPPOCRYPT_TRY_VOID(units.add_to_sum(step.unit_heads(batch.units), step.weights));
     HIPPOCRYPT_TRY_VOID(dummies.add_to_sum(step.dummy_heads(batch.units)));
     return std::move(step.losses);
   }

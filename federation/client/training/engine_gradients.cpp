@@ -32,7 +32,7 @@ std::vector<float> gradient_of_cores(const model::LoraAdapter& adapter,
 /// Clips one patient's gradient as an engine gives it, with that of the head if `lot` has one.
 void add_engine_gradient(const model::LoraAdapter& adapter, model::Trainable trained,
                          std::span<const float> of_lora, std::span<const float> of_head,
-                         privacy::LotAccumulator& lot, std::size_t threads) {
+                         privacy::LotAccumulator& lot, std::size_t threads, double weight = 1) {
   std::vector<float> cores;
   if (model::trains_core(trained)) of_lora = cores = gradient_of_cores(adapter, of_lora);
   HIPPOCRYPT_CHECK(of_lora.size() + of_head.size() == lot.size());
@@ -47,7 +47,7 @@ void add_engine_gradient(const model::LoraAdapter& adapter, model::Trainable tra
   run_pieces(layers.size(), threads,
              [&](std::size_t i, std::size_t) { squares[i] = model::square_of_layer(layers[i]); });
   const auto layer_of = [&](std::size_t, std::size_t i, std::size_t) { return layers[i]; };
-  lot.add_units({1, layers.size(), squares, layer_of}, threads);
+  lot.add_units({1, layers.size(), squares, layer_of, {&weight, 1}}, threads);
 }
 
 /// The engine returns each patient's whole gradient.
@@ -62,8 +62,11 @@ class EngineDecoderSource final : public GradientSource {
       const model::Batch own = local().pack(batch.units, {i}).packed;
       for (const auto& span : own.sequences) patients[i].push_back(weighted_tokens(own, span));
     }
+    const auto weight = [&](std::size_t patient, double loss) {
+      return local().gradient_weight(batch.units[patient].sequences, loss);
+    };
     auto losses = add_engine_gradients(*local().backend.engine(), local().adapter, phase().factors,
-                                       patients, sum, local().threads);
+                                       patients, sum, local().threads, weight);
     local().engine_status = losses ? Status{} : losses.error();
     return losses;
   }
@@ -127,7 +130,8 @@ std::unique_ptr<GradientSource> engine_encoder_source(LocalModel& local, Phase p
 Result<UnitLosses> add_engine_gradients(GradientEngine& engine, const model::LoraAdapter& adapter,
                                         model::Trainable trained,
                                         std::span<const PatientTokens> patients,
-                                        privacy::LotAccumulator& lot, std::size_t threads) {
+                                        privacy::LotAccumulator& lot, std::size_t threads,
+                                        const PatientWeight& weight) {
   const LoraValues values = model::lora_values(&adapter, trained);
   Error unfit{Errc::mismatch,
               fmt::format("the gradient engine must return exactly one gradient of {} values for "
@@ -138,7 +142,8 @@ Result<UnitLosses> add_engine_gradients(GradientEngine& engine, const model::Lor
   const auto sink = [&](double loss, std::span<const float> gradient) -> Status {
     is_unfit |= losses.size() == patients.size() || gradient.size() != values.gradient_size();
     if (is_unfit) return unfit;
-    add_engine_gradient(adapter, trained, gradient, {}, lot, threads);
+    add_engine_gradient(adapter, trained, gradient, {}, lot, threads,
+                        weight ? weight(losses.size(), loss) : 1);
     losses.push_back(loss);
     return {};
   };

@@ -17,6 +17,11 @@ std::size_t least_loss_divisor(const FederationConfig& config) {
   return has_lines && is_private(config.privacy) ? 12 : 1;
 }
 
+std::size_t loss_divisor(const FederationConfig& config,
+                         const std::vector<TokenSequence>& sequences) {
+  return std::max(predicted_tokens(sequences), least_loss_divisor(config));
+}
+
 void count_loss(LocalModel& local, double loss, std::size_t tokens, LossSum& sum) {
   const bool counts = std::isfinite(loss);
   sum.loss += counts ? loss : 0;
@@ -104,13 +109,20 @@ MicroBatch LocalModel::pack(std::span<const DataUnit> units,
   batch.units = group.size();
   for (const std::size_t unit : group) {
     const std::vector<TokenSequence>& sequences = units[unit].sequences;
-    const std::size_t divisor = std::max(predicted_tokens(sequences), least_loss_divisor(config));
-    batch.append(sequences, 1.0F / static_cast<float>(divisor));
+    batch.append(sequences, 1.0F / static_cast<float>(loss_divisor(config, sequences)));
   }
   if (is_padded) add_dummies(batch);
   // An empty micro-batch takes the same steps: one token, nothing predicted.
   if (batch.tokens() == 0) model::append_sequence(batch.packed, {0}, 0);
   return batch;
+}
+
+double LocalModel::gradient_weight(const std::vector<TokenSequence>& sequences, double loss) const {
+  if (config.training.full_weight_loss == 0) return 1;
+  const double of_answer = loss * static_cast<double>(loss_divisor(config, sequences)) /
+                           static_cast<double>(sequences.size());
+  const double share = std::fmin(of_answer / config.training.full_weight_loss, 1.0);
+  return share * share;
 }
 
 void LocalModel::add_dummies(MicroBatch& batch) const {

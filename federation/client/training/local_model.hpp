@@ -84,6 +84,8 @@ struct LocalModel {
   Status update_prefix();
   /// Packs the units that `group` names, each with the weight of its mean loss, and pads them.
   MicroBatch pack(std::span<const DataUnit> units, const std::vector<std::size_t>& group) const;
+  /// Returns the weight of a unit's clipped gradient, from its loss as pack() weighs it.
+  double gradient_weight(const std::vector<TokenSequence>& sequences, double loss) const;
   /// Fills a micro-batch up to the size that a blind server sees.
   void add_dummies(MicroBatch& batch) const;
   /// Applies `inputs`, if there are any.

@@ -23,7 +23,7 @@ void add_with_heads(const privacy::UnitGradients& lora, HeadGradients heads,
   const auto layer_of = [&](std::size_t unit, std::size_t layer, std::size_t worker) {
     return layer == last ? heads.row(unit) : lora.layer(unit, layer, worker);
   };
-  lot.add_units({lora.units, last + 1, squares, layer_of}, threads);
+  lot.add_units({lora.units, last + 1, squares, layer_of, lora.weights}, threads);
 }
 
 }  // namespace
@@ -33,7 +33,7 @@ void add_head_gradient(std::span<const float> gradient, privacy::LotAccumulator&
 }
 
 void add_units(const model::LoraTape& tape, UnitSpans units, privacy::LotAccumulator& lot,
-               std::size_t threads, HeadGradients heads) {
+               std::size_t threads, HeadGradients heads, std::span<const double> weights) {
   const auto squares = model::unit_squares(tape, units, threads);
   const std::vector<std::size_t>& sizes = lot.layers();
   std::vector<std::vector<float>> memory(threads);
@@ -45,7 +45,7 @@ void add_units(const model::LoraTape& tape, UnitSpans units, privacy::LotAccumul
     return std::span<const float>{out};
   };
   const std::size_t layers = tape.blocks.size() * tape.shapes.size();
-  add_with_heads({units.size(), layers, squares, layer_of}, heads, lot, threads);
+  add_with_heads({units.size(), layers, squares, layer_of, weights}, heads, lot, threads);
 }
 
 LayerGradients::LayerGradients(UnitSpans units, privacy::LotAccumulator& sum, SealedFile* file,
@@ -86,7 +86,7 @@ Status LayerGradients::take_tape(std::size_t block, const model::LoraTape& tape)
   return {};
 }
 
-Status LayerGradients::add_to_sum(HeadGradients heads) {
+Status LayerGradients::add_to_sum(HeadGradients heads, std::span<const double> weights) {
   if (units_.empty()) return {};
   const std::vector<std::size_t>& sizes = sum_.layers();
   std::vector<std::vector<float>> memory(threads_);
@@ -103,7 +103,7 @@ Status LayerGradients::add_to_sum(HeadGradients heads) {
     }
     return values;
   };
-  add_with_heads({units_.size(), sizes.size(), squares_, layer_of}, heads, sum_, threads_);
+  add_with_heads({units_.size(), sizes.size(), squares_, layer_of, weights}, heads, sum_, threads_);
   for (const Status& outcome : outcomes) HIPPOCRYPT_TRY_VOID(outcome);
   return {};
 }

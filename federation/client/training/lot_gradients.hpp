@@ -23,9 +23,10 @@ using HeadGradients = ConstMatrixView;
 
 /// Adds every unit's clipped gradient to `lot`, whose layers are those of the tape
 /// (model::layer_sizes). Norms first, then each layer of each unit once more, scaled: no unit's
-/// whole gradient is ever in memory.
+/// whole gradient is ever in memory. `weights` are those of privacy::UnitGradients.
 void add_units(const model::LoraTape& tape, UnitSpans units, privacy::LotAccumulator& lot,
-               std::size_t threads, HeadGradients heads = {nullptr, 0, 0});
+               std::size_t threads, HeadGradients heads = {nullptr, 0, 0},
+               std::span<const double> weights = {});
 
 /// Does the same, with the same result, from one block's tape at a time. Each gradient is computed
 /// once, while the tape is still in the cache, and is kept until its norm is known.
@@ -37,7 +38,7 @@ class LayerGradients {
   /// As model::SpillT::take_tape. Errors: io.
   Status take_tape(std::size_t block, const model::LoraTape& tape);
   /// Call it after all blocks. Errors: io, after which the sum must be dropped.
-  Status add_to_sum(HeadGradients heads);
+  Status add_to_sum(HeadGradients heads, std::span<const double> weights = {});
 
  private:
   Status take_layer(std::size_t layer, const model::LoraTape& tape, std::size_t target);

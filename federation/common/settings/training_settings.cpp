@@ -199,15 +199,19 @@ SettingRows settings_of(AdapterConfig& config) {
        "an adapter or a finished run that training [starts from](how-to/start-adapter.md). Every "
        "hospital and the aggregator need a copy",
        "a new adapter"},
+      {"frozen_factor", Values{&config.frozen_factor.edit()}, Use::result_if_set,
+       "LoRA's frozen factor A, which `init` and `study create` [measure on public "
+       "text](explanation/recipe.md#the-frozen-factor)",
+       "drawn from `run.seed`"},
   };
 }
 
 SettingRows settings_of(TrainingConfig& config) {
   return {
-      {"recipe", whole(config.recipe, {0, 4}), Use::other,
+      {"recipe", whole(config.recipe, {0, 5}), Use::other,
        "version of the [recipe](explanation/recipe.md), which derives the steps, the batch size "
-       "and the learning rate and then replaces the defaults of these tables. `init` writes 4 "
-       "for a head with labels, and otherwise 3; 0 is none",
+       "and the learning rate and then replaces the defaults of these tables. `init` writes the "
+       "newest that has rules for the task; 0 is none",
        "0; with `effort`, [1 or 2](explanation/recipe.md#versions)"},
       {"effort", choice(config.effort, efforts), Use::other,
        "how much computing the recipe takes; more gives a better model at the same epsilon. "
@@ -233,6 +237,9 @@ SettingRows settings_of(TrainingConfig& config) {
        "tokens that count in the loss. `completion` leaves out prompts and the turns of system and "
        "user. All tokens of a plain text count",
        R"(`"all"`; `"completion"` for every task but text)"},
+      {"full_weight_loss", real(config.full_weight_loss, zero_or_more), Use::result_if_set,
+       "loss of a decoder's whole answer below which a patient's clipped gradient [counts "
+       "less](explanation/recipe.md#frequent-answers); with 0, all count alike"},
       {"backprop", choice(config.backprop, backprops), Use::result,
        "how gradients are computed. `top_gradient` is an "
        "[approximation](decisions/008-top-gradient.md) that needs no backward products, for the "

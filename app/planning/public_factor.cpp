@@ -1,0 +1,106 @@
+#include "app/planning/public_factor.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <cmath>
+
+#include "base/flush_denormals.hpp"
+#include "base/long_work.hpp"
+#include "base/random.hpp"
+#include "federation/adapter/adapter_factory.hpp"
+#include "federation/adapter/frozen_factor.hpp"
+#include "federation/client/data/synthetic_answers.hpp"
+#include "federation/client/training/factor_fit.hpp"
+#include "federation/client/training/micro_batch.hpp"
+#include "federation/common/run_settings.hpp"
+#include "inference/session/model_session.hpp"
+#include "model/files/open_weights.hpp"
+#include "model/lora/unit_gradient.hpp"
+#include "settings/factor_setting.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+constexpr std::size_t public_factor_rank = 16, public_examples = 96, public_batch = 8;
+/// In base64, so many fit into the settings that an aggregator offers.
+constexpr std::size_t most_factor_values = std::size_t{2} << 20;
+constexpr const char* factor_activity = "measuring LoRA's frozen factor on public text";
+
+/// With A = 0 the model is unchanged, and the gradient of A is Bᵀ times that of the frozen matrix.
+/// A random B thus gives the sketches of fit_frozen_factor().
+Result<Matrix> sketch_public_gradients(ModelSession& session, const task::TaskConfig& task,
+                                       const model::LoraConfig& lora, const OnNotice& note) {
+  constexpr auto trained = model::Trainable::a_only;
+  HIPPOCRYPT_TRY(const auto sequences,
+                 federation::synthetic_answers(session.codec(task), public_examples));
+  const FloatMode mode = flush_denormals();
+  HIPPOCRYPT_TRY(const auto prefix, session.batch_prefix(task));
+  model::LoraAdapter probe{session.config(), lora};
+  const double deviation = 1 / (std::sqrt(static_cast<double>(lora.rank())) * lora.scale());
+  SeededSequence random{1, "gradient sketch"};
+  Matrix sketches{public_examples, model::trainable_count(session.config(), lora, trained)};
+  WorkMeter meter{{note}, factor_activity, public_examples};
+  for (std::size_t first = 0; first < public_examples; first += public_batch) {
+    model::for_each_adapted(probe, [&](model::LoraAdapter::Factors& factors) {
+      for (float& value : factors.b.values())
+        value = static_cast<float>(deviation * random.normal());
+    });
+    federation::MicroBatch batch;
+    batch.packed.prefix = prefix;
+    for (const task::TokenSequence& one : std::span{sequences}.subspan(first, public_batch))
+      batch.append({one}, 1 / static_cast<float>(one.predicted()));
+    HIPPOCRYPT_TRY(const auto step,
+                   session.transformer().forward_backward(batch.packed, probe, trained));
+    for (std::size_t i = 0; i < public_batch; ++i)
+      model::unit_gradient<float>(step.tape, batch.spans[i], sketches.row(first + i));
+    HIPPOCRYPT_TRY_VOID(meter.advance(public_batch));
+  }
+  return sketches;
+}
+
+Result<std::vector<std::string>> measure_public_factor(federation::FederationConfig config,
+                                                       bool is_rank_open, const OnNotice& note) {
+  HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
+  if (is_rank_open)
+    config.adapter.rank = static_cast<std::uint32_t>(std::min(public_factor_rank, shape->hidden));
+  HIPPOCRYPT_TRY(auto adapter, federation::make_initial_adapter(config, shape));
+  if (model::trainable_count(shape, adapter.config(), model::Trainable::a_only) >
+      most_factor_values) {
+    return Error{
+        Errc::limit_exceeded,
+        "it would be too large for a study's settings; a lower adapter.rank makes it smaller"};
+  }
+  note(Notice::info("frozen_factor", factor_activity));
+  const std::atomic<bool> stop{false};  // Nothing is written yet, so a signal may end the process.
+  HIPPOCRYPT_TRY(const auto session, ModelSession::of_run(config, "", stop));
+  if (session->bundle().engine)
+    return Error{Errc::unsupported, "the built-in engine does not compute this model"};
+  HIPPOCRYPT_TRY(Matrix sketches,
+                 sketch_public_gradients(*session, config.task, adapter.config(), note));
+  HIPPOCRYPT_TRY_VOID(federation::fit_frozen_factor(std::move(sketches), adapter));
+  return federation::frozen_factor_entries(adapter);
+}
+
+}  // namespace
+
+bool wants_public_factor(const federation::FederationConfig& config, const StudyAnswers& answers) {
+  return trains_on_kept_states(config) && takes_frozen_factor(config) &&
+         !config.encryption.engine.is_external() &&
+         std::ranges::count(config.derived, "training.learning_rate",
+                            &federation::DerivedSetting::key) > 0 &&
+         answers.setting(federation::frozen_factor_key).empty();
+}
+
+void add_public_factor(const federation::FederationConfig& config, StudyAnswers& answers,
+                       const OnNotice& note) {
+  auto entries = measure_public_factor(config, answers.setting("adapter.rank").empty(), note);
+  if (entries) {
+    answers.frozen_factor = std::move(*entries);
+    return;
+  }
+  note(Notice::warning("random_factor",
+                       "LoRA's frozen factor will be random, because it cannot be measured: " +
+                           entries.error().detail));
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,24 @@
+#pragma once
+// Decides where recipe 5 uses adapter.frozen_factor, and where it takes more steps.
+
+#include "federation/common/federation_config.hpp"
+#include "settings/document.hpp"
+
+namespace hippocrypt::app {
+
+inline constexpr std::uint32_t answer_recipe = 5;
+
+/// Returns whether that recipe has rules for a decoder with this task.
+bool has_answer_rules(const task::TaskConfig& task);
+
+/// Returns whether it applies to a private run whose steps compute only the last layers, locally.
+bool trains_on_kept_states(const federation::FederationConfig& config);
+
+/// Returns whether it applies to a private run that begins with a new, frozen factor A.
+bool takes_frozen_factor(const federation::FederationConfig& config);
+
+/// Keeps the file's factor, with its rank, if the run takes one and it fits the adapter. That needs
+/// no weights, so all parties decide alike.
+void settle_frozen_factor(const Document& document, federation::FederationConfig& config);
+
+}  // namespace hippocrypt::app

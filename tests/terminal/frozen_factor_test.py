@@ -1,0 +1,56 @@
+"""Recipe 5: a frozen factor from public text, and more steps on kept hidden states."""
+
+import json
+import tomllib
+import unittest
+
+from pairs import write_pairs
+from program import MODEL, ProgramTest
+
+NOTES = ("--notes=pairs.csv", "--text=complaint", "--answer=advice")
+STUDY = ("--model", MODEL, "--epsilon=8", "--patients=700", "--effort=quick", "--practice", "--backend=plain-int8",
+         "--set=adapter.blocks=last:1", "--set=training.hidden_states=keep", "--set=task.max_answer_tokens=4")
+
+
+class FrozenFactor(ProgramTest):
+    def setUp(self) -> None:
+        super().setUp()
+        write_pairs(self.folder / "pairs.csv")
+        self.succeed("init", *STUDY, *NOTES)
+
+    def factor(self, file: str) -> list[str]:
+        return list(tomllib.loads((self.folder / file).read_text())["adapter"]["frozen_factor"])
+
+    def weights(self, folder: str) -> bytes:
+        return (self.folder / folder / "adapter_model.safetensors").read_bytes()
+
+    def test_the_recipe_uses_a_factor_only_where_it_fits(self) -> None:
+        for setting, rank, rounds, warns in (("run.seed=1", "16", "48", False), ("training.recipe=3", "8", "16", False),
+                                             ("adapter.blocks=all", "8", "16", True),
+                                             ('adapter.frozen_factor=["3.q_proj=?"]', "8", "48", True)):
+            plan = self.succeed("plan", "study.toml", "--no-calibration", "--json", f"--set={setting}")
+            derived = {row["key"]: row["value"] for row in json.loads(plan)["derived"]}
+            self.assertEqual((derived["adapter.rank"], derived["run.rounds"], "random_factor" in plan),
+                             (rank, rounds, warns), setting)
+            self.assertEqual("training.full_weight_loss" in derived, setting != "training.recipe=3")
+
+    def test_a_study_sends_the_same_factor_without_any_notes(self) -> None:
+        self.succeed("study", "create", "advice", "--folder=centre", "--hospital", "a", "b", "c", *STUDY,
+                     "--aggregator=localhost", "--task=generation")
+        terms = self.succeed("study", "accept", "centre/advice.invitation", "--yes", "--practice", "--folder=a",
+                             "--name=a", *NOTES, "--model", MODEL)
+        self.assertLess(len(terms), 10_000)
+        self.assertEqual(self.factor("a/federation.toml"), self.factor("study.toml"))
+
+    def test_a_run_and_its_checkpoints_keep_their_factor(self) -> None:
+        for seed in (1, 2):
+            self.succeed("train", "study.toml", "--set=run.rounds=1", f"--set=run.name=s{seed}",
+                         f"--set=run.seed={seed}")
+        self.assertEqual(self.weights("runs/s1/scaled_start"), self.weights("runs/s2/scaled_start"))
+        checkpoint = max((self.folder / "runs/s1").glob("*/*.ckpt"))
+        self.succeed("adapter", "export", "--adapter", checkpoint, "--peft=exported")
+        self.assertEqual(self.weights("exported"), self.weights("runs/s1/adapter"))
+
+
+if __name__ == "__main__":
+    unittest.main()
