@@ -20,11 +20,7 @@ bool has_answer_rules(const task::TaskConfig& task) {
 }
 
 bool trains_on_kept_states(const federation::FederationConfig& config) {
-  const std::size_t adapted = config.adapter.last_blocks();
-  const federation::EncryptionConfig& backend = config.encryption;
-  const bool is_local =
-      backend.is_automatic() || !backend.uses_server() || backend.local_layers >= adapted;
-  return adapted > 0 && is_local && !config.dp_forward &&
+  return config.adapter.last_blocks() > 0 && !config.dp_forward &&
          config.training.hidden_states == federation::StateKeeping::keep &&
          follows_answer_recipe(config);
 }

@@ -33,6 +33,7 @@ constexpr std::array effort_rules{EffortRule{16, 64, 2}, EffortRule{24, 125, 6},
 
 /// A step on kept hidden states computes about a quarter of the layers, and asks no server.
 constexpr std::uint32_t steps_on_kept_states = 3;
+/// An answer with this loss has a probability of 5 %.
 constexpr double full_weight_loss = 3;
 
 constexpr double noiseless_batch = 8;
@@ -47,8 +48,8 @@ constexpr double reference_factors = 8 * 7 * 30, reference_width = 576, referenc
 /// The usual length of a batch's mean gradient, as a share of the clipping norm.
 constexpr double mean_gradient_length = 0.3;
 
-/// The same limit for a measured factor A, and the most noise that all steps together add to a
-/// value.
+/// A measured factor A has this step size where noise is negligible. Otherwise, all steps together
+/// may add this much noise to a value of B.
 constexpr double largest_whitened_step = 12, most_whitened_noise = 0.28;
 
 LoraRules lora_rules(const FederationConfig& config) {

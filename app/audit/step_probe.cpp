@@ -14,6 +14,7 @@ constexpr double probe_tolerance = 1e-5;
 
 /// Makes every step draw all patients, and gives them room.
 federation::FederationConfig probe_config(federation::FederationConfig config, double scale) {
+  if (config.adapter.rank < 2) config.adapter.frozen_factor = {};
   config.adapter.rank = std::max<decltype(config.adapter.rank)>(config.adapter.rank, 2);
   config.adapter.alpha = scale * config.adapter.rank;
   config.encryption.train_tiles *= most_probe_units;

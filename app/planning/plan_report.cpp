@@ -75,7 +75,8 @@ std::string server_text(const RunPlan& plan) {
       plan.command == PlannedFor::join ? ", unless it computes them" : "", 100 * plan.padding);
   if (plan.all_layers_bytes == 0) return text;
   return text + fmt::format(
-                    "{}; with an adapter on all layers, each hospital's traffic would be {}\n",
+                    "{}; with an adapter on all layers and as many steps, each hospital's traffic "
+                    "would be {}\n",
                     plan.server.step.both() == 0 ? "each note crosses the server once"
                                                  : "the layers below the adapter are computed once",
                     planned_bytes_text(plan.all_layers_bytes));

@@ -1,12 +1,19 @@
 #include "app/planning/public_factor.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <atomic>
 #include <cmath>
 
+#include "base/byte_reader.hpp"
+#include "base/file.hpp"
 #include "base/flush_denormals.hpp"
+#include "base/local_cache.hpp"
 #include "base/long_work.hpp"
 #include "base/random.hpp"
+#include "base/text.hpp"
+#include "base/trim.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/frozen_factor.hpp"
 #include "federation/client/data/synthetic_answers.hpp"
@@ -29,18 +36,18 @@ constexpr const char* factor_activity = "measuring LoRA's frozen factor on publi
 /// With A = 0 the model is unchanged, and the gradient of A is Bᵀ times that of the frozen matrix.
 /// A random B thus gives the sketches of fit_frozen_factor().
 Result<Matrix> sketch_public_gradients(ModelSession& session, const task::TaskConfig& task,
-                                       const model::LoraConfig& lora, const OnNotice& note) {
+                                       const model::LoraConfig& lora, std::size_t count,
+                                       const OnNotice& note) {
   constexpr auto trained = model::Trainable::a_only;
-  HIPPOCRYPT_TRY(const auto sequences,
-                 federation::synthetic_answers(session.codec(task), public_examples));
+  HIPPOCRYPT_TRY(const auto sequences, federation::synthetic_answers(session.codec(task), count));
   const FloatMode mode = flush_denormals();
   HIPPOCRYPT_TRY(const auto prefix, session.batch_prefix(task));
   model::LoraAdapter probe{session.config(), lora};
   const double deviation = 1 / (std::sqrt(static_cast<double>(lora.rank())) * lora.scale());
   SeededSequence random{1, "gradient sketch"};
-  Matrix sketches{public_examples, model::trainable_count(session.config(), lora, trained)};
-  WorkMeter meter{{note}, factor_activity, public_examples};
-  for (std::size_t first = 0; first < public_examples; first += public_batch) {
+  Matrix sketches{count, model::trainable_count(session.config(), lora, trained)};
+  WorkMeter meter{{note}, factor_activity, static_cast<double>(count)};
+  for (std::size_t first = 0; first < count; first += public_batch) {
     model::for_each_adapted(probe, [&](model::LoraAdapter::Factors& factors) {
       for (float& value : factors.b.values())
         value = static_cast<float>(deviation * random.normal());
@@ -56,6 +63,31 @@ Result<Matrix> sketch_public_gradients(ModelSession& session, const task::TaskCo
     HIPPOCRYPT_TRY_VOID(meter.advance(public_batch));
   }
   return sketches;
+}
+
+/// The console writes its draft again after each change, so the result is cached. One batch's
+/// gradients identify the model, the prompt and the adapter's shape.
+Result<std::vector<std::string>> fit_or_load_factor(ModelSession& session,
+                                                    const task::TaskConfig& task,
+                                                    model::LoraAdapter adapter,
+                                                    const OnNotice& note) {
+  HIPPOCRYPT_TRY(const Matrix sample,
+                 sketch_public_gradients(session, task, adapter.config(), public_batch, {}));
+  const auto folder = cache_folder_named("factors");
+  const auto file = folder / to_hex(sha256(raw_bytes(sample.values())));
+  std::vector<std::string> entries;
+  if (const auto cached = read_text_file(file, 2 * most_factor_values); cached && !folder.empty()) {
+    for (std::string_view rest = *cached; !rest.empty();) entries.emplace_back(cut_at(rest, '\n'));
+    if (federation::load_frozen_factor(entries, adapter)) return entries;
+  }
+  HIPPOCRYPT_TRY(Matrix sketches,
+                 sketch_public_gradients(session, task, adapter.config(), public_examples, note));
+  HIPPOCRYPT_TRY_VOID(federation::fit_frozen_factor(std::move(sketches), adapter));
+  entries = federation::frozen_factor_entries(adapter);
+  if (!folder.empty())  // A read-only cache is no error.
+    static_cast<void>(
+        write_file_atomically(file, as_bytes(fmt::format("{}", fmt::join(entries, "\n")))));
+  return entries;
 }
 
 Result<std::vector<std::string>> measure_public_factor(federation::FederationConfig config,
@@ -75,10 +107,7 @@ Result<std::vector<std::string>> measure_public_factor(federation::FederationCon
   HIPPOCRYPT_TRY(const auto session, ModelSession::of_run(config, "", stop));
   if (session->bundle().engine)
     return Error{Errc::unsupported, "the built-in engine does not compute this model"};
-  HIPPOCRYPT_TRY(Matrix sketches,
-                 sketch_public_gradients(*session, config.task, adapter.config(), note));
-  HIPPOCRYPT_TRY_VOID(federation::fit_frozen_factor(std::move(sketches), adapter));
-  return federation::frozen_factor_entries(adapter);
+  return fit_or_load_factor(*session, config.task, std::move(adapter), note);
 }
 
 }  // namespace

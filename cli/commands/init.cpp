@@ -73,6 +73,16 @@ Result<federation::FederationConfig> write_study(const StudyAnswers& answers,
   return config;
 }
 
+/// Replaces the file of `draft`. An interrupted measurement leaves no file.
+Result<federation::FederationConfig> write_study_with_factor(
+    StudyAnswers answers, const federation::FederationConfig& draft,
+    const std::vector<NotesSource>& sources, const std::vector<HospitalName>& names) {
+  std::error_code ignored;
+  std::filesystem::remove(answers.output, ignored);
+  add_public_factor(draft, answers, print_notice);
+  return write_study(answers, sources, names);
+}
+
 /// Adds the bound on tokens for a blind server. It is taken from real notes only if the user asks.
 Status add_token_bound(InitFlags& flags, const federation::FederationConfig& config) {
   // If the notes cannot be planned, `plan` says why.
@@ -234,18 +244,15 @@ Status init(InitFlags flags) {
     flags.task = {};
     config = write_study(flags, hospitals, names);
   }
-  std::error_code ignored;  // An interruption must leave no incomplete file.
   if (config && wants_token_bound && (config->head.rounds > 0 || sends_once) &&
       config->token_bound() == 0 && flags.oracle != "auto" && config->encryption.uses_server()) {
+    std::error_code ignored;
     std::filesystem::remove(flags.output, ignored);
     HIPPOCRYPT_TRY_VOID(add_token_bound(flags, *config));
     config = write_study(flags, hospitals, names);
   }
-  if (config && wants_public_factor(*config, flags)) {
-    std::filesystem::remove(flags.output, ignored);
-    add_public_factor(*config, flags, print_notice);
-    config = write_study(flags, hospitals, names);
-  }
+  if (config && wants_public_factor(*config, flags))
+    config = write_study_with_factor(flags, *config, hospitals, names);
   if (!config) return config.error();
   report_accounts(*config);
   report_task(*config, survey, proposal.remark);

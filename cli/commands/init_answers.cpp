@@ -220,7 +220,7 @@ bool choose_last_layers(StudyAnswers& flags) {
       "last_layers",
       fmt::format(
           "adapter.blocks = {}, so that each note crosses the blind server once; an adapter "
-          "on all layers (--set adapter.blocks=all) learns more, with far more traffic",
+          "on all layers (--set adapter.blocks=all) may learn more, with far more traffic",
           flags.setting("adapter.blocks"))));
   return true;
 }

@@ -24,7 +24,8 @@ TEST(FrozenFactor, AnyBytesGiveExactAndBoundedValues) {
   const std::string bytes{"\x00\x80\x7F\x01\xFF\xFF\x01\x00\x02\xFE", 10};
   ASSERT_TRUE(load_frozen_factor({"0.q_proj=" + encode_base64_url(bytes)}, adapter));
   const std::span<const float> values = adapter.at(0, 0).a.values();
-  EXPECT_EQ(std::vector(values.begin(), values.end()), (std::vector<float>{-128, 127, 1, -1, 0x1p-100F, 0, 0x1p-99F, -0x1p-99F}));
+  EXPECT_EQ(std::vector(values.begin(), values.end()),
+            (std::vector<float>{-128, 127, 1, -1, 0x1p-100F, 0, 0x1p-99F, -0x1p-99F}));
   EXPECT_FALSE(load_frozen_factor({"0.k_proj=" + encode_base64_url(bytes)}, adapter));
   EXPECT_FALSE(load_frozen_factor({"0.q_proj=" + encode_base64_url(bytes.substr(1))}, adapter));
 }
@@ -40,7 +41,8 @@ TEST(FrozenFactor, FollowsTheLargestGradientsAtAnyScale) {
     ASSERT_TRUE(fit_frozen_factor(sketches, fitted));
     ASSERT_TRUE(load_frozen_factor(frozen_factor_entries(fitted), stored));
     const Matrix& a = stored.at(0, 0).a;
-    const auto frequent = static_cast<double>(a(0, 3) * scale), rare = static_cast<double>(a(1, 1) * scale);
+    const auto frequent = static_cast<double>(a(0, 3) * scale),
+               rare = static_cast<double>(a(1, 1) * scale);
     EXPECT_NEAR(0.6 * frequent * frequent + 0.3 * rare * rare, 1, 0.02);
     EXPECT_GT(std::abs(rare), 1.1 * std::abs(frequent));
     EXPECT_EQ(std::abs(a(0, 0)) + std::abs(a(1, 0)), 0);

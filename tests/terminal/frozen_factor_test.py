@@ -35,12 +35,16 @@ class FrozenFactor(ProgramTest):
             self.assertEqual("training.full_weight_loss" in derived, setting != "training.recipe=3")
 
     def test_a_study_sends_the_same_factor_without_any_notes(self) -> None:
+        (cached,) = self.folder.glob("home/.cache/hippocrypt/factors/*")
+        cached.write_text("damaged")
         self.succeed("study", "create", "advice", "--folder=centre", "--hospital", "a", "b", "c", *STUDY,
                      "--aggregator=localhost", "--task=generation")
         terms = self.succeed("study", "accept", "centre/advice.invitation", "--yes", "--practice", "--folder=a",
                              "--name=a", *NOTES, "--model", MODEL)
         self.assertLess(len(terms), 10_000)
         self.assertEqual(self.factor("a/federation.toml"), self.factor("study.toml"))
+        self.succeed("init", *STUDY, *NOTES, "--output=other.toml", "--instruction=Name a drug.")
+        self.assertNotEqual(self.factor("other.toml"), self.factor("study.toml"))
 
     def test_a_run_and_its_checkpoints_keep_their_factor(self) -> None:
         for seed in (1, 2):

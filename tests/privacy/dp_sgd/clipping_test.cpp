@@ -68,7 +68,8 @@ TEST(LotAccumulator, AWeightOnlyShortensAClippedGradient) {
   const Gradient gradient(size, 1.0F);
   const double square = size;
   const auto layer = [&](std::size_t, std::size_t, std::size_t) { return std::span{gradient}; };
-  for (const auto& [weight, length] : {std::pair{0.25, 0.25}, {7, 1}, {-7, 0}, {HUGE_VAL, 1}, {std::nan(""), 0}}) {
+  for (const auto& [weight, length] :
+       {std::pair{0.25, 0.25}, {7, 1}, {-7, 0}, {HUGE_VAL, 1}, {std::nan(""), 0}}) {
     LotAccumulator lot{size, flat_rule(1)};
     lot.add_units({1, 1, {&square, 1}, layer, {&weight, 1}}, 1);
     EXPECT_NEAR(norm(LotAccumulatorTestPeer::sum(lot)), length, 1e-4) << weight;
