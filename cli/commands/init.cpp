@@ -75,7 +75,7 @@ Result<federation::FederationConfig> write_study(const StudyAnswers& answers,
 
 /// Replaces the file of `draft`. An interrupted measurement leaves no file.
 Result<federation::FederationConfig> write_study_with_factor(
-    StudyAnswers answers, const federation::FederationConfig& draft,
+    StudyAnswers& answers, const federation::FederationConfig& draft,
     const std::vector<NotesSource>& sources, const std::vector<HospitalName>& names) {
   std::error_code ignored;
   std::filesystem::remove(answers.output, ignored);
