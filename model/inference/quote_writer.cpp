@@ -19,6 +19,10 @@ namespace {
 constexpr std::size_t max_repeated_values = 2;
 /// A token whose logit is this far below the largest adds nothing to a sum of probabilities.
 constexpr float negligible_logit_gap = 16.0F;
+/// A kind is plausible if its probability is this share of the likeliest token's. Both numbers were
+/// chosen on PHEE's development split.
+constexpr float plausible_kind_ratio = 0.3F;
+constexpr double least_tentative_probability = 0.1;
 
 enum class Spelled : std::uint8_t { wrongly, partly, wholly };
 
@@ -78,6 +82,7 @@ std::vector<double> byte_probabilities(const TokenTrie& tokens, std::span<const 
 QuoteWriter::QuoteWriter(const TokenTrie& tokens, std::span<const std::string> kinds,
                          std::string_view text, Options options)
     : tokens_{&tokens}, text_{text, !options.has_lines}, options_{std::move(options)}, states_(1) {
+  HIPPOCRYPT_CHECK(options_.dictated.empty() || !options_.tries_plausible_kinds);
   if (!options_.is_free && text_.starts().empty()) return;  // No value can be written.
   for (const std::string& kind : kinds) {
     openings_.push_back(options_.has_lines ? kind + ": " : nlohmann::json(kind).dump() + ":[\"");
@@ -101,7 +106,11 @@ Result<TokenId> QuoteWriter::write(std::span<const float> logits) {
     if (best == nullptr || logits[token] > logits[*best]) best = &token;
   }
   const std::optional<TokenId> end = rest.empty() ? likeliest_end(logits) : std::nullopt;
-  if (end && (best == nullptr || logits[*end] > logits[*best])) {
+  const bool prefers_end = end && (best == nullptr || logits[*end] > logits[*best]);
+  if (const TokenId* plausible = first_plausible_kind(allowed, logits, largest)) {
+    is_tentative_ = is_tentative_ || prefers_end || plausible != best;
+    best = plausible;
+  } else if (prefers_end) {
     states_.front().phase = Phase::complete;
     return *end;
   }
@@ -120,6 +129,26 @@ std::optional<TokenId> QuoteWriter::likeliest_end(std::span<const float> logits)
   const bool may_end = options_.has_lines && state.phase == Phase::kind && state.pending.empty();
   if (!may_end || ends.empty()) return std::nullopt;
   return std::ranges::max(ends, {}, [logits](TokenId token) { return logits[token]; });
+}
+
+/// Returns the token that leads to that kind, or null if the choice is left to greedy decoding.
+const TokenId* QuoteWriter::first_plausible_kind(std::span<const TokenId> allowed,
+                                                 std::span<const float> logits,
+                                                 float largest) const {
+  const State& state = states_.front();
+  if (!options_.tries_plausible_kinds || !options_.has_lines || state.phase != Phase::kind)
+    return nullptr;
+  const float least = largest + std::log(plausible_kind_ratio);
+  for (const std::string& opening : openings_) {
+    const TokenId* best = nullptr;
+    for (const TokenId& token : allowed) {
+      if (logits[token] < (best == nullptr ? least : logits[*best])) continue;
+      const std::string line = state.pending + std::string{tokens_->bytes_of(token)};
+      if (opening.starts_with(line) || line.starts_with(opening)) best = &token;
+    }
+    if (best != nullptr) return best;
+  }
+  return nullptr;
 }
 
 std::vector<TokenId> QuoteWriter::allowed_tokens(std::span<const float> logits, float largest) {
@@ -258,7 +287,9 @@ void QuoteWriter::end_value() {
   const bool is_known = std::ranges::any_of(quotes_, [&](const Quote& known) {
     return known.kind == quote.kind && lower(known.value) == lower(quote.value);
   });
-  if (is_known || quote.value.empty()) return;
+  const bool is_doubtful =
+      std::exchange(is_tentative_, false) && quote.probability < least_tentative_probability;
+  if (is_known || is_doubtful || quote.value.empty()) return;
   std::ranges::copy_if(states_.front().matches, std::back_inserter(quote.places),
                        [&](ByteRange match) { return text_.is_span(match); });
   quotes_.push_back(std::move(quote));

@@ -35,6 +35,10 @@ class QuoteWriter {
     /// The answer is a line break and one line for each value. An empty line ends it, and so does a
     /// token that the trie leaves out, such as the end of the text.
     bool has_lines = false;
+    /// A kind that is skipped cannot come later, so greedy decoding loses most values of rare
+    /// kinds. With this, a line gets the first kind that is plausible instead of the likeliest.
+    /// Its value is then a quote only if the model is fairly sure of it.
+    bool tries_plausible_kinds = false;
   };
 
   /// `kinds` are UTF-8, and `tokens` must outlive the writer.
@@ -76,6 +80,8 @@ class QuoteWriter {
   bool open_value(State& to) const;
   std::vector<TokenId> allowed_tokens(std::span<const float> logits, float largest);
   std::optional<TokenId> likeliest_end(std::span<const float> logits) const;
+  const TokenId* first_plausible_kind(std::span<const TokenId> allowed,
+                                      std::span<const float> logits, float largest) const;
   void append(char byte, double probability);
   void end_value();
 
@@ -90,6 +96,7 @@ class QuoteWriter {
   std::set<std::string> in_list_;  ///< the values of the open kind as they were written
   std::size_t repeats_ = 0;        ///< in that list
   std::vector<Quote> quotes_;
+  bool is_tentative_ = false;  ///< Greedy decoding would not have begun the open line.
   bool is_stuck_ = false;
 };
 

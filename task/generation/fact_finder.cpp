@@ -230,14 +230,15 @@ Result<Predictions> FactFinder::find(std::span<const Document> documents,
   Predictions answers(documents.size());
   std::vector<std::size_t> open(documents.size());  // queries of each document
   std::vector<FactQuery> windows, tests;
+  // Adapters of earlier releases have no examples, and so keep their answers.
+  const model::QuoteWriter::Options options{.is_free = request_.is_free,
+                                            .tries_plausible_kinds = request_.task.has_examples()};
   for (std::size_t i = 0; i < documents.size(); ++i) {
     HIPPOCRYPT_TRY(const auto places, windows_of(documents[i]));
     for (const auto [begin, end] : places) {
-      windows.push_back({i,
-                         begin,
+      windows.push_back({i, begin,
                          notes::with_line_feeds(text_at(asked_text(documents[i]), {begin, end})),
-                         {.is_free = request_.is_free},
-                         !documents[i].own_prompt.empty()});
+                         options, !documents[i].own_prompt.empty()});
     }
     answers[i].windows = open[i] = places.size();
     answers[i].is_divided = places.size() > 1;

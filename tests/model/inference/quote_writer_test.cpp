@@ -47,6 +47,19 @@ class QuoteWriterTest : public ::testing::Test {
     return writer;
   }
 
+  /// Each step gives the tokens that the model considers, with their relative probabilities.
+  void write_steps(QuoteWriter& writer,
+                   const std::vector<std::map<std::string, float>>& steps) const {
+    for (const auto& weights : steps) {
+      std::vector<float> logits(tokenizer_.vocab_size(), -100.0F);
+      for (const TokenId token : trie_.tokens()) {
+        const auto weight = weights.find(std::string{trie_.bytes_of(token)});
+        if (weight != weights.end()) logits[token] = std::log(weight->second);
+      }
+      ASSERT_TRUE(writer.write(logits));
+    }
+  }
+
   /// Returns the texts at the places of a value as JSON spells it; none if it cannot be written.
   std::vector<std::string> quoted(const std::string& text, const std::string& value) const {
     const std::string wish = R"({"drug":[")" + value + R"("]})";
@@ -174,14 +187,7 @@ TEST_F(QuoteWriterTest, DoubtAboutTheNextValueDoesNotCountAgainstThisOne) {
                                                         {{"fever", 1}, {"x", 1}},
                                                         {{"\"]}", 1}}};
   QuoteWriter writer{trie_, kinds_, "a fever", {.dictated = R"({"drug":["a","fever"]})"}};
-  for (const auto& weights : steps) {
-    std::vector<float> logits(tokenizer_.vocab_size(), -100.0F);
-    for (const TokenId token : trie_.tokens()) {
-      const auto weight = weights.find(std::string{trie_.bytes_of(token)});
-      if (weight != weights.end()) logits[token] = std::log(weight->second);
-    }
-    ASSERT_TRUE(writer.write(logits));
-  }
+  write_steps(writer, steps);
   ASSERT_TRUE(writer.is_complete());
   EXPECT_NEAR(writer.quotes().at(0).probability, 1.0, 1e-6);
   EXPECT_NEAR(writer.quotes().at(1).probability, 0.25 * 0.5, 1e-6);  // "x" is no span, but counts
@@ -200,6 +206,26 @@ TEST_F(QuoteWriterTest, LinesSpellValuesAsTheyAreAndKeepTheOrderOfKinds) {
                                  "\ndose: a\ndose: a\ndose: a\ndose: a\n\n"}) {
     EXPECT_NE(follow(text, wish).answer(), wish);
   }
+}
+
+TEST_F(QuoteWriterTest, APlausibleKindIsTriedAndKeptOnlyWithALikelyValue) {
+  const auto kinds_found = [this](bool tries, float dose, float wrong_value) {
+    QuoteWriter writer{
+        trie_, kinds_, "a fever", {.has_lines = true, .tries_plausible_kinds = tries}};
+    write_steps(writer, {{{"\n", 1}},
+                         {{"dose", dose}, {"drug", 1}},
+                         {{": a", 1}, {"x", wrong_value}},
+                         {{"\n", 1}}});
+    // The next line is unlikely too, but its kind is the model's own choice.
+    write_steps(writer, {{{"drug", 1}}, {{":", 1}}, {{" fever", 1}, {"x", 99}}, {{"\n", 1}}});
+    std::vector<std::string> found;
+    for (const Quote& quote : writer.quotes()) found.push_back(kinds_.at(quote.kind));
+    return found;
+  };
+  EXPECT_THAT(kinds_found(true, 0.5F, 1), ElementsAre("dose", "drug"));
+  EXPECT_THAT(kinds_found(true, 0.5F, 9), ElementsAre("drug"));
+  EXPECT_THAT(kinds_found(true, 0.2F, 1), ElementsAre("drug", "drug"));
+  EXPECT_THAT(kinds_found(false, 0.5F, 1), ElementsAre("drug", "drug"));
 }
 
 TEST_F(QuoteWriterTest, TheEndOfTheTextEndsLinesOnlyBetweenThem) {
