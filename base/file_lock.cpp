@@ -4,7 +4,9 @@
 #include <sys/file.h>
 
 #include <cerrno>
+#include <chrono>
 #include <cstring>
+#include <thread>
 
 namespace hippocrypt {
 namespace {
@@ -46,7 +48,13 @@ Result<FileLock> FileLock::take(const std::filesystem::path& path) {
 
 Result<FileLock> FileLock::try_take(const std::filesystem::path& path) {
   HIPPOCRYPT_TRY(auto file, open_lock(path));
-  const int error = lock(file->get(), LOCK_EX | LOCK_NB);
+  constexpr int most_retries = 1000;
+  int error = lock(file->get(), LOCK_EX | LOCK_NB);
+  // Another process's is_held() shares the lock for a moment, which must not count as holding it.
+  for (int i = 0; i < most_retries && error == EWOULDBLOCK && !is_held(path); ++i) {
+    std::this_thread::sleep_for(std::chrono::milliseconds{10});
+    error = lock(file->get(), LOCK_EX | LOCK_NB);
+  }
   if (error != 0) return failure_of(path, error);
   return FileLock{std::move(file)};
 }

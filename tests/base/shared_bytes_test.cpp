@@ -1,6 +1,8 @@
 #include "base/shared_bytes.hpp"
 
+#include <fcntl.h>
 #include <gtest/gtest.h>
+#include <sys/file.h>
 
 #include <atomic>
 #include <fstream>
@@ -91,6 +93,18 @@ TEST(FileLockTest, WhoDoesNotWaitHearsThatAnotherHoldsIt) {
     EXPECT_EQ(FileLock::try_take(path).error().code, Errc::unavailable);
   }
   EXPECT_FALSE(FileLock::is_held(path));
+  EXPECT_TRUE(FileLock::try_take(path));
+}
+
+TEST(FileLockTest, WaitsForAProcessThatOnlyLooks) {
+  const TemporaryFolder folder;
+  const auto path = write(folder, "");
+  const Descriptor probe{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+  ASSERT_EQ(::flock(probe.get(), LOCK_SH), 0);
+  const std::jthread other{[&] {
+    std::this_thread::sleep_for(std::chrono::milliseconds{20});
+    ::flock(probe.get(), LOCK_UN);
+  }};
   EXPECT_TRUE(FileLock::try_take(path));
 }
 

@@ -108,6 +108,7 @@ class StudyTest(unittest.TestCase):
         self.screen("aggregator", "Not connected: riverside.")
         self.consoles[name].signal_background(signal.SIGKILL)
         self.assertNotIn("Time left", browser.see(f"{name} not connected"))
+        self.consoles[name].until("/api/study", lambda roles: roles["hospital"]["process"]["status"] != "running")
         self.consoles[name].ask("/api/study/join", {"first_use": True})
         browser.see(f"{name} connected")
         self.at(name).click("Stop taking part")
