@@ -26,6 +26,13 @@ CachedValue::CachedValue(std::string_view folder, std::string_view key,
   if (!file_.empty()) file_ /= to_hex(sha256(as_bytes(key)));
 }
 
+std::string CachedValue::load_text(std::size_t most_bytes) const {
+  const Bytes bytes = read(most_bytes);
+  return {bytes.begin(), bytes.end()};
+}
+
+void CachedValue::store_text(std::string_view text) const { write(as_bytes(text)); }
+
 bool CachedValue::is_fresh(const std::filesystem::path& file) const {
   std::error_code failure;
   const auto written = std::filesystem::last_write_time(file, failure);
@@ -34,10 +41,11 @@ bool CachedValue::is_fresh(const std::filesystem::path& file) const {
 }
 
 // A file holds the value and then its SHA-256.
-Bytes CachedValue::read(std::size_t size) const {
+Bytes CachedValue::read(std::size_t most_bytes) const {
   if (!is_fresh(file_)) return {};
-  const Result<Bytes> bytes = read_file(file_, size + sizeof(Hash256));
-  if (!bytes || bytes->size() < size) return {};
+  const Result<Bytes> bytes = read_file(file_, most_bytes + sizeof(Hash256));
+  if (!bytes || bytes->size() < sizeof(Hash256)) return {};
+  const std::size_t size = bytes->size() - sizeof(Hash256);
   const ByteView value = ByteView{*bytes}.first(size);
   if (!std::ranges::equal(ByteView{*bytes}.subspan(size), sha256(value))) return {};
   return {value.begin(), value.end()};

@@ -5,6 +5,7 @@
 #include <cstring>
 #include <filesystem>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <type_traits>
 
@@ -27,7 +28,7 @@ class CachedValue {
   requires std::is_trivially_copyable_v<Value> std::optional<Value> load()
   const {
     const Bytes bytes = read(sizeof(Value));
-    if (bytes.empty()) return std::nullopt;
+    if (bytes.size() != sizeof(Value)) return std::nullopt;
     Value value{};
     std::memcpy(&value, bytes.data(), sizeof(Value));
     return value;
@@ -40,9 +41,13 @@ class CachedValue {
     write({reinterpret_cast<const std::uint8_t*>(&value), sizeof(Value)});
   }
 
+  /// Returns an empty text if there is none of at most `most_bytes`.
+  std::string load_text(std::size_t most_bytes) const;
+  void store_text(std::string_view text) const;
+
  private:
   bool is_fresh(const std::filesystem::path& file) const;
-  Bytes read(std::size_t size) const;
+  Bytes read(std::size_t most_bytes) const;
   void write(ByteView value) const;
 
   std::filesystem::path file_;

@@ -238,22 +238,24 @@ double measured_factor_step(const FederationConfig& config, std::size_t hospital
 }
 
 double random_factor_step(const FederationConfig& config, const model::ModelConfig& shape,
-                          std::size_t hospitals) {
-  const AdapterSize size = adapter_size(config, shape);
+                          const AdapterSize& size, std::size_t hospitals) {
   const double noise = step_noise(config, hospitals) / limiting_noise;
   // A step changes the model more if the adapter is large, or the matrices' rows are short.
   const double row_length = config.model.weight_scale / reference_scale *
                             std::sqrt(static_cast<double>(shape->hidden) / reference_width);
   const double step_size = largest_step_size * lora_rules(config).step_share * row_length *
                            std::sqrt(reference_factors / size.factors / (1 + noise * noise));
-  return trains_on_kept_states(config) ? step_size / std::sqrt(steps_on_kept_states) : step_size;
+  if (!trains_on_kept_states(config)) return step_size;
+  // Further steps must not add more noise in all than the effort's usual steps do.
+  const double usual = effort_rules.at(static_cast<std::size_t>(config.training.effort)).rounds;
+  return step_size / std::sqrt(std::max(1.0, static_cast<double>(config.lora_steps()) / usual));
 }
 
 double lora_learning_rate(const FederationConfig& config, const model::ModelConfig& shape,
                           std::size_t hospitals) {
   const AdapterSize size = adapter_size(config, shape);
   const double step_size = config.adapter.frozen_factor->empty()
-                               ? random_factor_step(config, shape, hospitals)
+                               ? random_factor_step(config, shape, size, hospitals)
                                : measured_factor_step(config, hospitals);
   // Adam divides by the size of the gradient values that it gets, which are mostly noise.
   const double own_noise = step_noise(config, config.shares_noise() ? hospitals : 1);

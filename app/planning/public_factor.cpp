@@ -7,7 +7,6 @@
 #include <cmath>
 
 #include "base/byte_reader.hpp"
-#include "base/file.hpp"
 #include "base/flush_denormals.hpp"
 #include "base/local_cache.hpp"
 #include "base/long_work.hpp"
@@ -31,6 +30,7 @@ namespace {
 constexpr std::size_t public_factor_rank = 16, public_examples = 96, public_batch = 8;
 /// In base64, so many fit into the settings that an aggregator offers.
 constexpr std::size_t most_factor_values = std::size_t{2} << 20;
+constexpr std::chrono::days factor_lifetime{30};
 constexpr const char* factor_activity = "measuring LoRA's frozen factor on public text";
 
 /// With A = 0 the model is unchanged, and the gradient of A is Bᵀ times that of the frozen matrix.
@@ -73,25 +73,23 @@ Result<std::vector<std::string>> fit_or_load_factor(ModelSession& session,
                                                     const OnNotice& note) {
   HIPPOCRYPT_TRY(const Matrix sample,
                  sketch_public_gradients(session, task, adapter.config(), public_batch, {}));
-  const auto folder = cache_folder_named("factors");
-  const auto file = folder / to_hex(sha256(raw_bytes(sample.values())));
+  const CachedValue cache{"factors", to_hex(sha256(raw_bytes(sample.values()))), factor_lifetime};
+  const std::string cached = cache.load_text(2 * most_factor_values);
   std::vector<std::string> entries;
-  if (const auto cached = read_text_file(file, 2 * most_factor_values); cached && !folder.empty()) {
-    for (std::string_view rest = *cached; !rest.empty();) entries.emplace_back(cut_at(rest, '\n'));
-    if (federation::load_frozen_factor(entries, adapter)) return entries;
-  }
+  for (std::string_view rest = cached; !rest.empty();) entries.emplace_back(cut_at(rest, '\n'));
+  if (!entries.empty() && federation::load_frozen_factor(entries, adapter)) return entries;
   HIPPOCRYPT_TRY(Matrix sketches,
                  sketch_public_gradients(session, task, adapter.config(), public_examples, note));
   HIPPOCRYPT_TRY_VOID(federation::fit_frozen_factor(std::move(sketches), adapter));
   entries = federation::frozen_factor_entries(adapter);
-  if (!folder.empty())  // A read-only cache is no error.
-    static_cast<void>(
-        write_file_atomically(file, as_bytes(fmt::format("{}", fmt::join(entries, "\n")))));
+  cache.store_text(fmt::format("{}", fmt::join(entries, "\n")));
   return entries;
 }
 
 Result<std::vector<std::string>> measure_public_factor(federation::FederationConfig config,
                                                        bool is_rank_open, const OnNotice& note) {
+  const Error other_engine{Errc::unsupported, "the built-in engine does not compute this run"};
+  if (config.encryption.engine.is_external()) return other_engine;
   HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
   if (is_rank_open)
     config.adapter.rank = static_cast<std::uint32_t>(std::min(public_factor_rank, shape->hidden));
@@ -105,8 +103,7 @@ Result<std::vector<std::string>> measure_public_factor(federation::FederationCon
   note(Notice::info("frozen_factor", factor_activity));
   const std::atomic<bool> stop{false};  // Nothing is written yet, so a signal may end the process.
   HIPPOCRYPT_TRY(const auto session, ModelSession::of_run(config, "", stop));
-  if (session->bundle().engine)
-    return Error{Errc::unsupported, "the built-in engine does not compute this model"};
+  if (session->bundle().engine) return other_engine;
   return fit_or_load_factor(*session, config.task, std::move(adapter), note);
 }
 
@@ -114,9 +111,9 @@ Result<std::vector<std::string>> measure_public_factor(federation::FederationCon
 
 bool wants_public_factor(const federation::FederationConfig& config, const StudyAnswers& answers) {
   return trains_on_kept_states(config) && takes_frozen_factor(config) &&
-         !config.encryption.engine.is_external() &&
          std::ranges::count(config.derived, "training.learning_rate",
                             &federation::DerivedSetting::key) > 0 &&
+         !answers.setting("adapter.blocks").empty() &&
          answers.setting(federation::frozen_factor_key).empty();
 }
 

@@ -209,10 +209,12 @@ Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, Wa
   } else if (study.oracle == "auto") {
     study.oracle = "plain-int8";
   }
-  HIPPOCRYPT_TRY(const Document draft, first_settings(folder, study));
-  HIPPOCRYPT_TRY(const auto drafted, read_federation(draft, federation::PartyRole::hospital));
-  if (wants_public_factor(drafted, study)) add_public_factor(drafted, study, note);
-  HIPPOCRYPT_TRY(const Document document, first_settings(folder, study));
+  HIPPOCRYPT_TRY(Document document, first_settings(folder, study));
+  HIPPOCRYPT_TRY(const auto drafted, read_federation(document, federation::PartyRole::hospital));
+  if (wants_public_factor(drafted, study)) {
+    add_public_factor(drafted, study, note);
+    HIPPOCRYPT_TRY(document, first_settings(folder, study));
+  }
   HIPPOCRYPT_TRY(auto config, fill_invitation(document, invitation));
   SystemRandom random;
   HIPPOCRYPT_TRY(const auto authority,

@@ -261,8 +261,13 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
     out.silent_evaluations = 1;
   }
   if (encryption.checks_scale()) {
-    out.preparation +=
-        counter.count({0, blocks, calibration_tokens, config.trains_lora(), false, false}).both();
+    out.preparation += counter
+                           .count({.end = blocks,
+                                   .tokens = calibration_tokens,
+                                   .with_backward = config.trains_lora(),
+                                   .is_padded = false,
+                                   .has_retries = false})
+                           .both();
   }
   out.setup = hints.setup();
   out.kept_hint_bytes = hints.kept_bytes();
@@ -273,8 +278,9 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
   out.evaluation = look.both();
   HIPPOCRYPT_TRY(const std::size_t prefix, prefix_tokens_of(config));
   if (prefix == 0) return out;
-  out.preparation += counter.count({0, skipped, prefix, false, false}).both();
-  const Pass examples = counter.count({skipped, blocks, prefix, false, false});
+  out.preparation += counter.count({.end = skipped, .tokens = prefix, .is_padded = false}).both();
+  const Pass examples =
+      counter.count({.first = skipped, .end = blocks, .tokens = prefix, .is_padded = false});
   out.step += examples.both();
   out.step_hints += examples.hints;
   out.step_frames += examples.frames;
@@ -294,8 +300,13 @@ Result<InferenceTraffic> inference_traffic(const FederationConfig& config,
   const PassCounter counter{config, model_config->blocks, sites, hints};
   InferenceTraffic out{hints.setup(), {}};
   for (const auto& [tokens, count] : batches)
-    out.products +=
-        counter.count({0, model_config->blocks, tokens, false, false, false}).both() * count;
+    out.products += counter
+                        .count({.end = model_config->blocks,
+                                .tokens = tokens,
+                                .is_padded = false,
+                                .has_retries = false})
+                        .both() *
+                    count;
   return out;
 }
 

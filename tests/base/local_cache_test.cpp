@@ -31,6 +31,13 @@ TEST_F(CachedValueTest, IsFoundUnderItsKeyOnlyAndByItsOwnerOnly) {
             perms::owner_read | perms::owner_write);
 }
 
+TEST_F(CachedValueTest, ATextComesBackWithinItsLimit) {
+  value("a").store_text("four");
+  EXPECT_EQ(value("a").load_text(9), "four");
+  EXPECT_EQ(value("a").load_text(3), "");
+  EXPECT_EQ(value("a").load<double>(), std::nullopt);
+}
+
 TEST_F(CachedValueTest, ADamagedFileHasNoValue) {
   value("a").store(1.5);
   std::fstream{files().at(0), std::ios::in | std::ios::out} << 'x';
