@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "federation/common/federation_config.hpp"
+#include "settings/factor_setting.hpp"
 
 namespace hippocrypt::app {
 
@@ -16,6 +17,8 @@ inline NoiseLimits noise_limits(const federation::FederationConfig& config) {
   if (config.task.tagging == task::Tagging::mentions) return {2.2, 8, "four English corpora"};
   if (config.task.matches_names()) return {2.2, 30, "six fields whose names the notes often state"};
   if (config.has_head()) return {1, 6.5, "four English corpora"};
+  if (config.task.writes_answers() && config.task.has_examples() && trains_on_kept_states(config))
+    return {2, 20, "one corpus with answers of one sentence"};
   return {1.5, 9, "one extraction corpus"};
 }
 

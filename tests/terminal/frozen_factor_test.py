@@ -34,6 +34,12 @@ class FrozenFactor(ProgramTest):
                              (rank, rounds, warns), setting)
             self.assertEqual("training.full_weight_loss" in derived, setting != "training.recipe=3")
 
+    def test_examples_let_a_small_hospital_learn(self) -> None:
+        plan = ("plan", "study.toml", "--no-calibration", "--set=privacy.patients=100")
+        examples = ('--set=task.example_inputs=["He has gout"]', '--set=task.example_answers=["rest"]')
+        self.assertIn("unlikely to learn", self.succeed(*plan))
+        self.assertIn("only in part", self.succeed(*plan, *examples))
+
     def test_a_study_sends_the_same_factor_without_any_notes(self) -> None:
         (cached,) = self.folder.glob("home/.cache/hippocrypt/factors/*")
         cached.write_text("damaged")
