@@ -14,7 +14,7 @@ class FileLock {
  public:
   /// Waits for the lock. Creates the file and its folder. Errors: io.
   static Result<FileLock> take(const std::filesystem::path& path);
-  /// Does not wait. Errors also: unavailable (another holds it).
+  /// Waits only for another process's is_held(). Errors also: unavailable (another holds it).
   static Result<FileLock> try_take(const std::filesystem::path& path);
   /// Whether anybody holds it at this moment. Creates nothing; what cannot be read is not held.
   static bool is_held(const std::filesystem::path& path);

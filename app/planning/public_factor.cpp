@@ -113,7 +113,6 @@ bool wants_public_factor(const federation::FederationConfig& config, const Study
   return trains_on_kept_states(config) && takes_frozen_factor(config) &&
          std::ranges::count(config.derived, "training.learning_rate",
                             &federation::DerivedSetting::key) > 0 &&
-         !answers.setting("adapter.blocks").empty() &&
          answers.setting(federation::frozen_factor_key).empty();
 }
 

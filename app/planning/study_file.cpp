@@ -58,7 +58,8 @@ std::string hospital_lines(const HospitalName& hospital, const NotesSource& note
 void add_setting(std::string& text, const std::string& setting) {
   const std::size_t equals = std::min(setting.find('='), setting.size());
   const std::size_t point = std::min(setting.find('.'), equals);
-  const std::string header = fmt::format("\n[{}]\n", setting.substr(0, point));
+  const std::string header =
+      fmt::format("\n[{}]\n", without_outer_spaces(setting.substr(0, point)));
   const std::string key = setting.substr(std::min(point + 1, equals), equals - point - 1);
   std::string value = setting.substr(std::min(equals + 1, setting.size()));
   if (!parse_toml("x = " + value)) value = toml_string(value);
@@ -157,8 +158,9 @@ std::uint32_t recipe_for(const StudyAnswers& answers) {
 
 /// Moves [adapter] to the end, where the long list hides nothing.
 void add_frozen_factor(std::string& text, const std::vector<std::string>& entries) {
-  const std::size_t begin = text.find("\n[adapter]\n");
-  HIPPOCRYPT_CHECK(begin != std::string::npos, "the answers choose no layers");
+  const char* const header = "\n[adapter]\n";
+  if (text.find(header) == std::string::npos) text += header;
+  const std::size_t begin = text.find(header);
   const std::string section = text.substr(begin, text.find("\n[", begin + 1) - begin);
   text.erase(begin, section.size());
   text += section + "frozen_factor = [  # LoRA's factor A, measured on public text\n";

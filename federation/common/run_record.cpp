@@ -5,7 +5,6 @@
 #include <cmath>
 #include <limits>
 #include <nlohmann/json.hpp>
-#include <thread>
 
 #include "base/file.hpp"
 #include "base/utf8.hpp"
@@ -155,13 +154,8 @@ Result<std::filesystem::path> create_run_folder(const std::filesystem::path& run
 }
 
 Result<FileLock> claim_run(const std::filesystem::path& run_folder) {
-  constexpr int tries = 10;  // somebody who only looks holds it for a moment
-  constexpr std::chrono::milliseconds pause{20};
-  for (int i = 0; i < tries; ++i) {
-    auto claim = FileLock::try_take(run_folder / claim_file);
-    if (claim || claim.error().code != Errc::unavailable) return claim;
-    std::this_thread::sleep_for(pause);
-  }
+  auto claim = FileLock::try_take(run_folder / claim_file);
+  if (claim || claim.error().code != Errc::unavailable) return claim;
   return Error{Errc::unavailable,
                run_folder.string() +
                    " is being run by another process; wait for it to finish, or stop it first"};
