@@ -96,6 +96,7 @@ struct MemoryFiles {
 };
 constexpr MemoryFiles memory_files[] = {
     {"", "memory.max", "memory.current", "active_file", "inactive_file"},
+    {"", "memory.high", "memory.current", "active_file", "inactive_file"},
     {"memory", "memory.limit_in_bytes", "memory.usage_in_bytes", "total_active_file",
      "total_inactive_file"}};
 
@@ -149,9 +150,25 @@ std::optional<std::uint64_t> available_memory(const Path& root) {
   return least;
 }
 
+std::uint64_t available_swap(const Path& root) {
+  std::uint64_t least = field_in(root / "proc/meminfo", "SwapFree:").value_or(0) * 1024;
+  const auto note = [&least](const Path& limit_file, const Path& taken_file) {
+    const auto limit = number_in(limit_file), taken = number_in(taken_file);
+    if (limit && taken) least = std::min(least, *limit - std::min(*limit, *taken));
+  };
+  for (const Path& group : groups(root, ""))
+    note(group / "memory.swap.max", group / "memory.swap.current");
+  // Version 1 limits the sum of memory and swap, and writes "no limit" as a huge number.
+  for (const Path& group : groups(root, "memory")) {
+    const Path both = group / "memory.memsw.limit_in_bytes";
+    if (number_in(both) < std::uint64_t{1} << 60) note(both, group / "memory.limit_in_bytes");
+  }
+  return least;
+}
+
 Status check_room_for(const char* what, std::uint64_t bytes) {
   const auto available = available_memory();
-  const std::uint64_t swap = field_in("/proc/meminfo", "SwapFree:").value_or(0) * 1024;
+  const std::uint64_t swap = available_swap();
   if (!available || *available + swap >= bytes) return {};
   const bool is_large = bytes >= 1'000'000'000;
   const double unit = is_large ? 1e9 : 1e6;

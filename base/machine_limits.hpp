@@ -19,6 +19,9 @@ std::size_t allowed_processors(const std::filesystem::path& root = "/");
 /// does not count, and by its own limit (ulimit -v). Nothing where the system does not say.
 std::optional<std::uint64_t> available_memory(const std::filesystem::path& root = "/");
 
+/// Returns the free swap space, as far as the control groups let this process use it.
+std::uint64_t available_swap(const std::filesystem::path& root = "/");
+
 /// Before `bytes` are taken for `what`, such as "the weights of the model". Errors: limit_exceeded
 /// (they are not available, swap included).
 Status check_room_for(const char* what, std::uint64_t bytes);

@@ -40,6 +40,13 @@ TEST_F(MachineLimitsTest, FollowsTheQuotasOfVersion2AndOfAllGroupsAbove) {
   write("sys/fs/cgroup/system.slice/memory.max", "500000000\n");
   write("sys/fs/cgroup/system.slice/memory.current", "450000000\n");
   EXPECT_EQ(available_memory(root()), 50'000'000U);
+  write(own + "memory.high", "210000000\n");
+  EXPECT_EQ(available_memory(root()), 10'000'000U);
+  write("proc/meminfo", "SwapFree: 1000 kB\n");
+  EXPECT_EQ(available_swap(root()), 1'024'000U);
+  write(own + "memory.swap.max", "0\n");
+  write(own + "memory.swap.current", "0\n");
+  EXPECT_EQ(available_swap(root()), 0U);
 }
 
 TEST_F(MachineLimitsTest, FollowsVersion1AsContainersHaveIt) {
