@@ -163,6 +163,8 @@ Status generate_table(const GenerateFlags& flags) {
   TableFlags table{flags.model, flags.table, {.flags = flags.asked}};
   table.request.flags.type = task::generation_type().name;
   if (flags.json && !flags.has("--format") && flags.table.out == "-") table.table.format = "jsonl";
+  // Through a blind server, a pass costs nearly as much for one token as for a hundred.
+  if (!flags.model.site.empty() || flags.model.backend == "encrypted") table.table.batch = 128;
   if (flags.has("--batch")) table.table.batch = flags.options.sequences;
   if (flags.has("--max-tokens")) {
     table.request.flags.max_answer_tokens =
@@ -278,7 +280,8 @@ void add_generate(CLI::App& app, int& exit_code) {
       ->check(CLI::PositiveNumber);
   add_sampling_flags(command, flags);
   add_defaulted(command, "--batch", flags.options.sequences,
-                "Sequences to generate as one batch; a table takes 32, and of a prompt only the "
+                "Sequences to generate as one batch; a table takes 32, or 128 with a blind server, "
+                "and of a prompt only the "
                 "first is printed")
       ->check(CLI::Range(std::size_t{1}, std::size_t{4096}));
   add_defaulted(command, "--cache-mib", flags.options.cache_mib,

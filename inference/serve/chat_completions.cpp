@@ -51,6 +51,12 @@ std::string served_model_name(const ModelOptions& source) {
   return path.filename().string();
 }
 
+std::uint64_t cache_bytes_of(const model::ModelConfig& shape, std::size_t prompt_tokens,
+                             const GenerateOptions& options) {
+  const std::size_t answer = std::min(options.max_tokens, shape->max_context - prompt_tokens);
+  return (prompt_tokens + answer) * model::KvCache::bytes_per_token(shape);
+}
+
 ChatJson one_choice(const char* key, const ChatJson& message, const ChatJson& finish_reason) {
   const ChatJson choice{
       {"index", 0}, {key, message}, {"logprobs", nullptr}, {"finish_reason", finish_reason}};
@@ -119,8 +125,17 @@ Result<ChatCompletions::Completion> ChatCompletions::write(const ChatRequest& re
                                                            const SendText& send) {
   const auto has_left = [&exchange] { return exchange.has_client_left(); };
   const auto left = [] { return Error{Errc::cancelled, "the client has left"}; };
+  std::optional<ModelTurns::Turn> admission{std::in_place, admission_};
+  if (!admission->wait(has_left)) return left();
   ModelTurns::Turn turn{turns_};
   if (!turn.wait(has_left)) return left();
+  // Chats whose passes are joined share one limit for their keys and values.
+  const std::uint64_t bytes = cache_bytes_of(session_->config(), prompt.size(), request.options);
+  while (cache_bytes_ > 0 && cache_bytes_ + bytes > cache_limit_bytes(request.options.cache_mib)) {
+    if (has_left()) return left();
+    turns_.yield();
+  }
+  admission.reset();
   StopFilter filter{request.stop};
   GenerateOptions options = request.options;
   options.on_text = [&](std::string_view piece) {
@@ -128,11 +143,13 @@ Result<ChatCompletions::Completion> ChatCompletions::write(const ChatRequest& re
     return !filter.has_stopped();
   };
   TextGenerator generator{*session_, has_left};
-  HIPPOCRYPT_TRY(const Generation written,
-                 without_exceptions([&] { return generator.answer_prompt(prompt, options); }));
+  cache_bytes_ += bytes;
+  const auto written = without_exceptions([&] { return generator.answer_prompt(prompt, options); });
+  cache_bytes_ -= bytes;
+  if (!written) return written.error();
   if (has_left()) return left();
   send(filter.finish());
-  const Generation::Sequence& answer = written.sequences.front();
+  const Generation::Sequence& answer = written->sequences.front();
   const bool is_complete =
       filter.has_stopped() || answer.finish == to_string(model::FinishReason::stop);
   return Completion{is_complete ? "stop" : "length", prompt.size(), answer.tokens.size()};

@@ -50,6 +50,8 @@ class ChatCompletions {
   task::TextCodec codec_;
   std::string name_, version_, mark_;
   ModelTurns& turns_;
+  ModelTurns admission_;           // It keeps the order of those who wait for memory.
+  std::uint64_t cache_bytes_ = 0;  // of the chats that have begun; a turn guards it
   std::int64_t started_;
   std::atomic<std::uint64_t> replies_{0};
 };

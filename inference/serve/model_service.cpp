@@ -16,6 +16,7 @@
 #include "inference/pipeline/model_digest.hpp"
 #include "inference/scoring/heldout_scores.hpp"
 #include "inference/serve/chat_completions.hpp"
+#include "inference/serve/joint_passes.hpp"
 #include "inference/serve/json_messages.hpp"
 #include "inference/serve/labeling_interface.hpp"
 #include "inference/serve/note_queue.hpp"
@@ -48,6 +49,13 @@ std::size_t serving_workers(ModelSession& session, const ModelOptions& options) 
   const bool is_shared = session.oracle().oracle().is_thread_safe();
   if (!is_shared || threads_of(options) < machine_threads()) return 1;
   return std::min<std::size_t>(session.parallel_batches(), 8);
+}
+
+void join_passes(ModelSession& session, ModelTurns& turns) {
+  const model::ModelConfig& shape = session.config();
+  const auto passes =
+      std::make_shared<JointPasses>(session.decoder(shape->max_context), shape->vocab, turns);
+  session.advance_by(std::bind_front(&JointPasses::advance, passes));
 }
 
 class RunningService final : public ModelService {
@@ -106,7 +114,10 @@ Result<std::shared_ptr<const Pipeline>> RunningService::start_workers(
   const task::Request request = served_request(options_.request, models);
   std::size_t count = models.session ? serving_workers(*models.session, options_.model) : 4;
   if (models.judge) count = std::min(count, serving_workers(*models.judge, options_.model));
-  if (request.flags.writes_answers() || models.task().writes_answers()) count = 1;
+  if (request.flags.writes_answers() || models.task().writes_answers()) {
+    count = 1;
+    if (models.session && models.session->has_server()) join_passes(*models.session, turns_);
+  }
   std::vector<NoteQueue::Worker> workers(count);
   std::shared_ptr<const Pipeline> pipeline;
   for (NoteQueue::Worker& worker : workers) {

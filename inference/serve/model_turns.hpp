@@ -40,6 +40,16 @@ class ModelTurns {
     ModelTurns& turns_;
   };
 
+  /// Lets all that are waiting go first. Only the thread whose turn it is may call it.
+  void yield() {
+    std::unique_lock lock{mutex_};
+    const Turn* const own = waiting_.front();
+    waiting_.push_back(own);
+    waiting_.pop_front();
+    has_moved_.notify_all();
+    has_moved_.wait(lock, [&] { return waiting_.front() == own; });
+  }
+
  private:
   std::mutex mutex_;
   std::condition_variable has_moved_;

@@ -70,6 +70,8 @@ class ModelSession final : public task::TaskModel {
   model::Transformer transformer();
   model::Decoder decoder(std::size_t positions) override;
   model::Decoder task_decoder(const task::TaskConfig& asked, std::size_t positions) override;
+  /// Applies Decoder::advance_by() to every task_decoder() from now on.
+  void advance_by(model::Decoder::Advance other) { joint_advance_ = std::move(other); }
   /// Returns the prefix for batches of a task's training sequences, or null if it has no examples.
   Result<std::shared_ptr<const model::PromptPrefix>> batch_prefix(const task::TaskConfig& asked);
   Result<model::LossReport> losses(const model::Batch& batch) override {
@@ -120,6 +122,7 @@ class ModelSession final : public task::TaskModel {
   std::optional<model::LoraAdapter> adapter_;
   task::TaskConfig task_;
   std::shared_ptr<model::PrefixCache> prefix_;  ///< of the task that was asked last
+  model::Decoder::Advance joint_advance_;
   ModelOptions source_;
   std::unique_ptr<OracleSession> oracle_;
   std::size_t two_trip_tokens_ = 0;

@@ -6,6 +6,7 @@ namespace hippocrypt::app {
 
 model::Decoder ModelSession::task_decoder(const task::TaskConfig& asked, std::size_t positions) {
   model::Decoder view = decoder(positions);
+  view.advance_by(joint_advance_);
   if (!asked.has_examples()) return view;
   // In a worker, continuations of one cache share a pool, so one patient could change the rounding
   // of another. A private evaluation releases its scores, and so cannot allow that.

@@ -108,6 +108,7 @@ void DecoderT<T>::commit(std::span<const ContinuationT<T>> next, const Batch& ba
 template <class T>
 Result<MatrixT<T>> DecoderT<T>::advance(std::span<const ContinuationT<T>> next) const {
   HIPPOCRYPT_TRY(const Batch batch, batch_of(next));
+  if (other_advance_) return other_advance_(next);
   if constexpr (std::is_same_v<T, float>) {
     if (GradientEngine* engine = oracle_.engine()) return engine_logits(*engine, next, adapter_);
   }

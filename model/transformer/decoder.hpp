@@ -66,6 +66,11 @@ class DecoderT {
   /// all before it; one vector a sequence.
   Result<std::vector<std::vector<T>>> score(std::span<const ContinuationT<T>> next) const;
 
+  /// Leaves the pass of advance() to `other`, which may join it with those of decoders that have
+  /// the same weights and adapter. An empty function ends that.
+  using Advance = std::function<Result<MatrixT<T>>(std::span<const ContinuationT<T>>)>;
+  void advance_by(Advance other) { other_advance_ = std::move(other); }
+
   /// Only decoders with the same weights and adapter may share a prefix.
   void use_prefix(std::shared_ptr<PrefixCacheT<T>> prefix) { prefix_ = std::move(prefix); }
   std::size_t prefix_tokens() const { return prefix_ ? prefix_->tokens.size() : 0; }
@@ -97,6 +102,7 @@ class DecoderT {
   TripOracles trip_oracles_{};
   std::size_t two_trip_tokens_ = 0;
   std::shared_ptr<PrefixCacheT<T>> prefix_;
+  Advance other_advance_;
 };
 using Decoder = DecoderT<float>;
 

@@ -84,7 +84,7 @@ class Writing(PairsTest):
         self.assertRegex(self.said("train", "study.toml"),
                          r"Training helped: ROUGE-L rose .* to 100.0 %.* commonest answer \(33.3 %\)")
         for check in (self.check_table, self.check_scores, self.check_other_commands, self.check_python,
-                      self.check_chat, self.check_refusals):
+                      self.check_joint_passes, self.check_chat, self.check_refusals):
             with self.subTest(check.__name__):
                 check()
 
@@ -156,6 +156,15 @@ class Writing(PairsTest):
         reply = self.send(path, body).getresponse()
         text = reply.read().decode()
         return reply.status, json.loads(text) if reply.headers["Content-Type"] == "application/json" else text
+
+    def check_joint_passes(self) -> None:
+        self.serve("--run=study", "--backend=encrypted")
+        chats = [{"messages": [{"role": "user", "content": f"She has a {sign}"}]} for sign in ANSWERS]
+        with ThreadPoolExecutor(4) as pool:
+            table = pool.submit(self.ask, "/v1/generate", {"text": "She has a rash"})
+            replies = list(pool.map(self.ask, [CHAT] * 3, chats))
+        self.assertEqual([one["choices"][0]["message"]["content"] for _, one in replies], list(ANSWERS.values()))
+        self.assertEqual(table.result()[1]["rows"][0]["answer"], ANSWERS["rash"])
 
     def check_chat(self) -> None:
         self.serve("--run=study")
