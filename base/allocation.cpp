@@ -1,6 +1,8 @@
 #include "base/allocation.hpp"
 
+#include <sys/mman.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -13,6 +15,8 @@
 namespace hippocrypt {
 namespace {
 
+constexpr int threshold_bytes = 32 << 20;
+
 std::mutex mutex;  // around both
 const char* largest = "";
 std::uint64_t largest_bytes = 0;
@@ -21,7 +25,6 @@ std::uint64_t largest_bytes = 0;
 
 void keep_freed_memory() {
 #ifdef __GLIBC__
-  constexpr int threshold_bytes = 32 << 20;
   static_cast<void>(mallopt(M_MMAP_THRESHOLD, threshold_bytes));
   static_cast<void>(mallopt(M_TRIM_THRESHOLD, 512 << 20));
 #endif
@@ -33,6 +36,19 @@ void keep_memory_between_steps() {
   // Other threads than the first have heaps of 64 MiB, which go when empty unless the pad needs
   // them.
   static_cast<void>(mallopt(M_TOP_PAD, 64 << 20));
+#endif
+}
+
+void prefer_huge_pages(void* block, std::size_t bytes) {
+  if (bytes < threshold_bytes) return;
+  const std::size_t before =
+      reinterpret_cast<std::uintptr_t>(block) % static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
+  static_cast<void>(::madvise(static_cast<char*>(block) - before, bytes + before, MADV_HUGEPAGE));
+}
+
+void return_freed_memory() {
+#ifdef __GLIBC__
+  static_cast<void>(malloc_trim(0));
 #endif
 }
 

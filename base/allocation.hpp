@@ -19,6 +19,12 @@ void keep_freed_memory();
 /// micro-batches, after it has set up.
 void keep_memory_between_steps();
 
+/// Asks for huge pages if a new block is too large to be kept, which saves most of its page faults.
+void prefer_huge_pages(void* block, std::size_t bytes);
+
+/// Returns the freed blocks of all heaps to the system, after work whose sizes do not recur.
+void return_freed_memory();
+
 /// From now on the process has at most so many heaps. glibc gives every thread one, up to eight a
 /// core, and keeps what was once needed in each: a hundred hospitals that train two at a time held
 /// 1 GB so, against 0.3 GB.

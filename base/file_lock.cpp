@@ -40,10 +40,22 @@ Error failure_of(const std::filesystem::path& path, int error) {
 
 }  // namespace
 
-Result<FileLock> FileLock::take(const std::filesystem::path& path) {
+Result<FileLock> FileLock::with_flags(const std::filesystem::path& path, int how) {
   HIPPOCRYPT_TRY(auto file, open_lock(path));
-  if (const int error = lock(file->get(), LOCK_EX); error != 0) return failure_of(path, error);
+  if (const int error = lock(file->get(), how); error != 0) return failure_of(path, error);
   return FileLock{std::move(file)};
+}
+
+Result<FileLock> FileLock::take(const std::filesystem::path& path) {
+  return with_flags(path, LOCK_EX);
+}
+
+Result<FileLock> FileLock::share(const std::filesystem::path& path) {
+  return with_flags(path, LOCK_SH);
+}
+
+Result<FileLock> FileLock::take_unshared(const std::filesystem::path& path) {
+  return with_flags(path, LOCK_EX | LOCK_NB);
 }
 
 Result<FileLock> FileLock::try_take(const std::filesystem::path& path) {

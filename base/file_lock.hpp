@@ -16,10 +16,15 @@ class FileLock {
   static Result<FileLock> take(const std::filesystem::path& path);
   /// Waits only for another process's is_held(). Errors also: unavailable (another holds it).
   static Result<FileLock> try_take(const std::filesystem::path& path);
+  /// Waits as take() does, but any number of processes may share the lock.
+  static Result<FileLock> share(const std::filesystem::path& path);
+  /// Takes a lock that others may share, and never waits. Errors: those of try_take().
+  static Result<FileLock> take_unshared(const std::filesystem::path& path);
   /// Whether anybody holds it at this moment. Creates nothing; what cannot be read is not held.
   static bool is_held(const std::filesystem::path& path);
 
  private:
+  static Result<FileLock> with_flags(const std::filesystem::path& path, int how);
   explicit FileLock(std::unique_ptr<Descriptor> file) : file_{std::move(file)} {}
   std::unique_ptr<Descriptor> file_;
 };

@@ -31,6 +31,23 @@ inline std::filesystem::path nearest_existing(std::filesystem::path folder) {
   return folder;
 }
 
+/// Returns the size of a file, or of all files below a folder.
+inline std::uint64_t bytes_below(const std::filesystem::path& path) {
+  std::uint64_t sum = 0;
+  const auto add = [&sum](const std::filesystem::path& file) {
+    std::error_code no_file;
+    const std::uint64_t size = std::filesystem::file_size(file, no_file);
+    if (!no_file) sum += size;
+  };
+  add(path);
+  std::error_code failure;
+  for (std::filesystem::recursive_directory_iterator entry{path, failure}, end;
+       !failure && entry != end; entry.increment(failure)) {
+    add(entry->path());
+  }
+  return sum;
+}
+
 inline bool has_file(const std::filesystem::path& folder, const char* name) {
   std::error_code ignored;
   return std::filesystem::is_regular_file(folder / name, ignored);

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/allocation.hpp"
 #include "hippocrypt/check.hpp"
 
 namespace hippocrypt {
@@ -98,6 +99,7 @@ class MatrixT {
     std::size_t room = bytes + line;
     made.memory_ = std::make_unique_for_overwrite<std::byte[]>(room);
     void* start = made.memory_.get();
+    prefer_huge_pages(start, room);
     made.values_ = static_cast<T*>(std::align(line, bytes, start, room));
     made.rows_ = rows;
     made.cols_ = cols;

@@ -98,12 +98,9 @@ def report(program: Program, parties: dict[str, Party]) -> None:
             continue
         plan = program.run("plan", program.folder / name / "site.toml", "--no-calibration", "--json").result()
         sent = json.loads(next((program.folder / name).glob("state/*/run.json")).read_text())
-        hints = sum(file.stat().st_size for file in (program.folder / name).glob("state/hints/*.hints"))
         print(f"  memory in the plan: {plan['memory']['peak_bytes'] / 1e9:.2f} GB\n"
-              f"  products: {(sent['bytes_up'] + sent['bytes_down']) / 1e9:.3f} GB, "
-              f"in the plan {sum(plan['server']['run'].values()) / 1e9:.3f} GB\n"
-              f"  hints, at 30 bits a word: {hints * 30 / 32 / 1e9:.3f} GB, "
-              f"in the plan {sum(plan['server']['setup'].values()) / 1e9:.3f} GB")
+              f"  products and hints: {(sent['bytes_up'] + sent['bytes_down']) / 1e9:.3f} GB, "
+              f"in the plan {sum(plan['server']['run'].values()) / 1e9:.3f} GB")
 
 
 def main(program: Program, model: str) -> Path:

@@ -94,6 +94,9 @@ class Parties:
         return self._process("hippocrypt-aggregator", self.folder / "aggregator/site.toml",
                              "--set", "listen.address=127.0.0.1")
 
+    def hospital(self) -> contextlib.AbstractContextManager[subprocess.Popen[bytes]]:
+        return self._process("hippocrypt", "join", self.site)
+
     def second_step(self, mbit: float = float("inf")) -> StepCost:
         """Starts a run, and shapes the line once its first step is over."""
         for old in [*self.folder.glob("*/state/run*")]:
@@ -101,7 +104,7 @@ class Parties:
         self.line.mbit = float("inf")
         marks: list[tuple[float, float]] = []
         private = 0
-        with self.aggregator(), self._process("hippocrypt", "join", self.site) as hospital:
+        with self.aggregator(), self.hospital() as hospital:
             proc = Path(f"/proc/{hospital.pid}")
             while len(marks) < 2:
                 self._log_while_running("hippocrypt", hospital)

@@ -65,6 +65,12 @@ class Derivation {
 
   void patient_tokens() {
     auto& training = config_.training;
+    if (training.notes_per_patient > 0 && is_open("training.max_patient_tokens")) {
+      const double tokens =
+          static_cast<double>(training.notes_per_patient) * training.max_note_tokens;
+      set("training.max_patient_tokens", training.max_patient_tokens, std::min(tokens, 1e6),
+          "notes_per_patient × max_note_tokens");
+    }
     if (training.max_patient_tokens >= training.max_note_tokens) return;
     set("training.max_patient_tokens", training.max_patient_tokens, 2.0 * training.max_note_tokens,
         "fits two notes of max_note_tokens");

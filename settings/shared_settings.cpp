@@ -15,10 +15,11 @@
 namespace hippocrypt::app {
 namespace {
 
+/// Each party decides for itself what it keeps on its disk, and where.
 constexpr std::array own_path_keys{
-    std::pair{"privacy", "ledger_home"}, std::pair{"training", "cache"},
+    std::pair{"privacy", "ledger_home"},    std::pair{"training", "cache"},
     std::pair{"evaluation", "terminology"}, std::pair{"evaluation", "assertion"},
-    std::pair{"server", "hint_cache"}};
+    std::pair{"server", "hint_cache"},      std::pair{"training", "reuse_hidden_states"}};
 
 std::string toml_key(std::string_view key) {
   const bool is_bare = is_plain_name(key) && key.find('.') == std::string_view::npos;

@@ -34,6 +34,7 @@ Result<Runs> run_arm(const Arm& arm, std::uint64_t seed, const std::filesystem::
   if (arm.config.server.hint_cache.empty()) request.config.server.hint_cache = shared / "hints";
   auto& training = request.config.training;
   if (training.cache.empty()) training.cache = shared / federation::hidden_states_folder;
+  training.reuse_hidden_states = true;
   if (training.hidden_states == federation::StateKeeping::automatic &&
       !arm.config.task.is_declared()) {
     training.hidden_states = federation::StateKeeping::keep;  // other arms and seeds use them too

@@ -15,6 +15,7 @@
 #include "app/planning/step_time.hpp"
 #include "base/phase_timer.hpp"
 #include "base/resident_memory.hpp"
+#include "federation/client/backend/layer_pass.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/features/feature_store.hpp"
 #include "federation/client/local_site.hpp"
@@ -275,10 +276,7 @@ class Bench {
   /// The hidden states of all notes would take too long, so every step gets the same patients.
   void keep_states_of_one_lot(FederationConfig& config, federation::LocalPlan& plan) {
     const auto tokens_of = [&plan](const FederationConfig& of) {
-      if (of.encryption.uses_server()) {
-        return static_cast<double>(hidden_state_passes(of) *
-                                   step_room(of.training, of.encryption).pass_tokens);
-      }
+      if (of.encryption.uses_server()) return static_cast<double>(sent_state_tokens(of));
       return static_cast<double>(plan.data.training_tokens() +
                                  federation::predicted_tokens(plan.data.heldout));
     };

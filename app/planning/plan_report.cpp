@@ -73,6 +73,21 @@ std::string server_text(const RunPlan& plan) {
       "hospital{}\n{:.0f} % of the tokens that the blind server gets are padding\n",
       planned_bytes_text(plan.server.setup.both()),
       plan.command == PlannedFor::join ? ", unless it computes them" : "", 100 * plan.padding);
+  const auto& training = plan.config.training;
+  const bool pads_patients = plan.server.step.both() > 0 || plan.config.token_bound() == 0;
+  const bool is_derived = std::ranges::count(plan.config.derived, "training.max_patient_tokens",
+                                             &federation::DerivedSetting::key) > 0;
+  if (pads_patients && is_derived && plan.has_one_note_each &&
+      training.max_patient_tokens >= 2 * training.max_note_tokens) {
+    text +=
+        "if each patient has one note by design, training.notes_per_patient = 1 halves the "
+        "traffic\n";
+  }
+  if (plan.server.preparation_hints.down > 0) {
+    text +=
+        fmt::format("the run's traffic includes {} of hints that are used once and not stored\n",
+                    planned_bytes_text(plan.server.preparation_hints.both()));
+  }
   if (plan.all_layers_bytes == 0) return text;
   return text + fmt::format(
                     "{}; with an adapter on all layers and as many steps, each hospital's traffic "
@@ -180,6 +195,8 @@ std::string memory_text(const RunPlan& plan) {
 std::string machine_text(const RunPlan& plan) {
   std::string text = fmt::format("memory:   {} at the peak in one process ({})\n",
                                  planned_bytes_text(plan.peak_bytes()), memory_text(plan));
+  text += "disk:     " + plan.disk.text(plan.config.has_head()) + '\n';
+  if (plan.verdict) text += "verdict:  " + plan.verdict->text() + '\n';
   if (!plan.calibration) {
     const char* lead = plan.placement ? "only the table's estimate: " : "unknown: ";
     return text + "time:     " + lead + plan.calibration_missing + '\n';
@@ -352,6 +369,7 @@ ordered_json plan_json(const RunPlan& plan) {
           {"server",
            {{"setup", to_json(plan.server.setup)},
             {"preparation", to_json(plan.server.preparation)},
+            {"preparation_hints", to_json(plan.server.preparation_hints)},
             {"step", to_json(plan.server.step)},
             {"step_hints", to_json(plan.server.step_hints)},
             {"round", to_json(plan.server_round())},
@@ -369,6 +387,8 @@ ordered_json plan_json(const RunPlan& plan) {
           {"budgets_suffice", plan.budgets_suffice()},
           {"hospitals", std::move(hospitals)},
           {"memory", memory_json(plan)},
+          {"disk", to_json(plan.disk)},
+          {"verdict", plan.verdict ? to_json(*plan.verdict) : nullptr},
           {"gpu", gpu_json(plan)},
           {"gpu_memory", gpu_memory_json(plan)},
           {"time", time_json(plan)},

@@ -16,7 +16,7 @@
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
-#include "federation/client/backend/hidden_states.hpp"
+#include "federation/client/backend/layer_pass.hpp"
 #include "federation/client/backend/run_engine.hpp"
 #include "federation/client/data/window_draw.hpp"
 #include "federation/client/features/feature_bounds.hpp"
@@ -34,19 +34,6 @@ namespace hippocrypt::app {
 namespace {
 
 using federation::Traffic;
-
-/// Of the largest pass that any hospital makes. Without a server a pass is as large as its lot.
-std::size_t pass_tokens(const federation::FederationConfig& config,
-                        const federation::LocalPlan& plan) {
-  const auto& encryption = config.encryption;
-  const std::size_t room = federation::step_room(config.training, encryption).pass_tokens;
-  if (encryption.uses_server()) return room;
-  // A lot that is half as large again as the mean one hardly ever comes.
-  const double lot =
-      1.5 * config.privacy.sampling_rate * static_cast<double>(plan.data.training_tokens()) +
-      config.training.max_patient_tokens;
-  return std::min(room, static_cast<std::size_t>(lot));
-}
 
 PlannedFor command_of(const PlanInputs& options) {
   if (options.site) return PlannedFor::join;
@@ -86,6 +73,11 @@ class Outlook {
     out_.features.disk_bytes = federation::feature_file_bytes(out_.features.most_rows, shape);
     out_.memory =
         federation::forecast_memory(config, shape, largest_pass_, out_.features.most_rows);
+    out_.disk = forecast_disk(config, shape,
+                              static_cast<std::uint64_t>(stored_tokens_) / out_.hospitals.size(),
+                              out_.values);
+    out_.disk.hints = out_.server.kept_hint_bytes;
+    if (config.has_head()) out_.disk.states = out_.features.disk_bytes;
     HIPPOCRYPT_TRY(const auto accounts, federation::inspect_accounts(notes_, planned(options_)));
     for (std::size_t i = 0; i < accounts.size(); ++i) out_.hospitals[i].account = accounts[i];
     out_.statement = forecast_statement(
@@ -124,7 +116,7 @@ class Outlook {
     if (!config.trains_lora()) {
       used = stored / static_cast<double>(feature_passes(config) * feature_pass_tokens(config));
     } else if (!steps_ask_server(config, shape)) {
-      used = stored / static_cast<double>(hidden_state_passes(config) * room.pass_tokens);
+      used = stored / static_cast<double>(sent_state_tokens(config));
     }
     out_.padding = std::max(0.0, 1 - used);
     if (skipped_blocks(config, shape) == 0) return {};
@@ -145,7 +137,7 @@ class Outlook {
     if (!first_plan_) first_plan_seconds_ = seconds_since(began);
     out_.values = model::trainable_count(shape, plan.adapter.config(),
                                          federation::trainable_of(config.adapter.mode));
-    largest_pass_ = std::max(largest_pass_, pass_tokens(config, plan));
+    largest_pass_ = std::max(largest_pass_, largest_micro_batch(config, shape, plan));
     const auto room = federation::step_room(config.training, config.encryption);
     batch_tokens_ +=
         std::min(plan.params.sampling_rate * static_cast<double>(plan.data.training_tokens()),
@@ -174,6 +166,7 @@ class Outlook {
     const double share = plan.params.sampling_rate / static_cast<double>(hospitals);
     for (const federation::DataUnit& unit : plan.data.train) {
       out_.work.units += share;
+      out_.has_one_note_each &= unit.sequences.size() <= 1;
       out_.work.sequences += share * static_cast<double>(draw_windows(unit, 0, 0).sequences.size());
     }
   }
@@ -224,7 +217,9 @@ Result<std::optional<PlacementTable>> plan_placement(PlanInputs& options) {
                         SurveyFor::table));
   if (config.encryption.is_undecided())
     config.encryption.server_blocks = chosen_blocks(config, shape, found);
-  return std::optional{placement_table(config, shape, found, options.assumed)};
+  PlacementTable table = placement_table(config, shape, found, options.assumed);
+  table.speeds = found.circumstances.speeds;
+  return std::optional{std::move(table)};
 }
 
 /// The reason for a derived noise multiplier ends with the first epsilon.
@@ -352,6 +347,7 @@ Result<RunPlan> plan_run(PlanInputs options) {
   HIPPOCRYPT_TRY_VOID(federation::check_engine(config));
   HIPPOCRYPT_TRY(out.placement, plan_placement(options));
   out.config = config;
+  out.verdict = forecast_verdict(config, out.placement ? &out.placement->speeds : nullptr);
   add_second_epsilon_to_reason(out.config);
   out.efforts = std::move(options.efforts);
   out.advice = learning_advice(config);

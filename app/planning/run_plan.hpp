@@ -11,6 +11,7 @@
 
 #include "app/planning/calibration.hpp"
 #include "app/planning/evaluation_forecast.hpp"
+#include "app/planning/hospital_costs.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "app/planning/placement/placement_table.hpp"
 #include "federation/client/state/account_check.hpp"
@@ -63,6 +64,9 @@ struct RunPlan {
   /// Holds one hospital's traffic with an adapter on all layers; 0 unless hidden states are kept.
   std::uint64_t all_layers_bytes = 0;
   federation::MemoryForecast memory;
+  DiskForecast disk;  ///< of a hospital of the mean size
+  std::optional<VerdictForecast> verdict;
+  bool has_one_note_each = true;  ///< No patient has more than one sequence.
   StepWork work;
   FeatureWork features;
   std::optional<federation::secagg::Params> secagg;  ///< where it is on

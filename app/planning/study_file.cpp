@@ -334,6 +334,11 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
   if (!answers.start.empty()) {
     add_setting(text, "adapter.start=" + toml_string(from_folder(answers.start, folder)));
   }
+  if (answers.task.writes_answers() && !sources.empty() &&
+      std::ranges::all_of(sources, lacks_patients) &&
+      answers.setting("training.notes_per_patient").empty()) {
+    add_setting(text, "training.notes_per_patient=1  # each note is a privacy unit of its own");
+  }
   for (const std::string& setting : answers.settings) add_setting(text, setting);
   if (!answers.frozen_factor.empty()) add_frozen_factor(text, answers.frozen_factor);
   return text;

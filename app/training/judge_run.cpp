@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 
+#include "app/planning/hospital_costs.hpp"
 #include "app/training/heldout_sample.hpp"
 #include "app/training/likely_cause.hpp"
 #include "base/text_table.hpp"
@@ -272,6 +273,10 @@ Finding judge_task(const FinishedRun& run, const Finding& loss, RunChannel& chan
     return by_loss;
   }
   by_loss.sentence += "; " + measure + " was not measured";
+  if (const auto cost = forecast_verdict(run.config); cost && !cost->obstacle.empty()) {
+    by_loss.sentence += ", as it " + cost->obstacle;
+    return by_loss;
+  }
   keep_finding(run, by_loss, loss, channel);  // This one remains if the process is killed.
   auto found = without_exceptions([&] { return compare_task_measures(run, channel); });
   if (!found) {

@@ -57,6 +57,7 @@ void add_ledger(CLI::App& app, int& exit_code);
 void add_merge(CLI::App& app, int& exit_code);
 /// Inspects a model, or prepares it for int8.
 void add_model(CLI::App& app, int& exit_code);
+void add_model_hints(CLI::App& model, int& exit_code);
 /// Says what a note file holds, and converts it.
 void add_notes(CLI::App& app, int& exit_code);
 /// Foresees what a run will cost.

@@ -239,6 +239,7 @@ void add_model(CLI::App& app, int& exit_code) {
   add_inspect(group, exit_code);
   add_smooth(group, exit_code);
   add_client_part(group, exit_code);
+  add_model_hints(group, exit_code);
 }
 
 }  // namespace hippocrypt::cli

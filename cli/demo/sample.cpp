@@ -40,7 +40,7 @@ class Tap final : public model::LinearOracle {
   Sample& sample_;
 };
 
-crypto::RowNormBounds row_norms(const model::QuantizedMatrix& weights) {
+crypto::RowNormBounds row_norms(const model::QuantizedView& weights) {
   crypto::RowNormBounds bounds;
   for (std::size_t r = 0; r < weights.rows; ++r) {
     double squares = 0, sum = 0;

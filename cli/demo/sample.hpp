@@ -4,12 +4,13 @@
 #include <string>
 
 #include "base/bytes.hpp"
+#include "model/core/frozen_weights.hpp"
 #include "model/core/weights.hpp"
 
 namespace hippocrypt::cli::demo {
 
 struct Sample {
-  model::QuantizedMatrix weights;
+  model::QuantizedView weights;
   Matrix input, output;  ///< a column for each token; the output is computed in the clear
   std::uint64_t frozen_weights = 0;  ///< of the whole model
 };

@@ -15,6 +15,7 @@
 #include "federation/client/training/heldout_loss.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/ledger_place.hpp"
+#include "federation/common/needed_for_run.hpp"
 #include "federation/common/round_vector.hpp"
 #include "federation/common/run_record.hpp"
 #include "model/source/open_model.hpp"
@@ -59,9 +60,11 @@ Result<Opened> open(const HospitalOptions& options, protocol::ProductTransport* 
                                                                    options.resources.engine,
                                                                    opened_layers(config)));
   HIPPOCRYPT_TRY(auto opened, open_notes(options, text_codec(bundle), bundle.model.config));
+  const bool with_backward =
+      needed_for_training(config, bundle.model.config->blocks).has_backward();
   HIPPOCRYPT_TRY(opened.model,
                  SharedModel::create(config.encryption, std::move(bundle),
-                                     {server, options.hints, true, watcher.observer()}));
+                                     {server, options.hints, with_backward, watcher.observer()}));
   return opened;
 }
 

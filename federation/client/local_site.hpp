@@ -69,7 +69,7 @@ class LocalSite {
                           const Watcher& watcher);
   /// Returns the values that the run begins with: those of a continued adapter, or start_values().
   Result<std::vector<float>> first_values() const;
-  /// Deletes the stored features, once the run needs no further step.
+  /// Deletes the stored features or hidden states, once the run needs no further step.
   void forget_features();
   /// These are the two halves of prepare(), for whoever times them.
   Status prepare_scale(HospitalOracle& oracle);
@@ -109,6 +109,8 @@ class LocalSite {
   std::filesystem::path cache_folder() const;
   Result<HiddenStates> compute_states(const HiddenStates::Source& source, HospitalOracle& oracle,
                                       const Watcher& watcher);
+  Result<HiddenStates> compute_by_micro_batch(const HiddenStates::Source& source,
+                                              HospitalOracle& oracle, const Watcher& watcher);
   std::filesystem::path features_folder() const;
   void begin_step(std::uint64_t step);
   Status set_up_forward(const LocalPlan& plan, const Hash256& dataset);
@@ -131,6 +133,7 @@ class LocalSite {
   std::optional<privacy::PrivacyEngine> engine_;
   std::optional<ForwardInputs> forward_;
   std::optional<HiddenStates> states_;
+  std::filesystem::path states_file_;
   std::optional<LocalModel> model_;  // after the inputs that it uses
   std::optional<LocalTrainer> trainer_;
 };

@@ -8,6 +8,7 @@
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/client/backend/layer_pass.hpp"
 #include "federation/client/backend/scale_calibration.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/client/state/first_adapter.hpp"
@@ -113,6 +114,9 @@ Status LocalSite::prepare_features(HospitalOracle& oracle, const model::LoraAdap
 
 void LocalSite::forget_features() {
   if (config().has_head() && !features_folder().empty()) remove_features(features_folder());
+  std::error_code ignored;  // A file that stays is encrypted, and only takes space.
+  if (states_ && !config().training.reuse_hidden_states)
+    std::filesystem::remove(states_file_, ignored);
 }
 
 Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher) {
@@ -144,6 +148,8 @@ Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher)
                                    states ? "found" : "computing", block, source.file.string())));
   if (!states) states = compute_states(source, oracle, watcher);
   if (!states) return states.error();
+  remove_layer_files(source);
+  states_file_ = source.file;
   HIPPOCRYPT_TRY(prefix.stream, states->prefix());
   prefix.layers.assign(block, {});
   model_->prefix.reset();
@@ -156,6 +162,25 @@ Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher)
 
 Result<HiddenStates> LocalSite::compute_states(const HiddenStates::Source& source,
                                                HospitalOracle& oracle, const Watcher& watcher) {
+  const bool by_layer = passes_by_layer(config().encryption);
+  std::uint64_t bytes = 0;
+  for (const TokenSequence* sequence : source.sequences)
+    bytes += sequence->size() * source.width * sizeof(float);
+  const char* const remedy =
+      "name another folder with training.cache, or set training.hidden_states = \"recompute\"";
+  HIPPOCRYPT_TRY_VOID(check_disk_for("the hidden states", by_layer ? 2 * bytes : bytes,
+                                     source.file.parent_path(), remedy));
+  const LayerPassInputs inputs{
+      config(), model_config_, *weights_, oracle, model_->frozen_prefix.tokens, options_.threads};
+  Result<HiddenStates> states = by_layer ? compute_by_layer(source, inputs, watcher.observer())
+                                         : compute_by_micro_batch(source, oracle, watcher);
+  if (states || states.error().code != Errc::io) return states;
+  return Error{Errc::io, states.error().detail + "; " + remedy};
+}
+
+Result<HiddenStates> LocalSite::compute_by_micro_batch(const HiddenStates::Source& source,
+                                                       HospitalOracle& oracle,
+                                                       const Watcher& watcher) {
   HiddenStates::Work work;
   work.pass_tokens = model_->room.pass_tokens;
   if (config().encryption.uses_server()) {
@@ -165,12 +190,6 @@ Result<HiddenStates> LocalSite::compute_states(const HiddenStates::Source& sourc
         std::max<std::size_t>(config().training.max_note_tokens, model_->local_tokens);
   }
   oracle.set_capacity(work.pass_tokens);
-  std::uint64_t tokens = 0;
-  for (const TokenSequence* sequence : source.sequences) tokens += sequence->size();
-  const char* const remedy =
-      "name another folder with training.cache, or set training.hidden_states = \"recompute\"";
-  HIPPOCRYPT_TRY_VOID(check_disk_for("the hidden states", tokens * source.width * sizeof(float),
-                                     source.file.parent_path(), remedy));
   if (model::PromptPrefix& prefix = model_->frozen_prefix; !prefix.tokens.empty()) {
     HIPPOCRYPT_TRY(prefix,
                    model_->transformer.extend_prefix({prefix.tokens}, nullptr, source.block));
@@ -192,8 +211,7 @@ Result<HiddenStates> LocalSite::compute_states(const HiddenStates::Source& sourc
   oracle.set_listener([&meter](double weights) { return meter.advance(weights); });
   Result<HiddenStates> states = HiddenStates::compute(source, work);
   oracle.set_listener({});
-  if (states || states.error().code != Errc::io) return states;
-  return Error{Errc::io, states.error().detail + "; " + remedy};
+  return states;
 }
 
 }  // namespace hippocrypt::federation

@@ -153,6 +153,8 @@ struct TrainingConfig {
   Effort effort = Effort::standard;
   /// A patient whose answers have a smaller loss than this counts less; 0: all count alike.
   double full_weight_loss = 0;
+  std::uint32_t notes_per_patient = 0;  ///< It sizes max_patient_tokens; 0: not given.
+  bool reuse_hidden_states = false;     ///< They stay on disk after the run.
 };
 
 struct PrivacyConfig {

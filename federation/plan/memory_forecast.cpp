@@ -5,7 +5,7 @@
 #include "base/parallel.hpp"
 #include "crypto/core/params.hpp"
 #include "federation/adapter/adapter_factory.hpp"
-#include "federation/client/backend/hidden_states.hpp"
+#include "federation/client/backend/layer_pass.hpp"
 #include "federation/client/backend/run_model.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/lot_packing.hpp"
@@ -101,11 +101,31 @@ std::uint64_t server_bytes(const FederationConfig& config, const model::ModelCon
 }
 
 /// The vectors by which answers are checked: 5 words for an output and 24 for an input.
-std::uint64_t check_key_bytes(const model::ModelConfig& shape) {
-  std::uint64_t features = 0;
-  for_each_group(
-      [&](LinearGroup group) { features += shape.out_features(group) + shape.in_features(group); });
-  return shape->blocks * features * (5 + 24) * word;
+std::uint64_t check_key_bytes(const model::ModelConfig& shape, bool with_backward) {
+  std::uint64_t words = 0;
+  for_each_group([&](LinearGroup group) {
+    const std::uint64_t out = shape.out_features(group), in = shape.in_features(group);
+    words += 5 * out + 24 * in + (with_backward ? 5 * in + 24 * out : 0);
+  });
+  return shape->blocks * words * word;
+}
+
+std::uint64_t local_layer_bytes(const EncryptionConfig& encryption,
+                                const model::ModelConfig& shape) {
+  const std::size_t local = shape->blocks - encryption.blocks_at_server(shape->blocks);
+  return model::parameter_counts(shape).frozen / shape->blocks * local;
+}
+
+/// Returns one layer's hints, and the tiles at its four products with their ciphertexts.
+std::uint64_t layer_pass_bytes(const EncryptionConfig& encryption, const model::ModelConfig& shape,
+                               std::size_t ring_dim) {
+  std::uint64_t hints = 0, a_token = (6 * shape->hidden + 3 * shape->ffn) * word;
+  for_each_group([&](LinearGroup group) {
+    const std::uint64_t out = shape.out_features(group), in = shape.in_features(group);
+    hints += out * ring_dim * word;
+    a_token += (in * encryption.upload_bits + out * encryption.download_bits) / 8;
+  });
+  return hints + a_token * encryption.tile_tokens;
 }
 
 /// Returns the activations of a micro-batch of features. Local threads take a few windows each.
@@ -123,6 +143,12 @@ model::ModelConfig opened_shape(const FederationConfig& config, const model::Mod
 }
 
 }  // namespace
+
+std::uint64_t client_part_bytes(const EncryptionConfig& encryption,
+                                const model::ModelConfig& shape) {
+  return model::parameter_counts(shape).client() * word + residual_bytes(encryption, shape) +
+         check_key_bytes(shape, true) + local_layer_bytes(encryption, shape);
+}
 
 MemoryForecast forecast_memory(const FederationConfig& config, const model::ModelConfig& whole,
                                std::size_t pass_tokens, std::uint64_t feature_rows) {
@@ -149,13 +175,16 @@ MemoryForecast forecast_memory(const FederationConfig& config, const model::Mode
   out.model = (frozen + client) * word;
   out.shared = client * word;
   if (encryption.uses_server() || model::is_hospital_part(config.model.path)) {
-    // The tables are mapped, and only a decoder's head is read whole.
+    // The tables are mapped, and only a large decoder's chunks in use count.
     out.model = 0;
     out.shared -= (model_config->is_encoder() ? counts.embedding : counts.head) * word;
+    if (!model_config->is_encoder() && model::gains_by_packing(model_config))
+      out.shared -=
+          counts.embedding * word / 16 * (16 - std::min<std::size_t>(16, machine_threads()));
   }
   const std::size_t blocks = model_config->blocks;
   if (encryption.oracle == OracleKind::automatic || encryption.uses_server()) {
-    out.shared += frozen / blocks * (blocks - encryption.blocks_at_server(blocks));
+    out.shared += local_layer_bytes(encryption, model_config);
   }
   if (encryption.oracle == OracleKind::plain_fp32) out.shared += frozen * word;
   if (encryption.oracle == OracleKind::plain_int8) out.shared += 2 * frozen;
@@ -171,12 +200,15 @@ MemoryForecast forecast_memory(const FederationConfig& config, const model::Mode
     pass_tokens =
         std::min(pass_tokens, std::max<std::size_t>(micro, config.training.max_patient_tokens));
   }
-  if (const auto params = params_of(encryption); params && encryption.uses_server()) {
+  const auto params = params_of(encryption);
+  const bool by_layer =
+      params && passes_by_layer(encryption) && !steps_ask_server(config, model_config);
+  if (params && encryption.uses_server()) {
     const std::uint64_t masks = most_features(model_config) * params->ring_dim() * word;
     out.server = server_bytes(config, model_config, masks);
     // Beside the masks, the hints of one product are read at a time.
-    out.shared +=
-        2 * masks + check_key_bytes(model_config) + residual_bytes(encryption, model_config);
+    out.shared += (by_layer ? masks / 2 : 2 * masks) + check_key_bytes(model_config, !by_layer) +
+                  residual_bytes(encryption, model_config);
   }
   const std::size_t used = config.layers_used(blocks);
   const bool spills = pass_tokens > most_tokens_in_memory(config, model_config);
@@ -192,6 +224,11 @@ MemoryForecast forecast_memory(const FederationConfig& config, const model::Mode
                           config.has_head() ? feature_work_bytes(config, model_config) : 0);
   if (steps_ask_server(config, model_config)) {
     out.working += sent;
+  } else if (by_layer) {
+    // The local layers are first read after the pass.
+    const std::uint64_t pass = layer_pass_bytes(encryption, model_config, params->ring_dim());
+    out.working =
+        std::max(out.working, pass - std::min(pass, local_layer_bytes(encryption, model_config)));
   } else if (encryption.uses_server()) {
     const std::uint64_t tokens = step_room(config.training, encryption).pass_tokens;
     out.working = std::max(out.working, sent + forward_values(model_config) * tokens * word);

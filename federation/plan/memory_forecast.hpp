@@ -28,6 +28,10 @@ struct MemoryForecast {
   std::uint64_t hospital_process() const { return program + model + shared + working + features; }
 };
 
+/// Returns the size of the files that `model client-part` writes for this run.
+std::uint64_t client_part_bytes(const EncryptionConfig& encryption,
+                                const model::ModelConfig& shape);
+
 /// `pass_tokens`: of the largest pass that a hospital makes, evaluations included.
 /// `feature_rows`: that a hospital stores for a head.
 MemoryForecast forecast_memory(const FederationConfig& config, const model::ModelConfig& whole,

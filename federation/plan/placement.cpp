@@ -4,7 +4,7 @@
 #include <cmath>
 #include <deque>
 
-#include "federation/client/backend/hidden_states.hpp"
+#include "federation/client/backend/layer_pass.hpp"
 #include "federation/client/backend/scale_calibration.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/local_plan.hpp"
@@ -77,7 +77,8 @@ class SimulatedClock {
     if (!traffic) return {server_blocks, HUGE_VAL, HUGE_VAL};  // no server can hold the model
     if (given_.line) {
       step += static_cast<double>(traffic->step_hints.down) / given_.line->down_bytes_per_s;
-      once += static_cast<double>(traffic->setup.down) / given_.line->down_bytes_per_s;
+      once += static_cast<double>(traffic->setup.down + traffic->preparation_hints.down) /
+              given_.line->down_bytes_per_s;
     }
     return {server_blocks, config_.trains_lora() ? step : 0,
             once + step * static_cast<double>(config_.lora_steps())};
@@ -118,7 +119,7 @@ class SimulatedClock {
     const auto pass =
         static_cast<double>(step_room(config_.training, config_.encryption).pass_tokens);
     const double states =
-        static_cast<double>(hidden_state_passes(config_)) * forward(0, skipped, pass);
+        static_cast<double>(sent_state_tokens(config_)) / pass * forward(0, skipped, pass);
     if (!config_.encryption.checks_scale()) return states;
     return states + forward(0, layers(), calibration_tokens) + backward(calibration_tokens);
   }

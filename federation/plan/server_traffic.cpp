@@ -4,7 +4,7 @@
 #include <limits>
 #include <vector>
 
-#include "federation/client/backend/hidden_states.hpp"
+#include "federation/client/backend/layer_pass.hpp"
 #include "federation/client/backend/scale_calibration.hpp"
 #include "federation/client/data/prefix_tokens.hpp"
 #include "federation/client/features/feature_bounds.hpp"
@@ -63,7 +63,8 @@ class HintTraffic {
         const auto& site = layout.sites[i];
         const auto& hints =
             direction == Direction::forward ? site.forward_hints : site.backward_hints;
-        const bool is_wanted = needed.has(sites[i].block, sites[i].group, direction);
+        const bool is_wanted = needed.has(sites[i].block, sites[i].group, direction) &&
+                               (sites[i].is_head() || sites[i].block >= needed.first_stored);
         products_.push_back({hints.size_bytes, is_wanted && limit.keeps(hints.size_bytes)});
         if (products_.back().is_kept) kept_bytes_ += hints.size_bytes;
       }
@@ -165,6 +166,14 @@ class PassCounter {
     return out;
   }
 
+  /// Each tile is a product of its own, and all of them share one download of the hints.
+  Pass count_by_layer(std::size_t layers, std::uint64_t tokens) const {
+    const std::size_t tile = encryption_.tile_tokens;
+    Pass out = count({.end = layers, .tokens = (tokens - 1) % tile + 1, .is_padded = false});
+    out.products += count({.end = layers, .tokens = tile}).products * ((tokens - 1) / tile);
+    return out;
+  }
+
  private:
   struct Shape {
     std::uint32_t inputs = 0, outputs = 0;
@@ -240,7 +249,8 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
   const auto sites = sites_of(model_config, encryption.blind_head);
   HIPPOCRYPT_TRY_VOID(check_limits(sites));
   const HintTraffic hints{sites, params, hint_cache,
-                          needed_for_training(config, model_config->blocks)};
+                          hint_cache ? needed_at_site(config, model_config, *hint_cache)
+                                     : needed_for_training(config, model_config->blocks)};
   const std::size_t blocks = config.layers_used(model_config->blocks),
                     skipped = skipped_blocks(config, model_config);
   const PassCounter counter{config, blocks, sites, hints};
@@ -248,7 +258,12 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
   const bool exact = config.training.backprop == Backprop::exact;
   const Pass pass = counter.count({skipped, blocks, room.pass_tokens, exact});
   const Pass look = counter.count({skipped, blocks, eval_capacity(encryption)});
-  if (skipped > 0) {
+  const bool by_layer = passes_by_layer(encryption);
+  if (skipped > 0 && by_layer) {
+    const Pass states = counter.count_by_layer(skipped, sent_state_tokens(config));
+    out.preparation = states.both();
+    out.preparation_hints = states.hints;
+  } else if (skipped > 0) {
     out.preparation =
         counter.count({0, skipped, room.pass_tokens}).both() * hidden_state_passes(config);
   }
@@ -278,7 +293,8 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
   out.evaluation = look.both();
   HIPPOCRYPT_TRY(const std::size_t prefix, prefix_tokens_of(config));
   if (prefix == 0) return out;
-  out.preparation += counter.count({.end = skipped, .tokens = prefix, .is_padded = false}).both();
+  const Pass frozen = counter.count({.end = skipped, .tokens = prefix, .is_padded = false});
+  out.preparation += by_layer ? frozen.products : frozen.both();
   const Pass examples =
       counter.count({.first = skipped, .end = blocks, .tokens = prefix, .is_padded = false});
   out.step += examples.both();

@@ -40,6 +40,7 @@ struct ServerTraffic {
   Traffic step_hints;                 ///< of `step`: hints that are not at hand
   std::uint64_t kept_hint_bytes = 0;  ///< on the hospital's disk or in its memory
   Traffic preparation;  ///< the calibration of the checked scale and stored states or features
+  Traffic preparation_hints;  ///< is the part of it that is hints, in a pass layer by layer
   /// A head reads stored features, so its steps and the first evaluation send nothing.
   std::uint64_t silent_steps = 0, silent_evaluations = 0;
 
@@ -51,8 +52,8 @@ struct ServerTraffic {
 };
 
 /// The needed hints that fit the `hint_cache` (bytes; none: all) come once in pieces, and the
-/// others with every product that needs them. Errors: those of params_of; limit_exceeded (a model
-/// beyond the protocol's limits).
+/// others with every product that needs them, or once for a pass layer by layer. Errors: those of
+/// params_of; limit_exceeded (a model beyond the protocol's limits).
 Result<ServerTraffic> server_traffic(const FederationConfig& config,
                                      const model::ModelConfig& model_config,
                                      std::optional<std::uint64_t> hint_cache = std::nullopt);

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <utility>
 
+#include "base/folder_entries.hpp"
 #include "base/local_cache.hpp"
 #include "base/parallel.hpp"
 #include "federation/server/server_device.hpp"
@@ -14,16 +15,6 @@
 
 namespace hippocrypt::federation {
 namespace {
-
-std::uint64_t bytes_below(const std::filesystem::path& folder) {
-  std::uint64_t sum = 0;
-  std::error_code failure, ignored;
-  for (std::filesystem::recursive_directory_iterator entry{folder, failure}, end;
-       !failure && entry != end; entry.increment(failure)) {
-    if (entry->is_regular_file(ignored)) sum += entry->file_size(ignored);
-  }
-  return sum;
-}
 
 /// A folder that the user has named must work, but the user's cache need not.
 std::filesystem::path usable_folder(const ServerConfig& server, const model::ModelConfig& config,

@@ -4,7 +4,7 @@
 
 #include "base/parallel.hpp"
 #include "federation/client/backend/hint_keeper.hpp"
-#include "federation/common/needed_for_run.hpp"
+#include "federation/client/backend/layer_pass.hpp"
 #include "model/files/open_weights.hpp"
 #include "protocol/server/setup_sources.hpp"
 
@@ -31,8 +31,9 @@ std::shared_ptr<protocol::HintKeeper> site_hints(const federation::HospitalSite&
   protocol::HintStore::Options options;
   options.make = hint_maker(config.model.path.string(),
                             {{composed, config.encryption.blind_head}, 0, observer});
-  options.needed = [config, use, composed](const model::ModelConfig& shape) {
-    return use == HintUse::training ? federation::needed_for_training(config, shape->blocks)
+  options.needed = [config, use, composed,
+                    limit = site.hint_cache_bytes](const model::ModelConfig& shape) {
+    return use == HintUse::training ? federation::needed_at_site(config, shape, limit)
                                     : protocol::NeededProducts::forward_only(composed);
   };
   options.observer = observer;

@@ -21,8 +21,7 @@ FrozenWeights FrozenWeights::of(const ModelConfig& config, BaseWeights base) {
                                        std::to_string(blocks)};
     }
     HIPPOCRYPT_TRY(QuantizedMatrix rounded, quantize_rows(kept->at(site)));
-    const auto matrix = std::make_shared<const QuantizedMatrix>(std::move(rounded));
-    return QuantizedView{matrix->rows, matrix->cols, matrix->values, matrix->row_scale, matrix};
+    return QuantizedView::of(std::move(rounded));
   };
   return frozen;
 }

@@ -19,8 +19,9 @@ struct QuantizedView {
   std::span<const float> row_scale;
   std::shared_ptr<const void> owner;  ///< It keeps both spans valid.
 
-  QuantizedMatrix copy() const {
-    return {rows, cols, {values.begin(), values.end()}, {row_scale.begin(), row_scale.end()}};
+  static QuantizedView of(QuantizedMatrix matrix) {
+    const auto own = std::make_shared<const QuantizedMatrix>(std::move(matrix));
+    return {own->rows, own->cols, own->values, own->row_scale, own};
   }
 };
 

@@ -65,6 +65,15 @@ class LinearOracleT {
   /// dX = Wᵀ·dY. dy (out, tokens) → (in, tokens). The same errors.
   virtual Result<MatrixT<T>> backward(LinearSite site, ConstMatrixViewT<T> dy) = 0;
 
+  /// Waits for a product and returns it. It may be called once.
+  using PendingProduct = std::function<Result<MatrixT<T>>()>;
+
+  /// Begins forward() on at most one tile, without padding, so the number of tokens must be public.
+  /// Several products may be pending, but only within one run_whole().
+  virtual PendingProduct start_forward(LinearSite site, MatrixT<T> x) {
+    return [this, site, input = std::move(x)] { return forward(site, input); };
+  }
+
   /// Returns whether the oracle offers multiply_in_parts().
   virtual bool offers_parts() const { return false; }
   /// Does backward() or forward(), and gives `finish` every part of the result once, while it is in

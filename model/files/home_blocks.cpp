@@ -1,12 +1,12 @@
 #include "model/files/home_blocks.hpp"
 
 #include <algorithm>
-#include <fstream>
 
 #include "base/byte_reader.hpp"
 #include "base/file.hpp"
 #include "base/format_version.hpp"
 #include "base/machine_limits.hpp"
+#include "base/shared_bytes.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -16,40 +16,37 @@ constexpr std::array<std::uint32_t, 2> home_blocks_header{0x42485048, 1};
 
 using Int8Block = Int8Weights::Blocks::value_type;
 
-Hash256 checksum_of(const Int8Block& block, const Hash256& weights, std::size_t index) {
+Hash256 block_checksum(const Int8Block& block, const Hash256& weights, std::size_t index) {
   Sha256 hash;
   hash.add_field(weights).add_u64(index);
-  for (const QuantizedMatrix& matrix : block) {
+  for (const QuantizedView& matrix : block) {
     hash.add_field(raw_bytes(matrix.row_scale)).add_field(raw_bytes(matrix.values));
   }
   return hash.finish();
 }
 
-template <class Values>
-void read_raw(std::istream& in, Values& values) {
-  in.read(reinterpret_cast<char*>(values.data()),
-          static_cast<std::streamsize>(std::span{values}.size_bytes()));
-}
-
-Int8Block read_int8_block(std::istream& in, const ModelConfig& config) {
+/// The weights stay in the file, so they take no memory before the first step. The scales are
+/// copied, because they need not be aligned.
+Result<Int8Block> view_int8_block(ByteReader& in, const SharedBytes& file,
+                                  const ModelConfig& config) {
+  using Owner = std::pair<SharedBytes, std::vector<float>>;
   Int8Block block;
-  for (std::size_t g = 0; g < block.size(); ++g) {
-    QuantizedMatrix& matrix = block[g];
-    matrix.rows = config.out_features(static_cast<LinearGroup>(g));
-    matrix.cols = config.in_features(static_cast<LinearGroup>(g));
-    matrix.row_scale.resize(matrix.rows);
-    matrix.values.resize(matrix.rows * matrix.cols);
-    read_raw(in, matrix.row_scale);
-    read_raw(in, matrix.values);
+  for (const LinearSite site : linear_sites(0, 1)) {
+    const std::size_t rows = config.out_features(site.group), cols = config.in_features(site.group);
+    HIPPOCRYPT_TRY(auto scales, in.read_list<float>(rows));
+    HIPPOCRYPT_TRY(const ByteView bytes, in.take(rows * cols));
+    const std::span values{reinterpret_cast<const std::int8_t*>(bytes.data()), bytes.size()};
+    const auto owner = std::make_shared<const Owner>(file, std::move(scales));
+    block[static_cast<std::size_t>(site.group)] = {rows, cols, values, owner->second, owner};
   }
   return block;
 }
 
-Result<Int8Block> copy_int8_block(const FrozenWeights& frozen, std::size_t index) {
+Result<Int8Block> read_int8_block(const FrozenWeights& frozen, std::size_t index) {
   Int8Block block;
   for (const LinearSite site : linear_sites(index, 1)) {
     HIPPOCRYPT_TRY(const QuantizedView matrix, frozen.read(site));
-    block[static_cast<std::size_t>(site.group)] = matrix.copy();
+    block[static_cast<std::size_t>(site.group)] = matrix;
   }
   return block;
 }
@@ -74,12 +71,12 @@ Status save_home_blocks(const std::filesystem::path& part, const ModelConfig& co
   HIPPOCRYPT_TRY(auto file, AtomicFile::create(part / home_blocks_name));
   HIPPOCRYPT_TRY_VOID(file.append(raw_bytes(home_blocks_header)));
   for (std::size_t b = blocks; b-- > blocks - count;) {
-    HIPPOCRYPT_TRY(const Int8Block block, copy_int8_block(frozen, b));
-    for (const QuantizedMatrix& matrix : block) {
+    HIPPOCRYPT_TRY(const Int8Block block, read_int8_block(frozen, b));
+    for (const QuantizedView& matrix : block) {
       HIPPOCRYPT_TRY_VOID(file.append(raw_bytes(matrix.row_scale)));
       HIPPOCRYPT_TRY_VOID(file.append(raw_bytes(matrix.values)));
     }
-    HIPPOCRYPT_TRY_VOID(file.append(checksum_of(block, weights, b)));
+    HIPPOCRYPT_TRY_VOID(file.append(block_checksum(block, weights, b)));
   }
   return file.commit();
 }
@@ -90,7 +87,7 @@ Result<std::shared_ptr<const Int8Weights>> read_home_blocks(const ModelConfig& c
   HIPPOCRYPT_TRY_VOID(check_room_for("the local layers", count * int8_block_bytes(config)));
   Int8Weights out{Int8Weights::Blocks(config->blocks), {}};
   for (std::size_t b = config->blocks - count; b < config->blocks; ++b) {
-    HIPPOCRYPT_TRY(out.blocks[b], copy_int8_block(frozen, b));
+    HIPPOCRYPT_TRY(out.blocks[b], read_int8_block(frozen, b));
   }
   return std::make_shared<const Int8Weights>(std::move(out));
 }
@@ -116,18 +113,19 @@ Result<std::shared_ptr<const Int8Weights>> load_home_blocks(const std::filesyste
   }
   HIPPOCRYPT_TRY_VOID(check_room_for("the local layers", count * int8_block_bytes(config)));
   Error damaged{Errc::malformed, path + " is damaged or belongs to another model" + way_out};
-  std::ifstream in{path, std::ios::binary};
-  if (!in) return Error{Errc::io, "cannot read " + path + "; check its permissions"};
-  std::array<std::uint32_t, 2> header{};
-  read_raw(in, header);
-  if (header[0] != home_blocks_header[0]) return damaged;
-  HIPPOCRYPT_TRY_VOID(check_version(path, header[1], home_blocks_header[1]));
+  HIPPOCRYPT_TRY(const SharedBytes file, map_file(path, SIZE_MAX));
+  ByteReader in{*file};
+  const auto header = in.read_list<std::uint32_t>(home_blocks_header.size());
+  if (!header || header->front() != home_blocks_header[0]) return damaged;
+  HIPPOCRYPT_TRY_VOID(check_version(path, header->back(), home_blocks_header[1]));
   Int8Weights out{Int8Weights::Blocks(config->blocks), {}};
   for (std::size_t b = config->blocks; b-- > config->blocks - count;) {
-    out.blocks[b] = read_int8_block(in, config);
-    Hash256 checksum{};
-    read_raw(in, checksum);
-    if (checksum != checksum_of(out.blocks[b], weights, b)) return damaged;
+    auto block = view_int8_block(in, file, config);
+    const auto checksum = in.take(sizeof(Hash256));
+    if (!block || !checksum || !same_bytes(*checksum, block_checksum(*block, weights, b)))
+      return damaged;
+    out.blocks[b] = std::move(*block);
+    release_mapped_pages(*file);
   }
   return std::make_shared<const Int8Weights>(std::move(out));
 }

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/byte_reader.hpp"
+#include "base/checksum.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "base/machine_limits.hpp"
@@ -86,11 +87,18 @@ class CacheEntry {
 
   Result<SharedBytes> open() {
     if (cache_.empty()) return make_in_memory("neither HOME nor HIPPOCRYPT_CACHE is set");
-    if (auto found = map()) return found;
+    if (auto ready = map()) return ready;
     const auto lock = wait_for_lock(cache_ / "lock", observer_);
     if (!lock && lock.error().code == Errc::cancelled) return lock.error();
     if (!lock) return make_in_memory(lock.error().detail);
-    if (auto found = map()) return found;  // Another process has made it meanwhile.
+    auto found = map();
+    if (found) return found;  // Another process has made it meanwhile.
+    if (found.error().code == Errc::malformed) {
+      observer_.tell(Notice::warning(
+          "cache_damaged",
+          fmt::format("{} in {} is damaged, so it is made again; check the disk if this recurs",
+                      form_.name, file_.string())));
+    }
     const Status written = write_file();
     if (cache_failure_) return make_in_memory(*cache_failure_);
     HIPPOCRYPT_TRY_VOID(written);
@@ -104,8 +112,14 @@ class CacheEntry {
     if (bytes->size() != whole || !same_bytes(bytes->first(header_.size()), header_)) {
       return Error{Errc::io, file_.string() + " was replaced while it was opened; try again"};
     }
-    return SharedBytes{std::make_shared<SharedBytes>(bytes),
-                       bytes->subspan(header_.size(), form_.size)};
+    const ByteView form = bytes->subspan(header_.size(), form_.size);
+    const ByteView noted = bytes->last(sizeof(Checksum));
+    if (same_bytes(noted, raw_bytes(Checksum{})))
+      return Error{Errc::io, file_.string() + " was written by an earlier release; try again"};
+    if (!same_bytes(noted, raw_bytes(checksum_of(form))))
+      return Error{Errc::malformed,
+                   file_.string() + " does not hold what was written; check the disk"};
+    return SharedBytes{std::make_shared<SharedBytes>(bytes), form};
   }
 
   /// Notes a failure of the cache, as opposed to one of the model.
@@ -127,10 +141,16 @@ class CacheEntry {
                                      static_cast<double>(form_.size) / 1e9, cache_.string())));
     const auto write = [&](ByteView bytes) { return of_cache(file->append(bytes)); };
     std::string source = place_.string();
-    source.resize(longest_source_path);
+    source.resize(longest_source_path - sizeof(Checksum));
+    ChecksumBuilder sum;
+    const auto write_summed = [&](ByteView bytes) {
+      sum.add(bytes);
+      return write(bytes);
+    };
     HIPPOCRYPT_TRY_VOID(write(header_));
-    HIPPOCRYPT_TRY_VOID(form_.write(write));
+    HIPPOCRYPT_TRY_VOID(form_.write(write_summed));
     HIPPOCRYPT_TRY_VOID(write(as_bytes(source)));
+    HIPPOCRYPT_TRY_VOID(write(raw_bytes(sum.finish())));
     return of_cache(file->commit());
   }
 

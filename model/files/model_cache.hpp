@@ -1,9 +1,10 @@
 #pragma once
-// Keeps converted forms of models on disk. They are mapped, so a second start reads nothing ahead
-// and all processes of a machine share one copy.
+// Keeps converted forms of models on disk. They are mapped, so all processes of a machine share one
+// copy.
 //
 // A file has four letters, a version of 32 bits and a hash of the names, sizes and times of the
-// model's files, padded to 64 bytes; the form; and the path of the model. Any file may be deleted.
+// model's files, padded to 64 bytes; the form; the path of the model; and the form's checksum,
+// which every start compares. Any file may be deleted.
 
 #include <array>
 #include <cstdint>
@@ -29,8 +30,8 @@ struct CachedForm {
   std::function<Status(const ByteSink&)> write;
 };
 
-/// Maps a form of the model at `place`. It is made first if it is missing or outdated, and in
-/// memory, with a warning, if `cache` cannot be written. Errors: those of form.write;
+/// Maps a form of the model at `place`. It is made first if it is missing, outdated or damaged, and
+/// in memory, with a warning, if `cache` cannot be written. Errors: those of form.write;
 /// limit_exceeded (memory), cancelled.
 Result<SharedBytes> open_cached_form(const std::filesystem::path& place, CachedForm form,
                                      const std::filesystem::path& cache,

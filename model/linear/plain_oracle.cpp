@@ -56,7 +56,7 @@ Result<MatrixT<T>> multiply_exact(LinearSite site, Transpose transpose, ConstMat
 }
 
 /// Returns a window of the weights as floats.
-Matrix dequantize(const QuantizedMatrix& w, std::size_t row, std::size_t rows, std::size_t column,
+Matrix dequantize(const QuantizedView& w, std::size_t row, std::size_t rows, std::size_t column,
                   std::size_t columns) {
   Matrix wide = Matrix::for_overwrite(rows, columns);
   for (std::size_t r = 0; r < rows; ++r) {
@@ -68,7 +68,7 @@ Matrix dequantize(const QuantizedMatrix& w, std::size_t row, std::size_t rows, s
   return wide;
 }
 
-Result<Matrix> multiply_quantized(LinearSite site, Transpose transpose, const QuantizedMatrix& w,
+Result<Matrix> multiply_quantized(LinearSite site, Transpose transpose, const QuantizedView& w,
                                   ConstMatrixView input, std::size_t threads, bool tolerant) {
   HIPPOCRYPT_TRY_VOID(check_call<float>(site, transpose, w.rows != 0, input, tolerant));
   const bool is_forward = transpose == Transpose::no;
@@ -115,10 +115,12 @@ Result<std::shared_ptr<const Int8Weights>> quantize_base(const BaseWeights& weig
   out->blocks.resize(weights.blocks.size());
   for (std::size_t b = 0; b < out->blocks.size(); ++b) {
     for (std::size_t g = 0; g < linear_group_count; ++g) {
-      HIPPOCRYPT_TRY(out->blocks[b][g], quantize_rows(weights.blocks[b][g]));
+      HIPPOCRYPT_TRY(auto matrix, quantize_rows(weights.blocks[b][g]));
+      out->blocks[b][g] = QuantizedView::of(std::move(matrix));
     }
   }
-  HIPPOCRYPT_TRY(out->head, quantize_rows(weights.head));
+  HIPPOCRYPT_TRY(auto head, quantize_rows(weights.head));
+  out->head = QuantizedView::of(std::move(head));
   return std::shared_ptr<const Int8Weights>{std::move(out)};
 }
 
@@ -132,7 +134,7 @@ Result<PlainInt8Oracle> PlainInt8Oracle::create(const BaseWeights& weights, std:
   return PlainInt8Oracle{std::move(quantized), threads};
 }
 
-const QuantizedMatrix& PlainInt8Oracle::at(LinearSite site) const {
+const QuantizedView& PlainInt8Oracle::at(LinearSite site) const {
   if (site.group == LinearGroup::head) return weights_->head;
   return weights_->blocks.at(site.block)[static_cast<std::size_t>(site.group)];
 }

@@ -11,6 +11,7 @@
 #include "base/gemm/gemm.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/core/config.hpp"
+#include "model/core/frozen_weights.hpp"
 #include "model/core/linear_oracle.hpp"
 #include "model/core/weights.hpp"
 
@@ -42,9 +43,9 @@ extern template class PlainFp32OracleT<std::complex<double>>;
 
 /// What PlainInt8Oracles multiply by; any number of them may share one.
 struct Int8Weights {
-  using Blocks = std::vector<std::array<QuantizedMatrix, linear_group_count>>;
+  using Blocks = std::vector<std::array<QuantizedView, linear_group_count>>;
   Blocks blocks;
-  QuantizedMatrix head;  ///< no rows: not offered
+  QuantizedView head;  ///< no rows: not offered
 };
 
 /// Quantizes every matrix, the head too if it is there. Errors: not_finite.
@@ -65,7 +66,7 @@ class PlainInt8Oracle final : public LinearOracle {
   bool is_thread_safe() const override { return true; }
 
  private:
-  const QuantizedMatrix& at(LinearSite site) const;
+  const QuantizedView& at(LinearSite site) const;
 
   std::shared_ptr<const Int8Weights> weights_;
   std::size_t threads_;

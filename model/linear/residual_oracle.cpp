@@ -13,6 +13,15 @@ namespace {
 /// Tokens that one piece of work takes.
 constexpr std::size_t token_block = 256;
 
+/// Returns x_J.
+Matrix exact_rows(const ChannelResidual& residual, ConstMatrixView x) {
+  HIPPOCRYPT_CHECK(residual.channels.back() < x.rows());
+  Matrix chosen{residual.channels.size(), x.cols()};
+  for (std::size_t k = 0; k < chosen.rows(); ++k)
+    std::ranges::copy(x.row(residual.channels[k]), chosen.row(k).begin());
+  return chosen;
+}
+
 }  // namespace
 
 ResidualOracle::ResidualOracle(LinearOracle& rounded,
@@ -28,15 +37,11 @@ const ChannelResidual* ResidualOracle::residual_of(LinearSite site) const {
   return found.channels.empty() ? nullptr : &found;
 }
 
-void ResidualOracle::add(const ChannelResidual& residual, ConstMatrixView x, MatrixView y) const {
-  HIPPOCRYPT_CHECK(residual.values.rows() == y.rows() && residual.channels.back() < x.rows());
-  Matrix chosen{residual.channels.size(), x.cols()};
-  for (std::size_t k = 0; k < chosen.rows(); ++k) {
-    const auto from = x.row(residual.channels[k]);
-    std::copy(from.begin(), from.end(), chosen.row(k).begin());
-  }
-  run_ranges(x.cols(), token_block, threads_, [&](std::size_t begin, std::size_t count) {
-    gemm<float>(Transpose::no, residual.values, Transpose::no, chosen.view().columns(begin, count),
+void ResidualOracle::add(const ChannelResidual& residual, ConstMatrixView chosen,
+                         MatrixView y) const {
+  HIPPOCRYPT_CHECK(residual.values.rows() == y.rows());
+  run_ranges(y.cols(), token_block, threads_, [&](std::size_t begin, std::size_t count) {
+    gemm<float>(Transpose::no, residual.values, Transpose::no, chosen.columns(begin, count),
                 y.columns(begin, count), true);
   });
 }
@@ -44,8 +49,20 @@ void ResidualOracle::add(const ChannelResidual& residual, ConstMatrixView x, Mat
 Result<Matrix> ResidualOracle::forward(LinearSite site, ConstMatrixView x) {
   HIPPOCRYPT_TRY(Matrix y, rounded_.forward(site, x));
   const ChannelResidual* const residual = residual_of(site);
-  if (residual != nullptr) add(*residual, x, y.view());
+  if (residual != nullptr) add(*residual, exact_rows(*residual, x), y.view());
   return y;
+}
+
+LinearOracle::PendingProduct ResidualOracle::start_forward(LinearSite site, Matrix x) {
+  const ChannelResidual* const residual = residual_of(site);
+  if (residual == nullptr) return rounded_.start_forward(site, std::move(x));
+  Matrix chosen = exact_rows(*residual, x);
+  return [this, residual, chosen = std::move(chosen),
+          pending = rounded_.start_forward(site, std::move(x))] {
+    Result<Matrix> y = pending();
+    if (y) add(*residual, chosen, y->view());
+    return y;
+  };
 }
 
 Status ResidualOracle::forward_blocks(LinearSite site, ConstMatrixView x, const ColumnSink& sink) {
@@ -56,7 +73,7 @@ Status ResidualOracle::forward_blocks(LinearSite site, ConstMatrixView x, const 
     for (std::size_t r = 0; r < y.rows(); ++r) {
       std::copy(y.row(r).begin(), y.row(r).end(), corrected.row(r).begin());
     }
-    add(*residual, x.columns(begin, y.cols()), corrected.view());
+    add(*residual, exact_rows(*residual, x.columns(begin, y.cols())), corrected.view());
     return sink(begin, corrected);
   });
 }

@@ -22,6 +22,7 @@ class ResidualOracle final : public LinearOracle {
       : ResidualOracle{rounded, std::make_shared<const ChannelResiduals>(std::move(residuals)),
                        threads} {}
   Result<Matrix> forward(LinearSite site, ConstMatrixView x) override;
+  PendingProduct start_forward(LinearSite site, Matrix x) override;
   /// In the blocks of `rounded`, whose traffic is as without it.
   Status forward_blocks(LinearSite site, ConstMatrixView x, const ColumnSink& sink) override;
   Result<Matrix> backward(LinearSite site, ConstMatrixView dy) override;
@@ -39,7 +40,7 @@ class ResidualOracle final : public LinearOracle {
 
  private:
   /// y += R·x_J.
-  void add(const ChannelResidual& residual, ConstMatrixView x, MatrixView y) const;
+  void add(const ChannelResidual& residual, ConstMatrixView chosen, MatrixView y) const;
   const ChannelResidual* residual_of(LinearSite site) const;
 
   LinearOracle& rounded_;

@@ -12,6 +12,9 @@ class SplitOracle final : public LinearOracle {
       : server_{server}, home_{home}, server_blocks_{server_blocks} {}
 
   Result<Matrix> forward(LinearSite site, ConstMatrixView x) override;
+  PendingProduct start_forward(LinearSite site, Matrix x) override {
+    return oracle_of(site).start_forward(site, std::move(x));
+  }
   Result<Matrix> backward(LinearSite site, ConstMatrixView dy) override;
   Status run_whole(const std::function<Status()>& work) override;
   Status run_unpadded(const std::function<Status()>& work) override {

@@ -11,6 +11,7 @@
 #include "base/gemm/gemm.hpp"
 #include "base/gemm/gemm_int16.hpp"
 #include "base/parallel.hpp"
+#include "base/shared_bytes.hpp"
 #include "model/core/norm.hpp"
 #include "model/core/numeric.hpp"
 #include "model/core/weights.hpp"
@@ -68,6 +69,12 @@ class ChunkedHead {
       if (kernel_ != nullptr) return gemm_int16(*kernel_, transpose, rows, x, to);
     }
     gemm<T>(transpose, rows, Transpose::no, x, to);
+  }
+
+  /// A mapped table can be as large as a hospital's layers, so a loss keeps only the chunks in use.
+  void release(std::size_t first, std::size_t rows) const {
+    const auto* const bytes = reinterpret_cast<const std::uint8_t*>(table_.row(first).data());
+    if (!is_packed()) release_mapped_pages({bytes, rows * table_.cols() * sizeof(T)});
   }
 
  private:
@@ -210,8 +217,10 @@ class HeadBlock {
   /// body(chunk, first row, rows).
   template <class Body>
   void for_each_chunk(const Body& body) const {
-    run_ranges(logits_.rows(), rows_, threads_,
-               [&](std::size_t first, std::size_t rows) { body(first / rows_, first, rows); });
+    run_ranges(logits_.rows(), rows_, threads_, [&](std::size_t first, std::size_t rows) {
+      body(first / rows_, first, rows);
+      head_.release(first, rows);
+    });
   }
   template <class Body>
   void for_each_target(std::size_t first, std::size_t rows, const Body& body) const {

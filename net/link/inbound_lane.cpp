@@ -4,6 +4,7 @@
 #include <new>
 #include <string>
 
+#include "base/allocation.hpp"
 #include "hippocrypt/check.hpp"
 
 namespace hippocrypt::net {
@@ -63,6 +64,7 @@ Result<std::span<std::uint8_t>> InboundLane::begin(const BlockHeader& header) {
         return Error{Errc::limit_exceeded,
                      "there is not enough memory for a message from the peer"};
       }
+      prefer_huge_pages(fresh.bytes.get(), fresh.length);
     }
     assembly_ = std::move(fresh);
   }

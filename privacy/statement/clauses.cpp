@@ -40,6 +40,9 @@ const Clauses& not_covered() {
       {"used_models",
        "the statement lists the models that suggested, chose or masked notes, which shows that "
        "some patient's notes went through them"},
+      {"reused_states",
+       "if a hospital keeps its hidden states for a later run, or resumes a run, a blind server "
+       "can tell whether its notes have changed"},
       {"general_findings", "the model can reveal what is true of patients in general"}};
   return all;
 }

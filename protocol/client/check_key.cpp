@@ -28,11 +28,11 @@ Status draw_entry(const model::FrozenWeights& frozen, bool with_backward, Random
   return {};
 }
 
-bool hints_fit(const CheckKey::Product& own, const SiteProduct& stated,
-               crypto::LanePolysView masks) {
+bool hints_fit(const CheckKey::Product& own, const ServerSetup& setup, const TileKind& kind) {
+  const SiteProduct& stated = setup.product(kind);
   if (!stated.has_hints()) return true;         // they are checked whenever they are streamed
   if (own.vectors.outputs() == 0) return true;  // The product is never asked for.
-  crypto::HintCheck check{own.vectors, masks};
+  crypto::HintCheck check{own.vectors, setup.masks(kind)};
   check.add(stated.hints);
   release_mapped_pages(raw_bytes(stated.hints.words()));
   return check.passes();
@@ -93,8 +93,9 @@ Status CheckKey::check(const ServerSetup& setup, const ProductTransport& transpo
         stated.backward.bounds != own.backward.bounds) {
       return caught_server(transport, own.site, "wrong row norms");
     }
-    if (!hints_fit(own.forward, stated.forward, setup.masks(own.site)) ||
-        !hints_fit(own.backward, stated.backward, setup.masks(own.site))) {
+    // The masks of the backward product also serve the forward one.
+    if (!hints_fit(own.backward, setup, {own.site, Direction::backward}) ||
+        !hints_fit(own.forward, setup, {own.site, Direction::forward})) {
       return caught_server(transport, own.site, "wrong hints");
     }
   }

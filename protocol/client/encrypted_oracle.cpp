@@ -54,6 +54,9 @@ void EncryptedOracle::renew_pads() {
 }
 
 Result<Matrix> EncryptedOracle::product(const TileKind& kind, ConstMatrixView x) {
+  // Under replaced masks the hints are streamed, which fetches the setup again.
+  const Status held = fetch_held_hints(kind);
+  if (!held && held.error().code != Errc::stale) return held.error();
   if (streams(kind)) return streamed_product(kind, x);
   Matrix y = Matrix::for_overwrite(setup_->product(kind).outputs, x.cols());
   HIPPOCRYPT_TRY_VOID(run_tiles(
@@ -64,7 +67,21 @@ Result<Matrix> EncryptedOracle::product(const TileKind& kind, ConstMatrixView x)
 }
 
 bool EncryptedOracle::streams(const TileKind& kind) const {
-  return options_.scheme == Scheme::packed && !setup_->product(kind).has_hints();
+  return options_.scheme == Scheme::packed && hints_at_hand(kind).count() == 0;
+}
+
+crypto::LanePolysView EncryptedOracle::hints_at_hand(const TileKind& kind) const {
+  const SiteProduct& product = setup_->product(kind);
+  return product.has_hints() ? product.hints : held_hints_.find(kind);
+}
+
+Status EncryptedOracle::fetch_held_hints(const TileKind& kind) {
+  if (!holds_hints_ || !streams(kind)) return {};
+  HintStream hints{transport_, hint_pieces(*setup_, kind), hint_pieces_in_flight};
+  Status status = held_hints_.read(*setup_, kind, hints, options_.check_key.get(), transport_);
+  bytes_up_ += hints.bytes_up();
+  bytes_down_ += hints.bytes_down();
+  return status;
 }
 
 /// Hints come in while the server multiplies and serve all the tiles, whose answers wait for them.
@@ -125,7 +142,7 @@ Status EncryptedOracle::run_tiles_once(const TileKind& kind, ConstMatrixView x, 
   // of any size, and pads for them would hardly ever fit.
   const bool few = !constant && x.cols() <= std::min(most_few_tokens, width);
   padded_tokens_ = few ? x.cols() : width;
-  if (streams(kind)) padded_tokens_ = 0;  // pads would need its hints
+  if (!setup_->product(kind).has_hints()) padded_tokens_ = 0;  // pads would need its hints
   if (pads_ && padded_tokens_ != 0)
     pads_->begin({kind.site, kind.direction, tiles, padded_tokens_});
 
@@ -144,14 +161,18 @@ Status EncryptedOracle::run_tiles_once(const TileKind& kind, ConstMatrixView x, 
     if (pending.size() == options_.tiles_in_flight) HIPPOCRYPT_TRY_VOID(finish_oldest());
     // With nothing to overlap a thread would only cost.
     const bool alone = tiles == 1 || options_.tiles_in_flight == 1;
-    started.exchanged = launch(!alone, [this, frame = started.frame] {
-      const PhaseTimer::Span span{options_.timer, "product"};
-      return exchange(transport_, frame);
-    });
+    started.exchanged = launch_exchange(started, !alone);
     pending.push_back(std::move(started));
   }
   while (!pending.empty()) HIPPOCRYPT_TRY_VOID(finish_oldest());
   return Ok{};
+}
+
+std::future<Exchanged> EncryptedOracle::launch_exchange(const PendingTile& tile, bool on_a_thread) {
+  return launch(on_a_thread, [this, frame = tile.frame] {
+    const PhaseTimer::Span span{options_.timer, "product"};
+    return exchange(transport_, frame);
+  });
 }
 
 /// Its ciphertext in the body of `frame`.
@@ -169,7 +190,7 @@ Result<crypto::TileOpener> EncryptedOracle::encrypt_packed(const TileKind& kind,
     return crypto::encrypt_tile_into(params, std::move(*pads), bounds, x, frame.body(),
                                      options_.threads, check);
   }
-  return crypto::encrypt_tile_into(params, setup_->masks(kind.site), bounds, x,
+  return crypto::encrypt_tile_into(params, setup_->masks(kind), bounds, x,
                                    crypto::OneTimeSecret::sample(params, random_), random_,
                                    frame.body(), options_.threads, check);
 }
@@ -241,8 +262,7 @@ Status EncryptedOracle::decrypt_with(HintStream& hints, const TileKind& kind,
                                      std::span<const AnsweredTile> tiles, Matrix& y) {
   const PhaseTimer::Span span{options_.timer, "decrypt"};
   std::optional<crypto::HintCheck> check;
-  if (spot_checks_)
-    check.emplace(options_.check_key->product(kind).vectors, setup_->masks(kind.site));
+  if (spot_checks_) check.emplace(options_.check_key->product(kind).vectors, setup_->masks(kind));
   Status status = decrypt_streamed(decryption(kind), tiles, setup_->product(kind), hints,
                                    check ? &*check : nullptr, y.view());
   bytes_up_ += hints.bytes_up();
@@ -276,7 +296,7 @@ Status EncryptedOracle::finish_tile(PendingTile& tile, std::size_t begin, Matrix
   const SiteProduct& product = setup_->product(kind);
   const RowDecryption how = decryption(kind);
   if (options_.scheme == Scheme::packed) {
-    HIPPOCRYPT_TRY_VOID(decrypt_rows(how, answer, 0, product.hints, y.view()));
+    HIPPOCRYPT_TRY_VOID(decrypt_rows(how, answer, 0, hints_at_hand(kind), y.view()));
     return judge(kind, answer);
   }
   HIPPOCRYPT_TRY(Matrix all, crypto::lwe_decrypt(*scalar_secret_, answer.answer, product.outputs,
@@ -303,6 +323,7 @@ Status EncryptedOracle::refresh_setup(const TileKind& kind) {
   }
   if (options_.check_key) HIPPOCRYPT_TRY_VOID(options_.check_key->check(*fresh, transport_));
   setup_ = std::move(fresh);
+  held_hints_ = {};
   renew_pads();
   return Ok{};
 }

@@ -22,6 +22,7 @@
 #include "base/random.hpp"
 #include "model/core/linear_oracle.hpp"
 #include "protocol/client/hint_stream.hpp"
+#include "protocol/client/layer_hints.hpp"
 #include "protocol/client/pad_pool.hpp"
 #include "protocol/client/retry_tile.hpp"
 #include "protocol/client/server_setup.hpp"
@@ -81,6 +82,16 @@ class EncryptedOracle final : public model::LinearOracle {
   /// also give mismatch (not those that the table states) and malformed. A failed check gives
   /// tampered, and masks that the server should have replaced give limit_exceeded.
   Result<Matrix> forward(model::LinearSite site, ConstMatrixView x) override;
+  /// Needs the packed scheme with the guaranteed scale. The exact check of a product is judged up
+  /// to four products later.
+  PendingProduct start_forward(model::LinearSite site, Matrix x) override;
+
+  /// While this is on, streamed hints stay in memory until another layer's are needed.
+  void hold_hints(bool is_on) {
+    holds_hints_ = is_on;
+    held_hints_ = {};
+  }
+
   /// A block is a tile. When the setup has been fetched again, it goes on with the tile that is
   /// due.
   Status forward_blocks(model::LinearSite site, ConstMatrixView x, const ColumnSink& sink) override;
@@ -124,6 +135,14 @@ class EncryptedOracle final : public model::LinearOracle {
  private:
   /// Takes a tile's answer, which starts at column `begin`.
   using TileTaker = std::function<Status(PendingTile& tile, std::size_t begin)>;
+  struct StartedTile;
+  void send_tile(StartedTile& started);
+  Result<Matrix> receive_tile(StartedTile& started);
+  Result<Matrix> finish_forward(StartedTile& started);
+  Status fetch_held_hints(const TileKind& kind);
+  crypto::LanePolysView hints_at_hand(const TileKind& kind) const;
+  std::future<Exchanged> launch_exchange(const PendingTile& tile, bool on_a_thread);
+
   Status check_site(model::LinearSite site) const;
   Status check_input(model::LinearSite site, std::size_t rows_wanted, ConstMatrixView x) const;
   using Sender = std::function<Status(const FiniteInput& input)>;
@@ -164,6 +183,8 @@ class EncryptedOracle final : public model::LinearOracle {
   std::optional<SpotChecks> spot_checks_;         ///< there if answers are checked
   Status verdict_;
   ProductListener listener_;
+  LayerHints held_hints_;
+  bool holds_hints_ = false;
   bool is_whole_ = false;  ///< run_whole() is under way
   std::optional<crypto::LweSecret> scalar_secret_;
   std::uint64_t bytes_up_ = 0, bytes_down_ = 0, requests_ = 0;

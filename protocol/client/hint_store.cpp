@@ -5,12 +5,12 @@
 #include <system_error>
 
 #include "base/byte_reader.hpp"
+#include "base/checksum.hpp"
 #include "base/file.hpp"
 #include "base/file_lock.hpp"
 #include "base/folder_entries.hpp"
 #include "protocol/client/hint_file.hpp"
 #include "protocol/client/hint_stream.hpp"
-#include "protocol/core/checksum.hpp"
 #include "protocol/core/hint_pieces.hpp"
 
 namespace hippocrypt::protocol {
@@ -81,8 +81,12 @@ Status HintStore::provide(ServerSetup& setup, ProductTransport& transport) {
   HIPPOCRYPT_TRY_VOID(ask_server_to_make(setup, transport, entries));
   remove_others(entries);
   std::erase_if(entries, [](const Entry& entry) { return !entry.is_needed; });
+  const std::uint32_t first_stored =
+      options_.needed ? options_.needed(setup.config()).first_stored : 0;
   for (const Entry& entry : entries) {
-    if (!adopt(setup, entry, Trust::checked)) missing.push_back(entry);
+    const bool is_stored =
+        entry.kind.site == model::head_site || entry.kind.site.block >= first_stored;
+    if (!adopt(setup, entry, Trust::checked) && is_stored) missing.push_back(entry);
     HIPPOCRYPT_TRY_VOID(options_.observer.check());
   }
   HIPPOCRYPT_TRY_VOID(check_disk_for("the hints", Entry::bytes_of(missing), options_.folder,
@@ -159,7 +163,7 @@ Status HintStore::make_all(ServerSetup& setup, std::vector<Entry>& missing) {
   WorkMeter meter{options_.observer, "computing hints", work};
   while (!missing.empty()) {
     const Entry entry = missing.front();
-    HIPPOCRYPT_TRY(const crypto::LanePolys hints, make(entry.kind, setup.masks(entry.kind.site)));
+    HIPPOCRYPT_TRY(const crypto::LanePolys hints, make(entry.kind, setup.masks(entry.kind)));
     const ByteView bytes = raw_bytes(hints.view().words());
     if (sha256(bytes) != entry.sha256) {
       return Error{

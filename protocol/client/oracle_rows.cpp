@@ -43,6 +43,16 @@ void overwrite(MatrixView x, std::span<const std::uint32_t> replaced, std::uint3
 FiniteInput::FiniteInput(ConstMatrixView x, std::span<const float> scale, std::size_t threads,
                          float limit)
     : values{Matrix::for_overwrite(x.rows(), x.cols())}, replaced(x.cols()) {
+  take(x, scale, threads, limit);
+}
+
+FiniteInput::FiniteInput(Matrix&& x, std::size_t threads)
+    : values{std::move(x)}, replaced(values.cols()) {
+  take(values, {}, threads, safe_limit);
+}
+
+void FiniteInput::take(ConstMatrixView x, std::span<const float> scale, std::size_t threads,
+                       float limit) {
   HIPPOCRYPT_CHECK(scale.empty() || scale.size() == x.rows());
   std::vector<std::vector<std::uint32_t>> found(threads, replaced);
   for_each_row(x.rows(), threads, [&](std::size_t r, std::size_t worker) {

@@ -22,6 +22,8 @@ struct FiniteInput {
   /// hold NaN, infinity or a magnitude of `limit` or more.
   FiniteInput(ConstMatrixView x, std::span<const float> scale, std::size_t threads,
               float limit = safe_limit);
+  /// Does the same in place, without scales.
+  FiniteInput(Matrix&& x, std::size_t threads);
 
   /// Errors: not_finite (a column was replaced).
   Status check() const;
@@ -30,6 +32,9 @@ struct FiniteInput {
 
   Matrix values;
   std::vector<std::uint32_t> replaced;  ///< for each column: all bits set, or none
+
+ private:
+  void take(ConstMatrixView x, std::span<const float> scale, std::size_t threads, float limit);
 };
 
 /// Columns [begin, begin + width), zero beyond x's last; `store` holds them if x does not.

@@ -120,9 +120,9 @@ PadPool::CallId PadPool::next_to_make() const {
 crypto::TilePads PadPool::make(const Call& call) const {
   const SiteProduct& product = setup_->product({call.site, call.direction});
   const crypto::Params& params = setup_->params();
-  return crypto::TilePads::make(params, setup_->masks(call.site), product.inputs, product.hints,
-                                call.tokens, crypto::OneTimeSecret::sample(params, random_),
-                                random_);
+  return crypto::TilePads::make(params, setup_->masks({call.site, call.direction}), product.inputs,
+                                product.hints, call.tokens,
+                                crypto::OneTimeSecret::sample(params, random_), random_);
 }
 
 void PadPool::run() {

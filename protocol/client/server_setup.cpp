@@ -157,12 +157,7 @@ Result<ServerSetup::Part> ServerSetup::parse_part(SharedBytes frame, const crypt
     HIPPOCRYPT_TRY(site.backward.hints,
                    hints_of(site.backward, view.body, ranges.backward_hints, ring_dim));
   }
-  return Part{std::move(frame),
-              blocks,
-              table.model_fingerprint,
-              table.mask_nonce,
-              crypto::make_masks(expected, table.model_fingerprint, table.mask_nonce,
-                                 masks_needed(table.sites)),
+  return Part{std::move(frame), blocks, table.model_fingerprint, table.mask_nonce,
               std::move(sites)};
 }
 
@@ -273,6 +268,20 @@ void ServerSetup::set_hints(const TileKind& kind, SharedBytes words) {
   product.hints = crypto::LanePolysView{numbers<std::uint32_t>(*words, {0, words->size()}),
                                         product.outputs, params_.ring_dim()};
   kept_.push_back(std::move(words));
+}
+
+crypto::LanePolysView ServerSetup::masks(const TileKind& kind) const {
+  const Part& own = part(kind.site);
+  const std::scoped_lock lock{masks_mutex_};
+  const bool takes_all = own.all_masks || kind.direction == Direction::backward;
+  std::optional<crypto::LanePolys>& made = takes_all ? own.all_masks : own.forward_masks;
+  if (!made) {
+    std::size_t count = 0;
+    for (const ServerSite& site : sites_)
+      count = std::max({count, site.forward.inputs, takes_all ? site.backward.inputs : 0});
+    made = crypto::make_masks(params_, own.model_fingerprint, own.nonce, count);
+  }
+  return made->view();
 }
 
 ProductIds ServerSetup::ids(const TileKind& kind, std::uint64_t request_id) const {

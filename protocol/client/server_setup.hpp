@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include <mutex>
+#include <optional>
 #include "crypto/client/tile_cipher.hpp"
 #include "crypto/core/masks.hpp"
 #include "crypto/core/params.hpp"
@@ -118,8 +120,10 @@ class ServerSetup {
   const Hash256& model_fingerprint() const { return model_fingerprint_; }
   /// Of the server that holds the site, which must be contained.
   const crypto::MaskNonce& mask_nonce(model::LinearSite site) const { return part(site).nonce; }
-  /// Likewise; as many as the widest product's inputs.
-  crypto::LanePolysView masks(model::LinearSite site) const { return part(site).masks.view(); }
+  /// Returns at least as many of that server's masks as the product has inputs. They are made at
+  /// their first use, because backward products need twice as many as forward ones.
+  crypto::LanePolysView masks(const TileKind& kind) const;
+
   /// In the order of the model; the head, where it is offered, comes last.
   const std::vector<ServerSite>& sites() const { return sites_; }
   /// The head is contained where the server of block 0 offers it.
@@ -148,8 +152,8 @@ class ServerSetup {
     BlockRange blocks;
     Hash256 model_fingerprint;
     crypto::MaskNonce nonce;
-    crypto::LanePolys masks;
     std::vector<ServerSite> sites;  ///< block by block, then the head if offered; moved to sites_
+    mutable std::optional<crypto::LanePolys> forward_masks = {}, all_masks = {};
   };
   static Result<Part> parse_part(SharedBytes frame, const crypto::Params& expected,
                                  const model::ModelConfig& config, std::uint32_t first_block);
@@ -173,6 +177,7 @@ class ServerSetup {
   Hash256 model_fingerprint_;
   std::vector<ServerSite> sites_;
   std::shared_ptr<HintKeeper> keeper_;
+  mutable std::mutex masks_mutex_;
   std::shared_ptr<TileCounts> tiles_;
 };
 

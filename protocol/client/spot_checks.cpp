@@ -26,22 +26,31 @@ LowBits SpotChecks::shape_of(const Sample& sample, std::size_t rows) {
           static_cast<std::uint8_t>(sample.check.low_bits())};
 }
 
-Status SpotChecks::ask() {
+Status SpotChecks::ask(std::size_t most_open) {
   std::unique_ptr<Sample> sample = std::move(growing_);
   if (!sample || !(constant_traffic_ || sample->check.has_token())) return {};
-  HIPPOCRYPT_TRY_VOID(settle());
+  while (asked_.size() >= most_open) HIPPOCRYPT_TRY_VOID(settle_oldest());
   const LowBitsRequest request{
       shape_of(*sample, key_.product(kind_of(sample->ids)).vectors.inputs())};
   const SharedBytes frame{encode(request, sample->check.question())};
   sample->exchanged =
       launch(true, [&transport = transport_, frame] { return exchange(transport, frame); });
-  asked_ = std::move(sample);
+  asked_.push_back(std::move(sample));
   return {};
 }
 
 Status SpotChecks::settle() {
-  const std::unique_ptr<Sample> sample = std::move(asked_);
-  if (!sample) return {};
+  Status worst;
+  while (!asked_.empty()) {
+    Status next = settle_oldest();
+    if (!next && (worst || worst.error().code != Errc::tampered)) worst = std::move(next);
+  }
+  return worst;
+}
+
+Status SpotChecks::settle_oldest() {
+  const std::unique_ptr<Sample> sample = std::move(asked_.front());
+  asked_.pop_front();
   const Exchanged exchanged = sample->exchanged.get();
   bytes_up_ += exchanged.bytes_up;
   bytes_down_ += exchanged.bytes_down;

@@ -5,6 +5,7 @@
 #include <future>
 #include <memory>
 
+#include <deque>
 #include "crypto/client/exact_check.hpp"
 #include "protocol/client/check_key.hpp"
 #include "protocol/client/tile_exchange.hpp"
@@ -23,9 +24,11 @@ class SpotChecks {
   void begin(bool constant_traffic);
   /// Samples a tile of the product that the server has answered.
   Status add(const PendingTile& tile, ByteView answer, crypto::WireFormat wire);
-  /// Settles the question before, and asks about the tiles that were added since.
-  Status ask();
-  /// Waits for the answer to the open question, if there is one, and judges it.
+  /// Asks about the tiles that were added since the last question. It first settles the oldest
+  /// questions, so that at most `most_open` are open afterwards.
+  Status ask(std::size_t most_open = 1);
+  /// Waits for the answers to all open questions, and judges them. A lie counts before other
+  /// errors.
   Status settle();
 
   std::uint64_t bytes_up() const { return bytes_up_; }
@@ -37,13 +40,15 @@ class SpotChecks {
     crypto::ExactCheck check;
     std::future<Exchanged> exchanged;
   };
+  Status settle_oldest();
   static LowBits shape_of(const Sample& sample, std::size_t rows);
 
   const CheckKey& key_;
   ProductTransport& transport_;
   RandomSource& random_;
   bool constant_traffic_ = true;
-  std::unique_ptr<Sample> growing_, asked_;
+  std::unique_ptr<Sample> growing_;
+  std::deque<std::unique_ptr<Sample>> asked_;
   std::uint64_t bytes_up_ = 0, bytes_down_ = 0;
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/allocation.hpp"
 #include "base/byte_reader.hpp"
 
 namespace hippocrypt::protocol {
@@ -94,6 +95,8 @@ FrameLayout frame_layout(std::size_t envelope_bytes, std::size_t body_bytes) {
 
 Bytes start_frame(MessageType type, FrameLayout layout) {
   Bytes frame = header_of(type, layout);
+  frame.reserve(layout.total_bytes());
+  prefer_huge_pages(frame.data(), frame.capacity());
   frame.resize(layout.total_bytes());
   return frame;
 }

@@ -12,6 +12,8 @@ struct NeededProducts {
   std::uint32_t layers = UINT32_MAX;  ///< The layers from this one on are not needed.
   std::uint32_t first_backward = 0;   ///< The layers below this one are needed only forward.
   bool composed = true;
+  /// The layers below this one are passed once, so a hospital need not store their hints.
+  std::uint32_t first_stored = 0;
 
   static NeededProducts forward_only(bool composed) { return {UINT32_MAX, UINT32_MAX, composed}; }
 

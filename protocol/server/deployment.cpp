@@ -49,6 +49,11 @@ Result<std::unique_ptr<Deployment>> Deployment::create(const model::ModelConfig&
                                                        Options options, RandomSource& random,
                                                        const WorkObserver& observer) {
   std::unique_ptr<Deployment> made{new Deployment{config, std::move(weights), std::move(options)}};
+  if (const auto use = made->in_cache(".use"); !use.empty()) {
+    HIPPOCRYPT_TRY(made->use_, FileLock::share(use));
+    std::error_code ignored;
+    std::filesystem::last_write_time(use, std::filesystem::file_time_type::clock::now(), ignored);
+  }
   HIPPOCRYPT_TRY(made->book_, MaskBook::open(made->in_cache(".masks.json"),
                                              made->options_.tiles_per_nonce, random));
   HIPPOCRYPT_TRY(made->state_, made->make_state(observer));

@@ -7,6 +7,8 @@
 #include <mutex>
 #include <string>
 
+#include <optional>
+#include "base/file_lock.hpp"
 #include "protocol/server/mask_book.hpp"
 #include "protocol/server/product_service.hpp"
 
@@ -60,6 +62,7 @@ class Deployment final : public FrameService {
   const model::ModelConfig config_;
   const model::FrozenWeights weights_;
   const Options options_;
+  std::optional<FileLock> use_;  ///< It keeps `model hints --remove` away from the files.
   std::unique_ptr<MaskBook> book_;
   mutable std::mutex rotation_;  ///< held while hints are made
   mutable std::mutex mutex_;     ///< guards state_

@@ -3,9 +3,9 @@
 #include <memory>
 
 #include "base/byte_reader.hpp"
+#include "base/checksum.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
-#include "protocol/core/checksum.hpp"
 
 namespace hippocrypt::protocol {
 namespace {

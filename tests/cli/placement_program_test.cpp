@@ -23,7 +23,8 @@ class PlacementProgramTest : public SimulateProgramTest {
     return std::filesystem::directory_iterator { tiny_.folder() / "runs/hidden_states" } -> path();
   }
 
-  const Words kept_{"adapter.blocks=last:1", "training.hidden_states=keep"};
+  const Words kept_{"adapter.blocks=last:1", "training.hidden_states=keep",
+                    "training.reuse_hidden_states=true"};
 };
 
 TEST_F(PlacementProgramTest, EverySplitGivesTheLossOfInt8) {
@@ -80,6 +81,8 @@ TEST_F(PlacementProgramTest, HiddenStatesServeLaterRunsAndAreMadeAgainWhenDamage
                                std::filesystem::file_size(a_file_of_states()) - 16);
   expect_computed(1);
   EXPECT_FALSE(contains(run({"runs"}).out, "hidden_states"));
+  printed_json(with({"adapter.blocks=last:1", "training.hidden_states=keep"}));
+  EXPECT_TRUE(std::filesystem::is_empty(tiny_.folder() / "runs/hidden_states"));
 }
 
 TEST_F(PlacementProgramTest, OtherNotesOrWeightsGetOtherHiddenStates) {

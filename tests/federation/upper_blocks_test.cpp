@@ -12,6 +12,7 @@
 #include "model/lora/unit_gradient.hpp"
 #include "model/training/pretrain.hpp"
 #include "model/transformer/decoder.hpp"
+#include "model/transformer/layer_stream.hpp"
 #include "model/transformer/transformer.hpp"
 #include "tests/support/golden_bytes.hpp"
 #include "tests/support/paths.hpp"
@@ -107,12 +108,51 @@ TEST_F(UpperBlocksTest, TwoTripsAreUsedAsFarAsTheyWin) {
   }
 }
 
+TEST_F(UpperBlocksTest, AStreamGivesEachSequenceItsOwnStatesWhereverTilesCutIt) {
+  const std::vector<std::size_t> lengths{8, 1, 5, 2, 11};
+  batch.prefix =
+      std::make_shared<PromptPrefix>(transformer.extend_prefix({{7, 2}}, nullptr, 1).value());
+  const auto alone = [&](std::size_t i, std::size_t layers) {
+    std::vector<std::uint32_t> tokens(lengths[i]);
+    std::iota(tokens.begin(), tokens.end(), i);
+    Batch one;
+    one.prefix = batch.prefix;
+    append_sequence(one, tokens, 0);
+    return transformer.hidden(one, nullptr, layers).value();
+  };
+  for (const std::size_t tile : {1U, 3U, 9U, 64U}) {
+    std::size_t written = 0, tiles = 0;
+    const auto read = [&](std::size_t i) {
+      Matrix states = alone(i, 0);
+      if (i == 2) states(0, 0) = NAN;  // It must not reach the neighbours.
+      return states;
+    };
+    const auto write = [&](std::size_t i, const Matrix& got) {
+      EXPECT_EQ(i, written++);
+      const Matrix want = alone(i, 1);
+      const auto is_near = [](float a, float b) { return std::abs(a - b) < 1e-4F; };
+      EXPECT_EQ(std::ranges::equal(got.values(), want.values(), is_near), i != 2)
+          << tile << ' ' << i;
+      return Status{};
+    };
+    const auto on_tile = [&](std::size_t tokens) {
+      EXPECT_EQ(tokens, std::min(tile, 27 - tile * tiles++));
+      return Status{};
+    };
+    ASSERT_TRUE(stream_through_layer(config, model.client, oracle,
+                                     {0, lengths, tile, batch.prefix.get(), read, write, on_tile},
+                                     2));
+    EXPECT_EQ(written, lengths.size());
+  }
+}
+
 TEST_F(UpperBlocksTest, APartCarriesItsLastBlocks) {
   const test_support::TemporaryFolder part;
   ASSERT_TRUE(save_home_blocks(part.path(), model.config,
                                FrozenWeights::of(model.config, model.base), {1}, 2));
   const auto loaded = load_home_blocks(part.path(), config, {1}, 1).value();
-  EXPECT_EQ(loaded->blocks[2][3].values, quantize_rows(model.base.blocks[2][3])->values);
+  EXPECT_TRUE(std::ranges::equal(loaded->blocks[2][3].values,
+                                 quantize_rows(model.base.blocks[2][3])->values));
   EXPECT_TRUE(loaded->blocks[1][3].values.empty());
   EXPECT_EQ(load_home_blocks(part.path(), config, {1}, 3).error().code, Errc::not_found);
   EXPECT_EQ(load_home_blocks(part.path(), config, {2}, 2).error().code, Errc::malformed);

@@ -216,7 +216,8 @@ class NeighboursTest(ProgramTest):
             self.check_server(adapter, "ffa", "flat", "encryption.scale=checked", noise=0.5)
 
     def test_stored_hidden_states(self) -> None:
-        self.prepare("adapter.blocks=last:1", "training.hidden_states=keep", "privacy.patients=5")
+        self.prepare("adapter.blocks=last:1", "training.hidden_states=keep", "privacy.patients=5",
+                     "training.reuse_hidden_states=true")
         overflowing_states = Adapter(0.05, word=MODEL_WORD)
         for adapter, mode in zip((HONEST, CANCELLING, OVERFLOWING, overflowing_states), MODES, strict=True):
             self.check_local(adapter, mode, "flat")

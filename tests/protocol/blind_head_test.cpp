@@ -222,7 +222,8 @@ TEST(BlindHeadTest, OfferingItChangesTheFingerprintAndAddsOneSite) {
   ASSERT_EQ(reply.sites.size(), 9U);
   EXPECT_EQ(reply.sites.back().backward_sha256, Hash256{});
   EXPECT_EQ(reply.sites.back().backward_bounds, SiteBounds{});
-  EXPECT_EQ(setup(w)->masks(model::head_site).count(), 80U);  // its 77 rows would not need as many
+  EXPECT_EQ(setup(w)->masks({model::head_site, Direction::backward}).count(),
+            80U);  // its 77 rows would not need as many
   SmallModel other = w;
   other.base.head = Matrix{vocab - 1, hidden};
   EXPECT_EQ(serve(other).error().code, Errc::mismatch);

@@ -122,6 +122,7 @@ class LyingServerTest : public testing::Test {
     const SiteLayout layout = lay_out_setup(table.sites, 1024).sites[site_index];
     change(table.sites[site_index], layout, body);
     table.sites[site_index].backward_sha256 = sha256(layout.backward_hints.of(body));
+    table.sites[site_index].forward_sha256 = sha256(layout.forward_hints.of(body));
     line.service = std::make_shared<ForgedSetup>(honest, table, std::move(body));
   }
   static void wrong_scale(SiteEntry&, const SiteLayout& layout, Bytes& body) {
@@ -133,6 +134,18 @@ class LyingServerTest : public testing::Test {
   /// Changes the lowest bit of every value in the last row.
   static void whisper(Bytes& reply) {
     for (std::size_t t = 1; t <= 64; ++t) reply[reply.size() - 2 * t] ^= 1;
+  }
+  /// Has three products under way at once, with hints that are not stored.
+  Status pending_products() {
+    keep_hints(0);
+    auto hospital = oracle();
+    hospital.hold_hints(true);
+    return hospital.run_whole([&]() -> Status {
+      std::array<model::LinearOracle::PendingProduct, 3> pending;
+      for (auto& one : pending) one = hospital.start_forward(site, random_matrix(48, 64, 1));
+      for (const auto& one : pending) HIPPOCRYPT_TRY_VOID(one());
+      return {};
+    });
   }
   std::filesystem::path count_file() const {
     return folder.path() / (to_hex(test::sample_nonce()) + ".tiles");
@@ -208,6 +221,32 @@ TEST_F(LyingServerTest, ALieBelowTheNoiseFailsTheStepEvenInItsLastProduct) {
     return Status{};
   });
   EXPECT_THAT(error_of(step), HasSubstr("gpu-7 sent an answer that fails the exact check"));
+}
+
+TEST_F(LyingServerTest, PendingProductsShareOneDownloadAndSurviveNewMasks) {
+  int downloads = 0;
+  line.lies_in = MessageType::hint_reply;
+  line.lie = [&](Bytes&) { ++downloads; };
+  EXPECT_EQ(error_of(pending_products()), "no error");
+  EXPECT_EQ(downloads, 1);
+  line.service = deploy(small, 2).value();
+  EXPECT_EQ(error_of(pending_products()), "no error");
+}
+
+TEST_F(LyingServerTest, PendingProductsGetEveryCheck) {
+  for (int liar = 0; liar < 3; ++liar) {
+    line.lie = [liar, replies = 0](Bytes& reply) mutable {
+      if (replies++ == liar) whisper(reply);
+    };
+    EXPECT_THAT(error_of(pending_products()), HasSubstr("fails the exact check"));
+  }
+  line.lie = [](Bytes& reply) { reply.back() ^= 0x40; };
+  EXPECT_THAT(error_of(pending_products()), HasSubstr("sent a wrong product"));
+  line.lie = {};
+  forge([](SiteEntry&, const SiteLayout& layout, Bytes& body) {
+    body[layout.forward_hints.offset] ^= 1;
+  });
+  EXPECT_THAT(error_of(pending_products()), HasSubstr("sent wrong hints"));
 }
 
 TEST_F(LyingServerTest, TheExactCheckCannotBeDodged) {

@@ -75,9 +75,10 @@ TEST(ServerSetupTest, MakesTheMasksItselfAndEnoughOfThem) {
   const SmallModel& m = world();
   const auto setup = setup_from(m.service->setup().frame().value(), m.params, m.config).value();
   const auto wanted = crypto::make_masks(m.params, m.fingerprint, test::sample_nonce(), 80);
-  EXPECT_EQ(setup->masks({0, LinearGroup::qkv}).count(),
+  EXPECT_EQ(setup->masks({{0, LinearGroup::qkv}, Direction::backward}).count(),
             80U);  // gate and up have 80 rows, which backward reads
-  const auto got = setup->masks({0, LinearGroup::qkv}).words(), want = wanted.view().words();
+  const auto got = setup->masks({{0, LinearGroup::qkv}, Direction::backward}).words(),
+             want = wanted.view().words();
   EXPECT_TRUE(std::equal(got.begin(), got.end(), want.begin(), want.end()));
 }
 
@@ -203,7 +204,8 @@ TEST(ServerSetupTableTest, SaysWhatTheSetupSaysWithoutHints) {
     const ServerSite &got = table->sites()[i], &want = whole->sites()[i];
     EXPECT_EQ(got.id, want.id);
     EXPECT_EQ(table->mask_nonce(got.id), whole->mask_nonce(got.id));
-    EXPECT_EQ(table->masks(got.id).count(), whole->masks(got.id).count());
+    EXPECT_EQ(table->masks({got.id, Direction::backward}).count(),
+              whole->masks({got.id, Direction::backward}).count());
     EXPECT_TRUE(std::equal(got.row_scale.begin(), got.row_scale.end(), want.row_scale.begin(),
                            want.row_scale.end()));
     for (const Direction direction : {Direction::forward, Direction::backward}) {

@@ -78,7 +78,8 @@ class Examples(ProgramTest):
     def test_kept_states_and_a_blind_server_train_alike(self) -> None:
         write_pairs(self.folder / "pairs.csv")
         settings = ("privacy.sampling_rate=1", "run.steps_per_round=3", "adapter.blocks=last:1",
-                    "training.max_note_tokens=32", "task.max_answer_tokens=4", "training.max_hospital_tokens=100")
+                    "training.max_note_tokens=32", "task.max_answer_tokens=4", "training.max_hospital_tokens=100",
+                    "training.reuse_hidden_states=true")
         self.succeed(*INIT, "--notes=pairs.csv", "--text=complaint", "--answer=advice", "--practice", "--epsilon=inf",
                      "--rounds=1", "--backend=plain-fp32", "--examples=e.csv", *(f"--set={one}" for one in settings))
         plain = self.result("train", "study.toml")

@@ -137,6 +137,23 @@ Result<HiddenStates> HiddenStates::compute(const Source& source, const Work& wor
   return HiddenStates{source, std::move(file)};
 }
 
+Result<HiddenStates> HiddenStates::create(const Source& source) {
+  HIPPOCRYPT_TRY(auto file, SealedFile::create(source.file, secret_of(source).reveal()));
+  return HiddenStates{source, std::move(file)};
+}
+
+Status HiddenStates::append(Matrix states) {
+  HIPPOCRYPT_TRY_VOID(file_->append(std::as_writable_bytes(states.values())));
+  return {};
+}
+
+Result<Matrix> HiddenStates::sequence(std::size_t index, std::size_t tokens) const {
+  HIPPOCRYPT_CHECK(tokens <= records_.at(index).tokens);
+  Matrix states = Matrix::for_overwrite(width_, tokens);
+  HIPPOCRYPT_TRY_VOID(read(records_[index], states.view()));
+  return states;
+}
+
 Status HiddenStates::read(const Record& record, MatrixView to) const {
   Matrix states = Matrix::for_overwrite(width_, record.tokens);
   HIPPOCRYPT_TRY_VOID(file_->read(record.place, std::as_writable_bytes(states.values())));

@@ -51,6 +51,14 @@ class HiddenStates {
   /// Errors: io, those of work.pass.
   static Result<HiddenStates> compute(const Source& source, const Work& work);
 
+  /// Begins an empty file. Errors: io.
+  static Result<HiddenStates> create(const Source& source);
+  /// Adds the states of the next sequence. After the last come those of the examples, which may be
+  /// empty and complete the file. Errors: io.
+  Status append(Matrix states);
+  /// Returns the states of the first tokens of one of the source's sequences. Errors: io.
+  Result<Matrix> sequence(std::size_t index, std::size_t tokens) const;
+
   /// Lets the batch start from the states. It begins with `sequences`, which must be among the
   /// source's. The dummies behind them get a fixed public state. Errors: io.
   Status fill(model::Batch& batch, const Sequences& sequences);

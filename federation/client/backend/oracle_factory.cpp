@@ -70,7 +70,7 @@ class EngineBackend final : public HospitalOracle, model::LinearOracle {
   std::shared_ptr<GradientEngine> engine_;
 };
 
-void add_quantized(Sha256& hash, const model::QuantizedMatrix& matrix) {
+void add_quantized(Sha256& hash, const model::QuantizedView& matrix) {
   hash.add_field(raw_bytes(matrix.row_scale)).add_field(raw_bytes(matrix.values));
 }
 
@@ -113,6 +113,7 @@ class Encrypted final : public HospitalOracle {
   model::LinearOracle& get() override { return oracle_; }
   void set_capacity(std::size_t tokens) override { oracle_.set_capacity(tokens); }
   void set_listener(const ProductListener& listener) override { oracle_.set_listener(listener); }
+  void hold_hints(bool is_on) override { oracle_.hold_hints(is_on); }
   std::uint64_t bytes_up() const override { return oracle_.bytes_up(); }
   std::uint64_t bytes_down() const override { return oracle_.bytes_down(); }
   Status verdict() const override { return oracle_.verdict(); }
@@ -134,6 +135,7 @@ class Wrapping : public HospitalOracle {
   explicit Wrapping(std::unique_ptr<HospitalOracle> inner) : inner_{std::move(inner)} {}
   void set_capacity(std::size_t tokens) override { inner_->set_capacity(tokens); }
   void set_listener(const ProductListener& listener) override { inner_->set_listener(listener); }
+  void hold_hints(bool is_on) override { inner_->hold_hints(is_on); }
   std::uint64_t bytes_up() const override { return inner_->bytes_up(); }
   std::uint64_t bytes_down() const override { return inner_->bytes_down(); }
   Status verdict() const override { return inner_->verdict(); }
@@ -288,8 +290,8 @@ Status identify_unpacked(const EncryptionConfig& encryption, const std::string& 
                          Sha256& hash) {
   const auto sink = [&hash](model::Model& read, std::uint32_t block) -> Status {
     for (const Matrix& weights : std::exchange(read.base.blocks[block], {})) {
-      HIPPOCRYPT_TRY(const auto quantized, model::quantize_rows(weights));
-      add_quantized(hash, quantized);
+      HIPPOCRYPT_TRY(auto quantized, model::quantize_rows(weights));
+      add_quantized(hash, model::QuantizedView::of(std::move(quantized)));
     }
     return {};
   };

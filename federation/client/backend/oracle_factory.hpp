@@ -78,6 +78,8 @@ class HospitalOracle {
   /// work with an error. It has no effect on plain oracles.
   using ProductListener = std::function<Status(double weights)>;
   virtual void set_listener(const ProductListener& /*listener*/) {}
+  /// While this is on, hints that are not stored stay in memory until another layer's are needed.
+  virtual void hold_hints(bool /*is_on*/) {}
   virtual std::uint64_t bytes_up() const { return 0; }
   virtual std::uint64_t bytes_down() const { return 0; }
   /// Errors: tampered, once the blind server has failed a check; what has ended a worker.

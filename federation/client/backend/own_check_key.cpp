@@ -34,6 +34,9 @@ Result<SharedCheckKey> check_key_for(const EncryptionConfig& encryption,
   if (!bundle.part || lacks_check_key(folder)) return SharedCheckKey{};
   HIPPOCRYPT_TRY(auto key, protocol::load_check_key(folder / protocol::check_key_name,
                                                     bundle.model.config, bundle.part->weights));
+  if (!with_backward) {
+    for (protocol::CheckKey::Entry& entry : key.entries) entry.backward.vectors = {};
+  }
   return std::make_shared<const protocol::CheckKey>(std::move(key));
 }
 

@@ -16,7 +16,7 @@ namespace hippocrypt::federation {
 struct ServerAccess {
   protocol::ProductTransport* transport = nullptr;
   std::shared_ptr<protocol::HintKeeper> hints = {};  ///< null: they come with the setup
-  bool with_backward = true;                         ///< false: for inference only
+  bool with_backward = true;                         ///< false: only forward products are asked for
   WorkObserver observer = {};
 };
 

@@ -156,7 +156,8 @@ SettingRows settings_of(HospitalSite& config) {
        "turn `privacy.constant_time` on for this hospital, whatever the federation's file says"},
       {"hint_cache", size_in_bytes(config.hint_cache_bytes), Use::other,
        "disk space for hints (data needed to decrypt the server's products); those that do not fit "
-       "are downloaded again for every product",
+       "are downloaded again for every product. The layers below a decoder's kept hidden states "
+       "need theirs only once, so training stores those only if this is set",
        "(no limit)"},
       {"report_budget", flag(config.report_budget), Use::other,
        "after every round, send the aggregator a signed statement of the epsilon spent"},

@@ -253,6 +253,10 @@ SettingRows settings_of(TrainingConfig& config) {
       {"max_patient_tokens", whole(config.max_patient_tokens, {8, 1'000'000}), Use::result,
        "maximum tokens per privacy unit and step, at least `max_note_tokens`. Without `[task]`, a "
        "patient's further notes are left out; with it, each step draws windows from all of them"},
+      {"notes_per_patient", whole(config.notes_per_patient, {1, 1000}), Use::result_if_set,
+       "public number of sequences that a step reserves for a patient, from which "
+       "`max_patient_tokens` is derived; 1 halves the padding for a blind server",
+       "not given"},
       {"max_hospital_tokens", whole(config.max_hospital_tokens, {1, std::int64_t{1} << 40}),
        Use::result_if_set,
        "public upper bound on the tokens whose hidden states a hospital keeps, from which the "
@@ -263,6 +267,9 @@ SettingRows settings_of(TrainingConfig& config) {
        "or `recompute` it in every step. `auto` keeps it if that saves time within one run and "
        "there is no `[task]`. "
        "Keeping needs `privacy.patients` with a blind server, and is off with DP-Forward"},
+      {"reuse_hidden_states", flag(config.reuse_hidden_states), Use::other,
+       "leave the hidden states on disk when the run finishes, for later runs on the same notes; a "
+       "blind server can then tell whether the notes have changed"},
       {"activation_mib", whole(config.activation_mib, {0, 1 << 30}), Use::other,
        "memory limit in MiB for the activations of a micro-batch, and for a head's features; above "
        "it they are kept on disk, "

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <string>
 
+#include <fstream>
+#include "base/folder_entries.hpp"
 #include "model/core/model_fingerprint.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/linear/composed_weights.hpp"
@@ -52,9 +54,10 @@ TEST_F(ConvertedModelTest, ItHasWhatTheModelInFloat32Gives) {
   ASSERT_TRUE(offer_composed(whole, 1));
   for (const LinearSite site : linear_sites(0, 3, options.offered)) {
     const QuantizedMatrix wanted = quantize_rows(whole.base.at(site)).value();
-    const QuantizedMatrix found = made.frozen.read(site)->copy();
-    EXPECT_EQ(found.values, wanted.values) << site.block << ' ' << to_string(site.group);
-    EXPECT_EQ(found.row_scale, wanted.row_scale);
+    const QuantizedView found = made.frozen.read(site).value();
+    EXPECT_TRUE(std::ranges::equal(found.values, wanted.values))
+        << site.block << ' ' << to_string(site.group);
+    EXPECT_TRUE(std::ranges::equal(found.row_scale, wanted.row_scale));
   }
   EXPECT_FALSE(std::filesystem::exists(options.cache)) << "a small model stays in memory";
 }
@@ -82,8 +85,17 @@ TEST_F(ConvertedModelTest, ALargeModelIsConvertedOnceAndCanBeStopped) {
     EXPECT_EQ(made.frozen.fingerprint, server.fingerprint);
     EXPECT_EQ(client.embedding_table()(39, 5), whole.client.embedding(39, 5));
   }
-  EXPECT_EQ(server.read({1, LinearGroup::down})->copy().values,
-            quantize_rows(whole.base.at({1, LinearGroup::down}))->values);
+  constexpr LinearSite last{1, LinearGroup::down};
+  const QuantizedMatrix wanted = quantize_rows(whole.base.at(last)).value();
+  EXPECT_TRUE(std::ranges::equal(server.read(last)->values, wanted.values));
+
+  std::fstream file{folder_entries(options.cache / "server").front()};
+  file.seekp(-1'000'000, std::ios::end) << std::string(4096, '\0') << std::flush;
+  int warnings = 0;
+  options.observer = {[&](const Notice& notice) { warnings += notice.code == "cache_damaged"; }};
+  const FrozenWeights mended = open_frozen_weights(place, whole.config, options).value();
+  EXPECT_EQ(warnings, 1);
+  EXPECT_TRUE(std::ranges::equal(mended.read(last)->values, wanted.values));
 }
 
 }  // namespace converted_model_test
