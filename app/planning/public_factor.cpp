@@ -73,7 +73,8 @@ Result<std::vector<std::string>> fit_or_load_factor(ModelSession& session,
                                                     const OnNotice& note) {
   HIPPOCRYPT_TRY(const Matrix sample,
                  sketch_public_gradients(session, task, adapter.config(), public_batch, {}));
-  const CachedValue cache{"factors", to_hex(sha256(raw_bytes(sample.values()))), factor_lifetime};
+  const ByteView key = raw_bytes(sample.values());
+  const CachedValue cache{"factors", std::string{key.begin(), key.end()}, factor_lifetime};
   const std::string cached = cache.load_text(2 * most_factor_values);
   std::vector<std::string> entries;
   for (std::string_view rest = cached; !rest.empty();) entries.emplace_back(cut_at(rest, '\n'));

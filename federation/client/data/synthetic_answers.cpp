@@ -33,20 +33,27 @@ std::string random_phrase(std::string_view text, std::size_t most_words, SeededS
   return phrase;
 }
 
-Result<task::TokenIds> random_answer(const task::TextCodec& codec, const std::string& input,
-                                     SeededSequence& random) {
+Status add_random_answer(const task::TextCodec& codec, const std::string& input,
+                         SeededSequence& random, task::TokenSequence& sequence) {
   const task::TaskConfig& task = codec.task;
-  if (task.writes_answers())
-    return answer_tokens(codec, random_phrase(input, most_answer_words, random));
+  if (task.writes_answers()) {
+    HIPPOCRYPT_TRY(const auto answer,
+                   answer_tokens(codec, random_phrase(input, most_answer_words, random)));
+    sequence.tokens.insert(sequence.tokens.end(), answer.begin(), answer.end());
+    sequence.learned.resize(sequence.size(), true);
+    return {};
+  }
   std::string lines;
   for (std::size_t i = 0; i < facts_in_answer; ++i) {
     lines.append(task.kinds.at(random.below(task.kinds.size())))
         .append(task::example_fact_separator);
     lines.append(random_phrase(input, most_fact_words, random)) += '\n';
   }
-  HIPPOCRYPT_TRY(task::TokenIds tokens, codec.encode(example_answer_text(task, lines)));
-  if (codec.special.eos) tokens.push_back(static_cast<std::uint32_t>(*codec.special.eos));
-  return tokens;
+  task::SequenceReport unused;
+  const task::SequenceBuilder builder{.codec = codec, .report = unused};
+  HIPPOCRYPT_TRY_VOID(builder.add_text(sequence, example_answer_text(task, lines), true));
+  builder.add_end(sequence);
+  return {};
 }
 
 }  // namespace
@@ -62,12 +69,10 @@ Result<task::Sequences> synthetic_answers(const task::TextCodec& codec, std::siz
     HIPPOCRYPT_TRY(const task::TokenIds prompt, codec.task.writes_answers()
                                                     ? whole_prompt(codec, {{"user", input}})
                                                     : codec.prompt(input));
-    HIPPOCRYPT_TRY(const task::TokenIds answer, random_answer(codec, input, random));
     task::TokenSequence& sequence = sequences[i];
     sequence.tokens.assign(prompt.begin() + std::ssize(prefix), prompt.end());
     sequence.learned.resize(sequence.size(), false);
-    sequence.tokens.insert(sequence.tokens.end(), answer.begin(), answer.end());
-    sequence.learned.resize(sequence.size(), true);
+    HIPPOCRYPT_TRY_VOID(add_random_answer(codec, input, random, sequence));
   }
   return sequences;
 }
