@@ -26,6 +26,9 @@ else()
 endif()
 if(dnnl_FOUND)
   target_link_libraries(hippocrypt-bench PRIVATE DNNL::dnnl)
+  # oneDNN's threads come from our static OpenMP runtime, of which only the parts that we call are linked. With the
+  # shared runtime's barrier they would not wait for each other.
+  target_link_options(hippocrypt-bench PRIVATE LINKER:--undefined=GOMP_barrier)
   set_property(SOURCE onednn_products.cpp APPEND PROPERTY COMPILE_DEFINITIONS HIPPOCRYPT_HAVE_ONEDNN)
 else()
   message(STATUS "oneDNN not found: the benchmarks leave the comparison with u8s8s32 and bf16 out")
