@@ -125,17 +125,18 @@ Result<ChatCompletions::Completion> ChatCompletions::write(const ChatRequest& re
                                                            const SendText& send) {
   const auto has_left = [&exchange] { return exchange.has_client_left(); };
   const auto left = [] { return Error{Errc::cancelled, "the client has left"}; };
-  std::optional<ModelTurns::Turn> admission{std::in_place, admission_};
-  if (!admission->wait(has_left)) return left();
   ModelTurns::Turn turn{turns_};
   if (!turn.wait(has_left)) return left();
   // Chats whose passes are joined share one limit for their keys and values.
   const std::uint64_t bytes = cache_bytes_of(session_->config(), prompt.size(), request.options);
-  while (cache_bytes_ > 0 && cache_bytes_ + bytes > cache_limit_bytes(request.options.cache_mib)) {
-    if (has_left()) return left();
-    turns_.yield();
-  }
-  admission.reset();
+  const std::uint64_t limit = cache_limit_bytes(request.options.cache_mib);
+  const auto may_begin = [&] {
+    return not_begun_.front() == &request && (cache_bytes_ == 0 || cache_bytes_ + bytes <= limit);
+  };
+  not_begun_.push_back(&request);
+  while (!may_begin() && !has_left()) turns_.yield();
+  std::erase(not_begun_, &request);
+  if (has_left()) return left();
   StopFilter filter{request.stop};
   GenerateOptions options = request.options;
   options.on_text = [&](std::string_view piece) {

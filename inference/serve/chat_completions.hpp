@@ -4,6 +4,7 @@
 #include <atomic>
 #include <memory>
 
+#include <deque>
 #include "inference/pipeline/pipeline.hpp"
 #include "inference/serve/chat_request.hpp"
 #include "inference/serve/model_turns.hpp"
@@ -50,8 +51,9 @@ class ChatCompletions {
   task::TextCodec codec_;
   std::string name_, version_, mark_;
   ModelTurns& turns_;
-  ModelTurns admission_;           // It keeps the order of those who wait for memory.
-  std::uint64_t cache_bytes_ = 0;  // of the chats that have begun; a turn guards it
+  // A turn guards these two.
+  std::deque<const ChatRequest*> not_begun_;  // wait for memory in this order
+  std::uint64_t cache_bytes_ = 0;             // of the chats that have begun
   std::int64_t started_;
   std::atomic<std::uint64_t> replies_{0};
 };

@@ -1,6 +1,6 @@
 #pragma once
-// Joins the forward passes of concurrent requests (continuous batching). Through a blind server, a
-// pass costs nearly as much for one token as for a hundred.
+// Joins the forward passes of concurrent requests (continuous batching). Through a blind server,
+// they then share its tiles and round trips.
 
 #include <list>
 

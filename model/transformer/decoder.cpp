@@ -170,7 +170,9 @@ Result<std::span<const std::uint32_t>> DecoderT<T>::skip_prefix(
   if (!kept) {
     KvCacheT<T> filled = cache.fork(prefix_tokens());
     const ContinuationT<T> first{&filled, prefix_->tokens};
-    HIPPOCRYPT_TRY_VOID(advance({&first, 1}));
+    DecoderT alone = *this;  // In a joint pass, every request would compute the prefix.
+    alone.advance_by({});
+    HIPPOCRYPT_TRY_VOID(alone.advance({&first, 1}));
     kept = std::move(filled);
   }
   cache.begin_with(*kept);
