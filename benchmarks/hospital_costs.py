@@ -61,14 +61,16 @@ def train(parties: Parties, *model_folders: Path) -> None:
     state, line = parties.site.parent / "state", parties.line
     plan = json.loads(run("hippocrypt", "plan", parties.site, "--no-calibration", "--json"))
     changes: list[Moment] = []
-    states = disk = 0
+    states = disk = training_memory = 0
     with parties.aggregator(), parties.hospital() as process:
         hospital = Party(process, parties.folder / "hippocrypt.log")
         while process.poll() is None:
             time.sleep(0.2)
             hospital.look()
             disk = max(disk, size_of(state))
-            if (size := size_of(state / "hidden_states")) not in (0, states):
+            if (size := size_of(state / "hidden_states")) > 0:  # They are deleted before the verdict.
+                training_memory = hospital.resident_bytes
+            if size not in (0, states):
                 states = size
                 changes.append(Moment(time.monotonic(), hospital.processor_seconds,
                                       line.bytes - line.bytes_down, line.bytes_down))
@@ -77,8 +79,9 @@ def train(parties: Parties, *model_folders: Path) -> None:
     seconds = last.seconds - first.seconds
     busier = max(last.bytes_up - first.bytes_up, last.bytes_down - first.bytes_down)
     planned = sum(plan["server"]["run"].values()) + sum(plan["server"]["setup"].values())
-    print(f"memory with mapped files: {hospital.resident_bytes / 1e9:.2f} GB, "
-          f"in the plan {plan['memory']['peak_bytes'] / 1e9:.2f} GB\n"
+    print(f"memory with mapped files: {training_memory / 1e9:.2f} GB, "
+          f"in the plan {plan['memory']['peak_bytes'] / 1e9:.2f} GB; "
+          f"with the verdict {hospital.resident_bytes / 1e9:.2f} GB\n"
           f"disk: {(disk + size_of(*model_folders)) / 1e9:.2f} GB, in the plan {plan['disk']['bytes'] / 1e9:.2f} GB\n"
           f"processor time: {hospital.processor_seconds:.0f} s, of which the frozen layers took "
           f"{last.processor_seconds - first.processor_seconds:.0f} s within {seconds:.0f} s\n"

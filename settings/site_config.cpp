@@ -119,10 +119,6 @@ Result<SiteFile> load_site(const std::filesystem::path& path,
     site.tls.party = site.name;
     site.hospital.signing_key = site.tls.key.parent_path() / "signing.key";
     HIPPOCRYPT_TRY_VOID(read_hospital_site(document, site.hospital, !with_note_source.empty()));
-    // Computed hints are always stored, which training does only under a limit.
-    if (site.hospital.hint_source == federation::HintSource::compute)
-      site.hospital.hint_cache_bytes =
-          std::min<std::uint64_t>(site.hospital.hint_cache_bytes, INT64_MAX);
   } else if (site.role == PartyRole::server) {
     HIPPOCRYPT_TRY_VOID(read_server_site(document, site.server));
   } else {

@@ -8,11 +8,12 @@
 #include "base/file.hpp"
 #include "base/file_lock.hpp"
 #include "base/folder_entries.hpp"
+#include "protocol/client/hint_store.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
-constexpr std::size_t server_key_digits = 32, nonce_digits = 16, hint_hash_digits = 64;
+constexpr std::size_t server_key_digits = 32, nonce_digits = 16;
 
 std::size_t leading_hex_digits(std::string_view name) {
   return std::min(name.size(), name.find_first_not_of("0123456789abcdef"));
@@ -25,11 +26,6 @@ bool is_server_entry(std::string_view name) {
   if (name == "-weights") return true;
   return name.starts_with('-') && leading_hex_digits(name.substr(1)) == nonce_digits &&
          (name.size() == 1 + nonce_digits || name.substr(1 + nonce_digits) == ".hints");
-}
-
-bool is_hospital_entry(std::string_view name) {
-  return leading_hex_digits(name) == hint_hash_digits &&
-         name.substr(hint_hash_digits).starts_with(".hints");
 }
 
 /// Products update a count of tiles, so the newest file shows the last use.
@@ -50,7 +46,7 @@ std::vector<StoredHints> list_stored_hints(const std::filesystem::path& folder) 
   for (const std::filesystem::path& path : folder_entries(folder)) {
     const std::string name = path.filename().string();
     if (is_server_entry(name)) by_key[name.substr(0, server_key_digits)].paths.push_back(path);
-    if (is_hospital_entry(name)) by_key[""].paths.push_back(path);
+    if (protocol::is_hint_file(path)) by_key[""].paths.push_back(path);
   }
   std::vector<StoredHints> all;
   for (auto& [key, hints] : by_key) {

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "app/planning/head_plan.hpp"
+#include "app/planning/largest_micro_batch.hpp"
 #include "app/planning/placement/local_layers.hpp"
 #include "app/planning/planned_budgets.hpp"
 #include "app/planning/recent_timing.hpp"
@@ -58,13 +59,13 @@ class Outlook {
     const std::string model_path = config.model.path.string();
     HIPPOCRYPT_TRY(const auto text, model::open_model_text(model_path));
     HIPPOCRYPT_TRY(const auto shape, model::open_config(model_path));
-    std::optional<std::uint64_t> hint_cache;
-    if (options_.site) hint_cache = options_.site->file.hospital.hint_cache_bytes;
-    HIPPOCRYPT_TRY(out_.server, federation::server_traffic(config, shape, hint_cache));
+    federation::HintStorage hints;
+    if (options_.site) hints = federation::HintStorage::of(options_.site->file.hospital);
+    HIPPOCRYPT_TRY(out_.server, federation::server_traffic(config, shape, hints));
     for (const std::size_t i : planned(options_)) {
       HIPPOCRYPT_TRY_VOID(look_at(i, federation::text_codec(text), shape));
     }
-    if (config.encryption.uses_server()) HIPPOCRYPT_TRY_VOID(look_at_server(shape, hint_cache));
+    if (config.encryption.uses_server()) HIPPOCRYPT_TRY_VOID(look_at_server(shape, hints));
     out_.work.weights = static_cast<double>(model::parameter_counts(shape).total());
     out_.work.layers = static_cast<double>(shape->blocks);
     out_.work.tokens = batch_tokens();
@@ -73,11 +74,12 @@ class Outlook {
     out_.features.disk_bytes = federation::feature_file_bytes(out_.features.most_rows, shape);
     out_.memory =
         federation::forecast_memory(config, shape, largest_pass_, out_.features.most_rows);
-    out_.disk = forecast_disk(config, shape,
-                              static_cast<std::uint64_t>(stored_tokens_) / out_.hospitals.size(),
-                              out_.values);
-    out_.disk.hints = out_.server.kept_hint_bytes;
-    if (config.has_head()) out_.disk.states = out_.features.disk_bytes;
+    out_.disk =
+        forecast_disk(config, shape,
+                      {.tokens = static_cast<std::uint64_t>(stored_tokens_) / out_.hospitals.size(),
+                       .feature_rows = out_.features.most_rows,
+                       .trained_values = out_.values,
+                       .hint_bytes = out_.server.kept_hint_bytes});
     HIPPOCRYPT_TRY(const auto accounts, federation::inspect_accounts(notes_, planned(options_)));
     for (std::size_t i = 0; i < accounts.size(); ++i) out_.hospitals[i].account = accounts[i];
     out_.statement = forecast_statement(
@@ -108,7 +110,7 @@ class Outlook {
   double batch_tokens() const { return batch_tokens_ / static_cast<double>(out_.hospitals.size()); }
 
   /// Finds the share of padding, and what it would cost to do without kept states.
-  Status look_at_server(const model::ModelConfig& shape, std::optional<std::uint64_t> hint_cache) {
+  Status look_at_server(const model::ModelConfig& shape, const federation::HintStorage& hints) {
     const auto& config = options_.config;
     const auto room = federation::step_room(config.training, config.encryption);
     const double stored = stored_tokens_ / static_cast<double>(out_.hospitals.size());
@@ -124,7 +126,7 @@ class Outlook {
     all.adapter.blocks = "all";
     all.encryption.local_layers = 0;
     all.encryption.server_blocks = federation::left_open;
-    HIPPOCRYPT_TRY(const auto traffic, federation::server_traffic(all, shape, hint_cache));
+    HIPPOCRYPT_TRY(const auto traffic, federation::server_traffic(all, shape, hints));
     out_.all_layers_bytes = (traffic.setup + traffic.products(config.lora_steps())).both();
     return {};
   }

@@ -10,10 +10,11 @@
 #include <vector>
 
 #include "app/planning/calibration.hpp"
+#include "app/planning/disk_forecast.hpp"
 #include "app/planning/evaluation_forecast.hpp"
-#include "app/planning/hospital_costs.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "app/planning/placement/placement_table.hpp"
+#include "app/planning/verdict_forecast.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/plan/aggregator_traffic.hpp"

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "app/planning/disk_forecast.hpp"
 #include "federation/adapter/adapter_factory.hpp"
-#include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/common/needed_for_run.hpp"
 #include "federation/plan/aggregator_traffic.hpp"
@@ -58,15 +58,19 @@ Result<SiteForecast> forecast_hospital(const SiteFile& site, const FederationCon
                                        const model::ModelConfig& shape,
                                        std::uint64_t feature_rows) {
   HIPPOCRYPT_TRY(const std::size_t values, trained_values(config, shape));
-  HIPPOCRYPT_TRY(const auto server,
-                 federation::server_traffic(config, shape, site.hospital.hint_cache_bytes));
+  HIPPOCRYPT_TRY(const auto server, federation::server_traffic(
+                                        config, shape, federation::HintStorage::of(site.hospital)));
   HIPPOCRYPT_TRY(const auto aggregator,
                  federation::aggregator_traffic(config, hospital_index(config, site), values));
   const auto memory = federation::forecast_memory(config, shape, pass_tokens(config), feature_rows);
   SiteForecast out;
   out.memory_bytes = memory.hospital_process();
-  out.disk_bytes = journal_bytes + kept_adapters * values * value_bytes + server.kept_hint_bytes;
-  if (config.has_head()) out.disk_bytes += federation::feature_file_bytes(feature_rows, shape);
+  // The model is there already, and the run itself checks the space for its hidden states.
+  const DiskForecast disk = forecast_disk(config, shape,
+                                          {.feature_rows = feature_rows,
+                                           .trained_values = values,
+                                           .hint_bytes = server.kept_hint_bytes});
+  out.disk_bytes = journal_bytes + disk.total() - disk.model;
   out.aggregator = needs(federation::on_link(aggregator.round, aggregator.round_frames), 1, config);
   const auto products = federation::products_on_link(server, config.run.steps_per_round);
   for (const auto& each : site.hospital.servers) {

@@ -3,6 +3,7 @@
 #include <map>
 #include <utility>
 
+#include "app/planning/verdict_forecast.hpp"
 #include "base/sha256.hpp"
 #include "task/labels/cases.hpp"
 #include "task/task.hpp"
@@ -10,7 +11,7 @@
 namespace hippocrypt::app {
 namespace {
 
-constexpr std::size_t usual_sample_tokens = 8'000, most_sample_tokens = 24'000;
+constexpr std::size_t most_sample_tokens = 24'000;
 constexpr std::size_t least_sample_notes = 30, most_sample_notes = 200;
 
 /// Orders cases by their position within the patient, then by the hash of the patient's ID.

@@ -6,9 +6,10 @@
 #include <map>
 #include <optional>
 
-#include "app/planning/hospital_costs.hpp"
+#include "app/planning/verdict_forecast.hpp"
 #include "app/training/heldout_sample.hpp"
 #include "app/training/likely_cause.hpp"
+#include "base/allocation.hpp"
 #include "base/text_table.hpp"
 #include "common/without_exceptions.hpp"
 #include "inference/scoring/error_list.hpp"
@@ -268,16 +269,13 @@ Finding judge_task(const FinishedRun& run, const Finding& loss, RunChannel& chan
   // The loss also falls when a model learns to give everybody the same answer.
   if (run.config.task.writes_answers() && loss.outcome == Verdict::helped)
     by_loss.outcome = Verdict::unclear;
-  if (model::is_hospital_part(run.config.model.path)) {
-    by_loss.sentence += "; " + measure + " was not measured, as it needs the whole model locally";
-    return by_loss;
-  }
   by_loss.sentence += "; " + measure + " was not measured";
-  if (const auto cost = forecast_verdict(run.config); cost && !cost->obstacle.empty()) {
-    by_loss.sentence += ", as it " + cost->obstacle;
+  if (const std::string obstacle = verdict_obstacle(run.config); !obstacle.empty()) {
+    by_loss.sentence += ", as it " + obstacle;
     return by_loss;
   }
   keep_finding(run, by_loss, loss, channel);  // This one remains if the process is killed.
+  return_freed_memory();
   auto found = without_exceptions([&] { return compare_task_measures(run, channel); });
   if (!found) {
     if (!channel.stop())

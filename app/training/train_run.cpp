@@ -85,7 +85,7 @@ class SoloRun {
     HIPPOCRYPT_TRY_VOID(federation::save_run_record(folder_, record_));
     if (!trained) return explained(trained.error());
     HIPPOCRYPT_TRY_VOID(ended);
-    site_.forget_features();
+    site_.delete_cached_inputs();
     HIPPOCRYPT_TRY_VOID(observer_->status());
     const actors::HeldoutSize size{entry().name, site_.heldout().size(),
                                    federation::predicted_tokens(site_.heldout())};

@@ -335,7 +335,7 @@ Report Hospital::leave() {
 Report Hospital::finish(const FinalAdapter& final) {
   const WorkTurn turn{slots_.get()};
   const auto loss = loss_of_global(final.values, WorkKind::loss_after, 0);
-  site_->forget_features();
+  site_->delete_cached_inputs();
   destroy_shares(folder_, UINT32_MAX);
   Report report = account();
   if (loss) {

@@ -70,7 +70,7 @@ class LocalSite {
   /// Returns the values that the run begins with: those of a continued adapter, or start_values().
   Result<std::vector<float>> first_values() const;
   /// Deletes the stored features or hidden states, once the run needs no further step.
-  void forget_features();
+  void delete_cached_inputs();
   /// These are the two halves of prepare(), for whoever times them.
   Status prepare_scale(HospitalOracle& oracle);
   Status prepare_states(HospitalOracle& oracle, const Watcher& watcher);

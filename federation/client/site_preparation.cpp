@@ -112,7 +112,7 @@ Status LocalSite::prepare_features(HospitalOracle& oracle, const model::LoraAdap
   return {};
 }
 
-void LocalSite::forget_features() {
+void LocalSite::delete_cached_inputs() {
   if (config().has_head() && !features_folder().empty()) remove_features(features_folder());
   std::error_code ignored;  // A file that stays is encrypted, and only takes space.
   if (states_ && !config().training.reuse_hidden_states)
@@ -163,12 +163,13 @@ Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher)
 Result<HiddenStates> LocalSite::compute_states(const HiddenStates::Source& source,
                                                HospitalOracle& oracle, const Watcher& watcher) {
   const bool by_layer = passes_by_layer(config().encryption);
-  std::uint64_t bytes = 0;
-  for (const TokenSequence* sequence : source.sequences)
-    bytes += sequence->size() * source.width * sizeof(float);
+  std::uint64_t tokens = 0;
+  for (const TokenSequence* sequence : source.sequences) tokens += sequence->size();
+  const std::uint64_t bytes = state_file_bytes(config().encryption, tokens, source.width);
   const char* const remedy =
       "name another folder with training.cache, or set training.hidden_states = \"recompute\"";
-  HIPPOCRYPT_TRY_VOID(check_disk_for("the hidden states", by_layer ? 2 * bytes : bytes,
+  HIPPOCRYPT_TRY_VOID(check_disk_for("the hidden states",
+                                     bytes - std::min(bytes, layer_file_bytes(source)),
                                      source.file.parent_path(), remedy));
   const LayerPassInputs inputs{
       config(), model_config_, *weights_, oracle, model_->frozen_prefix.tokens, options_.threads};

@@ -73,7 +73,7 @@ class SimulatedClock {
     const double evaluations = config_.has_head() ? (config_.trains_lora() ? 1 : 0) : 2;
     double once = evaluations * forward(skipped, layers(), held_out) +
                   held_out * given_.speeds.head + preparation(skipped);
-    const auto traffic = server_traffic(config_, shape_, given_.hint_cache_bytes);
+    const auto traffic = server_traffic(config_, shape_, given_.hints);
     if (!traffic) return {server_blocks, HUGE_VAL, HUGE_VAL};  // no server can hold the model
     if (given_.line) {
       step += static_cast<double>(traffic->step_hints.down) / given_.line->down_bytes_per_s;

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "federation/common/federation_config.hpp"
+#include "federation/common/hint_storage.hpp"
 #include "model/core/config.hpp"
 
 namespace hippocrypt::federation {
@@ -33,7 +34,7 @@ struct Circumstances {
   std::optional<ServerLine> line;  ///< none: the server shares the hospital's process
   std::uint32_t least_server_blocks =
       0;  ///< the hospital lacks the weights or the memory for these
-  std::uint64_t hint_cache_bytes = UINT64_MAX;
+  HintStorage hints = {.keeps_single_use = false};
 };
 
 struct Placement {

@@ -64,7 +64,7 @@ class HintTraffic {
         const auto& hints =
             direction == Direction::forward ? site.forward_hints : site.backward_hints;
         const bool is_wanted = needed.has(sites[i].block, sites[i].group, direction) &&
-                               (sites[i].is_head() || sites[i].block >= needed.first_stored);
+                               needed.is_stored(sites[i].block, sites[i].is_head());
         products_.push_back({hints.size_bytes, is_wanted && limit.keeps(hints.size_bytes)});
         if (products_.back().is_kept) kept_bytes_ += hints.size_bytes;
       }
@@ -241,16 +241,15 @@ class PassCounter {
 
 Result<ServerTraffic> server_traffic(const FederationConfig& config,
                                      const model::ModelConfig& model_config,
-                                     std::optional<std::uint64_t> hint_cache) {
+                                     const HintStorage& storage) {
   const EncryptionConfig& encryption = config.encryption;
   ServerTraffic out;
   if (!encryption.uses_server()) return out;
   HIPPOCRYPT_TRY(const auto params, params_of(encryption));
   const auto sites = sites_of(model_config, encryption.blind_head);
   HIPPOCRYPT_TRY_VOID(check_limits(sites));
-  const HintTraffic hints{sites, params, hint_cache,
-                          hint_cache ? needed_at_site(config, model_config, *hint_cache)
-                                     : needed_for_training(config, model_config->blocks)};
+  const HintTraffic hints{sites, params, storage.limit_bytes,
+                          needed_at_site(config, model_config, storage)};
   const std::size_t blocks = config.layers_used(model_config->blocks),
                     skipped = skipped_blocks(config, model_config);
   const PassCounter counter{config, blocks, sites, hints};

@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "federation/common/federation_config.hpp"
+#include "federation/common/hint_storage.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/core/config.hpp"
 
@@ -51,12 +52,12 @@ struct ServerTraffic {
   }
 };
 
-/// The needed hints that fit the `hint_cache` (bytes; none: all) come once in pieces, and the
+/// The needed hints that the hospital stores come once in pieces, and the
 /// others with every product that needs them, or once for a pass layer by layer. Errors: those of
 /// params_of; limit_exceeded (a model beyond the protocol's limits).
 Result<ServerTraffic> server_traffic(const FederationConfig& config,
                                      const model::ModelConfig& model_config,
-                                     std::optional<std::uint64_t> hint_cache = std::nullopt);
+                                     const HintStorage& storage = {});
 
 /// Holds how many batches there are of each number of tokens.
 using BatchSizes = std::map<std::size_t, std::uint64_t>;

@@ -32,8 +32,8 @@ std::shared_ptr<protocol::HintKeeper> site_hints(const federation::HospitalSite&
   options.make = hint_maker(config.model.path.string(),
                             {{composed, config.encryption.blind_head}, 0, observer});
   options.needed = [config, use, composed,
-                    limit = site.hint_cache_bytes](const model::ModelConfig& shape) {
-    return use == HintUse::training ? federation::needed_at_site(config, shape, limit)
+                    storage = federation::HintStorage::of(site)](const model::ModelConfig& shape) {
+    return use == HintUse::training ? federation::needed_at_site(config, shape, storage)
                                     : protocol::NeededProducts::forward_only(composed);
   };
   options.observer = observer;

@@ -65,13 +65,20 @@ class LinearOracleT {
   /// dX = Wᵀ·dY. dy (out, tokens) → (in, tokens). The same errors.
   virtual Result<MatrixT<T>> backward(LinearSite site, ConstMatrixViewT<T> dy) = 0;
 
-  /// Waits for a product and returns it. It may be called once.
-  using PendingProduct = std::function<Result<MatrixT<T>>()>;
+  /// Takes the next rows of a product, and may change them.
+  using RowSink = std::function<void(std::size_t first, MatrixViewT<T> rows)>;
+  /// Waits for a product and gives its rows to the sink in order. They count only if the call
+  /// succeeds. It may be called once.
+  using PendingProduct = std::function<Status(const RowSink&)>;
 
   /// Begins forward() on at most one tile, without padding, so the number of tokens must be public.
   /// Several products may be pending, but only within one run_whole().
   virtual PendingProduct start_forward(LinearSite site, MatrixT<T> x) {
-    return [this, site, input = std::move(x)] { return forward(site, input); };
+    return [this, site, input = std::move(x)](const RowSink& sink) -> Status {
+      HIPPOCRYPT_TRY(MatrixT<T> y, forward(site, input));
+      sink(0, y.view());
+      return {};
+    };
   }
 
   /// Returns whether the oracle offers multiply_in_parts().

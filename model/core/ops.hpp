@@ -86,6 +86,7 @@ void rope_backward(const RopeTableT<T>& table, std::span<const SequenceSpan> seq
                    MatrixViewT<T> dx, std::size_t threads = 1);
 
 /// out = f(gate)·up, f being `activation`; all (ffn, tokens). An `up` without rows stands for ones.
+/// `out` may be `gate`.
 template <class T>
 void gated_forward(Activation activation, ConstMatrixViewT<T> gate, ConstMatrixViewT<T> up,
                    MatrixViewT<T> out, std::size_t threads = 1);

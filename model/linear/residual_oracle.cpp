@@ -37,11 +37,10 @@ const ChannelResidual* ResidualOracle::residual_of(LinearSite site) const {
   return found.channels.empty() ? nullptr : &found;
 }
 
-void ResidualOracle::add(const ChannelResidual& residual, ConstMatrixView chosen,
-                         MatrixView y) const {
-  HIPPOCRYPT_CHECK(residual.values.rows() == y.rows());
+void ResidualOracle::add(ConstMatrixView residual, ConstMatrixView chosen, MatrixView y) const {
+  HIPPOCRYPT_CHECK(residual.rows() == y.rows());
   run_ranges(y.cols(), token_block, threads_, [&](std::size_t begin, std::size_t count) {
-    gemm<float>(Transpose::no, residual.values, Transpose::no, chosen.columns(begin, count),
+    gemm<float>(Transpose::no, residual, Transpose::no, chosen.columns(begin, count),
                 y.columns(begin, count), true);
   });
 }
@@ -49,7 +48,7 @@ void ResidualOracle::add(const ChannelResidual& residual, ConstMatrixView chosen
 Result<Matrix> ResidualOracle::forward(LinearSite site, ConstMatrixView x) {
   HIPPOCRYPT_TRY(Matrix y, rounded_.forward(site, x));
   const ChannelResidual* const residual = residual_of(site);
-  if (residual != nullptr) add(*residual, exact_rows(*residual, x), y.view());
+  if (residual != nullptr) add(residual->values, exact_rows(*residual, x), y.view());
   return y;
 }
 
@@ -58,10 +57,11 @@ LinearOracle::PendingProduct ResidualOracle::start_forward(LinearSite site, Matr
   if (residual == nullptr) return rounded_.start_forward(site, std::move(x));
   Matrix chosen = exact_rows(*residual, x);
   return [this, residual, chosen = std::move(chosen),
-          pending = rounded_.start_forward(site, std::move(x))] {
-    Result<Matrix> y = pending();
-    if (y) add(*residual, chosen, y->view());
-    return y;
+          pending = rounded_.start_forward(site, std::move(x))](const RowSink& sink) {
+    return pending([&](std::size_t first, MatrixView rows) {
+      add(ConstMatrixView{residual->values}.row_block(first, rows.rows()), chosen, rows);
+      sink(first, rows);
+    });
   };
 }
 
@@ -73,7 +73,7 @@ Status ResidualOracle::forward_blocks(LinearSite site, ConstMatrixView x, const 
     for (std::size_t r = 0; r < y.rows(); ++r) {
       std::copy(y.row(r).begin(), y.row(r).end(), corrected.row(r).begin());
     }
-    add(*residual, exact_rows(*residual, x.columns(begin, y.cols())), corrected.view());
+    add(residual->values, exact_rows(*residual, x.columns(begin, y.cols())), corrected.view());
     return sink(begin, corrected);
   });
 }

@@ -40,7 +40,7 @@ class ResidualOracle final : public LinearOracle {
 
  private:
   /// y += R·x_J.
-  void add(const ChannelResidual& residual, ConstMatrixView chosen, MatrixView y) const;
+  void add(ConstMatrixView residual, ConstMatrixView chosen, MatrixView y) const;
   const ChannelResidual* residual_of(LinearSite site) const;
 
   LinearOracle& rounded_;

@@ -30,6 +30,17 @@ MatrixT<T>& slot(std::array<MatrixT<T>, linear_group_count>& matrices, LinearGro
   return matrices[static_cast<std::size_t>(group)];
 }
 
+/// Returns the input of down, from the output of gate_up.
+template <class T>
+MatrixT<T> activate(const BlockContextT<T>& context, const MatrixT<T>& gate_up) {
+  const PhaseTimer::Span span{context.options.timer, "elementwise"};
+  const std::size_t ffn = context.config->ffn, up = gate_up.rows() - ffn;
+  MatrixT<T> act = MatrixT<T>::for_overwrite(ffn, gate_up.cols());
+  gated_forward<T>(context.config->activation, gate_up.view().row_block(0, ffn),
+                   gate_up.view().row_block(ffn, up), act.view(), context.options.threads);
+  return act;
+}
+
 template <class T>
 MatrixT<T> activate_backward(const BlockContextT<T>& context, const MatrixT<T>& gate_up,
                              const MatrixT<T>& dact) {
@@ -75,7 +86,7 @@ Result<MatrixT<T>> ffn_hidden(const BlockContextT<T>& context, std::size_t block
   HIPPOCRYPT_TRY(MatrixT<T> y,
                  products.forward(LinearGroup::gate_up, BlockVector::gate_up_bias, x, ax, then));
   if (by_parts && gate_up == nullptr) return y;
-  if (!by_parts) act = block_activation(context, y);
+  if (!by_parts) act = activate(context, y);
   if (gate_up != nullptr) *gate_up = std::move(y);
   return act;
 }
@@ -99,7 +110,7 @@ Result<MatrixT<T>> ffn_hidden_backward(const BlockContextT<T>& context, std::siz
     }
   }
   HIPPOCRYPT_TRY(const MatrixT<T> dact, products.backward(LinearGroup::down, ddown, sinks));
-  if (act != nullptr) *act = block_activation(context, gate_up);
+  if (act != nullptr) *act = activate(context, gate_up);
   return activate_backward(context, gate_up, dact);
 }
 
@@ -167,16 +178,6 @@ MatrixT<T> block_attention(const BlockContextT<T>& context, std::size_t block, M
                         threads);
   }
   return attended;
-}
-
-template <class T>
-MatrixT<T> block_activation(const BlockContextT<T>& context, const MatrixT<T>& gate_up) {
-  const PhaseTimer::Span span{context.options.timer, "elementwise"};
-  const std::size_t ffn = context.config->ffn, up = gate_up.rows() - ffn;
-  MatrixT<T> act = MatrixT<T>::for_overwrite(ffn, gate_up.cols());
-  gated_forward<T>(context.config->activation, gate_up.view().row_block(0, ffn),
-                   gate_up.view().row_block(ffn, up), act.view(), context.options.threads);
-  return act;
 }
 
 template <class T>
@@ -307,7 +308,7 @@ void block_top_gradient(const BlockContextT<T>& context, std::size_t block, cons
     if (group == LinearGroup::attention_out) {
       x = std::move(cache.context);
     } else if (group == LinearGroup::down) {
-      x = block_activation(context, cache.gate_up);
+      x = activate(context, cache.gate_up);
     } else {
       x = MatrixT<T>{config.in_features(group), d.cols()};  // its gradient is 0 whatever it is
     }
@@ -323,7 +324,6 @@ void block_top_gradient(const BlockContextT<T>& context, std::size_t block, cons
                                       BlockCacheT<T>, const BlockSinksT<T>&);
 HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE
-template Matrix block_activation(const BlockContextT<float>&, const Matrix&);
 template Matrix block_attention<float>(const BlockContextT<float>&, std::size_t, Matrix&,
                                        InnerNormCachesT<float>*);
 

@@ -66,10 +66,6 @@ template <class T>
 MatrixT<T> block_attention(const BlockContextT<T>& context, std::size_t block, MatrixT<T>& qkv,
                            InnerNormCachesT<T>* inner_caches);
 
-/// Returns the input of down, from the output of gate_up.
-template <class T>
-MatrixT<T> block_activation(const BlockContextT<T>& context, const MatrixT<T>& gate_up);
-
 /// x (hidden, tokens) → the block's output. Fills `cache` unless it is null, which it must be
 /// where kv_caches are used.
 /// Errors: the oracle's; mismatch when an answer has the wrong shape.

@@ -3,19 +3,14 @@
 #include <algorithm>
 #include <deque>
 
+#include "base/matrix_copy.hpp"
 #include "model/transformer/branch_norm.hpp"
 
 namespace hippocrypt::model {
 namespace {
 
-void copy_tokens(ConstMatrixView from, MatrixView to) {
-  for (std::size_t r = 0; r < from.rows(); ++r) std::ranges::copy(from.row(r), to.row(r).begin());
-}
-
 Matrix last_tokens(ConstMatrixView x, std::size_t count) {
-  Matrix last = Matrix::for_overwrite(x.rows(), count);
-  copy_tokens(x.columns(x.cols() - count, count), last.view());
-  return last;
+  return dense_copy(x.columns(x.cols() - count, count));
 }
 
 /// Takes the columns of matrices, and gives them out in other groups.
@@ -34,7 +29,7 @@ class TokenQueue {
     for (std::size_t at = 0; at < count;) {
       const ConstMatrixView part = parts_.front();
       const std::size_t next = std::min(count - at, part.cols() - taken_);
-      copy_tokens(part.columns(taken_, next), out.view().columns(at, next));
+      copy_leading(part.columns(taken_, next), out.view().columns(at, next));
       at += next;
       taken_ += next;
       if (taken_ == part.cols()) {
@@ -93,10 +88,43 @@ class LayerPipeline {
     start(stage, std::move(input), std::move(residual));
   }
 
-  Result<Matrix> finish(Stage& stage) const {
-    HIPPOCRYPT_TRY(Matrix y, std::exchange(stage.product, nullptr)());
+  Status take_rows(Stage& stage, const LinearOracle::RowSink& sink) const {
     const std::span<const float> bias = context_.weights.of(stage.bias, stream_.layer);
-    if (!bias.empty()) add_bias<float>(bias, y.view(), context_.options.threads);
+    return std::exchange(stage.product, nullptr)([&](std::size_t first, MatrixView rows) {
+      if (!bias.empty())
+        add_bias<float>(bias.subspan(first, rows.rows()), rows, context_.options.threads);
+      sink(first, rows);
+    });
+  }
+
+  /// Returns the columns of `before`, and then those of the product.
+  Result<Matrix> finish(Stage& stage, const Matrix& before = {}) const {
+    const std::size_t tokens = stage.residual.cols();
+    Matrix y =
+        Matrix::for_overwrite(context_.config.out_features(stage.group), before.cols() + tokens);
+    if (before.cols() > 0) copy_leading(before, y.view().columns(0, before.cols()));
+    const auto store = [&](std::size_t first, MatrixView rows) {
+      copy_leading(rows, y.view().columns(before.cols(), tokens).row_block(first, rows.rows()));
+    };
+    HIPPOCRYPT_TRY_VOID(take_rows(stage, store));
+    return y;
+  }
+
+  /// Each row of the gate waits in the result for its row of up, if the layer has those.
+  Result<Matrix> finish_activation() {
+    const std::size_t ffn = context_.config->ffn;
+    Matrix y = Matrix::for_overwrite(ffn, gate_up_.residual.cols());
+    const auto activate = [this](MatrixView gate, ConstMatrixView up) {
+      gated_forward<float>(context_.config->activation, gate, up, gate, context_.options.threads);
+    };
+    const auto combine = [&](std::size_t first, MatrixView rows) {
+      const std::size_t gates = first < ffn ? std::min(rows.rows(), ffn - first) : 0;
+      if (gates > 0) copy_leading(rows, y.view().row_block(first, gates));
+      if (const std::size_t ups = rows.rows() - gates; ups > 0)
+        activate(y.view().row_block(first + gates - ffn, ups), rows.row_block(gates, ups));
+    };
+    HIPPOCRYPT_TRY_VOID(take_rows(gate_up_, combine));
+    if (context_.config.out_features(LinearGroup::gate_up) == ffn) activate(y.view(), Matrix{});
     return y;
   }
 
@@ -113,10 +141,7 @@ class LayerPipeline {
   }
 
   /// A sequence that the tile does not end stays in `unfinished_`, and is attended to again.
-  Matrix attend(Matrix tile) {
-    const std::size_t tokens = tile.cols();
-    unfinished_.push(std::move(tile));
-    Matrix qkv = unfinished_.pop(unfinished_.size());
+  Matrix attend(Matrix qkv, std::size_t tokens) {
     const std::size_t past = stream_.prefix != nullptr ? stream_.prefix->tokens.size() : 0;
     std::vector<SequenceSpan> sequences;
     for (std::size_t at = 0; at < qkv.cols(); at += sequences.back().count) {
@@ -125,7 +150,7 @@ class LayerPipeline {
       if (count == stream_.lengths[attended_]) {
         ++attended_;
       } else {
-        unfinished_.push(last_tokens(qkv, count));
+        unfinished_ = last_tokens(qkv, count);
       }
     }
     BlockContextT<float> context = context_;
@@ -134,8 +159,9 @@ class LayerPipeline {
   }
 
   Status after_qkv() {
-    HIPPOCRYPT_TRY(Matrix qkv, finish(qkv_));
-    start(out_, attend(std::move(qkv)), std::move(qkv_.residual));
+    HIPPOCRYPT_TRY(Matrix qkv, finish(qkv_, std::exchange(unfinished_, {})));
+    Matrix attended = attend(std::move(qkv), qkv_.residual.cols());
+    start(out_, std::move(attended), std::move(qkv_.residual));
     return {};
   }
 
@@ -148,8 +174,7 @@ class LayerPipeline {
   }
 
   Status after_gate_up() {
-    HIPPOCRYPT_TRY(Matrix y, finish(gate_up_));
-    y = block_activation(context_, y);
+    HIPPOCRYPT_TRY(Matrix y, finish_activation());
     Matrix residual = std::move(gate_up_.residual);
     // The next tile's gate_up goes first, so that its large answer arrives during this large
     // upload.
@@ -179,7 +204,8 @@ class LayerPipeline {
   Stage out_{LinearGroup::attention_out, BlockVector::out_bias};
   Stage gate_up_{LinearGroup::gate_up, BlockVector::gate_up_bias};
   Stage down_{LinearGroup::down, BlockVector::down_bias};
-  TokenQueue inputs_, unfinished_, outputs_;
+  TokenQueue inputs_, outputs_;
+  Matrix unfinished_;
   std::size_t read_ = 0, attended_ = 0, written_ = 0;  // count sequences
 };
 

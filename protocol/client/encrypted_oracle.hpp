@@ -82,8 +82,8 @@ class EncryptedOracle final : public model::LinearOracle {
   /// also give mismatch (not those that the table states) and malformed. A failed check gives
   /// tampered, and masks that the server should have replaced give limit_exceeded.
   Result<Matrix> forward(model::LinearSite site, ConstMatrixView x) override;
-  /// Needs the packed scheme with the guaranteed scale. The exact check of a product is judged up
-  /// to four products later.
+  /// Needs hold_hints() and the packed scheme with the guaranteed scale. The exact check of a
+  /// product is judged up to four products later.
   PendingProduct start_forward(model::LinearSite site, Matrix x) override;
 
   /// While this is on, streamed hints stay in memory until another layer's are needed.
@@ -137,8 +137,10 @@ class EncryptedOracle final : public model::LinearOracle {
   using TileTaker = std::function<Status(PendingTile& tile, std::size_t begin)>;
   struct StartedTile;
   void send_tile(StartedTile& started);
-  Result<Matrix> receive_tile(StartedTile& started);
-  Result<Matrix> finish_forward(StartedTile& started);
+  Result<AnsweredTile> receive_tile(StartedTile& started);
+  Status decrypt_in_parts(const StartedTile& started, const AnsweredTile& answer,
+                          const RowSink& sink);
+  Status finish_forward(StartedTile& started, const RowSink& sink);
   Status fetch_held_hints(const TileKind& kind);
   crypto::LanePolysView hints_at_hand(const TileKind& kind) const;
   std::future<Exchanged> launch_exchange(const PendingTile& tile, bool on_a_thread);

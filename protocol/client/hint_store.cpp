@@ -22,17 +22,18 @@ constexpr int max_downloads = 2;
 
 constexpr const char* suffix = ".hints";
 
-/// HASH.hints, or the same growing or being written.
-bool is_ours(const std::filesystem::path& path) {
-  return path.filename().string().find(suffix) == 2 * sizeof(Hash256);
-}
-
 /// Names the checksum of hints that have had their hash, which spares later starts the hashing.
 std::filesystem::path checksum_name(const std::filesystem::path& path) {
   return path.string() + ".sum";
 }
 
 }  // namespace
+
+bool is_hint_file(const std::filesystem::path& path) {
+  const std::string name = path.filename().string();
+  constexpr std::size_t digits = 2 * sizeof(Hash256);
+  return name.find_first_not_of("0123456789abcdef") == digits && name.find(suffix) == digits;
+}
 
 /// Hints to be kept.
 struct HintStore::Entry {
@@ -41,6 +42,7 @@ struct HintStore::Entry {
   std::uint64_t words;
   std::filesystem::path path;
   bool is_needed;
+  bool is_stored;  ///< Otherwise it is used only if it is there already.
   std::uint64_t bytes() const { return words * sizeof(std::uint32_t); }
   /// Returns the bytes of all.
   static std::uint64_t bytes_of(const std::vector<Entry>& entries) {
@@ -53,14 +55,15 @@ struct HintStore::Entry {
 /// First come until the limit is reached; what does not fit any more may leave room for less.
 std::vector<HintStore::Entry> HintStore::wanted(const ServerSetup& setup) const {
   std::vector<Entry> entries;
-  const auto needed =
-      setup.kinds(options_.needed ? options_.needed(setup.config()) : NeededProducts{});
+  const auto products = options_.needed ? options_.needed(setup.config()) : NeededProducts{};
+  const auto needed = setup.kinds(products);
   for (const TileKind& kind : setup.kinds()) {
     const SiteProduct& product = setup.product(kind);
     entries.push_back({kind, product.hint_sha256,
                        crypto::lane_polys_words(product.outputs, setup.params().ring_dim()),
                        options_.folder / (to_hex(product.hint_sha256) + suffix),
-                       std::ranges::find(needed, kind) != needed.end()});
+                       std::ranges::find(needed, kind) != needed.end(),
+                       products.is_stored(kind.site.block, kind.site == model::head_site)});
   }
   std::stable_partition(entries.begin(), entries.end(),
                         [](const Entry& entry) { return entry.is_needed; });
@@ -81,12 +84,8 @@ Status HintStore::provide(ServerSetup& setup, ProductTransport& transport) {
   HIPPOCRYPT_TRY_VOID(ask_server_to_make(setup, transport, entries));
   remove_others(entries);
   std::erase_if(entries, [](const Entry& entry) { return !entry.is_needed; });
-  const std::uint32_t first_stored =
-      options_.needed ? options_.needed(setup.config()).first_stored : 0;
   for (const Entry& entry : entries) {
-    const bool is_stored =
-        entry.kind.site == model::head_site || entry.kind.site.block >= first_stored;
-    if (!adopt(setup, entry, Trust::checked) && is_stored) missing.push_back(entry);
+    if (!adopt(setup, entry, Trust::checked) && entry.is_stored) missing.push_back(entry);
     HIPPOCRYPT_TRY_VOID(options_.observer.check());
   }
   HIPPOCRYPT_TRY_VOID(check_disk_for("the hints", Entry::bytes_of(missing), options_.folder,
@@ -218,7 +217,7 @@ void HintStore::remove_others(const std::vector<Entry>& entries) const {
     kept.insert(checksum_name(entry.path));
   }
   for (const auto& file : folder_entries(options_.folder)) {
-    if (kept.contains(file) || !is_ours(file)) continue;
+    if (kept.contains(file) || !is_hint_file(file)) continue;
     std::error_code ignored;  // what stays only takes room
     std::filesystem::remove(file, ignored);
   }

@@ -65,4 +65,7 @@ class HintStore final : public HintKeeper {
   std::mutex mutex_;
 };
 
+/// Returns whether the name is a store's HASH.hints, or that of a file that belongs to it.
+bool is_hint_file(const std::filesystem::path& path);
+
 }  // namespace hippocrypt::protocol

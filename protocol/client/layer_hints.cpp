@@ -29,11 +29,13 @@ Status LayerHints::read(const ServerSetup& setup, const TileKind& kind, HintStre
     if (check) check->add({words, std::min(left, words.size() / held.ring_dim), held.ring_dim});
     held.words.insert(held.words.end(), words.begin(), words.end());
   }
-  // The server states the hash itself, so it adds nothing to a check that has passed.
-  if (!check || !check->passes()) {
-    if (product.hint_sha256 != Hash256{} && sha256(raw_bytes(held.words)) != product.hint_sha256)
-      return wrong_hint_hash();
-    if (check) return caught_server(transport, kind.site, "wrong hints");
+  // The server states the hash itself, so it adds nothing to the key. Nor may it excuse a failed
+  // check, or the server could probe the key.
+  if (check) {
+    if (!check->passes()) return caught_server(transport, kind.site, "wrong hints");
+  } else if (product.hint_sha256 != Hash256{} &&
+             sha256(raw_bytes(held.words)) != product.hint_sha256) {
+    return wrong_hint_hash();
   }
   held.kind = kind;
   return {};

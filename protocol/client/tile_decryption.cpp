@@ -13,17 +13,16 @@ Status decrypt_rows(const RowDecryption& how, const AnsweredTile& tile, std::siz
   const std::size_t row_bytes = crypto::row_bytes(how.params.wire().download_bits, tokens);
   const ByteView answer = tile.answer.subspan(first * row_bytes, rows * row_bytes);
   const auto row_scale = how.row_scale.empty() ? how.row_scale : how.row_scale.subspan(first, rows);
-  const MatrixView out = y.row_block(first, rows);
   if (tile.begin + tokens <= y.cols()) {
     return crypto::decrypt_tile_into(how.params, hints, answer, tile.token_scale, *tile.key,
-                                     row_scale, out.columns(tile.begin, tokens), how.threads,
+                                     row_scale, y.columns(tile.begin, tokens), how.threads,
                                      tile.check.get());
   }
   Matrix all{rows, tokens};
   HIPPOCRYPT_TRY_VOID(crypto::decrypt_tile_into(how.params, hints, answer, tile.token_scale,
                                                 *tile.key, row_scale, all.view(), how.threads,
                                                 tile.check.get()));
-  write_columns(all, tile.begin, out);
+  write_columns(all, tile.begin, y);
   return Ok{};
 }
 
@@ -39,7 +38,8 @@ Status decrypt_streamed(const RowDecryption& how, std::span<const AnsweredTile> 
     const std::size_t rows = std::min(words.size() / ring_dim, product.outputs - first);
     if (check != nullptr) check->add({words, rows, ring_dim});
     for (const AnsweredTile& tile : tiles) {
-      HIPPOCRYPT_TRY_VOID(decrypt_rows(how, tile, first, {words, rows, ring_dim}, y));
+      HIPPOCRYPT_TRY_VOID(
+          decrypt_rows(how, tile, first, {words, rows, ring_dim}, y.row_block(first, rows)));
     }
   }
   // The server had not made these hints when it sent its table.

@@ -29,8 +29,8 @@ struct RowDecryption {
   std::size_t threads = 1;
 };
 
-/// Outputs [first, first + hints.count()) of a tile, into the same rows of y. Columns that y lacks
-/// are decrypted all the same. Errors: those of crypto::decrypt_tile_into.
+/// Outputs [first, first + hints.count()) of a tile, into y, which has these rows. Columns that y
+/// lacks are decrypted all the same. Errors: those of crypto::decrypt_tile_into.
 Status decrypt_rows(const RowDecryption& how, const AnsweredTile& tile, std::size_t first,
                     crypto::LanePolysView hints, MatrixView y);
 

@@ -6,29 +6,11 @@
 #include "base/folder_entries.hpp"
 #include "model/training/pretrain.hpp"
 #include "model/transformer/transformer.hpp"
+#include "tests/support/recording_backend.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::federation {
 namespace layer_pass_test {
-
-/// Computes exact products and notes their layers and tokens, until a server would go away.
-struct RecordingBackend final : HospitalOracle, model::LinearOracle {
-  explicit RecordingBackend(const model::BaseWeights& weights) : exact{weights} {}
-  model::LinearOracle& get() override { return *this; }
-  void identify(Sha256&) const override {}
-  Result<Matrix> backward(model::LinearSite site, ConstMatrixView dy) override {
-    return exact.backward(site, dy);
-  }
-  Result<Matrix> forward(model::LinearSite site, ConstMatrixView x) override {
-    if (seen.size() == most_products) return Error{Errc::unavailable, "the server is away"};
-    seen.emplace_back(site.block, x.cols());
-    return exact.forward(site, x);
-  }
-
-  model::PlainFp32Oracle exact;
-  std::vector<std::pair<std::size_t, std::size_t>> seen;
-  std::size_t most_products = SIZE_MAX;
-};
 
 class LayerPassTest : public testing::Test {
  protected:
@@ -55,7 +37,7 @@ class LayerPassTest : public testing::Test {
                                                                .embedding_scale = 2})
                                        .value();
   const model::Model tiny = model::initial_model(shape, 1, 0.2);
-  RecordingBackend backend{tiny.base};
+  test_support::RecordingBackend backend{tiny.base};
   test_support::TemporaryFolder folder;
   const std::vector<std::uint32_t> examples{7, 8};
   const TokenSequence first{{1, 2, 3}, {}}, second{{4, 5, 6, 7, 8, 9}, {}};

@@ -143,7 +143,7 @@ class LyingServerTest : public testing::Test {
     return hospital.run_whole([&]() -> Status {
       std::array<model::LinearOracle::PendingProduct, 3> pending;
       for (auto& one : pending) one = hospital.start_forward(site, random_matrix(48, 64, 1));
-      for (const auto& one : pending) HIPPOCRYPT_TRY_VOID(one());
+      for (const auto& one : pending) HIPPOCRYPT_TRY_VOID(one([](std::size_t, MatrixView) {}));
       return {};
     });
   }
@@ -242,6 +242,9 @@ TEST_F(LyingServerTest, PendingProductsGetEveryCheck) {
   }
   line.lie = [](Bytes& reply) { reply.back() ^= 0x40; };
   EXPECT_THAT(error_of(pending_products()), HasSubstr("sent a wrong product"));
+  line.lies_in = MessageType::hint_reply;
+  line.lie = [](Bytes& reply) { reply[reply.size() / 2] ^= 1; };
+  EXPECT_THAT(error_of(pending_products()), HasSubstr("sent wrong hints")) << "with a wrong hash";
   line.lie = {};
   forge([](SiteEntry&, const SiteLayout& layout, Bytes& body) {
     body[layout.forward_hints.offset] ^= 1;

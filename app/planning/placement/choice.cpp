@@ -97,7 +97,7 @@ Result<Survey> survey(const FederationConfig& config, const model::ModelConfig& 
                                                  ? recent_speeds(config, shape)
                                                  : measure_speeds(config, shape));
   if (site == nullptr) return found;
-  found.circumstances.hint_cache_bytes = site->hospital.hint_cache_bytes;
+  found.circumstances.hints = federation::HintStorage::of(site->hospital);
   if (config.encryption.oracle != OracleKind::automatic || site->hospital.servers.empty())
     return found;
   static const std::atomic<bool> never{false};

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "base/byte_reader.hpp"
+#include "base/matrix_copy.hpp"
 #include "federation/client/features/feature_bounds.hpp"
-#include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/lot_packing.hpp"
 
 namespace hippocrypt::federation {
@@ -16,24 +16,11 @@ SecretBytes secret_of(const HiddenStates::Source& source) {
   return secret_of_sequences(hash, source.sequences);
 }
 
-/// Copies as many of the first columns as `to` has.
-void copy_states(ConstMatrixView from, MatrixView to) {
-  for (std::size_t r = 0; r < to.rows(); ++r)
-    std::copy_n(from.row(r).data(), to.cols(), to.row(r).data());
-}
-
 /// Gives every column the same public state. Its values have the size of real ones.
 void write_padding(MatrixView to) {
   for (std::size_t r = 0; r < to.rows(); ++r) {
     std::ranges::fill(to.row(r), r % 2 == 0 ? 1.0F : -1.0F);
   }
-}
-
-Status append_states(ConstMatrixView states, SealedFile& file) {
-  Matrix dense{states.rows(), states.cols()};
-  copy_states(states, dense.view());
-  HIPPOCRYPT_TRY_VOID(file.append(std::as_writable_bytes(dense.values())));
-  return {};
 }
 
 }  // namespace
@@ -70,7 +57,7 @@ std::vector<HiddenStates::Sequences> group_into_passes(const HiddenStates::Seque
 
 std::size_t hidden_state_passes(const FederationConfig& config) {
   const TrainingConfig& training = config.training;
-  const std::size_t tokens = feature_token_bound(config) + eval_capacity(config.encryption);
+  const std::size_t tokens = sent_token_bound(config);
   const std::size_t surely_used =
       step_room(training, config.encryption).pass_tokens - training.max_note_tokens + 1;
   return (tokens + surely_used - 1) / surely_used;
@@ -118,23 +105,24 @@ Result<HiddenStates> HiddenStates::open(const Source& source) {
 }
 
 Result<HiddenStates> HiddenStates::compute(const Source& source, const Work& work) {
-  HIPPOCRYPT_TRY(auto file, SealedFile::create(source.file, secret_of(source).reveal()));
+  HIPPOCRYPT_TRY(HiddenStates all, create(source));
   for (const Sequences& sequences :
        group_into_passes(source.sequences, work.pass_tokens, work.constant_passes)) {
     HIPPOCRYPT_TRY(const Matrix states, work.pass(sequences));
     std::size_t at = 0;
     for (const TokenSequence* sequence : sequences) {
-      HIPPOCRYPT_TRY_VOID(append_states(states.view().columns(at, sequence->size()), *file));
+      HIPPOCRYPT_TRY_VOID(all.append(dense_copy(states.view().columns(at, sequence->size()))));
       at += sequence->size();
     }
     // Dummies are written too, or the pause after a pass would show how many there were.
     HIPPOCRYPT_TRY(const auto waste, SealedFile::temporary(source.file.parent_path()));
-    HIPPOCRYPT_TRY_VOID(append_states(states.view().columns(at, states.cols() - at), *waste));
+    Matrix dummies = dense_copy(states.view().columns(at, states.cols() - at));
+    HIPPOCRYPT_TRY_VOID(waste->append(std::as_writable_bytes(dummies.values())));
   }
   // Only this record, which may be empty, completes the file. A server that breaks off earlier sees
   // all passes again, and so does not learn where the notes ended.
-  HIPPOCRYPT_TRY_VOID(append_states(work.prefix, *file));
-  return HiddenStates{source, std::move(file)};
+  HIPPOCRYPT_TRY_VOID(all.append(work.prefix));
+  return all;
 }
 
 Result<HiddenStates> HiddenStates::create(const Source& source) {
@@ -157,7 +145,7 @@ Result<Matrix> HiddenStates::sequence(std::size_t index, std::size_t tokens) con
 Status HiddenStates::read(const Record& record, MatrixView to) const {
   Matrix states = Matrix::for_overwrite(width_, record.tokens);
   HIPPOCRYPT_TRY_VOID(file_->read(record.place, std::as_writable_bytes(states.values())));
-  copy_states(states, to);
+  copy_leading(states, to);
   return {};
 }
 

@@ -2,11 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <cstring>
+#include <future>
 #include "base/allocation.hpp"
 #include "base/byte_reader.hpp"
 #include "base/flush_denormals.hpp"
+#include "base/folder_entries.hpp"
 #include "federation/client/features/feature_bounds.hpp"
-#include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/common/needed_for_run.hpp"
 #include "model/transformer/layer_stream.hpp"
@@ -21,19 +23,30 @@ HiddenStates::Source input_of_layer(HiddenStates::Source source, std::size_t lay
   return source;
 }
 
-/// The padding repeats the notes, so that its tiles take as long as theirs. Its results are
-/// dropped.
-std::vector<std::size_t> padded_lengths(const HiddenStates::Sequences& sequences,
-                                        std::uint64_t tokens) {
-  std::vector<std::size_t> lengths;
-  for (std::size_t i = 0; i < sequences.size() || tokens > 0; ++i) {
-    const std::size_t length = sequences[i % sequences.size()]->size();
-    HIPPOCRYPT_CHECK(i >= sequences.size() || length <= tokens,
-                     "more tokens than their public bound");
-    lengths.push_back(std::min<std::uint64_t>(length, tokens));
-    tokens -= lengths.back();
+/// Lists the notes, and then the padding, whose results are dropped.
+struct PaddedNotes {
+  std::vector<std::size_t> indices, lengths;
+};
+
+/// The padding consists of notes, so that its tiles take as long as theirs. They are drawn by a
+/// secret hash: a period in the timing would show where the notes end, and so would a new draw in a
+/// resumed pass.
+PaddedNotes pad_notes(const HiddenStates::Sequences& notes, std::uint64_t tokens) {
+  Sha256 hash;
+  const SecretBytes secret = secret_of_sequences(hash.add_field("hippocrypt padding 1"), notes);
+  PaddedNotes padded;
+  for (std::size_t i = 0; i < notes.size() || tokens > 0; ++i) {
+    std::uint64_t drawn = 0;
+    std::memcpy(&drawn, Sha256{}.add_field(secret.reveal()).add_u64(i).finish().data(),
+                sizeof drawn);
+    const std::size_t index = i < notes.size() ? i : drawn % notes.size();
+    const std::size_t length = notes[index]->size();
+    HIPPOCRYPT_CHECK(i >= notes.size() || length <= tokens, "more tokens than their public bound");
+    padded.indices.push_back(index);
+    padded.lengths.push_back(std::min<std::uint64_t>(length, tokens));
+    tokens -= padded.lengths.back();
   }
-  return lengths;
+  return padded;
 }
 
 class LayerPass {
@@ -42,7 +55,7 @@ class LayerPass {
       : source_{source},
         in_{inputs},
         transformer_{inputs.shape, inputs.weights, inputs.oracle.get(), {inputs.threads}},
-        lengths_{padded_lengths(source.sequences, sent_state_tokens(inputs.config))} {
+        padded_{pad_notes(source.sequences, sent_state_tokens(inputs.config))} {
     in_.oracle.hold_hints(true);
   }
   LayerPass(const LayerPass&) = delete;
@@ -54,7 +67,7 @@ class LayerPass {
 
   Result<HiddenStates> run(const WorkObserver& observer) {
     const FloatMode mode = flush_denormals();
-    HIPPOCRYPT_TRY(HiddenStates states, resume_or_embed());
+    resume();
     if (layer_ > 0) {
       observer.tell(Notice::info(
           "states_resumed",
@@ -64,37 +77,52 @@ class LayerPass {
                     static_cast<double>((source_.block - layer_) * sent_state_tokens(in_.config))};
     HIPPOCRYPT_TRY_VOID(meter.advance(0));
     for (; layer_ < source_.block; ++layer_) {
-      HIPPOCRYPT_TRY(states, through_layer(states, meter));
-      std::error_code ignored;
-      std::filesystem::remove(input_of_layer(source_, layer_).file, ignored);
+      HIPPOCRYPT_TRY(HiddenStates output, through_layer(meter));
+      replace_input(std::move(output));
     }
-    return states;
+    return std::move(*input_);
   }
 
  private:
-  /// Returns the input of the first layer that is left, and sets `layer_`.
-  Result<HiddenStates> resume_or_embed() {
+  /// Sets `layer_` to the first layer that is left, and opens its input.
+  void resume() {
     for (layer_ = source_.block - 1; layer_ > 0; --layer_) {
-      if (auto found = HiddenStates::open(input_of_layer(source_, layer_))) return found;
+      if (auto found = HiddenStates::open(input_of_layer(source_, layer_))) {
+        input_ = std::make_unique<HiddenStates>(std::move(*found));
+        return;
+      }
     }
     remove_layer_files(source_);
-    HIPPOCRYPT_TRY(auto states, HiddenStates::create(input_of_layer(source_, 0)));
-    for (const TokenSequence* sequence : source_.sequences) {
-      model::Batch batch;
-      model::append_sequence(batch, sequence->tokens, 0);
-      HIPPOCRYPT_TRY(Matrix embedded, transformer_.hidden(batch, nullptr, 0));
-      HIPPOCRYPT_TRY_VOID(states.append(std::move(embedded)));
-    }
-    const ConstMatrixView table = in_.weights.embedding_table();
-    release_mapped_pages(raw_bytes(std::span{table.data(), table.rows() * table.cols()}));
-    return states;
   }
 
-  Result<model::PromptPrefix> examples_after_layer(const HiddenStates& input) const {
+  /// Freeing a file takes a time that depends on its size, so no product waits for it.
+  void replace_input(HiddenStates output) {
+    std::error_code ignored;  // The file is still open, so this only removes its name.
+    std::filesystem::remove(input_of_layer(source_, layer_).file, ignored);
+    closing_ = std::async(std::launch::async | std::launch::deferred,
+                          [used = std::move(input_)]() mutable { used.reset(); });
+    input_ = std::make_unique<HiddenStates>(std::move(output));
+  }
+
+  /// The first layer embeds each note only now, so that its first product does not wait for all.
+  Result<Matrix> read(std::size_t position) const {
+    const std::size_t index = padded_.indices[position], length = padded_.lengths[position];
+    if (input_) return input_->sequence(index, length);
+    std::vector<std::uint32_t> tokens = source_.sequences[index]->tokens;
+    tokens.resize(length);
+    model::Batch batch;
+    model::append_sequence(batch, tokens, 0);
+    Result<Matrix> embedded = transformer_.hidden(batch, nullptr, 0);
+    const ConstMatrixView table = in_.weights.embedding_table();
+    release_mapped_pages(raw_bytes(std::span{table.data(), table.rows() * table.cols()}));
+    return embedded;
+  }
+
+  Result<model::PromptPrefix> examples_after_layer() const {
     model::PromptPrefix prefix{in_.examples, std::vector<Matrix>(layer_)};
     if (prefix.tokens.empty()) return prefix;
-    if (layer_ > 0) {
-      HIPPOCRYPT_TRY(prefix.stream, input.prefix());
+    if (input_) {
+      HIPPOCRYPT_TRY(prefix.stream, input_->prefix());
     }
     return transformer_.extend_prefix(std::move(prefix), nullptr, layer_ + 1);
   }
@@ -110,16 +138,16 @@ class LayerPass {
     return {};
   }
 
-  Result<HiddenStates> through_layer(const HiddenStates& input, WorkMeter& meter) {
+  Result<HiddenStates> through_layer(WorkMeter& meter) {
     HIPPOCRYPT_TRY(auto output, HiddenStates::create(input_of_layer(source_, layer_ + 1)));
-    HIPPOCRYPT_TRY(model::PromptPrefix prefix, examples_after_layer(input));
+    HIPPOCRYPT_TRY(model::PromptPrefix prefix, examples_after_layer());
     const std::size_t notes = source_.sequences.size();
     const model::LayerStream stream{
         .layer = layer_,
-        .lengths = lengths_,
+        .lengths = padded_.lengths,
         .tile_tokens = in_.config.encryption.tile_tokens,
         .prefix = prefix.tokens.empty() ? nullptr : &prefix,
-        .read = [&](std::size_t i) { return input.sequence(i % notes, lengths_[i]); },
+        .read = [this](std::size_t i) { return read(i); },
         .write =
             [&](std::size_t i, Matrix states) {
               return i < notes ? output.append(std::move(states))
@@ -138,8 +166,10 @@ class LayerPass {
   const HiddenStates::Source& source_;
   const LayerPassInputs& in_;
   const model::Transformer transformer_;
-  const std::vector<std::size_t> lengths_;
+  const PaddedNotes padded_;
   std::size_t layer_ = 0;
+  std::unique_ptr<HiddenStates> input_;  // It is null at the first layer.
+  std::future<void> closing_;
   std::unique_ptr<SealedFile> waste_;
   std::size_t wasted_tokens_ = 0;
 };
@@ -152,15 +182,15 @@ bool passes_by_layer(const EncryptionConfig& encryption) {
 }
 
 std::uint64_t sent_state_tokens(const FederationConfig& config) {
-  if (passes_by_layer(config.encryption))
-    return feature_token_bound(config) + eval_capacity(config.encryption);
+  if (passes_by_layer(config.encryption)) return sent_token_bound(config);
   return hidden_state_passes(config) * step_room(config.training, config.encryption).pass_tokens;
 }
 
 protocol::NeededProducts needed_at_site(const FederationConfig& config,
-                                        const model::ModelConfig& shape, std::uint64_t hint_cache) {
+                                        const model::ModelConfig& shape,
+                                        const HintStorage& storage) {
   protocol::NeededProducts needed = needed_for_training(config, shape->blocks);
-  if (hint_cache == UINT64_MAX && passes_by_layer(config.encryption))
+  if (!storage.keeps_single_use && passes_by_layer(config.encryption))
     needed.first_stored = static_cast<std::uint32_t>(skipped_blocks(config, shape));
   return needed;
 }
@@ -169,6 +199,18 @@ Result<HiddenStates> compute_by_layer(const HiddenStates::Source& source,
                                       const LayerPassInputs& inputs, const WorkObserver& observer) {
   HIPPOCRYPT_CHECK(source.block > 0 && !source.sequences.empty());
   return LayerPass{source, inputs}.run(observer);
+}
+
+std::uint64_t state_file_bytes(const EncryptionConfig& encryption, std::uint64_t tokens,
+                               std::size_t width) {
+  return tokens * width * sizeof(float) * (passes_by_layer(encryption) ? 2 : 1);
+}
+
+std::uint64_t layer_file_bytes(const HiddenStates::Source& source) {
+  std::uint64_t bytes = 0;
+  for (std::size_t layer = 0; layer <= source.block; ++layer)
+    bytes += bytes_below(input_of_layer(source, layer).file);
+  return bytes;
 }
 
 void remove_layer_files(const HiddenStates::Source& source) {

@@ -4,6 +4,7 @@
 
 #include "federation/client/backend/hidden_states.hpp"
 #include "federation/client/backend/oracle_factory.hpp"
+#include "federation/common/hint_storage.hpp"
 #include "protocol/core/needed_products.hpp"
 
 namespace hippocrypt::federation {
@@ -15,9 +16,10 @@ bool passes_by_layer(const EncryptionConfig& encryption);
 /// Returns the tokens that a blind server gets for the hidden states, with their padding.
 std::uint64_t sent_state_tokens(const FederationConfig& config);
 
-/// Returns what training needs at a hospital with this hint_cache; UINT64_MAX: it has set none.
+/// Returns what training needs at a hospital that stores hints in this way.
 protocol::NeededProducts needed_at_site(const FederationConfig& config,
-                                        const model::ModelConfig& shape, std::uint64_t hint_cache);
+                                        const model::ModelConfig& shape,
+                                        const HintStorage& storage);
 
 struct LayerPassInputs {
   const FederationConfig& config;
@@ -33,6 +35,11 @@ struct LayerPassInputs {
 Result<HiddenStates> compute_by_layer(const HiddenStates::Source& source,
                                       const LayerPassInputs& inputs, const WorkObserver& observer);
 
+/// Returns the most disk space that the hidden states of so many tokens take.
+std::uint64_t state_file_bytes(const EncryptionConfig& encryption, std::uint64_t tokens,
+                               std::size_t width);
+/// Returns how much of it an interrupted pass has already taken.
+std::uint64_t layer_file_bytes(const HiddenStates::Source& source);
 /// Deletes what an interrupted pass has left.
 void remove_layer_files(const HiddenStates::Source& source);
 

@@ -17,10 +17,6 @@ constexpr std::size_t most_feature_unit_tokens = 16'384;
 constexpr std::size_t most_feature_passes = 4'000'000;
 constexpr std::uint64_t default_feature_mib = 256;
 
-std::uint64_t sent_token_bound(const FederationConfig& config) {
-  return feature_token_bound(config) + eval_capacity(config.encryption);
-}
-
 }  // namespace
 
 std::uint64_t round_token_bound(std::uint64_t tokens) {
@@ -39,6 +35,10 @@ std::size_t feature_unit_tokens(const FederationConfig& config) {
 std::uint64_t feature_token_bound(const FederationConfig& config) {
   if (config.token_bound() > 0) return config.token_bound();
   return config.privacy.patients * config.training.max_patient_tokens;
+}
+
+std::uint64_t sent_token_bound(const FederationConfig& config) {
+  return feature_token_bound(config) + eval_capacity(config.encryption);
 }
 
 std::size_t feature_pass_tokens(const FederationConfig& config) {

@@ -21,6 +21,8 @@ inline const char* token_bound_key(bool for_head) {
 /// invalid_config.
 Status check_token_bound(const FederationConfig& config, std::uint64_t tokens);
 
+/// Returns the public bound on its training and held-out tokens together.
+std::uint64_t sent_token_bound(const FederationConfig& config);
 /// Returns the tokens of each micro-batch that goes to a blind server, and how many of those hold
 /// any training and held-out notes within the bounds.
 std::size_t feature_pass_tokens(const FederationConfig& config);
