@@ -76,8 +76,10 @@ class LayerPass {
     WorkMeter meter{observer, "computing the hidden states",
                     static_cast<double>((source_.block - layer_) * sent_state_tokens(in_.config))};
     HIPPOCRYPT_TRY_VOID(meter.advance(0));
-    for (; layer_ < source_.block; ++layer_) {
-      HIPPOCRYPT_TRY(HiddenStates output, through_layer(meter));
+    for (auto next = create_output(layer_); layer_ < source_.block; ++layer_) {
+      HIPPOCRYPT_TRY(HiddenStates output, next.get());
+      if (layer_ + 1 < source_.block) next = create_output(layer_ + 1);
+      HIPPOCRYPT_TRY_VOID(through_layer(output, meter));
       replace_input(std::move(output));
     }
     return std::move(*input_);
@@ -95,12 +97,17 @@ class LayerPass {
     remove_layer_files(source_);
   }
 
+  /// Deriving a file's key takes a time that grows with the notes, so it is done a layer ahead.
+  std::future<Result<HiddenStates>> create_output(std::size_t layer) const {
+    return std::async(
+        [this, layer] { return HiddenStates::create(input_of_layer(source_, layer + 1)); });
+  }
+
   /// Freeing a file takes a time that depends on its size, so no product waits for it.
   void replace_input(HiddenStates output) {
     std::error_code ignored;  // The file is still open, so this only removes its name.
     std::filesystem::remove(input_of_layer(source_, layer_).file, ignored);
-    closing_ = std::async(std::launch::async | std::launch::deferred,
-                          [used = std::move(input_)]() mutable { used.reset(); });
+    closing_ = std::async([used = std::move(input_)]() mutable { used.reset(); });
     input_ = std::make_unique<HiddenStates>(std::move(output));
   }
 
@@ -138,8 +145,7 @@ class LayerPass {
     return {};
   }
 
-  Result<HiddenStates> through_layer(WorkMeter& meter) {
-    HIPPOCRYPT_TRY(auto output, HiddenStates::create(input_of_layer(source_, layer_ + 1)));
+  Status through_layer(HiddenStates& output, WorkMeter& meter) {
     HIPPOCRYPT_TRY(model::PromptPrefix prefix, examples_after_layer());
     const std::size_t notes = source_.sequences.size();
     const model::LayerStream stream{
@@ -159,8 +165,7 @@ class LayerPass {
         stream_through_layer(in_.shape, in_.weights, in_.oracle.get(), stream, in_.threads));
     // Only this record completes the file. So a layer counts once its last check has passed, and a
     // server that breaks off within it does not learn whether the notes had ended.
-    HIPPOCRYPT_TRY_VOID(output.append(std::move(prefix.stream)));
-    return output;
+    return output.append(std::move(prefix.stream));
   }
 
   const HiddenStates::Source& source_;
