@@ -39,6 +39,13 @@ std::size_t next_piece_items(std::size_t items, double seconds, std::size_t batc
   return std::clamp<std::size_t>(static_cast<std::size_t>(wanted), 1, most);
 }
 
+/// A piece ends with nearly empty micro-batches, which take about as long as full ones on a GPU,
+/// and when a decoder generates through a blind server.
+std::size_t least_piece_items(const ModelSession& session, std::size_t batch) {
+  if (session.bundle().engine) return 4 * batch;
+  return session.has_server() && !session.config()->is_encoder() ? batch : 1;
+}
+
 /// Holds a table while it is written.
 struct NoteTableWriter {
   const TableOptions& options;
@@ -350,8 +357,7 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
   progress.begin(type_of(pipeline.task()).command,
                  std::max<std::size_t>(table.items - table.done(), 1));
   const std::size_t batch = options.batch * (session != nullptr ? session->parallel_batches() : 1);
-  // A piece ends with nearly empty micro-batches, which take as long on a GPU as full ones.
-  const std::size_t least = session != nullptr && session->bundle().engine ? 4 * batch : 1;
+  const std::size_t least = session != nullptr ? least_piece_items(*session, batch) : 1;
   // The longest answers of a piece are finished nearly alone, so a piece has many batches.
   const std::size_t full = pipeline.task().writes_answers() ? 8 * options.batch : batch;
   auto counts = table.write_pieces(least, full, print, stop);
