@@ -94,7 +94,7 @@ def write(parties: Parties, flags: argparse.Namespace) -> None:
     generate = ("hippocrypt", "generate", "--site", parties.site)
     run(*generate, "--prompt=Hello", "--max-tokens=1")
     parties.line.mbit, parties.line.round_trip = flags.mbit, flags.latency / 1000
-    for count in (1, 64):
+    for count in (1, 1, 1, 64):  # The first may have to read the hints from disk.
         rows = write_rows(parties.folder / "rows.csv", meqsum_rows(flags.corpora, "test")[:count])
         began = time.monotonic()
         lines = run(*generate, rows, "--text=message", "--instruction", INSTRUCTION, "--max-tokens=32", "--json")
