@@ -8,12 +8,12 @@
 #include "notes/reading/sources.hpp"
 #include "notes/reading/tables/row_check.hpp"
 #include "notes/reading/tables/table_header.hpp"
-#include "notes/reading/tables/text_rows.hpp"
+#include "notes/reading/tables/table_opener.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
-struct TextTable {
+struct NoteTableLayout {
   TableDialect dialect;
   TableHeader header;
 };
@@ -26,30 +26,10 @@ Result<TableQuotes> table_quotes_of(const ReadOptions& options) {
   return Error{Errc::invalid_config, "quotes must be 'doubled', 'backslash' or 'none'"};
 }
 
-Result<TableHeader> header_with(const TableDialect& dialect, TextFile& file,
-                                const FieldFinder& finder, FirstColumnGuess* guess = nullptr) {
-  HIPPOCRYPT_TRY_VOID(file.rewind());
-  TextRows rows{file, dialect};
+TableHeader note_header_among(std::span<LeadingRow> rows, const FieldFinder& finder) {
   HeaderSearch search{finder};
-  while (!search.has_enough()) {
-    const auto is_row = rows.next();
-    if (!is_row || !is_row.value()) break;  // an error comes again when the notes are read
-    if (rows.is_blank()) continue;
-    search.add(rows.line(), rows.cells());
-    if (guess != nullptr) guess->add(rows.cells(), dialect.separator);
-  }
+  for (LeadingRow& row : rows) search.add(row.line, std::move(row.cells));
   return search.best();
-}
-
-/// Old programs for the Mac end rows with a carriage return alone.
-char line_end_of(std::string_view start) {
-  bool is_quoted = false;
-  for (std::size_t i = 0; i < start.size(); ++i) {
-    if (start[i] == '"') is_quoted = !is_quoted;
-    if (is_quoted || (start[i] != '\r' && start[i] != '\n')) continue;
-    return start[i] == '\r' && !start.substr(i + 1).starts_with('\n') ? '\r' : '\n';
-  }
-  return '\n';
 }
 
 bool has_single_words(const TableHeader& header) {
@@ -71,24 +51,24 @@ bool is_better_split(const TableHeader& header, const TableHeader& other) {
   return header.columns.size() > other.columns.size();
 }
 
-Result<TextTable> find_text_table(TextFile& file, NoteSource& source, TableQuotes quotes) {
-  const char line_end = line_end_of(file.start());
-  TextTable best;
-  for (const char separator : {'\0', ',', ';', '\t', '|'}) {
-    TableDialect dialect{separator, line_end, quotes};
-    HIPPOCRYPT_TRY(TableHeader header,
-                   header_with(dialect, file, source.catalogue.finder(), &source.first_column));
+Result<NoteTableLayout> find_text_table(TextFile& file, NoteSource& source, TableQuotes quotes) {
+  NoteTableLayout best;
+  const auto compare = [&](TableDialect dialect, std::span<LeadingRow> rows) {
+    for (const LeadingRow& row : rows) source.first_column.add(row.cells, dialect.separator);
+    TableHeader header = note_header_among(rows, source.catalogue.finder());
     dialect.columns = header.columns.size();
     if (is_better_split(header, best.header)) best = {dialect, std::move(header)};
-  }
+  };
+  HIPPOCRYPT_TRY_VOID(try_separators(file, {.quotes = quotes}, compare));
   if (auto columns = negex_columns(file.start()); !columns.empty() && best.header.known < 2) {
     const std::size_t count = columns.size();
-    return TextTable{{'\t', line_end, quotes, count}, {0, std::move(columns), count}};
+    return NoteTableLayout{{'\t', best.dialect.line_end, quotes, count},
+                           {0, std::move(columns), count}};
   }
   return best;
 }
 
-Status take_text_rows(TextFile& file, const TextTable& table, NoteSource& source) {
+Status take_text_rows(TextFile& file, const NoteTableLayout& table, NoteSource& source) {
   TableRecords records{table.header, source};
   const auto choice = records.choose();
   if (!choice) return source.at(table.header.line, choice.error());
@@ -123,19 +103,18 @@ Status take_text_rows(TextFile& file, const TextTable& table, NoteSource& source
 
 bool is_note_table(TextFile& file) {
   const FieldFinder finder;
-  const char line_end = line_end_of(file.start());
-  // Every text of a folder is asked, so only the separators that it holds are tried.
-  return std::ranges::any_of(std::string_view{",;\t|"}, [&](char separator) {
-    if (file.start().find(separator) == std::string::npos) return false;
-    const auto header = header_with({separator, line_end}, file, finder);
-    return header && header->known > 1;
-  });
+  bool has_header = false;
+  const auto look = [&](const TableDialect& dialect, std::span<LeadingRow> rows) {
+    has_header =
+        has_header || (dialect.separator != '\0' && note_header_among(rows, finder).known > 1);
+  };
+  return try_separators(file, {}, look) && has_header;
 }
 
 Status read_table_notes(TextFile& file, NoteSource& source) {
   const Result<TableQuotes> quotes = table_quotes_of(source.options());
   if (!quotes) return source.at(0, quotes.error());
-  HIPPOCRYPT_TRY(const TextTable table, find_text_table(file, source, *quotes));
+  HIPPOCRYPT_TRY(const NoteTableLayout table, find_text_table(file, source, *quotes));
   if (table.header.known == 0 && !table.header.has_plain_names()) {
     if (source.label_rows != nullptr) return {};  // which then has no rows, and says so
     return source.at(0, {Errc::malformed,

@@ -37,7 +37,7 @@ std::vector<std::size_t> columns_named(const std::vector<std::string>& names,
 }
 
 std::optional<TermColumns> term_columns_of(std::vector<std::string> names, bool is_list,
-                                           bool needs_code) {
+                                           bool may_be_entry) {
   for (std::string& name : names) {
     name = fold_term(name.substr(0, 100));
     std::erase(name, ' ');
@@ -48,10 +48,11 @@ std::optional<TermColumns> term_columns_of(std::vector<std::string> names, bool 
   };
   TermColumns columns{.term = only(term_column_names), .code = only(code_column_names)};
   // A list may begin with a term such as "disease", or with a row such as "aspirin,drug".
-  if (columns.code == TermColumns::none && only({"kind"}) == TermColumns::none)
-    columns.term = only({"terms?", ".*names?|description"});
-  if (columns.term == TermColumns::none || (needs_code && columns.code == TermColumns::none))
-    return {};
+  const bool has_code = columns.code != TermColumns::none,
+             has_kind = only({"kind"}) != TermColumns::none;
+  if (!has_code && !has_kind) columns.term = only({"terms?", ".*names?|description"});
+  const bool is_header = has_code || (is_list && (has_kind || !may_be_entry));
+  if (columns.term == TermColumns::none || !is_header) return {};
   columns.vocabulary = only({"vocabulary(id)?", "vocab|(code)?system|sab"});
   columns.domain = is_list ? only({"kind", "domain(id)?"}) : only({"domain(id)?"});
   columns.standard = only({"standardconcept", "standard"});
@@ -81,39 +82,29 @@ bool begins_as_table(std::string_view start) {
 }  // namespace
 
 Result<TermColumns> find_term_columns(notes::TextFile& file, bool is_list) {
-  constexpr int max_title_rows = 10;
-  const char line_end = file.start().find('\n') == std::string::npos ? '\r' : '\n';
-  std::vector<std::string> first_row;
   const bool is_table = !is_list || begins_as_table(file.start());
-  for (const char separator : {'\t', ';', ',', '|'}) {
-    HIPPOCRYPT_TRY_VOID(file.rewind());
-    notes::TextRows rows{file, {separator, line_end}};
-    for (int i = 0; i <= max_title_rows; ++i) {
-      const Result<bool> is_row = rows.next();
-      if (!is_row || !*is_row) break;
-      if (i == 0 && rows.cells().size() > first_row.size()) first_row = rows.cells();
-      auto columns = rows.cells().size() > 1
-                         ? term_columns_of(rows.cells(), is_list, !is_list || !is_table || i > 0)
-                         : std::nullopt;
-      if (!columns) continue;
-      // In the files of Athena and SNOMED CT, every quotation mark is text.
-      const std::string header = lower(rows.written().substr(0, 20));
-      const bool is_unquoted = header.starts_with("concept_id\t") ||
-                               header.starts_with("id\teffective") ||
-                               header.starts_with("id\tcode\tname\t");
-      columns->dialect = {separator, line_end,
-                          is_unquoted ? notes::TableQuotes::none : notes::TableQuotes::unsaid,
-                          rows.cells().size()};
-      columns->header_line = rows.line();
-      return *columns;
-    }
+  const auto columns_of = [&](const notes::LeadingRow& row) {
+    return row.cells.size() > 1 ? term_columns_of(row.cells, is_list, !is_table || row.line > 1)
+                                : std::nullopt;
+  };
+  const auto is_header = [&](const notes::LeadingRow& row) { return columns_of(row).has_value(); };
+  HIPPOCRYPT_TRY(notes::OpenedTable table, open_text_table(file, is_header));
+  if (auto columns = columns_of(table.header)) {
+    // In the files of Athena and SNOMED CT, every quotation mark is text.
+    const std::string header = lower(table.header.written);
+    if (header.starts_with("concept_id\t") || header.starts_with("id\teffective") ||
+        header.starts_with("id\tcode\tname\t"))
+      table.dialect.quotes = notes::TableQuotes::none;
+    columns->table = std::move(table);
+    return *columns;
   }
   if (!is_table) {
-    const std::string first = file.start().substr(0, file.start().find(line_end));
-    return TermColumns{.dialect = {'\t', line_end, notes::TableQuotes::unsaid, 1},
-                       .header_line = term_columns_of({first}, true, false) ? 1U : 0U,
-                       .term = 0};
+    table.dialect.separator = '\t';
+    table.dialect.columns = 1;
+    if (!term_columns_of({table.header.written}, true, false)) table.header = {};
+    return TermColumns{.table = std::move(table), .term = 0};
   }
+  const std::vector<std::string>& first_row = table.header.cells;
   return Error{Errc::malformed,
                (first_row.empty() ? "the table is empty"
                                   : "it is unclear which of " + notes::list_names(first_row) +

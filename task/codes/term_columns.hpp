@@ -4,15 +4,14 @@
 #include <string>
 #include <vector>
 
-#include "notes/reading/tables/text_rows.hpp"
+#include "notes/reading/tables/table_opener.hpp"
 
 namespace hippocrypt::task {
 
 struct TermColumns {
   static constexpr std::size_t none = std::string::npos;
 
-  notes::TableDialect dialect = {};
-  std::size_t header_line = 0;
+  notes::OpenedTable table = {};
   std::size_t term = none, code = none, vocabulary = none, domain = none;
   std::size_t concept_id = none, standard = none, invalid_reason = none, active = none;
   std::vector<std::size_t> synonyms = {};

@@ -16,51 +16,46 @@ class TermTableReader {
   TermTableReader(IndexBuilder& builder, bool is_list) : builder_{builder}, is_list_{is_list} {}
 
   Status read(const notes::InputFile& table, bool has_synonyms) {
-    const auto at = [&](std::size_t line, const Error& error) {
-      return error.with_detail(fmt::format("{}:{}: {}", table.name().string(), line, error.detail));
-    };
+    const std::string name = table.name().string();
     HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(table));
     const Result<TermColumns> columns = find_term_columns(file, is_list_);
-    if (!columns) return at(1, columns.error());
+    if (!columns) return columns.error().with_detail(name + ":1: " + columns.error().detail);
     columns_ = *columns;
     std::ranges::sort(concepts_);
-    HIPPOCRYPT_TRY_VOID(file.rewind());
-    notes::TextRows rows{file, columns_.dialect};
-    while (true) {
-      const Result<bool> is_row = rows.next();
-      if (!is_row) return at(rows.line(), is_row.error());
-      if (!*is_row) break;
-      if (rows.line() <= columns_.header_line || rows.is_blank()) continue;
-      cells_ = rows.cells();
-      Status status = check_shape(rows);
-      if (status) status = has_synonyms ? add_synonym() : add_concept(rows.line());
-      if (!status) return at(rows.line(), status.error());
-    }
-    warn(rows.lines().repairs());
+    const auto add_row = [&](const notes::TextRows& row) -> Status {
+      cells_ = row.cells();
+      HIPPOCRYPT_TRY_VOID(check_shape(row));
+      return has_synonyms ? add_synonym() : add_concept(row.line());
+    };
+    HIPPOCRYPT_TRY(const auto repairs, for_each_table_row(file, columns_.table, name, add_row));
+    warn(repairs);
     return {};
   }
 
   // The columns are concept_id_1, concept_id_2, relationship_id, two dates and invalid_reason.
   Status read_mappings(const notes::InputFile& table) {
     HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(table));
-    const std::string header = lower(file.start().substr(0, file.start().find('\n')));
-    if (header.find("concept_id_2") > header.find("relationship_id") ||
-        header.find("concept_id_1") > 1) {
+    const auto is_header = [](const notes::LeadingRow& row) {
+      return row.cells.size() > 2 && lower(row.cells[0]) == "concept_id_1" &&
+             lower(row.cells[1]) == "concept_id_2" && lower(row.cells[2]) == "relationship_id";
+    };
+    HIPPOCRYPT_TRY(const auto opened, open_text_table(file, is_header));
+    if (!opened.is_recognized) {
       return Error{Errc::malformed, table.name().string() +
                                         " lacks the columns of Athena's CONCEPT_RELATIONSHIP.csv; "
                                         "replace it, or move it away"};
     }
     std::ranges::sort(concepts_);
-    notes::TextRows rows{file, {header.find('\t') == header.npos ? ',' : '\t', '\n'}};
-    while (true) {
-      HIPPOCRYPT_TRY(const bool is_row, rows.next());
-      if (!is_row) return {};
-      cells_ = rows.cells();
-      if (cell(2) != "Maps to" || notes::has_word("D U", cell(5))) continue;
+    const auto add_row = [this](const notes::TextRows& row) -> Status {
+      cells_ = row.cells();
+      if (cell(2) != "Maps to" || notes::has_word("D U", cell(5))) return {};
       const auto from = number_of(parse_number<std::int32_t>(cell(0)).value_or(0)),
                  to = number_of(parse_number<std::int32_t>(cell(1)).value_or(0));
       if (from && to) builder_.add_mapping(*from, *to);
-    }
+      return {};
+    };
+    HIPPOCRYPT_TRY_VOID(for_each_table_row(file, opened, table.name().string(), add_row));
+    return {};
   }
 
   bool has_cpt4() const { return has_cpt4_; }
@@ -79,7 +74,8 @@ class TermTableReader {
 
   Status check_shape(const notes::TextRows& rows) const {
     bool fits = !rows.quoting().is_unfinished || rows.last_line() == rows.line();
-    for (std::size_t i = columns_.dialect.columns; i < cells_.size(); ++i) fits &= cell(i).empty();
+    for (std::size_t i = columns_.table.dialect.columns; i < cells_.size(); ++i)
+      fits &= cell(i).empty();
     if (fits) return {};
     return Error{Errc::malformed,
                  "the row does not fit the header; put quotation marks round a term that holds the "

@@ -8,7 +8,7 @@
 #include "base/text.hpp"
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
-#include "notes/reading/tables/text_rows.hpp"
+#include "notes/reading/tables/table_opener.hpp"
 #include "notes/words.hpp"
 #include "task/codes/index_cache.hpp"
 #include "task/codes/term_files.hpp"
@@ -80,7 +80,7 @@ struct NameColumns {
 std::optional<NameColumns> name_columns_of(const std::vector<std::string>& header) {
   const auto place = [&header](const char* words) {
     const auto is_it = [words](const std::string& cell) {
-      return notes::has_word(words, lower(without_outer_spaces(cell)));
+      return notes::has_word(words, lower(cell));
     };
     return static_cast<std::size_t>(std::ranges::find_if(header, is_it) - header.begin());
   };
@@ -92,27 +92,24 @@ std::optional<NameColumns> name_columns_of(const std::vector<std::string>& heade
   return columns;
 }
 
-Status read_name_rows(notes::TextRows& rows, const NameColumns& columns, NameCollector& names) {
-  const std::size_t width = rows.cells().size();
-  while (true) {
-    HIPPOCRYPT_TRY(const bool is_row, rows.next());
-    if (!is_row) return {};
-    const auto cell = [&rows](std::size_t at) {
-      return at < rows.cells().size() ? without_outer_spaces(rows.cells()[at]) : std::string_view{};
-    };
-    if (!cell(width).empty()) {
-      return Error{Errc::malformed,
-                   "the row has more cells than the header; put quotation marks round a name or "
-                   "pattern that holds the separator"};
-    }
-    std::string pattern{cell(columns.pattern)};
-    if (!pattern.empty() && !(pattern.starts_with('/') && pattern.ends_with('/')))
-      pattern = fmt::format("/{}/", pattern);
-    for (const std::string_view name : {cell(columns.name), std::string_view{pattern}}) {
-      if (name.empty() || names.add(cell(columns.field), cell(columns.value), name)) continue;
-      if (names.first_unused.empty()) names.first_unused = cell(columns.value);
-    }
+Status add_name_row(const std::vector<std::string>& cells, std::size_t width,
+                    const NameColumns& columns, NameCollector& names) {
+  const auto cell = [&cells](std::size_t at) {
+    return at < cells.size() ? without_outer_spaces(cells[at]) : std::string_view{};
+  };
+  if (!cell(width).empty()) {
+    return Error{Errc::malformed,
+                 "the row has more cells than the header; put quotation marks round a name or "
+                 "pattern that holds the separator"};
   }
+  std::string pattern{cell(columns.pattern)};
+  if (!pattern.empty() && !(pattern.starts_with('/') && pattern.ends_with('/')))
+    pattern = fmt::format("/{}/", pattern);
+  for (const std::string_view name : {cell(columns.name), std::string_view{pattern}}) {
+    if (name.empty() || names.add(cell(columns.field), cell(columns.value), name)) continue;
+    if (names.first_unused.empty()) names.first_unused = cell(columns.value);
+  }
+  return {};
 }
 
 /// Returns false if the file is no table of names.
@@ -120,22 +117,17 @@ Result<bool> read_name_table(const std::filesystem::path& path, NameCollector& n
   HIPPOCRYPT_TRY(const auto files, find_term_files(path));
   HIPPOCRYPT_TRY(const auto tables, open_term_files(files));
   HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(tables.front()));
-  const char line_end = file.start().find('\n') == std::string::npos ? '\r' : '\n';
-  for (const char separator : {'\t', ';', ',', '|'}) {
-    HIPPOCRYPT_TRY_VOID(file.rewind());
-    notes::TextRows rows{file, {separator, line_end}};
-    constexpr int most_title_rows = 10;
-    for (int i = 0; i <= most_title_rows; ++i) {
-      if (const Result<bool> is_row = rows.next(); !is_row || !*is_row) break;
-      const auto columns = name_columns_of(rows.cells());
-      if (!columns) continue;
-      const Status read = read_name_rows(rows, *columns, names);
-      if (read) return true;
-      return read.error().with_detail(
-          fmt::format("{}:{}: {}", path.string(), rows.line(), read.error().detail));
-    }
-  }
-  return false;
+  const auto is_header = [](const notes::LeadingRow& row) {
+    return name_columns_of(row.cells).has_value();
+  };
+  HIPPOCRYPT_TRY(const notes::OpenedTable table, open_text_table(file, is_header));
+  const auto columns = name_columns_of(table.header.cells);
+  if (!columns) return false;
+  const auto add_row = [&](const notes::TextRows& row) {
+    return add_name_row(row.cells(), table.dialect.columns, *columns, names);
+  };
+  HIPPOCRYPT_TRY_VOID(for_each_table_row(file, table, path.string(), add_row));
+  return true;
 }
 
 Status read_terminology_names(const std::filesystem::path& path, NameCollector& names) {

@@ -5,10 +5,10 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 
-#include "base/csv_reader.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
-#include "notes/reading/text_file.hpp"
+#include "notes/reading/tables/table_opener.hpp"
+#include "notes/words.hpp"
 #include "task/config/task_config.hpp"
 
 namespace hippocrypt::task {
@@ -35,7 +35,8 @@ std::string json_cell_text(const nlohmann::ordered_json& value) {
   return text;
 }
 
-Status read_json_predictions(notes::LineReader& lines, PredictionTable& table) {
+Status read_json_predictions(notes::TextFile& file, PredictionTable& table) {
+  notes::LineReader lines{file};
   // Deeper values are dropped while they are parsed, since copying them would recurse.
   const auto is_shallow = [](int depth, auto /*event*/, auto& /*value*/) { return depth <= 2; };
   for (;;) {
@@ -61,37 +62,37 @@ Status read_json_predictions(notes::LineReader& lines, PredictionTable& table) {
   }
 }
 
-Status read_csv_predictions(notes::LineReader& lines, std::string_view start,
-                            PredictionTable& table) {
-  const std::size_t mark = start.find_first_of(",;\t\n");
-  const char separator = mark == std::string_view::npos || start[mark] == '\n' ? ',' : start[mark];
-  const auto read_line = [&lines](std::string_view& line) {
-    Result<bool> has_line = lines.next();
-    line = lines.line();
-    return has_line;
-  };
-  CsvReader csv{read_line, {separator, notes::max_note_line_bytes, most_prediction_columns}};
-  for (;;) {
-    HIPPOCRYPT_TRY(const bool has_row, csv.next());
-    if (!has_row) return {};
-    if (csv.is_blank()) continue;
-    for (std::string& cell : csv.cells()) {
-      // csv_text_cell has put an apostrophe before what a spreadsheet would take for a formula.
-      if (cell.starts_with('\'') && cell.find_first_of("=+-@\t\r\n") == 1) cell.erase(0, 1);
-    }
-    if (table.columns.empty()) {
-      table.columns = csv.cells();
-      for (const std::string& name : table.columns) table.places.emplace(name, table.places.size());
-      if (table.places.size() == table.columns.size()) continue;
-      return Error{Errc::malformed, "two columns have the same name"};
-    }
-    if (csv.cells().size() != table.columns.size()) {
-      return Error{Errc::malformed,
-                   fmt::format("line {} has {} cells, but there are {} columns", csv.line(),
-                               csv.cells().size(), table.columns.size())};
-    }
-    table.rows.push_back({csv.line(), csv.cells()});
+/// Removes the apostrophe that csv_text_cell puts before what a spreadsheet takes for a formula.
+std::vector<std::string> unguarded_cells(std::vector<std::string> cells) {
+  for (std::string& cell : cells) {
+    if (cell.starts_with('\'') && cell.find_first_of("=+-@\t\r\n") == 1) cell.erase(0, 1);
   }
+  return cells;
+}
+
+Status read_csv_predictions(notes::TextFile& file, PredictionTable& table) {
+  const auto is_header = [](const notes::LeadingRow& row) {
+    return std::ranges::any_of(row.cells, [](const std::string& name) {
+      return notes::has_word("patient patient_id note note_id", name);
+    });
+  };
+  HIPPOCRYPT_TRY(const auto opened,
+                 open_text_table(file, is_header, {.most_columns = most_prediction_columns}));
+  table.columns = unguarded_cells(opened.header.cells);
+  for (std::size_t i = 0; i < table.columns.size(); ++i) {
+    if (!table.columns[i].empty() && !table.places.emplace(table.columns[i], i).second)
+      return Error{Errc::malformed, table.path + ": two columns have the same name"};
+  }
+  const auto add_row = [&table](const notes::TextRows& row) -> Status {
+    if (row.cells().size() != table.columns.size()) {
+      return Error{Errc::malformed, fmt::format("the row has {} cells, but there are {} columns",
+                                                row.cells().size(), table.columns.size())};
+    }
+    table.rows.push_back({row.line(), unguarded_cells(row.cells())});
+    return {};
+  };
+  HIPPOCRYPT_TRY_VOID(for_each_table_row(file, opened, table.path, add_row));
+  return {};
 }
 
 Status join_predictions(const ScoredNotes& scored, PredictionTable& table) {
@@ -139,11 +140,10 @@ Status join_predictions(const ScoredNotes& scored, PredictionTable& table) {
 Result<PredictionTable> PredictionTable::read(const std::string& path, const ScoredNotes& scored) {
   HIPPOCRYPT_TRY(auto input, notes::InputFile::from_path(path));
   HIPPOCRYPT_TRY(auto file, notes::TextFile::open(std::move(input)));
-  notes::LineReader lines{file};
   PredictionTable table{path};
-  const std::string start{after_spaces(file.start())};
-  Status status = start.find_first_of("{[") == 0 ? read_json_predictions(lines, table)
-                                                 : read_csv_predictions(lines, start, table);
+  const bool is_json = after_spaces(file.start()).find_first_of("{[") == 0;
+  if (!is_json) HIPPOCRYPT_TRY_VOID(read_csv_predictions(file, table));
+  Status status = is_json ? read_json_predictions(file, table) : Status{};
   if (status) status = join_predictions(scored, table);
   if (!status) return status.error().with_detail(path + ": " + status.error().detail);
   return table;

@@ -5,16 +5,16 @@
 #include <fstream>
 #include <unordered_map>
 
-#include "base/csv_reader.hpp"
 #include "base/folder_entries.hpp"
 #include "base/text.hpp"
+#include "base/trim.hpp"
 #include "notes/case_report.hpp"
 #include "notes/reading/annotations/marks.hpp"
 #include "notes/reading/cases/case_columns.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/fields.hpp"
 #include "notes/reading/json_fields.hpp"
-#include "notes/reading/text_file.hpp"
+#include "notes/reading/tables/table_opener.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -29,10 +29,11 @@ constexpr Finding reviews_without_note{
 bool is_review_table(const std::filesystem::path& path) {
   std::error_code failure;
   if (!std::filesystem::is_regular_file(path, failure)) return false;
-  std::string start(64, '\0');
+  std::string start(4096, '\0');  // Titles and other columns may come first.
   std::ifstream{path, std::ios::binary}.read(start.data(), std::ssize(start));
   std::erase(start, '\0');  // A spreadsheet may have saved it as UTF-16.
-  return start.find(review_column) != std::string::npos;
+  std::ranges::replace(start, ' ', '_');
+  return lower(start).find(review_column) != std::string::npos;
 }
 
 /// Gives the cases of one file of notes the labels of one row after another.
@@ -46,7 +47,7 @@ struct ReviewJoin {
   std::string_view cell(std::string_view name) const {
     const auto place = place_of_field(names, name);
     const std::string_view text =
-        place && *place < cells.size() ? cells[*place] : std::string_view{};
+        place && *place < cells.size() ? without_outer_spaces(cells[*place]) : std::string_view{};
     return text.substr(text.starts_with('\'') && text.find_first_of("=+-@") == 1 ? 1 : 0);
   }
 
@@ -117,24 +118,22 @@ struct ReviewJoin {
   Status read(const std::filesystem::path& path) {
     HIPPOCRYPT_TRY(InputFile input, InputFile::from_path(path));
     HIPPOCRYPT_TRY(TextFile text, TextFile::open(std::move(input)));
-    const std::size_t mark = text.start().find_first_of(",;\t");
-    const char separator = mark == std::string::npos ? ',' : text.start()[mark];
-    LineReader lines{text};
-    const auto read_line = [&](std::string_view& line) {
-      Result<bool> has_line = lines.next();
-      find_origin_marks(line = lines.line(), file.report.origins);
-      return has_line;
+    const auto is_header = [](const LeadingRow& row) {
+      return place_of_field(row.cells, reviewed_notes_column).has_value();
     };
-    CsvReader csv{read_line, {separator, max_note_line_bytes, max_columns}};
-    for (names.clear();;) {
-      HIPPOCRYPT_TRY(const bool has_row, csv.next());
-      if (!has_row) return {};
-      if (csv.is_blank()) continue;
-      const bool is_header = names.empty();
-      (is_header ? names : cells) = csv.cells();
-      if (is_header) HIPPOCRYPT_TRY_VOID(check_columns());
-      if (!is_header) take_row();
-    }
+    HIPPOCRYPT_TRY(const OpenedTable table, open_text_table(text, is_header));
+    names = table.header.cells;
+    if (const Status fits = check_columns(); !fits)
+      return fits.error().with_detail(path.string() + ": " + fits.error().detail);
+    find_origin_marks(table.header.written, file.report.origins);
+    const auto add_row = [this](const TextRows& row) {
+      find_origin_marks(row.written(), file.report.origins);
+      cells = row.cells();
+      take_row();
+      return Status{};
+    };
+    HIPPOCRYPT_TRY_VOID(for_each_table_row(text, table, path.string(), add_row));
+    return {};
   }
 };
 
@@ -179,10 +178,7 @@ Status ReviewedLabels::apply(const ReadOptions& options, NoteFile& file) const {
     if (!note.case_id.empty() && note.case_id != outside_every_case)
       join.by_case.emplace(case_key(note), i);
   }
-  for (const std::filesystem::path& path : tables) {
-    if (const Status read = join.read(path); !read)
-      return read.error().with_detail(path.string() + ": " + read.error().detail);
-  }
+  for (const std::filesystem::path& path : tables) HIPPOCRYPT_TRY_VOID(join.read(path));
   return {};
 }
 

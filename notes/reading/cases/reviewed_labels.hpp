@@ -23,7 +23,7 @@ struct ReviewedLabels {
   static Result<ReviewedLabels> take_from(ReadOptions& options);
 
   /// Gives the reviewed fields of training patients their values. Errors: those of TextFile and
-  /// CsvReader; malformed; invalid_config (no column is a field of the task).
+  /// TextRows; malformed; invalid_config (no column is a field of the task).
   Status apply(const ReadOptions& options, NoteFile& file) const;
 
   std::vector<std::filesystem::path> tables = {};

@@ -12,6 +12,7 @@
 #include "notes/reading/annotations/phrase_rows.hpp"
 #include "notes/reading/annotations/tokens.hpp"
 #include "notes/reading/patient_id.hpp"
+#include "notes/reading/tables/table_opener.hpp"
 #include "notes/suggestions.hpp"
 #include "notes/words.hpp"
 
@@ -100,10 +101,7 @@ void HeaderSearch::add(std::size_t line, std::vector<std::string> cells) {
   best_.has_tags = has_tags;
 }
 
-bool HeaderSearch::has_enough() const {
-  constexpr std::size_t rows_above_notes = 20;
-  return rows_ >= rows_above_notes;
-}
+bool HeaderSearch::has_enough() const { return rows_ >= most_leading_rows; }
 
 Result<FieldChoice> TableRecords::choose() {
   const ReadOptions& options = source_->options();

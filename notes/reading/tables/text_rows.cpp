@@ -9,8 +9,8 @@ namespace hippocrypt::notes {
 namespace {
 
 CsvReader::Format csv_format_of(const TableDialect& dialect) {
-  return {dialect.separator, max_note_line_bytes, max_columns, dialect.quotes != TableQuotes::none,
-          dialect.quotes == TableQuotes::backslash};
+  return {dialect.separator, max_note_line_bytes, dialect.most_columns,
+          dialect.quotes != TableQuotes::none, dialect.quotes == TableQuotes::backslash};
 }
 
 bool has_escaped_end(std::string_view line) {

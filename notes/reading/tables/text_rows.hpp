@@ -22,6 +22,7 @@ struct TableDialect {
   TableQuotes quotes = TableQuotes::unsaid;
   std::size_t columns = 0;     ///< 0 while the header is sought
   bool keeps_returns = false;  ///< a CRLF within a cell stays as it is
+  std::size_t most_columns = max_columns;
 };
 
 class TextRows {
