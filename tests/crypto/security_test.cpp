@@ -1,4 +1,4 @@
-// The security table against the estimator's output (../shared/golden/lwe_security.csv).
+// The security table against the estimator's output (tests/privacy/golden/lwe_security.csv).
 
 #include "crypto/core/security.hpp"
 
@@ -43,7 +43,6 @@ double attack_bits(const SecurityEntry& entry, const std::vector<GoldenRow>& row
 
 TEST(SecurityTest, EveryFigureIsTheEstimators) {
   const auto rows = privacy::read_golden("lwe_security.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   ASSERT_EQ(security_table().size(), 3U);
   for (const SecurityEntry& entry : security_table()) {
     SCOPED_TRACE(std::string{entry.name});

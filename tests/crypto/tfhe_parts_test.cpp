@@ -171,7 +171,6 @@ TEST(TfheParameters, ASumOfThreeResultsStillFailsLessOftenThanOnceIn2To64) {
 
 TEST(TfheParameters, BothKeysHave128BitsByTheEstimator) {
   const auto rows = privacy::read_golden("lwe_security.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   // Of the estimates for the same dimension and kind of key, and no larger a share of error.
   const auto bits = [&](double dimension, const char* secret, double modulus, unsigned log_bound) {
     const double error = std::sqrt(tuniform_variance(log_bound)) / modulus;

@@ -1,5 +1,5 @@
 #pragma once
-// Reads the reference tables (CSV with a header line) that lie beside the repository.
+// Reads the reference tables (CSV with a header line) in tests/privacy/golden.
 
 #include <cstdlib>
 #include <fstream>
@@ -30,12 +30,12 @@ inline std::vector<std::string> split_csv(const std::string& line, char separato
   return fields;
 }
 
-/// The rows of ../shared/golden/`name`, none where the file is missing.
+/// Returns the rows of a table, and fails the test if it has none.
 inline std::vector<GoldenRow> read_golden(const std::string& name) {
-  std::ifstream file{in_source("../shared/golden/") + name};
+  std::ifstream file{in_source("tests/privacy/golden/") + name};
   std::vector<GoldenRow> rows;
   std::string line;
-  if (!std::getline(file, line)) return rows;
+  std::getline(file, line);
   const std::vector<std::string> header = split_csv(line, ',');
   while (std::getline(file, line)) {
     const std::vector<std::string> fields = split_csv(line, ',');
@@ -43,6 +43,7 @@ inline std::vector<GoldenRow> read_golden(const std::string& name) {
     for (std::size_t i = 0; i < header.size() && i < fields.size(); ++i) row[header[i]] = fields[i];
     rows.push_back(row);
   }
+  EXPECT_FALSE(rows.empty()) << name;
   return rows;
 }
 
@@ -50,18 +51,4 @@ inline double number(const GoldenRow& row, const std::string& column) {
   return std::strtod(row.at(column).c_str(), nullptr);
 }
 
-inline bool is_continuous_integration() {
-  const char* ci = std::getenv("CI");
-  return ci != nullptr && std::string{ci} == "true";
-}
-
 }  // namespace hippocrypt::privacy
-
-/// Skips a test whose reference table is missing; in continuous integration that is a failure.
-#define HIPPOCRYPT_NEEDS_GOLDEN(rows)                                                       \
-  do {                                                                                      \
-    if ((rows).empty()) {                                                                   \
-      ASSERT_FALSE(::hippocrypt::privacy::is_continuous_integration()) << "no golden file"; \
-      GTEST_SKIP() << "the golden files are not beside this repository";                    \
-    }                                                                                       \
-  } while (false)

@@ -1,6 +1,7 @@
 """One consent covers a count and the training after it, and a hospital has little to read."""
 
 import json
+import math
 import re
 import unittest
 
@@ -46,7 +47,9 @@ class PlannedCountTest(StudyTest):
         self.assertRegex(read["a"], r"(?s)in all .*next: +hippocrypt join site.toml")
         trained = self.join_all(FIVE)
         self.assertIn("finished, 4 of 4 rounds", trained)
-        self.assertLessEqual(float(re.findall(r"worst epsilon ([\d.]+)", trained)[0]), float(promised) + 0.01)
+        spent = json.loads(self.at("a", "budget", "--accounts", "--json"))["accounts"][0]["epsilon"]
+        self.assertLessEqual(spent, float(promised))
+        self.assertIn(f"worst epsilon {math.ceil(100 * spent) / 100:.2f}", trained)
         self.assertLessEqual(len(TOY_WARNING.sub("", read["a"] + trained).split()), 1200, read["a"] + trained)
 
         self.at("centre", "study", "update", "--run=second", "--budget=30", "--noise=own")

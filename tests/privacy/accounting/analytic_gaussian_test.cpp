@@ -45,7 +45,6 @@ TEST(GaussianDelta, GoesToItsLimits) {
 
 TEST(GaussianNoiseMultiplier, AgreesWithEveryRowOfTheTable) {
   const auto rows = read_golden("gaussian_analytic.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   EXPECT_EQ(rows.size(), 16U);
   int above_split = 0;  // delta >= delta0: the branch that public code gets wrong
   for (const GoldenRow& row : rows) {
@@ -72,7 +71,6 @@ TEST(GaussianNoiseMultiplier, IsTheLeastThatIsEnough) {
 
 TEST(GaussianEpsilon, AgreesWithEveryRowOfTheTable) {
   const auto rows = read_golden("gaussian_analytic_inverse.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   EXPECT_EQ(rows.size(), 8U);
   for (const GoldenRow& row : rows) {
     const Result<double> epsilon = gaussian_epsilon(number(row, "sigma"), number(row, "delta"));

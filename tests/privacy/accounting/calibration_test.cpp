@@ -19,7 +19,6 @@ NoiseTarget target_of(const GoldenRow& row) {
 
 TEST(NoiseMultiplierFor, AgreesWithEveryRowOfTheTable) {
   const auto rows = read_golden("noise_calibration.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   EXPECT_EQ(rows.size(), 10U);
   for (const GoldenRow& row : rows) {
     const NoiseTarget target = target_of(row);
@@ -62,7 +61,6 @@ TEST(NoiseMultiplierFor, RefusesWhatHasNoMeaning) {
 
 TEST(RdpNoiseMultiplier, AgreesWithTheCalibrationTable) {
   const auto rows = read_golden("noise_calibration.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   EXPECT_EQ(rows.size(), 10U);
   for (const GoldenRow& row : rows) {
     const NoiseTarget target = target_of(row);
@@ -122,7 +120,6 @@ TEST(RdpEpsilonRefined, IsTheGridsOrALittleLess) {
 
 TEST(RdpEpsilonClassic, AgreesWithTheTableAndWithAbadi) {
   const auto rows = read_golden("rdp_gaussian.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   for (const GoldenRow& row : rows) {
     const SampledGaussian event = golden_event(row);
     EXPECT_NEAR(rdp_epsilon_classic({&event, 1}, number(row, "delta")).epsilon,

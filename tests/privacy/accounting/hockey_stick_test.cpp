@@ -12,7 +12,6 @@ namespace {
 
 TEST(SampledGaussianDelta, AgreesWithEveryRowOfTheTable) {
   const auto rows = read_golden("pld_single_step.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   EXPECT_EQ(rows.size(), 30U);
   for (const GoldenRow& row : rows) {
     const SampledStep step{number(row, "q"), number(row, "sigma")};

@@ -19,7 +19,6 @@ double epsilon_of(const std::vector<SampledGaussian>& events, double delta) {
 
 TEST(PldAccountant, AgreesWithEveryRowOfTheGaussianTable) {
   const auto rows = read_golden("rdp_gaussian.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   EXPECT_EQ(rows.size(), 27U);
   for (const GoldenRow& row : rows) {
     const SampledGaussian event = golden_event(row);
@@ -37,7 +36,6 @@ TEST(PldAccountant, AgreesWithEveryRowOfTheGaussianTable) {
 
 TEST(PldAccountant, AgreesWithTheTableOfChangingSchedules) {
   const auto rows = read_golden("rdp_hetero.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   EXPECT_EQ(rows.size(), 5U);
   for (const GoldenRow& row : rows) {
     const double epsilon = epsilon_of(golden_schedule(row), number(row, "delta"));

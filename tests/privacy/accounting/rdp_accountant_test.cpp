@@ -34,7 +34,6 @@ TEST(RdpOrders, AreTheGridsOfTheReferences) {
 
 TEST(RdpAccountant, AgreesWithEveryRowOfTheGaussianTable) {
   const auto rows = read_golden("rdp_gaussian.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   EXPECT_EQ(rows.size(), 27U);
   for (const GoldenRow& row : rows) {
     const SampledGaussian event = golden_event(row);
@@ -54,7 +53,6 @@ TEST(RdpAccountant, AgreesWithEveryRowOfTheGaussianTable) {
 
 TEST(RdpAccountant, AgreesWithTheTableOfChangingSchedules) {
   const auto rows = read_golden("rdp_hetero.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   for (const GoldenRow& row : rows) {
     const EpsilonAtOrder result = rdp_epsilon(golden_schedule(row), number(row, "delta"));
     EXPECT_NEAR(result.epsilon, number(row, "eps_rdp"), 1e-9) << row.at("source");

@@ -20,7 +20,6 @@ SampledGaussian event_of(const GoldenRow& row) {
 
 TEST(SamplingScheme, AgreesWithTheTableWhereWeHaveTheMechanism) {
   const auto rows = read_golden("sampling_scheme_cost.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   EXPECT_EQ(rows.size(), 4U);
   for (const GoldenRow& row : rows) {
     const SampledGaussian event = event_of(row);
@@ -35,7 +34,6 @@ TEST(SamplingScheme, AgreesWithTheTableWhereWeHaveTheMechanism) {
 
 TEST(SamplingScheme, FixedSizeLotsAccountedAsPoissonWouldBeFarTooLow) {
   const auto rows = read_golden("sampling_scheme_cost.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   for (const GoldenRow& row : rows) {
     const SampledGaussian event = event_of(row);
     const double delta = number(row, "delta");

@@ -27,7 +27,6 @@ std::uint64_t count(const GoldenRow& row, const std::string& column) {
 
 TEST(OneRunGoldenTest, AgreesWithTheReference) {
   const auto rows = read_golden("audit_one_run.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   std::size_t p_values = 0, bounds = 0, gaussian = 0, limits = 0;
   for (const GoldenRow& row : rows) {
     const std::string& kind = row.at("kind");
@@ -77,7 +76,6 @@ std::vector<Scored> quantile_scores(std::size_t canaries, double shift) {
 // The reference took medians of simulated scores; these are the quantiles of their law.
 TEST(OneRunGoldenTest, PowerAtAFixedThresholdIsTheReferences) {
   const auto rows = read_golden("audit_power.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   for (const GoldenRow& row : rows) {
     const auto canaries = count(row, "canaries_m(half in)");
     const auto scores = quantile_scores(canaries, number(row, "score_shift_mu"));

@@ -25,7 +25,6 @@ LedgerRow forward_row(double noise_multiplier, std::uint64_t steps = 1) {
 
 TEST(ForwardAccount, IsExactForOneRelease) {
   const auto rows = read_golden("gaussian_analytic_inverse.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   for (const GoldenRow& row : rows) {
     ForwardAccount account;
     account.add(number(row, "sigma"), 1);

@@ -43,7 +43,6 @@ bool protects_any_pair(double standard_deviation, double clip, double epsilon, d
 
 TEST(MatrixGaussian, AgreesWithTheReferenceTable) {
   const auto rows = read_golden("dp_forward.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   ASSERT_EQ(rows.size(), 5U);
   for (const GoldenRow& row : rows) {
     const double epsilon = number(row, "eps");
@@ -63,7 +62,6 @@ TEST(MatrixGaussian, AgreesWithTheReferenceTable) {
 
 TEST(MatrixGaussian, CatchesSensitivityCInsteadOf2C) {
   const auto rows = read_golden("dp_forward.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
   for (const GoldenRow& row : rows) {
     const double epsilon = number(row, "eps");
     const double delta = number(row, "delta");
