@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "base/text.hpp"
+#include "notes/structure.hpp"
 #include "task/heads/head_loss.hpp"
 #include "task/heads/trained_head.hpp"
 #include "task/labels/label_task.hpp"
@@ -37,6 +38,7 @@ struct EvidenceSearch {
   Evidence best;
   std::size_t field = 0;
   float score = least_evidence;
+  std::size_t note = 0;
 };
 
 /// Begins a search for each chosen label, and for the likeliest ones of each field.
@@ -55,6 +57,30 @@ std::vector<EvidenceSearch> explained_labels(const NameModel& model,
     }
   }
   return searches;
+}
+
+/// Returns whether only a line break ends the text before this place.
+bool is_bare_break(std::string_view note, std::size_t place) {
+  const std::size_t last = note.substr(0, place).find_last_not_of(" \t\r\n");
+  return last != note.npos && std::string_view{".!?"}.find(note[last]) == note.npos &&
+         !after_spaces(note.substr(place)).empty();
+}
+
+/// Extends a part of a note to whole sentences. The matcher ends its own at most line breaks, which
+/// can part a name from its negation. Finding `sentences` takes as long as classifying, so that is
+/// done only at such a break, and once.
+std::string_view whole_sentences(std::string_view part, std::string_view note,
+                                 std::vector<notes::Sentence>& sentences) {
+  const auto begin = static_cast<std::size_t>(part.data() - note.data());
+  notes::TextPlace place{begin, begin + part.size()};
+  if (!is_bare_break(note, place.begin) && !is_bare_break(note, place.end)) return part;
+  if (sentences.empty()) sentences = notes::find_structure(note);
+  for (const notes::Sentence& sentence : sentences) {
+    if (sentence.place.end > place.begin && sentence.place.begin < place.end)
+      place = {std::min(place.begin, sentence.place.begin),
+               std::max(place.end, sentence.place.end)};
+  }
+  return text_at(note, place);
 }
 
 void answer_by_names(std::span<const NameReading* const> notes, Prediction& result) {
@@ -81,13 +107,17 @@ void answer_by_names(std::span<const NameReading* const> notes, Prediction& resu
       for (EvidenceSearch& search : searches) {
         const float score = added[search.best.label] - means[search.field];
         if (score > search.score)
-          search = {{search.best.label, notes[n]->note, sentence}, search.field, score};
+          search = {{search.best.label, notes[n]->note, sentence}, search.field, score, n};
       }
     };
     model.head.score_sentences(texts[n], of_case, compare);
   }
-  for (const EvidenceSearch& search : searches) {
-    if (!search.best.text.empty()) result.evidence.push_back(search.best);
+  std::vector<std::vector<notes::Sentence>> sentences(notes.size());
+  for (EvidenceSearch& search : searches) {
+    if (search.best.text.empty()) continue;
+    const std::string_view text = notes[search.note]->text;
+    search.best.text = whole_sentences(search.best.text, text, sentences[search.note]);
+    result.evidence.push_back(search.best);
   }
 }
 

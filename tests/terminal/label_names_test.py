@@ -89,6 +89,25 @@ class LabelNames(ProgramTest):
             self.assertNotIn(b"qorvath", file.read_bytes().lower(), file.name)
         self.assertIsNone(self.rows("--run", "study", "--per", "note")[0]["t_evidence_begin"])
         self.assertIn("labels.py", self.refusal("merge", "--adapter", adapter, "-o", "merged"))
+        wrapped = "THERE IS NO EVIDENCE OF\nSTAGE T3 AT THIS TIME."
+        write_rows(self.folder / "notes.csv", [{"patient_id": "p", "text": f"Slides were reviewed. {wrapped}"}])
+        self.assertEqual(self.rows("--run", "study")[0]["t_evidence"], wrapped)
+
+    def test_the_script_reads_patterns_as_the_program_does(self) -> None:
+        patterns = ["(?-i)ADV", r"\bgröße\b", r"[à-ü]\d{2}", r"(?i)x\w+(?-i:Y)"]
+        adapter = Path(shutil.copytree(SAMPLE, self.folder / "adapter"))
+        record = json.loads((adapter / "adapter_record.json").read_text())
+        first = record["task"]["labels"][0]
+        record["task"]["names"] += [f"{first}: /{pattern}/" for pattern in patterns]
+        (adapter / "adapter_record.json").write_text(json.dumps(record))
+        texts = ["ADV", "adv", "GRÖßE", "größeé", "größer", "É12", "E12", "XaY", "Xay", "xéY"]
+        write_rows(self.folder / "notes.csv", [{"patient_id": f"p{i}", "text": text} for i, text in enumerate(texts)])
+        twin = runpy.run_path(str(SOURCE / "python/adapter/labels.py"))["Classifier"](adapter)
+        rows = self.rows("--adapter", adapter)
+        self.assertNotEqual(rows[0][f"p_{first}"], rows[1][f"p_{first}"])
+        for row, text in zip(rows, texts, strict=True):
+            for label, probability in twin.classify(text).items():
+                self.assertAlmostEqual(probability, row[f"p_{label}"], 5, text)
 
     def test_a_run_resumes_within_the_selection(self) -> None:
         self.init("--notes", "notes.csv", "--internal", "--rounds", "32", "--set", "training.checkpoint_every=7",
