@@ -16,6 +16,7 @@
 #include "settings/run_lookup.hpp"
 #include "settings/shared_settings.hpp"
 #include "task/labels/cases.hpp"
+#include "task/task.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {
@@ -97,6 +98,16 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
   return settings;
 }
 
+/// A study that learned from a list of terms may have no annotations to compare models on.
+Result<bool> has_heldout_answers(FederationConfig study, const HospitalConfig& hospital) {
+  if (task_measure_name(study.task) == nullptr) return false;
+  study.hospitals = {hospital};
+  HIPPOCRYPT_TRY(const auto heldout, federation::RunNotes{study}.heldout(0));
+  return std::ranges::any_of(heldout, [&study](const notes::Note& note) {
+    return task::task_of(study.task).has_answer(note, study.task);
+  });
+}
+
 ComparedModel compared_with(const char* name, const std::filesystem::path& run,
                             const task::TaskMeasure& score, const task::TaskMeasure& own) {
   const auto [low, high] = gain_interval(own, score);
@@ -122,7 +133,8 @@ Result<OwnModelFiles> write_own_model_files(const std::filesystem::path& study_r
     return file;
   };
   OwnModelFiles files;
-  if (task_measure_name(study.task) != nullptr) {
+  HIPPOCRYPT_TRY(const bool can_compare, has_heldout_answers(study, own));
+  if (can_compare) {
     HIPPOCRYPT_TRY(files.alone, write("alone"));
   }
   settings.insert("adapter", toml::table{{"start", std::filesystem::absolute(adapter).string()}});

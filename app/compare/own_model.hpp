@@ -14,7 +14,7 @@
 namespace hippocrypt::app::compare {
 
 struct OwnModelFiles {
-  std::filesystem::path own, alone;  ///< `alone` is empty for a task whose measure is the loss
+  std::filesystem::path own, alone;  ///< `alone` is empty unless held-out notes have answers
 };
 
 /// Writes the configurations of both internal runs into the study's run folder. `hospital` may be

@@ -133,6 +133,8 @@ class TermsTest(ProgramTest):
         self.assertIn("a score needs annotated notes", self.verdict()["sentence"])
         self.assertIn("annotations", self.refusal("eval", "extraction", "--run=run"))
         self.assertEqual(self.rows("--terms=drugs.txt", "--assertion=run", columns="assertion"), [("present",)])
+        self.succeed("train", "--internal", "run", "--set=run.rounds=2")
+        self.assertEqual([file.name for file in self.folder.glob("runs/run/internal/*")], ["run-own.toml"])
         (self.folder / "drugs.txt").unlink()
         self.assertEqual(self.rows("--run=run", "--threshold=1", columns="value found_by"), [("Aspirin", "list")])
 
