@@ -135,8 +135,9 @@ services:
     build: {context: .., dockerfile: packaging/Containerfile, target: hippocrypt}
     restart: unless-stopped
     stop_grace_period: 15m
-    command: [serve, --model, /srv/model, --address, 0.0.0.0, --token-file, /var/lib/hippocrypt/token,
-              --certificate, /srv/certificate.pem, --key, /srv/key.pem]
+    command: >-
+      serve ${SERVE_OPTIONS:---model /srv/model} --address 0.0.0.0 --token-file /var/lib/hippocrypt/token
+      --certificate /srv/certificate.pem --key /srv/key.pem
     ports: ["${SERVE_ADDRESS:-127.0.0.1}:8480:8480"]
     healthcheck: {test: [CMD, bash, -c, ": </dev/tcp/127.0.0.1/8480"], start_period: 5m}
     volumes: ["${SERVE_FOLDER:-/srv/hippocrypt}:/srv:ro", "serve-state:/var/lib/hippocrypt"]

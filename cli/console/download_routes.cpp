@@ -75,7 +75,8 @@ Status send_adapter(net::HttpCall& call, const Workplace& workplace) {
   if (format == "peft") {
     files.insert(files.end(),
                  {adapter / "adapter_config.json", adapter / "adapter_model.safetensors",
-                  adapter / "head.json", adapter / "mentions.py", adapter / "note_structure.py"});
+                  adapter / "head.json", adapter / "mentions.py", adapter / "note_structure.py",
+                  adapter / "labels.py"});
   } else {
     files.push_back(made / "adapter.gguf");
     HIPPOCRYPT_TRY_VOID(output_of(
