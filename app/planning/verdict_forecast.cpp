@@ -24,35 +24,38 @@ std::optional<model::ModelConfig> generating_model(const federation::FederationC
   return std::move(*shape);
 }
 
-}  // namespace
-
-std::string verdict_obstacle(const federation::FederationConfig& config) {
+/// Takes the bytes of the generating model, or 0.
+std::string obstacle_for(const federation::FederationConfig& config, std::uint64_t bytes) {
   if (model::is_hospital_part(config.model.path)) return "needs the whole model locally";
-  const auto shape = generating_model(config);
-  if (!shape || !config.encryption.uses_server()) return {};
-  const std::uint64_t bytes = model::parameter_counts(*shape).total();
-  if (bytes <= most_verdict_model_bytes) return {};
+  if (!config.encryption.uses_server() || bytes <= most_verdict_model_bytes) return {};
   return fmt::format(
       "needs the whole model in memory ({}); `hippocrypt eval {}` scores the answers",
       bytes_text(static_cast<double>(bytes)), config.task.type);
 }
 
+}  // namespace
+
+std::string verdict_obstacle(const federation::FederationConfig& config) {
+  const auto shape = generating_model(config);
+  return obstacle_for(config, shape ? model::parameter_counts(*shape).total() : 0);
+}
+
 std::string VerdictForecast::text() const {
   if (!obstacle.empty()) return "uses the answers' loss and generates nothing, as that " + obstacle;
   return fmt::format(
-      "generates answers locally after the run, with {} of memory for the model and up to {} for "
-      "the KV cache{}",
-      bytes_text(static_cast<double>(model_bytes)), bytes_text(static_cast<double>(cache_bytes)),
-      seconds ? fmt::format("; about {} for {} tokens of held-out notes", duration_text(*seconds),
-                            usual_sample_tokens)
-              : "");
+      "generates answers locally after the run, with {} of memory for the model; {} tokens of "
+      "held-out notes take a KV cache of about {}{}",
+      bytes_text(static_cast<double>(model_bytes)), usual_sample_tokens,
+      bytes_text(static_cast<double>(cache_bytes)),
+      seconds ? ", and about " + duration_text(*seconds) : "");
 }
 
 std::optional<VerdictForecast> forecast_verdict(const federation::FederationConfig& config,
                                                 const federation::Speeds* speeds) {
   const auto shape = generating_model(config);
   if (!shape) return std::nullopt;
-  VerdictForecast out{verdict_obstacle(config), model::parameter_counts(*shape).total()};
+  const std::uint64_t bytes = model::parameter_counts(*shape).total();
+  VerdictForecast out{obstacle_for(config, bytes), bytes};
   out.cache_bytes = usual_sample_tokens * model::KvCache::bytes_per_token(*shape);
   if (out.obstacle.empty() && speeds != nullptr) {
     const double weight = speeds->packed_weight > 0 ? speeds->packed_weight : speeds->home_weight;

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "app/planning/disk_forecast.hpp"
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/common/needed_for_run.hpp"
 #include "federation/plan/aggregator_traffic.hpp"
@@ -66,11 +66,8 @@ Result<SiteForecast> forecast_hospital(const SiteFile& site, const FederationCon
   SiteForecast out;
   out.memory_bytes = memory.hospital_process();
   // The model is there already, and the run itself checks the space for its hidden states.
-  const DiskForecast disk = forecast_disk(config, shape,
-                                          {.feature_rows = feature_rows,
-                                           .trained_values = values,
-                                           .hint_bytes = server.kept_hint_bytes});
-  out.disk_bytes = journal_bytes + disk.total() - disk.model;
+  out.disk_bytes = journal_bytes + kept_adapters * values * value_bytes + server.kept_hint_bytes;
+  if (config.has_head()) out.disk_bytes += federation::feature_file_bytes(feature_rows, shape);
   out.aggregator = needs(federation::on_link(aggregator.round, aggregator.round_frames), 1, config);
   const auto products = federation::products_on_link(server, config.run.steps_per_round);
   for (const auto& each : site.hospital.servers) {

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cmath>
 
+#include "base/matrix_copy.hpp"
 #include "cli/support/app_names.hpp"
 #include "common/shipped_files.hpp"
 #include "crypto/client/tile_cipher.hpp"
@@ -25,9 +26,7 @@ class Tap final : public model::LinearOracle {
   Result<Matrix> forward(model::LinearSite site, ConstMatrixView x) override {
     HIPPOCRYPT_TRY(Matrix y, next_.forward(site, x));
     if (site.group != model::LinearGroup::gate_up) return y;
-    sample_.input = Matrix{x.rows(), x.cols()};
-    for (std::size_t r = 0; r < x.rows(); ++r)
-      std::copy_n(x.row(r).data(), x.cols(), &sample_.input(r, 0));
+    sample_.input = dense_copy(x);
     sample_.output = y;
     return y;
   }

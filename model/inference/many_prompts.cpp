@@ -67,7 +67,8 @@ std::vector<std::size_t> longest_first(std::span<const std::vector<std::uint32_t
   return order;
 }
 
-/// New prompts join a pass until it has so many tokens, which bounds its memory.
+/// New prompts join a pass until it has so many tokens, which bounds its memory. They also fill
+/// one tile of a blind server.
 constexpr std::size_t pass_prompt_tokens = 2048;
 
 /// Returns the cache of the tokens with which all prompts begin. It is empty if there are none.
@@ -97,18 +98,18 @@ Status answer_prompts(const Decoder& decoder, const ModelConfig& config,
                       const ManyPromptsOptions& options, const AnswerSink& sink) {
   HIPPOCRYPT_CHECK(options.generation.copies == 1 && options.side_by_side > 0);
   const std::uint64_t token_bytes = KvCache::bytes_per_token(config);
-  HIPPOCRYPT_TRY(
-      const KvCache beginning,
-      common_beginning(decoder, config, options.share_beginning ? prompts : prompts.first(0),
-                       options.cache_limit_bytes));
+  HIPPOCRYPT_TRY(const KvCache beginning,
+                 common_beginning(decoder, config, options.has_server ? prompts.first(0) : prompts,
+                                  options.cache_limit_bytes));
   const std::vector<std::size_t> order = longest_first(prompts);
-  const std::size_t full = options.chunk_tokens > 0 ? options.chunk_tokens : pass_prompt_tokens;
+  const std::size_t chunk = options.has_server ? pass_prompt_tokens : options.chunk_tokens;
+  const std::size_t full = chunk > 0 ? chunk : pass_prompt_tokens;
   std::list<Place> places;
   std::uint64_t bytes = 0;
   for (std::size_t waiting = 0; waiting < prompts.size() || !places.empty();) {
     std::vector<Continuation> next;
     std::size_t joined = 0;
-    for (Place& place : places) next.push_back(next_tokens(place, options.chunk_tokens, joined));
+    for (Place& place : places) next.push_back(next_tokens(place, chunk, joined));
     while (joined < full && waiting < prompts.size() && places.size() < options.side_by_side) {
       const std::span<const std::uint32_t> prompt = prompts[order[waiting]];
       const GenerationOptions own = options_for(prompt.size(), options);
@@ -120,7 +121,7 @@ Status answer_prompts(const Decoder& decoder, const ModelConfig& config,
       HIPPOCRYPT_TRY(place.unread,
                      decoder.skip_prefix(place.cache, prompt.subspan(beginning.tokens())));
       if (place.unread.empty()) return Error{Errc::out_of_range, "a prompt has no tokens"};
-      next.push_back(next_tokens(place, options.chunk_tokens, joined));
+      next.push_back(next_tokens(place, chunk, joined));
       bytes += room * token_bytes;
     }
     HIPPOCRYPT_TRY(const Matrix logits, decoder.advance(next));

@@ -17,16 +17,16 @@ struct ManyPromptsOptions {
   GenerationOptions generation;  ///< of each prompt; copies must be 1
   std::size_t side_by_side = 32;
   std::uint64_t cache_limit_bytes = std::uint64_t{4} << 30;  ///< of all keys and values together
-  /// Computes the tokens with which all prompts begin only once. A blind server would see from the
-  /// sizes of the passes how far the prompts agree.
-  bool share_beginning = true;
+  /// Without a blind server, the tokens with which all prompts begin are computed only once. A
+  /// server would see from the sizes of the passes how far the prompts agree.
+  bool has_server = false;
   /// Returns the most tokens of the answer to a prompt of this length. If it is empty,
   /// generation.max_tokens holds for all prompts.
   std::function<std::size_t(std::size_t prompt_tokens)> answer_tokens = {};
   /// Chooses the next token of a prompt's answer. If it is empty, `generation` says how.
   std::function<Result<ChosenToken>(std::size_t prompt, std::span<const float> logits)> choose = {};
   /// Above 0, prompts are read in chunks that fill each pass up to so many tokens. Small, full
-  /// passes suit local products, whereas a blind server or a GPU gains from few large ones.
+  /// passes suit local products, and few large ones a GPU. For a blind server, they fill a tile.
   std::size_t chunk_tokens = 0;
 };
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/gemm/gemm.hpp"
+#include "base/matrix_copy.hpp"
 #include "base/parallel.hpp"
 
 namespace hippocrypt::model {
@@ -69,10 +70,7 @@ Status ResidualOracle::forward_blocks(LinearSite site, ConstMatrixView x, const 
   const ChannelResidual* const residual = residual_of(site);
   if (residual == nullptr) return rounded_.forward_blocks(site, x, sink);
   return rounded_.forward_blocks(site, x, [&](std::size_t begin, ConstMatrixView y) -> Status {
-    Matrix corrected = Matrix::for_overwrite(y.rows(), y.cols());
-    for (std::size_t r = 0; r < y.rows(); ++r) {
-      std::copy(y.row(r).begin(), y.row(r).end(), corrected.row(r).begin());
-    }
+    Matrix corrected = dense_copy(y);
     add(residual->values, exact_rows(*residual, x.columns(begin, y.cols())), corrected.view());
     return sink(begin, corrected);
   });

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/matrix_copy.hpp"
 #include "base/random.hpp"
 #include "model/core/norm.hpp"
 #include "model/core/numeric.hpp"
@@ -18,9 +19,7 @@ class RecordingOracle final : public LinearOracle {
  public:
   RecordingOracle(LinearOracle& inner, BlockInputs& inputs) : inner_{inner}, inputs_{inputs} {}
   Result<Matrix> forward(LinearSite site, ConstMatrixView x) override {
-    Matrix& copy = inputs_.at(static_cast<std::size_t>(site.group));
-    copy = Matrix::for_overwrite(x.rows(), x.cols());
-    for (std::size_t r = 0; r < x.rows(); ++r) std::ranges::copy(x.row(r), copy.row(r).begin());
+    inputs_.at(static_cast<std::size_t>(site.group)) = dense_copy(x);
     return inner_.forward(site, x);
   }
   Result<Matrix> backward(LinearSite site, ConstMatrixView dy) override {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/gemm/gemm.hpp"
+#include "base/matrix_copy.hpp"
 #include "model/core/numeric.hpp"
 
 namespace hippocrypt::model {
@@ -17,11 +18,7 @@ TrainableOracleT<T>::TrainableOracleT(const BaseWeightsT<T>& weights, BaseWeight
 
 template <class T>
 Result<MatrixT<T>> TrainableOracleT<T>::forward(LinearSite site, ConstMatrixViewT<T> x) {
-  MatrixT<T> copy{x.rows(), x.cols()};
-  for (std::size_t r = 0; r < x.rows(); ++r) {
-    std::copy_n(x.row(r).data(), x.cols(), copy.row(r).data());
-  }
-  inputs_.at(site) = std::move(copy);
+  inputs_.at(site) = dense_copy<T>(x);
   return plain_.forward(site, x);
 }
 

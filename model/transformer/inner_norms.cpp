@@ -4,6 +4,7 @@
 #include <complex>
 #include <span>
 
+#include "base/matrix_copy.hpp"
 #include "model/core/numeric.hpp"
 #include "model/core/ops.hpp"
 
@@ -16,13 +17,7 @@ void InnerNormsT<T>::forward(BlockVector norm, MatrixViewT<T> x,
   if (features == 0) return;
   const std::span<const T> gain = weights_.of(norm).at(block_);
   MatrixT<T> inverse_rms{x.rows() / features, x.cols()};
-  if (caches != nullptr) {
-    MatrixT<T>& kept = caches->at(static_cast<std::size_t>(norm)).x;
-    kept = MatrixT<T>::for_overwrite(x.rows(), x.cols());
-    for (std::size_t r = 0; r < x.rows(); ++r) {
-      std::copy_n(x.row(r).data(), x.cols(), kept.row(r).data());
-    }
-  }
+  if (caches != nullptr) caches->at(static_cast<std::size_t>(norm)).x = dense_copy<T>(x);
   for (std::size_t head = 0; head < inverse_rms.rows(); ++head) {
     const MatrixViewT<T> rows = x.row_block(head * features, features);
     rms_norm_forward<T>(rows, gain, config_->rms_epsilon, rows, inverse_rms.row(head), threads_);
@@ -64,10 +59,7 @@ template <class T>
 void InnerNormsT<T>::backward_in_place(BlockVector norm, const InnerNormCachesT<T>& caches,
                                        MatrixViewT<T> d, ClientWeightsT<T>* gradient) const {
   if (size_of(norm, config_) == 0) return;
-  const MatrixT<T> dx = input_gradient(norm, caches, d, gradient);
-  for (std::size_t r = 0; r < d.rows(); ++r) {
-    std::copy_n(dx.row(r).data(), d.cols(), d.row(r).data());
-  }
+  copy_leading(input_gradient(norm, caches, d, gradient), d);
 }
 
 HIPPOCRYPT_INSTANTIATE_CLASS(InnerNormsT)

@@ -4,6 +4,7 @@
 #include <bit>
 #include <cstdint>
 
+#include "base/matrix_copy.hpp"
 #include "base/parallel.hpp"
 
 namespace hippocrypt::protocol {
@@ -93,20 +94,14 @@ ConstMatrixView padded_columns(ConstMatrixView x, std::size_t begin, std::size_t
   const std::size_t real = std::min(width, x.cols() - first);
   if (real == width) return x.columns(first, width);
   store = Matrix{x.rows(), width};
-  for (std::size_t r = 0; r < x.rows(); ++r) {
-    const auto from = x.row(r).subspan(first, real);
-    std::copy(from.begin(), from.end(), store.row(r).begin());
-  }
+  copy_leading(x.columns(first, real), store.view().columns(0, real));
   return store;
 }
 
 void write_columns(const Matrix& tile, std::size_t begin, MatrixView y) {
   const std::size_t first = std::min(begin, y.cols());
   const std::size_t real = std::min(tile.cols(), y.cols() - first);
-  for (std::size_t r = 0; r < y.rows(); ++r) {
-    const auto from = tile.row(r).first(real);
-    std::copy(from.begin(), from.end(), y.row(r).subspan(first).begin());
-  }
+  copy_leading(tile, y.columns(first, real));
 }
 
 }  // namespace hippocrypt::protocol

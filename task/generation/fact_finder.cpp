@@ -166,7 +166,7 @@ Status FactFinder::ask(std::vector<FactQuery>& queries, const std::atomic<bool>&
   const model::ManyPromptsOptions options{
       .generation = {.sampling = model::SamplingConfig::create({}).value()},
       .side_by_side = request_.batch,
-      .share_beginning = !session_.has_server(),
+      .has_server = session_.has_server(),
       // Facts are not much longer than what they stand in.
       .answer_tokens =
           [shared = examples.size()](std::size_t prompt) {

@@ -16,8 +16,6 @@ namespace hippocrypt::task {
 namespace {
 
 constexpr std::size_t local_chunk_tokens = 256;
-/// So many fill a tile. One more would cost a second tile.
-constexpr std::size_t server_chunk_tokens = 2048;
 
 /// Returns the sequence that teaches one answer; it is empty if not even the prompt fits. The input
 /// gives way to the answer, down to a sixteenth of the sequence.
@@ -115,14 +113,13 @@ class AnswerWriter final : public Predictor {
       HIPPOCRYPT_TRY(const auto best, model::candidates(logits.first(vocab), greedy));
       return model::ChosenToken{best.front().token};
     };
-    const std::size_t chunk_tokens = model_.has_server() ? server_chunk_tokens : local_chunk_tokens;
     return {.generation = {.sampling = greedy,
                            .max_tokens = codec_.task.max_answer_tokens,
                            .stop = model_.stop_tokens()},
             .side_by_side = batch_,
-            .share_beginning = !model_.has_server(),
+            .has_server = model_.has_server(),
             .choose = choose,
-            .chunk_tokens = model_.bundle().engine ? 0 : chunk_tokens};
+            .chunk_tokens = model_.bundle().engine ? 0 : local_chunk_tokens};
   }
 
   std::string text_of(const TokenIds& tokens) const {

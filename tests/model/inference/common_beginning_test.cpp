@@ -44,7 +44,7 @@ std::pair<Prompts, std::size_t> answer(const Prompts& prompts, bool shares,
   const ManyPromptsOptions options{
       .generation = {.sampling = SamplingConfig::create({}).value(), .max_tokens = 6},
       .side_by_side = 2,
-      .share_beginning = shares,
+      .has_server = !shares,
       .answer_tokens = std::move(answer_tokens),
       .chunk_tokens = chunk_tokens};
   Prompts answers(prompts.size());
