@@ -86,6 +86,11 @@ bool continues_address(std::string_view piece, std::string_view after) {
 
 }  // namespace
 
+bool ends_in_leading_abbreviation(std::string_view text) {
+  const std::string word = lower(text.substr(text.find_last_of(" \t\r\n([") + 1));
+  return has_word(leading_abbreviations, word) || has_word(titles_of_persons, word);
+}
+
 std::string_view sentence_by_both_sides(std::string_view item) {
   static const RE2 any_stop{R"([.!?][)\]"'”»]*|[\x{3002}\x{ff01}\x{ff1f}])"};
   static const RE2 address{

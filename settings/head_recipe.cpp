@@ -61,11 +61,10 @@ class HeadRecipe : OpenSettings {
   void apply(const model::ModelConfig& encoder) {
     choose_layer(encoder);
     choose_tagging();
-    choose_name_features(document_, config_);
-    if (config_.task.matches_names()) apply_name_recipe(document_, config_);
+    const bool has_steps = apply_name_recipe(document_, config_);
     if (config_.training.recipe == 0) {
       set("head.rounds", config_.head.rounds, config_.run.rounds, "all, without a recipe");
-    } else if (!config_.task.matches_names()) {
+    } else if (!has_steps) {
       federation::is_private(config_.privacy) ? with_noise() : without_noise();
     }
     fit_later("head.learning_rate");
@@ -202,7 +201,7 @@ void apply_head_recipe(const Document& document, const model::ModelConfig& encod
 }
 
 double head_step_size(const federation::FederationConfig& config, std::size_t hospitals) {
-  if (config.task.matches_names()) return name_step_size(config, hospitals);
+  if (const auto step = name_step_size(config, hospitals)) return *step;
   const federation::PrivacyConfig& privacy = config.privacy;
   const task::HeadLayout layout = task::head_layout(config.task);
   const double patients = privacy.expected_lot / privacy.sampling_rate;

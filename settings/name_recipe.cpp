@@ -6,7 +6,8 @@
 #include "model/files/open_weights.hpp"
 #include "settings/open_settings.hpp"
 #include "settings/recipe.hpp"
-#include "task/config/encoder_share.hpp"
+#include "task/config/head_traits.hpp"
+#include "base/text_table.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -92,16 +93,16 @@ class NameRecipe : OpenSettings {
 
 }  // namespace
 
-void choose_name_features(const Document& document, federation::FederationConfig& config) {
-  NameRecipe{document, config}.choose();
+bool apply_name_recipe(const Document& document, federation::FederationConfig& config) {
+  NameRecipe recipe{document, config};
+  recipe.choose();
+  if (config.task.matches_names()) recipe.apply();
+  return config.task.matches_names();
 }
 
-void apply_name_recipe(const Document& document, federation::FederationConfig& config) {
-  NameRecipe{document, config}.apply();
-}
-
-double name_step_size(const federation::FederationConfig& config, std::size_t hospitals) {
-  const double share = task::encoder_share(config.task);
+std::optional<double> name_step_size(const federation::FederationConfig& config, std::size_t hospitals) {
+  if (!config.task.matches_names()) return {};
+  const double share = head_traits(config.task).encoder_share;
   const double damping = 1 + encoder_curvature * share * share;
   if (!is_private(config.privacy))
     return (config.adapter.start.empty() ? largest_name_step : own_model_step) / damping;
@@ -109,13 +110,38 @@ double name_step_size(const federation::FederationConfig& config, std::size_t ho
          damping;
 }
 
+std::string name_advice(const federation::FederationConfig& config) {
+  if (!config.task.matches_names()) return {};
+  std::vector<std::string> features{"the labels' names"};
+  if (config.task.selected_words) features.emplace_back("selected words");
+  if (config.task.uses_encoder)
+    features.push_back(fmt::format("the mean of the encoder's layer {}", config.head.layer));
+  return fmt::format(
+      "The run trains a head on {}{}.\n{}", word_list(features, "and"),
+      config.trains_lora() ? ", and then LoRA" : "",
+      config.task.names->empty()
+          ? "Where notes word a label otherwise than its value, --names helps most.\n"
+          : "");
+}
+
+Status check_model_is_named(const std::string& model, const task::TaskConfig& task, std::string_view suggested) {
+  if (model != model::no_encoder || !task.labels.empty()) return {};
+  return Error{Errc::unsupported,
+               fmt::format("only classification can do without a model; choose one, such as {}", suggested)};
+}
+
 Status check_name_features(const Document& document, const federation::FederationConfig& config) {
   const task::TaskConfig& task = config.task;
   if (config.model.path == model::no_encoder) {
-    if (!task.matches_names() || config.trains_lora()) {
+    if (!task.matches_names()) {
       return document.problem("model.path",
                               "\"none\" is only for a classification that trains a head with name "
-                              "features and no LoRA; name an encoder");
+                              "features; name an encoder");
+    }
+    if (config.trains_lora()) {
+      return document.problem_at_first(
+          {"head.rounds", "run.rounds"},
+          "the model \"none\" has no LoRA to train; make head.rounds equal to run.rounds");
     }
     if (config.encryption.uses_server()) {
       return document.problem_at_first(
@@ -123,6 +149,8 @@ Status check_name_features(const Document& document, const federation::Federatio
           "a blind server has nothing to compute for the model \"none\"; choose plain-int8");
     }
   }
+  if (task.matches_names() && !config.has_head())
+    return document.problem("task.matching", "needs an encoder or \"none\" as model.path; leave it out");
   if (!task.matches_names() && (task.selected_words || !task.names->empty())) {
     return document.problem_at_first(
         {"task.names", "task.selected_words"},

@@ -16,6 +16,7 @@
 #include "task/config/assertions.hpp"
 #include "task/config/name_list.hpp"
 #include "task/config/prompt_examples.hpp"
+#include "task/config/head_traits.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -106,7 +107,7 @@ void keep_start_of_internal_run(const task::TaskConfig& learned, FederationConfi
   if (!config.privacy.is_internal || config.training.recipe == 0 ||
       !model::is_encoder(config.model.path.string()))
     return;
-  if (learned.type != config.task.type || learned.matches_names()) return;
+  if (learned.type != config.task.type || head_traits(learned).recipe > 3) return;
   const std::vector<std::string> known = task::task_values(learned);
   for (const std::string& value : task::task_values(config.task)) {
     if (std::ranges::count(known, value) == 0) return;
@@ -127,7 +128,7 @@ void continue_labels_of_start(const Document& document, const task::TaskConfig& 
   if (learned.labels.empty() || task.labels.empty() ||
       !model::is_encoder(config.model.path.string()))
     return;
-  if (!learned.matches_names() && config.training.recipe < 4) return;
+  if (std::max(head_traits(learned).recipe, config.training.recipe) < 4) return;
   task.matching = learned.matching;
   config.derived.push_back(
       {"task.matching", std::to_string(task.matching), "that of adapter.start"});

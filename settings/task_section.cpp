@@ -199,9 +199,6 @@ Status check_needs_encoder(const Document& document, const federation::Federatio
     return document.problem(
         "task.example_inputs",
         "needs a decoder as model.path, because an encoder has no prompt; leave the examples out");
-  if (generates && task.matches_names())
-    return document.problem("task.matching",
-                            "needs an encoder or \"none\" as model.path; leave it out");
   if (!task.terms->empty() && task.tagging != task::Tagging::mentions)
     return document.problem("task.terms",
                             "needs an encoder as model.path, with training.recipe = 3 or later");

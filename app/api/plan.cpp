@@ -14,6 +14,7 @@
 #include "settings/document.hpp"
 #include "settings/load_config.hpp"
 #include "settings/site_config.hpp"
+#include "task/config/head_traits.hpp"
 
 namespace hippocrypt {
 namespace {
@@ -49,7 +50,7 @@ Result<app::PlanInputs> plan_inputs(const Config& config, const PlanOptions& opt
   }
   // With name features, the effort only tells init whether to choose an encoder.
   std::erase_if(inputs.efforts, [&inputs](const federation::FederationConfig& other) {
-    return other.task.matches_names() && other.training.effort != inputs.config.training.effort;
+    return !head_traits(other.task).follows_effort && other.training.effort != inputs.config.training.effort;
   });
   inputs.config.privacy.is_first_use = options.first_use;
   inputs.config.privacy.allows_overlap = options.allow_overlap;

@@ -86,7 +86,6 @@ Result<StepSum> StepProbe::sum(const ProbeAdapter& adapter,
         site->prepare(*oracle_, {.is_stopped = [&] { return !stopped(options_); }}));
   }
   StepSum sum;
-  sum.head_values = plan_.adapter.head().size();
   site->trainer().keep_updates([&](std::uint64_t, std::span<const float> update, double) {
     for (const float value : update) {
       sum.values.push_back(static_cast<float>(static_cast<double>(value) / plan_.params.clip));
@@ -101,9 +100,9 @@ Result<StepSum> StepProbe::sum(const ProbeAdapter& adapter,
     sum.seconds = report.work.count();
   };
   HIPPOCRYPT_TRY_VOID(site->trainer().take_steps({1, adapter.step, 1}, values, never, on_step));
-  // The head beside name features is fixed while LoRA trains, and alone it is all that moves.
-  if (config_->task.matches_names())
-    sum.head_values = adapter.step < config_->head_steps() ? sum.values.size() : 0;
+  const federation::Phase phase = site->model().phases.at(adapter.step);
+  if (phase.part != model::FlatPart::lora)
+    sum.head_values = phase.is_head_alone() ? sum.values.size() : plan_.adapter.head().size();
   return sum;
 }
 

@@ -12,11 +12,11 @@
 #include "notes/bootstrap.hpp"
 #include "records/runs/invocation.hpp"
 #include "records/runs/trained_notes.hpp"
-#include "settings/recipe.hpp"
 #include "settings/run_lookup.hpp"
 #include "settings/shared_settings.hpp"
 #include "task/labels/cases.hpp"
 #include "task/task.hpp"
+#include "task/config/head_traits.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {
@@ -56,7 +56,7 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
   source.fields.label_file = absolute(source.fields.label_file);
   std::vector<std::string> given{
       "model.path=" + toml_string(absolute(study.model.path)),
-      fmt::format("training.recipe={}", study.task.matches_names() ? name_feature_recipe : 3),
+      fmt::format("training.recipe={}", head_traits(study.task).recipe),
       "privacy.internal=true",
       fmt::format("privacy.patients={}", std::max<std::size_t>(notes.report.train_patients, 1)),
       "encryption.oracle=plain-int8"};

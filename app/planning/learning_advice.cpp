@@ -37,25 +37,13 @@ std::string remedies(const FederationConfig& config) {
   if (!config.has_head() && config.training.effort != federation::Effort::thorough) {
     text += "\n- More training.effort lowers the noise, and takes longer.";
   }
-  if (config.task.matches_names())
-    text += "\n- Names that notes use for the labels (--names) cost no epsilon.";
+  text += noise_limits(config).remedy;
   if (config.adapter.start.empty()) {
     text += "\n- A start from public notes (`train --public`, adapter.start) costs no epsilon.";
   }
   return text;
 }
 
-/// Holds fits to runs on public corpora: a study scores `best` / (1 + (noise /
-/// `halving_noise`)^`noise_power`), and a hospital with n patients alone `best_at_home` - `deficit`
-/// / n^`power`.
-struct MeasuredTask {
-  const char* words;
-  double best, halving_noise, best_at_home, deficit, power, noise_power = 1;
-};
-constexpr MeasuredTask measured_extraction{"strict F1 on PHEE", 73.8, 10, 78, 65, 0.39};
-constexpr MeasuredTask measured_labels{"macro F1 on medical abstracts", 61, 9.5, 58.5, 170, 0.59};
-constexpr MeasuredTask measured_fields{
-    "accuracy on a registry's fields", 92, 1300, 90, 62, 0.355, 0.27};
 /// A smaller gain is within the noise of a hospital's own evaluation.
 constexpr double least_gain_of_joining = 2;
 
@@ -64,16 +52,11 @@ std::string home_advice(const FederationConfig& config) {
       "For such a hospital, this run adds little: its gain is a model that may be shared, for "
       "hospitals without annotations.";
   std::string text = "\nStaying at home needs no noise (`train --internal`). ";
-  const bool scores_mentions =
-      config.task.tagging == task::Tagging::mentions && !config.task.kinds.empty();
-  if (!config.has_head() || (!scores_mentions && config.task.labels.empty())) {
+  const MeasuredTask task = noise_limits(config).task;
+  if (task.words == nullptr) {
     return text + "With hundreds of annotated patients, that usually beats a model with noise. " +
            shareable;
   }
-  const bool has_names = config.task.matches_names();
-  const MeasuredTask& task = scores_mentions ? measured_extraction
-                             : has_names     ? measured_fields
-                                             : measured_labels;
   const double patients = std::max(20.0, static_cast<double>(config.privacy.patients));
   const double home = task.best_at_home - task.deficit / std::pow(patients, task.power);
   const double study =
@@ -81,7 +64,7 @@ std::string home_advice(const FederationConfig& config) {
   return text + fmt::format(
                     "With {} and {} patients, that gives about {:.0f} % {}, and this much noise "
                     "about {:.0f} %. {}",
-                    has_names ? "names" : "MiniLM", patients, home, task.words, study,
+                    task.model, patients, home, task.words, study,
                     study - home < least_gain_of_joining
                         ? shareable
                         : "A hospital whose notes are unlike the others' gains less.");
@@ -100,7 +83,7 @@ std::string advice_summary(const FederationConfig& config, LearningOutlook outlo
     text += fmt::format(
         "\nThat assumes {}nearly as many patients as privacy.patients says."
         "\nIt is based on {}; other tasks can need more patients or effort.",
-        config.task.uses_encoder ? "a pretrained model, and " : "", noise_limits(config).basis);
+        noise_limits(config).assumption, noise_limits(config).basis);
   }
   text += home_advice(config);
   if (outlook != LearningOutlook::good) text += remedies(config);

@@ -4,7 +4,7 @@
 
 #include <cmath>
 
-#include "base/text_table.hpp"
+#include "settings/name_recipe.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/open_weights.hpp"
 #include "task/config/head_outputs.hpp"
@@ -18,28 +18,11 @@ double unquoted_percent(const task::TaskConfig& task, double quoted_share) {
   return std::round(100 * (1 - quoted_share));
 }
 
-std::string name_advice(const federation::FederationConfig& config) {
-  std::vector<std::string> features{"the labels' names"};
-  if (config.task.selected_words) features.emplace_back("selected words");
-  if (config.task.uses_encoder)
-    features.push_back(fmt::format("the mean of the encoder's layer {}", config.head.layer));
-  return fmt::format(
-      "The run trains a head on {}{}.\n{}", word_list(features, "and"),
-      config.trains_lora() ? ", and then LoRA" : "",
-      config.task.names->empty()
-          ? "Where notes word a label otherwise than its value, --names helps most.\n"
-          : "");
-}
-
 }  // namespace
 
 Status check_model_for_task(const std::string& model, const task::TaskConfig& task,
                             double quoted_share) {
-  if (model == model::no_encoder && task.labels.empty()) {
-    return Error{Errc::unsupported,
-                 fmt::format("only classification can do without a model; choose one, such as {}",
-                             suggested_encoder)};
-  }
+  HIPPOCRYPT_TRY_VOID(check_model_is_named(model, task, suggested_encoder));
   const double unquoted = unquoted_percent(task, quoted_share);
   const bool needs_writing = unquoted >= 50;
   if (!model::is_encoder(model) || (task::takes_head(task) && !needs_writing)) return {};
@@ -65,7 +48,7 @@ std::string model_advice(const federation::FederationConfig& config, double quot
         "about as\nwell or better in a fraction of the time; {} is a small one for English.\n",
         suggested_encoder);
   }
-  if (config.task.matches_names()) return name_advice(config);
+  if (std::string advice = name_advice(config); !advice.empty()) return advice;
   std::string text =
       fmt::format("This model is an encoder, so the run trains a head on its layer {}{}.\n",
                   config.head.layer, config.trains_lora() ? ", and then LoRA" : "");

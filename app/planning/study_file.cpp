@@ -136,7 +136,6 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
 }
 
 std::string weight_scale_line(const StudyAnswers& answers) {
-  if (answers.model == model::no_encoder) return {};
   const std::optional<double> scale = measure_weight_scale(answers.model);
   if (!scale || !answers.setting("model.weight_scale").empty()) return {};
   std::string text =
@@ -199,7 +198,7 @@ void complete_list(std::vector<std::string>& list, const std::string& setting) {
 }
 
 std::string tokenizer_line(const StudyAnswers& answers) {
-  if (!model::is_encoder(answers.model) || answers.model == model::no_encoder ||
+  if (!model::is_encoder(answers.model) ||
       !answers.setting("model.tokenizer").empty())
     return {};
   const std::string digest = model::tokenizer_digest(model::sample_model(answers.model));
@@ -293,7 +292,7 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
       output.filename().string(), toml_string(plain_name_of(output.stem().string())),
       toml_string(model_from_folder(answers.model, folder)), epsilon_line(answers),
       toml_number(answers.patients), rounds,
-      weight_scale_line(answers) + tokenizer_line(answers) + (is_task_last ? "" : task) +
+      (answers.measures_model ? weight_scale_line(answers) + tokenizer_line(answers) : "") + (is_task_last ? "" : task) +
           recipe_section(answers),
       answers.is_internal ? "" : "public ");
   const auto lacks_patients = [](const NotesSource& source) {

@@ -293,7 +293,9 @@ Finding judge_task(const FinishedRun& run, const Finding& loss, RunChannel& chan
 
 void judge_run(const FinishedRun& run, RunChannel& channel) {
   // A hospital that joins a finished run again has trained nothing, and keeps what it has.
-  if (run.result.heldout.empty()) return;
+  // One without held-out notes has been warned already.
+  const auto has_notes = [](const auto& entry) { return entry.second.sequences > 0; };
+  if (std::ranges::none_of(run.result.heldout, has_notes)) return;
   const std::optional<Finding> loss = compare_losses(run);
   if (!loss) {
     return channel.note(Notice::warning(

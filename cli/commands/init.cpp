@@ -212,7 +212,7 @@ Status init(InitFlags flags) {
   const bool is_interview = flags.model.empty();
   const bool notes_decide =
       can_do_without_encoder(flags) && !flags.notes.empty() && flags.term_lists.empty();
-  if (!notes_decide) HIPPOCRYPT_TRY_VOID(settle_model(flags, !of_start.uses_encoder));
+  if (!notes_decide) HIPPOCRYPT_TRY_VOID(settle_model(flags, false, of_start));
   const bool may_publish = flags.accepts_found || !flags.charges_account();
   NotesSurvey survey;
   HIPPOCRYPT_TRY(survey.matches.list, add_listed_terms(flags, may_publish, given));

@@ -147,7 +147,8 @@ bool can_do_without_encoder(const StudyAnswers& flags) {
                               [](const std::string& one) { return one.starts_with("head."); });
 }
 
-Status settle_model(StudyAnswers& flags, bool needs_none) {
+Status settle_model(StudyAnswers& flags, bool needs_none, const task::TaskConfig& of_start) {
+  needs_none |= !of_start.uses_encoder;
   if (needs_none && !flags.model.empty() && flags.model != model::no_encoder) {
     print_notice(Notice::info("no_encoder", fmt::format("this run needs no encoder, so {} is not "
                                                         "used; --effort standard uses it",
@@ -157,7 +158,8 @@ Status settle_model(StudyAnswers& flags, bool needs_none) {
   if (flags.model.empty()) {
     HIPPOCRYPT_TRY(flags.model, ask_for_model());
   }
-  if (flags.model == model::no_encoder && flags.oracle == "auto") flags.oracle = "plain-int8";
+  flags.measures_model = flags.model != model::no_encoder;
+  if (!flags.measures_model && flags.oracle == "auto") flags.oracle = "plain-int8";
   HIPPOCRYPT_TRY_VOID(model::open_config(flags.model));
   return {};
 }

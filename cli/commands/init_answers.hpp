@@ -25,7 +25,7 @@ bool can_do_without_encoder(const StudyAnswers& flags);
 
 /// Chooses the model "none" if the run `needs_none`, and otherwise asks for a missing one.
 /// Errors: those of ask and open_config.
-Status settle_model(StudyAnswers& flags, bool needs_none);
+Status settle_model(StudyAnswers& flags, bool needs_none, const task::TaskConfig& of_start = {});
 
 /// Adds the tables of --names to the task. Errors: those of add_names_of_file.
 Status read_label_names(StudyAnswers& flags);

@@ -89,8 +89,7 @@ void AdapterOptimizer::step(std::uint64_t step, std::vector<float> gradient,
     descend(change, rate_at(step) / clip_);
     gemm<float>(Transpose::no, {change.data(), head.rows(), head.cols()}, Transpose::no,
                 {whitening.data(), head.cols(), head.cols()}, head.view(), true);
-    if (phases_.names)
-      phases_.names->move(std::span{change}.subspan(head.size()), adapter_->names().values());
+    phases_.names.move(std::span{change}.subspan(head.size()), adapter_->names().values());
   } else {
     std::vector<float> moved = phase_.values(*adapter_);
     if (correct) correct(moved, gradient, rate_at(step));

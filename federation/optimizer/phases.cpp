@@ -43,16 +43,15 @@ TrainingPhases TrainingPhases::of(const FederationConfig& config) {
   TrainingPhases phases{trainable_of(config.adapter.mode), config.run.rounds * round,
                         config.adapter.mode == AdapterMode::rolora ? round : 0};
   if (!config.has_head()) return phases;
-  phases.layout = task::head_layout(config.task);
   phases.taught_rows = task::taught_outputs(config.task, config.annotated_anywhere());
   phases.head_steps = std::min(config.head.rounds, config.run.rounds) * round;
   phases.lora_steps -= phases.head_steps;
   phases.head_rate = config.head.learning_rate;
-  if (config.task.matches_names()) phases.names.emplace(config.task);
+  phases.names = task::NameLayout{config.task};
   phases.selection_steps = std::min(config.head.selection_rounds * round, phases.head_steps);
   phases.steps_per_round = round;
   const bool stays_fixed =
-      phases.names ||
+      phases.names.weights() > 0 ||
       ((is_private(config.privacy) || config.privacy.keeps_start) && config.head.rounds > 0);
   if (!stays_fixed) phases.later = model::FlatPart::all;
   return phases;
@@ -62,7 +61,7 @@ Phase TrainingPhases::at(std::uint64_t step) const {
   if (step < selection_steps)
     return {trainable, model::FlatPart::head, 0,
             static_cast<std::uint32_t>(step / steps_per_round)};
-  if (step < head_steps) return {trainable, model::FlatPart::head, names ? names->gradients() : 0};
+  if (step < head_steps) return {trainable, model::FlatPart::head, names.gradients()};
   if (alternate_every == 0) return {trainable, later};
   const bool odd = (step - head_steps) / alternate_every % 2 == 1;
   return {odd ? model::Trainable::a_only : model::Trainable::b_only, later};

@@ -43,13 +43,12 @@ struct TrainingPhases {
   std::uint64_t lora_steps = 0;
   /// Above 0, LoRA's two factors take turns of so many steps, B first (RoLoRA).
   std::uint64_t alternate_every = 0;
-  std::optional<task::HeadLayout> layout = {};  ///< A decoder has none.
   std::uint64_t head_steps = 0;
   double head_rate = 0;
   model::FlatPart later = model::FlatPart::lora;  ///< The steps of LoRA train this.
   /// Says which rows of the head any hospital teaches. A hospital narrows it to its own.
   std::vector<bool> taught_rows = {};
-  std::optional<task::NameLayout> names = {};
+  task::NameLayout names{task::TaskConfig{}};
   /// The first of the head's steps select words, with one slice for each round.
   std::uint64_t selection_steps = 0, steps_per_round = 1;
 

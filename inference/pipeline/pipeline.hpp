@@ -4,6 +4,7 @@
 #include "inference/pipeline/note_result.hpp"
 #include "inference/pipeline/pipeline_models.hpp"
 #include "task/task.hpp"
+#include "task/config/head_traits.hpp"
 
 namespace hippocrypt::app {
 
@@ -52,7 +53,7 @@ class Pipeline {
   const task::TaskConfig& task() const { return task_; }
   bool classifies() const { return !task_.labels.empty(); }
   bool gives_offsets() const {
-    return classifies() ? task_.matches_names() : !task_.writes_answers();
+    return classifies() ? head_traits(task_).gives_evidence : !task_.writes_answers();
   }
   double threshold() const;
   const std::vector<Notice>& warnings() const { return warnings_; }

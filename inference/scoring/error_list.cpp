@@ -130,7 +130,7 @@ ModelExamples examples_of(const PipelineModels& models, const task::ScoredModel&
         one.place.end = one.place.begin + evidence->text.size();
       }
       quote_passage(text, one.place, error);
-      if (evidence == nullptr && model.request.task.matches_names())
+      if (evidence == nullptr && head_traits(model.request.task).gives_evidence)
         error.before = std::string{no_evidence} + ' ';
     }
     if (examples.marked.size() == most_marked_notes) continue;

@@ -81,7 +81,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
     if (model.options.adapter.empty() && plan.models.size() > 1) {
       HIPPOCRYPT_TRY(session, ModelSession::untrained_encoder(model.options, model.task));
       has_untrained_head = session != nullptr && plan.task.terms->empty();
-      if (has_untrained_head) title = plan.task.matches_names() ? "names alone" : "untrained head";
+      if (has_untrained_head) title = head_traits(plan.task).untrained_title;
     }
     if (!session) {
       HIPPOCRYPT_TRY(session, open(model.options));

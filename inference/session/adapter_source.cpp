@@ -128,6 +128,11 @@ Result<ModelOptions> with_base_model(ModelOptions options) {
   // A script may name the encoder or the server that its `quick` runs needed before recipe 4.
   const auto record = options.adapter.empty() ? KnownRecord{} : record_of_adapter(options.adapter);
   if (record && *record && !(*record)->task.uses_encoder) {
+    const bool names_one = !options.model.empty() && options.model != model::no_encoder;
+    if (options.on_notice && (names_one || !options.site.empty())) {
+      options.on_notice(Notice::info(
+          "no_encoder", "this adapter needs no encoder, so --model and --site are not used"));
+    }
     options.model = model::no_encoder;
     options.site.clear();
   }

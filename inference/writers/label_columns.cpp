@@ -115,7 +115,7 @@ std::vector<LabelColumn> label_columns(const task::TaskConfig& task, bool has_th
                            columns};
     const bool is_wide = is_too_wide(task, fields[i]);
     if (has_thresholds || is_wide) own.add_likeliest(is_wide);
-    if (!task.matches_names()) continue;
+    if (!head_traits(task).gives_evidence) continue;
     fields[i].multi_label ? own.add_evidence_list(kept_fields) : own.add_evidence(kept_fields);
   }
   for (LabelColumn& column : columns) {

@@ -3,6 +3,7 @@
 
 #include "inference/writers/mention_columns.hpp"
 #include "task/config/label_fields.hpp"
+#include "task/config/head_traits.hpp"
 
 namespace hippocrypt::app {
 
@@ -18,7 +19,7 @@ struct LabelColumn {
 
 /// Returns whether tables give the field's likeliest values in place of a column for each value.
 inline bool is_too_wide(const task::TaskConfig& task, const task::LabelField& field) {
-  return task.matches_names() && field.size > 2 * task::many_labels;
+  return head_traits(task).gives_evidence && field.size > 2 * task::many_labels;
 }
 
 /// Returns none for a model without evidence and thresholds. The notes were read with so many

@@ -8,6 +8,7 @@
 #include "records/result/count_views.hpp"
 #include "records/result/usage_passages.hpp"
 #include "settings/suggest.hpp"
+#include "task/config/head_traits.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -31,7 +32,7 @@ Passage model_section(const SharedResult& result) {
   const std::size_t layer = result.head.shape.layer;
   std::string kind =
       layer > 0 ? fmt::format("Adapter with a head on layer {} of: ", layer) : "LoRA adapter for: ";
-  if (!result.is_peft_folder || !record.task.uses_encoder) kind = "Base model: ";
+  if (!result.is_peft_folder || !head_traits(record.task).loads_in_peft) kind = "Base model: ";
   return {.heading = "Model",
           .items = {"Task: " + type_of(record.task).description(record.task), kind + base,
                     "Hospitals in training: " + listed(trained),

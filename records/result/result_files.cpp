@@ -11,6 +11,7 @@
 #include "records/page/html_page.hpp"
 #include "records/page/svg_text.hpp"
 #include "records/result/count_views.hpp"
+#include "task/config/head_traits.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -60,7 +61,7 @@ std::string result_page(const SharedResult& result) {
 }
 
 std::string model_card(const SharedResult& result) {
-  std::string text = result.is_peft_folder && !result.record.task.matches_names()
+  std::string text = result.is_peft_folder && head_traits(result.record.task).loads_in_peft
                          ? "---\nlibrary_name: peft\n"
                          : "---\n";
   if (model::is_hub_name(result.record.base_name))

@@ -7,6 +7,7 @@
 #include "task/config/answer_lengths.hpp"
 #include "task/config/task_type.hpp"
 #include "task/generation/answer_text.hpp"
+#include "task/config/head_traits.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -110,20 +111,16 @@ from mentions import MentionFinder
 answer = MentionFinder(ADAPTER, BASE).find(NOTE))"};
 }
 
-std::vector<Passage> name_head_passages(const task::TaskConfig& task) {
+std::vector<Passage> name_head_passages() {
   return {{.heading = "How to use it",
            .paragraphs =
                {"ADAPTER is this folder. Its head has name features, so PEFT cannot load it."},
            .code = "hippocrypt classify --adapter ADAPTER notes.csv"},
           {.heading = "With Python alone",
-           .paragraphs = {fmt::format("The file labels.py in this folder gives the labels of "
-                                      "hippocrypt classify for a text NOTE. It needs {}.",
-                                      task.uses_encoder ? "transformers and the base model BASE"
-                                                        : "only the standard library")},
-           .code = fmt::format("import sys\n\nsys.path.insert(0, ADAPTER)\n"
+           .paragraphs = {"The file labels.py in this folder gives the labels of hippocrypt classify for a text NOTE. It needs transformers only if there is a base model, whose folder may be a second argument."},
+           .code = "import sys\n\nsys.path.insert(0, ADAPTER)\n"
                                "from labels import Classifier\n\n"
-                               "answer = Classifier(ADAPTER{}).classify(NOTE)",
-                               task.uses_encoder ? ", BASE" : "")}};
+                               "answer = Classifier(ADAPTER).classify(NOTE)"}};
 }
 
 constexpr const char* card_decoder_lines = R"(import torch
@@ -298,7 +295,7 @@ Passage answer_prompt_passage(const task::TaskConfig& task) {
 std::vector<Passage> usage_passages(const task::TaskConfig& task,
                                     const model::HeadDescription& head,
                                     const std::string& base_model) {
-  if (task.matches_names()) return name_head_passages(task);
+  if (!head_traits(task).loads_in_peft) return name_head_passages();
   const task::TaskType& type = type_of(task);
   std::vector<Passage> passages{
       {.heading = "How to use it",

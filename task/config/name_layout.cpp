@@ -30,36 +30,26 @@ std::optional<std::uint16_t> NameLayout::bucket_in(std::span<const float> values
                                     slot / slice_slots % word_slices);
 }
 
-NameScales NameLayout::scales(const LabelField&) {
-  return {.shared = 0.3F, .of_field = 0.8F, .own = 0.8F, .bias = 0.67F, .positive = 3};
-}
-
-float NameLayout::label_input_scale() { return 0.6F; }
-float NameLayout::word_input_scale() { return 1.9F; }
-float NameLayout::encoder_scale() { return 1; }
-
 void NameLayout::move(std::span<const float> step, std::span<float> values) const {
   const auto own = step.subspan(shared_gradients());
   for (std::size_t f = 0; f < fields.size(); ++f) {
-    const NameScales scale = scales(fields[f]);
     for (std::size_t label = fields[f].first; label < fields[f].first + fields[f].size; ++label) {
       const std::size_t at = label * name_weights;
       for (std::size_t k = 0; k < name_features; ++k) {
-        values[at + k] += scale.shared * step[k] +
-                          scale.of_field * step[(1 + f) * name_weights + k] +
-                          scale.own * own[at + k];
+        values[at + k] += name_scales::shared * step[k] +
+                          name_scales::of_field * step[(1 + f) * name_weights + k] +
+                          name_scales::own * own[at + k];
       }
-      values[at + name_features] += scale.bias * own[at + name_features];
+      values[at + name_features] += name_scales::bias * own[at + name_features];
     }
   }
   const std::size_t first_word = first_input_weight() + label_inputs * labels;
   for (std::size_t at = first_input_weight(); at < weights(); ++at)
-    values[at] += (at < first_word ? label_input_scale() : word_input_scale()) * own[at];
+    values[at] += (at < first_word ? name_scales::label_input : name_scales::word_input) * own[at];
 }
 
 void initialize_name_values(const TaskConfig& task, std::span<float> values) {
-  if (!task.matches_names()) return;
-  for (const LabelField& field : label_fields(task)) {
+  for (const LabelField& field : NameLayout{task}.fields) {
     // It adds to the linear head's -log(size). Rounding gives all parties the same bits.
     const double bias =
         std::round(64 * (0.7 * std::log(static_cast<double>(field.size)) - 3.3)) / 64;

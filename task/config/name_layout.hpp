@@ -32,11 +32,11 @@ inline constexpr std::size_t slice_buckets = word_buckets / word_slices, slice_s
 /// With more labels, the noise on a weight for each pair would outweigh what it learns.
 inline constexpr std::size_t most_labels_with_inputs = 256;
 
-/// Holds the factors of features in a gradient. They decide how fast each kind of weight learns.
-struct NameScales {
-  float shared = 0, of_field = 0, own = 0, bias = 0;
-  float positive = 1;  ///< It weighs the loss of a label that a case has.
-};
+/// These factors of features in a gradient decide how fast each kind of weight learns.
+namespace name_scales {
+inline constexpr float shared = 0.3F, of_field = 0.8F, own = 0.8F, bias = 0.67F;
+inline constexpr float label_input = 0.6F, word_input = 1.9F;
+}  // namespace name_scales
 
 /// All sizes are 0 for a task without name features.
 struct NameLayout {
@@ -57,9 +57,6 @@ struct NameLayout {
 
   /// Takes any values, also those of a dishonest party.
   std::optional<std::uint16_t> bucket_in(std::span<const float> values, std::size_t slot) const;
-  /// Returns the scales of a gradient's values for the labels of this field.
-  static NameScales scales(const LabelField& field);
-  static float label_input_scale(), word_input_scale(), encoder_scale();
   /// Adds a step, which has the form of a gradient, to the values.
   void move(std::span<const float> step, std::span<float> values) const;
 };

@@ -1,11 +1,9 @@
-// The head that answers all fields of a case from the mean of its windows.
+#include "task/heads/case_head.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <numeric>
 
-#include "task/config/name_layout.hpp"
-#include "task/heads/head.hpp"
 #include "task/heads/head_loss.hpp"
 
 namespace hippocrypt::task {
@@ -44,6 +42,8 @@ void window_backward(ConstMatrixView states, std::span<const float> gradient,
   }
 }
 
+}  // namespace
+
 std::vector<Windows> windows_by_case(Windows windows) {
   std::vector<Windows> cases;
   for (std::size_t begin = 0, end = 1; begin < windows.size(); ++end) {
@@ -54,17 +54,12 @@ std::vector<Windows> windows_by_case(Windows windows) {
   return cases;
 }
 
-class CaseHead final : public Head {
- public:
-  explicit CaseHead(const TaskConfig& task)
-      : Head{task}, fields_{label_fields(task)}, matches_names_{task.matches_names()} {}
-
-  void pool(ConstMatrixView states, std::span<float> feature) const override {
+  void CaseHead::pool(ConstMatrixView states, std::span<float> feature) const {
     std::ranges::transform(window_feature(states).values, feature.begin(),
                            [](double value) { return static_cast<float>(value); });
   }
 
-  HeadRows rows(Windows windows, Matrix pooled) const override {
+  HeadRows CaseHead::rows(Windows windows, Matrix pooled) const {
     HIPPOCRYPT_CHECK(pooled.rows() == windows.size());
     const std::vector<Windows> cases = windows_by_case(windows);
     Matrix means{cases.size(), pooled.cols()};
@@ -81,29 +76,27 @@ class CaseHead final : public Head {
     return found;
   }
 
-  std::vector<std::uint8_t> targets(Windows windows) const override {
+  std::vector<std::uint8_t> CaseHead::targets(Windows windows) const {
     std::vector<std::uint8_t> all;
     for (const Windows own : windows_by_case(windows))
       all.insert(all.end(), own.front().row_targets.begin(), own.front().row_targets.end());
     return all;
   }
 
-  std::vector<TokenRange> most_ranges(std::uint32_t tokens) const override { return {{0, tokens}}; }
-
-  double loss(std::span<const std::uint8_t> wanted, MatrixView outputs) const override {
+  double CaseHead::loss(std::span<const std::uint8_t> wanted, MatrixView outputs) const {
     HIPPOCRYPT_CHECK(wanted.size() == outputs.rows() * layout().targets());
     double sum = 0;
     for (std::size_t row = 0; row < outputs.rows(); ++row) {
       for (const LabelField& field : fields_) {
         sum += field_loss(field, wanted.subspan(row * layout().targets()), outputs.row(row),
-                          matches_names_ ? NameLayout::scales(field).positive : 1);
+                          positive_weight_);
       }
     }
     return sum;
   }
 
-  void pool_backward(Windows windows, ConstMatrixView states, ConstMatrixView of_rows,
-                     MatrixView state_gradient) const override {
+  void CaseHead::pool_backward(Windows windows, ConstMatrixView states, ConstMatrixView of_rows,
+                     MatrixView state_gradient) const {
     for (std::size_t row = 0, column = 0; const Windows own : windows_by_case(windows)) {
       std::size_t tokens = 0;
       for (const TokenSequence& window : own) tokens += window.size();
@@ -115,16 +108,5 @@ class CaseHead final : public Head {
       ++row;
     }
   }
-
- private:
-  std::vector<LabelField> fields_;
-  bool matches_names_;
-};
-
-}  // namespace
-
-std::unique_ptr<const Head> make_case_head(const TaskConfig& task) {
-  return std::make_unique<CaseHead>(task);
-}
 
 }  // namespace hippocrypt::task

@@ -49,8 +49,8 @@ HeadRows Head::rows_of_states(Windows windows, ConstMatrixView states) const {
   return rows(windows, std::move(pooled));
 }
 
-std::unique_ptr<const Head> make_head(const TaskConfig& task) {
-  return head_layout(task).has_tags() ? make_word_head(task) : make_case_head(task);
+std::unique_ptr<const Head> make_head(const TaskConfig& task, std::span<const float> further) {
+  return head_layout(task).has_tags() ? make_word_head(task) : make_case_head(task, further);
 }
 
 }  // namespace hippocrypt::task

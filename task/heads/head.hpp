@@ -1,6 +1,7 @@
 #pragma once
 // The interface of a head that we train on an encoder: its features, logits, loss and gradient. The
-// trainer, the stored features and inference use nothing else of it. A head holds no weights.
+// trainer, the stored features and inference use nothing else of it. Its linear weights are
+// passed to it.
 
 #include <memory>
 #include <span>
@@ -20,6 +21,11 @@ struct HeadRows {
   std::vector<const NameMatches*> matches = {};  ///< With name features, each row has one.
 };
 
+struct HeadGradient {
+  std::vector<float> values = {};
+  std::vector<std::uint32_t> places = {};  ///< ascending; empty if `values` has all in their order
+};
+
 /// Any number of threads may use it. No function may mix two documents or fail because of a value.
 /// The windows of a document follow each other, and so do their columns in `states`.
 class Head {
@@ -27,6 +33,8 @@ class Head {
   explicit Head(const TaskConfig& task) : layout_{head_layout(task)} {}
   virtual ~Head() = default;
   const HeadLayout& layout() const { return layout_; }
+  /// Returns false if it needs no encoder. Its features are then zero.
+  virtual bool reads_states() const { return true; }
 
   /// Pools the states (hidden, tokens) of one of TokenSequence::rows. The result may be stored.
   virtual void pool(ConstMatrixView states, std::span<float> feature) const = 0;
@@ -49,6 +57,13 @@ class Head {
   /// Writes the gradient of the weights, for raw or whitened rows.
   virtual void weight_gradient(const HeadRows& rows, ConstMatrixView errors,
                                MatrixView gradient) const;
+  /// Appends the gradient of any further weights to that one.
+  virtual void extend_gradient(const HeadRows&, ConstMatrixView /*errors*/, HeadGradient&) const {}
+  /// Returns the rows' part of the table (buckets of the slice, labels) from which words are
+  /// selected: for each row, its words times its labels, with the given length.
+  virtual HeadGradient word_table(const HeadRows&, std::size_t /*slice*/, float /*length*/) const {
+    return {};
+  }
   /// Returns the gradient of raw rows' features.
   virtual Matrix row_gradient(ConstMatrixView weights, ConstMatrixView errors) const;
   /// Takes that, and adds the gradient of `states` to `state_gradient`.
@@ -65,15 +80,15 @@ class Head {
   HeadLayout layout_;
 };
 
-/// The task must take a head.
-std::unique_ptr<const Head> make_head(const TaskConfig& task);
+/// The task must take a head. Only logits and gradients need the `further` weights that an adapter
+/// has beside the linear ones, which must outlive the head.
+std::unique_ptr<const Head> make_head(const TaskConfig& task, std::span<const float> further = {});
 
 /// A row is a word, and its feature is the mean over its tokens.
 std::unique_ptr<const Head> make_word_head(const TaskConfig& task);
 
-/// A row is a case. A window's feature is the mean over its tokens, layer-normalised without
-/// weights, and a case has the mean of its windows' features, weighted by their tokens.
-std::unique_ptr<const Head> make_case_head(const TaskConfig& task);
+/// A row is a case.
+std::unique_ptr<const Head> make_case_head(const TaskConfig& task, std::span<const float> further);
 
 double mean_of_states(std::span<const float> values);
 

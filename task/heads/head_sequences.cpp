@@ -11,7 +11,8 @@
 #include "task/heads/assertion_head.hpp"
 #include "task/heads/head_loss.hpp"
 #include "task/heads/link_head.hpp"
-#include "task/names/name_matcher.hpp"
+#include "task/names/name_matches.hpp"
+#include "task/heads/head.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -78,14 +79,18 @@ Result<WordWindows> cut_for_head(std::string_view document, const SequenceBuilde
                           trained_window_cut(head_layout(builder.codec.task)));
 }
 
-Sequences head_windows(const notes::Note& note, const WordWindows& cut,
-                       const SequenceBuilder& builder, bool has_tags) {
-  const Hash256 name = Sha256{}.add_field(note.patient_id).add_field(note.note_id).finish();
+Sequences head_windows(const WordWindows& cut, const SequenceBuilder& builder, bool has_tags) {
   Sequences sequences;
-  for (std::size_t w = 0; w < cut.windows.size(); ++w) {
-    TokenSequence& window =
-        sequences.emplace_back(head_window(builder.codec.tokenizer, cut, w, has_tags));
-    window.identity = Sha256{}.add(name).add_u64(w).add(raw_bytes(window.tokens)).finish();
+  for (std::size_t w = 0; w < cut.windows.size(); ++w)
+    sequences.push_back(head_window(builder.codec.tokenizer, cut, w, has_tags));
+  return sequences;
+}
+
+/// Gives the windows of a note their identities, and counts them.
+Sequences identified(const notes::Note& note, Sequences sequences, const SequenceBuilder& builder) {
+  const Hash256 name = Sha256{}.add_field(note.patient_id).add_field(note.note_id).finish();
+  for (std::size_t w = 0; TokenSequence& window : sequences) {
+    window.identity = Sha256{}.add(name).add_u64(w++).add(raw_bytes(window.tokens)).finish();
     std::memcpy(&window.document, name.data(), sizeof window.document);
     builder.report.tokens += window.size();
   }
@@ -107,7 +112,7 @@ Sequences windows_with_tags(const notes::Note& note, AnnotatedValues annotated,
          set_link_targets(builder.codec.task, annotated, cut, spans, tags))
       builder.report.unlearned_links[name] += count;
   }
-  Sequences sequences = head_windows(note, cut, builder, true);
+  Sequences sequences = identified(note, head_windows(cut, builder, true), builder);
   std::span rest{tags};
   for (TokenSequence& window : sequences) {
     const auto own = rest.first(window.rows.size() * width);
@@ -198,15 +203,13 @@ Result<Sequences> labelled_sequences(const notes::Note& note, const SequenceBuil
   builder.report.outside_values += labels.outside;
   if (!labels.is_usable) return builder.unannotated();
   const std::string_view document = document_of(note, config);
-  // Without an encoder, a window of one token carries the note's matches.
-  HIPPOCRYPT_TRY(
-      const WordWindows cut,
-      cut_for_head(config.uses_encoder || after_spaces(document).empty() ? document : "x",
-                   builder));
-  std::shared_ptr<const NameMatches> matches;
-  if (config.matches_names()) {
-    if (!builder.matcher) builder.matcher = std::make_shared<const NameMatcher>(config);
-    matches = std::make_shared<const NameMatches>(builder.matcher->match(document).matches);
+  Sequences sequences;
+  if (make_head(config)->reads_states()) {
+    HIPPOCRYPT_TRY(const WordWindows cut, cut_for_head(document, builder));
+    sequences = head_windows(cut, builder, false);
+  } else if (!after_spaces(document).empty()) {
+    // Nothing reads these tokens. They count towards a unit's bound, and stored runs hash them.
+    sequences.push_back({.tokens = {1, 0, 2}, .learned = {false, false, false}, .rows = {{0, 3}}});
   }
   RowTargets targets(config.labels.size());
   for (const std::size_t label : labels.known) targets[label] = 1;
@@ -215,18 +218,17 @@ Result<Sequences> labelled_sequences(const notes::Note& note, const SequenceBuil
       std::ranges::fill(field.of(targets), unannotated_target);
   }
   mask_unannotated(note.annotated(), config, targets);
-  Sequences sequences = head_windows(note, cut, builder, false);
+  sequences = identified(note, std::move(sequences), builder);
   const Hash256 name = sha256(as_bytes(notes::case_key(note)));
   for (TokenSequence& window : sequences) {
     window.row_targets = targets;
-    window.matches = matches;
     if (!note.case_id.empty()) std::memcpy(&window.document, name.data(), sizeof window.document);
   }
   return sequences;
 }
 
 void share_matches_of_cases(const TaskConfig& task, Sequences& windows) {
-  for (std::span rest{windows}; task.matches_names() && !rest.empty();) {
+  for (std::span rest{windows}; !rest.empty() && rest.front().matches;) {
     std::vector<const NameMatches*> notes;
     std::size_t count = 0;
     for (; count < rest.size() && rest[count].document == rest.front().document; ++count) {

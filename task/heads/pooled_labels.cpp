@@ -6,6 +6,8 @@
 #include "task/heads/trained_head.hpp"
 #include "task/labels/label_task.hpp"
 #include "task/names/name_predictor.hpp"
+#include "task/names/name_head.hpp"
+#include "task/names/name_matcher.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -44,7 +46,14 @@ class WindowClassifier final : public Predictor {
 class PooledLabels final : public LabelTask {
   Result<Sequences> sequences(const notes::Note& note,
                               const SequenceBuilder& builder) const override {
-    return labelled_sequences(note, builder);
+    const TaskConfig& task = builder.codec.task;
+    HIPPOCRYPT_TRY(Sequences windows, labelled_sequences(note, builder));
+    if (!task.matches_names() || windows.empty()) return windows;
+    if (!builder.matcher) builder.matcher = std::make_shared<const NameMatcher>(task);
+    const auto matches =
+        std::make_shared<const NameMatches>(builder.matcher->match(document_of(note, task)).matches);
+    for (TokenSequence& window : windows) window.matches = matches;
+    return windows;
   }
 
   Result<std::unique_ptr<Predictor>> predictor(TaskModel& model,
@@ -59,6 +68,11 @@ class PooledLabels final : public LabelTask {
 };
 
 }  // namespace
+
+std::unique_ptr<const Head> make_case_head(const TaskConfig& task, std::span<const float> further) {
+  if (task.matches_names()) return std::make_unique<NameHead>(task, further);
+  return std::make_unique<CaseHead>(task);
+}
 
 const Task& pooled_labels() {
   static const PooledLabels task;

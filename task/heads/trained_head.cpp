@@ -15,7 +15,6 @@
 #include "task/heads/row_memo.hpp"
 #include "task/heads/window_batch.hpp"
 #include "task/heads/window_cache.hpp"
-#include "task/names/name_head.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -40,7 +39,7 @@ Result<HeadRows> rows_under_head(TaskModel& model, std::span<const TokenSequence
 }
 
 Result<Matrix> finite_logits(const TaskModel& model, const HeadRows& rows) {
-  Matrix logits = make_head(model.task())->logits(*model.trained_head(), rows);
+  Matrix logits = make_head(model.task(), model.name_values())->logits(*model.trained_head(), rows);
   if (std::ranges::all_of(logits.values(), [](float logit) { return std::isfinite(logit); }))
     return logits;
   return Error{Errc::not_finite,
@@ -251,8 +250,6 @@ Status judge_assertions(TaskModel& model, const Request& request,
 Result<double> summed_head_loss(TaskModel& model, std::span<const TokenSequence> sequences) {
   HIPPOCRYPT_TRY(const HeadRows rows, rows_under_head(model, sequences));
   HIPPOCRYPT_TRY(Matrix logits, finite_logits(model, rows));
-  if (model.task().matches_names())
-    NameHead{model.task(), model.name_values()}.add_logits(rows, logits.view());
   return make_head(model.task())->loss(rows.targets, logits.view());
 }
 

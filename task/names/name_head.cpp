@@ -5,12 +5,14 @@
 #include <numeric>
 
 #include "task/names/name_matcher.hpp"
+#include "task/config/head_traits.hpp"
 
 namespace hippocrypt::task {
 namespace {
 
 /// Selected words have the value 1 / sqrt(their number + this), so that few words weigh less.
 constexpr float word_count_offset = 10;
+constexpr float positive_name_weight = 3;
 
 void add_multiple(float factor, const float* values, std::span<float> sum) {
   for (std::size_t i = 0; i < sum.size(); ++i) sum[i] += factor * values[i];
@@ -23,11 +25,12 @@ float feature_at(const NameMatches& matches, std::size_t label, std::size_t feat
 }  // namespace
 
 NameHead::NameHead(const TaskConfig& task, std::span<const float> values)
-    : layout_{task}, slot_of_bucket_(word_buckets, no_slot) {
-  HIPPOCRYPT_CHECK(values.size() >= layout_.stored());
-  weights_.assign(values.data(), values.data() + layout_.weights());
-  for (std::size_t slot = 0; slot < layout_.slots; ++slot) {
-    if (const auto bucket = layout_.bucket_in(values, slot))
+    : CaseHead{task, positive_name_weight}, names_{task}, reads_states_{head_traits(task).encoder_share > 0}, weights_{values} {
+  if (values.empty()) return;
+  HIPPOCRYPT_CHECK(values.size() >= names_.stored());
+  slot_of_bucket_.assign(word_buckets, no_slot);
+  for (std::size_t slot = 0; slot < names_.slots; ++slot) {
+    if (const auto bucket = names_.bucket_in(values, slot))
       slot_of_bucket_[*bucket] = static_cast<std::uint16_t>(slot);
   }
 }
@@ -40,23 +43,23 @@ float NameHead::word_value(const NameMatches& matches) const {
 
 void NameHead::add_inputs(const NameMatches& matches, std::size_t row,
                           std::vector<Input>& inputs) const {
-  for (std::size_t label = 0; label < layout_.label_inputs; ++label) {
+  for (std::size_t label = 0; label < names_.label_inputs; ++label) {
     if (const float value = feature_at(matches, label, all_sentences); value > 0)
       inputs.push_back({label, row, value});
   }
   const float value = word_value(matches);
   for (const std::uint16_t bucket : matches.buckets) {
     if (const std::uint16_t slot = slot_of_bucket_[bucket]; slot != no_slot)
-      inputs.push_back({layout_.label_inputs + slot, row, value});
+      inputs.push_back({names_.label_inputs + slot, row, value});
   }
 }
 
 void NameHead::add_input(std::size_t index, float value, std::span<float> logits) const {
-  add_multiple(value, &weights_[layout_.first_input_weight() + index * layout_.labels], logits);
+  add_multiple(value, &weights_[names_.first_input_weight() + index * names_.labels], logits);
 }
 
 void NameHead::add_logits(const NameMatches& matches, std::span<float> logits) const {
-  for (std::size_t label = 0; label < layout_.labels; ++label) {
+  for (std::size_t label = 0; label < names_.labels; ++label) {
     const float* const own = &weights_[label * name_weights];
     float sum = own[name_features];
     for (std::size_t k = 0; k < name_features; ++k) sum += own[k] * feature_at(matches, label, k);
@@ -67,15 +70,17 @@ void NameHead::add_logits(const NameMatches& matches, std::span<float> logits) c
   for (const Input& input : inputs) add_input(input.index, input.value, logits);
 }
 
-void NameHead::add_logits(const HeadRows& rows, MatrixView logits) const {
+Matrix NameHead::with_names(const HeadRows& rows, Matrix logits) const {
+  HIPPOCRYPT_CHECK(!weights_.empty(), "the head was made without its weights");
   for (std::size_t row = 0; row < rows.matches.size(); ++row) {
     if (rows.matches[row] != nullptr) add_logits(*rows.matches[row], logits.row(row));
   }
+  return logits;
 }
 
 /// Appends the sum of each input's value times the factors of its row, at the input's place.
 void NameHead::add_products(std::vector<Input> inputs, ConstMatrixView factors, std::size_t first,
-                            SparseGradient& gradient) {
+                            HeadGradient& gradient) {
   std::ranges::stable_sort(inputs, {}, &Input::index);
   const std::size_t width = factors.cols();
   std::size_t end = gradient.values.size();
@@ -94,43 +99,40 @@ void NameHead::add_products(std::vector<Input> inputs, ConstMatrixView factors, 
   gradient.places.resize(end);
 }
 
-void NameHead::add_gradient(const HeadRows& rows, ConstMatrixView errors, std::size_t first,
-                            SparseGradient& gradient) const {
-  const std::size_t before = gradient.values.size();
-  const std::size_t dense = layout_.shared_gradients() + layout_.first_input_weight();
-  gradient.values.resize(before + dense);
-  gradient.places.resize(before + dense);
-  std::iota(&gradient.places[before], &gradient.places[before] + dense,
-            static_cast<std::uint32_t>(first));
-  float* const shared = &gradient.values[before];
+void NameHead::extend_gradient(const HeadRows& rows, ConstMatrixView errors,
+                               HeadGradient& gradient) const {
+  const std::size_t first = gradient.values.size();
+  const std::size_t dense = names_.shared_gradients() + names_.first_input_weight();
+  gradient.values.resize(first + dense);
+  gradient.places.resize(first + dense);
+  std::iota(gradient.places.begin(), gradient.places.end(), 0U);
+  float* const shared = &gradient.values[first];
   std::vector<Input> inputs;
   for (std::size_t row = 0; row < rows.matches.size(); ++row) {
     if (rows.matches[row] == nullptr) continue;
     add_inputs(*rows.matches[row], row, inputs);
-    for (float* of_field = shared; const LabelField& field : layout_.fields) {
+    for (float* of_field = shared; const LabelField& field : names_.fields) {
       of_field += name_weights;
-      const NameScales scale = NameLayout::scales(field);
       for (std::size_t label = field.first; label < field.first + field.size; ++label) {
-        float* const own = shared + layout_.shared_gradients() + label * name_weights;
+        float* const own = shared + names_.shared_gradients() + label * name_weights;
         for (std::size_t k = 0; k < name_features; ++k) {
           const float value = errors(row, label) * feature_at(*rows.matches[row], label, k);
-          shared[k] += scale.shared * value;
-          of_field[k] += scale.of_field * value;
-          own[k] += scale.own * value;
+          shared[k] += name_scales::shared * value;
+          of_field[k] += name_scales::of_field * value;
+          own[k] += name_scales::own * value;
         }
-        own[name_features] += scale.bias * errors(row, label);
+        own[name_features] += name_scales::bias * errors(row, label);
       }
     }
   }
-  const float of_label = NameLayout::label_input_scale(), of_word = NameLayout::word_input_scale();
   for (Input& input : inputs)
-    input.value *= input.index < layout_.label_inputs ? of_label : of_word;
+    input.value *= input.index < names_.label_inputs ? name_scales::label_input : name_scales::word_input;
   add_products(std::move(inputs), errors, first + dense, gradient);
 }
 
-SparseGradient NameHead::word_table(const HeadRows& rows, std::size_t slice, float length) const {
-  Matrix labels{rows.matches.size(), layout_.labels};
-  std::ranges::transform(rows.targets, labels.data(),
+HeadGradient NameHead::word_table(const HeadRows& rows, std::size_t slice, float length) const {
+  Matrix labels{rows.matches.size(), names_.labels};
+  std::ranges::transform(std::span{rows.targets}.first(labels.size()), labels.data(),
                          [](std::uint8_t target) { return target == 1 ? 1.0F : 0.0F; });
   std::vector<Input> inputs;
   for (std::size_t row = 0; row < rows.matches.size(); ++row) {
@@ -144,7 +146,7 @@ SparseGradient NameHead::word_table(const HeadRows& rows, std::size_t slice, flo
     for (Input& word : words)
       word.value = length / std::sqrt(static_cast<float>(words.size() * known));
   }
-  SparseGradient table;
+  HeadGradient table;
   add_products(std::move(inputs), labels, 0, table);
   return table;
 }
@@ -153,8 +155,8 @@ void NameHead::score_sentences(
     const MatchedText& note, const NameMatches& of_case,
     const std::function<void(std::string_view, std::span<const float>)>& take) const {
   const float of_word = word_value(of_case);
-  std::vector<float> logits(layout_.labels);
-  std::vector<std::size_t> last_sentence(layout_.slots, SIZE_MAX);
+  std::vector<float> logits(names_.labels);
+  std::vector<std::size_t> last_sentence(names_.slots, SIZE_MAX);
   auto match = note.sentences.begin();
   for (std::size_t s = 0, word = 0; s < note.words.sentences.size(); ++s) {
     std::ranges::fill(logits, 0.0F);
@@ -169,7 +171,7 @@ void NameHead::score_sentences(
       for (std::size_t k = 0; k < name_features; ++k)
         logits[match->label] +=
             weights_[match->label * name_weights + k] * static_cast<float>(features[k]);
-      if (layout_.label_inputs > 0)
+      if (names_.label_inputs > 0)
         add_input(match->label, static_cast<float>(features[all_sentences]), logits);
     }
     for (; word < note.words.sentences[s].end; ++word) {
@@ -177,7 +179,7 @@ void NameHead::score_sentences(
       const std::uint16_t slot = slot_of_bucket_[bucket_of(hash)];
       if (slot == no_slot || std::exchange(last_sentence[slot], s) == s) continue;
       if (!is_number_word(hash) && std::ranges::binary_search(of_case.buckets, bucket_of(hash)))
-        add_input(layout_.label_inputs + slot, of_word, logits);
+        add_input(names_.label_inputs + slot, of_word, logits);
     }
     take(note.words.sentences[s].text, logits);
   }

@@ -1,39 +1,33 @@
 #pragma once
-// The part of a head that reads names and selected words. Its logits add to those of the linear
-// part. No function here mixes two units, or fails because of a value.
+// The head that adds the logits of names and selected words to those of a case head.
 
 #include <functional>
 
-#include "task/heads/head.hpp"
+#include "task/heads/case_head.hpp"
 #include "task/names/name_matches.hpp"
 
 namespace hippocrypt::task {
 
 struct MatchedText;
 
-struct SparseGradient {
-  std::vector<std::uint32_t> places = {};  ///< ascending
-  std::vector<float> values = {};
-};
-
-/// Any number of threads may use it.
-class NameHead {
+class NameHead final : public CaseHead {
  public:
   /// The values are those of task/config/name_layout.hpp.
   NameHead(const TaskConfig& task, std::span<const float> values);
 
+  bool reads_states() const override { return reads_states_; }
+  /// These four pass over rows without matches.
+  Matrix logits(ConstMatrixView weights, const HeadRows& raw) const override {
+    return with_names(raw, CaseHead::logits(weights, raw));
+  }
+  Matrix whitened_logits(ConstMatrixView transposed, const HeadRows& whitened) const override {
+    return with_names(whitened, CaseHead::whitened_logits(transposed, whitened));
+  }
+  void extend_gradient(const HeadRows& rows, ConstMatrixView errors,
+                       HeadGradient& gradient) const override;
+  HeadGradient word_table(const HeadRows& rows, std::size_t slice, float length) const override;
+
   void add_logits(const NameMatches& matches, std::span<float> logits) const;
-  /// Passes over rows without matches.
-  void add_logits(const HeadRows& rows, MatrixView logits) const;
-
-  /// Appends the scaled gradient of the rows, whose places begin at `first`.
-  void add_gradient(const HeadRows& rows, ConstMatrixView errors, std::size_t first,
-                    SparseGradient& gradient) const;
-
-  /// Returns the rows' part of the table (buckets of the slice, labels): for each row, its words
-  /// times its labels, with the given length.
-  SparseGradient word_table(const HeadRows& rows, std::size_t slice, float length) const;
-
   /// Calls `take` with each sentence of a note, and with what it alone would add to the logits of
   /// its case.
   void score_sentences(
@@ -47,14 +41,16 @@ class NameHead {
   };
   static constexpr std::uint16_t no_slot = UINT16_MAX;
 
+  Matrix with_names(const HeadRows& rows, Matrix logits) const;
   float word_value(const NameMatches& matches) const;
   void add_inputs(const NameMatches& matches, std::size_t row, std::vector<Input>& inputs) const;
   void add_input(std::size_t index, float value, std::span<float> logits) const;
   static void add_products(std::vector<Input> inputs, ConstMatrixView factors, std::size_t first,
-                           SparseGradient& gradient);
+                           HeadGradient& gradient);
 
-  NameLayout layout_;
-  std::vector<float> weights_;
+  NameLayout names_;
+  bool reads_states_;
+  std::span<const float> weights_;
   std::vector<std::uint16_t> slot_of_bucket_;
 };
 

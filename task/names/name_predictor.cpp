@@ -11,12 +11,18 @@
 #include "task/labels/label_task.hpp"
 #include "task/names/name_head.hpp"
 #include "task/names/name_matcher.hpp"
+#include "notes/full_stops.hpp"
 
 namespace hippocrypt::task {
 
 struct NameModel {
+  NameModel(TaskConfig learned, std::span<const float> own)
+      : task{std::move(learned)}, values{own.begin(), own.end()} {}
+  NameModel(const NameModel&) = delete;  // The head points at the values.
+
   TaskConfig task;
-  NameHead head;
+  std::vector<float> values;
+  NameHead head{task, values};
   NameMatcher matcher{task};
   std::vector<LabelField> fields = label_fields(task);
 };
@@ -59,21 +65,22 @@ std::vector<EvidenceSearch> explained_labels(const NameModel& model,
   return searches;
 }
 
-/// Returns whether only a line break ends the text before this place.
-bool is_bare_break(std::string_view note, std::size_t place) {
+/// Returns whether only a line break or an abbreviation ends the text before this place.
+bool may_continue(std::string_view note, std::size_t place) {
   const std::size_t last = note.substr(0, place).find_last_not_of(" \t\r\n");
-  return last != note.npos && std::string_view{".!?"}.find(note[last]) == note.npos &&
-         !after_spaces(note.substr(place)).empty();
+  if (last == note.npos || after_spaces(note.substr(place)).empty()) return false;
+  if (note[last] == '.') return notes::ends_in_leading_abbreviation(note.substr(0, last));
+  return note[last] != '!' && note[last] != '?';
 }
 
 /// Extends a part of a note to whole sentences. The matcher ends its own at most line breaks, which
 /// can part a name from its negation. Finding `sentences` takes as long as classifying, so that is
-/// done only at such a break, and once.
+/// done only where one may continue, and once.
 std::string_view whole_sentences(std::string_view part, std::string_view note,
                                  std::vector<notes::Sentence>& sentences) {
   const auto begin = static_cast<std::size_t>(part.data() - note.data());
   notes::TextPlace place{begin, begin + part.size()};
-  if (!is_bare_break(note, place.begin) && !is_bare_break(note, place.end)) return part;
+  if (!may_continue(note, place.begin) && !may_continue(note, place.end)) return part;
   if (sentences.empty()) sentences = notes::find_structure(note);
   for (const notes::Sentence& sentence : sentences) {
     if (sentence.place.end > place.begin && sentence.place.begin < place.end)
@@ -125,8 +132,8 @@ class NamePredictor final : public Predictor {
  public:
   NamePredictor(TaskModel& model, const Request& request)
       : model_{std::make_shared<const NameModel>(
-            NameModel{model.task(), NameHead{model.task(), model.name_values()}})} {
-    if (model.task().uses_encoder) linear_ = make_head_predictor(model, request);
+            model.task(), model.name_values())} {
+    if (model_->head.reads_states()) linear_ = make_head_predictor(model, request);
     for (std::size_t label = 0; label < model.task().labels.size(); ++label)
       biases_.push_back(model.trained_head()->row(label).back());
   }

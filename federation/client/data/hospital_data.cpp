@@ -158,9 +158,8 @@ Result<std::vector<DataUnit>> units_of(std::vector<notes::Note>& notes, const Po
   return units;
 }
 
-/// Returns the error for a split that has nothing to learn from.
-Error no_usable_note(const std::string& name, notes::Split split,
-                     const task::SequenceBuilder& cut) {
+/// Returns the error for notes that have nothing to learn from.
+Error no_usable_note(const std::string& name, const task::SequenceBuilder& cut) {
   const task::SequenceReport& report = cut.report;
   std::string cause;
   if (report.unfit_windows > 0) {
@@ -168,13 +167,12 @@ Error no_usable_note(const std::string& name, notes::Split split,
             std::to_string(cut.max_tokens) + "); raise it";
   } else if (report.unannotated_notes > 0) {
     cause = std::string{": "} + type_of(cut.codec.task).no_answers;
-  } else if (report.truncated_notes > 0 && split == notes::Split::train) {
+  } else if (report.truncated_notes > 0) {
     cause = ": within training.max_note_tokens (" + std::to_string(cut.max_tokens) +
             ") there is nothing to learn; raise it, as the longest note has " +
             std::to_string(report.longest_note) + " tokens";
   }
-  return {Errc::out_of_range, name + ": has no usable note in split \"" +
-                                  std::string{notes::to_string(split)} + "\"" + cause};
+  return {Errc::out_of_range, name + ": has no usable note in split \"train\"" + cause};
 }
 
 }  // namespace
@@ -282,8 +280,13 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
     }
   }
   gather_cases(codec.task, data.heldout);
-  if (data.train.empty()) return no_usable_note(name, notes::Split::train, cut);
-  if (data.heldout.empty()) return no_usable_note(name, notes::Split::heldout, cut);
+  if (data.train.empty()) return no_usable_note(name, cut);
+  if (data.heldout.empty()) {
+    data.report.warnings.push_back(Notice::warning(
+        "no_heldout_notes",
+        "no usable note is held out, so this hospital trains without measuring the model; give "
+        "some patients the split \"heldout\""));
+  }
   return data;
 }
 

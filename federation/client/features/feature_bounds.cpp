@@ -8,6 +8,7 @@
 #include "federation/client/features/feature_store.hpp"
 #include "federation/client/features/synthetic_units.hpp"
 #include "federation/client/training/local_plan.hpp"
+#include <set>
 
 namespace hippocrypt::federation {
 namespace {
@@ -16,6 +17,17 @@ namespace {
 constexpr std::size_t most_feature_unit_tokens = 16'384;
 constexpr std::size_t most_feature_passes = 4'000'000;
 constexpr std::uint64_t default_feature_mib = 256;
+
+/// The hashes of the cases' IDs decide which are kept.
+void keep_timed_cases(DataUnit& unit) {
+  std::set<std::uint64_t> cases;
+  for (const TokenSequence& window : unit.sequences) {
+    if (window.matches) cases.insert(window.document);
+  }
+  if (cases.size() <= most_timed_cases) return;
+  const std::uint64_t end = *std::next(cases.begin(), most_timed_cases);
+  std::erase_if(unit.sequences, [end](const auto& window) { return window.document >= end; });
+}
 
 }  // namespace
 
@@ -100,6 +112,7 @@ Status bound_feature_units(const FederationConfig& config, std::vector<DataUnit>
   const std::size_t most = feature_unit_tokens(config);
   std::uint64_t tokens = 0;
   for (DataUnit& unit : units) {
+    if (config.privacy.constant_time) keep_timed_cases(unit);
     if (unit.token_count() > most)
       unit.sequences =
           draw_windows({std::move(unit.sequences), most}, config.run.seed, 0).sequences;

@@ -6,6 +6,10 @@
 
 namespace hippocrypt::federation {
 
+/// The time of a case's name features does not follow its tokens. With privacy.constant_time, a
+/// unit therefore keeps only so many cases that have them, and a step allows for these.
+inline constexpr std::size_t most_timed_cases = 4;
+
 /// Returns the most tokens of one unit whose features are stored.
 std::size_t feature_unit_tokens(const FederationConfig& config);
 

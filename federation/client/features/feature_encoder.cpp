@@ -10,7 +10,7 @@
 #include "model/core/model_fingerprint.hpp"
 #include "model/files/hospital_part.hpp"
 #include "model/transformer/transformer.hpp"
-#include "task/config/encoder_share.hpp"
+#include "task/config/head_traits.hpp"
 #include "task/heads/head.hpp"
 
 namespace hippocrypt::federation {
@@ -24,10 +24,7 @@ Result<std::shared_ptr<const Whitening>> fit_whitening(const FeatureSource& sour
   const double of_words = layout.scores_mentions() ? 0.3 : 0.1;
   // The passages for labels overlap, so they show only the strongest directions of the covariance.
   const double ridge_share = layout.has_tags() ? of_words : 5;
-  const task::TaskConfig& task = source.config.task;
-  // The states of the model "none" are zero, which any whitening around zero leaves so.
-  for (std::size_t row = 0; !task.uses_encoder && row < 2; ++row) rows(row, 0) = row == 0 ? 1 : -1;
-  const double scale = task.matches_names() && task.uses_encoder ? task::encoder_share(task) : 1;
+  const double scale = head_traits(source.config.task).encoder_share;
   HIPPOCRYPT_TRY(Whitening fitted, Whitening::fit(std::move(rows), ridge_share, scale));
   return std::make_shared<const Whitening>(std::move(fitted));
 }
@@ -88,7 +85,7 @@ Hash256 feature_origin(const FeatureSource& source) {
   hash.add_u64(source.config.head.layer).add_field(lora_update_hash(source.adapter));
   const task::HeadLayout layout = task::head_layout(source.config.task);
   hash.add_u64(layout.scores_mentions() ? 2 : std::uint64_t{layout.has_tags()});
-  if (source.config.task.matches_names()) hash.add_field("names");
+  if (source.adapter.names().size() > 0) hash.add_field("names");
   for (const TokenSequence& sequence : source.public_text)
     hash.add_field(raw_bytes(sequence.tokens));
   source.oracle.identify(hash);

@@ -36,6 +36,35 @@ struct RecordCursor {
   }
 };
 
+/// Gives the rows of a head that needs no encoder, for which nothing is computed or stored.
+class ZeroFeatures final : public FeatureStore {
+ public:
+  ZeroFeatures(FeatureSource source, std::unique_ptr<const task::Head> head)
+      : source_{std::move(source)}, head_{std::move(head)} {
+    whitening_.matrix(hidden_, hidden_) = whitened_constant;
+    whitening_.inverse(hidden_, hidden_) = 1 / whitened_constant;
+  }
+
+  const Whitening& whitening() const override { return whitening_; }
+  bool is_for(const model::LoraAdapter&) const override { return true; }
+  Status fetch(std::span<const std::size_t>) override { return {}; }
+  Result<task::HeadRows> rows_of(std::size_t unit) const override {
+    return rows(source_.units[unit].sequences);
+  }
+  Result<task::HeadRows> heldout_rows() const override { return rows(source_.heldout); }
+  std::span<const task::HeadRows> synthetic_rows() const override { return {}; }
+
+ private:
+  task::HeadRows rows(task::Windows windows) const {
+    return head_->rows(windows, unpack_rows(PackedRows(windows.size() * hidden_), hidden_));
+  }
+
+  FeatureSource source_;
+  std::unique_ptr<const task::Head> head_;
+  std::size_t hidden_ = source_.shape->hidden;
+  Whitening whitening_{Matrix{hidden_ + 1, hidden_ + 1}, Matrix{hidden_ + 1, hidden_ + 1}};
+};
+
 class SealedFeatures final : public FeatureStore {
  public:
   explicit SealedFeatures(FeatureSource source)
@@ -312,6 +341,8 @@ class SealedFeatures final : public FeatureStore {
 
 Result<std::unique_ptr<FeatureStore>> FeatureStore::open(FeatureSource source,
                                                          const Watcher& watcher) {
+  if (auto head = task::make_head(source.config.task); !head->reads_states())
+    return std::unique_ptr<FeatureStore>{new ZeroFeatures{std::move(source), std::move(head)}};
   auto store = std::make_unique<SealedFeatures>(std::move(source));
   Status started = store->start(watcher);
   if (started) started = store->compute_synthetic();

@@ -38,7 +38,7 @@ Result<Backward> encoder_backward(const LocalModel& local, const MicroBatch& bat
                                   const TapeSink* sink) {
   HeadBackward head;
   const auto through_head = [&](const Matrix& states) -> Result<Matrix> {
-    head = head_backward(*local.head, local.adapter.head(), local.name_head(), batch, states,
+    head = head_backward(*local.loaded_head(), local.adapter.head(), batch, states,
                          phase.part == model::FlatPart::all, local.threads);
     return std::move(head.state_gradient);
   };

@@ -7,12 +7,11 @@
 #include "federation/client/features/synthetic_units.hpp"
 #include "federation/client/training/gradient_source.hpp"
 #include "task/heads/head_loss.hpp"
+#include "federation/client/features/feature_bounds.hpp"
+#include "task/names/name_matches.hpp"
 
 namespace hippocrypt::federation {
 namespace {
-
-/// A unit with more cases of such matches takes longer than a step's constant time assumes.
-constexpr std::size_t most_timed_cases = 4;
 
 /// Returns the matches of a case that has every name and every word.
 task::NameMatches fullest_matches(const task::TaskConfig& task) {
@@ -39,14 +38,15 @@ class StoredFeatureSource final : public GradientSource {
     constexpr double with_reading = 2;  // The dummies are neither decrypted nor widened.
     const std::size_t rows = local().room.max_unit_tokens;
     task::HeadRows dummy{Matrix{rows, local().adapter.head().cols()},
-                         std::vector<std::uint8_t>(rows * local().phases.layout->targets())};
+                         std::vector<std::uint8_t>(rows * local().head->layout().targets())};
     const task::TaskConfig& asked = local().config.task;
     // The matches of a list take longer than annotations.
     for (std::size_t row = 0; row < rows && !asked.terms->empty(); ++row)
       std::fill_n(&dummy.targets[row * dummy.targets.size() / rows], asked.kinds.size(),
                   task::unlisted_tag);
     const task::NameMatches matches = fullest_matches(asked);
-    if (local().phases.names) dummy.matches.assign(std::min(rows, most_timed_cases), &matches);
+    if (phase().word_slice) std::ranges::fill(dummy.targets, 1);
+    dummy.matches.assign(std::min(rows, most_timed_cases), &matches);
     const auto read = [&](std::size_t) -> Result<task::HeadRows> { return dummy; };
     const auto began = std::chrono::steady_clock::now();
     HIPPOCRYPT_TRY_VOID(add_synthetic(sum));

@@ -59,10 +59,14 @@ Seconds time_stored_batch(LocalModel& local, std::size_t tokens) {
       static_cast<double>(tokens * local.threads) / static_cast<double>(local.room.max_unit_tokens);
   const double units = std::max(far_more_than(local.params.expected_lot), least);
   const SampledBatch sample{std::vector<std::size_t>(16 * local.threads)};
-  const Phase phase{.part = model::FlatPart::head,
-                    .name_gradients = local.phases.names ? local.phases.names->gradients() : 0};
-  ClippedSum sum = unread_sum(local, phase);
-  const Seconds took = stored_feature_source(local, phase)->time(sample, sum, {}).value();
+  const auto time = [&](const Phase& phase) {
+    ClippedSum sum = unread_sum(local, phase);
+    return stored_feature_source(local, phase)->time(sample, sum, {}).value();
+  };
+  const task::NameLayout& names = local.phases.names;
+  Seconds took = time({.part = model::FlatPart::head, .name_gradients = names.gradients()});
+  // No word may be selected yet. A slice has twice as many as can be, so it stands in for them too.
+  if (names.slots > 0) took += time({.part = model::FlatPart::head, .word_slice = 0});
   return std::ceil(units / static_cast<double>(sample.indices.size())) * took;
 }
 

@@ -34,7 +34,7 @@ std::unique_ptr<GradientSource> gradient_source(LocalModel& local, Phase phase) 
     if (local.features_apply()) return stored_feature_source(local, phase);
     return fresh_feature_source(local, phase);
   }
-  const bool is_encoder = local.phases.layout.has_value();
+  const bool is_encoder = local.head != nullptr;
   if (local.backend.engine() != nullptr)
     return is_encoder ? engine_encoder_source(local, phase) : engine_decoder_source(local, phase);
   auto source = is_encoder ? encoder_source(local, phase) : decoder_source(local, phase);

@@ -6,7 +6,7 @@
 
 #include "federation/client/training/micro_batch.hpp"
 #include "privacy/dp_sgd/clipping.hpp"
-#include "task/names/name_head.hpp"
+#include "task/heads/head.hpp"
 
 namespace hippocrypt::federation {
 
@@ -17,20 +17,18 @@ TokenSequence dummy_sequence(std::size_t tokens, const task::Head* head);
 class WhitenedHead {
  public:
   /// `inverse` is that of the whitening. The gradient is that of `scale` times the summed loss.
-  WhitenedHead(const task::Head& head, const Matrix& raw, const Matrix& inverse, double scale,
-               std::optional<task::NameHead> names);
+  WhitenedHead(std::unique_ptr<const task::Head> head, const Matrix& raw, const Matrix& inverse, double scale);
 
-  Matrix logits(const task::HeadRows& rows) const;
+  Matrix logits(const task::HeadRows& rows) const { return head_->whitened_logits(transposed_, rows); }
   /// Adds the clipped gradient of a unit's rows to `sum`, or with a `word_slice` their part of its
   /// table. Returns their mean loss.
   double add_unit(const task::HeadRows& rows, std::optional<std::uint32_t> word_slice,
                   privacy::LotAccumulator& sum) const;
 
  private:
-  const task::Head& head_;
+  std::unique_ptr<const task::Head> head_;
   Matrix transposed_;  ///< (hidden + 1, outputs)
   float scale_;
-  std::optional<task::NameHead> names_;
 };
 
 /// Holds the gradients of each member's summed loss under a raw head.
@@ -42,7 +40,7 @@ struct HeadBackward {
 
 /// Takes the members' losses back to `states` (hidden, tokens), and to the head if it `is_trained`.
 HeadBackward head_backward(const task::Head& head, const Matrix& weights,
-                           const std::optional<task::NameHead>& names, const MicroBatch& batch,
+                           const MicroBatch& batch,
                            const Matrix& states, bool is_trained, std::size_t threads);
 
 }  // namespace hippocrypt::federation

@@ -73,12 +73,7 @@ const Whitening& LocalModel::whitening() const {
 }
 
 WhitenedHead LocalModel::whitened_head() const {
-  return {*head, adapter.head(), whitening().inverse, params.clip / head_clip, name_head()};
-}
-
-std::optional<task::NameHead> LocalModel::name_head() const {
-  if (!phases.names) return {};
-  return task::NameHead{config.task, adapter.names().values()};
+  return {loaded_head(), adapter.head(), whitening().inverse, params.clip / head_clip};
 }
 
 std::size_t LocalModel::longest_sequence() const {
@@ -156,6 +151,8 @@ Result<LossSum> LocalModel::sum_losses(const std::vector<float>& values,
   FeatureWindows all;
   add_windows(all, sequences);
   MicroBatch batch = one_by_one(all, 1);
+  // A blind server must not see that a hospital has no held-out notes.
+  if (all.empty()) batch.append({dummy_sequence(2, head.get())}, 1);
   HIPPOCRYPT_TRY_VOID(replace_inputs(batch));
   load(values);
   const FloatMode mode = flush_denormals();
@@ -165,9 +162,7 @@ Result<LossSum> LocalModel::sum_losses(const std::vector<float>& values,
     };
     HIPPOCRYPT_TRY(const Matrix states, compute_whole<Matrix>(backend, encode));
     const task::HeadRows rows = head->rows_of_states(sequences, states);
-    Matrix logits = head->logits(adapter.head(), rows);
-    if (const auto names = name_head()) names->add_logits(rows, logits.view());
-    return sum_document_losses(*this, std::move(logits), sequences);
+    return sum_document_losses(*this, loaded_head()->logits(adapter.head(), rows), sequences);
   }
   HIPPOCRYPT_TRY_VOID(update_prefix());
   batch.packed.prefix = prefix;

@@ -75,7 +75,10 @@ struct LocalModel {
   }
   const Whitening& whitening() const;
   WhitenedHead whitened_head() const;
-  std::optional<task::NameHead> name_head() const;
+  /// Returns the head with the adapter's values, until those change.
+  std::unique_ptr<const task::Head> loaded_head() const {
+    return task::make_head(config.task, adapter.names().values());
+  }
 
   /// Returns the tokens of the longest sequence that the settings allow.
   std::size_t longest_sequence() const;
