@@ -21,7 +21,7 @@ class TermList;
 struct Request {
   TaskConfig task = {};    ///< if it is undeclared, the model's record and `flags` decide
   TaskConfig flags = {};   ///< from a command line; an empty or zero member says nothing
-  std::size_t batch = 32;  ///< windows side by side, at most
+  std::size_t batch = 32;  ///< windows side by side, at most; 0: a pipeline chooses
   bool is_free = false;    ///< values need not be spans of the document
   /// Facts of lower confidence are left out. Tables and questions fill in the model's default.
   std::optional<double> threshold = {};

@@ -15,7 +15,6 @@
 #include "inference/text/text_generator.hpp"
 #include "inference/text/text_scores.hpp"
 #include "inference/writers/result_rows.hpp"
-#include "notes/origin_marks.hpp"
 #include "task/generation/answer_prompt.hpp"
 #include "task/generation/task_prompt.hpp"
 #include "task/labels/label_task.hpp"
@@ -75,7 +74,7 @@ struct Model::State {
 
   Status expect_decoder() const {
     if (generator) return {};
-    if (!models.session) return Error{Errc::unsupported, "a list of terms only extracts"};
+    if (!models.session()) return Error{Errc::unsupported, "a list of terms only extracts"};
     HIPPOCRYPT_TRY_VOID(model::expect_decoder(session().bundle().name, "generate or score text"));
     return Error{Errc::unsupported, "the model is an encoder; use extract or classify"};
   }
@@ -84,7 +83,7 @@ struct Model::State {
   Result<app::Pipeline> pipeline(const task::TaskType& type) const {
     return app::Pipeline::create(models, {.flags = {type.name}}, is_stopped);
   }
-  app::ModelSession& session() const { return *models.session; }
+  app::ModelSession& session() const { return *models.session(); }
 
   std::mutex mutex;  // guards the next three
   std::function<void(const std::string&)> on_message;
@@ -132,7 +131,7 @@ Result<Model> Model::open(const ModelOptions& options) {
     if (!state->said) return state->said.error();
   }
   HIPPOCRYPT_TRY(state->models, std::move(models));
-  if (state->models.session && !state->session().has_head())
+  if (state->models.session() && !state->session().has_head())
     state->generator.emplace(state->session());
   return Model{std::move(state)};
 }
@@ -157,8 +156,6 @@ Result<std::vector<FactMention>> Model::extract(std::string_view note) {
     }
     for (std::size_t column = 0; column < rows[i].size(); ++column)
       mentions.back().columns[table.columns()[column]] = app::cell_text(rows[i][column]);
-    if (const std::string& mark = pipeline.models().row_mark; !mark.empty())
-      mentions.back().columns[notes::origin_field] = mark;
   }
   return mentions;
 }
@@ -247,13 +244,13 @@ Result<Score> Model::score_completion(std::string_view prompt, std::string_view 
 }
 
 std::size_t Model::context_length() const {
-  return state_->models.session ? state_->session().config()->max_context : 0;
+  return state_->models.session() ? state_->session().config()->max_context : 0;
 }
 std::uint64_t Model::bytes_sent() const {
-  return state_->models.session ? state_->session().oracle().bytes_up() : 0;
+  return state_->models.session() ? state_->session().oracle().bytes_up() : 0;
 }
 std::uint64_t Model::bytes_received() const {
-  return state_->models.session ? state_->session().oracle().bytes_down() : 0;
+  return state_->models.session() ? state_->session().oracle().bytes_down() : 0;
 }
 
 }  // namespace hippocrypt

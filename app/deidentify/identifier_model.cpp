@@ -92,7 +92,7 @@ Result<privacy::Finders> model_finders(const PipelineModels& models,
                                        const privacy::KindCategories& categories,
                                        std::optional<double> threshold, ProgressListener& progress,
                                        const std::atomic<bool>& stop) {
-  const ModelSession& model = *models.session;
+  const ModelSession& model = *models.session();
   if (model.task().type != task::extraction_type().name || model.task().kinds.empty()) {
     return Error{Errc::invalid_config,
                  "the model was not trained for extraction, so it cannot find identifiers; train "

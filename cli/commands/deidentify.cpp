@@ -72,7 +72,7 @@ Result<privacy::Finders> open_finders(const DeidentifyFlags& flags, Progress& pr
       HIPPOCRYPT_TRY(std::string mark, models.origin_mark());
       origins->insert(std::move(mark));
     }
-    kinds.insert(models.session->task().kinds.begin(), models.session->task().kinds.end());
+    kinds.insert(models.task().kinds.begin(), models.task().kinds.end());
   }
   HIPPOCRYPT_TRY_VOID(categories.check_choices(kinds));
   for (std::size_t i = 0; i < rule_set_names.size(); ++i) {

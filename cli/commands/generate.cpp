@@ -163,9 +163,7 @@ Status generate_table(const GenerateFlags& flags) {
   TableFlags table{flags.model, flags.table, {.flags = flags.asked}};
   table.request.flags.type = task::generation_type().name;
   if (flags.json && !flags.has("--format") && flags.table.out == "-") table.table.format = "jsonl";
-  // Through a blind server, most of the cost of a pass does not depend on its rows.
-  if (!flags.model.site.empty() || flags.model.backend == "encrypted") table.table.batch = 128;
-  if (flags.has("--batch")) table.table.batch = flags.options.sequences;
+  table.table.batch = flags.has("--batch") ? flags.options.sequences : 0;
   if (flags.has("--max-tokens")) {
     table.request.flags.max_answer_tokens =
         static_cast<std::uint32_t>(std::min<std::size_t>(flags.options.max_tokens, UINT32_MAX));

@@ -75,7 +75,7 @@ Result<TableCounts> write_table(const app::TableOptions& options, const notes::N
 /// Reads all notes, and then writes what the tally has counted.
 Status write_new_terms(const app::TableOptions& options, const notes::NoteStream& file,
                        const Pipeline& pipeline, const TermTally& tally, Progress& progress) {
-  if (!pipeline.models().session || !pipeline.models().has_terms() || !options.state.empty() ||
+  if (!pipeline.models().session() || !pipeline.models().has_terms() || !options.state.empty() ||
       !notes::is_among({"", "csv"}, format_in_name(options.out))) {
     return Error{Errc::invalid_config,
                  "--format new-terms writes as CSV what a model adds to its list; name a run of "
@@ -84,7 +84,7 @@ Status write_new_terms(const app::TableOptions& options, const notes::NoteStream
   const auto discard = [](const std::string&) -> Result<bool> { return true; };
   HIPPOCRYPT_TRY_VOID(
       write_note_table(options, file, pipeline, discard, progress, interrupt_flag()));
-  const std::string text = tally.new_terms(pipeline.models().row_mark);
+  const std::string text = tally.new_terms(pipeline.models().row_mark());
   if (is_table_file(options.out)) {
     HIPPOCRYPT_TRY_VOID(write_file_atomically(options.out, as_bytes(text), Readers::owner));
   } else {

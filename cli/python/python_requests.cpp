@@ -7,13 +7,11 @@
 #include "cli/support/exit_codes.hpp"
 #include "common/json_output.hpp"
 #include "inference/pipeline/case_labels.hpp"
-#include "inference/pipeline/model_digest.hpp"
 #include "inference/scoring/heldout_scores.hpp"
 #include "inference/session/adapter_source.hpp"
 #include "inference/writers/note_nlp.hpp"
 #include "inference/writers/result_rows.hpp"
 #include "model/files/model_sample.hpp"
-#include "notes/origin_marks.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/fields.hpp"
 #include "notes/reading/gathering/null_markers.hpp"
@@ -115,7 +113,7 @@ Result<PythonJson> PythonRequests::open() {
       {"model", found.model},
       {"adapter", found.adapter},
       {"fingerprint",
-       models_.session ? stored_model_fingerprint(*models_.session, found.model) : ""},
+       models_.session() ? stored_model_fingerprint(*models_.session(), found.model) : ""},
       {"details", models_.details_digest()},
       {"review", models_.triage ? review_file_of(flags_.review, models_).string() : ""},
       {"task", asked.type},
@@ -179,7 +177,7 @@ Result<PythonJson> PythonRequests::result_of(const PythonJson& request) {
     return Error{Errc::malformed, "a text is not valid Unicode; decode it with its own encoding"};
   const std::string asked = request.value("ask", "");
   if (asked == "fields") return roles_of_frame(request);
-  if (!models_.session && !models_.terms) return open();
+  if (!models_.first) return open();
   HIPPOCRYPT_TRY_VOID(prepare(request));
   HIPPOCRYPT_TRY(const auto input, notes_of(request));
   ProgressListener silent;
@@ -195,14 +193,7 @@ Result<PythonJson> PythonRequests::result_of(const PythonJson& request) {
   if (asked == "rows") {
     const app::ResultRows table{*pipeline_, {.has_all_probabilities = request.value("all", false)}};
     for (const app::NoteResult& result : results) answers.push_back(table.objects(result));
-    std::vector<std::string> columns = table.columns();
-    if (!models_.row_mark.empty()) {
-      columns.emplace_back(notes::origin_field);
-      for (auto& rows : answers) {
-        for (auto& row : rows) row[notes::origin_field] = models_.row_mark;
-      }
-    }
-    return PythonJson{{"columns", columns}, {"rows", answers}};
+    return PythonJson{{"columns", table.columns()}, {"rows", answers}};
   }
   if (version_.empty()) {
     HIPPOCRYPT_TRY(version_, models_.version());

@@ -45,6 +45,7 @@ int run_python_worker(int argc, const char* const* argv) {
   command.add_option("--window", request.flags.window, help)->check(CLI::PositiveNumber);
   command.add_option("--threshold", request.threshold, help)->check(CLI::Range(0.0, 1.0));
   command.add_flag("--free", request.is_free, help);
+  request.batch = 0;
   command.add_option("--batch", request.batch, help)->check(CLI::Range(1, 4096));
   add_mention_flags(command, options);
   add_review_flags(command, review);

@@ -8,7 +8,6 @@
 #include "inference/pipeline/parallel_documents.hpp"
 #include "notes/verbatim.hpp"
 #include "task/config/assertions.hpp"
-#include "task/facts/listed_facts.hpp"
 #include "task/facts/mention_links.hpp"
 #include "task/labels/cases.hpp"
 #include "task/labels/label_task.hpp"
@@ -109,18 +108,12 @@ Result<Pipeline> Pipeline::create(PipelineModels models, task::Request request,
   flags.type = implied_type(flags);
   if (!flags.is_declared()) flags.type = implied_type(models.task());
   HIPPOCRYPT_TRY_VOID(check_request(models, flags));
-  if (!models.session) {
-    HIPPOCRYPT_TRY(request.task, task::task_of_list(*models.terms, flags));
-    return for_task(std::move(models), std::move(request), stop);
-  }
-  const ModelSession& session = *models.session;
-  HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(session, flags));
-  HIPPOCRYPT_TRY_VOID(answering->check_input(session, input));
-  HIPPOCRYPT_TRY(request.task, answering->settled(session, flags));
-  const bool guesses_kinds = models.has_adapter && !session.has_head() && flags.kinds.empty() &&
-                             session.task().kinds.empty() && !request.task.kinds.empty();
+  HIPPOCRYPT_TRY(request.task, models.first->settled(flags, input));
+  const task::TaskConfig& learned = models.task();
+  const bool guesses_kinds = models.has_adapter && flags.kinds.empty() && learned.kinds.empty() &&
+                             !request.task.kinds.empty();
   HIPPOCRYPT_TRY(Pipeline pipeline, for_task(std::move(models), std::move(request), stop));
-  if (session.task().type == task::text_type().name) {
+  if (learned.type == task::text_type().name) {
     pipeline.warnings_.push_back(Notice::warning(
         "other_task",
         fmt::format("the adapter was trained to continue text, and not for {0}, so it may answer "
@@ -142,22 +135,19 @@ Result<Pipeline> Pipeline::for_task(PipelineModels models, task::Request request
   const auto& kinds = learned.empty() ? request.task.kinds : learned;
   if (std::string fault = task::link_fault(models.rule_links, kinds); !fault.empty())
     return Error{Errc::invalid_config, "--link: " + fault};
-  Pipeline pipeline{std::move(models), std::move(request), stop};
-  const task::Request& asked = pipeline.request_;
-  if (!pipeline.models_.session) {
-    pipeline.predictor_ = task::list_predictor(asked);
-    return pipeline;
+  const ModelSession* const session = models.session();
+  if (models.terms && session != nullptr) HIPPOCRYPT_TRY_VOID(check_list_beside(*models.terms, *session));
+  if (request.batch == 0) {
+    // Through a blind server, most of the cost of writing a token does not depend on the rows.
+    request.batch = request.task.writes_answers() && session->has_server() ? 128 : task::Request{}.batch;
   }
-  ModelSession& session = *pipeline.models_.session;
-  if (asked.terms) HIPPOCRYPT_TRY_VOID(task::check_list_beside(*asked.terms, session));
-  HIPPOCRYPT_TRY(const task::Task* answering,
-                 task::task_for(session, asked.flags.is_declared() ? asked.flags : asked.task));
-  HIPPOCRYPT_TRY(pipeline.predictor_, answering->predictor(session, asked));
+  Pipeline pipeline{std::move(models), std::move(request), stop};
+  HIPPOCRYPT_TRY(pipeline.predictor_, pipeline.models_.first->predictor(pipeline.request_));
   return pipeline;
 }
 
 double Pipeline::threshold() const {
-  return request_.threshold.value_or(models_.session ? models_.session->default_threshold() : 0);
+  return request_.threshold.value_or(models_.first->default_threshold());
 }
 
 task::TaskConfig Pipeline::learned() const {
@@ -173,8 +163,8 @@ Result<task::Predictions> Pipeline::predict(std::span<const task::Document> docu
                                             ProgressListener& progress) const {
   if (std::ranges::any_of(documents, [](const auto& one) { return !one.other_notes.empty(); }))
     return predict_cases(documents, progress);
-  std::size_t threads = models_.session ? models_.session->document_threads() : SIZE_MAX;
-  if (models_.judge) threads = std::min(threads, models_.judge->document_threads());
+  std::size_t threads = SIZE_MAX;
+  for (ModelSession* one : models_.sessions()) threads = std::min(threads, one->document_threads());
   if (threads == 1 || threads == SIZE_MAX) return predictor_->predict(documents, progress, *stop_);
   return predict_in_parallel(*predictor_, documents, threads, progress, *stop_);
 }

@@ -3,7 +3,6 @@
 #include "base/byte_reader.hpp"
 #include "base/file.hpp"
 #include "base/sha256.hpp"
-#include "inference/pipeline/model_digest.hpp"
 #include "inference/session/adapter_source.hpp"
 #include "inference/session/model_origin.hpp"
 #include "notes/origin_marks.hpp"
@@ -43,11 +42,10 @@ Result<PipelineModels> PipelineModels::open(const ModelOptions& options,
                                             const std::vector<std::string>& kinds) {
   PipelineModels models{.has_adapter = !options.adapter.empty() || !options.run.empty()};
   if (!names_only_terms(options)) {
-    HIPPOCRYPT_TRY(models.session, ModelSession::open(options, stop, use));
+    HIPPOCRYPT_TRY(models.first, ModelSession::open(options, stop, use));
   }
   HIPPOCRYPT_TRY_VOID(models.open_details(
-      options, models.session ? models.task() : task::TaskConfig{.kinds = kinds}, stop));
-  models.row_mark = models.find_row_mark();
+      options, models.first ? models.task() : task::TaskConfig{.kinds = kinds}, stop));
   return models;
 }
 
@@ -62,6 +60,7 @@ Status PipelineModels::open_details(const ModelOptions& options, const task::Tas
     HIPPOCRYPT_TRY(TermLists lists, open_term_lists(options, learned));
     terms = std::move(lists.list);
     coder = std::move(lists.coder);
+    if (!first) first = list_model(*terms);
   }
   if (!options.codes.empty()) {
     HIPPOCRYPT_TRY(coder, MentionCoder::open(
@@ -70,26 +69,29 @@ Status PipelineModels::open_details(const ModelOptions& options, const task::Tas
   return {};
 }
 
-const task::TaskConfig& PipelineModels::task() const {
-  return session ? session->task() : terms->task();
+std::vector<ModelSession*> PipelineModels::sessions() const {
+  std::vector all{session(), judge.get()};
+  std::erase(all, nullptr);
+  return all;
 }
 
 Result<std::string> PipelineModels::version() const {
-  if (session) return model_version(*session);
-  return std::string{notes::model_version_start} + details_digest().substr(0, 12);
+  HIPPOCRYPT_TRY(std::string digest, first->portable_digest());
+  if (digest.empty()) digest = details_digest();
+  // Databases and unfinished tables hold this name, so it changes only with a model's rows.
+  return std::string{notes::model_version_start} + digest.substr(0, 12);
 }
 
-std::string PipelineModels::find_row_mark() const {
-  notes::OriginMarks marks{session ? not_private_mark(session->source()) : ""};
-  if (judge) marks.insert(not_private_mark(judge->source()));
+std::string PipelineModels::row_mark() const {
+  notes::OriginMarks marks{first->row_mark(), judge ? judge->row_mark() : ""};
   marks.erase("");
-  return notes::joined_marks(marks);
+  const std::string of_models = notes::joined_marks(marks);
+  return triage ? of_models + (marks.empty() ? "" : " ") + thresholds_mark : of_models;
 }
 
 Result<std::string> PipelineModels::origin_mark(const std::string& version) const {
   std::vector<ModelOptions> sources;
-  if (session) sources.push_back(session->source());
-  if (judge) sources.push_back(judge->source());
+  for (const ModelSession* one : sessions()) sources.push_back(one->source());
   return mark_of_models(sources, version);
 }
 

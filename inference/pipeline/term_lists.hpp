@@ -3,6 +3,7 @@
 
 #include "inference/pipeline/mention_coder.hpp"
 #include "task/config/task_config.hpp"
+#include "inference/session/note_model.hpp"
 
 namespace hippocrypt::task {
 class TermList;
@@ -29,5 +30,11 @@ inline bool names_only_terms(const ModelOptions& options) {
   return !options.terms.empty() &&
          (options.model + options.site + options.adapter + options.run).empty();
 }
+
+/// Returns the model that finds request.terms, and lets request.assertion_model judge them.
+std::shared_ptr<NoteModel> list_model(const task::TermList& list);
+
+/// Errors: invalid_config (the model has no head that we trained, or lacks a kind of the list).
+Status check_list_beside(const task::TermList& list, const task::TaskModel& model);
 
 }  // namespace hippocrypt::app

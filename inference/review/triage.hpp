@@ -10,10 +10,6 @@
 
 namespace hippocrypt::app {
 
-/// Thresholds come from patients without noise, so a private run refuses tables with these marks.
-inline constexpr const char* thresholds_mark = "hippocrypt-model:not-private-thresholds";
-inline constexpr const char* review_mark = "hippocrypt-model:not-private-review-queue";
-
 /// Returns the confidence of a field's answer: that of its least certain decision.
 double field_confidence(std::span<const double> probabilities, bool multi_label);
 

@@ -29,7 +29,7 @@ Status write_errors(const EvaluationOptions& options, const EvaluationPlan& plan
   if (format.is_for_annotators())
     return write_error_tasks(models, model, plan.scored, options.errors, format.layout, stop);
   return write_file_atomically(options.errors,
-                               as_bytes(error_table(examples, format, models.find_row_mark())),
+                               as_bytes(error_table(examples, format, models.row_mark())),
                                Readers::owner);
 }
 
@@ -74,9 +74,9 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
     examples = examples_of(models, list, plan.scored.notes, plan.scored.keys);
     HIPPOCRYPT_TRY_VOID(write_errors(options, plan, models, list, examples, stop));
   }
-  std::shared_ptr<ModelSession>& session = models.session;
   for (const EvaluatedModel& model : plan.models) {
-    session.reset();
+    models.first.reset();
+    std::shared_ptr<ModelSession> session;
     std::string title = model.title.empty() ? model.name : model.title;
     if (model.options.adapter.empty() && plan.models.size() > 1) {
       HIPPOCRYPT_TRY(session, ModelSession::untrained_encoder(model.options, model.task));
@@ -86,6 +86,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
     if (!session) {
       HIPPOCRYPT_TRY(session, open(model.options));
     }
+    models.first = session;
     HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(*session, options.request.flags));
     const bool has_head = session->head() != nullptr;
     if (has_head) input.request.task = session->task();

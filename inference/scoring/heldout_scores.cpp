@@ -4,7 +4,6 @@
 
 #include "base/file.hpp"
 #include "base/text.hpp"
-#include "inference/pipeline/model_digest.hpp"
 #include "inference/scoring/scored_notes.hpp"
 #include "inference/tables/resumable_file.hpp"
 #include "notes/reading/cases/reviewed_labels.hpp"
@@ -12,12 +11,13 @@
 #include "records/runs/trained_notes.hpp"
 #include "task/labels/cases.hpp"
 #include "task/labels/label_task.hpp"
+#include "task/config/name_list.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
 std::filesystem::path run_of_models(const PipelineModels& models) {
-  const std::string& adapter = models.session->source().adapter;
+  const std::string& adapter = models.first->source().adapter;
   const auto run = (std::filesystem::absolute(".") / adapter / "..").lexically_normal();
   std::error_code failure;
   return is_there(run / "run.json") &&
@@ -51,25 +51,22 @@ task::Documents shuffled_cases(std::span<const notes::Note> notes, const task::T
 
 Result<ReviewedModel> reviewed_model(const Pipeline& pipeline) {
   const task::TaskConfig& task = pipeline.task();
-  HIPPOCRYPT_TRY(const std::string version, model_version(*pipeline.models().session));
+  HIPPOCRYPT_TRY(const std::string version, pipeline.models().version());
   HIPPOCRYPT_TRY(const std::string mark, pipeline.models().origin_mark(version));
   std::string asked = fmt::format("{} {} {} {} {} {}", version, task.labels, task.label_names,
                                   task.multi_label, task.window, task::template_of(task));
   if (task.has_examples())
     asked += fmt::format(" {} {}", task.example_inputs, task.example_answers);
   ReviewedModel model{to_hex(sha256(as_bytes(asked))), mark + ' ' + review_mark};
-  std::map<std::string, std::string> names;
-  for (const std::string& entry : *task.names) {
-    const std::size_t colon = entry.find(": ");
-    if (colon != std::string::npos && !entry.ends_with('/'))
-      names.emplace(entry.substr(0, colon), entry.substr(colon + 2));
+  // The entries of task.names come last.
+  const std::vector<task::LabelName> all = names_of_labels(task);
+  std::vector<std::string> names(task.labels.size());
+  for (const task::LabelName& name : std::span{all}.last(task.names->size())) {
+    if (!name.is_pattern && names[name.label].empty()) names[name.label] = name.text;
   }
   for (const task::LabelField& field : label_fields(task)) {
-    model.fields.push_back({field.column(), field.multi_label});
-    for (const std::string& label : field.of(task.labels)) {
-      model.fields.back().values.push_back(field.value_of(label));
-      model.fields.back().names.push_back(names[label]);
-    }
+    const auto own = field.of(names);
+    model.fields.push_back({field.column(), field.multi_label, task::values_of_field(task.labels, field.name), {own.begin(), own.end()}});
   }
   return model;
 }
@@ -173,7 +170,7 @@ Result<ReviewQueue> store_scores(const ReviewOptions& options, const Pipeline& p
                                  const task::ScoredNotes& scored, const task::ScoredModel& answered,
                                  ProgressListener& progress) {
   const std::filesystem::path file = review_file_of(options, pipeline.models());
-  const ModelOptions& source = pipeline.models().session->source();
+  const ModelOptions& source = pipeline.models().first->source();
   if (file.empty() || lies_within(file, source.adapter.empty() ? source.model : source.adapter)) {
     return Error{Errc::invalid_config,
                  "thresholds must stay in the hospital, and apart from the model's files; name a "
@@ -214,7 +211,6 @@ Status add_triage(const ReviewOptions& options, const task::Request& request, bo
   models.triage = std::make_shared<const Triage>(pipeline.task(), std::move(goal),
                                                  options.sampling_rate, std::move(queue));
   models.triage_digest = models.triage->digest();
-  models.row_mark += (models.row_mark.empty() ? "" : " ") + std::string{thresholds_mark};
   for (const Notice& notice : models.triage->describe(by_case)) progress.note(notice);
   return {};
 }

@@ -36,7 +36,7 @@ Result<task::Sequences> drawn_sequences(const federation::FederationConfig& conf
 Result<std::vector<double>> count_unit(const federation::FederationConfig& config,
                                        const Pipeline& pipeline,
                                        const std::vector<notes::Note>& unit) {
-  const ModelSession& session = *pipeline.models().session;
+  const ModelSession& session = *pipeline.models().session();
   const task::Task& task = task::task_of(config.task);
   std::vector<double> counts(count_layout(config.task).size());
   task::Documents documents = documents_to_score(config, session.bundle().tokenizer, unit);
@@ -99,8 +99,8 @@ Result<federation::UnitCounts> score_units(const std::shared_ptr<task::RowMemo>&
   HIPPOCRYPT_TRY_VOID(check_can_score(config));
   PipelineModels models;
   HIPPOCRYPT_TRY_VOID(models.open_details(counting_options(config), config.task, stop));
-  HIPPOCRYPT_TRY(models.session, ModelSession::of_run(config, "", stop, engine));
-  const std::shared_ptr<ModelSession>& session = models.session;
+  HIPPOCRYPT_TRY(const std::shared_ptr<ModelSession> session, ModelSession::of_run(config, "", stop, engine));
+  models.first = session;
   task::Request request = scoring_request(config);
   const bool is_count = config.evaluation.counts_patients();
   if (config.has_head() && !is_count && memo->serves(encoder_identity(adapter, session->config())))

@@ -83,11 +83,11 @@ ChatJson chat_error(int status, const std::string& sentence) {
 }
 
 ChatCompletions::ChatCompletions(const Pipeline& pipeline, std::string version, ModelTurns& turns)
-    : session_{pipeline.models().session},
+    : session_{std::dynamic_pointer_cast<ModelSession>(pipeline.models().first)},
       codec_{session_->codec(pipeline.task())},
       name_{served_model_name(session_->source())},
       version_{std::move(version)},
-      mark_{pipeline.models().row_mark},
+      mark_{pipeline.models().row_mark()},
       turns_{turns},
       started_{std::time(nullptr)} {}
 

@@ -13,7 +13,6 @@
 #include "base/parallel.hpp"
 #include "base/sha256.hpp"
 #include "base/utf8.hpp"
-#include "inference/pipeline/model_digest.hpp"
 #include "inference/scoring/heldout_scores.hpp"
 #include "inference/serve/chat_completions.hpp"
 #include "inference/serve/joint_passes.hpp"
@@ -36,9 +35,9 @@ namespace {
 /// A chat model that has learned no task writes answers, unless the flags ask for another task.
 task::Request served_request(task::Request request, const PipelineModels& models) {
   if (!request.flags.instruction.empty()) request.flags.type = task::generation_type().name;
-  if (models.session && !type_of(models.task()).has_answers &&
+  if (!type_of(models.task()).has_answers &&
       implied_type(request.flags).empty() &&
-      task::has_chat_format(models.session->bundle().chat_template))
+      task::has_chat_format(models.session()->bundle().chat_template))
     request.flags.type = task::generation_type().name;
   return request;
 }
@@ -96,7 +95,6 @@ class RunningService final : public ModelService {
   std::optional<ServiceToken> token_;
   task::TaskConfig task_;
   std::optional<ResultRows> table_;
-  std::string row_mark_;
   std::string version_, origin_, last_warning_;
   ModelTurns turns_;  // Chats and tables share a model that writes answers.
   std::unique_ptr<ChatCompletions> chat_;
@@ -112,11 +110,11 @@ class RunningService final : public ModelService {
 Result<std::shared_ptr<const Pipeline>> RunningService::start_workers(
     const PipelineModels& models) {
   const task::Request request = served_request(options_.request, models);
-  std::size_t count = models.session ? serving_workers(*models.session, options_.model) : 4;
+  std::size_t count = models.session() ? serving_workers(*models.session(), options_.model) : 4;
   if (models.judge) count = std::min(count, serving_workers(*models.judge, options_.model));
   if (request.flags.writes_answers() || models.task().writes_answers()) {
     count = 1;
-    if (models.session && models.session->has_server()) join_passes(*models.session, turns_);
+    if (models.session() && models.session()->has_server()) join_passes(*models.session(), turns_);
   }
   std::vector<NoteQueue::Worker> workers(count);
   std::shared_ptr<const Pipeline> pipeline;
@@ -151,7 +149,6 @@ Status RunningService::load() {
   for (const Notice& warning : pipeline->warnings()) warn(warning);
   task_ = pipeline->task();
   table_.emplace(*pipeline);
-  row_mark_ = models.row_mark;
   HIPPOCRYPT_TRY(version_, models.version());
   std::string asked = models.details_digest();
   const task::Request& request = options_.request;
@@ -186,14 +183,14 @@ void RunningService::add_routes() {
   get("/health", up);
   get("/openapi.json",
       {200, "application/json",
-       openapi_description(task_, *table_, !row_mark_.empty(), token_.has_value())});
+       openapi_description(task_, *table_, token_.has_value())});
   add("GET", "/ready", [this, up](auto&, auto&) { return gate_.is_closed() ? unavailable() : up; });
   add("GET", "/metrics", [this](auto&, auto&) -> net::HttpAnswer {
     return {200, "text/plain; version=0.0.4; charset=utf-8",
             metrics_.page(*queue_, gate_.requests())};
   });
   post(table_route(task_), [this](const nlohmann::json& body) {
-    return read_table_request(body, *table_, options_.markup == "keep", row_mark_);
+    return read_table_request(body, *table_, options_.markup == "keep");
   });
   const std::string own = table_route(task_);
   const Route of_other_task = [own](auto&, auto&) {

@@ -8,7 +8,6 @@
 #include "base/characters.hpp"
 #include "inference/pipeline/case_labels.hpp"
 #include "inference/review/triage.hpp"
-#include "notes/origin_marks.hpp"
 #include "notes/reading/gathering/null_markers.hpp"
 #include "notes/reading/markup.hpp"
 
@@ -101,7 +100,7 @@ const nlohmann::json& request_field(const nlohmann::json& object, const std::str
 }
 
 Result<NoteRequest> read_table_request(const nlohmann::json& body, const ResultRows& table,
-                                       bool keeps_markup, const std::string& mark) {
+                                       bool keeps_markup) {
   std::span<const nlohmann::json> given{&body, 1};
   if (body.contains("notes")) {
     if (body.size() > 1 || !body["notes"].is_array())
@@ -126,13 +125,10 @@ Result<NoteRequest> read_table_request(const nlohmann::json& body, const ResultR
     name_served_note(own, table.task(), request.input.back());
     found.push_back(std::move(own));
   }
-  request.reply = [&table, mark, ids = std::move(found),
+  request.reply = [&table, ids = std::move(found),
                    cases = notes::positions_by_case(request.input), converted = std::move(plain)](
                       const std::vector<NoteResult>& answers) -> Result<nlohmann::ordered_json> {
     HIPPOCRYPT_TRY(auto rows, served_rows(table, ids, cases, answers));
-    for (auto& row : rows) {
-      if (!mark.empty()) row[notes::origin_field] = mark;
-    }
     auto incomplete = nlohmann::ordered_json::array();
     for (std::size_t i = 0; i < answers.size(); ++i) {
       if (answers[i].is_incomplete()) incomplete.push_back(ids[i]["note"]);

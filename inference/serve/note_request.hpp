@@ -34,6 +34,6 @@ const nlohmann::json& request_field(const nlohmann::json& object, const std::str
 /// Reads one note or {"notes": [...]}. The reply has the rows of `table`, which must outlive it.
 /// Errors: malformed, those of NoteRequest::add.
 Result<NoteRequest> read_table_request(const nlohmann::json& body, const ResultRows& table,
-                                       bool keeps_markup, const std::string& mark);
+                                       bool keeps_markup);
 
 }  // namespace hippocrypt::app

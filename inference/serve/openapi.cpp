@@ -88,7 +88,7 @@ ApiJson api_reference(const std::string& name) {
   return {{"$ref", "#/components/schemas/" + name}};
 }
 
-ApiJson api_row_schema(const task::TaskConfig& task, const ResultRows& table, bool is_marked) {
+ApiJson api_row_schema(const task::TaskConfig& task, const ResultRows& table) {
   const ApiJson fraction{{"type", "number"}, {"minimum", 0}, {"maximum", 1}};
   ApiJson cells{{"patient", api_reference("Id")}, {"note", api_reference("Id")}};
   if (task.writes_answers()) {
@@ -116,13 +116,13 @@ ApiJson api_row_schema(const task::TaskConfig& task, const ResultRows& table, bo
       add(column.name, ApiJson::parse(column.schema));
     for (const std::size_t label : table.shown_labels()) add("p_" + task.labels[label], fraction);
   }
-  if (is_marked) cells[notes::origin_field] = {{"type", "string"}};
+  if (!table.mark().empty()) cells[notes::origin_field] = {{"type", "string"}};
   ApiJson row{{"type", "object"}, {"properties", cells}};
   for (const auto& cell : cells.items()) row["required"].push_back(cell.key());
   return row;
 }
 
-ApiJson api_schemas(const task::TaskConfig& task, const ResultRows& table, bool is_marked) {
+ApiJson api_schemas(const task::TaskConfig& task, const ResultRows& table) {
   ApiJson schemas = ApiJson::parse(api_fixed_schemas);
   schemas["Id"]["oneOf"][0]["maxLength"] = most_served_id_characters;
   schemas["Note"]["properties"]["text"]["description"] =
@@ -130,7 +130,7 @@ ApiJson api_schemas(const task::TaskConfig& task, const ResultRows& table, bool 
                   most_served_note_characters);
   schemas["Notes"]["properties"]["notes"]["maxItems"] = most_served_notes;
   schemas["Tasks"]["properties"]["tasks"]["maxItems"] = most_served_notes;
-  schemas["Row"] = api_row_schema(task, table, is_marked);
+  schemas["Row"] = api_row_schema(task, table);
   if (task.writes_answers()) schemas.update(ApiJson::parse(api_chat_schemas));
   if (task.labels.empty()) return schemas;
   schemas["Note"]["properties"]["case_id"] = api_reference("Id");
@@ -207,7 +207,7 @@ std::string table_route(const task::TaskConfig& task) {
 }
 
 std::string openapi_description(const task::TaskConfig& task, const ResultRows& table,
-                                bool is_marked, bool has_token) {
+                                bool has_token) {
   ApiJson paths;
   paths[table_route(task)] =
       api_path(type_of(task).command, api_body("The rows of one note or many.", "Table"), has_token,
@@ -225,7 +225,7 @@ std::string openapi_description(const task::TaskConfig& task, const ResultRows& 
   ApiJson all{{"openapi", "3.0.3"},
               {"info", {{"title", "Hippocrypt: " + type_of(task).name}, {"version", "1"}}},
               {"paths", paths},
-              {"components", {{"schemas", api_schemas(task, table, is_marked)}}}};
+              {"components", {{"schemas", api_schemas(task, table)}}}};
   if (has_token) {
     for (const char* scheme : {"bearer", "basic"})
       all["components"]["securitySchemes"][scheme] = {{"type", "http"}, {"scheme", scheme}};

@@ -12,6 +12,6 @@ namespace hippocrypt::app {
 std::string table_route(const task::TaskConfig& task);
 
 std::string openapi_description(const task::TaskConfig& task, const ResultRows& table,
-                                bool is_marked, bool has_token);
+                                bool has_token);
 
 }  // namespace hippocrypt::app

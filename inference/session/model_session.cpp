@@ -23,6 +23,8 @@
 #include "task/heads/head_tasks.hpp"
 #include "task/heads/window_batch.hpp"
 #include "task/sequences/text_codec.hpp"
+#include "inference/session/model_origin.hpp"
+#include "task/heads/head.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -161,6 +163,7 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelOptions& fla
                                                     : open_at_site(settled, say, stop, use));
   session->source_.model = settled.site.empty() ? settled.model : session->bundle_.name;
   session->source_.adapter = settled.adapter;
+  session->row_mark_ = not_private_mark(session->source_);
   session->pads_windows_ = engine.is_external() && session->config()->is_encoder();
   HIPPOCRYPT_TRY_VOID(tokenize_as_trained(settled, session->bundle_.tokenizer));
   HIPPOCRYPT_TRY_VOID(session->open_head(say));
@@ -209,7 +212,22 @@ Status ModelSession::open_head(const OnNotice& note) {
   return {};
 }
 
+Result<task::TaskConfig> ModelSession::settled(const task::TaskConfig& flags,
+                                               std::span<const notes::Note> input) const {
+  HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(*this, flags));
+  HIPPOCRYPT_TRY_VOID(answering->check_input(*this, input));
+  return answering->settled(*this, flags);
+}
+
+Result<std::unique_ptr<task::Predictor>> ModelSession::predictor(const task::Request& request) {
+  const task::TaskConfig& asked = request.flags.is_declared() ? request.flags : request.task;
+  HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(*this, asked));
+  return answering->predictor(*this, request);
+}
+
 Result<Matrix> ModelSession::hidden_states(const model::Batch& batch) {
+  if (trained_head() != nullptr && !make_head(task_)->reads_states())
+    return Matrix{config()->hidden, batch.tokens.size()};
   auto input = adapter_ ? model::HeadInput::of(*adapter_) : model::HeadInput{config()->blocks};
   if (!pads_windows_) return transformer().hidden(batch, adapter(), input.layers);
   if (head_ && trained_head() == nullptr) input.pooling = head_->pooling;

@@ -18,6 +18,7 @@
 #include "model/transformer/decoder.hpp"
 #include "model/transformer/transformer.hpp"
 #include "task/task_model.hpp"
+#include "inference/session/note_model.hpp"
 
 namespace hippocrypt::app {
 
@@ -29,7 +30,7 @@ enum class ModelUse : std::uint8_t {
   states   ///< none
 };
 
-class ModelSession final : public task::TaskModel {
+class ModelSession final : public task::TaskModel, public NoteModel {
  public:
   /// The oracle's products are of as many tokens as there are. Errors: invalid_config (a flag),
   /// those of with_base_model, open_model, open_adapter and OracleSession::create, or with --site
@@ -55,8 +56,12 @@ class ModelSession final : public task::TaskModel {
   const model::LoraAdapter* adapter() const { return adapter_ ? &*adapter_ : nullptr; }
   bool has_server() const override { return oracle_ && oracle_->has_server(); }
   const task::TaskConfig& task() const override { return task_; }
-  /// Names the base and the adapter that open() has found.
-  const ModelOptions& source() const { return source_; }
+  Result<task::TaskConfig> settled(const task::TaskConfig& flags,
+                                   std::span<const notes::Note> input) const override;
+  Result<std::unique_ptr<task::Predictor>> predictor(const task::Request& request) override;
+  double default_threshold() const override { return TaskModel::default_threshold(); }
+  Result<std::string> output_digest() override;
+  Result<std::string> portable_digest() override;
   const OracleSession& oracle() const { return *oracle_; }
   OracleSession& oracle() { return *oracle_; }
   /// Replaces the adapter by one that is in no file. No view may exist yet.
@@ -123,7 +128,6 @@ class ModelSession final : public task::TaskModel {
   task::TaskConfig task_;
   std::shared_ptr<model::PrefixCache> prefix_;  ///< of the task that was asked last
   model::Decoder::Advance joint_advance_;
-  ModelOptions source_;
   std::unique_ptr<OracleSession> oracle_;
   std::size_t two_trip_tokens_ = 0;
   bool pads_windows_ = false;  ///< in an engine; never for a run, whose scores are released

@@ -13,7 +13,6 @@
 #include "base/file.hpp"
 #include "base/sha256.hpp"
 #include "inference/pipeline/case_labels.hpp"
-#include "inference/pipeline/model_digest.hpp"
 #include "inference/review/triage.hpp"
 #include "inference/session/model_origin.hpp"
 #include "inference/tables/job_notes.hpp"
@@ -66,7 +65,7 @@ struct NoteTableWriter {
   std::string unit() const { return chosen.has_groups() ? options.per + 's' : "notes"; }
 
   std::size_t first_piece_items() const {
-    return pipeline.task().writes_answers() ? options.batch : 4;
+    return pipeline.task().writes_answers() ? pipeline.request().batch : 4;
   }
   std::size_t done() const {
     if (!out || !out->counts().contains("items")) return 0;
@@ -301,7 +300,7 @@ Status check_suggestions(const TableFormat& format, const task::TaskConfig& task
 Result<std::string> table_origins(const TableOptions& options, const TableFormat& format,
                                   notes::OriginMarks marks, const Pipeline& pipeline,
                                   const std::string& version) {
-  const std::string& own = pipeline.models().row_mark;
+  const std::string own = pipeline.models().row_mark();
   const bool has_pairs = pipeline.task().writes_answers() && !options.reading.kept_fields.empty();
   if (!format.is_for_annotators() && !options.min_uncertainty && !(has_pairs && own.empty())) {
     return own.empty() ? not_private_mark(inherited_history(models_of_marks(marks, {}))) : own;
@@ -322,7 +321,7 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
   HIPPOCRYPT_TRY(const TableFormat format, table_format(options.format, options.out));
   HIPPOCRYPT_TRY_VOID(check_suggestions(format, pipeline.task()));
   const PipelineModels& models = pipeline.models();
-  ModelSession* const session = models.session ? models.session.get() : models.judge.get();
+  const ModelSession* session = models.sessions().empty() ? nullptr : models.sessions().front();
   std::string version;
   if (!format.layout.empty() || pipeline.task().writes_answers()) {
     HIPPOCRYPT_TRY(version, models.version());
@@ -332,7 +331,7 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
   NoteTableWriter table{
       options, input, pipeline, progress, {options, format, pipeline, version, origins}};
   HIPPOCRYPT_TRY(const std::string model,
-                 print || !models.session ? std::string{} : digest_of_table_model(*session));
+                 print ? std::string{} : models.first->output_digest());
   HIPPOCRYPT_TRY_VOID(table.survey(model));
   if (!print) {
     Status opened = table.open_file(model);
@@ -356,10 +355,10 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
   if (table.done() > 0) progress.note(Notice::info("resumed", "continuing: " + table.kept()));
   progress.begin(type_of(pipeline.task()).command,
                  std::max<std::size_t>(table.items - table.done(), 1));
-  const std::size_t batch = options.batch * (session != nullptr ? session->parallel_batches() : 1);
+  const std::size_t batch = pipeline.request().batch * (session != nullptr ? session->parallel_batches() : 1);
   const std::size_t least = session != nullptr ? least_piece_items(*session, batch) : 1;
   // The longest answers of a piece are finished nearly alone, so a piece has many batches.
-  const std::size_t full = pipeline.task().writes_answers() ? 8 * options.batch : batch;
+  const std::size_t full = pipeline.task().writes_answers() ? 8 * pipeline.request().batch : batch;
   auto counts = table.write_pieces(least, full, print, stop);
   if (!counts && table.done() > 0) {
     return counts.error().with_detail(fmt::format("{}; {}, and the same command continues it",

@@ -71,8 +71,8 @@ TableLines::TableLines(const TableOptions& options, TableFormat format, const Pi
       pipeline_{pipeline},
       printer_{std::move(format)},
       model_version_{std::move(model_version)},
-      origins_{std::move(origins)} {
-  if (!options.min_uncertainty) source_.mark = origins_;
+      rows_{pipeline, {.per_window = options.per == "window", .kept_fields = options.reading.kept_fields.size(), .mark = std::move(origins)}} {
+  if (!options.min_uncertainty) source_.mark = rows_.mark();
   name_columns();
 }
 
@@ -90,16 +90,12 @@ void TableLines::name_columns() {
   }
   for (std::string name : options_.reading.kept_fields) {
     while (std::ranges::count(columns, name) > 0) name.insert(0, "input_");
-    columns.push_back(std::move(name));
+    columns.insert(columns.end() - mark_columns(), std::move(name));
   }
-  if (format().layout.empty() && !origins_.empty()) columns.emplace_back(notes::origin_field);
 }
 
 bool TableLines::remove_column(std::string_view name) {
-  if (!format().layout.empty()) return false;
-  if (name == notes::origin_field ? std::exchange(origins_, {}).empty()
-                                  : !rows_.remove_column(name))
-    return false;
+  if (!format().layout.empty() || !rows_.remove_column(name)) return false;
   name_columns();
   return true;
 }
@@ -119,8 +115,7 @@ std::string TableLines::plain_rows(const NoteResult& result, TableCounts& counts
     if (options_.per != "patient") row.emplace(row.begin(), note_ids(result));
     if (names_cases(options_)) row.emplace(row.begin(), result.note->case_id);
     row.emplace(row.begin(), result.note->patient_id);
-    for (std::size_t i = 0; i < kept_; ++i) row.emplace_back(result.note->kept->at(i));
-    if (!origins_.empty()) row.emplace_back(origins_);
+    for (std::size_t i = 0; i < kept_; ++i) row.emplace(row.end() - mark_columns(), result.note->kept->at(i));
     text += printer_.line(row, counts);
   }
   return text;
@@ -142,7 +137,7 @@ std::string TableLines::suggestions(const NoteResult& result, TableCounts& count
       {"patient_id", note.patient_id}, {"note_id", note.note_id}, {"text", result.text}};
   for (std::size_t i = 0; i < kept_; ++i)
     record[printer_.columns[printer_.columns.size() - kept_ + i]] = note.kept->at(i);
-  if (format().layout != "brat") record[notes::origin_field] = origins_;
+  if (format().layout != "brat") record[notes::origin_field] = origins();
   if (format().layout == "brat") {
     record["label"] = brat_annotations(result, !pipeline_.task().assertions.empty());
   } else if (format().layout == "doccano" && !pipeline_.task().links.empty()) {

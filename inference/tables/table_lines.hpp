@@ -36,7 +36,7 @@ class TableLines {
   const RecordPrinter& printer() const { return printer_; }
   const TableFormat& format() const { return printer_.format; }
   const std::string& model_version() const { return model_version_; }
-  const std::string& origins() const { return origins_; }
+  const std::string& origins() const { return rows_.mark(); }
 
   /// NOTE_NLP takes its IDs and dates from the counts "first_id", "records" and "time".
   std::string print(const NoteResult& result, TableCounts& counts) const;
@@ -46,6 +46,8 @@ class TableLines {
 
  private:
   void name_columns();
+  /// Returns how many columns follow the kept ones.
+  int mark_columns() const { return format().layout.empty() && !origins().empty() ? 1 : 0; }
   std::string plain_rows(const NoteResult& result, TableCounts& counts) const;
   std::string omop_rows(const NoteResult& result, TableCounts& counts) const;
   std::string suggestions(const NoteResult& result, TableCounts& counts) const;
@@ -53,8 +55,8 @@ class TableLines {
   const TableOptions& options_;
   const Pipeline& pipeline_;
   RecordPrinter printer_;
-  std::string model_version_, origins_;
-  ResultRows rows_{pipeline_, {options_.per == "window", options_.reading.kept_fields.size()}};
+  std::string model_version_;
+  ResultRows rows_;
   NlpSource source_ = nlp_source(pipeline_, model_version_);
   LabelingInterface project_ = LabelingInterface::of_task(pipeline_.task());
   std::size_t kept_ = options_.reading.kept_fields.size();

@@ -112,12 +112,12 @@ std::string nlp_system(const Pipeline& pipeline, const std::string& model_versio
 std::string_view changed_rows_suffix(const Pipeline& pipeline) {
   const PipelineModels& models = pipeline.models();
   const bool has_links = !models.rule_links.empty() || !pipeline.learned().links.empty();
-  return has_links || models.coder || !models.row_mark.empty() ? " (rows of 0.3.0)" : "";
+  return has_links || models.coder || !models.row_mark().empty() ? " (rows of 0.3.0)" : "";
 }
 
 NlpSource nlp_source(const Pipeline& pipeline, const std::string& model_version) {
   return {nlp_system(pipeline, model_version), pipeline.learned(),
-          pipeline.models().has_concept_ids(), pipeline.models().row_mark};
+          pipeline.models().has_concept_ids(), pipeline.models().row_mark()};
 }
 
 std::vector<NoteNlpRow> note_nlp_rows(const NoteResult& note, std::int64_t note_id,

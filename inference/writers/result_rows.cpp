@@ -4,17 +4,16 @@
 
 #include "inference/writers/answer_columns.hpp"
 #include "inference/writers/link_columns.hpp"
+#include "notes/origin_marks.hpp"
 
 namespace hippocrypt::app {
 
 ResultRows::ResultRows(const Pipeline& pipeline, RowOptions options)
-    : task_{pipeline.task()}, per_window_{options.per_window}, triage_{pipeline.models().triage} {
+    : task_{pipeline.task()}, per_window_{options.per_window}, triage_{pipeline.models().triage}, mark_{options.mark.value_or(pipeline.models().row_mark())} {
   if (task_.writes_answers()) {
     of_answers_ = answer_columns(task_);
     for (const LabelColumn& column : of_answers_) names_.push_back(column.name);
-    return;
-  }
-  if (pipeline.classifies()) {
+  } else if (pipeline.classifies()) {
     if (per_window_) names_ = {"begin", "end", "tokens"};
     if (!per_window_) of_labels_ = label_columns(task_, triage_ != nullptr, options.kept_fields);
     for (const task::LabelField& field : fields_) {
@@ -24,8 +23,7 @@ ResultRows::ResultRows(const Pipeline& pipeline, RowOptions options)
     }
     for (const LabelColumn& column : of_labels_) names_.push_back(column.name);
     for (const std::size_t label : shown_labels_) names_.push_back("p_" + task_.labels[label]);
-    return;
-  }
+  } else {
   for (const MentionColumn& column : mention_columns()) {
     if (column.is_shown != nullptr && !column.is_shown(pipeline.models())) continue;
     of_mentions_.push_back(column);
@@ -33,20 +31,20 @@ ResultRows::ResultRows(const Pipeline& pipeline, RowOptions options)
   std::ranges::move(link_columns(task_), std::back_inserter(of_mentions_));
   for (const MentionColumn& column : of_mentions_) names_.push_back(column.name);
 }
+  if (!mark_.empty()) names_.emplace_back(notes::origin_field);
+}
 
 bool ResultRows::remove_column(std::string_view name) {
   std::erase_if(of_mentions_, [name](const MentionColumn& column) { return column.name == name; });
+  if (name == notes::origin_field) mark_.clear();
   return std::erase(names_, name) > 0;
 }
 
-/// Appends all columns about labels to `cells`; without probabilities, they are null.
+/// Appends all columns about labels to `cells`; without probabilities, it appends none.
 Cells ResultRows::label_row(Cells cells, const NoteResult& result,
                             std::span<const LabelProbability> labels,
                             std::span<const double> probabilities) const {
-  if (probabilities.empty()) {
-    cells.resize(names_.size());
-    return cells;
-  }
+  if (probabilities.empty()) return cells;
   for (std::size_t index = 0; const task::LabelField& field : fields_) {
     Cell chosen = Cell::array();
     for (const LabelProbability& one : labels) {
@@ -60,7 +58,7 @@ Cells ResultRows::label_row(Cells cells, const NoteResult& result,
   return cells;
 }
 
-std::vector<Cells> ResultRows::rows(const NoteResult& result) const {
+std::vector<Cells> ResultRows::unmarked_rows(const NoteResult& result) const {
   std::vector<Cells> rows;
   if (task_.writes_answers()) {
     Cells& cells = rows.emplace_back();
@@ -87,6 +85,15 @@ std::vector<Cells> ResultRows::rows(const NoteResult& result) const {
   }
   if (rows.empty()) rows.push_back(label_row({nullptr, nullptr, 0}, result, {}, {}));
   return rows;
+}
+
+std::vector<Cells> ResultRows::rows(const NoteResult& result) const {
+  std::vector<Cells> all = unmarked_rows(result);
+  for (Cells& cells : all) {
+    cells.resize(names_.size());
+    if (!mark_.empty()) cells.back() = mark_;
+  }
+  return all;
 }
 
 nlohmann::ordered_json ResultRows::objects(const NoteResult& result) const {

@@ -13,6 +13,8 @@ struct RowOptions {
   bool per_window = false;
   std::size_t kept_fields = 0;         ///< with which the notes were read
   bool has_all_probabilities = false;  ///< also those of a field that is_too_wide
+  /// Replaces the models' row_mark(). Unless that is empty, it is the last cell of every row.
+  std::optional<std::string> mark = {};
 };
 
 /// Any number of threads may use it at once.
@@ -29,8 +31,9 @@ class ResultRows {
   const std::vector<LabelColumn>& of_labels() const { return of_labels_; }
   const std::vector<std::size_t>& shown_labels() const { return shown_labels_; }
   const std::vector<LabelColumn>& of_answers() const { return of_answers_; }
+  const std::string& mark() const { return mark_; }
   const Triage* triage() const { return triage_.get(); }
-  /// Removes a column about mentions, and returns whether it was there.
+  /// Removes a column about mentions or that of the mark, and returns whether it was there.
   bool remove_column(std::string_view name);
 
   std::vector<Cells> rows(const NoteResult& result) const;
@@ -38,6 +41,7 @@ class ResultRows {
   nlohmann::ordered_json objects(const NoteResult& result) const;
 
  private:
+  std::vector<Cells> unmarked_rows(const NoteResult& result) const;
   Cells label_row(Cells cells, const NoteResult& result, std::span<const LabelProbability> labels,
                   std::span<const double> probabilities) const;
 
@@ -48,6 +52,7 @@ class ResultRows {
   std::vector<LabelColumn> of_labels_, of_answers_;
   std::vector<std::size_t> shown_labels_;  // have a column of probabilities
   std::shared_ptr<const Triage> triage_;
+  std::string mark_;
   std::vector<std::string> names_;
 };
 

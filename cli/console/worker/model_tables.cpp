@@ -29,8 +29,8 @@ Result<Pipeline> base_pipeline(ModelOptions model) {
   HIPPOCRYPT_TRY(const task::TaskConfig task, recorded_task(model));
   model.adapter.clear();
   PipelineModels models;
-  HIPPOCRYPT_TRY(models.session, ModelSession::untrained_encoder(model, task));
-  if (!models.session) {
+  HIPPOCRYPT_TRY(models.first, ModelSession::untrained_encoder(model, task));
+  if (!models.first) {
     HIPPOCRYPT_TRY(models, PipelineModels::open(model, interrupt_flag()));
   }
   return Pipeline::for_task(std::move(models), {task}, interrupt_flag());

@@ -1,4 +1,4 @@
-#include "inference/pipeline/model_digest.hpp"
+// Identifies the model behind a table.
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -8,7 +8,7 @@
 #include "base/byte_reader.hpp"
 #include "base/sha256.hpp"
 #include "model/core/model_fingerprint.hpp"
-#include "notes/origin_marks.hpp"
+#include "inference/session/model_session.hpp"
 #include "task/config/name_list.hpp"
 
 namespace hippocrypt::app {
@@ -16,7 +16,7 @@ namespace {
 
 /// Adds nothing for a model without name features, whose digest stays as it was.
 void add_name_features(const ModelSession& session, Sha256& hash) {
-  if (!session.task().matches_names()) return;
+  if (session.name_values().empty()) return;
   hash.add_field(raw_bytes(session.name_values()));
   for (const task::LabelName& name : names_of_labels(session.task()))
     hash.add_u64(2 * name.label + (name.is_pattern ? 1 : 0)).add_field(name.text);
@@ -44,42 +44,38 @@ std::string digest_of_local_weights(const ModelSession& session) {
 
 }  // namespace
 
-Result<std::string> digest_of_table_model(ModelSession& session) {
-  if (session.oracle().has_server()) return digest_of_local_weights(session);
+Result<std::string> ModelSession::output_digest() {
+  if (oracle().has_server()) return digest_of_local_weights(*this);
   // Stored digests have only the beginning that the tokenizer itself asks for.
-  auto tokens = session.bundle().tokenizer.parts().prefix;
-  HIPPOCRYPT_TRY(const auto words, session.bundle().tokenizer.encode("No fever."));
+  auto tokens = bundle().tokenizer.parts().prefix;
+  HIPPOCRYPT_TRY(const auto words, bundle().tokenizer.encode("No fever."));
   tokens.insert(tokens.end(), words.begin(), words.end());
   model::Batch batch;
-  if (session.bundle().engine && !session.has_head()) {
+  if (bundle().engine && !has_head()) {
     model::append_sequence(batch, tokens, 1.0F);
-    HIPPOCRYPT_TRY(const auto losses, session.transformer().evaluate(batch, session.adapter()));
-    return to_hex(sha256(as_bytes(fmt::to_string(fmt::join(losses.nll, " ")))));
+    HIPPOCRYPT_TRY(const auto report, transformer().evaluate(batch, adapter()));
+    return to_hex(sha256(as_bytes(fmt::to_string(fmt::join(report.nll, " ")))));
   }
   model::append_sequence(batch, tokens, 0.0F);
-  if (session.has_head()) {
-    const Matrix* trained = session.trained_head();
-    const Hash256 head =
-        trained != nullptr ? sha256(raw_bytes(trained->values())) : session.head()->fingerprint();
-    HIPPOCRYPT_TRY(const Matrix states, session.hidden_states(batch));
+  if (has_head()) {
+    const Matrix* trained = trained_head();
+    const Hash256 of_head =
+        trained != nullptr ? sha256(raw_bytes(trained->values())) : head()->fingerprint();
+    HIPPOCRYPT_TRY(const Matrix states, hidden_states(batch));
     Sha256 hash;
-    add_name_features(session, hash.add(head).add(raw_bytes(states.values())));
+    add_name_features(*this, hash.add(of_head).add(raw_bytes(states.values())));
     return to_hex(hash.finish());
   }
-  HIPPOCRYPT_TRY(const auto logits, session.transformer().logits(batch, session.adapter(),
+  HIPPOCRYPT_TRY(const auto logits, transformer().logits(batch, adapter(),
                                                                  model::LogitPositions::last));
   const std::span values{logits.data(), logits.size()};
   return to_hex(sha256(as_bytes(fmt::to_string(fmt::join(values, " ")))));
 }
 
-Result<std::string> model_version(ModelSession& session) {
+Result<std::string> ModelSession::portable_digest() {
   // Weights have one hash on all processors, but merged ones only show in what they compute.
-  const bool has_weights = session.adapter() != nullptr && !session.bundle().engine;
-  HIPPOCRYPT_TRY(const std::string digest,
-                 has_weights ? Result<std::string>{digest_of_local_weights(session)}
-                             : digest_of_table_model(session));
-  // Databases and unfinished tables hold this name, so it changes only with a model's rows.
-  return std::string{notes::model_version_start} + digest.substr(0, 12);
+  if (adapter_ && !bundle_.engine) return digest_of_local_weights(*this);
+  return output_digest();
 }
 
 }  // namespace hippocrypt::app
