@@ -61,6 +61,13 @@ std::string csv_cell(std::string_view text) {
   return '"' + replace_all(text, "\"", "\"\"") + '"';
 }
 
+std::vector<std::string> without_formula_guards(std::vector<std::string> cells) {
+  for (std::string& cell : cells) {
+    if (cell.starts_with('\'') && cell.find_first_of("=+-@\t\r\n") == 1) cell.erase(0, 1);
+  }
+  return cells;
+}
+
 std::string csv_text_cell(std::string_view text) {
   const bool is_formula = text.substr(0, 1).find_first_of("=+-@\t\r\n") == 0;
   return is_formula ? csv_cell("'" + std::string{text}) : csv_cell(text);

@@ -42,6 +42,8 @@ std::string csv_cell(std::string_view text);
 /// Text that somebody else has written: an apostrophe goes before one that a spreadsheet would take
 /// for a formula (it begins with =, +, -, @, a tab or a line break).
 std::string csv_text_cell(std::string_view text);
+/// Removes those apostrophes from a row that was read again.
+std::vector<std::string> without_formula_guards(std::vector<std::string> cells);
 
 /// Control characters become question marks: what peers say must not move a terminal's cursor or
 /// forge another line.

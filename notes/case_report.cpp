@@ -9,6 +9,8 @@
 #include "notes/reading/fields.hpp"
 #include "notes/reading/gathering/gathered_notes.hpp"
 #include "notes/words.hpp"
+#include "notes/case_value.hpp"
+#include <nlohmann/json.hpp>
 
 namespace hippocrypt::notes {
 
@@ -60,6 +62,10 @@ std::string FieldCounts::describe() const {
                      several);
 }
 
+void to_json(nlohmann::ordered_json& json, const FieldCounts& field) {
+  json = {{"name", field.name}, {"values", field.values.size()}, {"blank", field.blank}, {"several", field.several}};
+}
+
 std::vector<FieldCounts> count_fields(const NoteFile& file) {
   const CaseReport& cases = file.report.cases;
   std::vector<FieldCounts> fields;
@@ -70,13 +76,9 @@ std::vector<FieldCounts> count_fields(const NoteFile& file) {
   for (std::size_t i = 0; i < firsts.size(); ++i) {
     if (firsts[i] != i || file.notes[i].case_id == outside_every_case) continue;
     for (FieldCounts& field : fields) {
-      std::size_t values = 0;
-      for (std::string_view label : file.notes[i].known().labels) {
-        if ((!cases.fields.empty() && cut_at(label, '=') != field.name) || label.empty()) continue;
-        ++field.values[std::string{label}];
-        ++values;
-      }
-      if (values != 1) ++(values == 0 ? field.blank : field.several);
+      const CaseValue own = value_of_field(file.notes[i], cases.fields.empty() ? "" : field.name);
+      for (const std::string& value : own.values()) ++field.values[value];
+      if (own.values().size() != 1) ++(own.values().empty() ? field.blank : field.several);
     }
   }
   return fields;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "notes/note_file.hpp"
+#include <nlohmann/json_fwd.hpp>
 
 namespace hippocrypt::notes {
 
@@ -38,6 +39,7 @@ struct FieldCounts {
 
   std::string describe() const;
 };
+void to_json(nlohmann::ordered_json& json, const FieldCounts& field);
 /// Counts the values of each field, or of a label file's only column.
 std::vector<FieldCounts> count_fields(const NoteFile& file);
 

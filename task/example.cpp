@@ -11,6 +11,7 @@
 #include "task/config/annotated.hpp"
 #include "task/config/assertions.hpp"
 #include "task/config/task_type.hpp"
+#include "notes/case_value.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -91,9 +92,9 @@ NoteLabels labels_of(const notes::Note& note, const TaskConfig& task, const Labe
     labels.known.push_back(place);
     return true;
   };
-  std::vector<std::string> values = values_of_field(note.known().labels, field.name);
-  if (values.empty() && (note.is_uncoded || !field.name.empty())) return labels;
-  if (values.empty()) values = {completion_of(note)};
+  const notes::CaseValue stated = value_of_field(note, field.name);
+  if (!stated.is_known()) return labels;
+  const auto values = note.known().labels.empty() ? std::vector{completion_of(note)} : stated.values();
   // The reader may divide "Carcinoma, ductal" at its comma, but the list may have it as one label.
   if (values.size() == 1 || !is_taken(fmt::format("{}", fmt::join(values, ", ")))) {
     for (const std::string& value : values) labels.outside += is_taken(value) ? 0U : 1U;

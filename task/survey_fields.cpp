@@ -9,6 +9,7 @@
 #include "task/config/task_type.hpp"
 #include "task/example.hpp"
 #include "task/survey.hpp"
+#include "notes/case_value.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -57,10 +58,10 @@ TaskSurvey TaskSurvey::of_field(const std::string& name) const {
   TaskSurvey own;
   own.notes_ = notes_;
   for (const auto& [cell, tally] : labels_) {
-    const std::vector<std::string> values = values_of_field(cell, name);
-    if (values.empty()) continue;
+    const notes::CaseValue value = notes::value_of_field(cell, name);
+    if (!value.is_known()) continue;
     own.labelled_notes_ += tally.notes;
-    own.labels_[values].add(tally);
+    own.labels_[value.values()].add(tally);
   }
   return own;
 }

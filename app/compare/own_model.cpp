@@ -42,13 +42,10 @@ Result<HospitalConfig> hospital_with_notes(const FederationConfig& study, const 
 /// Returns the study's model, task and ways of reading notes, and leaves all else to the recipe.
 Result<toml::table> internal_settings(const std::filesystem::path& study_run,
                                       const FederationConfig& study,
-                                      const HospitalConfig& hospital) {
+                                      const HospitalConfig& hospital, std::size_t patients) {
   HIPPOCRYPT_TRY(const WrittenSettings written, written_settings_of(study_run));
   const WrittenFile& file = written.federation;
   HIPPOCRYPT_TRY(const Document shared, Document::parse(file.text, file.path, file.overrides));
-  notes::ReadOptions reading = hospital.note_fields;
-  reading.needs_patients = study.privacy.unit == privacy::PrivacyUnit::patient;
-  HIPPOCRYPT_TRY(const notes::NoteFile notes, notes::read_notes(hospital.notes, reading));
   const auto absolute = [](const std::filesystem::path& path) {
     return is_there(path) ? std::filesystem::absolute(path).string() : path.string();
   };
@@ -58,7 +55,7 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
       "model.path=" + toml_string(absolute(study.model.path)),
       fmt::format("training.recipe={}", head_traits(study.task).recipe),
       "privacy.internal=true",
-      fmt::format("privacy.patients={}", std::max<std::size_t>(notes.report.train_patients, 1)),
+      fmt::format("privacy.patients={}", std::max<std::size_t>(patients, 1)),
       "encryption.oracle=plain-int8"};
   if (!study.privacy.ledger_home.empty())
     given.push_back("privacy.ledger_home=" + toml_string(absolute(study.privacy.ledger_home)));
@@ -99,13 +96,11 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
 }
 
 /// A study that learned from a list of terms may have no annotations to compare models on.
-Result<bool> has_heldout_answers(FederationConfig study, const HospitalConfig& hospital) {
-  if (task_measure_name(study.task) == nullptr) return false;
-  study.hospitals = {hospital};
-  HIPPOCRYPT_TRY(const auto heldout, federation::RunNotes{study}.heldout(0));
-  return std::ranges::any_of(heldout, [&study](const notes::Note& note) {
-    return task::task_of(study.task).has_answer(note, study.task);
-  });
+bool has_heldout_answers(const task::TaskConfig& asked, const notes::NoteFile& file) {
+  const auto is_scored = [&asked](const notes::Note& note) {
+    return note.split == notes::Split::heldout && task::task_of(asked).has_answer(note, asked);
+  };
+  return task_measure_name(asked) != nullptr && std::ranges::any_of(file.notes, is_scored);
 }
 
 ComparedModel compared_with(const char* name, const std::filesystem::path& run,
@@ -122,7 +117,10 @@ Result<OwnModelFiles> write_own_model_files(const std::filesystem::path& study_r
   HIPPOCRYPT_TRY(const auto adapter, find_adapter({}, study_run.string()));
   HIPPOCRYPT_TRY(const FederationConfig study, config_with_notes_of(study_run));
   HIPPOCRYPT_TRY(const HospitalConfig own, hospital_with_notes(study, hospital));
-  HIPPOCRYPT_TRY(toml::table settings, internal_settings(study_run, study, own));
+  notes::ReadOptions reading = own.note_fields;
+  reading.needs_patients = study.privacy.unit == privacy::PrivacyUnit::patient;
+  HIPPOCRYPT_TRY(const notes::NoteFile notes, notes::read_notes(own.notes, reading));
+  HIPPOCRYPT_TRY(toml::table settings, internal_settings(study_run, study, own, notes.report.train_patients));
   const auto write = [&](const char* role) -> Result<std::filesystem::path> {
     const bool is_named = !hospital.empty();
     const std::string name =
@@ -133,8 +131,7 @@ Result<OwnModelFiles> write_own_model_files(const std::filesystem::path& study_r
     return file;
   };
   OwnModelFiles files;
-  HIPPOCRYPT_TRY(const bool can_compare, has_heldout_answers(study, own));
-  if (can_compare) {
+  if (has_heldout_answers(study.task, notes)) {
     HIPPOCRYPT_TRY(files.alone, write("alone"));
   }
   settings.insert("adapter", toml::table{{"start", std::filesystem::absolute(adapter).string()}});

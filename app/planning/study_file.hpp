@@ -39,6 +39,7 @@ struct StudyAnswers {
   std::vector<std::string> term_lists, skipped_terms;  ///< as in ModelOptions
   std::string example_file;
   std::vector<std::string> frozen_factor;  ///< as add_public_factor() has measured it
+  bool measures_model = true;  ///< The file records the scale of its weights, and its tokenizer.
 
   /// Returns the text that the last of `settings` gives `key`; empty if none does.
   std::string setting(const std::string& key) const;

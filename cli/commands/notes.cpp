@@ -44,13 +44,6 @@ std::size_t count_long(const notes::NoteFile& file) {
 
 nlohmann::ordered_json cases_json(const notes::NoteFile& file) {
   const notes::CaseReport& cases = file.report.cases;
-  auto fields = nlohmann::ordered_json::array();
-  for (const notes::FieldCounts& field : count_fields(file)) {
-    fields.push_back({{"name", field.name},
-                      {"values", field.values.size()},
-                      {"blank", field.blank},
-                      {"several", field.several}});
-  }
   return {{"case", cases.case_field},
           {"keys", cases.keys},
           {"cases", cases.cases},
@@ -58,7 +51,7 @@ nlohmann::ordered_json cases_json(const notes::NoteFile& file) {
           {"rows", cases.rows},
           {"rows_without_note", cases.rows_without_note},
           {"notes_without_row", cases.notes_without_row},
-          {"fields", fields}};
+{"fields", count_fields(file)}};
 }
 
 nlohmann::ordered_json summary_json(const NotesFlags& flags, const notes::NoteFile& file) {

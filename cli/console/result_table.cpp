@@ -9,6 +9,7 @@
 #include "base/parse.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "base/text_table.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -67,13 +68,6 @@ class RowFilter {
   std::map<std::size_t, std::optional<double>> lowest_;
 };
 
-/// Removes the apostrophes that keep a spreadsheet from taking a text for a formula.
-void remove_formula_guards(Cells& cells) {
-  for (std::string& cell : cells) {
-    if (cell.starts_with('\'') && cell.find_first_of("=+-@\t\r\n") == 1) cell.erase(0, 1);
-  }
-}
-
 Result<Json> filter_rows(CsvReader& reader, const Cells& columns, const RowFilter& filter) {
   const std::set<std::string> chosen_from_lists{"kind", "label", "error", "expected", "predicted"};
   std::map<std::string, std::set<std::string>> values;
@@ -83,7 +77,7 @@ Result<Json> filter_rows(CsvReader& reader, const Cells& columns, const RowFilte
   for (; has_row && *has_row; has_row = reader.next()) {
     Cells& cells = reader.cells();
     cells.resize(columns.size());
-    remove_formula_guards(cells);
+    cells = without_formula_guards(std::move(cells));
     ++total;
     for (std::size_t i = 0; i < columns.size(); ++i) {
       if (!chosen_from_lists.contains(columns[i]) || cells[i].size() > most_cell_bytes) continue;

@@ -6,7 +6,6 @@
 #include "base/sha256.hpp"
 #include "cli/support/exit_codes.hpp"
 #include "common/json_output.hpp"
-#include "inference/pipeline/case_labels.hpp"
 #include "inference/scoring/heldout_scores.hpp"
 #include "inference/session/adapter_source.hpp"
 #include "inference/writers/note_nlp.hpp"
@@ -17,6 +16,7 @@
 #include "notes/reading/gathering/null_markers.hpp"
 #include "notes/reading/markup.hpp"
 #include "task/config/task_type.hpp"
+#include "notes/reading/cases/case_columns.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -45,6 +45,9 @@ Result<PythonJson> roles_of_frame(const PythonJson& request) {
   if (const auto input = choice[FieldRole::input], instruction = choice[FieldRole::instruction];
       input.has_value() != instruction.has_value())
     fields["prompt"] = names[input.value_or(instruction.value_or(0))];
+  for (const std::string& wanted : request.value("cases", std::vector<std::string>{})) {
+    if (const auto place = notes::place_of_case_id(names, wanted)) fields["cases"][wanted] = names[*place];
+  }
   return fields;
 }
 
@@ -61,16 +64,8 @@ PythonJson note_nlp_objects(const app::NoteResult& found, const app::NlpSource& 
 /// Gives each note the result of its case. The cases follow each other, and have these sizes.
 Status answer_by_case(const app::Pipeline& pipeline, const PythonJson& request,
                       std::vector<app::NoteResult>& results) {
-  std::vector<app::NoteResult> cases;
-  std::span rest{results};
-  for (const std::size_t size : request.value("cases", std::vector<std::size_t>(rest.size(), 1))) {
-    const auto own = rest.first(std::min(size, rest.size()));
-    if (!own.empty())
-      cases.push_back(size > 1 ? app::combine_results(pipeline.task(), own) : own[0]);
-    rest = rest.subspan(own.size());
-  }
-  if (const auto& triage = pipeline.models().triage)
-    HIPPOCRYPT_TRY_VOID(triage->apply(cases, request.value("by_case", false)));
+  const auto sizes = request.value("cases", std::vector<std::size_t>(results.size(), 1));
+  HIPPOCRYPT_TRY(const auto cases, app::answer_cases(pipeline.task(), pipeline.models().triage.get(), results, sizes, request.value("by_case", false)));
   results.clear();
   for (const app::NoteResult& one : cases)
     results.insert(results.end(), std::max<std::size_t>(one.case_notes.size(), 1), one);

@@ -7,6 +7,7 @@
 #include "inference/pipeline/label_evidence.hpp"
 #include "notes/reading/cases/reviewed_labels.hpp"
 #include "task/labels/label_task.hpp"
+#include "inference/pipeline/case_labels.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -193,6 +194,17 @@ Status Triage::apply(std::span<NoteResult> results, bool by_case, std::size_t ke
   for (NoteResult& result : results)
     if (!result.probabilities.empty()) take_decisions(*queued++, result);
   return {};
+}
+
+Result<std::vector<NoteResult>> answer_cases(const task::TaskConfig& task, const Triage* triage, std::span<const NoteResult> notes, std::span<const std::size_t> sizes, bool by_case) {
+  std::vector<NoteResult> cases;
+  for (const std::size_t size : sizes) {
+    const auto own = notes.first(std::min(size, notes.size()));
+    if (!own.empty()) cases.push_back(size > 1 ? combine_results(task, own) : own.front());
+    notes = notes.subspan(own.size());
+  }
+  if (triage != nullptr && !cases.empty()) HIPPOCRYPT_TRY_VOID(triage->apply(cases, by_case));
+  return cases;
 }
 
 }  // namespace hippocrypt::app

@@ -97,16 +97,20 @@ Result<task::Report> answer_trade(const ReviewOptions& options, const Pipeline& 
                                   const task::ScoredModel& answered, ProgressListener& progress) {
   task::Report out{nlohmann::ordered_json::object()};
   const std::filesystem::path file = review_file_of(options, pipeline.models());
+  HeldoutScores scores;
   if (options.has_target()) {
     HIPPOCRYPT_TRY(ReviewGoal goal, review_goal(options, pipeline.task()));
     HIPPOCRYPT_TRY(ReviewQueue queue, store_scores(options, pipeline, scored, answered, progress));
+    scores = queue.model().by_case;
     const Triage triage{pipeline.task(), std::move(goal), 0, std::move(queue)};
     for (const Notice& notice : triage.describe(true)) progress.note(notice);
   }
   if (const Status unchosen = check_unchosen(scored); !unchosen) {
     out.text = unchosen.error().detail + '\n';
   } else {
-    HIPPOCRYPT_TRY(const auto scores, heldout_scores(pipeline, scored, answered, true, progress));
+if (!options.has_target()) {
+    HIPPOCRYPT_TRY(scores, heldout_scores(pipeline, scored, answered, true, progress));
+}
     for (std::size_t i = 0; const task::LabelField& field : label_fields(pipeline.task())) {
       const std::vector<ScoredAnswer>& answers = scores.of_fields[i++];
       if (answers.empty()) continue;

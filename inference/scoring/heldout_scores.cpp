@@ -61,7 +61,7 @@ Result<ReviewedModel> reviewed_model(const Pipeline& pipeline) {
   // The entries of task.names come last.
   const std::vector<task::LabelName> all = names_of_labels(task);
   std::vector<std::string> names(task.labels.size());
-  for (const task::LabelName& name : std::span{all}.last(task.names->size())) {
+  for (const task::LabelName& name : std::span{all}.subspan(names.size() + task.label_names.size())) {
     if (!name.is_pattern && names[name.label].empty()) names[name.label] = name.text;
   }
   for (const task::LabelField& field : label_fields(task)) {

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/characters.hpp"
-#include "inference/pipeline/case_labels.hpp"
 #include "inference/review/triage.hpp"
 #include "notes/reading/gathering/null_markers.hpp"
 #include "notes/reading/markup.hpp"
@@ -58,14 +57,14 @@ Result<nlohmann::ordered_json> served_rows(const ResultRows& table,
                                            std::span<const nlohmann::ordered_json> ids,
                                            std::span<const std::vector<std::uint32_t>> cases,
                                            const std::vector<NoteResult>& answers) {
-  std::vector<NoteResult> results;
+  std::vector<NoteResult> ordered;
+  std::vector<std::size_t> sizes;
   for (const auto& positions : cases) {
-    std::vector<NoteResult> own;
-    for (const std::uint32_t at : positions) own.push_back(answers[at]);
-    results.push_back(own.size() > 1 ? combine_results(table.task(), own) : std::move(own.front()));
+    for (const std::uint32_t at : positions) ordered.push_back(answers[at]);
+    sizes.push_back(positions.size());
   }
-  if (table.triage() != nullptr && !answers.empty())
-    HIPPOCRYPT_TRY_VOID(table.triage()->apply(results, !answers.front().note->case_id.empty()));
+  const bool by_case = !answers.empty() && !answers.front().note->case_id.empty();
+  HIPPOCRYPT_TRY(const auto results, answer_cases(table.task(), table.triage(), ordered, sizes, by_case));
   auto rows = nlohmann::ordered_json::array();
   for (std::size_t i = 0; i < cases.size(); ++i) {
     nlohmann::ordered_json first = ids[cases[i].front()];

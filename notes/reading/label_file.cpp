@@ -125,7 +125,7 @@ struct LabelFile::Matcher {
     if (day) calendars[key][{*day, id}] = row.group;
     if (is_new) {
       groups.push_back({index, id});
-      joined.groups.emplace_back().reserve(join.labels.fields.size());
+      joined.groups.emplace_back().labels.reserve(join.labels.fields.size());
     }
     join.labels.read(cells, options, joined.groups[row.group], report);
     if (is_new || join.unused.empty()) return;
@@ -150,7 +150,7 @@ struct LabelFile::Matcher {
       const std::string key = key_of(patient, id_in(join.note), joined_ids(cells, join.keys));
       if (!key.empty()) add_row(i, cells, key);
     }
-    std::ranges::for_each(joined.groups, drop_repeated_labels);
+    std::ranges::for_each(joined.groups, drop_repeated_labels, &CaseLabels::labels);
   }
 
   /// Returns the nearest case whose window holds the day; of two, that is the earlier.

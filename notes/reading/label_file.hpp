@@ -12,11 +12,12 @@
 #include "notes/read_options.hpp"
 #include "notes/reading/cases/cell_columns.hpp"
 #include "notes/reading/gathering/gathered_notes.hpp"
+#include "notes/case_value.hpp"
 
 namespace hippocrypt::notes {
 
 struct JoinedLabels {
-  std::vector<std::vector<std::string>> groups;  ///< the labels of all rows with the same keys
+  std::vector<CaseLabels> groups;  ///< the labels of all rows with the same keys
   std::vector<std::uint32_t> group_of_note;      ///< no_number: no row matches
 };
 

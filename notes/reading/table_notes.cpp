@@ -104,11 +104,11 @@ Status take_text_rows(TextFile& file, const NoteTableLayout& table, NoteSource& 
 bool is_note_table(TextFile& file) {
   const FieldFinder finder;
   bool has_header = false;
-  const auto look = [&](const TableDialect& dialect, std::span<LeadingRow> rows) {
+  const auto look = [&](const TableDialect&, std::span<LeadingRow> rows) {
     has_header =
-        has_header || (dialect.separator != '\0' && note_header_among(rows, finder).known > 1);
+        has_header || note_header_among(rows, finder).known > 1;
   };
-  return try_separators(file, {}, look) && has_header;
+  return try_separators(file, {}, look, false) && has_header;
 }
 
 Status read_table_notes(TextFile& file, NoteSource& source) {

@@ -1,5 +1,5 @@
-// What the recipe, the writers and the card need to know about a task's kind of head.
 #pragma once
+// What the recipe, the writers and the card need to know about a task's kind of head.
 
 #include "task/config/task_config.hpp"
 

@@ -54,7 +54,7 @@ inline bool has_joint_cases(const TaskConfig& task) {
 /// Returns whether the field has so many codes that they are scored together, by micro F1.
 bool has_many_codes(const TaskConfig& task, const LabelField& field);
 
-/// Returns the values that a note's labels give the field. Case does not count in its name.
+/// Returns the values that a task's labels give the field. Case does not count in its name.
 std::vector<std::string> values_of_field(std::span<const std::string> labels,
                                          std::string_view name);
 

@@ -1,5 +1,5 @@
-// The head that answers all fields of a case from the mean of its windows.
 #pragma once
+// The head that answers all fields of a case from the mean of its windows.
 
 #include "task/config/label_fields.hpp"
 #include "task/heads/head.hpp"

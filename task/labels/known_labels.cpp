@@ -10,6 +10,7 @@
 #include "base/trim.hpp"
 #include "task/example.hpp"
 #include "task/labels/cases.hpp"
+#include "notes/case_value.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -36,7 +37,7 @@ std::vector<std::string> occurring_labels(const PredictionTable& table,
   const auto add = [&](std::string_view label) { by_key.emplace(label_key(label), label); };
   for (const notes::Note& note : notes) {
     if (note.known().labels.empty()) add(without_outer_spaces(completion_of(note)));
-    for (const std::string& label : values_of_field(note.known().labels, field.name)) add(label);
+    std::ranges::for_each(value_of_field(note, field.name).values(), add);
   }
   for (const PredictionRow& row : table.rows) {
     for (const std::string_view label : listed_labels(table.cell(row, label_column(table, field))))

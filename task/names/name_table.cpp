@@ -55,6 +55,7 @@ class NameCollector {
   }
 
   std::set<std::string> entries, named;
+  std::vector<std::string> warnings;  ///< of a terminology
   std::string first_unused;  ///< It is the value of a table's first row that fits no label.
 
  private:
@@ -131,8 +132,7 @@ Result<bool> read_name_table(const std::filesystem::path& path, NameCollector& n
 }
 
 Status read_terminology_names(const std::filesystem::path& path, NameCollector& names) {
-  std::vector<std::string> warnings;
-  const auto opened = open_term_index(path, {}, false, warnings);
+  const auto opened = open_term_index(path, {}, false, names.warnings);
   if (!opened && opened.error().code == Errc::malformed) {
     return opened.error().with_detail(opened.error().detail +
                                       " (a table of names has the columns 'value' and 'name')");
@@ -159,7 +159,9 @@ Result<std::string> add_names_of_file(const std::filesystem::path& file, TaskCon
   task.names.edit().assign(names.entries.begin(), names.entries.end());
   if (const std::string fault = name_fault(task); !fault.empty())
     return Error{Errc::invalid_config, fmt::format("{}: {}", file.string(), fault)};
-  return fmt::format("{} names {} of the {} labels{}.", file.string(), names.named.size(),
+  std::string warnings;
+  for (const std::string& one : names.warnings) warnings += "warning: " + one + '\n';
+  return fmt::format("{}{} names {} of the {} labels{}.", warnings, file.string(), names.named.size(),
                      task.labels.size(),
                      names.first_unused.empty()
                          ? ""

@@ -10,6 +10,7 @@
 #include "notes/reading/tables/table_opener.hpp"
 #include "notes/words.hpp"
 #include "task/config/task_config.hpp"
+#include "base/text_table.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -62,14 +63,6 @@ Status read_json_predictions(notes::TextFile& file, PredictionTable& table) {
   }
 }
 
-/// Removes the apostrophe that csv_text_cell puts before what a spreadsheet takes for a formula.
-std::vector<std::string> unguarded_cells(std::vector<std::string> cells) {
-  for (std::string& cell : cells) {
-    if (cell.starts_with('\'') && cell.find_first_of("=+-@\t\r\n") == 1) cell.erase(0, 1);
-  }
-  return cells;
-}
-
 Status read_csv_predictions(notes::TextFile& file, PredictionTable& table) {
   const auto is_header = [](const notes::LeadingRow& row) {
     return std::ranges::any_of(row.cells, [](const std::string& name) {
@@ -78,7 +71,7 @@ Status read_csv_predictions(notes::TextFile& file, PredictionTable& table) {
   };
   HIPPOCRYPT_TRY(const auto opened,
                  open_text_table(file, is_header, {.most_columns = most_prediction_columns}));
-  table.columns = unguarded_cells(opened.header.cells);
+  table.columns = without_formula_guards(opened.header.cells);
   for (std::size_t i = 0; i < table.columns.size(); ++i) {
     if (!table.columns[i].empty() && !table.places.emplace(table.columns[i], i).second)
       return Error{Errc::malformed, table.path + ": two columns have the same name"};
@@ -88,7 +81,7 @@ Status read_csv_predictions(notes::TextFile& file, PredictionTable& table) {
       return Error{Errc::malformed, fmt::format("the row has {} cells, but there are {} columns",
                                                 row.cells().size(), table.columns.size())};
     }
-    table.rows.push_back({row.line(), unguarded_cells(row.cells())});
+    table.rows.push_back({row.line(), without_formula_guards(row.cells())});
     return {};
   };
   HIPPOCRYPT_TRY_VOID(for_each_table_row(file, opened, table.path, add_row));

@@ -1,7 +1,7 @@
 // The second model and the terminology that give each mention its assertion and its code.
 
-import { element, field, fill, fold, problem, row, select, textBox } from "./elements.js";
-import { upload } from "./server.js";
+import { element, field, fold, row, select, textBox } from "./elements.js";
+import { uploadInput } from "./public_tables.js";
 
 // The choice stays while the user moves between the tabs.
 const chosen = { assertion: "", codes: "" };
@@ -13,11 +13,7 @@ export function mentionDetails({ run, task }, adapters) {
   if (!judges.includes(chosen.assertion)) chosen.assertion = "";
   const failures = element("div");
   const path = textBox("codes", { value: chosen.codes, placeholder: "/data/terms.csv", oninput: () => (chosen.codes = path.value.trim()) });
-  const send = async () => {
-    fill(failures);
-    if (file.files.length > 0) path.value = chosen.codes = await upload(file.files[0]);
-  };
-  const file = element("input", { type: "file", name: "terminology", onchange: () => send().catch((error) => fill(failures, problem(error))) });
+  const file = uploadInput("terminology", failures, (stored) => (path.value = chosen.codes = stored));
   const view = fold("Assertions and codes",
     field("Second model for assertions", select("assertion", [["", "None"], ...judges], chosen.assertion, (name) => (chosen.assertion = name)),
       "A run that has learned whether a mention is negated, past and so on."),

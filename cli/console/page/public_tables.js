@@ -3,13 +3,19 @@
 import { element, field, fields, fill, hint, problem, textBox } from "./elements.js";
 import { upload } from "./server.js";
 
+/** Returns an input that uploads a file and gives `take` its path, or shows the problem in `failures`. */
+export const uploadInput = (name, failures, take) => element("input", { type: "file", name, onchange: ({ target }) => {
+  fill(failures);
+  if (target.files[0]) upload(target.files[0]).then(take, (error) => fill(failures, problem(error)));
+} });
+
 /** Sets `answers[key]` to the path of a file that is uploaded or named. */
 function tableChoice(answers, key, title, purpose) {
   const failures = element("div");
   const path = textBox(key, { value: answers[key] ?? "", placeholder: `/data/${key}.csv`, oninput: () => (answers[key] = path.value.trim()) });
-  const send = ({ target }) => target.files[0] && upload(target.files[0]).then((stored) => (answers[key] = path.value = stored), (error) => fill(failures, problem(error)));
+  const file = uploadInput(`${key}-upload`, failures, (stored) => (answers[key] = path.value = stored));
   return element("fieldset", {}, element("legend", {}, title), hint(purpose),
-    fields(field(`Upload the ${key}`, element("input", { type: "file", name: `${key}-upload`, onchange: send })), field("or name their file", path)), failures);
+    fields(field(`Upload the ${key}`, file), field("or name their file", path)), failures);
 }
 
 export const labelNames = (answers) => tableChoice(answers, "names", "Names of the labels (optional)",

@@ -1,7 +1,7 @@
 // The second file of a source: a registry or billing table, its columns of labels, and its join with the notes.
 
-import { button, checkbox, choice, element, field, fields, fill, fold, hint, listIn, named, paragraph, problem, row, select, table, textBox, whole } from "./elements.js";
-import { upload } from "./server.js";
+import { button, checkbox, choice, element, field, fields, fold, hint, listIn, named, paragraph, row, select, table, textBox, whole } from "./elements.js";
+import { uploadInput } from "./public_tables.js";
 
 export const registryOptions = ["label_file", "case", "within", "date", "where", "uncoded"];
 /** Returns the reading options for another registry, or for none. */
@@ -12,8 +12,7 @@ const typed = (name, value, placeholder, changed) => textBox(name, { value, plac
 function registryFile({ label_file: path }, set) {
   if (path) return row(element("strong", {}, named(path)), button("Remove the registry", () => set(withRegistry(""))));
   const failures = element("div");
-  const send = ({ target }) => target.files[0] && upload(target.files[0]).then((stored) => set(withRegistry(stored)), (error) => fill(failures, problem(error)));
-  return [fields(field("Upload a registry or billing table", element("input", { type: "file", name: "registry", onchange: send })),
+  return [fields(field("Upload a registry or billing table", uploadInput("registry", failures, (stored) => set(withRegistry(stored)))),
     field("or name its file", typed("label_file", "", "/data/registry.csv", (value) => set(withRegistry(value))))), failures];
 }
 

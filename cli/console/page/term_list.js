@@ -1,7 +1,7 @@
 // The list of terms from whose matches a run learns.
 
-import { element, field, fields, fill, hint, listIn, problem, textBox } from "./elements.js";
-import { upload } from "./server.js";
+import { element, field, fields, hint, listIn, textBox } from "./elements.js";
+import { uploadInput } from "./public_tables.js";
 
 /** Returns the fields of a request for `answers.list`, which only extraction uses. */
 export const termRequest = ({ task, recognised, list }) => ((task || recognised) === "extraction" && list.path
@@ -15,12 +15,10 @@ export function termFields(list, changed) {
     changed();
   } });
   const path = box("path", "/data/drugs.txt");
-  const send = async () => {
-    fill(failures);
-    if (file.files.length > 0) path.value = list.path = await upload(file.files[0]);
+  const file = uploadInput("terms", failures, (stored) => {
+    path.value = list.path = stored;
     changed();
-  };
-  const file = element("input", { type: "file", name: "terms", onchange: () => send().catch((error) => fill(failures, problem(error))) });
+  });
   return element("div", {}, hint("Notes without annotations teach the matches of a list: a terminology, or one term on each line. The list becomes public with the model."),
     fields(field("Upload a list of terms", file), field("or name its file", path),
       field("Kind of its terms", box("kind", "such as drug"), "If empty, the list's column of kinds or its name decides."),

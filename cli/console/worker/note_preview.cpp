@@ -120,17 +120,11 @@ Json annotation_summary(const notes::NoteFile& file, const notes::ReadOptions& o
 }
 
 Json case_summary(const notes::NoteFile& file) {
-  Json fields = Json::array(), warnings = Json::array();
-  for (const notes::FieldCounts& field : count_fields(file)) {
-    fields.push_back({{"name", field.name},
-                      {"values", field.values.size()},
-                      {"blank", field.blank},
-                      {"several", field.several}});
-  }
+  Json warnings = Json::array();
   for (const auto& [code, text] : file.report.cases.warnings)
     warnings.push_back({{"code", code}, {"text", text}});
   return {{"join", describe_join(file.report)},
-          {"fields", fields},
+{"fields", count_fields(file)},
           {"uncoded", file.report.cases.uncoded},
           {"warnings", warnings}};
 }

@@ -314,11 +314,11 @@ void index_asked_labels(AskedLabels& asked) {
   std::ranges::sort(asked.labels);
 }
 
-void settle_commas(std::span<std::vector<std::string>> cases, NoteFileReport& report) {
+void settle_commas(std::span<CaseLabels> cases, NoteFileReport& report) {
   const auto waits = [](const auto& labels) { return std::ranges::any_of(labels, is_undecided); };
-  if (std::ranges::none_of(cases, waits)) return;
+  if (std::ranges::none_of(cases, waits, &CaseLabels::labels)) return;
   std::set<std::string> leading, undecided;
-  for (const std::vector<std::string>& labels : cases) {
+  for (const auto& [labels, is_coded] : cases) {
     for (const std::string& label : labels) {
       if (is_undecided(label)) undecided.insert(label);
       leading.insert(is_undecided(label) ? UndecidedLabel{label}.parts.front() : label);
@@ -333,7 +333,7 @@ void settle_commas(std::span<std::vector<std::string>> cases, NoteFileReport& re
                                      [&](const auto& part) { return leading.contains(part); });
     votes[cell.prefix] += is_list ? 1 : -1;
   }
-  for (std::vector<std::string>& labels : cases) {
+  for (auto& [labels, is_coded] : cases) {
     for (std::string& label : std::exchange(labels, {})) {
       if (!is_undecided(label)) {
         labels.push_back(std::move(label));

@@ -14,6 +14,7 @@
 #include "notes/reading/annotations/attribute_meanings.hpp"
 #include "notes/reading/annotations/marks.hpp"
 #include "notes/reading/json_fields.hpp"
+#include "notes/case_value.hpp"
 
 namespace hippocrypt::notes {
 
@@ -76,6 +77,6 @@ std::optional<bool> class_in_cell(std::string_view cell, NoteFileReport& report)
 void index_asked_labels(AskedLabels& asked);
 /// Without a task, a cell such as "Lung, upper lobe" waits for this call, which decides for each
 /// field whether its commas separate labels.
-void settle_commas(std::span<std::vector<std::string>> cases, NoteFileReport& report);
+void settle_commas(std::span<CaseLabels> cases, NoteFileReport& report);
 
 }  // namespace hippocrypt::notes

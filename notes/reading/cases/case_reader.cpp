@@ -76,17 +76,18 @@ void CaseReader::take(Note& note, NoteOrigin& origin) {
   if (origin.cells.empty() && !own_labels_) return;
   Cells cells = columns_.unpack(origin.cells);
   if (own_labels_) {
-    Labels labels;
+    CaseLabels own;
     // A single column may hold qualified labels, as `notes convert` writes them.
     for (const std::string& label : note.known().labels) {
       const std::string field = label.substr(0, label.find('='));
       if (field == label || std::ranges::count(options_.asked.fields, field) == 0) continue;
-      labels.push_back(label);
+      own.labels.push_back(label);
       add_missing(report_.cases.fields, field);
     }
-    own_labels_->read(cells, options_, labels, report_);
-    replace_labels(note, std::move(labels));
-    origin.has_side_labels = origin.is_coded = false;
+    own_labels_->read(cells, options_, own, report_);
+    replace_labels(note, std::move(own.labels));
+    origin.has_side_labels = false;
+    origin.is_coded = own.is_coded;
     for (const std::size_t place : own_labels_->places) cells[place] = {};
   }
   // Until the cases are named, this keeps the equal texts of two cases from being merged.
@@ -205,10 +206,11 @@ void CaseReader::name_cases(GatheredNotes& gathered) {
     name = (&place == places->data() ? "" : name + ',') + columns_.names()[place];
 }
 
-bool CaseReader::settle_labels(Labels& labels, bool is_blank_unknown) {
-  const bool is_by_note = reads_by_note(options_), is_uncoded = labels.empty();
+bool CaseReader::settle_labels(CaseLabels& all, bool is_blank_unknown) {
+  std::vector<std::string>& labels = all.labels;
+  const bool is_by_note = reads_by_note(options_), is_uncoded = !all.is_coded;
+  std::erase(labels, "");  // A list may have blank entries.
   if (!is_by_note) drop_repeated_labels(labels);
-  std::erase(labels, "");
   if (const std::size_t most = is_by_note ? max_mention_parts : max_case_labels;
       labels.size() > most) {
     labels.resize(most);
@@ -216,14 +218,8 @@ bool CaseReader::settle_labels(Labels& labels, bool is_blank_unknown) {
   }
   has_labels_ |= !labels.empty();
   has_several_ |= report_.cases.fields.empty() && labels.size() > 1;
-  for (const std::string& field : report_.cases.fields) {
-    const std::string none = field + '=';
-    const bool has_none = std::erase(labels, none) > 0 || options_.uncoded == "none";
-    const auto values =
-        std::ranges::count_if(labels, [&](const auto& label) { return label.starts_with(none); });
-    has_several_ |= values > 1;
-    if (values == 0 && has_none) labels.push_back(none);
-  }
+  const CaseValue blank = options_.uncoded == "none" ? CaseValue::none() : CaseValue::unknown();
+  for (const std::string& field : report_.cases.fields) has_several_ |= all.settle(field, blank) > 1;
   ++report_.cases.cases;
   if (is_uncoded) ++report_.cases.uncoded;
   return is_uncoded && !is_by_note &&
@@ -233,17 +229,17 @@ bool CaseReader::settle_labels(Labels& labels, bool is_blank_unknown) {
 void CaseReader::label_cases(GatheredNotes& gathered, JoinedLabels joined) {
   std::vector<Note>& notes = gathered.notes;
   const std::vector<std::uint32_t> firsts = first_notes_of_cases(notes);
-  std::vector<Labels> labels(notes.size());
+  std::vector<CaseLabels> labels(notes.size());
   for (std::size_t i = 0; i < notes.size(); ++i) {
-    Labels& all = labels[firsts[i]];
+    CaseLabels& all = labels[firsts[i]];
     if (!label_file) {
-      std::ranges::copy(notes[i].known().labels, std::back_inserter(all));
-      if (all.empty() && gathered.origins[i].is_coded) all.emplace_back();
+      all.add({notes[i].known().labels});
+      all.is_coded |= gathered.origins[i].is_coded;
     } else if (const std::uint32_t group = joined.group_of_note[i];
                group != no_number && (firsts[i] == i || group != joined.group_of_note[firsts[i]])) {
-      all.insert(all.end(), joined.groups[group].begin(), joined.groups[group].end());
+      all.add(joined.groups[group]);
     }
-    if (all.size() > 2 * max_case_labels) drop_repeated_labels(all);
+    if (all.labels.size() > 2 * max_case_labels) drop_repeated_labels(all.labels);
   }
   joined = {};
   if (options_.asked.labels.empty()) settle_commas(labels, report_);
@@ -254,7 +250,7 @@ void CaseReader::label_cases(GatheredNotes& gathered, JoinedLabels joined) {
       const bool is_blank_unknown = label_file || own_labels_ || note.is_uncoded;
       note.is_uncoded =
           note.case_id == outside_every_case || settle_labels(labels[i], is_blank_unknown);
-      replace_labels(note, std::move(labels[i]));
+      replace_labels(note, std::move(labels[i].labels));
     } else if (note.has_facts() || first.has_facts()) {
       replace_labels(note, first.known().labels);
     } else {

@@ -40,8 +40,6 @@ class CaseReader {
   std::optional<LabelFile> label_file;
 
  private:
-  using Labels = std::vector<std::string>;
-
   bool may_have_own_fields() const;
   const std::string& case_field() const;
   /// Returns the columns that case_field names, or nothing if the notes lack one or the patients.
@@ -51,7 +49,7 @@ class CaseReader {
   void name_cases(GatheredNotes& gathered);
   void label_cases(GatheredNotes& gathered, JoinedLabels joined);
   /// Completes the labels of a case, and returns whether they are unknown.
-  bool settle_labels(Labels& labels, bool is_blank_unknown);
+  bool settle_labels(CaseLabels& all, bool is_blank_unknown);
   void warn_of_uncoded();
   void warn_of_other_cases();
 

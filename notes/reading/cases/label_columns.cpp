@@ -39,12 +39,12 @@ NamePair take_label_column(std::string_view& rest, std::span<const std::string> 
 
 LabelColumns::LabelColumns(std::string_view label, const ReadOptions& options,
                            std::span<const std::string> names) {
-  const auto add = [&](const std::string& column, const std::string& prefix) {
+  const auto add = [&](const std::string& column, const std::string& owner) {
     const auto first = place_of_field(names, column);
     for (std::size_t i = 0; first && i < names.size(); ++i) {
       if (i != *first && (names[i] != names[*first] || reads_by_note(options))) continue;
       places.push_back(i);
-      prefixes_.push_back(prefix);
+      owners_.push_back(owner);
     }
     return first.has_value();
   };
@@ -59,32 +59,29 @@ LabelColumns::LabelColumns(std::string_view label, const ReadOptions& options,
   while (!label.empty()) {
     auto [field, column] = take_label_column(label, names);
     if (const auto known = place_of_field(asked, field)) field = asked[*known];
-    if (field.empty() || !add(column, field + '=')) missing_ = column;
+    if (field.empty() || !add(column, field)) missing_ = column;
     if (std::ranges::count(fields, field) == 0) fields.push_back(field);
   }
   for (const std::string& field : asked) {
-    if (std::ranges::count(fields, field) == 0 && add(field, field + '=')) fields.push_back(field);
+    if (std::ranges::count(fields, field) == 0 && add(field, field)) fields.push_back(field);
   }
   if (fields.size() != 1 || !asked.empty()) return;
   fields.clear();
-  std::ranges::fill(prefixes_, "");
+  std::ranges::fill(owners_, "");
 }
 
 void LabelColumns::read(const Cells& cells, const ReadOptions& options,
-                        std::vector<std::string>& labels, NoteFileReport& report) const {
-  bool has_zero = false;
+CaseLabels& labels, NoteFileReport& report) const {
   for (std::size_t i = 0; i < places.size(); ++i) {
     const std::string_view cell = cells[places[i]];
+    const std::string& owner = owners_[i];
     if (are_classes_) {
-      const auto is_set = class_in_cell(cell, report);
-      if (is_set == true) labels.push_back(prefixes_[i]);
-      has_zero |= is_set == false;
-    } else if (const auto values = labels_in_cell(cell, options, report, prefixes_[i])) {
-      if (values->empty()) labels.push_back(prefixes_[i]);
-      for (const std::string& value : *values) labels.push_back(prefixes_[i] + value);
+      if (const auto is_set = class_in_cell(cell, report))
+        labels.add("", *is_set ? CaseValue{std::vector{owner}} : CaseValue::none());
+    } else if (auto values = labels_in_cell(cell, options, report, owner.empty() ? "" : owner + '=')) {
+      labels.add(owner, CaseValue{std::move(*values)});
     }
   }
-  if (has_zero) labels.emplace_back();
 }
 
 Status LabelColumns::check(std::span<const std::string> names) const {
@@ -105,7 +102,7 @@ void drop_repeated_labels(std::vector<std::string>& labels) {
   if (labels.size() < 2) return;
   std::set<std::string> seen;
   std::erase_if(labels, [&seen](const std::string& label) {
-    return seen.size() > max_case_labels + (seen.contains("") ? 1 : 0) ||
+    return seen.size() > max_case_labels ||
            !seen.insert(label).second;
   });
 }

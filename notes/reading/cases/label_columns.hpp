@@ -12,6 +12,7 @@
 #include "notes/note_report.hpp"
 #include "notes/read_options.hpp"
 #include "notes/reading/cases/cell_columns.hpp"
+#include "notes/case_value.hpp"
 
 namespace hippocrypt::notes {
 
@@ -23,8 +24,8 @@ class LabelColumns {
   LabelColumns(std::string_view label, const ReadOptions& options,
                std::span<const std::string> names);
 
-  /// Adds the labels of a row. An empty value says that a field is known to have none.
-  void read(const Cells& cells, const ReadOptions& options, std::vector<std::string>& labels,
+  /// Adds the labels of a row.
+  void read(const Cells& cells, const ReadOptions& options, CaseLabels& labels,
             NoteFileReport& report) const;
   /// Errors: invalid_config (a column that the user has named is not among `names`).
   Status check(std::span<const std::string> names) const;
@@ -33,7 +34,7 @@ class LabelColumns {
   std::vector<std::string> fields;  ///< that have a column; empty if labels are not qualified
 
  private:
-  std::vector<std::string> prefixes_;  // of each place: "FIELD=", nothing, or its class
+  std::vector<std::string> owners_;  // the field or the class of each place
   std::optional<std::string> missing_;
   bool are_classes_ = false;
 };

@@ -15,6 +15,8 @@
 #include "notes/reading/fields.hpp"
 #include "notes/reading/json_fields.hpp"
 #include "notes/reading/tables/table_opener.hpp"
+#include "notes/case_value.hpp"
+#include "base/text_table.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -46,9 +48,7 @@ struct ReviewJoin {
 
   std::string_view cell(std::string_view name) const {
     const auto place = place_of_field(names, name);
-    const std::string_view text =
-        place && *place < cells.size() ? without_outer_spaces(cells[*place]) : std::string_view{};
-    return text.substr(text.starts_with('\'') && text.find_first_of("=+-@") == 1 ? 1 : 0);
+    return place && *place < cells.size() ? without_outer_spaces(cells[*place]) : "";
   }
 
   /// Returns the row's notes, with the others of their cases.
@@ -69,16 +69,18 @@ struct ReviewJoin {
     return found;
   }
 
-  void replace_field(Note& note, const std::string& column, const std::string& prefix) const {
+  void replace_field(Note& note, const std::string& column, const std::string& field) const {
     const std::string_view text = cell(column);
     if (text.empty()) return;
-    Annotations known = note.known();
-    std::erase_if(known.labels, [&](const std::string& one) { return one.starts_with(prefix); });
     const auto list = text.starts_with('[') ? split_json(text) : Error{Errc::malformed, {}};
-    if (!list) known.labels.push_back(prefix + std::string{text});
-    if (list && list->empty() && !prefix.empty()) known.labels.push_back(prefix);
+    std::vector<std::string> values;
+    if (!list) values.emplace_back(text);
     for (std::size_t i = 0; list && i < std::min(list->size(), max_case_labels); ++i)
-      known.labels.push_back(prefix + (*list)[i].value);
+      values.push_back((*list)[i].value);
+    Annotations known = note.known();
+    CaseLabels all{std::move(known.labels)};
+    all.replace(field, CaseValue{std::move(values)});
+    known.labels = std::move(all.labels);
     note.annotate(std::move(known));
     note.is_uncoded = false;
   }
@@ -98,7 +100,7 @@ struct ReviewJoin {
       if (file.report.cases.fields.empty())
         replace_field(note, place_of_field(names, label) ? label : "label", "");
       for (const std::string& field : file.report.cases.fields)
-        replace_field(note, field, field + '=');
+        replace_field(note, field, field);
     }
   }
 
@@ -125,10 +127,10 @@ struct ReviewJoin {
     names = table.header.cells;
     if (const Status fits = check_columns(); !fits)
       return fits.error().with_detail(path.string() + ": " + fits.error().detail);
-    find_origin_marks(table.header.written, file.report.origins);
+    find_origin_marks(table.leading_text, file.report.origins);
     const auto add_row = [this](const TextRows& row) {
       find_origin_marks(row.written(), file.report.origins);
-      cells = row.cells();
+      cells = without_formula_guards(row.cells());
       take_row();
       return Status{};
     };

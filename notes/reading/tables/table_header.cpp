@@ -21,8 +21,6 @@ namespace {
 
 constexpr Finding repeated_headers{"repeated_headers", "repeated header rows skipped", false, true};
 
-void trim_cell(std::string& cell) { cell = without_outer_spaces(cell); }
-
 bool is_token_column(const std::string& name) { return has_word(token_fields, simplified(name)); }
 
 /// Names are short and no numbers.

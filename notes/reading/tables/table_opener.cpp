@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/trim.hpp"
+#include <algorithm>
 
 namespace hippocrypt::notes {
 namespace {
@@ -22,10 +22,10 @@ char line_end_of(std::string_view start) {
 
 }  // namespace
 
-Status try_separators(TextFile& file, TableDialect given, const TakeSplit& take) {
+Status try_separators(TextFile& file, TableDialect given, const TakeSplit& take, bool tries_none) {
   given.line_end = line_end_of(file.start());
   for (const char separator : {'\0', ',', ';', '\t', '|'}) {
-    if (separator != '\0' && file.start().find(separator) == std::string::npos) continue;
+    if (separator == '\0' ? !tries_none : file.start().find(separator) == std::string::npos) continue;
     given.separator = separator;
     HIPPOCRYPT_TRY_VOID(file.rewind());
     std::vector<LeadingRow> leading;
@@ -45,13 +45,14 @@ Result<OpenedTable> open_text_table(TextFile& file,
                                     const TableDialect& given) {
   OpenedTable best{given, {}};
   const auto compare = [&](const TableDialect& dialect, std::span<LeadingRow> rows) {
-    for (LeadingRow& row : rows) {
-      for (std::string& cell : row.cells) cell = std::string{without_outer_spaces(cell)};
+    for (std::string text; LeadingRow& row : rows) {
+      text += row.written + '\n';
+      std::ranges::for_each(row.cells, trim_cell);
       const bool is_recognized = is_header(row);
       const bool is_better = std::pair{is_recognized, row.cells.size()} >
                              std::pair{best.is_recognized, best.header.cells.size()};
       if (is_better && (is_recognized || &row == &rows.front()))
-        best = {dialect, std::move(row), is_recognized};
+        best = {dialect, std::move(row), is_recognized, text};
       if (is_recognized) return;
     }
   };

@@ -5,11 +5,14 @@
 #include <span>
 
 #include "notes/reading/tables/text_rows.hpp"
+#include "base/trim.hpp"
 
 namespace hippocrypt::notes {
 
 /// The header is sought in so many rows.
 inline constexpr std::size_t most_leading_rows = 20;
+
+inline void trim_cell(std::string& cell) { cell = without_outer_spaces(cell); }
 
 struct LeadingRow {
   std::size_t line = 0;
@@ -17,15 +20,16 @@ struct LeadingRow {
   std::string written = {};
 };
 
-/// Splits the first rows that are not blank with each separator in turn, and first with none. The
+/// Splits the first rows that are not blank with each separator in turn, and before that with none. The
 /// rest of the dialect comes from `given`. A row that cannot be read ends them. Errors: io.
 using TakeSplit = std::function<void(const TableDialect& dialect, std::span<LeadingRow> rows)>;
-Status try_separators(TextFile& file, TableDialect given, const TakeSplit& take);
+Status try_separators(TextFile& file, TableDialect given, const TakeSplit& take, bool tries_none = true);
 
 struct OpenedTable {
   TableDialect dialect;
   LeadingRow header;           ///< Its cells have no outer spaces.
   bool is_recognized = false;  ///< Otherwise `header` is only the first row, or empty.
+  std::string leading_text = {};  ///< the header and the rows above it, as they are written
 };
 
 /// Takes the first row that `is_header` accepts, with the separator that gives it the most cells.
