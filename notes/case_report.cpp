@@ -4,13 +4,13 @@
 
 #include <algorithm>
 
+#include <nlohmann/json.hpp>
 #include "base/parse.hpp"
 #include "base/utf8.hpp"
+#include "notes/case_value.hpp"
 #include "notes/reading/fields.hpp"
 #include "notes/reading/gathering/gathered_notes.hpp"
 #include "notes/words.hpp"
-#include "notes/case_value.hpp"
-#include <nlohmann/json.hpp>
 
 namespace hippocrypt::notes {
 
@@ -63,7 +63,10 @@ std::string FieldCounts::describe() const {
 }
 
 void to_json(nlohmann::ordered_json& json, const FieldCounts& field) {
-  json = {{"name", field.name}, {"values", field.values.size()}, {"blank", field.blank}, {"several", field.several}};
+  json = {{"name", field.name},
+          {"values", field.values.size()},
+          {"blank", field.blank},
+          {"several", field.several}};
 }
 
 std::vector<FieldCounts> count_fields(const NoteFile& file) {

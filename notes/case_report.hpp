@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "notes/note_file.hpp"
 #include <nlohmann/json_fwd.hpp>
+#include "notes/note_file.hpp"
 
 namespace hippocrypt::notes {
 

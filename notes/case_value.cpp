@@ -18,7 +18,8 @@ CaseValue value_of_field(std::span<const std::string> labels, std::string_view f
   const std::string prefix = lower(field_prefix(field));
   std::vector<std::string> values;
   for (const std::string& label : labels) {
-    if (lower(label.substr(0, prefix.size())) == prefix) values.push_back(label.substr(prefix.size()));
+    if (lower(label.substr(0, prefix.size())) == prefix)
+      values.push_back(label.substr(prefix.size()));
   }
   if (values.empty()) return CaseValue::unknown();
   std::erase(values, "");
@@ -50,7 +51,8 @@ void CaseLabels::replace(std::string_view field, const CaseValue& value) {
 std::size_t CaseLabels::settle(std::string_view field, const CaseValue& blank) {
   const std::string prefix = field_prefix(field);
   const bool has_none = std::erase(labels, prefix) > 0;
-  const auto count = std::ranges::count_if(labels, [&](const auto& one) { return one.starts_with(prefix); });
+  const auto count =
+      std::ranges::count_if(labels, [&](const auto& one) { return one.starts_with(prefix); });
   if (count == 0) add(field, has_none ? CaseValue::none() : blank);
   return static_cast<std::size_t>(count);
 }

@@ -11,7 +11,8 @@ class CaseValue {
  public:
   static CaseValue unknown() { return {}; }
   static CaseValue none() { return CaseValue{std::vector<std::string>{}}; }
-  explicit CaseValue(std::vector<std::string> values) : values_{std::move(values)}, is_known_{true} {}
+  explicit CaseValue(std::vector<std::string> values)
+      : values_{std::move(values)}, is_known_{true} {}
 
   bool is_known() const { return is_known_; }
   const std::vector<std::string>& values() const { return values_; }

@@ -3,11 +3,12 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/text_table.hpp"
 #include "model/files/open_weights.hpp"
 #include "settings/open_settings.hpp"
 #include "settings/recipe.hpp"
 #include "task/config/head_traits.hpp"
-#include "base/text_table.hpp"
+#include "task/config/name_layout.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -100,7 +101,8 @@ bool apply_name_recipe(const Document& document, federation::FederationConfig& c
   return config.task.matches_names();
 }
 
-std::optional<double> name_step_size(const federation::FederationConfig& config, std::size_t hospitals) {
+std::optional<double> name_step_size(const federation::FederationConfig& config,
+                                     std::size_t hospitals) {
   if (!config.task.matches_names()) return {};
   const double share = head_traits(config.task).encoder_share;
   const double damping = 1 + encoder_curvature * share * share;
@@ -124,10 +126,12 @@ std::string name_advice(const federation::FederationConfig& config) {
           : "");
 }
 
-Status check_model_is_named(const std::string& model, const task::TaskConfig& task, std::string_view suggested) {
+Status check_model_is_named(const std::string& model, const task::TaskConfig& task,
+                            std::string_view suggested) {
   if (model != model::no_encoder || !task.labels.empty()) return {};
-  return Error{Errc::unsupported,
-               fmt::format("only classification can do without a model; choose one, such as {}", suggested)};
+  return Error{
+      Errc::unsupported,
+      fmt::format("only classification can do without a model; choose one, such as {}", suggested)};
 }
 
 Status check_name_features(const Document& document, const federation::FederationConfig& config) {
@@ -150,7 +154,8 @@ Status check_name_features(const Document& document, const federation::Federatio
     }
   }
   if (task.matches_names() && !config.has_head())
-    return document.problem("task.matching", "needs an encoder or \"none\" as model.path; leave it out");
+    return document.problem("task.matching",
+                            "needs an encoder or \"none\" as model.path; leave it out");
   if (!task.matches_names() && (task.selected_words || !task.names->empty())) {
     return document.problem_at_first(
         {"task.names", "task.selected_words"},

@@ -15,8 +15,10 @@ struct MeasuredTask {
   const char *model, *words;
   double best, halving_noise, best_at_home, deficit, power, noise_power = 1;
 };
-inline constexpr MeasuredTask measured_extraction{"MiniLM", "strict F1 on PHEE", 73.8, 10, 78, 65, 0.39};
-inline constexpr MeasuredTask measured_labels{"MiniLM", "macro F1 on medical abstracts", 61, 9.5, 58.5, 170, 0.59};
+inline constexpr MeasuredTask measured_extraction{"MiniLM", "strict F1 on PHEE", 73.8, 10, 78, 65,
+                                                  0.39};
+inline constexpr MeasuredTask measured_labels{
+    "MiniLM", "macro F1 on medical abstracts", 61, 9.5, 58.5, 170, 0.59};
 inline constexpr MeasuredTask measured_fields{
     "names", "accuracy on a registry's fields", 92, 1300, 90, 62, 0.355, 0.27};
 /// The most remaining noise with which each outlook was measured.
@@ -28,9 +30,19 @@ struct NoiseLimits {
   const char* remedy = "";
 };
 inline NoiseLimits noise_limits(const federation::FederationConfig& config) {
-  if (config.task.tagging == task::Tagging::mentions) return {2.2, 8, "four English corpora", config.task.kinds.empty() ? MeasuredTask{} : measured_extraction};
-  if (config.task.matches_names()) return {2.2, 30, "six fields whose names the notes often state", measured_fields, "", "\n- Names that notes use for the labels (--names) cost no epsilon."};
-  if (config.has_head()) return {1, 6.5, "four English corpora", config.task.labels.empty() ? MeasuredTask{} : measured_labels};
+  if (config.task.tagging == task::Tagging::mentions)
+    return {2.2, 8, "four English corpora",
+            config.task.kinds.empty() ? MeasuredTask{} : measured_extraction};
+  if (config.task.matches_names())
+    return {2.2,
+            30,
+            "six fields whose names the notes often state",
+            measured_fields,
+            "",
+            "\n- Names that notes use for the labels (--names) cost no epsilon."};
+  if (config.has_head())
+    return {1, 6.5, "four English corpora",
+            config.task.labels.empty() ? MeasuredTask{} : measured_labels};
   if (config.task.writes_answers() && config.task.has_examples() && trains_on_kept_states(config))
     return {2, 20, "one corpus with answers of one sentence"};
   return {1.5, 9, "one extraction corpus"};

@@ -14,9 +14,9 @@
 #include "settings/sections.hpp"
 #include "task/config/annotated.hpp"
 #include "task/config/assertions.hpp"
+#include "task/config/head_traits.hpp"
 #include "task/config/name_list.hpp"
 #include "task/config/prompt_examples.hpp"
-#include "task/config/head_traits.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "base/trim.hpp"
+#include "notes/case_value.hpp"
 #include "notes/prompt_pair.hpp"
 #include "task/config/annotated.hpp"
 #include "task/config/assertions.hpp"
 #include "task/config/task_type.hpp"
-#include "notes/case_value.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -94,7 +94,8 @@ NoteLabels labels_of(const notes::Note& note, const TaskConfig& task, const Labe
   };
   const notes::CaseValue stated = value_of_field(note, field.name);
   if (!stated.is_known()) return labels;
-  const auto values = note.known().labels.empty() ? std::vector{completion_of(note)} : stated.values();
+  const auto values =
+      note.known().labels.empty() ? std::vector{completion_of(note)} : stated.values();
   // The reader may divide "Carcinoma, ductal" at its comma, but the list may have it as one label.
   if (values.size() == 1 || !is_taken(fmt::format("{}", fmt::join(values, ", ")))) {
     for (const std::string& value : values) labels.outside += is_taken(value) ? 0U : 1U;

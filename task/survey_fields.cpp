@@ -6,10 +6,10 @@
 
 #include "base/text_table.hpp"
 #include "base/utf8.hpp"
+#include "notes/case_value.hpp"
 #include "task/config/task_type.hpp"
 #include "task/example.hpp"
 #include "task/survey.hpp"
-#include "notes/case_value.hpp"
 
 namespace hippocrypt::task {
 namespace {

@@ -50,7 +50,8 @@ Result<app::PlanInputs> plan_inputs(const Config& config, const PlanOptions& opt
   }
   // With name features, the effort only tells init whether to choose an encoder.
   std::erase_if(inputs.efforts, [&inputs](const federation::FederationConfig& other) {
-    return !head_traits(other.task).follows_effort && other.training.effort != inputs.config.training.effort;
+    return !head_traits(other.task).follows_effort &&
+           other.training.effort != inputs.config.training.effort;
   });
   inputs.config.privacy.is_first_use = options.first_use;
   inputs.config.privacy.allows_overlap = options.allow_overlap;

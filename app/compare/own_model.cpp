@@ -14,9 +14,9 @@
 #include "records/runs/trained_notes.hpp"
 #include "settings/run_lookup.hpp"
 #include "settings/shared_settings.hpp"
+#include "task/config/head_traits.hpp"
 #include "task/labels/cases.hpp"
 #include "task/task.hpp"
-#include "task/config/head_traits.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {
@@ -41,8 +41,8 @@ Result<HospitalConfig> hospital_with_notes(const FederationConfig& study, const 
 
 /// Returns the study's model, task and ways of reading notes, and leaves all else to the recipe.
 Result<toml::table> internal_settings(const std::filesystem::path& study_run,
-                                      const FederationConfig& study,
-                                      const HospitalConfig& hospital, std::size_t patients) {
+                                      const FederationConfig& study, const HospitalConfig& hospital,
+                                      std::size_t patients) {
   HIPPOCRYPT_TRY(const WrittenSettings written, written_settings_of(study_run));
   const WrittenFile& file = written.federation;
   HIPPOCRYPT_TRY(const Document shared, Document::parse(file.text, file.path, file.overrides));
@@ -53,8 +53,7 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
   source.fields.label_file = absolute(source.fields.label_file);
   std::vector<std::string> given{
       "model.path=" + toml_string(absolute(study.model.path)),
-      fmt::format("training.recipe={}", head_traits(study.task).recipe),
-      "privacy.internal=true",
+      fmt::format("training.recipe={}", head_traits(study.task).recipe), "privacy.internal=true",
       fmt::format("privacy.patients={}", std::max<std::size_t>(patients, 1)),
       "encryption.oracle=plain-int8"};
   if (!study.privacy.ledger_home.empty())
@@ -120,7 +119,8 @@ Result<OwnModelFiles> write_own_model_files(const std::filesystem::path& study_r
   notes::ReadOptions reading = own.note_fields;
   reading.needs_patients = study.privacy.unit == privacy::PrivacyUnit::patient;
   HIPPOCRYPT_TRY(const notes::NoteFile notes, notes::read_notes(own.notes, reading));
-  HIPPOCRYPT_TRY(toml::table settings, internal_settings(study_run, study, own, notes.report.train_patients));
+  HIPPOCRYPT_TRY(toml::table settings,
+                 internal_settings(study_run, study, own, notes.report.train_patients));
   const auto write = [&](const char* role) -> Result<std::filesystem::path> {
     const bool is_named = !hospital.empty();
     const std::string name =

@@ -5,6 +5,7 @@
 #include "base/text_table.hpp"
 #include "common/quantities.hpp"
 #include "federation/client/features/feature_bounds.hpp"
+#include "task/config/head_traits.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -38,7 +39,7 @@ PhaseSeconds phase_seconds(const RunPlan& plan, const federation::FederationConf
 void count_features(const federation::FederationConfig& config,
                     const federation::HospitalData& data, std::size_t hospitals,
                     FeatureWork& work) {
-  if (config.head.rounds == 0) return;
+  if (config.head.rounds == 0 || head_traits(config.task).encoder_share == 0) return;
   double tokens = 0, rows = 0;
   const auto add = [&](const std::vector<task::TokenSequence>& windows, double share) {
     for (const task::TokenSequence& window : windows) {
@@ -67,13 +68,16 @@ std::string head_plan_text(const RunPlan& plan) {
     table.add_row({phase, work, bytes > 0 ? size(bytes) : "none",
                    plan.calibration ? duration_text(time) : "-"});
   };
-  add(fmt::format("features of layer {}", config.head.layer),
-      fmt::format("{:.0f} tokens, once", plan.features.tokens), plan.server.preparation.both(),
-      seconds.features);
+  const bool has_features = head_traits(config.task).encoder_share > 0;
+  if (has_features)
+    add(fmt::format("features of layer {}", config.head.layer),
+        fmt::format("{:.0f} tokens, once", plan.features.tokens), plan.server.preparation.both(),
+        seconds.features);
   add("head", fmt::format("{} steps", config.head_steps()), 0, seconds.head);
   if (config.trains_lora())
     add("LoRA", fmt::format("{} steps", config.lora_steps()),
         plan.server.step.both() * config.lora_steps(), seconds.lora);
+  if (!has_features) return table.str() + '\n';
   return table.str() + fmt::format(
                            "a hospital keeps up to {} of features on disk until the run ends, and "
                            "{} of them in memory\n\n",

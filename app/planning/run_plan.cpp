@@ -209,7 +209,8 @@ Result<std::optional<PlacementTable>> plan_placement(PlanInputs& options) {
     config.derived.push_back({"encryption.local_layers",
                               std::to_string(config.encryption.local_layers), std::move(reason)});
   }
-  if (!options.calibrate || config.encryption.engine.is_external() || head_traits(config.task).encoder_share == 0) {
+  if (!options.calibrate || config.encryption.engine.is_external() ||
+      head_traits(config.task).encoder_share == 0) {
     if (config.encryption.is_undecided())
       config.encryption.server_blocks =
           least_server_blocks(config, shape, options.site ? &options.site->file : nullptr);

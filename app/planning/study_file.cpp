@@ -198,9 +198,7 @@ void complete_list(std::vector<std::string>& list, const std::string& setting) {
 }
 
 std::string tokenizer_line(const StudyAnswers& answers) {
-  if (!model::is_encoder(answers.model) ||
-      !answers.setting("model.tokenizer").empty())
-    return {};
+  if (!model::is_encoder(answers.model) || !answers.setting("model.tokenizer").empty()) return {};
   const std::string digest = model::tokenizer_digest(model::sample_model(answers.model));
   if (digest.empty()) return {};
   return fmt::format("tokenizer = \"{}\"  # every copy of the model must give the same tokens\n",
@@ -292,8 +290,8 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
       output.filename().string(), toml_string(plain_name_of(output.stem().string())),
       toml_string(model_from_folder(answers.model, folder)), epsilon_line(answers),
       toml_number(answers.patients), rounds,
-      (answers.measures_model ? weight_scale_line(answers) + tokenizer_line(answers) : "") + (is_task_last ? "" : task) +
-          recipe_section(answers),
+      (answers.measures_model ? weight_scale_line(answers) + tokenizer_line(answers) : "") +
+          (is_task_last ? "" : task) + recipe_section(answers),
       answers.is_internal ? "" : "public ");
   const auto lacks_patients = [](const NotesSource& source) {
     return lower(source.fields.patient) == "none";

@@ -51,7 +51,7 @@ nlohmann::ordered_json cases_json(const notes::NoteFile& file) {
           {"rows", cases.rows},
           {"rows_without_note", cases.rows_without_note},
           {"notes_without_row", cases.notes_without_row},
-{"fields", count_fields(file)}};
+          {"fields", count_fields(file)}};
 }
 
 nlohmann::ordered_json summary_json(const NotesFlags& flags, const notes::NoteFile& file) {

@@ -8,8 +8,8 @@
 #include "base/csv_reader.hpp"
 #include "base/parse.hpp"
 #include "base/text.hpp"
-#include "base/utf8.hpp"
 #include "base/text_table.hpp"
+#include "base/utf8.hpp"
 
 namespace hippocrypt::cli {
 namespace {

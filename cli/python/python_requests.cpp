@@ -11,12 +11,12 @@
 #include "inference/writers/note_nlp.hpp"
 #include "inference/writers/result_rows.hpp"
 #include "model/files/model_sample.hpp"
+#include "notes/reading/cases/case_columns.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/fields.hpp"
 #include "notes/reading/gathering/null_markers.hpp"
 #include "notes/reading/markup.hpp"
 #include "task/config/task_type.hpp"
-#include "notes/reading/cases/case_columns.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -45,10 +45,16 @@ Result<PythonJson> roles_of_frame(const PythonJson& request) {
   if (const auto input = choice[FieldRole::input], instruction = choice[FieldRole::instruction];
       input.has_value() != instruction.has_value())
     fields["prompt"] = names[input.value_or(instruction.value_or(0))];
-  for (const std::string& wanted : request.value("cases", std::vector<std::string>{})) {
-    if (const auto place = notes::place_of_case_id(names, wanted)) fields["cases"][wanted] = names[*place];
-  }
   return fields;
+}
+
+PythonJson case_columns_of_frame(const PythonJson& request) {
+  const auto names = request.at("names").get<std::vector<std::string>>();
+  auto columns = PythonJson::object();
+  for (const std::string& wanted : request.at("wanted").get<std::vector<std::string>>()) {
+    if (const auto place = notes::place_of_case_id(names, wanted)) columns[wanted] = names[*place];
+  }
+  return {{"columns", columns}};
 }
 
 PythonJson note_nlp_objects(const app::NoteResult& found, const app::NlpSource& source,
@@ -65,7 +71,9 @@ PythonJson note_nlp_objects(const app::NoteResult& found, const app::NlpSource& 
 Status answer_by_case(const app::Pipeline& pipeline, const PythonJson& request,
                       std::vector<app::NoteResult>& results) {
   const auto sizes = request.value("cases", std::vector<std::size_t>(results.size(), 1));
-  HIPPOCRYPT_TRY(const auto cases, app::answer_cases(pipeline.task(), pipeline.models().triage.get(), results, sizes, request.value("by_case", false)));
+  HIPPOCRYPT_TRY(const auto cases,
+                 app::answer_cases(pipeline.task(), pipeline.models().triage.get(), results, sizes,
+                                   request.value("by_case", false)));
   results.clear();
   for (const app::NoteResult& one : cases)
     results.insert(results.end(), std::max<std::size_t>(one.case_notes.size(), 1), one);
@@ -172,6 +180,7 @@ Result<PythonJson> PythonRequests::result_of(const PythonJson& request) {
     return Error{Errc::malformed, "a text is not valid Unicode; decode it with its own encoding"};
   const std::string asked = request.value("ask", "");
   if (asked == "fields") return roles_of_frame(request);
+  if (asked == "case_columns") return case_columns_of_frame(request);
   if (!models_.first) return open();
   HIPPOCRYPT_TRY_VOID(prepare(request));
   HIPPOCRYPT_TRY(const auto input, notes_of(request));

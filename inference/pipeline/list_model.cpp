@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include "base/text.hpp"
+#include "inference/pipeline/term_lists.hpp"
 #include "task/codes/term_list.hpp"
 #include "task/config/assertions.hpp"
 #include "task/facts/fact_task.hpp"
 #include "task/survey.hpp"
-#include "inference/pipeline/term_lists.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -16,8 +16,9 @@ class ListPredictor final : public task::Predictor {
  public:
   explicit ListPredictor(task::Request request) : request_{std::move(request)} {}
 
-  Result<task::Predictions> predict(std::span<const task::Document> documents, ProgressListener& progress,
-                              const std::atomic<bool>& stop) override {
+  Result<task::Predictions> predict(std::span<const task::Document> documents,
+                                    ProgressListener& progress,
+                                    const std::atomic<bool>& stop) override {
     task::Predictions results;
     for (const task::Document& document : documents) {
       if (stop) return Error{Errc::cancelled, "interrupted"};
@@ -36,7 +37,8 @@ class ListPredictor final : public task::Predictor {
 };
 
 /// Errors: invalid_config (`known` lacks one of the kinds).
-Status check_kinds_among(const task::TaskConfig& asked, const task::TaskConfig& known, const char* owner) {
+Status check_kinds_among(const task::TaskConfig& asked, const task::TaskConfig& known,
+                         const char* owner) {
   for (const std::string& kind : asked.kinds) {
     if (std::ranges::count(known.kinds, kind) > 0) continue;
     return Error{
@@ -53,7 +55,8 @@ class ListModel final : public NoteModel {
 
   const task::TaskConfig& task() const override { return task_; }
 
-  Result<task::TaskConfig> settled(const task::TaskConfig& flags, std::span<const notes::Note>) const override {
+  Result<task::TaskConfig> settled(const task::TaskConfig& flags,
+                                   std::span<const notes::Note>) const override {
     HIPPOCRYPT_TRY_VOID(check_kinds_among(flags, task_, "the list"));
     task::TaskConfig asked = task_;
     if (!flags.kinds.empty()) asked.kinds = flags.kinds;

@@ -136,10 +136,12 @@ Result<Pipeline> Pipeline::for_task(PipelineModels models, task::Request request
   if (std::string fault = task::link_fault(models.rule_links, kinds); !fault.empty())
     return Error{Errc::invalid_config, "--link: " + fault};
   const ModelSession* const session = models.session();
-  if (models.terms && session != nullptr) HIPPOCRYPT_TRY_VOID(check_list_beside(*models.terms, *session));
+  if (models.terms && session != nullptr)
+    HIPPOCRYPT_TRY_VOID(check_list_beside(*models.terms, *session));
   if (request.batch == 0) {
     // Through a blind server, most of the cost of writing a token does not depend on the rows.
-    request.batch = request.task.writes_answers() && session->has_server() ? 128 : task::Request{}.batch;
+    request.batch =
+        request.task.writes_answers() && session->has_server() ? 128 : task::Request{}.batch;
   }
   Pipeline pipeline{std::move(models), std::move(request), stop};
   HIPPOCRYPT_TRY(pipeline.predictor_, pipeline.models_.first->predictor(pipeline.request_));

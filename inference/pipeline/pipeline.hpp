@@ -3,8 +3,8 @@
 
 #include "inference/pipeline/note_result.hpp"
 #include "inference/pipeline/pipeline_models.hpp"
-#include "task/task.hpp"
 #include "task/config/head_traits.hpp"
+#include "task/task.hpp"
 
 namespace hippocrypt::app {
 

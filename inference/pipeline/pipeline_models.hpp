@@ -21,7 +21,7 @@ Result<ModelOptions> assertion_model_options(const ModelOptions& first);
 /// Copies share the models and the terminology.
 struct PipelineModels {
   std::shared_ptr<NoteModel> first = {};
-  std::shared_ptr<ModelSession> judge = {};    ///< decides assertions; null: the first model does
+  std::shared_ptr<ModelSession> judge = {};  ///< decides assertions; null: the first model does
   std::optional<MentionCoder> coder = {};
   bool has_adapter = false;                          ///< the user has named one
   std::vector<std::string> rule_links = {};          ///< They lead to the nearest mention.
@@ -36,8 +36,9 @@ struct PipelineModels {
                                      ModelUse use = ModelUse::task,
                                      const std::vector<std::string>& kinds = {});
 
-  /// Opens the rest for a first model that has `learned` this task. A list becomes the first model if there is none. Errors: those of
-  /// assertion_model_options, ModelSession::open and MentionCoder::open.
+  /// Opens the rest for a first model that has `learned` this task. A list becomes the first model
+  /// if there is none. Errors: those of assertion_model_options, ModelSession::open and
+  /// MentionCoder::open.
   Status open_details(const ModelOptions& options, const task::TaskConfig& learned,
                       const std::atomic<bool>& stop);
 
@@ -47,14 +48,15 @@ struct PipelineModels {
   std::vector<ModelSession*> sessions() const;
   const task::TaskConfig& task() const { return first->task(); }
   bool has_terms() const { return terms || !task().terms->empty(); }
-  /// Returns "Hippocrypt", the version of its rows and twelve digits that change with the adapter or
-  /// the list, for other programs to store beside a result. Errors: those of the model.
+  /// Returns "Hippocrypt", the version of its rows and twelve digits that change with the adapter
+  /// or the list, for other programs to store beside a result. Errors: those of the model.
   Result<std::string> version() const;
   bool has_concept_ids() const { return coder && coder->terminology().has_concept_ids(); }
   /// Identifies the judge, the coder, the rules and the thresholds in the same way on every
   /// machine; empty without them.
   std::string details_digest() const;
-  /// Returns the mark that every row must carry if either model or the thresholds are not private; else nothing.
+  /// Returns the mark that every row must carry if either model or the thresholds are not private;
+  /// else nothing.
   std::string row_mark() const;
   /// Returns the mark for their outputs. Errors: those of mark_of_models.
   Result<std::string> origin_mark(const std::string& version = {}) const;

@@ -2,8 +2,8 @@
 // Opens the lists of terms that ModelOptions name.
 
 #include "inference/pipeline/mention_coder.hpp"
-#include "task/config/task_config.hpp"
 #include "inference/session/note_model.hpp"
+#include "task/config/task_config.hpp"
 
 namespace hippocrypt::task {
 class TermList;

@@ -4,10 +4,10 @@
 
 #include "base/parse.hpp"
 #include "base/utf8.hpp"
+#include "inference/pipeline/case_labels.hpp"
 #include "inference/pipeline/label_evidence.hpp"
 #include "notes/reading/cases/reviewed_labels.hpp"
 #include "task/labels/label_task.hpp"
-#include "inference/pipeline/case_labels.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -196,7 +196,9 @@ Status Triage::apply(std::span<NoteResult> results, bool by_case, std::size_t ke
   return {};
 }
 
-Result<std::vector<NoteResult>> answer_cases(const task::TaskConfig& task, const Triage* triage, std::span<const NoteResult> notes, std::span<const std::size_t> sizes, bool by_case) {
+Result<std::vector<NoteResult>> answer_cases(const task::TaskConfig& task, const Triage* triage,
+                                             std::span<const NoteResult> notes,
+                                             std::span<const std::size_t> sizes, bool by_case) {
   std::vector<NoteResult> cases;
   for (const std::size_t size : sizes) {
     const auto own = notes.first(std::min(size, notes.size()));

@@ -48,6 +48,8 @@ class Triage {
 };
 
 /// Combines the notes of cases that follow each other and have these sizes, and applies any triage.
-Result<std::vector<NoteResult>> answer_cases(const task::TaskConfig& task, const Triage* triage, std::span<const NoteResult> notes, std::span<const std::size_t> sizes, bool by_case);
+Result<std::vector<NoteResult>> answer_cases(const task::TaskConfig& task, const Triage* triage,
+                                             std::span<const NoteResult> notes,
+                                             std::span<const std::size_t> sizes, bool by_case);
 
 }  // namespace hippocrypt::app

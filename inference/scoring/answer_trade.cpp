@@ -108,9 +108,9 @@ Result<task::Report> answer_trade(const ReviewOptions& options, const Pipeline& 
   if (const Status unchosen = check_unchosen(scored); !unchosen) {
     out.text = unchosen.error().detail + '\n';
   } else {
-if (!options.has_target()) {
-    HIPPOCRYPT_TRY(scores, heldout_scores(pipeline, scored, answered, true, progress));
-}
+    if (!options.has_target()) {
+      HIPPOCRYPT_TRY(scores, heldout_scores(pipeline, scored, answered, true, progress));
+    }
     for (std::size_t i = 0; const task::LabelField& field : label_fields(pipeline.task())) {
       const std::vector<ScoredAnswer>& answers = scores.of_fields[i++];
       if (answers.empty()) continue;

@@ -28,9 +28,8 @@ Status write_errors(const EvaluationOptions& options, const EvaluationPlan& plan
   HIPPOCRYPT_TRY(const TableFormat format, table_format(options.errors_format, options.errors));
   if (format.is_for_annotators())
     return write_error_tasks(models, model, plan.scored, options.errors, format.layout, stop);
-  return write_file_atomically(options.errors,
-                               as_bytes(error_table(examples, format, models.row_mark())),
-                               Readers::owner);
+  return write_file_atomically(
+      options.errors, as_bytes(error_table(examples, format, models.row_mark())), Readers::owner);
 }
 
 Result<task::Report> trade_of_model(const EvaluationOptions& options, const EvaluationPlan& plan,

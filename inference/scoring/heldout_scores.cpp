@@ -9,9 +9,9 @@
 #include "notes/reading/cases/reviewed_labels.hpp"
 #include "records/runs/invocation.hpp"
 #include "records/runs/trained_notes.hpp"
+#include "task/config/name_list.hpp"
 #include "task/labels/cases.hpp"
 #include "task/labels/label_task.hpp"
-#include "task/config/name_list.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -61,12 +61,16 @@ Result<ReviewedModel> reviewed_model(const Pipeline& pipeline) {
   // The entries of task.names come last.
   const std::vector<task::LabelName> all = names_of_labels(task);
   std::vector<std::string> names(task.labels.size());
-  for (const task::LabelName& name : std::span{all}.subspan(names.size() + task.label_names.size())) {
+  for (const task::LabelName& name :
+       std::span{all}.subspan(names.size() + task.label_names.size())) {
     if (!name.is_pattern && names[name.label].empty()) names[name.label] = name.text;
   }
   for (const task::LabelField& field : label_fields(task)) {
     const auto own = field.of(names);
-    model.fields.push_back({field.column(), field.multi_label, task::values_of_field(task.labels, field.name), {own.begin(), own.end()}});
+    model.fields.push_back({field.column(),
+                            field.multi_label,
+                            task::values_of_field(task.labels, field.name),
+                            {own.begin(), own.end()}});
   }
   return model;
 }

@@ -99,7 +99,8 @@ Result<federation::UnitCounts> score_units(const std::shared_ptr<task::RowMemo>&
   HIPPOCRYPT_TRY_VOID(check_can_score(config));
   PipelineModels models;
   HIPPOCRYPT_TRY_VOID(models.open_details(counting_options(config), config.task, stop));
-  HIPPOCRYPT_TRY(const std::shared_ptr<ModelSession> session, ModelSession::of_run(config, "", stop, engine));
+  HIPPOCRYPT_TRY(const std::shared_ptr<ModelSession> session,
+                 ModelSession::of_run(config, "", stop, engine));
   models.first = session;
   task::Request request = scoring_request(config);
   const bool is_count = config.evaluation.counts_patients();

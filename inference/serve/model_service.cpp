@@ -35,8 +35,7 @@ namespace {
 /// A chat model that has learned no task writes answers, unless the flags ask for another task.
 task::Request served_request(task::Request request, const PipelineModels& models) {
   if (!request.flags.instruction.empty()) request.flags.type = task::generation_type().name;
-  if (!type_of(models.task()).has_answers &&
-      implied_type(request.flags).empty() &&
+  if (!type_of(models.task()).has_answers && implied_type(request.flags).empty() &&
       task::has_chat_format(models.session()->bundle().chat_template))
     request.flags.type = task::generation_type().name;
   return request;
@@ -182,8 +181,7 @@ void RunningService::add_routes() {
   get("/", served_json({{"post", table_route(task_)}, {"openapi", "/openapi.json"}}));
   get("/health", up);
   get("/openapi.json",
-      {200, "application/json",
-       openapi_description(task_, *table_, token_.has_value())});
+      {200, "application/json", openapi_description(task_, *table_, token_.has_value())});
   add("GET", "/ready", [this, up](auto&, auto&) { return gate_.is_closed() ? unavailable() : up; });
   add("GET", "/metrics", [this](auto&, auto&) -> net::HttpAnswer {
     return {200, "text/plain; version=0.0.4; charset=utf-8",

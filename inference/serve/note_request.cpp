@@ -64,7 +64,8 @@ Result<nlohmann::ordered_json> served_rows(const ResultRows& table,
     sizes.push_back(positions.size());
   }
   const bool by_case = !answers.empty() && !answers.front().note->case_id.empty();
-  HIPPOCRYPT_TRY(const auto results, answer_cases(table.task(), table.triage(), ordered, sizes, by_case));
+  HIPPOCRYPT_TRY(const auto results,
+                 answer_cases(table.task(), table.triage(), ordered, sizes, by_case));
   auto rows = nlohmann::ordered_json::array();
   for (std::size_t i = 0; i < cases.size(); ++i) {
     nlohmann::ordered_json first = ids[cases[i].front()];
@@ -124,8 +125,8 @@ Result<NoteRequest> read_table_request(const nlohmann::json& body, const ResultR
     name_served_note(own, table.task(), request.input.back());
     found.push_back(std::move(own));
   }
-  request.reply = [&table, ids = std::move(found),
-                   cases = notes::positions_by_case(request.input), converted = std::move(plain)](
+  request.reply = [&table, ids = std::move(found), cases = notes::positions_by_case(request.input),
+                   converted = std::move(plain)](
                       const std::vector<NoteResult>& answers) -> Result<nlohmann::ordered_json> {
     HIPPOCRYPT_TRY(auto rows, served_rows(table, ids, cases, answers));
     auto incomplete = nlohmann::ordered_json::array();

@@ -7,8 +7,8 @@
 
 #include "base/byte_reader.hpp"
 #include "base/sha256.hpp"
-#include "model/core/model_fingerprint.hpp"
 #include "inference/session/model_session.hpp"
+#include "model/core/model_fingerprint.hpp"
 #include "task/config/name_list.hpp"
 
 namespace hippocrypt::app {
@@ -66,8 +66,8 @@ Result<std::string> ModelSession::output_digest() {
     add_name_features(*this, hash.add(of_head).add(raw_bytes(states.values())));
     return to_hex(hash.finish());
   }
-  HIPPOCRYPT_TRY(const auto logits, transformer().logits(batch, adapter(),
-                                                                 model::LogitPositions::last));
+  HIPPOCRYPT_TRY(const auto logits,
+                 transformer().logits(batch, adapter(), model::LogitPositions::last));
   const std::span values{logits.data(), logits.size()};
   return to_hex(sha256(as_bytes(fmt::to_string(fmt::join(values, " ")))));
 }

@@ -10,6 +10,7 @@
 #include "federation/common/settings/tables.hpp"
 #include "inference/session/adapter_source.hpp"
 #include "inference/session/hint_maker.hpp"
+#include "inference/session/model_origin.hpp"
 #include "model/files/adapter_fold.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/encoder_head.hpp"
@@ -20,11 +21,10 @@
 #include "settings/network/hospital_servers.hpp"
 #include "settings/site_config.hpp"
 #include "task/config/head_outputs.hpp"
+#include "task/heads/head.hpp"
 #include "task/heads/head_tasks.hpp"
 #include "task/heads/window_batch.hpp"
 #include "task/sequences/text_codec.hpp"
-#include "inference/session/model_origin.hpp"
-#include "task/heads/head.hpp"
 
 namespace hippocrypt::app {
 namespace {

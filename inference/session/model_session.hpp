@@ -12,13 +12,13 @@
 #include "hippocrypt/gradient_engine.hpp"
 #include "hippocrypt/result.hpp"
 #include "inference/session/model_flags.hpp"
+#include "inference/session/note_model.hpp"
 #include "inference/session/oracle_session.hpp"
 #include "model/lora/lora_adapter.hpp"
 #include "model/source/open_model.hpp"
 #include "model/transformer/decoder.hpp"
 #include "model/transformer/transformer.hpp"
 #include "task/task_model.hpp"
-#include "inference/session/note_model.hpp"
 
 namespace hippocrypt::app {
 

@@ -330,8 +330,7 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
                  table_origins(options, format, input.report().origins, pipeline, version));
   NoteTableWriter table{
       options, input, pipeline, progress, {options, format, pipeline, version, origins}};
-  HIPPOCRYPT_TRY(const std::string model,
-                 print ? std::string{} : models.first->output_digest());
+  HIPPOCRYPT_TRY(const std::string model, print ? std::string{} : models.first->output_digest());
   HIPPOCRYPT_TRY_VOID(table.survey(model));
   if (!print) {
     Status opened = table.open_file(model);
@@ -355,7 +354,8 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
   if (table.done() > 0) progress.note(Notice::info("resumed", "continuing: " + table.kept()));
   progress.begin(type_of(pipeline.task()).command,
                  std::max<std::size_t>(table.items - table.done(), 1));
-  const std::size_t batch = pipeline.request().batch * (session != nullptr ? session->parallel_batches() : 1);
+  const std::size_t batch =
+      pipeline.request().batch * (session != nullptr ? session->parallel_batches() : 1);
   const std::size_t least = session != nullptr ? least_piece_items(*session, batch) : 1;
   // The longest answers of a piece are finished nearly alone, so a piece has many batches.
   const std::size_t full = pipeline.task().writes_answers() ? 8 * pipeline.request().batch : batch;

@@ -71,7 +71,10 @@ TableLines::TableLines(const TableOptions& options, TableFormat format, const Pi
       pipeline_{pipeline},
       printer_{std::move(format)},
       model_version_{std::move(model_version)},
-      rows_{pipeline, {.per_window = options.per == "window", .kept_fields = options.reading.kept_fields.size(), .mark = std::move(origins)}} {
+      rows_{pipeline,
+            {.per_window = options.per == "window",
+             .kept_fields = options.reading.kept_fields.size(),
+             .mark = std::move(origins)}} {
   if (!options.min_uncertainty) source_.mark = rows_.mark();
   name_columns();
 }
@@ -115,7 +118,8 @@ std::string TableLines::plain_rows(const NoteResult& result, TableCounts& counts
     if (options_.per != "patient") row.emplace(row.begin(), note_ids(result));
     if (names_cases(options_)) row.emplace(row.begin(), result.note->case_id);
     row.emplace(row.begin(), result.note->patient_id);
-    for (std::size_t i = 0; i < kept_; ++i) row.emplace(row.end() - mark_columns(), result.note->kept->at(i));
+    for (std::size_t i = 0; i < kept_; ++i)
+      row.emplace(row.end() - mark_columns(), result.note->kept->at(i));
     text += printer_.line(row, counts);
   }
   return text;

@@ -46,8 +46,8 @@ Result<MergedModel> merge_into_encoder(const ModelOptions& found, const std::str
   HIPPOCRYPT_TRY(const auto adapter, model::expect_lora_adapter(files, found.adapter, config));
   if (adapter.config().head().name_values > 0) {
     return Error{Errc::unsupported,
-                 "no model of transformers can hold name features; use labels.py in the adapter's "
-                 "folder, or train with training.recipe = 3"};
+                 "no model of transformers can hold name features; give the adapter to any command "
+                 "with --adapter, use labels.py in its folder, or train with training.recipe = 3"};
   }
   HIPPOCRYPT_TRY(auto text_files,
                  model::write_merged_encoder(found.model, adapter, out, {.dtype = dtype}));

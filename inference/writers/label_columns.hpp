@@ -2,8 +2,8 @@
 // The columns that explain a row's answers: its open fields, their likeliest values, and evidence.
 
 #include "inference/writers/mention_columns.hpp"
-#include "task/config/label_fields.hpp"
 #include "task/config/head_traits.hpp"
+#include "task/config/label_fields.hpp"
 
 namespace hippocrypt::app {
 

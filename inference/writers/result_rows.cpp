@@ -9,7 +9,10 @@
 namespace hippocrypt::app {
 
 ResultRows::ResultRows(const Pipeline& pipeline, RowOptions options)
-    : task_{pipeline.task()}, per_window_{options.per_window}, triage_{pipeline.models().triage}, mark_{options.mark.value_or(pipeline.models().row_mark())} {
+    : task_{pipeline.task()},
+      per_window_{options.per_window},
+      triage_{pipeline.models().triage},
+      mark_{options.mark.value_or(pipeline.models().row_mark())} {
   if (task_.writes_answers()) {
     of_answers_ = answer_columns(task_);
     for (const LabelColumn& column : of_answers_) names_.push_back(column.name);
@@ -24,13 +27,13 @@ ResultRows::ResultRows(const Pipeline& pipeline, RowOptions options)
     for (const LabelColumn& column : of_labels_) names_.push_back(column.name);
     for (const std::size_t label : shown_labels_) names_.push_back("p_" + task_.labels[label]);
   } else {
-  for (const MentionColumn& column : mention_columns()) {
-    if (column.is_shown != nullptr && !column.is_shown(pipeline.models())) continue;
-    of_mentions_.push_back(column);
+    for (const MentionColumn& column : mention_columns()) {
+      if (column.is_shown != nullptr && !column.is_shown(pipeline.models())) continue;
+      of_mentions_.push_back(column);
+    }
+    std::ranges::move(link_columns(task_), std::back_inserter(of_mentions_));
+    for (const MentionColumn& column : of_mentions_) names_.push_back(column.name);
   }
-  std::ranges::move(link_columns(task_), std::back_inserter(of_mentions_));
-  for (const MentionColumn& column : of_mentions_) names_.push_back(column.name);
-}
   if (!mark_.empty()) names_.emplace_back(notes::origin_field);
 }
 

@@ -9,16 +9,16 @@
 #include <vector>
 
 #include "hippocrypt/result.hpp"
+#include "notes/case_value.hpp"
 #include "notes/read_options.hpp"
 #include "notes/reading/cases/cell_columns.hpp"
 #include "notes/reading/gathering/gathered_notes.hpp"
-#include "notes/case_value.hpp"
 
 namespace hippocrypt::notes {
 
 struct JoinedLabels {
-  std::vector<CaseLabels> groups;  ///< the labels of all rows with the same keys
-  std::vector<std::uint32_t> group_of_note;      ///< no_number: no row matches
+  std::vector<CaseLabels> groups;            ///< the labels of all rows with the same keys
+  std::vector<std::uint32_t> group_of_note;  ///< no_number: no row matches
 };
 
 class LabelFile {

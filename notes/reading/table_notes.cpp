@@ -105,8 +105,7 @@ bool is_note_table(TextFile& file) {
   const FieldFinder finder;
   bool has_header = false;
   const auto look = [&](const TableDialect&, std::span<LeadingRow> rows) {
-    has_header =
-        has_header || note_header_among(rows, finder).known > 1;
+    has_header = has_header || note_header_among(rows, finder).known > 1;
   };
   return try_separators(file, {}, look, false) && has_header;
 }

@@ -35,9 +35,8 @@ def id_columns(given: GivenNotes, names: str, *, is_required: bool) -> list[list
     """Returns the values of the columns that name a case; none if each note is one."""
     if names == "note":
         return []
-    known = {} if given.frame is None else {name.lower(): name for name in given.frame.columns}
-    known.update(given.ids)
     wanted = [name.strip().lower() for name in names.split(",")]
+    known = given.case_columns(wanted) | given.ids
     if all(name in known for name in wanted):
         return [given.frame[known[name]].tolist() for name in wanted]
     if is_required:

@@ -59,6 +59,7 @@ class GivenNotes:
         if isinstance(notes, (bytes, Mapping, set, os.PathLike)) or not isinstance(notes, Iterable):
             raise TypeError(f"notes must be a string, a list, a Series or a DataFrame, not {type(notes).__name__}")
         given: Any = notes
+        self._ask = ask
         is_series = "pandas" in sys.modules and isinstance(notes, sys.modules["pandas"].Series)
         self.index = given.index if is_series or is_frame(notes) else None
         self.frame: Any = None
@@ -71,6 +72,12 @@ class GivenNotes:
             self.fields = ask({"ask": "fields", "names": list(self.frame.columns), **named,
                                **({"text": "text"} if is_series else {})})
         self.ids: dict[str, str] = {role: self.fields[role] for role in ("patient", "note") if role in self.fields}
+
+    def case_columns(self, names: list[str]) -> dict[str, str]:
+        """Returns the column for each of these IDs of a case that the notes have, perhaps under a synonym."""
+        if self.frame is None:
+            return {}
+        return dict(self._ask({"ask": "case_columns", "names": list(self.frame.columns), "wanted": names})["columns"])
 
     def has(self, name: str) -> bool:
         return self.frame is not None and name in self.frame.columns

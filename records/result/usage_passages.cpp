@@ -5,9 +5,9 @@
 #include "model/files/vision_family.hpp"
 #include "records/result/card_prompt.hpp"
 #include "task/config/answer_lengths.hpp"
+#include "task/config/head_traits.hpp"
 #include "task/config/task_type.hpp"
 #include "task/generation/answer_text.hpp"
-#include "task/config/head_traits.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -117,10 +117,12 @@ std::vector<Passage> name_head_passages() {
                {"ADAPTER is this folder. Its head has name features, so PEFT cannot load it."},
            .code = "hippocrypt classify --adapter ADAPTER notes.csv"},
           {.heading = "With Python alone",
-           .paragraphs = {"The file labels.py in this folder gives the labels of hippocrypt classify for a text NOTE. It needs transformers only if there is a base model, whose folder may be a second argument."},
+           .paragraphs = {"The file labels.py in this folder gives the labels of hippocrypt "
+                          "classify for a text NOTE. It needs transformers only if there is a base "
+                          "model, whose folder may be a second argument."},
            .code = "import sys\n\nsys.path.insert(0, ADAPTER)\n"
-                               "from labels import Classifier\n\n"
-                               "answer = Classifier(ADAPTER).classify(NOTE)"}};
+                   "from labels import Classifier\n\n"
+                   "answer = Classifier(ADAPTER).classify(NOTE)"}};
 }
 
 constexpr const char* card_decoder_lines = R"(import torch

@@ -54,59 +54,59 @@ std::vector<Windows> windows_by_case(Windows windows) {
   return cases;
 }
 
-  void CaseHead::pool(ConstMatrixView states, std::span<float> feature) const {
-    std::ranges::transform(window_feature(states).values, feature.begin(),
-                           [](double value) { return static_cast<float>(value); });
-  }
+void CaseHead::pool(ConstMatrixView states, std::span<float> feature) const {
+  std::ranges::transform(window_feature(states).values, feature.begin(),
+                         [](double value) { return static_cast<float>(value); });
+}
 
-  HeadRows CaseHead::rows(Windows windows, Matrix pooled) const {
-    HIPPOCRYPT_CHECK(pooled.rows() == windows.size());
-    const std::vector<Windows> cases = windows_by_case(windows);
-    Matrix means{cases.size(), pooled.cols()};
-    for (std::size_t row = 0, next = 0; row < cases.size(); ++row) {
-      for (std::size_t tokens = 0; const TokenSequence& window : cases[row]) {
-        tokens += window.size();
-        const float share = static_cast<float>(window.size()) / static_cast<float>(tokens);
-        const float* own = pooled.row(next++).data();
-        for (float& mean : means.row(row)) mean += share * (*own++ - mean);
-      }
-    }
-    HeadRows found{std::move(means), targets(windows)};
-    for (const Windows own : cases) found.matches.push_back(own.front().matches.get());
-    return found;
-  }
-
-  std::vector<std::uint8_t> CaseHead::targets(Windows windows) const {
-    std::vector<std::uint8_t> all;
-    for (const Windows own : windows_by_case(windows))
-      all.insert(all.end(), own.front().row_targets.begin(), own.front().row_targets.end());
-    return all;
-  }
-
-  double CaseHead::loss(std::span<const std::uint8_t> wanted, MatrixView outputs) const {
-    HIPPOCRYPT_CHECK(wanted.size() == outputs.rows() * layout().targets());
-    double sum = 0;
-    for (std::size_t row = 0; row < outputs.rows(); ++row) {
-      for (const LabelField& field : fields_) {
-        sum += field_loss(field, wanted.subspan(row * layout().targets()), outputs.row(row),
-                          positive_weight_);
-      }
-    }
-    return sum;
-  }
-
-  void CaseHead::pool_backward(Windows windows, ConstMatrixView states, ConstMatrixView of_rows,
-                     MatrixView state_gradient) const {
-    for (std::size_t row = 0, column = 0; const Windows own : windows_by_case(windows)) {
-      std::size_t tokens = 0;
-      for (const TokenSequence& window : own) tokens += window.size();
-      for (const TokenSequence& window : own) {
-        window_backward(states.columns(column, window.size()), of_rows.row(row), tokens,
-                        state_gradient.columns(column, window.size()));
-        column += window.size();
-      }
-      ++row;
+HeadRows CaseHead::rows(Windows windows, Matrix pooled) const {
+  HIPPOCRYPT_CHECK(pooled.rows() == windows.size());
+  const std::vector<Windows> cases = windows_by_case(windows);
+  Matrix means{cases.size(), pooled.cols()};
+  for (std::size_t row = 0, next = 0; row < cases.size(); ++row) {
+    for (std::size_t tokens = 0; const TokenSequence& window : cases[row]) {
+      tokens += window.size();
+      const float share = static_cast<float>(window.size()) / static_cast<float>(tokens);
+      const float* own = pooled.row(next++).data();
+      for (float& mean : means.row(row)) mean += share * (*own++ - mean);
     }
   }
+  HeadRows found{std::move(means), targets(windows)};
+  for (const Windows own : cases) found.matches.push_back(own.front().matches.get());
+  return found;
+}
+
+std::vector<std::uint8_t> CaseHead::targets(Windows windows) const {
+  std::vector<std::uint8_t> all;
+  for (const Windows own : windows_by_case(windows))
+    all.insert(all.end(), own.front().row_targets.begin(), own.front().row_targets.end());
+  return all;
+}
+
+double CaseHead::loss(std::span<const std::uint8_t> wanted, MatrixView outputs) const {
+  HIPPOCRYPT_CHECK(wanted.size() == outputs.rows() * layout().targets());
+  double sum = 0;
+  for (std::size_t row = 0; row < outputs.rows(); ++row) {
+    for (const LabelField& field : fields_) {
+      sum += field_loss(field, wanted.subspan(row * layout().targets()), outputs.row(row),
+                        positive_weight_);
+    }
+  }
+  return sum;
+}
+
+void CaseHead::pool_backward(Windows windows, ConstMatrixView states, ConstMatrixView of_rows,
+                             MatrixView state_gradient) const {
+  for (std::size_t row = 0, column = 0; const Windows own : windows_by_case(windows)) {
+    std::size_t tokens = 0;
+    for (const TokenSequence& window : own) tokens += window.size();
+    for (const TokenSequence& window : own) {
+      window_backward(states.columns(column, window.size()), of_rows.row(row), tokens,
+                      state_gradient.columns(column, window.size()));
+      column += window.size();
+    }
+    ++row;
+  }
+}
 
 }  // namespace hippocrypt::task

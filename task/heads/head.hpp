@@ -17,7 +17,7 @@ using Windows = std::span<const TokenSequence>;
 /// Holds what a head decides about: words, or cases.
 struct HeadRows {
   Matrix features = {};  ///< (rows, hidden); whitened ones end with a constant for the bias
-  std::vector<std::uint8_t> targets = {};  ///< (rows, HeadLayout::targets)
+  std::vector<std::uint8_t> targets = {};        ///< (rows, HeadLayout::targets)
   std::vector<const NameMatches*> matches = {};  ///< With name features, each row has one.
 };
 

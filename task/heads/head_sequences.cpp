@@ -9,10 +9,10 @@
 #include "task/codes/term_stems.hpp"
 #include "task/facts/marked_mentions.hpp"
 #include "task/heads/assertion_head.hpp"
+#include "task/heads/head.hpp"
 #include "task/heads/head_loss.hpp"
 #include "task/heads/link_head.hpp"
 #include "task/names/name_matches.hpp"
-#include "task/heads/head.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -89,7 +89,7 @@ Sequences head_windows(const WordWindows& cut, const SequenceBuilder& builder, b
 /// Gives the windows of a note their identities, and counts them.
 Sequences identified(const notes::Note& note, Sequences sequences, const SequenceBuilder& builder) {
   const Hash256 name = Sha256{}.add_field(note.patient_id).add_field(note.note_id).finish();
-  for (std::size_t w = 0; TokenSequence& window : sequences) {
+  for (std::size_t w = 0; TokenSequence & window : sequences) {
     window.identity = Sha256{}.add(name).add_u64(w++).add(raw_bytes(window.tokens)).finish();
     std::memcpy(&window.document, name.data(), sizeof window.document);
     builder.report.tokens += window.size();

@@ -5,9 +5,9 @@
 #include "task/heads/head_tasks.hpp"
 #include "task/heads/trained_head.hpp"
 #include "task/labels/label_task.hpp"
-#include "task/names/name_predictor.hpp"
 #include "task/names/name_head.hpp"
 #include "task/names/name_matcher.hpp"
+#include "task/names/name_predictor.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -50,8 +50,8 @@ class PooledLabels final : public LabelTask {
     HIPPOCRYPT_TRY(Sequences windows, labelled_sequences(note, builder));
     if (!task.matches_names() || windows.empty()) return windows;
     if (!builder.matcher) builder.matcher = std::make_shared<const NameMatcher>(task);
-    const auto matches =
-        std::make_shared<const NameMatches>(builder.matcher->match(document_of(note, task)).matches);
+    const auto matches = std::make_shared<const NameMatches>(
+        builder.matcher->match(document_of(note, task)).matches);
     for (TokenSequence& window : windows) window.matches = matches;
     return windows;
   }

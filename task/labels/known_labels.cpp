@@ -8,9 +8,9 @@
 #include <set>
 
 #include "base/trim.hpp"
+#include "notes/case_value.hpp"
 #include "task/example.hpp"
 #include "task/labels/cases.hpp"
-#include "notes/case_value.hpp"
 
 namespace hippocrypt::task {
 namespace {

@@ -4,8 +4,8 @@
 #include <cmath>
 #include <numeric>
 
-#include "task/names/name_matcher.hpp"
 #include "task/config/head_traits.hpp"
+#include "task/names/name_matcher.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -25,7 +25,10 @@ float feature_at(const NameMatches& matches, std::size_t label, std::size_t feat
 }  // namespace
 
 NameHead::NameHead(const TaskConfig& task, std::span<const float> values)
-    : CaseHead{task, positive_name_weight}, names_{task}, reads_states_{head_traits(task).encoder_share > 0}, weights_{values} {
+    : CaseHead{task, positive_name_weight},
+      names_{task},
+      reads_states_{head_traits(task).encoder_share > 0},
+      weights_{values} {
   if (values.empty()) return;
   HIPPOCRYPT_CHECK(values.size() >= names_.stored());
   slot_of_bucket_.assign(word_buckets, no_slot);
@@ -126,7 +129,8 @@ void NameHead::extend_gradient(const HeadRows& rows, ConstMatrixView errors,
     }
   }
   for (Input& input : inputs)
-    input.value *= input.index < names_.label_inputs ? name_scales::label_input : name_scales::word_input;
+    input.value *=
+        input.index < names_.label_inputs ? name_scales::label_input : name_scales::word_input;
   add_products(std::move(inputs), errors, first + dense, gradient);
 }
 

@@ -5,13 +5,13 @@
 #include <numeric>
 
 #include "base/text.hpp"
+#include "notes/full_stops.hpp"
 #include "notes/structure.hpp"
 #include "task/heads/head_loss.hpp"
 #include "task/heads/trained_head.hpp"
 #include "task/labels/label_task.hpp"
 #include "task/names/name_head.hpp"
 #include "task/names/name_matcher.hpp"
-#include "notes/full_stops.hpp"
 
 namespace hippocrypt::task {
 
@@ -131,8 +131,7 @@ void answer_by_names(std::span<const NameReading* const> notes, Prediction& resu
 class NamePredictor final : public Predictor {
  public:
   NamePredictor(TaskModel& model, const Request& request)
-      : model_{std::make_shared<const NameModel>(
-            model.task(), model.name_values())} {
+      : model_{std::make_shared<const NameModel>(model.task(), model.name_values())} {
     if (model_->head.reads_states()) linear_ = make_head_predictor(model, request);
     for (std::size_t label = 0; label < model.task().labels.size(); ++label)
       biases_.push_back(model.trained_head()->row(label).back());

@@ -161,8 +161,8 @@ Result<std::string> add_names_of_file(const std::filesystem::path& file, TaskCon
     return Error{Errc::invalid_config, fmt::format("{}: {}", file.string(), fault)};
   std::string warnings;
   for (const std::string& one : names.warnings) warnings += "warning: " + one + '\n';
-  return fmt::format("{}{} names {} of the {} labels{}.", warnings, file.string(), names.named.size(),
-                     task.labels.size(),
+  return fmt::format("{}{} names {} of the {} labels{}.", warnings, file.string(),
+                     names.named.size(), task.labels.size(),
                      names.first_unused.empty()
                          ? ""
                          : fmt::format("; its rows for other values, such as '{}', are left out",

@@ -6,11 +6,11 @@
 #include <nlohmann/json.hpp>
 
 #include "base/text.hpp"
+#include "base/text_table.hpp"
 #include "base/trim.hpp"
 #include "notes/reading/tables/table_opener.hpp"
 #include "notes/words.hpp"
 #include "task/config/task_config.hpp"
-#include "base/text_table.hpp"
 
 namespace hippocrypt::task {
 namespace {

@@ -17,6 +17,7 @@
 #include "federation/server/product_server.hpp"
 #include "model/linear/model_packer.hpp"
 #include "model/transformer/transformer.hpp"
+#include "task/names/name_matches.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/testing_program/step_prf.hpp"
@@ -274,6 +275,19 @@ TEST_F(FeatureStoreTest, AHeadAloneNeedsOnlyTheForwardHintsBelowIt) {
   EXPECT_FALSE(needs(0, backward));
   config_.run.rounds = 2;
   EXPECT_TRUE(needs(0, backward));
+}
+
+TEST_F(FeatureStoreTest, ConstantTimeLeavesAUnitTheCasesThatAStepAllowsFor) {
+  units_[0].sequences.assign(20, window(3));
+  for (std::uint64_t i = 0; TokenSequence & one : units_[0].sequences) {
+    one.document = i++ / 2;
+    one.matches = std::make_shared<const task::NameMatches>();
+  }
+  ASSERT_TRUE(bound_feature_units(config_, units_));
+  EXPECT_EQ(units_[0].sequences.size(), 20U);
+  config_.privacy.constant_time = true;
+  ASSERT_TRUE(bound_feature_units(config_, units_));
+  EXPECT_EQ(units_[0].sequences.size(), 2 * most_timed_cases);
 }
 
 TEST_F(FeatureStoreTest, NotesMustFitThePublicBounds) {

@@ -164,9 +164,9 @@ TEST_F(HospitalDataTest, EvaluationStopsAtItsCapacity) {
   EXPECT_GT(data.report.heldout_notes_unused, 0U);
 }
 
-TEST_F(HospitalDataTest, AMissingSplitIsAnError) {
+TEST_F(HospitalDataTest, OnlyTheTrainingSplitIsNeeded) {
   write(line("a", "train", "pain"));
-  EXPECT_EQ(load().error().code, Errc::out_of_range);
+  EXPECT_EQ(load().value().report.warnings.at(0).code, "no_heldout_notes");
   write(line("a", "heldout", "pain"));
   EXPECT_EQ(load().error().code, Errc::out_of_range);
 }

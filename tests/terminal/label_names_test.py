@@ -92,15 +92,29 @@ class LabelNames(ProgramTest):
         wrapped = "THERE IS NO EVIDENCE OF\nSTAGE T3 AT THIS TIME."
         write_rows(self.folder / "notes.csv", [{"patient_id": "p", "text": f"Slides were reviewed. {wrapped}"}])
         self.assertEqual(self.rows("--run", "study")[0]["t_evidence"], wrapped)
+        write_rows(self.folder / "notes.csv", [{"patient_id": "p", "text": "Reviewed. It is susp. T3 so far."}])
+        self.assertEqual(self.rows("--run", "study")[0]["t_evidence"], "It is susp. T3 so far.")
+
+    def test_a_hospital_without_heldout_notes_trains(self) -> None:
+        write_rows(self.folder / "notes.csv", [note | {"split": "train"} for note in self.notes])
+        self.init("--notes", "notes.csv", "--internal")
+        self.assertIn("no usable note is held out", self.start("train", "study.toml").communicate()[1])
+        self.check_answers(self.rows("--run", "study"))
 
     def test_the_script_reads_patterns_as_the_program_does(self) -> None:
         patterns = ["(?-i)ADV", r"\bgröße\b", r"[à-ü]\d{2}", r"(?i)x\w+(?-i:Y)"]
+        draw = random.Random(1)
+        atoms = ["a", "é", "ß", "1", r"\d", r"\w", r"\s", r"\W", "[a-é]", "[^b]", "(b|Ä)", "."]
+        patterns += [draw.choice(["", r"\b", "(?-i)"]) + "q" + "".join(
+            atom + draw.choice(["", "", "+", "?", "{2}"]) for atom in draw.sample(atoms, 3)) + "z" for _ in range(12)]
         adapter = Path(shutil.copytree(SAMPLE, self.folder / "adapter"))
         record = json.loads((adapter / "adapter_record.json").read_text())
         first = record["task"]["labels"][0]
         record["task"]["names"] += [f"{first}: /{pattern}/" for pattern in patterns]
         (adapter / "adapter_record.json").write_text(json.dumps(record))
         texts = ["ADV", "adv", "GRÖßE", "größeé", "größer", "É12", "E12", "XaY", "Xay", "xéY"]
+        texts += [draw.choice(["q", "Q", "éq", "aq"]) + "".join(draw.choices("aAbéÉäß1٣ -", k=3)) + "z"
+                  for _ in range(200)]
         write_rows(self.folder / "notes.csv", [{"patient_id": f"p{i}", "text": text} for i, text in enumerate(texts)])
         twin = runpy.run_path(str(SOURCE / "python/adapter/labels.py"))["Classifier"](adapter)
         rows = self.rows("--adapter", adapter)

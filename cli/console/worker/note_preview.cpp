@@ -124,7 +124,7 @@ Json case_summary(const notes::NoteFile& file) {
   for (const auto& [code, text] : file.report.cases.warnings)
     warnings.push_back({{"code", code}, {"text", text}});
   return {{"join", describe_join(file.report)},
-{"fields", count_fields(file)},
+          {"fields", count_fields(file)},
           {"uncoded", file.report.cases.uncoded},
           {"warnings", warnings}};
 }

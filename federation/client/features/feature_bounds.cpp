@@ -4,11 +4,11 @@
 
 #include <cmath>
 
+#include <set>
 #include "federation/client/data/window_draw.hpp"
 #include "federation/client/features/feature_store.hpp"
 #include "federation/client/features/synthetic_units.hpp"
 #include "federation/client/training/local_plan.hpp"
-#include <set>
 
 namespace hippocrypt::federation {
 namespace {

@@ -98,8 +98,8 @@ class EngineEncoderSource final : public GradientSource {
       HIPPOCRYPT_TRY(const Matrix states,
                      engine.states(values, input, next.packed, model::Padding::none));
       const bool trains_head = phase().part == model::FlatPart::all;
-      const HeadBackward head = head_backward(*local().loaded_head(), adapter.head(),
-                                              next, states, trains_head, local().threads);
+      const HeadBackward head = head_backward(*local().loaded_head(), adapter.head(), next, states,
+                                              trains_head, local().threads);
       std::size_t added = 0;
       const auto add_next = [&](std::span<const float> of_lora) {
         add_engine_gradient(adapter, phase().factors, of_lora, head.gradients.row(added++), sum,

@@ -17,7 +17,7 @@ double loss_without_rows(std::span<float> gradient) {
 
 /// Returns the unit's mean loss. Adds to `state_gradient`, and writes a nonempty `head_gradient`.
 double unit_backward(const task::Head& head, const Matrix& weights,
-                                          std::span<const TokenSequence> sequences, ConstMatrixView states,
+                     std::span<const TokenSequence> sequences, ConstMatrixView states,
                      MatrixView state_gradient, std::span<float> head_gradient) {
   const task::HeadRows rows = head.rows_of_states(sequences, states);
   const std::size_t count = rows.features.rows();
@@ -45,8 +45,11 @@ TokenSequence dummy_sequence(std::size_t tokens, const task::Head* head) {
   return dummy;
 }
 
-WhitenedHead::WhitenedHead(std::unique_ptr<const task::Head> head, const Matrix& raw, const Matrix& inverse, double scale)
-    : head_{std::move(head)}, transposed_{raw.cols(), raw.rows()}, scale_{static_cast<float>(scale)} {
+WhitenedHead::WhitenedHead(std::unique_ptr<const task::Head> head, const Matrix& raw,
+                           const Matrix& inverse, double scale)
+    : head_{std::move(head)},
+      transposed_{raw.cols(), raw.rows()},
+      scale_{static_cast<float>(scale)} {
   gemm<float>(Transpose::yes, inverse, Transpose::yes, raw, transposed_.view());
 }
 
@@ -74,8 +77,7 @@ double WhitenedHead::add_unit(const task::HeadRows& rows, std::optional<std::uin
   return loss;
 }
 
-HeadBackward head_backward(const task::Head& head, const Matrix& weights,
-                           const MicroBatch& batch,
+HeadBackward head_backward(const task::Head& head, const Matrix& weights, const MicroBatch& batch,
                            const Matrix& states, bool is_trained, std::size_t threads) {
   const std::size_t members = batch.members.size();
   HeadBackward out{Matrix{states.rows(), states.cols()},

@@ -17,9 +17,12 @@ TokenSequence dummy_sequence(std::size_t tokens, const task::Head* head);
 class WhitenedHead {
  public:
   /// `inverse` is that of the whitening. The gradient is that of `scale` times the summed loss.
-  WhitenedHead(std::unique_ptr<const task::Head> head, const Matrix& raw, const Matrix& inverse, double scale);
+  WhitenedHead(std::unique_ptr<const task::Head> head, const Matrix& raw, const Matrix& inverse,
+               double scale);
 
-  Matrix logits(const task::HeadRows& rows) const { return head_->whitened_logits(transposed_, rows); }
+  Matrix logits(const task::HeadRows& rows) const {
+    return head_->whitened_logits(transposed_, rows);
+  }
   /// Adds the clipped gradient of a unit's rows to `sum`, or with a `word_slice` their part of its
   /// table. Returns their mean loss.
   double add_unit(const task::HeadRows& rows, std::optional<std::uint32_t> word_slice,
@@ -39,8 +42,7 @@ struct HeadBackward {
 };
 
 /// Takes the members' losses back to `states` (hidden, tokens), and to the head if it `is_trained`.
-HeadBackward head_backward(const task::Head& head, const Matrix& weights,
-                           const MicroBatch& batch,
+HeadBackward head_backward(const task::Head& head, const Matrix& weights, const MicroBatch& batch,
                            const Matrix& states, bool is_trained, std::size_t threads);
 
 }  // namespace hippocrypt::federation

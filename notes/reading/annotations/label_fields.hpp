@@ -9,12 +9,12 @@
 #include <vector>
 
 #include "hippocrypt/result.hpp"
+#include "notes/case_value.hpp"
 #include "notes/note_report.hpp"
 #include "notes/read_options.hpp"
 #include "notes/reading/annotations/attribute_meanings.hpp"
 #include "notes/reading/annotations/marks.hpp"
 #include "notes/reading/json_fields.hpp"
-#include "notes/case_value.hpp"
 
 namespace hippocrypt::notes {
 

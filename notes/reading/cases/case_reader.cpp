@@ -219,7 +219,8 @@ bool CaseReader::settle_labels(CaseLabels& all, bool is_blank_unknown) {
   has_labels_ |= !labels.empty();
   has_several_ |= report_.cases.fields.empty() && labels.size() > 1;
   const CaseValue blank = options_.uncoded == "none" ? CaseValue::none() : CaseValue::unknown();
-  for (const std::string& field : report_.cases.fields) has_several_ |= all.settle(field, blank) > 1;
+  for (const std::string& field : report_.cases.fields)
+    has_several_ |= all.settle(field, blank) > 1;
   ++report_.cases.cases;
   if (is_uncoded) ++report_.cases.uncoded;
   return is_uncoded && !is_by_note &&

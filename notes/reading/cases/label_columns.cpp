@@ -70,15 +70,16 @@ LabelColumns::LabelColumns(std::string_view label, const ReadOptions& options,
   std::ranges::fill(owners_, "");
 }
 
-void LabelColumns::read(const Cells& cells, const ReadOptions& options,
-CaseLabels& labels, NoteFileReport& report) const {
+void LabelColumns::read(const Cells& cells, const ReadOptions& options, CaseLabels& labels,
+                        NoteFileReport& report) const {
   for (std::size_t i = 0; i < places.size(); ++i) {
     const std::string_view cell = cells[places[i]];
     const std::string& owner = owners_[i];
     if (are_classes_) {
       if (const auto is_set = class_in_cell(cell, report))
         labels.add("", *is_set ? CaseValue{std::vector{owner}} : CaseValue::none());
-    } else if (auto values = labels_in_cell(cell, options, report, owner.empty() ? "" : owner + '=')) {
+    } else if (auto values =
+                   labels_in_cell(cell, options, report, owner.empty() ? "" : owner + '=')) {
       labels.add(owner, CaseValue{std::move(*values)});
     }
   }
@@ -102,8 +103,7 @@ void drop_repeated_labels(std::vector<std::string>& labels) {
   if (labels.size() < 2) return;
   std::set<std::string> seen;
   std::erase_if(labels, [&seen](const std::string& label) {
-    return seen.size() > max_case_labels ||
-           !seen.insert(label).second;
+    return seen.size() > max_case_labels || !seen.insert(label).second;
   });
 }
 

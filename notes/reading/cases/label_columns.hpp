@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "hippocrypt/result.hpp"
+#include "notes/case_value.hpp"
 #include "notes/note_report.hpp"
 #include "notes/read_options.hpp"
 #include "notes/reading/cases/cell_columns.hpp"
-#include "notes/case_value.hpp"
 
 namespace hippocrypt::notes {
 

@@ -7,16 +7,16 @@
 
 #include "base/folder_entries.hpp"
 #include "base/text.hpp"
+#include "base/text_table.hpp"
 #include "base/trim.hpp"
 #include "notes/case_report.hpp"
+#include "notes/case_value.hpp"
 #include "notes/reading/annotations/marks.hpp"
 #include "notes/reading/cases/case_columns.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/fields.hpp"
 #include "notes/reading/json_fields.hpp"
 #include "notes/reading/tables/table_opener.hpp"
-#include "notes/case_value.hpp"
-#include "base/text_table.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -99,8 +99,7 @@ struct ReviewJoin {
       if (note.case_id == outside_every_case) note.case_id = cell(reviewed_notes_column);
       if (file.report.cases.fields.empty())
         replace_field(note, place_of_field(names, label) ? label : "label", "");
-      for (const std::string& field : file.report.cases.fields)
-        replace_field(note, field, field);
+      for (const std::string& field : file.report.cases.fields) replace_field(note, field, field);
     }
   }
 

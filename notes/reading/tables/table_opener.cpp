@@ -25,7 +25,8 @@ char line_end_of(std::string_view start) {
 Status try_separators(TextFile& file, TableDialect given, const TakeSplit& take, bool tries_none) {
   given.line_end = line_end_of(file.start());
   for (const char separator : {'\0', ',', ';', '\t', '|'}) {
-    if (separator == '\0' ? !tries_none : file.start().find(separator) == std::string::npos) continue;
+    if (separator == '\0' ? !tries_none : file.start().find(separator) == std::string::npos)
+      continue;
     given.separator = separator;
     HIPPOCRYPT_TRY_VOID(file.rewind());
     std::vector<LeadingRow> leading;
@@ -45,7 +46,7 @@ Result<OpenedTable> open_text_table(TextFile& file,
                                     const TableDialect& given) {
   OpenedTable best{given, {}};
   const auto compare = [&](const TableDialect& dialect, std::span<LeadingRow> rows) {
-    for (std::string text; LeadingRow& row : rows) {
+    for (std::string text; LeadingRow & row : rows) {
       text += row.written + '\n';
       std::ranges::for_each(row.cells, trim_cell);
       const bool is_recognized = is_header(row);

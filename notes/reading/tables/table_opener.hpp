@@ -4,8 +4,8 @@
 #include <functional>
 #include <span>
 
-#include "notes/reading/tables/text_rows.hpp"
 #include "base/trim.hpp"
+#include "notes/reading/tables/text_rows.hpp"
 
 namespace hippocrypt::notes {
 
@@ -20,15 +20,16 @@ struct LeadingRow {
   std::string written = {};
 };
 
-/// Splits the first rows that are not blank with each separator in turn, and before that with none. The
-/// rest of the dialect comes from `given`. A row that cannot be read ends them. Errors: io.
+/// Splits the first rows that are not blank with each separator in turn, and before that with none.
+/// The rest of the dialect comes from `given`. A row that cannot be read ends them. Errors: io.
 using TakeSplit = std::function<void(const TableDialect& dialect, std::span<LeadingRow> rows)>;
-Status try_separators(TextFile& file, TableDialect given, const TakeSplit& take, bool tries_none = true);
+Status try_separators(TextFile& file, TableDialect given, const TakeSplit& take,
+                      bool tries_none = true);
 
 struct OpenedTable {
   TableDialect dialect;
-  LeadingRow header;           ///< Its cells have no outer spaces.
-  bool is_recognized = false;  ///< Otherwise `header` is only the first row, or empty.
+  LeadingRow header;              ///< Its cells have no outer spaces.
+  bool is_recognized = false;     ///< Otherwise `header` is only the first row, or empty.
   std::string leading_text = {};  ///< the header and the rows above it, as they are written
 };
 

@@ -96,6 +96,12 @@ TEST_F(ConvertedModelTest, ALargeModelIsConvertedOnceAndCanBeStopped) {
   const FrozenWeights mended = open_frozen_weights(place, whole.config, options).value();
   EXPECT_EQ(warnings, 1);
   EXPECT_TRUE(std::ranges::equal(mended.read(last)->values, wanted.values));
+
+  // A server reads its weights again for new hints, and must not serve changed ones under their
+  // name.
+  ASSERT_TRUE(save_model_folder(initial_model(whole.config, 4, 0.1), place));
+  EXPECT_NE(open_frozen_weights(place, whole.config, options)->fingerprint, mended.fingerprint);
+  EXPECT_TRUE(std::ranges::equal(mended.read(last)->values, wanted.values));
 }
 
 }  // namespace converted_model_test
