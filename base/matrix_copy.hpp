@@ -1,8 +1,8 @@
 #pragma once
 
 #include <algorithm>
-
 #include <type_traits>
+
 #include "base/matrix.hpp"
 
 namespace hippocrypt {

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-
 #include <nlohmann/json.hpp>
+
 #include "base/parse.hpp"
 #include "base/utf8.hpp"
 #include "notes/case_value.hpp"

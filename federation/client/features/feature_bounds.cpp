@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <cmath>
-
 #include <set>
+
 #include "federation/client/data/window_draw.hpp"
 #include "federation/client/features/feature_store.hpp"
 #include "federation/client/features/synthetic_units.hpp"
