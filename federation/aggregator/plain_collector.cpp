@@ -1,7 +1,8 @@
 #include "federation/aggregator/plain_collector.hpp"
 
 #include <algorithm>
-#include <cmath>
+
+#include "federation/aggregator/strategies/updates.hpp"
 
 namespace hippocrypt::federation {
 
@@ -35,8 +36,7 @@ Status PlainCollector::receive_update(Update update) {
     return Error{Errc::mismatch, name + ": sent " + std::to_string(update.values.size()) +
                                      " values; the adapter has " + std::to_string(size_)};
   }
-  if (!std::all_of(update.values.begin(), update.values.end(),
-                   [](float x) { return std::isfinite(x); })) {
+  if (!is_finite(update.values)) {
     return Error{Errc::not_finite, name + ": sent NaN or infinity"};
   }
   awaited_.erase(name);

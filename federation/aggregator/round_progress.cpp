@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
 
 #include "federation/aggregator/measured_strategy.hpp"
 #include "federation/aggregator/round_coordinator.hpp"
+#include "federation/aggregator/strategies/updates.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -135,9 +135,7 @@ void RoundCoordinator::finish_attempt(double now, Effects& effects) {
     if (evaluation_) add_note(summary, evaluation_->take_counts(contributions, global_));
     if (round() > config_.rounds) return global_;
     HIPPOCRYPT_TRY(auto values, strategy_->apply(global_, contributions));
-    const bool finite =
-        std::all_of(values.begin(), values.end(), [](float value) { return std::isfinite(value); });
-    if (values.size() == global_.size() && finite) return values;
+    if (values.size() == global_.size() && is_finite(values)) return values;
     return Error{Errc::not_finite, "the strategy's result is not a usable adapter"};
   }();
   if (next) {

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
 #include <iterator>
 #include <map>
 #include <mutex>
@@ -88,7 +87,7 @@ class GuardedStrategy final : public Strategy {
       return Error{Errc::mismatch, fmt::format("it returned {} values, but the adapter has {}",
                                                next.size(), global.size())};
     }
-    if (!std::all_of(next.begin(), next.end(), [](float x) { return std::isfinite(x); })) {
+    if (!is_finite(next)) {
       return Error{Errc::not_finite, "it returned NaN or infinity"};
     }
     note_ = shown(inner_->note(), most_note_bytes);

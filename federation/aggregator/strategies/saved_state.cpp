@@ -1,12 +1,11 @@
 #include "federation/aggregator/strategies/saved_state.hpp"
 
-#include <algorithm>
-#include <cmath>
 #include <string>
 
 #include "base/byte_reader.hpp"
 #include "base/format_version.hpp"
 #include "base/utf8.hpp"
+#include "federation/aggregator/strategies/updates.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -18,10 +17,6 @@ constexpr std::uint32_t named_state_version = 1;
 
 Error malformed(const std::string& what) {
   return Error{Errc::malformed, "the strategy's saved state " + what};
-}
-
-bool is_finite(const std::vector<float>& values) {
-  return std::all_of(values.begin(), values.end(), [](float x) { return std::isfinite(x); });
 }
 
 Result<std::vector<float>> read_list(ByteReader& reader) {

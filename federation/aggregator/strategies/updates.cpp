@@ -15,7 +15,7 @@ Status check_updates(std::size_t size, const Contributions& contributions) {
       return Error{Errc::mismatch, "an update has " + std::to_string(update.size()) +
                                        " values; the adapter has " + std::to_string(size)};
     }
-    if (!std::all_of(update.begin(), update.end(), [](float x) { return std::isfinite(x); })) {
+    if (!is_finite(update)) {
       return Error{Errc::not_finite, "an update holds NaN or infinity"};
     }
   }
@@ -23,6 +23,10 @@ Status check_updates(std::size_t size, const Contributions& contributions) {
 }
 
 }  // namespace
+
+bool is_finite(std::span<const float> values) {
+  return std::all_of(values.begin(), values.end(), [](float x) { return std::isfinite(x); });
+}
 
 Status check_each_update(std::size_t size, const Contributions& contributions) {
   if (contributions.summed) {

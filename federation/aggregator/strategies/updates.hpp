@@ -9,6 +9,9 @@
 
 namespace hippocrypt::federation {
 
+/// Returns whether no value is NaN or infinite.
+bool is_finite(std::span<const float> values);
+
 /// The weighted mean of the updates (d = `size`), summed in the order given, in double. Errors:
 /// mismatch (an update of another length), not_finite.
 Result<std::vector<double>> mean_update(std::size_t size, const Contributions& contributions);
