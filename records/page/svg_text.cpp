@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/characters.hpp"
 #include "base/utf8.hpp"
 
 namespace hippocrypt::app {
@@ -52,13 +53,9 @@ std::string markup_text(std::string_view text) {
 
 std::string shortened(std::string_view name) {
   constexpr std::size_t most = 22;
-  std::size_t characters = 0, cut = 0;
-  for (std::size_t at = 0; at < name.size(); ++at) {
-    if ((static_cast<unsigned char>(name[at]) & 0xC0U) == 0x80) continue;  // within a character
-    if (++characters == most) cut = at;
-    if (characters > most) return std::string{name.substr(0, cut)} + "…";
-  }
-  return std::string{name};
+  const CharacterIndex characters{name};
+  if (characters.size() <= most) return std::string{name};
+  return std::string{name.substr(0, characters.byte_of(most - 1))} + "…";
 }
 
 std::string coordinate(double value) {

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include <fmt/core.h>
+#include "base/characters.hpp"
 #include "privacy/statement/figures.hpp"
 #include "privacy/statement/spending.hpp"
 
@@ -52,12 +53,7 @@ class Drawing {
   static char letter(std::size_t curve) { return static_cast<char>('a' + curve % 26); }
   /// At most a line of characters of one column each.
   std::string cut(const std::string& line) const {
-    std::size_t shown = 0;
-    for (std::size_t i = 0; i < line.size(); ++i) {
-      const bool begins = (static_cast<unsigned char>(line[i]) & 0xC0U) != 0x80U;
-      if (begins && shown++ == width_) return line.substr(0, i);
-    }
-    return line;
+    return line.substr(0, CharacterIndex{line}.byte_of(width_));
   }
   /// Broken between words; words are ASCII.
   std::string wrap(const std::string& line) const {

@@ -24,7 +24,6 @@ std::set<std::string> distinct_names(const FlatLists<char>& names) {
 
 std::string list_group_names(const FlatLists<char>& names) {
   const std::set<std::string> distinct = distinct_names(names);
-  if (distinct.empty()) return "none";
   return notes::list_names(std::vector<std::string>{distinct.begin(), distinct.end()}, 60);
 }
 
