@@ -9,7 +9,6 @@ namespace {
   "be|se|"                                                                                         \
   "no|fi|dk|ie|pl|pt|ru|mx|nz|za|health|care|clinic|hospital|doctor|me|tv|app|dev|online|site|"    \
   "xyz)"
-#define HOST "(?:[A-Za-z0-9-]{1,40}\\.){1,5}"
 
 constexpr Rule network_table[] = {
     {Category::email, "e-mail",
