@@ -79,7 +79,12 @@ std::uint64_t TensorInfo::place_of(std::uint64_t index) const {
 }
 
 std::string shape_text(std::span<const std::uint64_t> shape) {
-  return fmt::format("({})", fmt::join(shape, ", "));
+  std::string text = "(";
+  for (std::size_t i = 0; i < shape.size(); ++i) {
+    if (i > 0) text += ", ";
+    text += std::to_string(shape[i]);
+  }
+  return text + ")";
 }
 
 Result<SafetensorsFile> SafetensorsFile::open(const std::filesystem::path& path,
