@@ -90,8 +90,8 @@ class WaysOut(unittest.TestCase):
         rows = self.rows(command, "--run study")
         self.assertTrue(rows)
         zipfile.ZipFile(io.BytesIO(self.console.send("GET", "/api/runs/study/adapter/peft")[1])).extractall(self.folder)
-        self.assertLessEqual(set(os.listdir(self.folder / "runs/study/adapter")),
-                             set(os.listdir(self.folder / "study-peft")))
+        self.assertLessEqual({file.name for file in (self.folder / "runs/study/adapter").iterdir()},
+                             {file.name for file in (self.folder / "study-peft").iterdir()})
         downloaded = "--adapter study-peft" + (" --model base" if base else "")
         self.assertEqual(self.rows(command, downloaded), rows)
         if (self.folder / "study-peft/labels.py").exists():
