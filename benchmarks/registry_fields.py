@@ -34,12 +34,14 @@ def read_rows(path: Path) -> Rows:
         return list(csv.DictReader(file))
 
 
-def mean_accuracy(scores: dict[str, Any]) -> float:
-    return statistics.mean(accuracies(scores))
+def known_accuracy(rows: list[dict[str, Any]], truth: dict[str, dict[str, str]], field: str) -> float:
+    """Returns how often the likeliest value is right where the registry has one."""
+    def likeliest(row: dict[str, Any]) -> str:
+        return max((name for name in row if name.startswith(f"p_{field}=") and not name.endswith("=(none)")),
+                   key=row.__getitem__)
 
-
-def accuracies(scores: dict[str, Any]) -> list[float]:
-    return [100 * one["models"][-1]["accuracy"]["value"] for one in scores["fields"].values()]
+    return 100 * statistics.mean(likeliest(row) == f"p_{field}={truth[row['patient']][field]}"
+                                 for row in rows if truth[row["patient"]][field])
 
 
 def print_row(title: str, values: list[float]) -> None:
@@ -93,10 +95,11 @@ class Benchmark:
 
     def six_fields(self, title: str, name: str, train: Rows, *answers: object, others: Rows | None = None) -> None:
         notes = self.write(name, train + self.scored + (others or []))
-        runs = self.repeated(name, "--notes", notes, *self.labelled(*FIELDS), *self.names, *answers,
-                             "--patients", round(len(train), -2))
-        middle = sorted(runs, key=mean_accuracy)[len(runs) // 2]
-        print_row(title, [*accuracies(middle), mean_accuracy(middle)])
+        runs = [self.run(f"{name}-{seed}", "--notes", notes, *self.labelled(*FIELDS), *self.names, *answers,
+                         "--patients", round(len(train), -2)) for seed in range(self.options.seeds)]
+        scored = self.write("heldout", [one for one in self.scored + (others or []) if one["split"] == "heldout"])
+        middle = sorted((self.accuracies([(run, scored)]) for run in runs), key=sum)[len(runs) // 2]
+        print_row(title, [*middle, statistics.mean(middle)])
 
     def quick(self) -> None:
         self.six_fields("`quick`", "quick", self.train, *QUICK)
@@ -145,7 +148,8 @@ class Benchmark:
         rows = csv.DictReader(io.StringIO(self.call("classify", self.write("scored", self.scored), "--run", run)))
         texts = {one["patient_id"]: one["text"] for one in self.scored}
         found = [bool(re.search(row["t"], row["t_evidence"], re.I)) for row in rows
-                 if row["t"] == self.registry[row["patient"]]["t"] and re.search(row["t"], texts[row["patient"]], re.I)]
+                 if row["t"] == self.registry[row["patient"]]["t"] != ""
+                 and re.search(row["t"], texts[row["patient"]], re.I)]
         print_row(f"evidence has the stated T stage, of {len(found)}", [100 * statistics.mean(found)])
 
     def institutions(self) -> None:
@@ -174,13 +178,14 @@ class Benchmark:
             print_row(model, [statistics.median(column) for column in zip(*rows, strict=True)])
 
     def pooled(self, pairs: list[tuple[str, str]]) -> float:
-        """Returns the mean over the fields of the accuracy on the held-out reports of all these files."""
+        return statistics.mean(self.accuracies(pairs))
+
+    def accuracies(self, pairs: list[tuple[str, str]]) -> list[float]:
+        """Returns each field's accuracy on the held-out reports of all these files."""
         held = {one["patient_id"] for one in self.scored}
-        rows = [row for run, notes in pairs for row in csv.DictReader(io.StringIO(
-            self.call("classify", notes, "--run", run))) if row["patient"] in held]
-        return statistics.mean(100 * statistics.mean(
-            row[field] == self.registry[row["patient"]][field] for row in rows if self.registry[row["patient"]][field])
-            for field in FIELDS)
+        rows = [row for run, notes in pairs for row in json.loads(
+            self.call("classify", notes, "--run", run, "--format=json")) if row["patient"] in held]
+        return [known_accuracy(rows, self.registry, field) for field in FIELDS]
 
     def codiesp(self, *model: str) -> None:
         terminology = self.corpora / "terms/icd10cm.csv.gz"

@@ -9,14 +9,18 @@ import csv
 import gzip
 import json
 import random
+import re
+import statistics
 import subprocess
 from pathlib import Path
 from typing import Any
 
 from local_runs import ROOT
-from registry_fields import FIELDS, Rows
+from registry_fields import FIELDS, Rows, known_accuracy, read_rows
 
 TARGETS = (0.9, 0.95, 0.97)
+SAYS_NX = re.compile(r"(?<![A-Z])N[Xx]")
+STATES_RECEPTOR = re.compile(r"\b(er|o?estrogen)\b(\W+\w+){0,11}\W+(positive|negative)", re.I)
 
 
 class Registry:
@@ -38,11 +42,12 @@ class Registry:
             table.writerows(one | {"split": "heldout"} for one in heldout)
         return name
 
-    def train(self, run: str, train: Rows, heldout: Rows) -> None:
+    def train(self, run: str, train: Rows, heldout: Rows, *labels: str | Path) -> None:
         if (self.work / "runs" / run).exists():
             return
-        self.call("init", "--notes", self.write(f"{run}.csv", train, heldout), "--label", ",".join(FIELDS),
-                  "--label-file", self.corpus / "registry.csv", "--names", self.corpus / "names.csv", "--effort=quick",
+        labels = labels or ("--label", ",".join(FIELDS), "--label-file", self.corpus / "registry.csv",
+                            "--names", self.corpus / "names.csv")
+        self.call("init", "--notes", self.write(f"{run}.csv", train, heldout), *labels, "--effort=quick",
                   "--patients", str(len(train)), "--practice", "--epsilon=8", "-o", f"{run}.toml")
         self.call("train", f"{run}.toml")
 
@@ -54,39 +59,56 @@ class Registry:
         return dict(json.loads(self.call("eval", "classification", "--run", run, "--no-base", "--json", *flags)))
 
     def outcomes(self, rows: list[dict[str, Any]], field: str) -> list[bool | None]:
-        """Returns whether each row whose field is known has it right, or None where it is left for review."""
-        known = [(row[field], self.truth[row["patient"]][field]) for row in rows]
-        return [None if given is None else given == true for given, true in known if true]
+        """Returns whether each row agrees with the registry and its blanks, or None where it is left for review."""
+        return [None if field in row.get("review", ()) else (row[field] or "") == self.truth[row["patient"]][field]
+                for row in rows]
 
 
-def print_shares(registry: Registry, test: Rows) -> None:
-    print(f"| target | {' | '.join(FIELDS)} |\n|{'---|' * (len(FIELDS) + 1)}")
-    for target in TARGETS:
-        rows, cells = registry.classify("all", test, f"--accuracy={target}"), []
+def print_shares(registry: Registry, runs: dict[str, Rows], target: float) -> None:
+    """Prints medians over the runs, each of which answers its own reports."""
+    figures = []
+    for run, reports in runs.items():
+        rows, own = registry.classify(run, reports, f"--accuracy={target}"), {}
         for field in FIELDS:
-            outcomes = registry.outcomes(rows, field)
-            given = [one for one in outcomes if one is not None]
-            accuracy = f" ({100 * sum(given) / len(given):.1f})" if given else ""
-            cells.append(f"{100 * len(given) / len(outcomes):.1f}{accuracy}")
-        print(f"| {100 * target:g} % | {' | '.join(cells)} |", flush=True)
+            given = [one for one in registry.outcomes(rows, field) if one is not None]
+            own[f"{field} answered"] = 100 * len(given) / len(rows)
+            own[f"{field} right"] = 100 * statistics.mean(given) if given else 100
+        own["no review"] = 100 * statistics.mean(not row["review"] for row in rows)
+        own["NX as N0"] = sum(row["n"] == "N0" for row, one in zip(rows, reports, strict=True)
+                              if SAYS_NX.search(one["text"]) and not registry.truth[row["patient"]]["n"])
+        own["known values"] = statistics.mean(known_accuracy(rows, registry.truth, field) for field in FIELDS)
+        figures.append(own)
+    print(f"target {target}:", ", ".join(f"{key} {statistics.median(one[key] for one in figures):.1f}"
+                                         for key in figures[0]), flush=True)
+
+
+def print_receptor(registry: Registry, runs: dict[str, tuple[Rows, Rows]]) -> None:
+    """Scores the estrogen receptor on the reports that state it."""
+    truth = {row["patient_id"]: row["er"] for row in read_rows(registry.corpus / "more-fields.csv")}
+    (registry.work / "receptor-names.csv").write_text("field,value,name\ner,,estrogen\n")
+    for run, (train, scored) in runs.items():
+        coded = [one for one in train if truth[one["patient_id"]]]
+        stated = [one for one in scored if truth[one["patient_id"]] and STATES_RECEPTOR.search(one["text"])]
+        registry.train(run, coded, [], "--label=er", "--label-file", registry.corpus / "more-fields.csv",
+                       "--names=receptor-names.csv")
+        right = sum(row["label"] == truth[row["patient"]] for row in registry.classify(run, stated))
+        print(f"estrogen receptor: {right} of {len(stated)}", flush=True)
 
 
 def print_divisions(registry: Registry, heldout: Rows, divisions: int) -> None:
     """Sets thresholds on 500 of the reports. The truth is the accuracy on all, or with sampling error on the others."""
-    rows = registry.classify("all", heldout)
     misses = {(where, target, field): 0 for where in ("all", "others") for target in TARGETS for field in FIELDS}
     for seed in range(divisions):
         drawn = random.Random(seed).sample(heldout, 500)
         patients = {one["patient_id"] for one in drawn}
-        scores = registry.evaluate("all", "--data", registry.write("drawn.csv", [], drawn),
-                                   "--label-file", registry.corpus / "registry.csv")
-        for found in scores["answered"]:
-            field = found["field"]
-            for target in found["targets"]:
-                sure = [row for row in rows if row[f"p_{field}={row[field]}"] > target["threshold"]]
-                for where, own in (("all", sure), ("others", [row for row in sure if row["patient"] not in patients])):
-                    right = registry.outcomes(own, field)
-                    misses[where, target["accuracy"], field] += right.count(True) < target["accuracy"] * len(right)
+        registry.evaluate("all", "--data", registry.write("drawn.csv", [], drawn), "--accuracy=0.9",
+                          "--label-file", registry.corpus / "registry.csv", "--review=drawn.sqlite")
+        for target in TARGETS:
+            rows = registry.classify("all", heldout, f"--accuracy={target}", "--review=drawn.sqlite")
+            for where, own in (("all", rows), ("others", [row for row in rows if row["patient"] not in patients])):
+                for field in FIELDS:
+                    given = [one for one in registry.outcomes(own, field) if one is not None]
+                    misses[where, target, field] += sum(given) < target * len(given)
     for where in ("all", "others"):
         for goal in TARGETS:
             print(f"misses of {goal} on {where} in {divisions} divisions:",
@@ -139,8 +161,12 @@ def main() -> None:
     registry = Registry(options)
     train, development, test = ([one for one in registry.reports if one["split"] == split]
                                 for split in ("train", "development", "test"))
-    registry.train("all", train, development)
-    print_shares(registry, test)
+    runs = ("all", "second", "third")
+    for run in runs:
+        registry.train(run, train, development)
+    for target in TARGETS:
+        print_shares(registry, dict.fromkeys(runs, test), target)
+    print_receptor(registry, {f"receptor-{run}": (train, development + test) for run in runs})
     for hospital in options.hospitals:
         print_warnings(registry, hospital, 0.9)
     print_divisions(registry, development + test, options.divisions)

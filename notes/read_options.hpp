@@ -17,6 +17,8 @@ struct AskedLabels {
   bool is_by_note = false;
   /// The task writes answers, so a completion without a prompt must not be taken for its input.
   bool reads_inputs = false;
+  /// A blank in these fields is unknown, because their task is older than the rule that it is none.
+  std::vector<std::string> unknown_blanks = {};
 
   bool operator==(const AskedLabels&) const = default;
 };
@@ -58,6 +60,8 @@ struct ReadOptions {
   std::string within = {};              ///< a case takes the notes within so many days of its date
   std::string uncoded = {};             ///< "unknown" or "none": what a case without any code has
   std::vector<std::string> where = {};  ///< "COLUMN=VALUE": only such notes are read
+  /// What means "unknown" in a field: "FIELD=VALUE", "FIELD=" for its blanks, or any field's VALUE.
+  std::vector<std::string> not_recorded = {};
   std::string answer = {};  ///< holds the answer that a decoder learns to write for `text`
   AskedLabels asked = {};   ///< the caller sets it, never the user
 

@@ -9,6 +9,7 @@
 #include "settings/recipe.hpp"
 #include "task/config/head_traits.hpp"
 #include "task/config/name_layout.hpp"
+#include "task/config/name_list.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -40,8 +41,7 @@ class NameRecipe : OpenSettings {
     }
     if (task.labels.empty() || is_derived_setting(config_, "task.matching")) return;
     if (config_.training.recipe >= 4 || !task.uses_encoder)
-      set("task.matching", task.matching, task::newest_matching,
-          "labels are learned from their names");
+      set("task.matching", task.matching, 1U, "labels are learned from their names");
   }
 
   void apply() {
@@ -61,7 +61,12 @@ class NameRecipe : OpenSettings {
     if (config_.training.recipe == 0) return;
     set("run.steps_per_round", run.steps_per_round, 1U,
         "the hospitals' gradients are averaged after every step");
-    const std::uint32_t rounds = (name_steps + run.steps_per_round - 1) / run.steps_per_round;
+    // Blanks take a share of each gradient. A run that is large enough to select words can make up
+    // for that with more steps.
+    const bool has_more = selects && is_private(config_.privacy) &&
+                          std::ranges::any_of(config_.task.labels, task::is_no_value);
+    const std::uint32_t steps = has_more ? 2 * name_steps : name_steps;
+    const std::uint32_t rounds = (steps + run.steps_per_round - 1) / run.steps_per_round;
     set("head.rounds", config_.head.rounds, is_open("run.rounds") ? selection + rounds : run.rounds,
         selection > 0 ? fmt::format("the first {} select words", selection)
                       : "these train only the head");
@@ -118,10 +123,11 @@ std::string name_advice(const federation::FederationConfig& config) {
   if (config.task.selected_words) features.emplace_back("selected words");
   if (config.task.uses_encoder)
     features.push_back(fmt::format("the mean of the encoder's layer {}", config.head.layer));
+  const std::size_t of_fields = names_of_fields(config.task).size() - config.task.fields.size();
   return fmt::format(
       "The run trains a head on {}{}.\n{}", word_list(features, "and"),
       config.trains_lora() ? ", and then LoRA" : "",
-      config.task.names->empty()
+      config.task.names->size() == of_fields
           ? "Where notes word a label otherwise than its value, --names helps most.\n"
           : "");
 }
@@ -161,6 +167,10 @@ Status check_name_features(const Document& document, const federation::Federatio
         {"task.names", "task.selected_words"},
         "needs a head with name features; set training.recipe = 4, and start from no older head");
   }
+  if (!task.reads_context() && names_of_fields(task).size() > task.fields.size())
+    return document.problem(
+        "task.names",
+        "names a field, which needs task.matching = 2; set that, and start from no older head");
   if (task.selected_words && task.labels.size() > task::most_labels_with_inputs) {
     return document.problem_at_first(
         {"task.selected_words", "task.labels"},

@@ -5,5 +5,6 @@ hippocrypt_library(task_config VECTORIZED config/note_words.cpp config/word_sele
 hippocrypt_library(task HOT codes heads/assertion_pooling.cpp heads/head_loss.cpp heads/link_pairs.cpp
   heads/case_head.cpp heads/head.cpp heads/word_head.cpp heads/mention_chain.cpp
   heads/mention_loss.cpp
-  VECTORIZED names/name_head.cpp names/name_matcher.cpp names/name_matches.cpp names/name_predictor.cpp
+  VECTORIZED names/context_matcher.cpp names/name_head.cpp names/name_matcher.cpp names/name_matches.cpp
+  names/name_predictor.cpp
   COLD . LIBS task_config model_text notes PRIVATE privacy_deidentify PkgConfig::RE2 PkgConfig::UTF8PROC)

@@ -96,6 +96,10 @@ NoteLabels labels_of(const notes::Note& note, const TaskConfig& task, const Labe
   if (!stated.is_known()) return labels;
   const auto values =
       note.known().labels.empty() ? std::vector{completion_of(note)} : stated.values();
+  // The only column is also blank in notes that nobody has labelled, so its task must opt in.
+  labels.is_blank = values.empty() || (values.size() == 1 && values.front().empty() &&
+                                       place_of_value(no_value, task, field) < field.size);
+  if (labels.is_blank) is_taken(no_value);
   // The reader may divide "Carcinoma, ductal" at its comma, but the list may have it as one label.
   if (values.size() == 1 || !is_taken(fmt::format("{}", fmt::join(values, ", ")))) {
     for (const std::string& value : values) labels.outside += is_taken(value) ? 0U : 1U;

@@ -36,6 +36,7 @@ struct NoteLabels {
   /// The note can be learned from or scored: a field has exactly one label of the list, or it is
   /// coded and allows any number.
   bool is_usable = false;
+  bool is_blank = false;  ///< The field is known to have no value.
 };
 
 /// Returns the note's labels. Without any, its completion is taken as its label.

@@ -94,6 +94,8 @@ struct Prediction {
   std::vector<Evidence> evidence = {};
   std::string answer = {};    ///< is what a decoder has written, without outer white space
   bool is_input_cut = false;  ///< it has not read the whole input for that answer
+  /// Has a bit for each field whose answer the text leaves in doubt. No threshold passes these.
+  std::uint64_t doubtful_fields = 0;
 };
 using Predictions = std::vector<Prediction>;
 

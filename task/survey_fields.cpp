@@ -60,7 +60,7 @@ TaskSurvey TaskSurvey::of_field(const std::string& name) const {
   for (const auto& [cell, tally] : labels_) {
     const notes::CaseValue value = notes::value_of_field(cell, name);
     if (!value.is_known()) continue;
-    own.labelled_notes_ += tally.notes;
+    if (!value.values().empty()) own.labelled_notes_ += tally.notes;
     own.labels_[value.values()].add(tally);
   }
   return own;
@@ -96,12 +96,13 @@ TaskSummary TaskSurvey::field_summary(const TaskConfig& task) const {
   std::string remarks, warnings;
   for (const std::string& field : task.fields) {
     const TaskSurvey survey = of_field(field);
-    const TaskConfig own = task_of_values(task, field);
+    TaskConfig own = task_of_values(task, field);
+    const bool learns_none = std::erase(own.labels, no_value) > 0;
     std::size_t known = 0, outside = 0;
     for (notes::Note note; const auto& [cell, tally] : survey.labels_) {
       note.annotate({.labels = cell});
       const NoteLabels labels = labels_of(note, own);
-      known += labels.is_usable ? tally.notes : 0;
+      known += labels.is_usable || (learns_none && cell.empty()) ? tally.notes : 0;
       outside += labels.outside * tally.notes;
     }
     table.add_row(

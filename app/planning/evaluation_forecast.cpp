@@ -12,6 +12,44 @@
 
 namespace hippocrypt::app {
 
+namespace {
+
+/// Appends the counts of so many cases, whose labels are equally frequent and half of them found.
+void add_even_counts(const task::CountLayout& layout, double cases, std::vector<double>& counts) {
+  for (const task::CountLayout& field : layout.fields) add_even_counts(field, cases, counts);
+  const auto size = static_cast<double>(layout.size()), labels = static_cast<double>(layout.labels);
+  for (std::size_t i = 0; layout.fields.empty() && i < layout.size(); ++i) {
+    const double of_confusion = i % (layout.labels + 1) == 0 ? labels : size - labels;
+    counts.push_back(cases / 2 /
+                     (layout.kind == task::CountKind::confusion ? of_confusion : size / 3));
+  }
+}
+
+}  // namespace
+
+std::optional<Notice> EvaluationForecast::public_warning(
+    const federation::FederationConfig& config) {
+  const federation::EvaluationConfig& settings = config.evaluation;
+  if (!settings.is_enabled() || settings.counts_patients() || config.task.labels.empty() ||
+      config.privacy.patients == 0)
+    return {};
+  const auto scored =
+      config.privacy.patients / (settings.split == federation::ScoredSplit::all ? 1 : 10);
+  const double kept =
+      std::min(1.0, settings.clip / std::sqrt(std::max<std::size_t>(config.task.fields.size(), 1)));
+  EvaluationForecast forecast{config};
+  forecast.added_ = 1;
+  forecast.sums_.clear();
+  add_even_counts(forecast.planned_.layout, kept * static_cast<double>(scored), forecast.sums_);
+  const double width = forecast.half_width();
+  if (width <= 0.15) return {};
+  return Notice::warning("score_hidden",
+                         fmt::format("with about {} scored patients at each hospital, noise will "
+                                     "hide the joint score (±{:.0f} points); hold out more "
+                                     "patients, or leave it out with --set evaluation.epsilon=0",
+                                     scored, 100 * width));
+}
+
 EvaluationForecast::EvaluationForecast(const federation::FederationConfig& config)
     : planned_{federation::EvaluationResult::of(config)},
       sums_(planned_.layout.size()),

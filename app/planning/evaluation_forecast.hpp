@@ -6,6 +6,7 @@
 
 #include "federation/client/evaluation/scored_units.hpp"
 #include "federation/evaluation/evaluation_result.hpp"
+#include "hippocrypt/notice.hpp"
 #include "model/tokenizer/tokenizer.hpp"
 
 namespace hippocrypt::app {
@@ -22,6 +23,9 @@ class EvaluationForecast {
   /// These need at least one hospital.
   std::string text() const;
   nlohmann::ordered_json json() const;
+
+  /// Warns if the noise is likely to hide a score of labels, by the public settings alone.
+  static std::optional<Notice> public_warning(const federation::FederationConfig& config);
 
  private:
   double half_width() const;

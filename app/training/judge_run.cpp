@@ -136,6 +136,11 @@ void add_field_scores(const task::TaskMeasure& score, Finding& finding) {
   }
   for (const auto& [name, own] : clauses)
     finding.sentence += fmt::format(". Its {} is {}", name, word_list(own, "and"));
+  if (score.unlisted > 0) {
+    finding.sentence +=
+        fmt::format(". That counts {} blank or unlisted values as errors, which the {} leaves out",
+                    score.unlisted, score.name);
+  }
 }
 
 /// Beating an untrained head proves nothing, so a new head only gets its score.

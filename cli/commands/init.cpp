@@ -19,6 +19,7 @@
 #include "cli/commands/init_examples.hpp"
 #include "cli/commands/init_found.hpp"
 #include "cli/commands/init_hospital.hpp"
+#include "cli/commands/init_labels.hpp"
 #include "cli/commands/init_notes.hpp"
 #include "cli/commands/init_party.hpp"
 #include "cli/commands/init_terms.hpp"
@@ -228,6 +229,7 @@ Status init(InitFlags flags) {
   HIPPOCRYPT_TRY(task::TaskProposal proposal, propose_task(flags, given, of_start, survey));
   flags.task = proposal.task;
   HIPPOCRYPT_TRY_VOID(check_model_for_task(flags.model, flags.task, survey.quoted_share()));
+  use_newest_matching(flags, flags.fields);
   HIPPOCRYPT_TRY_VOID(read_label_names(flags));
   HIPPOCRYPT_TRY(const auto names, name_hospitals(hospitals, flags.hospitals, charged_home(flags)));
   // Only a blind server would learn anything about an internal run.
@@ -256,6 +258,7 @@ Status init(InitFlags flags) {
   if (!config) return config.error();
   report_accounts(*config);
   report_task(*config, survey, proposal.remark);
+  report_labels(*config, survey);
   print_task_summary(matches);
   const char* command = config->hospitals.size() == 1 || flags.is_internal ? "train" : "simulate";
   std::cout << "wrote " << flags.output << '\n';

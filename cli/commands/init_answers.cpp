@@ -140,7 +140,7 @@ bool can_do_without_encoder(const StudyAnswers& flags) {
   const std::string backend = given("encryption.oracle", given("encryption.backend", flags.oracle));
   const bool is_decoder = model::open_config(flags.model) && !model::is_encoder(flags.model);
   return given("training.effort", flags.effort) == "quick" &&
-         given("training.recipe", "4") == "4" && given("task.matching", "1") == "1" &&
+         given("training.recipe", "4") == "4" && given("task.matching", "1") != "0" &&
          given("adapter.start", flags.start).empty() && !backend.starts_with("encrypted") &&
          !is_decoder && flags.example_file.empty() &&
          std::ranges::none_of(flags.settings,

@@ -30,6 +30,12 @@ Status check_source(NotesSource& source, NotesSurvey& survey) {
   if (file.report.has_patients || notes::is_switched_off(source.fields.patient)) {
     survey.add(file);
     survey.matches.add(file.notes);
+    survey.heldout_patients +=
+        notes::positions_by_patient(file.notes, notes::Split::heldout).size();
+    for (const notes::Note& note : file.notes) {
+      survey.spellings.insert(note.known().labels.begin(), note.known().labels.end());
+      if (note.known().labels.empty() && note.is_plain()) ++survey.unlabelled_notes;
+    }
     survey.most_patients = std::max(survey.most_patients, file.report.train_patients);
     if (const auto dropped = notes::dropped_marks_warning(file.report, source.path))
       print_notice(*dropped);

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "app/training/train_fold.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/task_commands.hpp"
@@ -74,12 +75,13 @@ Status run_review(const ReviewFlags& flags) {
 }  // namespace
 
 void add_review_flags(CLI::App& command, ReviewOptions& options) {
-  auto* const accuracy =
-      command
-          .add_option("--accuracy", options.accuracy,
-                      "Accuracy that answers must have, such as 0.95; less sure fields are left "
-                      "for review")
-          ->type_name("FRACTION");
+  options.train_fold = app::train_fold;
+  auto* const accuracy = command
+                             .add_option("--accuracy", options.accuracy,
+                                         "Accuracy that answers must have, such as 0.95 or "
+                                         "0.95,t=0.9,side=none; less sure fields are left "
+                                         "for review")
+                             ->type_name("FRACTION");
   command
       .add_option("--recall", options.recall,
                   "Share of the cases with a label that must get it or be left for review")

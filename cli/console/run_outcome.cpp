@@ -18,6 +18,7 @@ Json study_result_in(const std::filesystem::path& adapter) {
   if (evaluation.is_null()) return nullptr;
   return {{"sentence", text_in(evaluation, "sentence")},
           {"measure", text_in(evaluation, "measure")},
+          {"is_hidden", is_set(evaluation, "is_hidden")},
           {"epsilon", field_in(evaluation, "epsilon")},
           {"before", field_in(field_in(evaluation, "before"), "value")},
           {"after", field_in(field_in(evaluation, "after"), "value")}};

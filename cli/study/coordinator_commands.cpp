@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "actors/processes/roster_consent.hpp"
+#include "app/planning/evaluation_forecast.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "app/planning/model_advice.hpp"
 #include "app/provision/show.hpp"
@@ -15,6 +16,7 @@
 #include "base/text_table.hpp"
 #include "cli/commands/init_answers.hpp"
 #include "cli/commands/init_examples.hpp"
+#include "cli/commands/init_labels.hpp"
 #include "cli/commands/init_terms.hpp"
 #include "cli/study/study_commands.hpp"
 #include "cli/support/notices.hpp"
@@ -88,6 +90,7 @@ Status ask_for_study(NewStudy& study, const std::string& task_type) {
   HIPPOCRYPT_TRY_VOID(
       settle_model(study, has_labels && study.server.empty() && can_do_without_encoder(study)));
   HIPPOCRYPT_TRY_VOID(ask_for_task(study, task_type));
+  use_newest_matching(study);
   HIPPOCRYPT_TRY_VOID(read_label_names(study));
   HIPPOCRYPT_TRY_VOID(check_model_for_task(study.model, study.task));
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(study));
@@ -132,6 +135,8 @@ void report_invitation(const Invited& invited) {
                         "the aggregator sees each hospital's noisy update; secure aggregation "
                         "needs three hospitals and secagg.enabled = true"));
   }
+  if (const auto hidden = app::EvaluationForecast::public_warning(invited.config))
+    print_notice(*hidden);
   report_total(invited.config);
   if (const auto advice = learning_advice(invited.config)) print_advice(advice->text + '\n');
   std::cout << fmt::format("wrote {}\n  fingerprint {}\n", invited.invitation.string(),

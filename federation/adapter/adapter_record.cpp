@@ -22,7 +22,7 @@ using AdapterRecordJson = nlohmann::ordered_json;
 
 constexpr JsonFormat adapter_record_format{
     1,     32U << 20, 8, ": this record of the task and the base model is damaged; copy it again",
-    false, 6};
+    false, 7};
 constexpr std::uint64_t most_recorded_window = 1'000'000;
 
 /// Spells the template out, so that a later default cannot change what this adapter is asked.
@@ -62,8 +62,10 @@ AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
 }
 
 void read_recorded_names(const nlohmann::json& value, task::TaskConfig& task) {
-  require_json(value.at("matching") == task::newest_matching && type_of(task).has_key("matching"));
-  task.matching = task::newest_matching;
+  const nlohmann::json& version = value.at("matching");
+  require_json((version == 1 || version == task::newest_matching) &&
+               type_of(task).has_key("matching"));
+  version.get_to(task.matching);
   value.at("selected_words").get_to(task.selected_words);
   value.at("uses_encoder").get_to(task.uses_encoder);
   value.at("names").get_to(task.names.edit());
@@ -153,6 +155,7 @@ AdapterRecord adapter_record_in(const nlohmann::json& value) {
 
 /// Earlier releases still read every record that has nothing new.
 std::uint64_t record_version(const task::TaskConfig& task) {
+  if (task.reads_context()) return 7;
   if (task.has_examples()) return 6;
   if (task.writes_answers()) return 5;
   if (task.matches_names() || !task.terms->empty()) return 4;

@@ -190,6 +190,9 @@ EvaluationJson evaluation_json(const EvaluationResult& result) {
        is_count ? "patients" : count_kind_names.at(static_cast<std::size_t>(result.layout.kind))}};
   evaluation_setting_fields(JsonFieldWriter{document}, result);
   if (result.starts_untrained && !result.settings.only) document["starts_untrained"] = true;
+  if (!is_count && result.after() != nullptr &&
+      result.is_hidden(result.measure_of(*result.after())))
+    document["is_hidden"] = true;
   if (!result.layout.fields.empty()) document["fields"] = fields_json(result);
   if (is_count) document["count"] = patient_count_json(result);
   EvaluationJson& rounds = document["evaluations"] = EvaluationJson::array();

@@ -65,11 +65,18 @@ std::string EvaluationResult::time_of(const EvaluatedRound& evaluated) const {
   return evaluated.round == 0 ? "before training" : fmt::format("after round {}", evaluated.round);
 }
 
+bool EvaluationResult::is_hidden(const task::Estimate& score) const {
+  return score.high - score.low > (layout.kind == task::CountKind::loss ? settings.clip : 1) / 2;
+}
+
+std::string EvaluationResult::score_text(const task::Estimate& score) const {
+  return is_hidden(score) ? "hidden by noise" : estimate_text(layout.kind, score);
+}
+
 std::string EvaluationResult::line_of(const EvaluatedRound& evaluated) const {
   if (settings.counts_patients()) return unit + "s were counted at " + scoring_hospitals(evaluated);
   return fmt::format("{} {}: {} at {}", measure_name(layout.kind), time_of(evaluated),
-                     estimate_text(layout.kind, measure_of(evaluated)),
-                     scoring_hospitals(evaluated));
+                     score_text(measure_of(evaluated)), scoring_hospitals(evaluated));
 }
 
 std::string EvaluationResult::verdict() const {
@@ -77,18 +84,19 @@ std::string EvaluationResult::verdict() const {
   const EvaluatedRound *first = before(), *last = after();
   if (last == nullptr) return "The final adapter has no score; the hospitals' logs say why.";
   std::string text =
-      first != nullptr && !starts_untrained
-          ? comparison_sentence(*this, *first, *last)
-          : fmt::format("The adapter's {} is {} at {}.", measure_name(layout.kind),
-                        estimate_text(layout.kind, measure_of(*last)), scoring_hospitals(*last));
+      "The noise hides the joint score, because too few patients were scored; each hospital's "
+      "`eval` gives its own.";
+  if (!is_hidden(measure_of(*last))) {
+    text =
+        first != nullptr && !starts_untrained
+            ? comparison_sentence(*this, *first, *last)
+            : fmt::format("The adapter's {} is {} at {}.", measure_name(layout.kind),
+                          estimate_text(layout.kind, measure_of(*last)), scoring_hospitals(*last));
+  }
   for (const task::NoisyCounts& field : counts_by_field(counts_of(*last))) {
     const task::Estimate own = field_score(field);
-    text += fmt::format(" The {} for {} is {}.", own.name, field.layout.name,
-                        estimate_text(layout.kind, own));
+    text += fmt::format(" The {} for {} is {}.", own.name, field.layout.name, score_text(own));
   }
-  const task::Estimate score = measure_of(*last);
-  if (score.high - score.low > (layout.kind == task::CountKind::loss ? settings.clip : 1) / 2)
-    text += " The noise hides this score, because too few patients were scored.";
   if (has_stopped_early()) {
     text += fmt::format(" The run stopped early, after {} of {} rounds.", history.rounds_trained,
                         rounds_planned);

@@ -49,6 +49,9 @@ struct EvaluationResult {
   /// These two are not for a count of patients. The result points into `evaluated`.
   task::NoisyCounts counts_of(const EvaluatedRound& evaluated) const;
   task::Estimate measure_of(const EvaluatedRound& evaluated) const;
+  /// Returns whether its interval covers more than half of the scale.
+  bool is_hidden(const task::Estimate& score) const;
+  std::string score_text(const task::Estimate& score) const;
   /// Returns null if no hospital has scored that round's adapter.
   const EvaluatedRound* find(std::uint32_t round) const;
   const EvaluatedRound* before() const { return settings.only ? nullptr : find(0); }

@@ -32,14 +32,16 @@ void choose_labels(const task::TaskConfig& task, NoteResult& result) {
       if (!is_chosen && !field.multi_label) continue;
       if (!is_chosen && 1 - probabilities[i] >= result.confidence) continue;
       const double certainty = as_in_table(is_chosen ? probabilities[i] : 1 - probabilities[i]);
-      if (is_chosen) result.labels.push_back({task.labels[field.first + i], certainty});
+      if (is_chosen && !task::is_no_value(task.labels[field.first + i]))
+        result.labels.push_back({task.labels[field.first + i], certainty});
       result.confidence = std::min(result.confidence, certainty);
     }
   }
   for (const task::WindowLabels& window : result.by_window) {
     auto& labels = result.window_labels.emplace_back();
     for (const std::size_t i : task::chosen_labels(window.probabilities, task))
-      labels.push_back({task.labels[i], as_in_table(window.probabilities[i])});
+      if (!task::is_no_value(task.labels[i]))
+        labels.push_back({task.labels[i], as_in_table(window.probabilities[i])});
   }
 }
 

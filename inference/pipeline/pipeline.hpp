@@ -48,6 +48,7 @@ class Pipeline {
   Result<NoteResult> run(const notes::Note& note) const;
 
   const PipelineModels& models() const { return models_; }
+  const std::atomic<bool>& stop() const { return *stop_; }
   const task::Request& request() const { return request_; }
   /// Returns what is asked, with the assertions of both models.
   const task::TaskConfig& task() const { return task_; }

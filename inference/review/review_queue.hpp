@@ -25,23 +25,28 @@ struct ReviewField {
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReviewField, name, multi_label, values, names)
 
-/// Each list has one entry for each held-out patient who counts.
+/// A field has an entry for each held-out case in which it is known, and a label one for each
+/// patient.
 struct HeldoutScores {
   std::vector<std::vector<ScoredAnswer>> of_fields = {};
   std::vector<std::vector<double>> of_labels = {};  ///< its probability where a label is true
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ScoredAnswer, confidence, is_right)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ScoredAnswer, confidence, is_right, patient)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HeldoutScores, of_fields, of_labels)
 
 struct ReviewedModel {
   std::string identity, marks;
   std::vector<ReviewField> fields = {};
   HeldoutScores by_case = {}, by_note = {};
-  std::string basis = {};  ///< identifies the scores
-  std::string salt = {};   ///< keeps the draw of the checks the same for every command
+  std::string basis = {};    ///< identifies the scores
+  std::string salt = {};     ///< keeps the draw of the checks the same for every command
+  bool counts_rows = false;  ///< The scores of release 0.3.0 left out blanks and further cases.
+  std::string weaker_promise = {};  ///< says why, if the scores come from cross-validation
+  std::size_t heldout_cases = 0;    ///< includes those in which no field is known
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReviewedModel, identity, marks, fields, by_case, by_note, basis,
-                                   salt)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ReviewedModel, identity, marks, fields, by_case,
+                                                by_note, basis, salt, counts_rows, weaker_promise,
+                                                heldout_cases)
 
 struct QueuedNote {
   std::string note, text, digest;
@@ -69,9 +74,13 @@ struct ReviewGoal {
   double target = 0;
   std::string field = {}, value = {};  ///< whose recall is the target; empty: the accuracy is
   std::string basis = {};
+  std::map<std::string, double> of_fields = {};  ///< replace the target; 0: the field has none
+  double target_of(const std::string& name) const {
+    return of_fields.contains(name) ? of_fields.at(name) : target;
+  }
   auto operator<=>(const ReviewGoal&) const = default;
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReviewGoal, target, field, value, basis)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ReviewGoal, target, field, value, basis, of_fields)
 
 struct ReviewCase {
   std::string key, patient = {}, case_id = {};

@@ -2,24 +2,29 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "privacy/audit/statistics.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
-/// Returns the numbers of answers at which a sequence of tests begins. A test of few answers fails
-/// at one unlucky error, and a test of many fails for a hard field, so there are several.
-std::vector<std::size_t> sequence_starts(std::size_t patients, std::size_t needed) {
-  std::vector<std::size_t> starts;
-  for (const std::size_t percent : {15U, 40U, 70U}) {
-    if (patients * percent / 100 >= 2 * needed) starts.push_back(patients * percent / 100);
-  }
-  if (starts.empty()) starts.push_back(std::max(needed, patients * 7 / 10));
-  return starts;
+/// Returns the numbers of answers at which a sequence of tests begins, with their shares of the
+/// risk. A test of few answers fails at one unlucky error, and a test of many fails for a hard
+/// field.
+std::map<std::size_t, double> sequence_starts(std::size_t answers, std::size_t needed) {
+  if (answers / 5 >= 2 * needed) return {{answers / 5, 0.25}, {answers / 2, 0.75}};
+  if (answers / 2 >= 2 * needed) return {{answers / 2, 1}};
+  return {{std::max(needed, answers * 7 / 10), 1}};
 }
 
 }  // namespace
+
+void AnswerTally::add(const ScoredAnswer& answer) {
+  ++cases_;
+  right_ += answer.is_right ? 1U : 0U;
+  squares_ += 1 + (answer.patient == 0 ? 0 : 2 * of_patients_[answer.patient]++);
+}
 
 std::size_t patients_needed(double target) {
   return static_cast<std::size_t>(std::ceil(std::log(threshold_risk) / std::log(target)));
@@ -33,18 +38,26 @@ void sort_by_confidence(std::vector<ScoredAnswer>& answers) {
 // fixed sequence. Each start has a part of the risk, which a test passes on only if it succeeds.
 Threshold accuracy_threshold(std::vector<ScoredAnswer> answers, double target) {
   sort_by_confidence(answers);
-  Threshold found{1, answers.size()};
+  Threshold found{.cases = answers.size()};
+  for (std::set<std::size_t> seen; const ScoredAnswer& one : answers)
+    found.patients += one.patient == 0 || seen.insert(one.patient).second ? 1U : 0U;
+  std::erase_if(answers, [](const auto& one) { return !(one.confidence > guess_confidence); });
+  if (answers.empty()) return found;
+  // Nothing is known about answers that are much less sure than any of these.
+  const double lowest =
+      std::max(guess_confidence, std::min(target, answers.back().confidence - 0.01));
+  AnswerTally tally;
   const auto starts = sequence_starts(answers.size(), patients_needed(target));
   double level = 0;
-  for (std::size_t count = 1, right = 0; count <= answers.size(); ++count) {
-    if (answers[count - 1].is_right) ++right;
-    if (std::ranges::count(starts, count) > 0)
-      level += threshold_risk / static_cast<double>(starts.size());
+  for (std::size_t count = 1; count <= answers.size(); ++count) {
+    tally.add(answers[count - 1]);
+    if (starts.contains(count)) level += threshold_risk * starts.at(count);
     // Given the first confidence that is left out, those above it are an independent sample.
-    const double next = count < answers.size() ? answers[count].confidence : 0;
+    const double next = count < answers.size() ? answers[count].confidence : lowest;
     if (level == 0 || next == answers[count - 1].confidence) continue;
-    if (privacy::audit::binomial_at_least(count, target, right) <= level) {
-      found = {next, answers.size(), count};
+    if (privacy::audit::binomial_at_least(tally.trials(), target, tally.successes()) <= level) {
+      found.value = next;
+      found.passing = count;
     } else {
       level = 0;
     }

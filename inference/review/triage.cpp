@@ -3,6 +3,8 @@
 #include <fmt/ranges.h>
 
 #include "base/parse.hpp"
+#include "base/text.hpp"
+#include "base/trim.hpp"
 #include "base/utf8.hpp"
 #include "inference/pipeline/case_labels.hpp"
 #include "inference/pipeline/label_evidence.hpp"
@@ -37,10 +39,41 @@ void erase_field(const task::LabelField& field, NoteResult& result) {
   });
 }
 
+Result<double> target_in(std::string_view text) {
+  const double target = parse_number<double>(without_outer_spaces(text)).value_or(0);
+  if (target >= 0.5 && target <= 0.9999) return target;
+  return Error{Errc::invalid_config,
+               "a review needs a target between 0.5 and 0.9999; write --accuracy 0.95, or --recall "
+               "LABEL=0.98"};
+}
+
+Result<ReviewGoal> accuracy_goal(std::string_view list, const task::TaskConfig& task) {
+  ReviewGoal goal;
+  do {
+    std::string_view entry = cut_at(list, ',');
+    if (entry.find('=') == entry.npos) {
+      HIPPOCRYPT_TRY(goal.target, target_in(entry));
+      continue;
+    }
+    const std::string field{without_outer_spaces(cut_at(entry, '='))};
+    if (std::ranges::count(task.fields, field) == 0) {
+      return Error{Errc::invalid_config,
+                   fmt::format("--accuracy names '{}', which is no field of this model; correct "
+                               "it, or give one target for all",
+                               shown(field))};
+    }
+    HIPPOCRYPT_TRY(goal.of_fields[field], entry == "none" ? 0.0 : target_in(entry));
+  } while (!list.empty());
+  return goal;
+}
+
 }  // namespace
 
-double field_confidence(std::span<const double> probabilities, bool multi_label) {
-  if (!multi_label) return std::ranges::max(probabilities);
+double field_confidence(const task::Prediction& answer, const task::LabelField& field,
+                        std::size_t index) {
+  if ((answer.doubtful_fields >> index & 1) != 0) return 0;
+  const auto probabilities = field.of(answer.probabilities);
+  if (!field.multi_label) return std::ranges::max(probabilities);
   double least = 1;
   for (const double one : probabilities) least = std::min(least, std::max(one, 1 - one));
   return least;
@@ -49,20 +82,13 @@ double field_confidence(std::span<const double> probabilities, bool multi_label)
 Result<ReviewGoal> review_goal(const ReviewOptions& options, const task::TaskConfig& task) {
   if (task.labels.empty())
     return Error{Errc::invalid_config, "this model does not classify; leave out the target"};
+  if (options.recall.empty()) return accuracy_goal(options.accuracy, task);
   const std::size_t equals = options.recall.rfind('=');
-  ReviewGoal goal{options.accuracy.value_or(
-      parse_number<double>(options.recall.substr(equals + 1)).value_or(0))};
-  if (!(goal.target >= 0.5 && goal.target <= 0.9999)) {
-    return Error{
-        Errc::invalid_config,
-        "a review needs a target between 0.5 and 0.9999; write --accuracy 0.95, or --recall "
-        "LABEL=0.98"};
-  }
-  if (options.accuracy) return goal;
+  HIPPOCRYPT_TRY(const double target, target_in(options.recall.substr(equals + 1)));
   const std::string label = options.recall.substr(0, equals == std::string::npos ? 0 : equals);
   for (const task::LabelField& field : label_fields(task)) {
     if (std::ranges::count(field.of(task.labels), label) > 0)
-      return ReviewGoal{goal.target, field.column(), field.value_of(label)};
+      return ReviewGoal{target, field.column(), field.value_of(label)};
   }
   return Error{Errc::invalid_config,
                fmt::format("--recall names no label of this model; write it as in --recall {}=0.98",
@@ -81,8 +107,8 @@ Triage::Triage(task::TaskConfig task, ReviewGoal goal, double sampling_rate, Rev
     scores.of_labels.resize(task_.labels.size());
     for (std::size_t i = 0; i < fields_.size(); ++i) {
       const task::LabelField& field = fields_[i];
-      if (goal_.field.empty())
-        thresholds_[{by_case, i}] = accuracy_threshold(scores.of_fields[i], goal_.target);
+      if (const double target = goal_.target_of(field.column()); goal_.field.empty() && target > 0)
+        thresholds_[{by_case, i}] = accuracy_threshold(scores.of_fields[i], target);
       if (goal_.field != field.column()) continue;
       while (task_.labels[field.first + sought_] != field.prefix() + goal_.value) ++sought_;
       thresholds_[{by_case, i}] =
@@ -91,21 +117,44 @@ Triage::Triage(task::TaskConfig task, ReviewGoal goal, double sampling_rate, Rev
   }
 }
 
+std::optional<Notice> Triage::warning_of_unknown() const {
+  const std::size_t all = queue_.model().heldout_cases;
+  std::vector<std::string> counts;
+  for (const auto& [key, threshold] : thresholds_) {
+    if (!key.first || !goal_.field.empty() || threshold.passing == 0) continue;
+    const std::string name = fields_[key.second].column();
+    // With fewer unknown cases, they could not miss the target by themselves.
+    if (static_cast<double>(threshold.cases) < goal_.target_of(name) * static_cast<double>(all))
+      counts.push_back(fmt::format("{} in {}", shown(name), all - threshold.cases));
+  }
+  if (counts.empty()) return {};
+  return Notice::warning(
+      "unknown_cases",
+      fmt::format("the target does not cover cases whose value is blank or unknown, which is so "
+                  "for {} of the {} held-out cases; if no value applies there, train with "
+                  "--uncoded none",
+                  fmt::join(counts, ", "), all));
+}
+
 std::vector<Notice> Triage::describe(bool by_case) const {
   std::vector<Notice> notices;
-  std::vector<std::string> answered;
-  const std::string target = fmt::format(
-      "{} of {:g} %", goal_.field.empty() ? "an accuracy" : "a recall", 100 * goal_.target);
-  const std::size_t needed = patients_needed(goal_.target);
+  if (const std::string& weaker = queue_.model().weaker_promise; !weaker.empty())
+    notices.push_back(Notice::warning("cross_validated", weaker));
+  std::map<std::string, std::vector<std::string>> answered;
   for (const auto& [key, threshold] : thresholds_) {
     if (key.first != by_case) continue;
+    const double share = goal_.target_of(fields_[key.second].column());
+    const std::string target =
+        fmt::format("{} of {:g} %", goal_.field.empty() ? "an accuracy" : "a recall", 100 * share);
+    const std::size_t needed = patients_needed(share);
     const std::string name = shown(fields_[key.second].column());
     const std::string known =
         fmt::format("{} held-out patients with {}", threshold.patients,
                     goal_.field.empty() ? "a known value" : shown(goal_.value));
     if (threshold.passing > 0) {
-      answered.push_back(fmt::format("{} {:.6g} ({} of {} patients)", name, threshold.value,
-                                     threshold.passing, threshold.patients));
+      answered[target].push_back(fmt::format(
+          "{} {:.6g} ({} of {} {})", name, threshold.value, threshold.passing, threshold.cases,
+          threshold.cases > threshold.patients ? "cases" : "patients"));
       continue;
     }
     notices.push_back(Notice::warning(
@@ -118,9 +167,16 @@ std::vector<Notice> Triage::describe(bool by_case) const {
                           "the target, or give more to `eval classification --data`",
                           name, target, known)));
   }
-  if (answered.empty()) return notices;
-  notices.push_back(Notice::info("thresholds", fmt::format("confidence thresholds for {}: {}",
-                                                           target, fmt::join(answered, ", "))));
+  for (const auto& [target, fields] : answered) {
+    notices.push_back(Notice::info("thresholds", fmt::format("confidence thresholds for {}: {}",
+                                                             target, fmt::join(fields, ", "))));
+  }
+  if (const auto unknown = warning_of_unknown()) notices.push_back(*unknown);
+  for (const task::LabelField& field : fields_) {
+    if (goal_.target_of(field.column()) == 0)
+      notices.push_back(
+          Notice::info("thresholds", shown(field.name) + " has no target, and is always answered"));
+  }
   return notices;
 }
 
@@ -128,13 +184,15 @@ std::string Triage::digest() const {
   return to_hex(sha256(as_bytes(nlohmann::json(goal_).dump())));
 }
 
-bool Triage::is_open(std::size_t field, std::span<const double> probabilities, bool by_case) const {
+bool Triage::is_open(std::size_t field, const task::Prediction& answer, bool by_case) const {
   const auto found = thresholds_.find({by_case, field});
   if (found == thresholds_.end()) return false;
   const Threshold& threshold = found->second;
   const bool multi_label = fields_[field].multi_label;
   if (threshold.passing == 0) return true;
-  if (goal_.field.empty()) return !(field_confidence(probabilities, multi_label) > threshold.value);
+  if (goal_.field.empty())
+    return !(field_confidence(answer, fields_[field], field) > threshold.value);
+  const auto probabilities = fields_[field].of(answer.probabilities);
   return probabilities[sought_] >= threshold.value &&
          std::ranges::count(task::chosen_labels(probabilities, multi_label), sought_) == 0;
 }
@@ -173,7 +231,8 @@ void Triage::take_decisions(const ReviewCase& one, NoteResult& result) const {
     for (std::size_t v = 0; v < values.size(); ++v) {
       if (std::ranges::count(decision->second, values[v]) == 0) continue;
       chosen.push_back(v);
-      result.labels.push_back({task_.labels[fields_[i].first + v], 1});
+      if (values[v] != task::no_value)
+        result.labels.push_back({task_.labels[fields_[i].first + v], 1});
     }
   }
 }
@@ -183,7 +242,7 @@ Status Triage::apply(std::span<NoteResult> results, bool by_case, std::size_t ke
   for (NoteResult& result : results) {
     if (result.probabilities.empty()) continue;
     for (std::size_t i = 0; i < fields_.size(); ++i) {
-      result.open_fields.push_back(is_open(i, fields_[i].of(result.probabilities), by_case));
+      result.open_fields.push_back(is_open(i, result, by_case));
       if (result.open_fields.back()) erase_field(fields_[i], result);
     }
     cases.push_back(review_case(result, kept_fields));

@@ -10,8 +10,10 @@
 
 namespace hippocrypt::app {
 
-/// Returns the confidence of a field's answer: that of its least certain decision.
-double field_confidence(std::span<const double> probabilities, bool multi_label);
+/// Returns the confidence of a field's answer: that of its least certain decision, or 0 if the text
+/// leaves it in doubt. `index` is its place among the fields.
+double field_confidence(const task::Prediction& answer, const task::LabelField& field,
+                        std::size_t index);
 
 /// Errors: invalid_config (the target is no fraction, or the task lacks the label).
 Result<ReviewGoal> review_goal(const ReviewOptions& options, const task::TaskConfig& task);
@@ -33,7 +35,8 @@ class Triage {
   Status apply(std::span<NoteResult> results, bool by_case, std::size_t kept_fields = 0) const;
 
  private:
-  bool is_open(std::size_t field, std::span<const double> probabilities, bool by_case) const;
+  std::optional<Notice> warning_of_unknown() const;
+  bool is_open(std::size_t field, const task::Prediction& answer, bool by_case) const;
   ReviewCase review_case(const NoteResult& result, std::size_t kept_fields) const;
   void take_decisions(const ReviewCase& one, NoteResult& result) const;
 

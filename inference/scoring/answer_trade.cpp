@@ -3,6 +3,7 @@
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "base/utf8.hpp"
+#include "inference/scoring/answered_cases.hpp"
 #include "inference/scoring/heldout_scores.hpp"
 #include "privacy/audit/statistics.hpp"
 #include "records/runs/trade_tables.hpp"
@@ -19,9 +20,10 @@ double share_of_count(std::size_t part, std::size_t all) {
 
 nlohmann::ordered_json trade_of_field(const std::string& name, std::vector<ScoredAnswer> answers,
                                       const std::set<double>& targets) {
-  nlohmann::ordered_json field{{"field", name}, {"patients", answers.size()}};
+  nlohmann::ordered_json field{{"field", name}, {"cases", answers.size()}};
   for (const double target : targets) {
     const Threshold threshold = accuracy_threshold(answers, target);
+    field["patients"] = threshold.patients;
     field["targets"].push_back({{"accuracy", target},
                                 {"share", share_of_count(threshold.passing, answers.size())},
                                 {"threshold", threshold.value},
@@ -41,42 +43,46 @@ std::optional<bool> outcome_of_check(const ReviewCase& one, const AskedField& fi
   const auto decided = one.decisions.find(field.name);
   if (decided == one.decisions.end()) return {};
   std::vector<std::string> truth = decided->second;
-  if (std::erase(truth, value_not_stated) > 0) return {};
-  std::erase(truth, value_not_listed);
-  if (one.goal.field.empty())
-    return field.is_open ? std::nullopt
-                         : std::optional{std::ranges::is_permutation(truth, field.chosen)};
+  if (one.goal.field.empty()) {
+    if (field.is_open) return {};
+    std::vector<std::string> chosen = field.chosen;
+    for (auto* values : {&truth, &chosen}) std::erase(*values, task::no_value);
+    std::erase(truth, value_not_stated);
+    if (field.chosen.empty()) std::erase(truth, value_not_listed);
+    return std::ranges::is_permutation(truth, chosen);
+  }
   if (one.goal.field != field.name || std::ranges::count(truth, one.goal.value) == 0) return {};
   return field.is_open || std::ranges::count(field.chosen, one.goal.value) > 0;
 }
 
 Result<nlohmann::ordered_json> measures_in_use(ReviewQueue& queue, ProgressListener& progress) {
-  // Each patient counts once, with their newest check.
-  std::map<std::pair<ReviewGoal, std::string>, std::map<std::string, bool>> outcomes;
+  std::map<std::pair<ReviewGoal, std::string>, AnswerTally> outcomes;
+  std::map<std::string, std::size_t> patients{{"", 0}};
   HIPPOCRYPT_TRY_VOID(queue.for_each(ReviewQueue::Part::newest_checks, [&](const ReviewCase& one) {
     for (const AskedField& field : one.fields) {
       const std::optional<bool> outcome = outcome_of_check(one, field);
       if (!outcome || one.goal.basis != queue.model().basis) continue;
-      auto& patients = outcomes[{one.goal, field.name}];
-      if (patients.size() < most_counted_checks)
-        patients.emplace(one.patient.empty() ? one.key : one.patient, *outcome);
+      const ReviewGoal goal{one.goal.target_of(field.name), one.goal.field, one.goal.value};
+      if (goal.target == 0) continue;
+      AnswerTally& tally = outcomes[{goal, field.name}];
+      if (tally.cases() < most_counted_checks)
+        tally.add({0, *outcome, patients.emplace(one.patient, patients.size()).first->second});
     }
   }));
   auto measures = nlohmann::ordered_json::array();
-  for (const auto& [key, patients] : outcomes) {
+  for (const auto& [key, tally] : outcomes) {
     const auto& [goal, field] = key;
-    std::size_t right = 0;
-    for (const auto& [patient, is_right] : patients) right += is_right ? 1U : 0U;
-    const double value = share_of_count(right, patients.size());
-    const double high = privacy::audit::clopper_pearson_upper(patients.size(), right, 0.025);
+    const double value = tally.accuracy();
+    const double high =
+        privacy::audit::clopper_pearson_upper(tally.trials(), tally.successes(), 0.025);
     const std::string measure = goal.field.empty() ? "accuracy" : "recall of " + goal.value;
     measures.push_back(
         {{"field", field},
          {"measure", measure},
          {"target", goal.target},
-         {"checks", patients.size()},
+         {"checks", tally.cases()},
          {"value", value},
-         {"low", privacy::audit::clopper_pearson_lower(patients.size(), right, 0.025)},
+         {"low", privacy::audit::clopper_pearson_lower(tally.trials(), tally.successes(), 0.025)},
          {"high", high},
          {"is_missed", high < goal.target}});
     if (high >= goal.target) continue;
@@ -85,7 +91,7 @@ Result<nlohmann::ordered_json> measures_in_use(ReviewQueue& queue, ProgressListe
         fmt::format(
             "in {} random checks, the {} for {} is {:.1f} %, below the target of {:g} %; set "
             "new thresholds on recent cases with --data",
-            patients.size(), shown(measure), shown(field), 100 * value, 100 * goal.target)));
+            tally.cases(), shown(measure), shown(field), 100 * value, 100 * goal.target)));
   }
   return measures;
 }
@@ -93,29 +99,35 @@ Result<nlohmann::ordered_json> measures_in_use(ReviewQueue& queue, ProgressListe
 }  // namespace
 
 Result<task::Report> answer_trade(const ReviewOptions& options, const Pipeline& pipeline,
-                                  const task::ScoredNotes& scored,
+                                  const task::ScoredNotes& scored, bool are_own,
                                   const task::ScoredModel& answered, ProgressListener& progress) {
   task::Report out{nlohmann::ordered_json::object()};
   const std::filesystem::path file = review_file_of(options, pipeline.models());
   HeldoutScores scores;
+  std::set targets{0.9, 0.95, 0.97};
   if (options.has_target()) {
     HIPPOCRYPT_TRY(ReviewGoal goal, review_goal(options, pipeline.task()));
-    HIPPOCRYPT_TRY(ReviewQueue queue, store_scores(options, pipeline, scored, answered, progress));
+    HIPPOCRYPT_TRY(ReviewQueue queue,
+                   store_scores(options, pipeline, scored, are_own, answered, progress));
     scores = queue.model().by_case;
+    for (const task::LabelField& field : label_fields(pipeline.task())) {
+      if (const double own = goal.target_of(field.column()); own > 0 && goal.field.empty())
+        targets.insert(own);
+    }
     const Triage triage{pipeline.task(), std::move(goal), 0, std::move(queue)};
     for (const Notice& notice : triage.describe(true)) progress.note(notice);
   }
   if (const Status unchosen = check_unchosen(scored); !unchosen) {
     out.text = unchosen.error().detail + '\n';
   } else {
-    if (!options.has_target()) {
-      HIPPOCRYPT_TRY(scores, heldout_scores(pipeline, scored, answered, true, progress));
-    }
+    HIPPOCRYPT_TRY(const auto cases,
+                   answer_known_cases(pipeline, scored.notes, answered, true, progress));
+    if (!cases.empty()) out.json["delivered"] = delivered_rows(pipeline.task(), cases);
+    if (!options.has_target()) scores = scores_of_cases(pipeline.task(), cases);
     for (std::size_t i = 0; const task::LabelField& field : label_fields(pipeline.task())) {
       const std::vector<ScoredAnswer>& answers = scores.of_fields[i++];
       if (answers.empty()) continue;
-      out.json["answered"].push_back(trade_of_field(
-          field.column(), answers, {0.9, 0.95, 0.97, options.accuracy.value_or(0.9)}));
+      out.json["answered"].push_back(trade_of_field(field.column(), answers, targets));
     }
   }
   if (is_there(file) || !options.file.empty()) {

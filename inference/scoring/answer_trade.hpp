@@ -11,7 +11,7 @@ namespace hippocrypt::app {
 /// that is missed in use. With a target in `options`, it first stores the notes' scores. Errors:
 /// those of review_goal, store_scores and ReviewQueue.
 Result<task::Report> answer_trade(const ReviewOptions& options, const Pipeline& pipeline,
-                                  const task::ScoredNotes& scored,
+                                  const task::ScoredNotes& scored, bool are_own,
                                   const task::ScoredModel& answered, ProgressListener& progress);
 
 }  // namespace hippocrypt::app

@@ -3,8 +3,8 @@
 #include "base/file.hpp"
 #include "inference/pipeline/pipeline.hpp"
 #include "inference/scoring/answer_trade.hpp"
+#include "inference/scoring/answered_cases.hpp"
 #include "inference/scoring/error_list.hpp"
-#include "inference/scoring/heldout_scores.hpp"
 #include "task/facts/link_scores.hpp"
 #include "task/labels/cases.hpp"
 
@@ -36,10 +36,25 @@ Result<task::Report> trade_of_model(const EvaluationOptions& options, const Eval
                                     const PipelineModels& models, const task::ScoredModel& model,
                                     ProgressListener& progress, const std::atomic<bool>& stop) {
   if (model.request.task.labels.empty()) return task::Report{};
-  if (options.review.has_target() && !options.data.empty())
-    HIPPOCRYPT_TRY_VOID(check_untrained(models, plan.scored));
   HIPPOCRYPT_TRY(const Pipeline pipeline, Pipeline::for_task(models, model.request, stop));
-  return answer_trade(options.review, pipeline, plan.scored, model, progress);
+  return answer_trade(options.review, pipeline, plan.scored, options.data.empty(), model, progress);
+}
+
+/// Lets the accuracy of each field count the blanks and the values that the model cannot give.
+void count_all_rows(const task::ScoredModel& answered, task::TaskMeasure& measure) {
+  const task::TaskConfig& task = answered.request.task;
+  for (const task::LabelField& field : label_fields(task)) {
+    const auto own = std::ranges::find(measure.fields, field.name, &task::FieldMeasure::field);
+    if (field.multi_label || own == measure.fields.end()) continue;
+    AnswerTally tally;
+    for (std::size_t i = 0; i < answered.documents.size(); ++i) {
+      const notes::Note& note = *answered.documents[i].note;
+      const auto is_right = is_right_answer(note, answered.predictions[i], task, field);
+      if (is_right) tally.add({0, *is_right});
+      if (is_right && !labels_of(note, task, field).is_usable) ++measure.unlisted;
+    }
+    own->value = tally.accuracy();
+  }
 }
 
 }  // namespace
@@ -135,6 +150,7 @@ Result<task::TaskMeasure> task_measure(const std::shared_ptr<ModelSession>& sess
   HIPPOCRYPT_TRY_VOID(answer_question({session}, question, progress, stop));
   if (examples != nullptr) *examples = examples_of({session}, question, input);
   task::TaskMeasure measure = measure_of(*answering, question);
+  count_all_rows(question, measure);
   if (!config.labels.empty()) measure.chance = measure_by_chance(*answering, question);
   for (const task::ScoredModel& baseline : answering->baselines(question))
     measure.baselines.push_back(measure_of(*answering, baseline));

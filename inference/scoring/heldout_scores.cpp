@@ -4,49 +4,20 @@
 
 #include "base/file.hpp"
 #include "base/text.hpp"
+#include "inference/scoring/cross_validation.hpp"
 #include "inference/scoring/scored_notes.hpp"
+#include "inference/scoring/seen_patients.hpp"
 #include "inference/tables/resumable_file.hpp"
 #include "notes/reading/cases/reviewed_labels.hpp"
 #include "records/runs/invocation.hpp"
 #include "records/runs/trained_notes.hpp"
 #include "task/config/name_list.hpp"
-#include "task/labels/cases.hpp"
-#include "task/labels/label_task.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
 std::filesystem::path run_of_models(const PipelineModels& models) {
-  const std::string& adapter = models.first->source().adapter;
-  const auto run = (std::filesystem::absolute(".") / adapter / "..").lexically_normal();
-  std::error_code failure;
-  return is_there(run / "run.json") &&
-                 std::filesystem::equivalent(run / "adapter", adapter, failure)
-             ? run
-             : std::filesystem::path{};
-}
-
-/// Returns whether the field is known. A value outside its list is, and no answer gets it right.
-bool is_stated(const task::NoteLabels& labels) {
-  return labels.is_usable || (labels.known.empty() && labels.outside > 0);
-}
-
-/// Returns the cases in which any field is known, in an order that is as good as random.
-task::Documents shuffled_cases(std::span<const notes::Note> notes, const task::TaskConfig& task,
-                               bool by_case) {
-  const std::vector<task::LabelField> fields = label_fields(task);
-  std::multimap<std::string, task::Document> by_digest;
-  for (task::Document& one : case_documents(notes, task)) {
-    const auto is_known = [&](auto& field) { return is_stated(labels_of(*one.note, task, field)); };
-    if (after_spaces(one.text).empty() || std::ranges::none_of(fields, is_known)) continue;
-    one.needs_answer = true;
-    const Hash256 hash = Sha256{}.add_field(one.note->note_id).add_field(one.text).finish();
-    const std::size_t drawn = (hash[31] * 256U + hash[30]) % (1 + one.other_notes.size());
-    by_digest.emplace(to_hex(hash), by_case ? one : documents_of_notes({&one, 1}, task)[drawn]);
-  }
-  task::Documents cases;
-  for (auto& [digest, one] : by_digest) cases.push_back(std::move(one));
-  return cases;
+  return run_of_adapter(models.first->source().adapter);
 }
 
 Result<ReviewedModel> reviewed_model(const Pipeline& pipeline) {
@@ -88,7 +59,65 @@ Result<ReviewQueue> score_heldout_of_run(const ReviewOptions& options, const Pip
   HIPPOCRYPT_TRY(const auto warnings, check_evaluated_notes(run, *config));
   for (const Notice& warning : warnings) progress.note(warning);
   HIPPOCRYPT_TRY(const auto scored, read_scored_notes(note_sources(*config), ScoredPart::heldout));
-  return store_scores(options, pipeline, scored, {}, progress);
+  return store_scores(options, pipeline, scored, true, {}, progress);
+}
+
+/// Opens the queue, and scores the run's held-out patients unless it has current scores.
+Result<ReviewQueue> queue_with_scores(const ReviewOptions& options, const Pipeline& pipeline,
+                                      ProgressListener& progress) {
+  const std::filesystem::path file = review_file_of(options, pipeline.models());
+  if (!is_there(file)) return score_heldout_of_run(options, pipeline, progress);
+  HIPPOCRYPT_TRY(ReviewQueue queue, ReviewQueue::open(file));
+  if (queue.model().counts_rows) return queue;
+  Result<ReviewQueue> renewed = score_heldout_of_run(options, pipeline, progress);
+  progress.note(
+      Notice::warning("old_thresholds",
+                      fmt::format("an earlier release set the thresholds without blanks and "
+                                  "patients' further cases, so {}; `eval classification --data "
+                                  "NOTES --accuracy 0.95` sets them on your choice of patients",
+                                  renewed ? "they are now set again on the run's held-out patients"
+                                          : "answers may miss the target")));
+  return renewed ? std::move(*renewed) : std::move(queue);
+}
+
+Status score_unseen(const Pipeline& pipeline, const task::ScoredNotes& scored, bool are_own,
+                    const task::ScoredModel& answered, ReviewedModel& model,
+                    ProgressListener& progress) {
+  const SeenPatients seen =
+      find_seen_patients(pipeline.models().first->source(), scored, are_own, progress);
+  if (!seen.by_model.empty()) {
+    return Error{Errc::invalid_config,
+                 "the run has trained on some of these notes, so thresholds from them would be too "
+                 "low; give only the notes of other patients"};
+  }
+  if (!seen.by_starts.empty()) {
+    progress.note(Notice::warning("patients_seen",
+                                  fmt::format("the model's start has learned from {} of these "
+                                              "patients, so the thresholds leave them out",
+                                              seen.by_starts.size())));
+  }
+  const auto score = [&](bool by_case) -> Result<HeldoutScores> {
+    HIPPOCRYPT_TRY(auto cases,
+                   answer_known_cases(pipeline, scored.notes, answered, by_case, progress));
+    std::erase_if(cases,
+                  [&](const auto& one) { return seen.by_starts.contains(one.note->patient_id); });
+    return scores_of_cases(pipeline.task(), cases);
+  };
+  HIPPOCRYPT_TRY(model.by_case, score(true));
+  const auto cases = notes::positions_by_case(scored.notes);
+  HIPPOCRYPT_TRY(model.by_note, cases.size() < scored.notes.size() ? score(false) : model.by_case);
+  for (const auto& positions : cases) {
+    if (!seen.by_starts.contains(scored.notes[positions.front()].patient_id)) ++model.heldout_cases;
+  }
+  const auto agrees = [](const auto& answers) {
+    return std::ranges::all_of(answers, &ScoredAnswer::is_right);
+  };
+  if (std::ranges::count(scored.warnings, "model_labels", &Notice::code) == 0 ||
+      !std::ranges::all_of(model.by_case.of_fields, agrees))
+    return {};
+  return Error{Errc::invalid_config,
+               "these labels are the model's own answers, which prove nothing about it; give cases "
+               "that were coded without a model"};
 }
 
 }  // namespace
@@ -97,27 +126,6 @@ std::filesystem::path review_file_of(const ReviewOptions& options, const Pipelin
   if (!options.file.empty()) return std::filesystem::absolute(options.file);
   const std::filesystem::path run = run_of_models(models);
   return run.empty() ? run : run / review_file_name;
-}
-
-Status check_untrained(const PipelineModels& models, const task::ScoredNotes& scored) {
-  const std::filesystem::path run = run_of_models(models);
-  const auto config = config_with_notes_of(run);
-  if (run.empty() || !config) return {};
-  std::set<std::pair<std::string, std::string>> trained;
-  for (const auto& [path, reading] : note_sources(*config)) {
-    const auto file = notes::read_notes(path, reading);
-    for (const notes::Note& note : file ? std::span{file->notes} : std::span<const notes::Note>{}) {
-      if (note.split == notes::Split::train)
-        trained.emplace(file->report.has_patients ? note.patient_id : "", digest_of_note(note));
-    }
-  }
-  for (std::size_t i = 0; i < scored.notes.size(); ++i) {
-    if (!trained.contains({scored.keys[i].first, digest_of_note(scored.notes[i])})) continue;
-    return Error{Errc::invalid_config,
-                 "the run has trained on some of these notes, so thresholds from them would be too "
-                 "low; give only the notes of other patients"};
-  }
-  return {};
 }
 
 Status check_unchosen(const task::ScoredNotes& scored) {
@@ -131,48 +139,9 @@ Status check_unchosen(const task::ScoredNotes& scored) {
                "derived from them; give cases that were coded without a model"};
 }
 
-Result<HeldoutScores> heldout_scores(const Pipeline& pipeline, const task::ScoredNotes& scored,
-                                     const task::ScoredModel& answered, bool by_case,
-                                     ProgressListener& progress) {
-  const task::TaskConfig& task = pipeline.task();
-  const task::Documents cases = shuffled_cases(scored.notes, task, by_case);
-  std::map<const notes::Note*, const task::Prediction*> known;
-  for (std::size_t i = 0; i < answered.documents.size(); ++i) {
-    if (by_case || answered.documents[i].other_notes.empty())
-      known[answered.documents[i].note] = &answered.predictions[i];
-  }
-  task::Documents missing = cases;
-  std::erase_if(missing, [&](const task::Document& one) { return known.contains(one.note); });
-  task::Predictions further;
-  if (!missing.empty()) {
-    progress.begin("setting thresholds", missing.size());
-    HIPPOCRYPT_TRY(further, pipeline.predict(missing, progress));
-    progress.end(fmt::format("{} {}", missing.size(), by_case ? "cases" : "single notes"));
-  }
-  for (std::size_t i = 0; i < missing.size(); ++i) known[missing[i].note] = &further[i];
-  HeldoutScores scores{{}, std::vector<std::vector<double>>(task.labels.size())};
-  for (const task::LabelField& field : label_fields(task)) {
-    auto& answers = scores.of_fields.emplace_back();
-    std::set<std::pair<std::string_view, std::size_t>> counted;  // patients, by label or in all
-    for (const task::Document& one : cases) {
-      const task::NoteLabels truth = labels_of(*one.note, task, field);
-      const auto probabilities = field.of(known.at(one.note)->probabilities);
-      if (!is_stated(truth) || probabilities.empty()) continue;
-      const bool is_right = truth.known == task::chosen_labels(probabilities, field.multi_label);
-      if (counted.emplace(one.note->patient_id, field.size).second)
-        answers.push_back({field_confidence(probabilities, field.multi_label), is_right});
-      for (const std::size_t label : truth.known) {
-        if (counted.emplace(one.note->patient_id, label).second)
-          scores.of_labels[field.first + label].push_back(probabilities[label]);
-      }
-    }
-  }
-  return scores;
-}
-
 Result<ReviewQueue> store_scores(const ReviewOptions& options, const Pipeline& pipeline,
-                                 const task::ScoredNotes& scored, const task::ScoredModel& answered,
-                                 ProgressListener& progress) {
+                                 const task::ScoredNotes& scored, bool are_own,
+                                 const task::ScoredModel& answered, ProgressListener& progress) {
   const std::filesystem::path file = review_file_of(options, pipeline.models());
   const ModelOptions& source = pipeline.models().first->source();
   if (file.empty() || lies_within(file, source.adapter.empty() ? source.model : source.adapter)) {
@@ -188,11 +157,17 @@ Result<ReviewQueue> store_scores(const ReviewOptions& options, const Pipeline& p
                                   "neither chose them nor suggested their labels"));
   }
   HIPPOCRYPT_TRY(ReviewedModel model, reviewed_model(pipeline));
-  HIPPOCRYPT_TRY(model.by_case, heldout_scores(pipeline, scored, answered, true, progress));
-  model.by_note = model.by_case;
-  if (notes::positions_by_case(scored.notes).size() < scored.notes.size()) {
-    HIPPOCRYPT_TRY(model.by_note, heldout_scores(pipeline, scored, answered, false, progress));
-  }
+  model.counts_rows = true;
+  const auto config = config_with_notes_of(run_of_models(pipeline.models()));
+  const std::size_t patients =
+      notes::positions_by_patient(scored.notes, notes::Split::heldout).size();
+  // The training patients may have labels from reviews, for which a model has chosen them.
+  const bool crosses = are_own && config && options.train_fold != nullptr &&
+                       !scored.origins.contains(review_mark) &&
+                       uses_cross_validation(*config, patients);
+  HIPPOCRYPT_TRY_VOID(crosses
+                          ? cross_validate(pipeline, *config, options.train_fold, model, progress)
+                          : score_unseen(pipeline, scored, are_own, answered, model, progress));
   return ReviewQueue::store(file, std::move(model));
 }
 
@@ -203,9 +178,7 @@ Status add_triage(const ReviewOptions& options, const task::Request& request, bo
   HIPPOCRYPT_TRY(const Pipeline pipeline, Pipeline::create(models, request, stop));
   HIPPOCRYPT_TRY(ReviewGoal goal, review_goal(options, pipeline.task()));
   const std::filesystem::path file = review_file_of(options, models);
-  HIPPOCRYPT_TRY(ReviewQueue queue, is_there(file)
-                                        ? ReviewQueue::open(file)
-                                        : score_heldout_of_run(options, pipeline, progress));
+  HIPPOCRYPT_TRY(ReviewQueue queue, queue_with_scores(options, pipeline, progress));
   HIPPOCRYPT_TRY(const ReviewedModel model, reviewed_model(pipeline));
   if (model.identity != queue.model().identity) {
     return Error{Errc::mismatch, file.string() +

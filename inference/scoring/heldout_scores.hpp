@@ -17,22 +17,16 @@ struct NoticeListener final : ProgressListener {
 /// Returns the file that the options name, or else that of the model's run; empty without either.
 std::filesystem::path review_file_of(const ReviewOptions& options, const PipelineModels& models);
 
-/// Errors: invalid_config (the model's run has trained on some of the notes).
-Status check_untrained(const PipelineModels& models, const task::ScoredNotes& scored);
 /// Errors: invalid_config (thresholds have chosen or labelled some of the notes).
 Status check_unchosen(const task::ScoredNotes& scored);
 
-/// Takes one case of each patient, or one of its notes. What `answered` holds is not computed
-/// again. Errors: those of Pipeline::predict.
-Result<HeldoutScores> heldout_scores(const Pipeline& pipeline, const task::ScoredNotes& scored,
-                                     const task::ScoredModel& answered, bool by_case,
-                                     ProgressListener& progress);
-
-/// Stores these notes' scores, from which all later thresholds are derived. Errors: invalid_config
-/// (there is no place for them); those of check_unchosen, heldout_scores and ReviewQueue::store.
+/// Stores these notes' scores, from which all later thresholds are derived. They may be the run's
+/// held-out notes, which `are_own`. Errors: invalid_config (there is no place for the scores, or
+/// the model has learned from the notes or labelled them); those of check_unchosen,
+/// answer_known_cases, cross_validate and ReviewQueue::store.
 Result<ReviewQueue> store_scores(const ReviewOptions& options, const Pipeline& pipeline,
-                                 const task::ScoredNotes& scored, const task::ScoredModel& answered,
-                                 ProgressListener& progress);
+                                 const task::ScoredNotes& scored, bool are_own,
+                                 const task::ScoredModel& answered, ProgressListener& progress);
 
 /// Gives the models thresholds and their mark if the options have a target. Without stored scores,
 /// it scores the run's held-out patients first. Errors: those of review_goal, store_scores and

@@ -20,6 +20,9 @@ void add_name_features(const ModelSession& session, Sha256& hash) {
   hash.add_field(raw_bytes(session.name_values()));
   for (const task::LabelName& name : names_of_labels(session.task()))
     hash.add_u64(2 * name.label + (name.is_pattern ? 1 : 0)).add_field(name.text);
+  if (!session.task().reads_context()) return;
+  for (const task::LabelName& name : names_of_fields(session.task()))
+    hash.add_u64(name.label).add_field(name.text);
 }
 
 /// Hashes the weights that stay local. A blind server's products differ by their noise.

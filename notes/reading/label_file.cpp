@@ -213,6 +213,18 @@ struct LabelFile::Matcher {
       report.named_remarks.push_back(
           fmt::format("first lines of the {}: {}", words, fmt::join(lines, ", ")));
     }
+    const auto is_of_model = [](const std::string& name) {
+      return name.ends_with("evidence_begin") ||
+             (name.starts_with("p_") && name.find('=') != name.npos);
+    };
+    const auto is_probability = [](const std::string& name) { return name.starts_with("p_"); };
+    if (std::ranges::any_of(names, is_of_model) ||
+        (place_of_field(names, "label") && std::ranges::count_if(names, is_probability) > 1)) {
+      warn(report,
+           Notice::warning("model_labels",
+                           "the label file has the columns that `classify` writes; its labels are "
+                           "a model's answers, unless people have checked every row"));
+    }
     if (merged_columns.empty()) return;
     warn(report,
          Notice::warning(

@@ -7,8 +7,9 @@
 namespace hippocrypt::notes {
 
 std::string how_to_set(std::string_view key, std::string_view value) {
-  const bool is_list = key == "kinds" || key == "attributes" || key == "label_names";
-  std::string flag{is_list ? key.substr(0, key.size() - 1) : key};
+  const bool is_plural = key == "kinds" || key == "attributes" || key == "label_names";
+  const bool is_list = is_plural || key == "not_recorded";
+  std::string flag{is_plural ? key.substr(0, key.size() - 1) : key};
   std::ranges::replace(flag, '_', '-');
   const bool is_plain = value.find_first_of(" *^$()[]|\\?&;<>#") == std::string_view::npos;
   const char* quote = is_plain ? "" : "'";

@@ -53,7 +53,7 @@ Passage measures_section(const federation::EvaluationResult& result) {
     if (result.history.rounds.size() > 2 && &round == result.after()) row.front() += " (kept)";
     for (const task::Estimate& estimate : estimates_of(result.counts_of(round))) {
       header.push_back(estimate.name);
-      row.push_back(estimate_text(result.layout.kind, estimate));
+      row.push_back(result.score_text(estimate));
     }
     if (section.table.empty()) section.table.push_back(std::move(header));
     section.table.push_back(std::move(row));

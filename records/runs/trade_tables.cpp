@@ -1,6 +1,7 @@
 #include "records/runs/trade_tables.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <nlohmann/json.hpp>
 
@@ -39,6 +40,28 @@ TradeTable answered_table(const nlohmann::json& fields) {
   return table;
 }
 
+TradeTable delivered_table(const nlohmann::json& all) {
+  if (all.empty()) return {};
+  TradeTable table{
+      {{"all rows", "right", "blank", "unlisted", "unknown", "values found least often"}},
+      fmt::format("Without thresholds, {} % of the {} rows are right in every known field. No "
+                  "target covers the unknown.",
+                  trade_percent(all.at("accuracy")), all.at("cases").dump())};
+  for (const nlohmann::json& field : all.at("fields")) {
+    std::vector<std::string> worst;
+    for (const nlohmann::json& one : field.at("worst")) {
+      worst.push_back(fmt::format("{:.20} {:.0f} %", one.at("value").get<std::string>(),
+                                  100 * one.at("recall").get<double>()));
+    }
+    table.rows.push_back({without_controls(field.at("field").get<std::string>()),
+                          field.at("cases") > 0 ? trade_percent(field.at("accuracy")) + " %" : "-",
+                          field.at("blank").dump(), field.at("unlisted").dump(),
+                          field.at("unknown").dump(),
+                          without_controls(fmt::to_string(fmt::join(worst, ", ")))});
+  }
+  return table;
+}
+
 TradeTable in_use_table(const nlohmann::json& measures) {
   TradeTable table{{{"in use", "checks", "target", "measured (95 %)", "verdict"}},
                    "These percentages come from the reviews of randomly drawn cases."};
@@ -58,7 +81,8 @@ TradeTable in_use_table(const nlohmann::json& measures) {
 }  // namespace
 
 std::vector<TradeTable> trade_tables(const nlohmann::json& document) {
-  std::vector tables{answered_table(document.value("answered", nlohmann::json::array())),
+  std::vector tables{delivered_table(document.value("delivered", nlohmann::json::object())),
+                     answered_table(document.value("answered", nlohmann::json::array())),
                      in_use_table(document.value("in_use", nlohmann::json::array()))};
   std::erase_if(tables, [](const TradeTable& table) { return table.rows.size() < 2; });
   return tables;

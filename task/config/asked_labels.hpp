@@ -17,6 +17,8 @@ inline void read_for_task(const TaskConfig& task, notes::ReadOptions& options) {
   if (task.labels.empty() && options.label_file.empty()) return;
   options.asked = {task.labels, task.fields, task.case_field, has_multi_label(task),
                    task.case_field.empty()};
+  if (!task.reads_context())
+    options.asked.unknown_blanks = task.multi_label ? task.fields : task.multi_label_fields;
 }
 
 }  // namespace hippocrypt::task

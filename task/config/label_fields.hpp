@@ -12,6 +12,13 @@ inline constexpr std::size_t most_fields = 64;
 /// More labels than this are not printed one by one.
 inline constexpr std::size_t many_labels = 50;
 
+/// A field that lists this value learns it from the cases that have none. Tables leave it blank.
+inline constexpr std::string_view no_value = "(none)";
+
+inline bool is_no_value(std::string_view label) {
+  return label.substr(label.find('=') + 1) == no_value;
+}
+
 struct LabelField {
   std::string name = {};
   std::size_t first = 0, size = 0;  ///< its places in task.labels

@@ -4,10 +4,13 @@
 #include <cmath>
 #include <map>
 
+#include "hippocrypt/check.hpp"
+
 namespace hippocrypt::task {
 namespace {
 
-constexpr std::array<float, name_features> start_weights{1.5F, 1, 2, 1, 1.5F, 2};
+constexpr std::array<float, most_name_features> start_weights{1.5F, 1, 2, 1, 1.5F, 2, 0.5F,
+                                                              1,    3, 1, 1, -3,   -3};
 /// A run fills at most half of the slots, so that a hospital's own model can add its own words.
 constexpr std::size_t selections = 2;
 
@@ -17,6 +20,8 @@ NameLayout::NameLayout(const TaskConfig& task) {
   if (!task.matches_names()) return;
   fields = label_fields(task);
   labels = task.labels.size();
+  features = name_features(task);
+  label_weights = features + 1;
   if (labels > most_labels_with_inputs) return;
   label_inputs = labels;
   slots = task.selected_words ? selections * word_slices * slice_slots : 0;
@@ -34,13 +39,13 @@ void NameLayout::move(std::span<const float> step, std::span<float> values) cons
   const auto own = step.subspan(shared_gradients());
   for (std::size_t f = 0; f < fields.size(); ++f) {
     for (std::size_t label = fields[f].first; label < fields[f].first + fields[f].size; ++label) {
-      const std::size_t at = label * name_weights;
-      for (std::size_t k = 0; k < name_features; ++k) {
+      const std::size_t at = label * label_weights;
+      for (std::size_t k = 0; k < features; ++k) {
         values[at + k] += name_scales::shared * step[k] +
-                          name_scales::of_field * step[(1 + f) * name_weights + k] +
+                          name_scales::of_field * step[(1 + f) * label_weights + k] +
                           name_scales::own * own[at + k];
       }
-      values[at + name_features] += name_scales::bias * own[at + name_features];
+      values[at + features] += name_scales::bias * own[at + features];
     }
   }
   const std::size_t first_word = first_input_weight() + label_inputs * labels;
@@ -49,13 +54,14 @@ void NameLayout::move(std::span<const float> step, std::span<float> values) cons
 }
 
 void initialize_name_values(const TaskConfig& task, std::span<float> values) {
-  for (const LabelField& field : NameLayout{task}.fields) {
+  const NameLayout layout{task};
+  for (const LabelField& field : layout.fields) {
     // It adds to the linear head's -log(size). Rounding gives all parties the same bits.
     const double bias =
         std::round(64 * (0.7 * std::log(static_cast<double>(field.size)) - 3.3)) / 64;
     for (std::size_t label = field.first; label < field.first + field.size; ++label) {
-      const auto own = values.subspan(label * name_weights, name_weights);
-      std::ranges::copy(start_weights, own.begin());
+      const auto own = values.subspan(label * layout.label_weights, layout.label_weights);
+      std::copy_n(start_weights.begin(), layout.features, own.begin());
       own.back() = field.multi_label ? static_cast<float>(bias) : 0;
     }
   }
@@ -64,6 +70,7 @@ void initialize_name_values(const TaskConfig& task, std::span<float> values) {
 void take_over_name_values(const TaskConfig& of_start, std::span<const float> start,
                            const TaskConfig& task, std::span<float> values) {
   const NameLayout from{of_start}, to{task};
+  HIPPOCRYPT_CHECK(from.features == to.features);
   std::map<std::string_view, std::size_t> places;
   for (const std::string& label : of_start.labels) places.emplace(label, places.size());
   std::vector<std::pair<std::size_t, std::size_t>> labels;
@@ -78,8 +85,8 @@ void take_over_name_values(const TaskConfig& of_start, std::span<const float> st
     values[to.weights() + slot] = start[from.weights() + slot];
   }
   for (const auto& [old_label, label] : labels) {
-    std::ranges::copy(start.subspan(old_label * name_weights, name_weights),
-                      &values[label * name_weights]);
+    std::ranges::copy(start.subspan(old_label * to.label_weights, to.label_weights),
+                      &values[label * to.label_weights]);
     for (const auto& [old_input, input] : inputs) {
       values[to.first_input_weight() + input * to.labels + label] =
           start[from.first_input_weight() + old_input * from.labels + old_label];

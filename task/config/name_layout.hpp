@@ -22,9 +22,21 @@ enum NameFeature : std::uint8_t {
   all_sentences,
   whole_name,
   affirmed_name,
-  by_pattern
+  by_pattern,
+  // The second version adds these.
+  in_order,
+  share_of_field,
+  after_field_name,
+  after_p,
+  beside_code,
+  after_letters,
+  in_passing
 };
-inline constexpr std::size_t name_features = 6, name_weights = name_features + 1;
+inline constexpr std::size_t word_features = in_order, most_name_features = in_passing + 1;
+
+inline std::size_t name_features(const TaskConfig& task) {
+  return task.reads_context() ? most_name_features : word_features;
+}
 
 /// Words are hashed into buckets. Bucket b is in the slice b % word_slices.
 inline constexpr std::size_t word_buckets = 1 << 16, word_slices = 16;
@@ -44,12 +56,13 @@ struct NameLayout {
 
   std::vector<LabelField> fields;
   std::size_t labels = 0, label_inputs = 0, slots = 0;
+  std::size_t features = 0, label_weights = 0;  ///< of each label; the last weight is its bias
 
-  std::size_t first_input_weight() const { return labels * name_weights; }
+  std::size_t first_input_weight() const { return labels * label_weights; }
   std::size_t weights() const { return first_input_weight() + (label_inputs + slots) * labels; }
   std::size_t stored() const { return weights() + slots; }
   std::size_t shared_gradients() const {
-    return labels > 0 ? (1 + fields.size()) * name_weights : 0;
+    return labels > 0 ? (1 + fields.size()) * label_weights : 0;
   }
   std::size_t gradients() const { return shared_gradients() + weights(); }
   /// Without a table, it still makes the values as many as the gradients, for a share of the noise.

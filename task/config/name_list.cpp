@@ -16,8 +16,11 @@ namespace {
 
 class NameEntryParser {
  public:
-  explicit NameEntryParser(const TaskConfig& task) {
+  explicit NameEntryParser(const TaskConfig& task) : labels_{task.labels.size()} {
     for (const std::string& label : task.labels) places_.emplace(label, places_.size());
+    for (std::size_t f = 0; f < task.fields.size(); ++f)
+      places_.emplace(task.fields[f], labels_ + f);
+    if (task.fields.empty()) places_.emplace("label", labels_);
   }
 
   /// A label may itself hold a colon, so each is tried, and the longest label counts.
@@ -28,6 +31,8 @@ class NameEntryParser {
       if (label == places_.end()) continue;
       const std::string_view text = without_outer_spaces(entry.substr(at + 1));
       const bool is_pattern = text.size() > 2 && text.starts_with('/') && text.ends_with('/');
+      if (label->second >= labels_)
+        return LabelName{label->second - labels_, text, is_pattern, true};
       return LabelName{label->second, is_pattern ? text.substr(1, text.size() - 2) : text,
                        is_pattern};
     }
@@ -35,7 +40,8 @@ class NameEntryParser {
   }
 
  private:
-  std::unordered_map<std::string_view, std::size_t> places_;
+  std::size_t labels_;
+  std::unordered_map<std::string_view, std::size_t> places_;  ///< The fields follow the labels.
 };
 
 std::string fault_of_name(const std::string& entry, const std::optional<LabelName>& name) {
@@ -44,12 +50,24 @@ std::string fault_of_name(const std::string& entry, const std::optional<LabelNam
   if (entry.size() > most_name_bytes || valid_utf8_prefix(entry) != entry.size())
     return fmt::format("is not UTF-8 of at most {} bytes; shorten it", most_name_bytes);
   if (!name->is_pattern) return {};
+  if (name->is_of_field) return "gives a field a pattern; list its names instead";
   const auto pattern = compile_name_pattern(name->text);
   if (!pattern->ok()) {
     return fmt::format("is no regular expression of RE2, which has no lookaround ({}); correct it",
                        shown(pattern->error()));
   }
   return RE2::PartialMatch("", *pattern) ? "matches every text; make it ask for a word" : "";
+}
+
+/// Beside codes such as N0 and N1, NX says that there is no value. Returns that name, if any.
+std::string_view name_of_no_value(const std::vector<std::string>& values) {
+  constexpr std::string_view names = "AXBXCXDXEXFXGXHXIXJXKXLXMXNXOXPXQXRXSXTXUXVXWXXXYXZX";
+  static const RE2 code{"[A-Z][0-9][a-z]*"};
+  const auto first =
+      std::ranges::find_if(values, [](const auto& one) { return RE2::FullMatch(one, code); });
+  if (first == values.end()) return {};
+  const std::string_view name = names.substr(2 * static_cast<std::size_t>(first->front() - 'A'), 2);
+  return std::ranges::count(values, label_key(name), label_key) > 0 ? "" : name;
 }
 
 }  // namespace
@@ -64,7 +82,25 @@ std::vector<LabelName> names_of_labels(const TaskConfig& task) {
     names.push_back({label, task.label_names[label]});
   const NameEntryParser parser{task};
   for (const std::string& entry : *task.names) {
-    if (const auto name = parser.parse(entry)) names.push_back(*name);
+    if (const auto name = parser.parse(entry); name && !name->is_of_field) names.push_back(*name);
+  }
+  for (const LabelField& field : label_fields(task)) {
+    const auto own = field.of(task.labels);
+    const auto none = std::ranges::find_if(own, is_no_value);
+    if (none == own.end() || !task.reads_context()) continue;
+    names.push_back({field.first + static_cast<std::size_t>(none - own.begin()),
+                     name_of_no_value(values_of_field(own, field.name))});
+  }
+  return names;
+}
+
+std::vector<LabelName> names_of_fields(const TaskConfig& task) {
+  std::vector<LabelName> names;
+  names.reserve(task.fields.size());
+  for (const std::string& field : task.fields) names.push_back({names.size(), field, false, true});
+  const NameEntryParser parser{task};
+  for (const std::string& entry : *task.names) {
+    if (const auto name = parser.parse(entry); name && name->is_of_field) names.push_back(*name);
   }
   return names;
 }

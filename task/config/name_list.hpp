@@ -1,6 +1,7 @@
 #pragma once
 // The public names of a task's labels. An entry of task.names is "LABEL: NAME", or
-// "LABEL: /PATTERN/" with a regular expression of RE2, in which case does not count.
+// "LABEL: /PATTERN/" with a regular expression of RE2, in which case does not count. "FIELD: NAME"
+// names a field, which is "label" in a task without named fields.
 
 #include <memory>
 
@@ -18,10 +19,14 @@ struct LabelName {
   std::size_t label = 0;  ///< its place in task.labels
   std::string_view text = {};
   bool is_pattern = false;
+  bool is_of_field = false;  ///< `label` is then the place of a field
 };
 
 /// Returns each label's own value, task.label_names and task.names. They point into `task`.
 std::vector<LabelName> names_of_labels(const TaskConfig& task);
+
+/// Does the same for the fields.
+std::vector<LabelName> names_of_fields(const TaskConfig& task);
 
 /// Adds the entries of another task's names whose labels `task` has.
 void add_names_of_task(const TaskConfig& other, TaskConfig& task);

@@ -19,17 +19,30 @@ struct WordSentence {
   std::size_t end = 0;         ///< Its words end here, and begin where the last sentence's end.
 };
 
+/// A code is a letter with digits. The second rules say how each stands in its text.
+enum class WordForm : std::uint8_t {
+  plain,
+  code,
+  code_after_p,        ///< "pT2", "ypT2"
+  code_after_letters,  ///< "cT2", "LN1"
+  code_before_word     ///< "T2-weighted", "T3 vertebra"
+};
+
 struct NoteWords {
   std::vector<WordHash> words = {};
   std::vector<WordSentence> sentences = {};  ///< Each has a word.
+  std::vector<WordForm> forms = {};          ///< The second rules give one for each word.
 };
 
-/// Takes any bytes. "pT3aN0" has the words pt, t3, an and n0.
-NoteWords read_note_words(std::string_view text);
+/// Takes any bytes. "pT3aN0" has the words pt, t3, an and n0. The second rules, `in_context`, also
+/// take signs as words, read "pNX" and "pNO" as codes, and leave out options that are not ticked.
+NoteWords read_note_words(std::string_view text, bool in_context = false);
 
-/// Returns the distinct words of a name, without what stands in brackets, and without stop words
-/// unless it has no others.
-std::vector<WordHash> words_of_name(std::string_view name);
+/// Returns the words of a name in their order, without what stands in brackets.
+NoteWords read_name_words(std::string_view name, bool in_context);
+
+/// Returns the distinct words of a name, without stop words unless it has no others.
+std::vector<WordHash> words_of_name(std::string_view name, bool in_context);
 
 /// Return words such as "of", and words such as "without", after which a name is negated.
 const std::vector<WordHash>& stop_words();

@@ -40,7 +40,7 @@ inline constexpr std::uint32_t newest_structure = 2;
 /// Marks the place of the document in a template.
 inline constexpr std::string_view text_placeholder = "{text}";
 
-inline constexpr std::uint32_t newest_matching = 1;
+inline constexpr std::uint32_t newest_matching = 2;
 
 /// Holds a list that may have megabytes, and which copies of a task share until one changes it.
 class SharedList {
@@ -103,6 +103,8 @@ struct TaskConfig {
 
   /// Returns whether the head has name features, and so gives evidence for its answers.
   bool matches_names() const { return matching > 0; }
+  /// Returns whether it also reads each value in its context.
+  bool reads_context() const { return matching > 1; }
   /// Returns whether the task is to write an answer in free text.
   bool writes_answers() const { return type == "generation"; }
   bool has_examples() const { return !example_inputs.empty(); }

@@ -85,14 +85,19 @@ void select_words(const TaskConfig& task, std::size_t slice, TableNoise noise,
   std::ranges::fill(table, 0.0F);
   std::vector<double> scores(slice_buckets);
   for (const LabelName& name : names_of_labels(task)) {
-    for (const WordHash word : words_of_name(name.is_pattern ? "" : name.text)) {
+    for (const WordHash word :
+         words_of_name(name.is_pattern ? "" : name.text, task.reads_context())) {
       if (bucket_of(word) % word_slices == slice && !is_number_word(word))
         scores[bucket_of(word) / word_slices] = name_word_bonus;
     }
   }
   const std::vector<double> profile = label_profile(sums, noise.deviation);
-  for (std::size_t row = 0; row < slice_buckets; ++row)
+  for (std::size_t row = 0; row < slice_buckets; ++row) {
     scores[row] += word_score(sums.row(row), profile, noise.deviation);
+    // The profile of a slice with very few words is their own, from which they cannot differ.
+    if (task.reads_context() && std::ranges::max(sums.row(row)) > 2 + 5 * noise.deviation)
+      scores[row] = std::max(scores[row], 1.0);
+  }
   fill_slots(layout, slice, std::move(scores), values);
 }
 

@@ -101,6 +101,7 @@ Prediction combine_notes(const TaskConfig& task, std::span<const Prediction> not
   }
   for (const LabelField& field : label_fields(task))
     std::ranges::copy(combine_field(field, notes), std::back_inserter(all.probabilities));
+  for (const Prediction& note : notes) all.doubtful_fields |= note.doubtful_fields;
   all.evidence = likeliest_evidence(notes);
   return all;
 }

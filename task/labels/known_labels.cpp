@@ -92,6 +92,10 @@ class PredictedLabels {
       }
       chosen.insert(place->second);
     }
+    const auto none = places_.find(std::string{no_value});
+    const auto open = listed_labels(table_.cell(row, "review"));
+    if (chosen.empty() && none != places_.end() && std::ranges::count(open, field.column()) == 0)
+      chosen.insert(none->second);
     one.chosen.assign(chosen.begin(), chosen.end());
     return one;
   }

@@ -18,10 +18,6 @@ void add_multiple(float factor, const float* values, std::span<float> sum) {
   for (std::size_t i = 0; i < sum.size(); ++i) sum[i] += factor * values[i];
 }
 
-float feature_at(const NameMatches& matches, std::size_t label, std::size_t feature) {
-  return NameMatches::unit * static_cast<float>(matches.features[label * name_features + feature]);
-}
-
 }  // namespace
 
 NameHead::NameHead(const TaskConfig& task, std::span<const float> values)
@@ -63,9 +59,9 @@ void NameHead::add_input(std::size_t index, float value, std::span<float> logits
 
 void NameHead::add_logits(const NameMatches& matches, std::span<float> logits) const {
   for (std::size_t label = 0; label < names_.labels; ++label) {
-    const float* const own = &weights_[label * name_weights];
-    float sum = own[name_features];
-    for (std::size_t k = 0; k < name_features; ++k) sum += own[k] * feature_at(matches, label, k);
+    const float* const own = &weights_[label * names_.label_weights];
+    float sum = own[names_.features];
+    for (std::size_t k = 0; k < names_.features; ++k) sum += own[k] * feature_at(matches, label, k);
     logits[label] += sum;
   }
   std::vector<Input> inputs;
@@ -115,16 +111,16 @@ void NameHead::extend_gradient(const HeadRows& rows, ConstMatrixView errors,
     if (rows.matches[row] == nullptr) continue;
     add_inputs(*rows.matches[row], row, inputs);
     for (float* of_field = shared; const LabelField& field : names_.fields) {
-      of_field += name_weights;
+      of_field += names_.label_weights;
       for (std::size_t label = field.first; label < field.first + field.size; ++label) {
-        float* const own = shared + names_.shared_gradients() + label * name_weights;
-        for (std::size_t k = 0; k < name_features; ++k) {
+        float* const own = shared + names_.shared_gradients() + label * names_.label_weights;
+        for (std::size_t k = 0; k < names_.features; ++k) {
           const float value = errors(row, label) * feature_at(*rows.matches[row], label, k);
           shared[k] += name_scales::shared * value;
           of_field[k] += name_scales::of_field * value;
           own[k] += name_scales::own * value;
         }
-        own[name_features] += name_scales::bias * errors(row, label);
+        own[names_.features] += name_scales::bias * errors(row, label);
       }
     }
   }
@@ -162,6 +158,7 @@ void NameHead::score_sentences(
   std::vector<float> logits(names_.labels);
   std::vector<std::size_t> last_sentence(names_.slots, SIZE_MAX);
   auto match = note.sentences.begin();
+  auto stated = note.values.begin();
   for (std::size_t s = 0, word = 0; s < note.words.sentences.size(); ++s) {
     std::ranges::fill(logits, 0.0F);
     for (; match != note.sentences.end() && match->sentence == s; ++match) {
@@ -172,11 +169,16 @@ void NameHead::score_sentences(
                                 match->is_whole() ? 1.0 : 0,
                                 match->affirmed_share * match->affirmed_share,
                                 match->has_pattern ? 1.0 : 0};
-      for (std::size_t k = 0; k < name_features; ++k)
+      for (std::size_t k = 0; k < features.size(); ++k)
         logits[match->label] +=
-            weights_[match->label * name_weights + k] * static_cast<float>(features[k]);
+            weights_[match->label * names_.label_weights + k] * static_cast<float>(features[k]);
       if (names_.label_inputs > 0)
         add_input(match->label, static_cast<float>(features[all_sentences]), logits);
+    }
+    for (; stated != note.values.end() && stated->sentence == s; ++stated) {
+      for (std::size_t k = word_features; k < names_.features; ++k)
+        logits[stated->label] += weights_[stated->label * names_.label_weights + k] *
+                                 static_cast<float>(stated->features[k]);
     }
     for (; word < note.words.sentences[s].end; ++word) {
       const WordHash hash = note.words.words[word];

@@ -42,6 +42,10 @@ class NameHead final : public CaseHead {
   static constexpr std::uint16_t no_slot = UINT16_MAX;
 
   Matrix with_names(const HeadRows& rows, Matrix logits) const;
+  float feature_at(const NameMatches& matches, std::size_t label, std::size_t feature) const {
+    return NameMatches::unit *
+           static_cast<float>(matches.features[label * names_.features + feature]);
+  }
   float word_value(const NameMatches& matches) const;
   void add_inputs(const NameMatches& matches, std::size_t row, std::vector<Input>& inputs) const;
   void add_input(std::size_t index, float value, std::span<float> logits) const;

@@ -18,7 +18,9 @@ constexpr std::size_t negation_reach = 5;
 
 }  // namespace
 
-NameMatcher::NameMatcher(const TaskConfig& task) : labels_{task.labels.size()} {
+NameMatcher::NameMatcher(const TaskConfig& task)
+    : labels_{task.labels.size()}, features_{name_features(task)} {
+  if (task.reads_context()) context_.emplace(task);
   const std::vector<LabelName> names = names_of_labels(task);
   std::vector<std::vector<LabelName>> by_label(labels_);
   for (const LabelName& name : names) by_label[name.label].push_back(name);
@@ -30,7 +32,7 @@ NameMatcher::NameMatcher(const TaskConfig& task) : labels_{task.labels.size()} {
     if (own.size() > 1 && std::ranges::none_of(own.front().text, is_letter)) own.erase(own.begin());
     for (const LabelName& name : own) {
       if (name.is_pattern) patterns_.emplace_back(name.label, compile_name_pattern(name.text));
-      words.push_back(words_of_name(name.is_pattern ? "" : name.text));
+      words.push_back(words_of_name(name.is_pattern ? "" : name.text, task.reads_context()));
       all.insert(all.end(), words.back().begin(), words.back().end());
       label_of_name_.push_back(static_cast<std::uint32_t>(name.label));
     }
@@ -122,7 +124,7 @@ class NameMatcher::Pass {
   }
 
   void finish() {
-    std::vector<std::array<double, name_features>> labels(matcher_.labels_);
+    std::vector<std::array<double, most_name_features>> labels(matcher_.labels_);
     const auto raise = [](double& feature, double value) { feature = std::max(feature, value); };
     for (std::size_t name = 0; name < names_.size(); ++name)
       raise(labels[matcher_.label_of_name_[name]][in_note], names_[name].in_note);
@@ -135,11 +137,17 @@ class NameMatcher::Pass {
       raise(own[affirmed_name], match.affirmed_share * match.affirmed_share);
       raise(own[by_pattern], match.has_pattern ? 1 : 0);
     }
+    for (const StatedValue& value : out_.values) {
+      auto& own = labels[value.label];
+      for (std::size_t k = word_features; k < own.size(); ++k)
+        own[k] = std::min(1.0, own[k] + value.features[k]);
+    }
     NameMatches& matches = out_.matches;
-    matches.features.resize(labels.size() * name_features);
+    matches.features.resize(labels.size() * matcher_.features_);
     for (std::uint8_t* next = matches.features.data(); auto& own : labels) {
       own[all_sentences] = damped_sum(own[all_sentences]);
-      next = std::ranges::transform(own, next, stored_feature).out;
+      next = std::ranges::transform(std::span{own}.first(matcher_.features_), next, stored_feature)
+                 .out;
     }
     for (std::size_t at = 0; at < buckets_.size(); ++at) {
       for (std::uint64_t bits = buckets_[at]; bits != 0; bits &= bits - 1) {
@@ -187,7 +195,8 @@ class NameMatcher::Pass {
 };
 
 MatchedText NameMatcher::match(std::string_view text) const {
-  MatchedText out{.words = read_note_words(text)};
+  MatchedText out{.words = read_note_words(text, context_.has_value())};
+  if (context_) out.values = context_->match(out.words);
   out.sentences.reserve(out.words.words.size());
   Pass pass{*this, out};
   for (std::size_t begin = 0; const WordSentence& sentence : out.words.sentences) {

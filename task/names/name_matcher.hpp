@@ -3,6 +3,7 @@
 
 #include "task/config/name_list.hpp"
 #include "task/config/note_words.hpp"
+#include "task/names/context_matcher.hpp"
 #include "task/names/name_matches.hpp"
 
 namespace hippocrypt::task {
@@ -20,6 +21,7 @@ struct MatchedText {
   NameMatches matches = {};
   NoteWords words = {};
   std::vector<SentenceMatch> sentences = {};  ///< in the order of the sentences
+  std::vector<StatedValue> values = {};       ///< in the same order
 };
 
 /// Any number of threads may use it. What it finds in a text depends on no other text.
@@ -46,7 +48,8 @@ class NameMatcher {
   KnownWord& insert(WordHash word);
   void add_field(const LabelField& field, std::span<const std::vector<WordHash>> words);
 
-  std::size_t labels_;
+  std::size_t labels_, features_;
+  std::optional<ContextMatcher> context_;
   std::vector<std::uint32_t> label_of_name_;
   std::vector<std::pair<std::size_t, std::shared_ptr<const re2::RE2>>> patterns_;
   std::vector<KnownWord> known_{1};   ///< The first stands for all other words.

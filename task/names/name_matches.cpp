@@ -18,7 +18,8 @@ double damped_sum(double squares) { return squares > 0 ? sum_damping * std::log1
 
 NameMatches matches_of_case(const TaskConfig& task, std::span<const NameMatches* const> notes) {
   if (notes.size() == 1) return *notes.front();
-  NameMatches all{std::vector<std::uint8_t>(task.labels.size() * name_features)};
+  const std::size_t features = name_features(task);
+  NameMatches all{std::vector<std::uint8_t>(task.labels.size() * features)};
   for (const NameMatches* note : notes) all.name_words = std::max(all.name_words, note->name_words);
   std::vector<double> squares(task.labels.size());
   for (const NameMatches* note : notes) {
@@ -27,16 +28,15 @@ NameMatches matches_of_case(const TaskConfig& task, std::span<const NameMatches*
       all.buckets.insert(all.buckets.end(), note->buckets.begin(), note->buckets.end());
     for (std::size_t at = 0; at < all.features.size(); ++at) {
       const std::uint8_t value = note->features[at];
-      const std::size_t feature = at % name_features;
+      const std::size_t feature = at % features;
       if (value == 0 || (!is_related && (feature == in_note || feature == all_sentences))) continue;
       if (feature == all_sentences)
-        squares[at / name_features] += std::expm1(value * double{NameMatches::unit} / sum_damping);
+        squares[at / features] += std::expm1(value * double{NameMatches::unit} / sum_damping);
       all.features[at] = std::max(all.features[at], value);
     }
   }
   for (std::size_t label = 0; label < squares.size(); ++label)
-    all.features[label * name_features + all_sentences] =
-        stored_feature(damped_sum(squares[label]));
+    all.features[label * features + all_sentences] = stored_feature(damped_sum(squares[label]));
   std::ranges::sort(all.buckets);
   all.buckets.erase(std::unique(all.buckets.begin(), all.buckets.end()), all.buckets.end());
   return all;

@@ -65,6 +65,19 @@ std::vector<EvidenceSearch> explained_labels(const NameModel& model,
   return searches;
 }
 
+std::uint64_t doubtful_fields(const NameModel& model, const std::vector<double>& probabilities,
+                              const NameMatches& matches) {
+  std::uint64_t doubtful = 0;
+  for (std::size_t f = 0; f < model.fields.size(); ++f) {
+    const LabelField& field = model.fields[f];
+    for (const std::size_t i : chosen_labels(field.of(probabilities), field.multi_label)) {
+      if (is_in_doubt(model.task, field, field.first + i, matches))
+        doubtful |= std::uint64_t{1} << f;
+    }
+  }
+  return doubtful;
+}
+
 /// Returns whether only a line break or an abbreviation ends the text before this place.
 bool may_continue(std::string_view note, std::size_t place) {
   const std::size_t last = note.substr(0, place).find_last_not_of(" \t\r\n");
@@ -102,6 +115,7 @@ void answer_by_names(std::span<const NameReading* const> notes, Prediction& resu
   std::vector<float> logits = result.logits;
   model.head.add_logits(of_case, logits);
   result.probabilities = label_probabilities(model.task, logits);
+  result.doubtful_fields = doubtful_fields(model, result.probabilities, of_case);
   std::vector<EvidenceSearch> searches = explained_labels(model, result.probabilities);
   std::vector<float> means(model.fields.size());
   for (std::size_t n = 0; n < notes.size(); ++n) {
@@ -192,6 +206,7 @@ bool answer_case_by_names(std::span<const Prediction> notes, Prediction& all) {
   } else {
     all.probabilities = notes.front().probabilities;
     all.evidence = notes.front().evidence;
+    all.doubtful_fields = notes.front().doubtful_fields;
   }
   return true;
 }

@@ -23,13 +23,16 @@ class NameCollector {
  public:
   explicit NameCollector(const TaskConfig& task) {
     for (const LabelField& field : label_fields(task)) {
+      labels_.emplace("", FieldLabel{lower(field.name), field.column()});
       for (const std::string& label : field.of(task.labels))
         labels_.emplace(key_of(field.value_of(label)), FieldLabel{lower(field.name), label});
     }
   }
 
-  /// An empty `field` stands for all. Returns whether any label has the value.
+  /// An empty `field` stands for all, and an empty `value` for the field itself. Returns whether
+  /// any label has the value.
   bool add(std::string_view field, std::string_view value, std::string_view name) {
+    if (field.empty() && value.empty()) return false;
     const auto [first, last] = labels_.equal_range(key_of(value));
     bool is_found = false;
     for (auto at = first; at != last; ++at) {
@@ -40,7 +43,7 @@ class NameCollector {
       std::ranges::replace_if(
           entry, [](unsigned char c) { return c < ' '; }, ' ');
       entries.insert(std::move(entry));
-      named.insert(own.label);
+      (value.empty() ? named_fields : named).insert(own.label);
       is_found = true;
     }
     return is_found;
@@ -54,7 +57,7 @@ class NameCollector {
     while (!add("", code, term) && has_levels && code.size() > category) code.remove_suffix(1);
   }
 
-  std::set<std::string> entries, named;
+  std::set<std::string> entries, named, named_fields;
   std::vector<std::string> warnings;  ///< of a terminology
   std::string first_unused;  ///< It is the value of a table's first row that fits no label.
 
@@ -161,8 +164,11 @@ Result<std::string> add_names_of_file(const std::filesystem::path& file, TaskCon
     return Error{Errc::invalid_config, fmt::format("{}: {}", file.string(), fault)};
   std::string warnings;
   for (const std::string& one : names.warnings) warnings += "warning: " + one + '\n';
-  return fmt::format("{}{} names {} of the {} labels{}.", warnings, file.string(),
+  return fmt::format("{}{} names {} of the {} labels{}{}.", warnings, file.string(),
                      names.named.size(), task.labels.size(),
+                     names.named_fields.empty()
+                         ? ""
+                         : fmt::format(" and {} of the fields", names.named_fields.size()),
                      names.first_unused.empty()
                          ? ""
                          : fmt::format("; its rows for other values, such as '{}', are left out",

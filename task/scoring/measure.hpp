@@ -34,6 +34,8 @@ struct TaskMeasure : Estimate {
   /// task_measure sets these two from Task::baselines and Task::measure_warning.
   std::vector<TaskMeasure> baselines = {};
   std::optional<Notice> warning = {};
+  /// Counts the blanks and unlisted values. They are errors in `fields`, but not in `value`.
+  std::size_t unlisted = 0;
 };
 
 TaskMeasure measure_of(const Task& task, const ScoredModel& answered);

@@ -20,6 +20,22 @@ std::vector<ScoredAnswer> drawn_answers(SeededSequence& random, std::size_t pati
   return answers;
 }
 
+TEST(ThresholdsTest, NoGuessPasses) {
+  std::vector<ScoredAnswer> answers(200, {0.99, true});
+  EXPECT_EQ(accuracy_threshold(answers, 0.9).value, 0.9);
+  answers.resize(300, {0.4, true});
+  EXPECT_EQ(accuracy_threshold(answers, 0.9).passing, 200U);
+}
+
+TEST(ThresholdsTest, EveryCaseCountsButOnePatientProvesLittle) {
+  std::vector<ScoredAnswer> answers(100, {0.9, true, 1});
+  EXPECT_EQ(accuracy_threshold(answers, 0.9).passing, 0U);
+  answers.assign(300, {0.9, true});
+  answers.resize(360, {0.9, false, 1});
+  EXPECT_EQ(accuracy_threshold(answers, 0.9).passing, 0U);
+  EXPECT_EQ(accuracy_threshold(answers, 0.9).patients, 301U);
+}
+
 TEST(Thresholds, AccuracyIsMissedNoMoreOftenThanStated) {
   SeededSequence random{1, "answers"};
   for (const std::size_t patients : {100U, 600U}) {

@@ -1,4 +1,4 @@
-"""What the releases 1c0d2f77 and 1920d8ad stored opens, gives the same rows, and goes on."""
+"""What the releases 1c0d2f77, 1920d8ad and fb56348c stored opens, gives the same rows, and goes on."""
 
 import csv
 import io
@@ -48,6 +48,19 @@ class ReleasedTest(ProgramTest):
         for name, system in (("rows.replaced.csv", stored), ("rows.csv", f"{stored} (rows of 0.3.0)")):
             rows = csv.DictReader(io.StringIO((self.folder / name).read_text()))
             self.assertEqual({(row["note_id"], row["nlp_system"]) for row in rows}, {("1", system)})
+
+    def test_a_classifier_keeps_its_answers_and_decisions_and_gets_corrected_thresholds(self) -> None:
+        self.copy_sample("fb56348c")
+        self.assertEqual(self.succeed("classify", "new.csv", "--run=fields"), (self.folder / "classes.csv").read_text())
+        self.assertEqual(self.succeed("extract", "plain.jsonl", "--run=listed"),
+                         (self.folder / "facts.csv").read_text())
+        counts = json.loads(self.succeed("review", "--run=fields", "--json"))
+        self.assertEqual((counts["reviewed"], counts["waiting"]), (5, 12))
+        classify = ("classify", "new.csv", "--run=fields", "--accuracy=0.9")
+        self.assertIn("now set again", self.start(*classify).communicate()[1])
+        self.assertNotIn("earlier release", self.start(*classify).communicate()[1])
+        self.succeed("review", "--run=fields", "-o", "again.csv")
+        self.assertEqual((self.folder / "again.csv").read_text(), (self.folder / "reviews.csv").read_text())
 
 
 if __name__ == "__main__":

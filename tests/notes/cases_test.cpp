@@ -104,8 +104,12 @@ TEST_F(Cases, ATaskWithoutCasesKeepsItsJoin) {
 TEST_F(Cases, SeveralColumnsAreFields) {
   const std::string table = "mrn,site,\"T, path\",dx1,dx2\n1,C18,T3,a,b\n2,C50,NA,a,\n3,,,,\n";
   const std::string fields = "site,t=T, path";
-  EXPECT_EQ(cases(three, table, {.label = fields}), "1:site=C18+t=T3 2:site=C50 3:?");
+  EXPECT_EQ(cases(three, table, {.label = fields}), "1:site=C18+t=T3 2:site=C50+t= 3:?");
   EXPECT_EQ(count_fields(last).at(1).blank, 2U);
+  EXPECT_EQ(cases(three, table, {.label = fields, .not_recorded = {"t=", "site=c18"}}),
+            "1:t=T3 2:site=C50 3:?");
+  EXPECT_EQ(cases(three, "mrn,a,b\n1,x,\n2,y,\n", {.asked = {.fields = {"a", "b"}}}),
+            "1:a=x+b= 2:a=y+b= 3:? field_missing");
   EXPECT_EQ(cases(three, table, {.label = fields, .uncoded = "none"}),
             "1:site=C18+t=T3 2:site=C50+t= 3:site=+t=");
   EXPECT_EQ(cases(three, table, {.label = "dx=dx1,dx=dx2", .uncoded = "unknown"}), "1:a+b 2:a 3:?");

@@ -18,6 +18,7 @@ const shareMeasures = ["strict F1", "macro F1", "micro F1", "mean F1", "ROUGE-L"
 
 export function changeText(result) {
   const { measure, before, after } = result;
+  if (result.is_hidden) return "Hidden by noise";
   const text = (value) => (shareMeasures.includes(measure) ? percent(value) : number(value));
   return [result.is_of_new_head ? null : before, after].filter((value) => value !== null).map(text).join(" → ");
 }

@@ -1,5 +1,6 @@
 // Writes answers, extracts facts or classifies, for one pasted note or for a whole file.
 
+#include "app/training/train_fold.hpp"
 #include "base/text.hpp"
 #include "cli/console/worker/works.hpp"
 #include "cli/support/app_names.hpp"
@@ -83,7 +84,8 @@ Result<Json> table_work(const Json& request, const Job& job, JobProgress& progre
   for (const Notice& warning : notes::reading_warnings(file.report(), options.input))
     progress.note(warning);
   HIPPOCRYPT_TRY(auto models, PipelineModels::open(model, interrupt_flag()));
-  if (request.contains("accuracy")) options.review.accuracy = request["accuracy"].get<double>();
+  if (request.contains("accuracy")) options.review.accuracy = request["accuracy"].dump();
+  options.review.train_fold = app::train_fold;
   HIPPOCRYPT_TRY_VOID(
       add_triage(options.review, {}, options.per == "case", models, progress, interrupt_flag()));
   HIPPOCRYPT_TRY(const auto pipeline,

@@ -15,7 +15,7 @@ namespace {
 
 /// Returns the matches of a case that has every name and every word.
 task::NameMatches fullest_matches(const task::TaskConfig& task) {
-  task::NameMatches all{std::vector<std::uint8_t>(task.labels.size() * task::name_features, 1),
+  task::NameMatches all{std::vector<std::uint8_t>(task.labels.size() * name_features(task), 1),
                         std::vector<std::uint16_t>(task::word_buckets)};
   std::iota(all.buckets.begin(), all.buckets.end(), std::uint16_t{0});
   return all;

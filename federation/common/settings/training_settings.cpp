@@ -150,7 +150,8 @@ SettingRows settings_of(task::TaskConfig& config) {
        "keeps its own"},
       {"matching", whole(config.matching, {0, task::newest_matching}), Use::result_if_set,
        "`classification` with a head: 1 gives it [name features](how-to/label-names.md), and with "
-       "them evidence. The head of `adapter.start` keeps its own",
+       "them evidence; 2, which `init` writes, also reads values in their context. The head of "
+       "`adapter.start` keeps its own",
        "0; 1 with recipe 4"},
       {"selected_words", flag(config.selected_words), Use::result_if_set,
        "such a head also has weights for words, which the run's first rounds select", "derived"},

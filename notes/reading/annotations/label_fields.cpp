@@ -314,6 +314,15 @@ void index_asked_labels(AskedLabels& asked) {
   std::ranges::sort(asked.labels);
 }
 
+bool is_not_recorded(const ReadOptions& options, std::string_view field, std::string_view value) {
+  return std::ranges::any_of(options.not_recorded, [&](std::string_view rule) {
+    const std::size_t equals = rule.find('=');
+    return (equals == rule.npos || field.empty() ||
+            simplified(rule.substr(0, equals)) == simplified(field)) &&
+           lower(plain_id(rule.substr(equals + 1))) == lower(plain_id(value));
+  });
+}
+
 void settle_commas(std::span<CaseLabels> cases, NoteFileReport& report) {
   const auto waits = [](const auto& labels) { return std::ranges::any_of(labels, is_undecided); };
   if (std::ranges::none_of(cases, waits, &CaseLabels::labels)) return;

@@ -79,4 +79,7 @@ void index_asked_labels(AskedLabels& asked);
 /// field whether its commas separate labels.
 void settle_commas(std::span<CaseLabels> cases, NoteFileReport& report);
 
+/// Returns whether ReadOptions::not_recorded lists this value. An empty `field` is the only one.
+bool is_not_recorded(const ReadOptions& options, std::string_view field, std::string_view value);
+
 }  // namespace hippocrypt::notes

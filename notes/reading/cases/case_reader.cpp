@@ -208,6 +208,13 @@ void CaseReader::name_cases(GatheredNotes& gathered) {
 
 bool CaseReader::settle_labels(CaseLabels& all, bool is_blank_unknown) {
   std::vector<std::string>& labels = all.labels;
+  const auto is_unknown = [this](const std::string& one) {
+    return is_not_recorded(options_, "", one);
+  };
+  if (report_.cases.fields.empty() && std::erase_if(labels, is_unknown) > 0 && labels.empty()) {
+    all.is_coded = false;
+    is_blank_unknown = true;
+  }
   const bool is_by_note = reads_by_note(options_), is_uncoded = !all.is_coded;
   std::erase(labels, "");  // A list may have blank entries.
   if (!is_by_note) drop_repeated_labels(labels);
@@ -219,8 +226,15 @@ bool CaseReader::settle_labels(CaseLabels& all, bool is_blank_unknown) {
   has_labels_ |= !labels.empty();
   has_several_ |= report_.cases.fields.empty() && labels.size() > 1;
   const CaseValue blank = options_.uncoded == "none" ? CaseValue::none() : CaseValue::unknown();
-  for (const std::string& field : report_.cases.fields)
-    has_several_ |= all.settle(field, blank) > 1;
+  for (const std::string& field : report_.cases.fields) {
+    const std::size_t values = all.settle(field, blank);
+    has_several_ |= values > 1;
+    if (values > 0) {
+      has_value_[field] = true;
+    } else if (!has_value_.contains(field) && value_of_field(labels, field).is_known()) {
+      has_value_[field] = false;
+    }
+  }
   ++report_.cases.cases;
   if (is_uncoded) ++report_.cases.uncoded;
   return is_uncoded && !is_by_note &&
@@ -318,6 +332,25 @@ void CaseReader::warn_of_other_cases() {
                                    shown(found), shown(asked), how_to_set("case", shown(found)))));
 }
 
+void CaseReader::warn_of_missing_fields() {
+  for (const std::string& field : options_.asked.fields) {
+    const auto known = has_value_.find(field);
+    if (std::ranges::count(report_.cases.fields, field) == 0) {
+      warn(report_, Notice::warning(
+                        "field_missing",
+                        fmt::format("no column holds the field '{}', so it is unknown in every "
+                                    "case; name the column with {}",
+                                    shown(field), how_to_set("label", shown(field) + "=COLUMN"))));
+    } else if (known != has_value_.end() && !known->second) {
+      warn(report_, Notice::warning(
+                        "field_missing",
+                        fmt::format("the field '{}' is blank in every row, so no case has a value "
+                                    "for it; if it was never recorded, say so with {}",
+                                    shown(field), how_to_set("not_recorded", shown(field) + '='))));
+    }
+  }
+}
+
 void CaseReader::finish() {
   CaseReport& cases = report_.cases;
   std::erase_if(report_.ignored, [&](const std::string& name) {
@@ -340,14 +373,7 @@ void CaseReader::finish() {
   if (options_.is_verbatim || is_switched_off(options_.label)) return;
   warn_of_uncoded();
   warn_of_other_cases();
-  for (const std::string& field : options_.asked.fields) {
-    if (std::ranges::count(cases.fields, field) > 0) continue;
-    warn(report_,
-         Notice::warning("field_missing",
-                         fmt::format("no column holds the field '{}', so it is unknown in "
-                                     "every case; name the column with {}",
-                                     shown(field), how_to_set("label", shown(field) + "=COLUMN"))));
-  }
+  warn_of_missing_fields();
 }
 
 }  // namespace hippocrypt::notes

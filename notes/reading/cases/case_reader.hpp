@@ -1,6 +1,7 @@
 #pragma once
 // Chooses notes by their columns, forms their cases, and gives all notes of a case its labels.
 
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -52,11 +53,13 @@ class CaseReader {
   bool settle_labels(CaseLabels& all, bool is_blank_unknown);
   void warn_of_uncoded();
   void warn_of_other_cases();
+  void warn_of_missing_fields();
 
   const ReadOptions& options_;
   NoteFileReport& report_;
   CellColumns columns_;
   std::optional<LabelColumns> own_labels_;
+  std::map<std::string, bool> has_value_;  // of each field that is known in any case
   bool has_written_cases_ = false, has_labels_ = false, has_several_ = false,
        has_joint_notes_ = false;
 };

@@ -35,7 +35,8 @@ std::string CellColumns::pack(std::span<const std::string> names,
   for (const auto& [column, place] : places_) {
     ++records_[column];
     packed.append(column - std::exchange(last, column), '\0');
-    std::ranges::remove_copy(without_outer_spaces(values[place]), std::back_inserter(packed), '\0');
+    const std::string_view value = without_outer_spaces(values[place]);
+    std::ranges::remove_copy(value.empty() ? " " : value, std::back_inserter(packed), '\0');
   }
   return packed;
 }
@@ -52,7 +53,10 @@ Status CellColumns::check_complete(std::size_t column, std::string_view owner) c
 
 Cells CellColumns::unpack(std::string_view packed) const {
   Cells cells(names_.size());
-  for (std::string_view& cell : cells) cell = cut_at(packed, '\0');
+  for (std::string_view& cell : cells) {
+    if (const std::string_view own = cut_at(packed, '\0'); !own.empty())
+      cell = own == " " ? "" : own;
+  }
   return cells;
 }
 

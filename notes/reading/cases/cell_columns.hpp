@@ -45,4 +45,7 @@ class CellColumns {
 /// Returns the IDs in these columns as one text, which is empty if all of them are missing.
 std::string joined_ids(const Cells& cells, std::span<const std::size_t> columns);
 
+/// Tells a blank cell from one that its record lacks.
+inline bool is_in_record(std::string_view cell) { return cell.data() != nullptr; }
+
 }  // namespace hippocrypt::notes

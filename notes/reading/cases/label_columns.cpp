@@ -11,6 +11,7 @@
 #include "notes/reading/cases/case_columns.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/fields.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -33,6 +34,13 @@ NamePair take_label_column(std::string_view& rest, std::span<const std::string> 
     rest.remove_prefix(std::min(end + 1, rest.size()));
     return pair;
   }
+}
+
+/// Takes a cell without labels in a coded row. Only that row decides, and no other patient's.
+bool means_none(const ReadOptions& options, const std::string& field, std::string_view cell) {
+  return is_in_record(cell) && (cell.empty() || has_word("na n/a nan null .", lower(cell))) &&
+         !is_not_recorded(options, field, "") &&
+         std::ranges::count(options.asked.unknown_blanks, field) == 0;
 }
 
 }  // namespace
@@ -65,6 +73,12 @@ LabelColumns::LabelColumns(std::string_view label, const ReadOptions& options,
   for (const std::string& field : asked) {
     if (std::ranges::count(fields, field) == 0 && add(field, field)) fields.push_back(field);
   }
+  for (const std::string& rule : options.not_recorded) {
+    const std::string field = rule.substr(0, rule.find('='));
+    if (field != rule && !place_of_field(fields, field) && !place_of_field(asked, field) &&
+        !place_of_field(names, field))
+      missing_ = field;
+  }
   if (fields.size() != 1 || !asked.empty()) return;
   fields.clear();
   std::ranges::fill(owners_, "");
@@ -72,17 +86,26 @@ LabelColumns::LabelColumns(std::string_view label, const ReadOptions& options,
 
 void LabelColumns::read(const Cells& cells, const ReadOptions& options, CaseLabels& labels,
                         NoteFileReport& report) const {
+  std::vector<std::size_t> blanks;
+  bool is_coded = false;
   for (std::size_t i = 0; i < places.size(); ++i) {
     const std::string_view cell = cells[places[i]];
     const std::string& owner = owners_[i];
     if (are_classes_) {
       if (const auto is_set = class_in_cell(cell, report))
         labels.add("", *is_set ? CaseValue{std::vector{owner}} : CaseValue::none());
+    } else if (is_not_recorded(options, owner, cell)) {
+      continue;
     } else if (auto values =
                    labels_in_cell(cell, options, report, owner.empty() ? "" : owner + '=')) {
       labels.add(owner, CaseValue{std::move(*values)});
+      is_coded = true;
+    } else if (means_none(options, owner, cell)) {
+      blanks.push_back(i);
     }
   }
+  if (!is_coded) return;
+  for (const std::size_t i : blanks) labels.add(owners_[i], CaseValue::none());
 }
 
 Status LabelColumns::check(std::span<const std::string> names) const {

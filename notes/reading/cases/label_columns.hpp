@@ -24,7 +24,7 @@ class LabelColumns {
   LabelColumns(std::string_view label, const ReadOptions& options,
                std::span<const std::string> names);
 
-  /// Adds the labels of a row.
+  /// Adds the labels of a row. If it has any, its blank fields have none.
   void read(const Cells& cells, const ReadOptions& options, CaseLabels& labels,
             NoteFileReport& report) const;
   /// Errors: invalid_config (a column that the user has named is not among `names`).
