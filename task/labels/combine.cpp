@@ -43,12 +43,13 @@ void combine_windows(const TaskConfig& task, std::span<const Document> documents
 }
 
 std::vector<std::size_t> chosen_labels(std::span<const double> probabilities, bool multi_label) {
-  const auto likeliest = std::ranges::max_element(probabilities) - probabilities.begin();
+  if (!multi_label && !probabilities.empty()) {
+    const auto likeliest = std::ranges::max_element(probabilities);
+    return {static_cast<std::size_t>(likeliest - probabilities.begin())};
+  }
   std::vector<std::size_t> chosen;
   for (std::size_t i = 0; i < probabilities.size(); ++i) {
-    if (multi_label ? probabilities[i] > 0.5 : i == static_cast<std::size_t>(likeliest)) {
-      chosen.push_back(i);
-    }
+    if (probabilities[i] > 0.5) chosen.push_back(i);
   }
   return chosen;
 }

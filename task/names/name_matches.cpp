@@ -11,6 +11,7 @@ constexpr double sum_damping = 0.6;
 }  // namespace
 
 std::uint8_t stored_feature(double value) {
+  if (value == 0) return 0;  // Nearly all features are, and a division is slow.
   return static_cast<std::uint8_t>(std::min(255.0, value / double{NameMatches::unit} + 0.5));
 }
 
