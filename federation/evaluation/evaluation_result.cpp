@@ -95,6 +95,7 @@ std::string EvaluationResult::verdict() const {
   }
   for (const task::NoisyCounts& field : counts_by_field(counts_of(*last))) {
     const task::Estimate own = field_score(field);
+    if (is_hidden(own) && is_hidden(measure_of(*last))) continue;
     text += fmt::format(" The {} for {} is {}.", own.name, field.layout.name, score_text(own));
   }
   if (has_stopped_early()) {

@@ -42,6 +42,8 @@ std::vector<std::string> occurring_labels(const PredictionTable& table,
   for (const PredictionRow& row : table.rows) {
     for (const std::string_view label : listed_labels(table.cell(row, label_column(table, field))))
       add(label);
+    // The table of a field with very many values has no other sign that it may be blank.
+    if (table.cell(row, field.name + "_likeliest").starts_with(no_value)) add(no_value);
   }
   by_key.erase("");
   std::vector<std::string> labels;

@@ -66,7 +66,7 @@ Status read_json_predictions(notes::TextFile& file, PredictionTable& table) {
 Status read_csv_predictions(notes::TextFile& file, PredictionTable& table) {
   const auto is_header = [](const notes::LeadingRow& row) {
     return std::ranges::any_of(row.cells, [](const std::string& name) {
-      return notes::has_word("patient patient_id note note_id", name);
+      return notes::has_word("patient patient_id note note_id", lower(name));
     });
   };
   HIPPOCRYPT_TRY(const auto opened,
@@ -75,6 +75,10 @@ Status read_csv_predictions(notes::TextFile& file, PredictionTable& table) {
   for (std::size_t i = 0; i < table.columns.size(); ++i) {
     if (!table.columns[i].empty() && !table.places.emplace(table.columns[i], i).second)
       return Error{Errc::malformed, table.path + ": two columns have the same name"};
+  }
+  // A header may be in capitals.
+  for (std::size_t i = 0; i < table.columns.size(); ++i) {
+    if (!table.columns[i].empty()) table.places.emplace(lower(table.columns[i]), i);
   }
   const auto add_row = [&table](const notes::TextRows& row) -> Status {
     if (row.cells().size() != table.columns.size()) {
@@ -111,10 +115,10 @@ Status join_predictions(const ScoredNotes& scored, PredictionTable& table) {
   }
   for (PredictionRow& row : table.rows) {
     const auto add = [&](std::string_view id) {
-      const auto found = named.find(NoteKey{table.cell(row, patient), id});
+      const auto found = named.find(NoteKey{without_outer_spaces(table.cell(row, patient)), id});
       if (found != named.end()) std::ranges::copy(found->second, std::back_inserter(row.notes));
     };
-    std::string_view ids = table.cell(row, note);
+    std::string_view ids = without_outer_spaces(table.cell(row, note));
     add(ids);
     if (!row.notes.empty()) continue;
     while (!ids.empty()) add(after_spaces(cut_at(ids, list_separator.front())));
