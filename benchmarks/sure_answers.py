@@ -72,14 +72,17 @@ def print_shares(registry: Registry, runs: dict[str, Rows], target: float) -> No
         for field in FIELDS:
             given = [one for one in registry.outcomes(rows, field) if one is not None]
             own[f"{field} answered"] = 100 * len(given) / len(rows)
-            own[f"{field} right"] = 100 * statistics.mean(given) if given else 100
+            if given:
+                own[f"{field} right"] = 100 * statistics.mean(given)
         own["no review"] = 100 * statistics.mean(not row["review"] for row in rows)
         own["NX as N0"] = sum(row["n"] == "N0" for row, one in zip(rows, reports, strict=True)
                               if SAYS_NX.search(one["text"]) and not registry.truth[row["patient"]]["n"])
         own["known values"] = statistics.mean(known_accuracy(rows, registry.truth, field) for field in FIELDS)
         figures.append(own)
-    print(f"target {target}:", ", ".join(f"{key} {statistics.median(one[key] for one in figures):.1f}"
-                                         for key in figures[0]), flush=True)
+    keys = dict.fromkeys(key for one in figures for key in one)
+    print(f"target {target}:", ", ".join(f"{key} {statistics.median(one[key] for one in figures if key in one):.1f}"
+                                         for key in keys), flush=True)
+    print("  runs with a threshold:", {field: sum(one[f"{field} answered"] > 0 for one in figures) for field in FIELDS})
 
 
 def print_receptor(registry: Registry, runs: dict[str, tuple[Rows, Rows]]) -> None:
@@ -153,6 +156,7 @@ def main() -> None:
     parser.add_argument("corpus", type=Path)
     parser.add_argument("work", type=Path)
     parser.add_argument("--program", type=Path, default=ROOT / "build/release/cli/hippocrypt")
+    parser.add_argument("--seeds", type=int, default=3, help="runs, which differ in their noise")
     parser.add_argument("--divisions", type=int, default=200)
     parser.add_argument("--hospitals", nargs="*", default=[f"h0{number}" for number in range(1, 7)],
                         help="whose thresholds are used elsewhere")
@@ -161,12 +165,12 @@ def main() -> None:
     registry = Registry(options)
     train, development, test = ([one for one in registry.reports if one["split"] == split]
                                 for split in ("train", "development", "test"))
-    runs = ("all", "second", "third")
+    runs = ["all", *(f"all-{seed}" for seed in range(1, options.seeds))]
     for run in runs:
         registry.train(run, train, development)
     for target in TARGETS:
         print_shares(registry, dict.fromkeys(runs, test), target)
-    print_receptor(registry, {f"receptor-{run}": (train, development + test) for run in runs})
+    print_receptor(registry, {f"receptor-{run}": (train, development + test) for run in runs[:3]})
     for hospital in options.hospitals:
         print_warnings(registry, hospital, 0.9)
     print_divisions(registry, development + test, options.divisions)

@@ -11,17 +11,20 @@
 #include "privacy/statement/spending.hpp"
 
 namespace hippocrypt::app {
-
 namespace {
+
+/// By default, one in so many patients is held out.
+constexpr std::size_t patients_per_heldout = 10;
 
 /// Appends the counts of so many cases, whose labels are equally frequent and half of them found.
 void add_even_counts(const task::CountLayout& layout, double cases, std::vector<double>& counts) {
   for (const task::CountLayout& field : layout.fields) add_even_counts(field, cases, counts);
-  const auto size = static_cast<double>(layout.size()), labels = static_cast<double>(layout.labels);
-  for (std::size_t i = 0; layout.fields.empty() && i < layout.size(); ++i) {
-    const double of_confusion = i % (layout.labels + 1) == 0 ? labels : size - labels;
-    counts.push_back(cases / 2 /
-                     (layout.kind == task::CountKind::confusion ? of_confusion : size / 3));
+  if (!layout.fields.empty()) return;
+  const std::size_t labels = layout.size() > 3 ? layout.labels : 1;  // Up to three counts are sums.
+  for (std::size_t i = 0; i < layout.size(); ++i) {
+    const bool is_mistaken = layout.kind == task::CountKind::confusion && i % (labels + 1) != 0;
+    const std::size_t cells = is_mistaken ? layout.size() - labels : labels;
+    counts.push_back(cases / 2 / static_cast<double>(cells));
   }
 }
 
@@ -30,22 +33,24 @@ void add_even_counts(const task::CountLayout& layout, double cases, std::vector<
 std::optional<Notice> EvaluationForecast::public_warning(
     const federation::FederationConfig& config) {
   const federation::EvaluationConfig& settings = config.evaluation;
-  if (!settings.is_enabled() || settings.counts_patients() || config.task.labels.empty() ||
-      config.privacy.patients == 0)
+  if (!settings.is_enabled() || settings.counts_patients() || config.privacy.patients == 0)
     return {};
-  const auto scored =
-      config.privacy.patients / (settings.split == federation::ScoredSplit::all ? 1 : 10);
-  const double kept =
-      std::min(1.0, settings.clip / std::sqrt(std::max<std::size_t>(config.task.fields.size(), 1)));
+  const bool scores_all = settings.split == federation::ScoredSplit::all;
+  const auto scored = config.privacy.patients / (scores_all ? 1 : patients_per_heldout);
+  // A case counts once in each field. For other tasks, a patient is assumed to fill the clip.
+  const double fields = std::max(1.0, static_cast<double>(config.task.fields.size()));
+  const double weight =
+      config.task.labels.empty() ? settings.clip : std::min(1.0, settings.clip / std::sqrt(fields));
   EvaluationForecast forecast{config};
   forecast.added_ = 1;
   forecast.sums_.clear();
-  add_even_counts(forecast.planned_.layout, kept * static_cast<double>(scored), forecast.sums_);
-  const double width = forecast.half_width();
+  add_even_counts(forecast.planned_.layout, weight * static_cast<double>(scored), forecast.sums_);
+  const bool is_loss = forecast.planned_.layout.kind == task::CountKind::loss;
+  const double width = forecast.half_width() / (is_loss ? settings.clip : 1);
   if (width <= 0.15) return {};
   return Notice::warning("score_hidden",
                          fmt::format("with about {} scored patients at each hospital, noise will "
-                                     "hide the joint score (±{:.0f} points); hold out more "
+                                     "hide the joint score (±{:.0f} % of its scale); hold out more "
                                      "patients, or leave it out with --set evaluation.epsilon=0",
                                      scored, 100 * width));
 }

@@ -24,7 +24,7 @@ class EvaluationForecast {
   std::string text() const;
   nlohmann::ordered_json json() const;
 
-  /// Warns if the noise is likely to hide a score of labels, by the public settings alone.
+  /// Warns if the noise is likely to hide the score, by the public settings alone.
   static std::optional<Notice> public_warning(const federation::FederationConfig& config);
 
  private:

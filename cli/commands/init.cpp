@@ -8,6 +8,7 @@
 #include <optional>
 #include <tuple>
 
+#include "app/planning/evaluation_forecast.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "app/planning/model_advice.hpp"
 #include "app/planning/public_factor.hpp"
@@ -259,6 +260,7 @@ Status init(InitFlags flags) {
   report_accounts(*config);
   report_task(*config, survey, proposal.remark);
   report_labels(*config, survey);
+  if (const auto hidden = app::EvaluationForecast::public_warning(*config)) print_notice(*hidden);
   print_task_summary(matches);
   const char* command = config->hospitals.size() == 1 || flags.is_internal ? "train" : "simulate";
   std::cout << "wrote " << flags.output << '\n';

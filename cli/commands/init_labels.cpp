@@ -2,7 +2,6 @@
 
 #include <fmt/ranges.h>
 
-#include "app/planning/evaluation_forecast.hpp"
 #include "base/text_table.hpp"
 #include "base/utf8.hpp"
 #include "cli/support/notices.hpp"
@@ -144,7 +143,6 @@ void report_labels(const federation::FederationConfig& config, const NotesSurvey
   if (const std::string advice = blank_advice(config.task, survey); !advice.empty())
     print_notice(Notice::info("blank_fields", advice));
   print_notice(Notice::info("thresholds", target_advice(config, survey)));
-  if (const auto hidden = app::EvaluationForecast::public_warning(config)) print_notice(*hidden);
 }
 
 }  // namespace hippocrypt::cli

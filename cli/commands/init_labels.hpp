@@ -11,8 +11,8 @@ namespace hippocrypt::cli {
 /// `reading` says that an uncoded case has none.
 void use_newest_matching(StudyAnswers& answers, const notes::ReadOptions& reading = {});
 
-/// Warns of labels that cannot be told apart, of codes for "not recorded" and of a joint score that
-/// noise will hide, and says which targets the held-out patients can support.
+/// Warns of labels that cannot be told apart and of codes for "not recorded", and says which
+/// targets the held-out patients can support.
 void report_labels(const federation::FederationConfig& config, const NotesSurvey& survey);
 
 }  // namespace hippocrypt::cli

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/text_table.hpp"
 #include "federation/evaluation/patient_counts.hpp"
 
 namespace hippocrypt::federation {
@@ -93,11 +94,16 @@ std::string EvaluationResult::verdict() const {
             : fmt::format("The adapter's {} is {} at {}.", measure_name(layout.kind),
                           estimate_text(layout.kind, measure_of(*last)), scoring_hospitals(*last));
   }
+  std::vector<std::string> hidden;
   for (const task::NoisyCounts& field : counts_by_field(counts_of(*last))) {
     const task::Estimate own = field_score(field);
-    if (is_hidden(own) && is_hidden(measure_of(*last))) continue;
-    text += fmt::format(" The {} for {} is {}.", own.name, field.layout.name, score_text(own));
+    if (is_hidden(own)) {
+      hidden.push_back(field.layout.name);
+    } else {
+      text += fmt::format(" The {} for {} is {}.", own.name, field.layout.name, score_text(own));
+    }
   }
+  if (!hidden.empty()) text += fmt::format(" No score is given for {}.", word_list(hidden, "or"));
   if (has_stopped_early()) {
     text += fmt::format(" The run stopped early, after {} of {} rounds.", history.rounds_trained,
                         rounds_planned);

@@ -119,7 +119,7 @@ class RegistryTest(unittest.TestCase):
         browser.fill("note", "The biopsy of the lung.")
         browser.click("Classify")
         browser.see("<b>codes</b>")
-        self.assertCountEqual(browser.texts(".shares .user-text"), ["lung", "colon", "a", "b"])
+        self.assertCountEqual(browser.texts(".shares .user-text"), ["lung", "colon", "(none)", "a", "b"])
         check_screen(browser, "note-fields")
         browser.click("A whole file")
         browser.fill("path", "notes/notes.csv")

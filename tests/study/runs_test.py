@@ -40,7 +40,8 @@ class RunsTest(StudyTest):
         self.set_up()
         aggregator = self.aggregator()
         self.train(aggregator)
-        self.assertRegex(aggregator.ends(), r"(?s)loss before training.*loss went from .* at 3 hospitals")
+        self.assertRegex(aggregator.ends(), r"(?s)loss before training.*loss after round 2: [^\n]* at 3 hospitals"
+                                            r".*(loss went from|noise hides the joint score)")
         self.assertEqual(len(list(self.folder.rglob("adapter/result.html"))), 4)
         self.at("centre", "study", "update", "--run", "outside", "--hospital", "lakeview",
                 "--set", "evaluation.only=true", "--set", "evaluation.split=all")

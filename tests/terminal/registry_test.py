@@ -15,7 +15,8 @@ from program import MODEL, PROGRAM, SOURCE, ProgramTest
 
 SITES = {"heart": "Chest pain with atrial fibrillation.", "Lung, upper lobe": "Cough and wheeze with asthma."}
 GRADES = {"1": "Takes aspirin.", "2": "Fever and rash overnight."}
-FIELDS = ("--label-file", "registry.csv", "--label", "site", "--label", "grade", "--label", "codes")
+FIELDS = ("--label-file", "registry.csv", "--label", "site", "--label", "grade", "--label", "codes",
+          "--not-recorded", "grade=")
 INIT = ("init", "--notes", "notes.csv", "--patients", "100", "--effort", "quick", "--backend", "plain-int8")
 ENCODER = ("--model", SOURCE / "data/encoder")
 SAMPLE = SOURCE / "tests/terminal/adapter_fields"  # record 3, evaluation 3 and classification 2
@@ -128,14 +129,14 @@ class Registry(ProgramTest):
         counts = evaluation["evaluations"][-1]["counts"]
         fields = json.loads(self.succeed("eval", "classification", "--run", "study", "--json"))["fields"]
         exact = [cell for name in ("site", "grade") for row in fields[name]["models"][-1]["confusion"] for cell in row]
-        for noisy, count in zip(counts[:8], exact, strict=True):
+        for noisy, count in zip(counts[:18], exact, strict=True):
             self.assertAlmostEqual(noisy, count, delta=1)
         self.assertIn("accuracy for grade", (self.folder / "runs/study/adapter/README.md").read_text())
         shutil.copy(SAMPLE / "evaluation.json", self.folder / "runs/study/adapter")
         shutil.copy(SAMPLE / "classification.json", self.folder / "runs/study")
         (self.folder / "runs/study/verdict.json").unlink()
         self.succeed("report", "study", "-o", "report.html")
-        for words in ("The accuracy for grade is", "The field codes is known in 40 cases"):
+        for words in ("No score is given for grade", "The field codes is known in 40 cases"):
             self.assertIn(words, (self.folder / "report.html").read_text())
 
     def test_thousands_of_codes_get_micro_f1_and_a_short_table(self) -> None:

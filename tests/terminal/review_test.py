@@ -71,7 +71,7 @@ class Review(ProgramTest):
             self.assertTrue(is_pending or row["p_stage"] == self.truth[row["patient"]]["p_stage"])
             self.assertEqual(row["hippocrypt_origin"], "hippocrypt-model:not-private-thresholds")
         left = next(row for row in rows if row["review"])
-        self.assertCountEqual(left["p_stage_likeliest"], ["early", "late"])
+        self.assertCountEqual(left["p_stage_likeliest"], ["early", "late", "(none)"])
         self.assertEqual((left["p_stage_evidence"], left["p_stage_evidence_begin"]), ("(no sentence stands out)", None))
         self.check_service_and_python(left)
         self.check_nightly_job()

@@ -106,6 +106,14 @@ class SureAnswers(ProgramTest):
         self.assertIn("own answers", self.refusal(*score[:-1], "--run=first", "--data=second.jsonl",
                                                   "--label-file=own.csv", "--note=none"))
 
+    def test_a_score_that_noise_hides_is_announced_and_not_shown(self) -> None:
+        self.seed_entropy()
+        self.assertIn("noise will hide the joint score", self.log(
+            "init", "--practice", "--effort=quick", "--notes", self.write("few.jsonl", reports(range(100))),
+            "--label=t,n", "--epsilon=8", "--patients=100", "--rounds=2", "--set=evaluation.epsilon=0.5"))
+        self.assertIn("noise hides the joint score", self.log("train", "study.toml"))
+        self.assertIn("hidden by noise", (self.folder / "runs/study/adapter/README.md").read_text())
+
     def test_the_script_reads_generated_notes_as_the_program_does(self) -> None:
         draw = random.Random(1)
         texts = ["Seen " + "".join(part + draw.choice([" ", " ", " ", "", ", ", ". ", "\n", "-"])
