@@ -100,7 +100,7 @@ class FailuresTest(TorchTest):
         self.assertIn("with PyTorch", self.join("st-anna").ends())
         self.assertIn("all layers locally", riverside.ends())
         self.assertIn("all layers on the blind server", northgate.ends())
-        self.assertRegex(aggregator.ends(), "loss went from .* at 3 hospitals")
+        self.assertRegex(aggregator.ends(), "loss after round 2: .* at 3 hospitals")
         self.assertNotIn("PyTorch", aggregator.ends())
         adapters = [path.read_bytes() for path in self.folder.rglob("adapter/adapter_model.safetensors")]
         self.assertEqual((len(adapters), len(set(adapters))), (4, 1))

@@ -9,11 +9,11 @@ import torch
 
 Classifier = runpy.run_path("runs/start/adapter/labels.py")["Classifier"]
 start, step = Classifier(), Classifier("runs/step/adapter")
-size = len(start.labels)
+size, width = len(start.labels), start.width
 inputs = size + 2048
 field_of = torch.tensor([f for f, (members, _) in enumerate(start.fields) for _ in members])
 # The trained parameters are: shared, of a field, a label's own, its two biases, and the weights of the inputs.
-shapes = [(6,), (len(start.fields), 6), (size, 6), (size, 1), (size, 1), (inputs, size)]
+shapes = [(width,), (len(start.fields), width), (size, width), (size, 1), (size, 1), (inputs, size)]
 
 
 def moved(parameters: list[torch.Tensor]) -> tuple[torch.Tensor, torch.Tensor]:
@@ -25,9 +25,9 @@ def moved(parameters: list[torch.Tensor]) -> tuple[torch.Tensor, torch.Tensor]:
 
 def weights_of(model: object) -> tuple[torch.Tensor, torch.Tensor]:
     values = torch.tensor(model.tensors["head.names"])
-    of_labels = values[:7 * size].view(size, 7).clone()
-    of_labels[:, 6] += torch.tensor(model.linear_logits(()))
-    return of_labels, values[7 * size:(7 + inputs) * size].view(inputs, size)
+    of_labels = values[:(width + 1) * size].view(size, width + 1).clone()
+    of_labels[:, width] += torch.tensor(model.linear_logits(()))
+    return of_labels, values[(width + 1) * size:(width + 1 + inputs) * size].view(inputs, size)
 
 
 def loss_of(notes: list[dict[str, str]], parameters: list[torch.Tensor]) -> torch.Tensor:
@@ -37,7 +37,7 @@ def loss_of(notes: list[dict[str, str]], parameters: list[torch.Tensor]) -> torc
     logits = logits + torch.tensor(list(values.values())) @ of_inputs[list(values)]
     loss = torch.zeros(())
     for name, (members, has_several) in zip(start.task["fields"], start.fields, strict=True):
-        known = [f"{name}={value}" for value in notes[0][name].split("; ")]
+        known = [f"{name}={value or '(none)'}" for value in notes[0][name].split("; ")]
         truth = torch.tensor([float(start.labels[i] in known) for i in members])
         if has_several:
             loss = loss + torch.nn.functional.binary_cross_entropy_with_logits(
