@@ -7,9 +7,9 @@
 #include "base/text.hpp"
 #include "task/codes/term_list.hpp"
 #include "task/codes/term_stems.hpp"
+#include "task/config/head_traits.hpp"
 #include "task/facts/marked_mentions.hpp"
 #include "task/heads/assertion_head.hpp"
-#include "task/heads/head.hpp"
 #include "task/heads/head_loss.hpp"
 #include "task/heads/link_head.hpp"
 #include "task/names/name_matches.hpp"
@@ -204,7 +204,7 @@ Result<Sequences> labelled_sequences(const notes::Note& note, const SequenceBuil
   if (!labels.is_usable) return builder.unannotated();
   const std::string_view document = document_of(note, config);
   Sequences sequences;
-  if (make_head(config)->reads_states()) {
+  if (head_traits(config).encoder_share > 0) {
     HIPPOCRYPT_TRY(const WordWindows cut, cut_for_head(document, builder));
     sequences = head_windows(cut, builder, false);
   } else if (!after_spaces(document).empty()) {
