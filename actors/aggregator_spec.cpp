@@ -4,6 +4,7 @@
 
 #include "actors/observer.hpp"
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/adapter/start_adapter.hpp"
 #include "federation/aggregator/grouped_collector.hpp"
 #include "federation/aggregator/measured_strategy.hpp"
 #include "federation/aggregator/plain_collector.hpp"
@@ -91,7 +92,10 @@ Result<federation::CollectorFactory> collectors_of(const AggregatorParts& parts,
 Result<std::vector<float>> start_values(const AggregatorParts& parts) {
   const auto mode = parts.config.adapter.mode;
   if (!parts.continues.empty()) {
-    return federation::continued_values(parts.continues, parts.adapter, mode, parts.model_config);
+    HIPPOCRYPT_TRY(const auto loaded, federation::adapter_to_continue(parts.config, parts.continues,
+                                                                      parts.model_config));
+    return federation::continued_values(loaded, parts.continues, parts.adapter, mode,
+                                        parts.model_config);
   }
   return federation::gather_values(parts.adapter, federation::trainable_of(mode),
                                    parts.model_config);

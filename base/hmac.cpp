@@ -28,6 +28,11 @@ HmacSha256& HmacSha256::add_field(ByteView bytes) {
   return add(little_endian(bytes.size())).add(bytes);
 }
 
+HmacSha256& HmacSha256::restart() {
+  HIPPOCRYPT_CHECK(EVP_MAC_init(context_.get(), nullptr, 0, nullptr) == 1);
+  return *this;
+}
+
 Hash256 HmacSha256::finish() {
   Hash256 out{};
   std::size_t size = 0;

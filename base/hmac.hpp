@@ -18,6 +18,8 @@ class HmacSha256 {
   HmacSha256& add_field(ByteView bytes);
   HmacSha256& add_field(std::string_view text) { return add_field(as_bytes(text)); }
   Hash256 finish();
+  /// Begins another message under the same key, which is much faster than a new object.
+  HmacSha256& restart();
 
  private:
   std::unique_ptr<evp_mac_ctx_st, void (*)(evp_mac_ctx_st*)> context_;  ///< Freeing wipes the key.

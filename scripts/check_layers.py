@@ -20,8 +20,8 @@ LIBRARY = ["common", "settings", "settings/network",
            *(f"inference/{name}" for name in ("session", "text", "weights", "pipeline", "review",
                                               "writers", "tables", "scoring", "serve")),
            *(f"app/{name}" for name in ("hub", "deidentify", "embedding", "planning", "provision",
-                                        "preflight", "audit", "training", "compare", "study",
-                                        "api"))]
+                                        "preflight", "audit", "patients", "training", "compare",
+                                        "study", "api"))]
 MODEL_MATH = ["model/core", "model/linear", "model/lora", "model/transformer", "model/training"]
 # Folder -> what its files may include besides their own folder. "a" is all below a/, "a/*" only the
 # files right in a/, "a/b.hpp" that file. The blind server's side (crypto/server, protocol/server)
@@ -54,7 +54,7 @@ LAYERS: dict[str, list[str]] = {
     "model/source": ["base", *MODEL_MATH, "model/files", "model/tokenizer"],
     "notes": ["base"],
     "task": ["base", "model", "notes", "task/config", "privacy/deidentify/lexicon.hpp"],
-    "task/config": ["base", "notes/read_options.hpp"],
+    "task/config": ["base", "notes/origin_marks.hpp", "notes/read_options.hpp"],
     "privacy/accounting": ["base", "privacy/ledger/dp_sgd_choices.hpp"],
     "privacy/statement": ["base", "privacy/accounting"],
     "privacy/ledger": ["base", "privacy/accounting", "privacy/statement"],
@@ -81,6 +81,7 @@ LAYERS: dict[str, list[str]] = {
     "federation/common": ["base", "crypto/core", "protocol/core", "notes/read_options.hpp",
                           "task/config", "model/training/schedule.hpp",
                           "model/transformer/transformer_options.hpp",
+                          "privacy/accounting/cohort_limit.hpp",
                           "privacy/accounting/noise_sharing.hpp",
                           "privacy/accounting/collusion.hpp", "privacy/statement/figures.hpp",
                           "privacy/ledger/dp_sgd_choices.hpp", "privacy/statement/clauses.hpp",

@@ -93,7 +93,10 @@ class Derivation {
     auto& privacy = config_.privacy;
     if (!(privacy.epsilon > 0)) return {};
     if (is_open("privacy.budget")) {
-      set("privacy.budget", privacy.budget, privacy.epsilon, "epsilon");
+      set("privacy.budget", privacy.budget, privacy.epsilon,
+          privacy.ledger == federation::LedgerPlace::run
+              ? "epsilon"
+              : "epsilon, unless the account has a limit");
     }
     if (!is_open("privacy.noise_multiplier")) return {};
     if (privacy.noise_schedule != federation::StepScheduleKind::constant) {

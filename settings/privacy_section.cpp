@@ -65,6 +65,23 @@ void check_schedules(SectionReader& reader, federation::PrivacyConfig& config) {
   }
 }
 
+void check_cohorts(SectionReader& reader, const federation::PrivacyConfig& config) {
+  const std::vector<std::string>& cohorts = config.cohorts;
+  const auto is_valid = [&cohorts](const std::string& name) {
+    return privacy::is_cohort_name(name) && std::ranges::count(cohorts, name) == 1;
+  };
+  if (cohorts.size() > privacy::most_cohorts_of_run || !std::ranges::all_of(cohorts, is_valid)) {
+    reader.complain("cohorts",
+                    fmt::format("must list at most {} different names of up to {} small letters, "
+                                "digits, '-', '_' and '.', such as [\"2025\"]",
+                                privacy::most_cohorts_of_run, privacy::most_cohort_name_bytes));
+  } else if (!cohorts.empty() && config.unit != federation::PrivacyUnit::patient) {
+    reader.complain("cohorts",
+                    "needs notes that name their patients, and privacy.unit = \"patient\"; "
+                    "leave it out otherwise");
+  }
+}
+
 }  // namespace
 
 Result<federation::PrivacyConfig> read_privacy(const Document& document) {
@@ -80,6 +97,8 @@ Result<federation::PrivacyConfig> read_privacy(const Document& document) {
         "internal",
         "notes are either public or for internal use; leave out --public or --internal");
   }
+  config.is_budget_default = !reader.has("budget");
+  check_cohorts(reader, config);
   check_schedules(reader, config);
   check_clipping(reader, config);
   HIPPOCRYPT_TRY_VOID(reader.finish());

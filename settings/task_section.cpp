@@ -16,9 +16,11 @@
 #include "task/config/answer_lengths.hpp"
 #include "task/config/asked_labels.hpp"
 #include "task/config/assertions.hpp"
+#include "task/config/label_changes.hpp"
 #include "task/config/links.hpp"
 #include "task/config/name_list.hpp"
 #include "task/config/prompt_examples.hpp"
+#include "task/config/public_text.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -214,6 +216,9 @@ Result<task::TaskConfig> read_task(const Document& document) {
   if (document.find("task") == nullptr) return task;
   SectionReader reader{document, "task"};
   reader.read(federation::settings_of(task));
+  group_labels_by_field(task);
+  if (const auto [key, cause] = marked_public_text(task); key != nullptr)
+    reader.complain(key, cause + ", but this text becomes public; write your own");
   std::vector<std::string> names = task::type_names();
   for (std::string& name : names) name = fmt::format("\"{}\"", name);
   reader.require("type", word_list(names, "or"));

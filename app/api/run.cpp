@@ -60,7 +60,8 @@ void append_rounds(std::vector<RoundBudget>& rounds, const app::HospitalBudget& 
       rounds.pop_back();
     }
     rounds.push_back({account.name, row.run, row.round, steps, row.sampling_rate,
-                      row.noise_multiplier, row.epsilon, report.delta_total, report.budget,
+                      row.noise_multiplier, row.epsilon, report.delta_total,
+                      row.limit.value_or(report.budget),
                       report.collusion ? row.collusion_epsilon : events::unknown});
     last = &row;
   }

@@ -86,7 +86,7 @@ Result<StepSum> sum_of_notes(StepProbe& probe, privacy::PrivacyUnit unit, const 
     codec.task = {.type = task::text_type().name, .window = limit / 2};
   }
   HIPPOCRYPT_TRY(auto data, make(std::move(file), name, codec, training, unit,
-                                 probe.base_model().config->max_context, limit));
+                                 probe.base_model().config->max_context, limit, false));
   return probe.sum(phase, std::move(data.train));
 }
 

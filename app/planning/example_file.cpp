@@ -12,6 +12,7 @@
 #include "task/answers/rouge.hpp"
 #include "task/config/asked_labels.hpp"
 #include "task/config/prompt_examples.hpp"
+#include "task/config/public_text.hpp"
 #include "task/example.hpp"
 
 namespace hippocrypt::app {
@@ -139,13 +140,10 @@ Status read_example_file(const std::string& path, const notes::ReadOptions& of_n
 Status check_own_examples(const task::TaskConfig& task, const std::vector<NotesSource>& own) {
   if (const std::string fault = example_fault(task); !fault.empty())
     return Error{Errc::invalid_config, fault};
+  if (const auto [key, cause] = marked_public_text(task); key != nullptr)
+    return not_invented(cause);
   std::vector<ExampleWords> examples;
   for (std::size_t i = 0; i < task.example_inputs.size(); ++i) {
-    notes::OriginMarks marks;
-    notes::find_origin_marks(task.example_inputs[i] + '\n' + task.example_answers[i], marks);
-    if (!marks.empty())
-      return not_invented(
-          fmt::format("example {} carries the mark of a model or of a privacy account", i + 1));
     examples.emplace_back(task.example_inputs[i], task.example_answers[i]);
   }
   for (const NotesSource& source : own)

@@ -152,6 +152,7 @@ class Outlook {
     HospitalPlan found{config.hospitals[hospital].name, plan.data.report.warnings, {}, {}};
     HIPPOCRYPT_TRY(found.budget, budget_of(hospital, plan.params));
     if (out_.evaluation) out_.evaluation->add_hospital(config, codec.tokenizer, plan.scored);
+    std::ranges::move(raise_notices(found.name, found.budget), std::back_inserter(found.warnings));
     if (!found.budget.covers_evaluations())
       found.warnings.push_back(Notice::warning(
           "evaluation_skipped", skipped_evaluations_sentence(found.name, found.budget)));

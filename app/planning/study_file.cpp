@@ -336,9 +336,15 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
       answers.setting("training.notes_per_patient").empty()) {
     add_setting(text, "training.notes_per_patient=1  # each note is a privacy unit of its own");
   }
+  if (!answers.cohorts.empty()) add_setting(text, list_setting("privacy.cohorts", answers.cohorts));
   for (const std::string& setting : answers.settings) add_setting(text, setting);
   if (!answers.frozen_factor.empty()) add_frozen_factor(text, answers.frozen_factor);
   return text;
+}
+
+std::string list_setting(const char* key, std::vector<std::string> values) {
+  namespace rows = federation::settings;
+  return fmt::format("{}={}", key, value_text(rows::Field{rows::Values{&values}}));
 }
 
 std::string notes_value(const NotesSource& notes) {

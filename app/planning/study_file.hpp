@@ -31,6 +31,7 @@ struct StudyAnswers {
   std::string rounds;  ///< empty: the default
   std::string effort = "standard";
   std::string start;  ///< an adapter or a run; empty: none
+  std::vector<std::string> cohorts = {};
   std::string oracle = "auto";
   bool is_practice = false, is_internal = false;
   std::vector<std::string> settings;     ///< KEY=VALUE
@@ -44,6 +45,8 @@ struct StudyAnswers {
   /// Returns the text that the last of `settings` gives `key`; empty if none does.
   std::string setting(const std::string& key) const;
   bool is_without_noise() const;
+  /// Returns whether the task's text may reach others, as it does with any model that has noise.
+  bool publishes_task() const { return !is_internal && !is_without_noise(); }
   /// Returns what `type`, `task` and `settings` together say of the task.
   task::TaskConfig given_task(std::string_view type) const;
 };
@@ -56,6 +59,9 @@ bool send_notes_once(StudyAnswers& answers);
 /// Returns the file for these hospitals, with `names` in the order of their `sources`.
 std::string study_text(const StudyAnswers& answers, const std::vector<NotesSource>& sources,
                        const std::vector<HospitalName>& names);
+
+/// Returns "KEY=[...]", as --set takes it.
+std::string list_setting(const char* key, std::vector<std::string> values);
 
 /// Returns the value of a `notes` key: the path, or a table where there are reading options.
 std::string notes_value(const NotesSource& notes);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "actors/processes/roster_consent.hpp"
+#include "app/planning/inherited_reading.hpp"
 #include "app/preflight/site_preflight.hpp"
 #include "app/provision/site_request.hpp"
 #include "app/provision/site_text.hpp"
@@ -19,6 +20,7 @@
 #include "settings/network/status_request.hpp"
 #include "settings/planned_count.hpp"
 #include "settings/run_lookup.hpp"
+#include "settings/section_reader.hpp"
 #include "settings/site_config.hpp"
 #include "settings/suggest.hpp"
 #include "settings/written_changes.hpp"
@@ -28,7 +30,8 @@ namespace {
 
 NotesSource absolute_notes(NotesSource notes) {
   for (std::string* path : {&notes.path, &notes.fields.label_file}) {
-    if (!path->empty()) *path = std::filesystem::absolute(*path).lexically_normal();
+    if (!path->empty() && *path != "none")
+      *path = std::filesystem::absolute(*path).lexically_normal();
   }
   return notes;
 }
@@ -57,7 +60,29 @@ Result<Document> new_site(const StudyOffer& offer, const PartyChoices& choices) 
   return Document::parse(text, path, choices.overrides);
 }
 
-Result<Document> site_for(const StudyOffer& offer, const PartyChoices& choices) {
+/// The export may be gone, and its options hold all the same.
+Result<NotesSource> notes_of_site(const Document& site) {
+  namespace rows = federation::settings;
+  std::filesystem::path path;
+  notes::ReadOptions fields;
+  SectionReader reader{site, "hospital"};
+  reader.read(
+      {{"notes", rows::Notes{&path, &fields, rows::Exists::unchecked}, rows::Use::other, ""}});
+  HIPPOCRYPT_TRY_VOID(reader.first_problem());
+  return absolute_notes({path.string(), fields});
+}
+
+/// Changes only what the flags name: the export, or some options for reading it.
+Status change_notes(Document& site, const NotesSource& given, std::vector<Notice>& notices) {
+  NotesSource next = absolute_notes(given);
+  HIPPOCRYPT_TRY(const NotesSource before, notes_of_site(site));
+  if (next.path.empty()) next.path = before.path;
+  notices = inherit_reading(before, next);
+  return site.apply("hospital.notes=" + notes_value(next));
+}
+
+Result<Document> site_for(const StudyOffer& offer, const PartyChoices& choices,
+                          std::vector<Notice>& notices) {
   const auto present = find_site_file(choices.folder);
   if (!present) return new_site(offer, choices);
   HIPPOCRYPT_TRY(Document site, Document::load(*present, choices.overrides));
@@ -67,13 +92,28 @@ Result<Document> site_for(const StudyOffer& offer, const PartyChoices& choices) 
     return site.problem("site.name",
                         "this folder is another party's; choose a new one with --folder");
   }
-  if (!choices.notes.path.empty()) {
-    HIPPOCRYPT_TRY_VOID(site.apply("hospital.notes=" + notes_value(absolute_notes(choices.notes))));
-  }
+  if (choices.names_notes() && identity["role"] != "server")
+    HIPPOCRYPT_TRY_VOID(change_notes(site, choices.notes, notices));
   if (!choices.model.empty() && identity["role"] == "server") {
     HIPPOCRYPT_TRY_VOID(site.apply("model.0.path=" + toml_string(absolute_model(choices.model))));
   }
   return site;
+}
+
+/// Refuses a flag that would have no effect.
+Status check_choices_apply(const StudyOffer& offer, const StudyParty& party,
+                           const PartyChoices& choices) {
+  if (party.role == net::Role::server && (choices.names_notes() || !choices.start.empty())) {
+    return Error{Errc::invalid_config,
+                 "a blind server reads no notes and no adapter; leave out --notes, --start and "
+                 "the options for reading"};
+  }
+  if (party.role == net::Role::server && !choices.name.empty() && choices.name != party.name)
+    return Error{Errc::invalid_config, "--name is for hospitals; leave it out with --role server"};
+  if (choices.start.empty() || offer.settings["adapter"]["start"]) return {};
+  return Error{Errc::invalid_config,
+               "these settings have no adapter.start, and the aggregator itself sends any adapter "
+               "that it continues; leave out --start"};
 }
 
 /// Returns the party's copy of the adapter that the run starts from.
@@ -245,8 +285,10 @@ Result<StudyOffer> StudyOffer::fetch(const std::filesystem::path& folder) {
 bool StudyOffer::has_global_model_name() const { return is_global_model_name(model()); }
 
 Result<Proposal> Proposal::review(StudyOffer offer, const PartyChoices& choices) {
-  HIPPOCRYPT_TRY(Document site, site_for(offer, choices));
+  std::vector<Notice> of_reading;
+  HIPPOCRYPT_TRY(Document site, site_for(offer, choices, of_reading));
   HIPPOCRYPT_TRY(StudyParty party, StudyParty::of(site));
+  HIPPOCRYPT_TRY_VOID(check_choices_apply(offer, party, choices));
   HIPPOCRYPT_TRY(const Document own, is_there(party.settings)
                                          ? Document::load(party.settings, {})
                                          : Document::parse("", party.settings, {}));
@@ -265,6 +307,7 @@ Result<Proposal> Proposal::review(StudyOffer offer, const PartyChoices& choices)
                  "these settings turn off the privacy account, the noise or the encryption; add "
                  "--practice only if your notes are synthetic or public"};
   }
+  for (const Notice& notice : of_reading) proposal.checks.push_back(warning("notes", notice.text));
   proposal.changes = offered_changes(own, proposal.offer.settings);
   HIPPOCRYPT_TRY(proposal.checks.emplace_back(), check_study_model(proposal));
   if (is_hospital) HIPPOCRYPT_TRY_VOID(review_hospital(proposal));

@@ -52,6 +52,10 @@ struct PartyChoices {
   std::string model, start;
   std::vector<std::string> overrides;  ///< of the site file
   bool is_practice = false;
+
+  bool names_notes() const {
+    return !notes.path.empty() || notes.fields != hippocrypt::notes::ReadOptions{};
+  }
 };
 
 struct Proposal {

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
+#include <tuple>
 #include <utility>
 
 #include "app/planning/run_dependencies.hpp"
@@ -16,6 +18,7 @@
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/adapter/planned_bound.hpp"
 #include "federation/common/ledger_place.hpp"
+#include "federation/common/settings/row.hpp"
 #include "federation/evaluation/patient_counts.hpp"
 #include "federation/plan/budget_forecast.hpp"
 #include "privacy/registry/overlap_record.hpp"
@@ -168,6 +171,42 @@ std::string outgoing_terms(const Proposal& proposal) {
   return text + term("", "All hospitals get the adapter, and see who is connected or absent.");
 }
 
+std::string cohort_words(const std::vector<std::string>& cohorts) {
+  return fmt::format(
+      "Only the cohort {} is used and charged. Your patients who were never used join {} for good, "
+      "and those of other cohorts are left out. A patient must keep the same ID in every export.",
+      word_list(cohorts, "and"), cohorts.back());
+}
+
+/// Returns nothing for a value that is no list of the task; a missing one is an empty list.
+std::optional<std::set<std::string>> task_list_entries(const std::string& key,
+                                                       const std::string& value) {
+  const auto parsed = parse_toml("x = " + (value.empty() ? "[]" : value));
+  if (!key.starts_with("task.") || !parsed || !(*parsed)["x"].is_array()) return std::nullopt;
+  std::set<std::string> entries;
+  for (const toml::node& entry : *(*parsed)["x"].as_array())
+    entries.insert(entry.value_or(value_text(entry)));
+  return entries;
+}
+
+/// Lists every entry that a list of the task gains or loses; nothing if only the order changes.
+std::string list_change_text(const SettingChange& change) {
+  const auto before = task_list_entries(change.key, change.before);
+  const auto after = task_list_entries(change.key, change.after);
+  if (!before || !after || *before == *after) return {};
+  std::string text = without_controls("    " + change.key) + '\n';
+  for (const auto& [verb, from, to] :
+       {std::tuple{"adds", &*after, &*before}, std::tuple{"removes", &*before, &*after}}) {
+    for (const std::string& entry : *from) {
+      if (!to->contains(entry))
+        text += without_controls(
+                    fmt::format("      {} {}", verb, federation::settings::toml_string(entry))) +
+                '\n';
+    }
+  }
+  return text;
+}
+
 }  // namespace
 
 void add_study_terms(Proposal& proposal) {
@@ -204,7 +243,14 @@ void add_study_terms(Proposal& proposal) {
       notes, own, {.count = proposal.count ? &*proposal.count : nullptr});
   if (forecast)
     proposal.spending = privacy::Spending{forecast->at_most, forecast->collusion_at_most};
+  if (!config.named_cohorts().empty())
+    terms.push_back({term("Patients:", cohort_words(config.named_cohorts()))});
   terms.push_back({term("You spend:", spending_words(proposal, forecast))});
+  for (const auto& raise : forecast ? forecast->raises : std::vector<privacy::LimitRaise>{}) {
+    terms.push_back(
+        {term("Your limit:", fmt::format("This run {}, and your ledger will record that.",
+                                         federation::raise_words(raise)))});
+  }
   if (proposal.count) terms.push_back({term("Count first:", first_count_words(*proposal.count))});
   terms.push_back({of_model});
   terms.push_back({outgoing_terms(proposal)});
@@ -240,8 +286,12 @@ std::string new_terms_text(const Proposal& proposal) {
 std::string changes_text(const std::vector<SettingChange>& changes) {
   if (changes.empty()) return "No setting changes.\n";
   std::string text = "New settings (! concerns privacy):\n";
-  constexpr std::size_t most_bytes = 4000;  // A list of terms may have megabytes.
+  constexpr std::size_t most_bytes = 4000;  // A frozen factor may have megabytes.
   for (SettingChange change : changes) {
+    if (const std::string entries = list_change_text(change); !entries.empty()) {
+      text += entries;
+      continue;
+    }
     for (std::string* value : {&change.before, &change.after}) {
       if (value->size() > most_bytes) *value = shown(*value, 200);
     }

@@ -9,6 +9,7 @@
 
 #include "app/planning/remaining_run.hpp"
 #include "app/planning/toy_model.hpp"
+#include "app/training/account_limits.hpp"
 #include "app/training/peft_notice.hpp"
 #include "base/utf8.hpp"
 #include "federation/adapter/adapter_statement.hpp"
@@ -24,25 +25,38 @@
 namespace hippocrypt::app {
 namespace {
 
-void say_spending(const IntendedRun& run, RunChannel& channel) {
-  if (run.config.privacy.ledger == federation::LedgerPlace::run) return;
+/// Refuses a new run in which no hospital's budget reaches a step of learning. A hospital that
+/// joins cannot know that of the others.
+Status say_spending(const IntendedRun& run, RunChannel& channel) {
+  if (run.config.privacy.ledger == federation::LedgerPlace::run) return {};
+  std::vector<Error> hopeless;
+  std::vector<Notice> notices;
   for (std::size_t i = 0; i < run.hospitals.size() && !channel.stop(); ++i) {
     channel.monitor().show("forecasting the privacy budget");
     if (!run.notes.of(run.hospitals[i])) continue;
     const auto forecast = forecast_rest(run.notes, run.hospitals[i], run.resumed);
     if (!forecast) continue;  // The run meets the same error, and reports it.
     const std::string& name = run.config.hospitals[run.hospitals[i]].name;
-    channel.note(Notice::info("budget_forecast", federation::spending_sentence(name, *forecast)));
+    if (!reaches_learning(run.config, *forecast))
+      hopeless.push_back(hopeless_run(run.config, run.hospitals[i], *forecast));
+    std::ranges::move(raise_notices(name, *forecast), std::back_inserter(notices));
+    notices.push_back(
+        Notice::info("budget_forecast", federation::spending_sentence(name, *forecast)));
     if (!forecast->covers_evaluations())
-      channel.note(
+      notices.push_back(
           Notice::warning("evaluation_skipped", skipped_evaluations_sentence(name, *forecast)));
     if (forecast->covers_run()) continue;
-    channel.note(Notice::warning(
+    notices.push_back(Notice::warning(
         "budget_short",
         fmt::format("the {} of {} covers {} of this run's {} rounds",
                     forecast->short_collusion_budget ? "collusion_budget" : "budget", name,
                     forecast->rounds, forecast->rounds_wanted)));
   }
+  if (!run.resumed && !run.is_joining && !hopeless.empty() &&
+      hopeless.size() == run.hospitals.size())
+    return hopeless.front();
+  for (const Notice& notice : notices) channel.note(notice);
+  return {};
 }
 
 std::optional<Notice> other_tokenizer(const federation::ModelSource& source) {
@@ -93,6 +107,7 @@ Status check_overlap(const IntendedRun& run, std::span<const std::size_t> hospit
   for (const federation::AccountCheck& account : *accounts) {
     if (!account.refusal.empty())
       return Error{Errc::mismatch, account.refusal, ErrorReason::notes_overlap};
+    if (account.same_ids) channel.note(*account.same_ids);
     if (account.overlap.empty()) continue;
     channel.note(Notice::warning(
         "accounts_overlap", "--allow-overlap opens the account '" + account.hospital +
@@ -164,6 +179,9 @@ Result<RunDependencies> check_dependencies(const IntendedRun& run, RunChannel& c
                                                            : federation::decision_on_privacy(
                                                                  run.config, run.is_joining)));
   for (const Notice& notice : notices) channel.note(notice);
+  const privacy::ModelHistory inherited = inherited_history(models.all);
+  for (const std::size_t hospital : run.hospitals)
+    HIPPOCRYPT_TRY_VOID(check_account_of_start(run.config, hospital, inherited));
   return models;
 }
 
@@ -197,7 +215,7 @@ Status announce_run(const IntendedRun& run, std::span<const Notice> of_count, Ru
   if (const auto notice = other_tokenizer(run.config.model)) channel.note(*notice);
   if (const auto notice = peft_notice(run.config.model.path.string())) channel.note(*notice);
   for (const Notice& warning : of_count) channel.note(warning);
-  say_spending(run, channel);
+  HIPPOCRYPT_TRY_VOID(say_spending(run, channel));
   std::string toy_model;
   for (const std::size_t hospital : run.hospitals) {
     if (toy_model.empty()) toy_model = toy_model_warning(run.config, hospital);

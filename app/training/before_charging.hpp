@@ -33,8 +33,8 @@ struct IntendedRun {
 Status check_notes(const IntendedRun& run, RunChannel& channel);
 
 /// Applies the rule for the models that the result depends on, and tells its notices. A
-/// resumed run that is already not private continues. Errors: those of find_dependencies and
-/// admit_dependencies.
+/// resumed run that is already not private continues. Errors: those of find_dependencies,
+/// admit_dependencies and check_account_of_start.
 Result<RunDependencies> check_dependencies(const IntendedRun& run, RunChannel& channel);
 
 /// Refuses a run that would make the epsilon of a privacy account infinite. Errors: invalid_config.
@@ -42,7 +42,7 @@ Status check_accounts_stay_finite(const IntendedRun& run);
 
 /// Tells the warnings of the configuration and of a count, and what the run leaves of each budget.
 /// A new run that would spend it on a toy model must be confirmed. An overridden overlap is then
-/// recorded. Errors: cancelled, io.
+/// recorded. Errors: budget_exhausted (a new run cannot reach a step of learning), cancelled, io.
 Status announce_run(const IntendedRun& run, std::span<const Notice> of_count, RunChannel& channel);
 
 /// Returns whether privacy.patients leaves out patients of any hospital. Notes that cannot be read

@@ -2,6 +2,13 @@
 
 #include "app/training/evaluate_metrics.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/text_table.hpp"
+#include "federation/common/run_record.hpp"
+
 namespace hippocrypt::app {
 
 Status check_run_options(const RunRequest& request, const RunOptions& options) {
@@ -32,6 +39,26 @@ Status check_run_options(const RunRequest& request, const RunOptions& options) {
                  "hospital.allow_not_private in the site file"};
   }
   return check_metrics(options.metrics);
+}
+
+Result<std::size_t> hospital_to_train(const RunRequest& request, const RunOptions& options,
+                                      const std::optional<std::filesystem::path>& resumed) {
+  const std::vector<std::string> names = request.config.hospital_names();
+  std::string name = options.hospital;
+  if (name.empty() && names.size() == 1) return std::size_t{0};
+  if (name.empty() && resumed) {
+    HIPPOCRYPT_TRY(const auto record, federation::load_run_record(*resumed));
+    if (record.hospitals.size() == 1) name = record.hospitals.front().name;
+  }
+  const auto found = std::find(names.begin(), names.end(), name);
+  if (found != names.end()) return static_cast<std::size_t>(found - names.begin());
+  const std::string list = word_list(names, "or");
+  if (!options.hospital.empty()) {
+    return Error{Errc::invalid_config, "--hospital " + name + ": no such hospital; choose " + list};
+  }
+  return Error{Errc::invalid_config,
+               fmt::format("{} names {} hospitals; choose one with --hospital: {}",
+                           request.invocation->config.string(), names.size(), list)};
 }
 
 }  // namespace hippocrypt::app

@@ -8,6 +8,7 @@
 #include "actors/simulation.hpp"
 #include "app/planning/placement/choice.hpp"
 #include "app/planning/remaining_run.hpp"
+#include "app/training/account_limits.hpp"
 #include "app/training/before_charging.hpp"
 #include "app/training/consent.hpp"
 #include "app/training/evaluate_metrics.hpp"
@@ -88,6 +89,8 @@ class RunStarter {
     keep_recipe();
     if (request_.kind == RunKind::train) HIPPOCRYPT_TRY_VOID(check_training_evaluation());
     HIPPOCRYPT_TRY_VOID(choose_hospitals());
+    const auto runs = request_.site ? request_.site->hospital.folder : options_.runs;
+    take_account_limits(request_.config, hospitals_, resumed_ ? std::nullopt : std::optional{runs});
     HIPPOCRYPT_TRY_VOID(channel_.monitor().prepare(config()));
     resources_.notes = std::make_shared<federation::RunNotes>(config(), std::move(request_.notes));
     HIPPOCRYPT_TRY_VOID(check_notes(intended(), channel_));
@@ -188,32 +191,11 @@ class RunStarter {
     } else if (request_.site) {
       hospitals_ = {hospital_index(config(), *request_.site)};
     } else {
-      HIPPOCRYPT_TRY(hospitals_.emplace_back(), hospital_to_train());
+      HIPPOCRYPT_TRY(hospitals_.emplace_back(), hospital_to_train(request_, options_, resumed_));
       request_.config.privacy.noise = federation::NoiseMode::own;  // Nobody is there to share it.
       fit_learning_rate(request_.config, 1);
     }
     return {};
-  }
-
-  /// Returns the hospital that the caller names, or else the only one, or that of the resumed run.
-  Result<std::size_t> hospital_to_train() const {
-    const std::vector<std::string> names = config().hospital_names();
-    std::string name = options_.hospital;
-    if (name.empty() && names.size() == 1) return std::size_t{0};
-    if (name.empty() && resumed_) {
-      HIPPOCRYPT_TRY(const auto record, federation::load_run_record(*resumed_));
-      if (record.hospitals.size() == 1) name = record.hospitals.front().name;
-    }
-    const auto found = std::find(names.begin(), names.end(), name);
-    if (found != names.end()) return static_cast<std::size_t>(found - names.begin());
-    const std::string list = word_list(names, "or");
-    if (!options_.hospital.empty()) {
-      return Error{Errc::invalid_config,
-                   "--hospital " + name + ": no such hospital; choose " + list};
-    }
-    return Error{Errc::invalid_config,
-                 fmt::format("{} names {} hospitals; choose one with --hospital: {}",
-                             request_.invocation->config.string(), names.size(), list)};
   }
 
   /// A hospital whose account is lost looks like a new one, so the user must say which it is.

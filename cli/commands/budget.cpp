@@ -179,7 +179,7 @@ Status show_budget(const BudgetFlags& flags) {
     question.target_epsilon = flags.what_if.target_epsilon;
     return show_plan(question, flags.json);
   }
-  if (flags.accounts) return show_accounts(flags.question.delta, flags.json);
+  if (flags.accounts) return show_accounts(flags.question.delta, flags.json, flags.verbose);
   if (!flags.run.has_value()) {
     return Error{Errc::invalid_config, "name a run or give --plan; see hippocrypt budget --help"};
   }
@@ -211,7 +211,7 @@ void add_flags(CLI::App& command, BudgetFlags& flags) {
                                 "--noise-multiplier and --delta");
   command
       .add_flag("--accounts", flags.accounts,
-                "List the privacy accounts on this machine, with the epsilon of each run")
+                "List the privacy accounts on this machine, with each cohort's limit and runs")
       ->excludes(plan);
   command.add_option("--png", flags.png, "Write a plot of epsilon by round to this PNG file")
       ->excludes(plan);

@@ -117,6 +117,7 @@ std::string of_hospital(const federation::RunRecord& record, const HospitalBudge
   const privacy::LedgerEntry& last = *budget.last;
   TextTable table{{{budget.name}, {"epsilon and what it means"}}};
   table.add_row({"unit", privacy::unit_text(to_string(report.unit))});
+  if (report.cohort != privacy::first_cohort) table.add_row({"cohort", report.cohort});
   const privacy::StepVariants& variants = report.variants;
   table.add_row({"neighbours", privacy::neighbours_text(to_string(report.unit),
                                                         to_string(report.counts.relation()))});
@@ -175,8 +176,11 @@ std::string statement_text(const privacy::Statement& model, const federation::Ru
     text += privacy::claim_sentence(model.unit) + '\n';
   text += clause_lines("reservations", model.reservations) + '\n';
   if (!budgets.empty())
-    text += "All runs on a hospital's ledger count below, not only this one.\n\n";
+    text +=
+        "All runs on a hospital's ledger count below, not only this one, unless they used other "
+        "cohorts.\n\n";
   for (const HospitalBudget& budget : budgets) text += of_hospital(record, budget) + '\n';
+  text += clause_lines("assumed for this model", model.further_assumptions);
   return text + clause_lines("covered", privacy::covered()) +
          clause_lines("not covered", privacy::not_covered()) +
          clause_lines("assumed", stated_assumptions(model, budgets));
@@ -190,6 +194,7 @@ ordered_json statement_json(const privacy::Statement& model, const federation::R
     ordered_json one{{"name", budget.name},     {"epsilon", report.spent.epsilon},
                      {"delta", report.delta},   {"delta_total", report.delta_total},
                      {"budget", report.budget}, {"unit", to_string(report.unit)}};
+    one["cohort"] = report.cohort;
     if (budget.last.has_value()) {
       const privacy::LedgerEntry& last = *budget.last;
       ordered_json mechanisms = ordered_json::array();

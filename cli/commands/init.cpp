@@ -23,6 +23,7 @@
 #include "cli/commands/init_labels.hpp"
 #include "cli/commands/init_notes.hpp"
 #include "cli/commands/init_party.hpp"
+#include "cli/commands/init_start.hpp"
 #include "cli/commands/init_terms.hpp"
 #include "cli/support/help.hpp"
 #include "cli/support/note_flags.hpp"
@@ -45,7 +46,7 @@ struct InitFlags : StudyAnswers {
   std::vector<std::string> hospitals;  ///< one for each of `notes`, or none
   notes::ReadOptions fields;           ///< of all notes
   std::string task_type;               ///< empty: recognised from the notes
-  bool accepts_found = false;
+  bool accepts_found = false, has_effort = false;
   PartyFlags party;
 
   bool names_labels() const { return !fields.label.empty() || !fields.label_file.empty(); }
@@ -155,12 +156,14 @@ Result<task::TaskProposal> propose_task(const InitFlags& flags, const task::Task
   if (learns_text && proposal.task.writes_answers() && task::implied_type(given).empty())
     proposal.task = {.type = task::text_type().name, .prompt_template = given.prompt_template};
   if (flags.setting("task.multi_label") == "false") proposal.task.multi_label = given.multi_label;
-  if (!flags.charges_account()) return proposal;
-  HIPPOCRYPT_TRY(const std::string left_out, survey.leave_out_rare(proposal.task, given));
-  if (!left_out.empty()) print_notice(Notice::warning("rare_values", left_out));
-  if (flags.accepts_found) return proposal;
+  if (flags.charges_account()) {
+    HIPPOCRYPT_TRY(const std::string left_out, survey.leave_out_rare(proposal.task, given));
+    if (!left_out.empty()) print_notice(Notice::warning("rare_values", left_out));
+  }
+  if (given.labels.empty()) inherit_labels(of_start, proposal.task);
+  if (flags.accepts_found || !flags.charges_account()) return proposal;
   leave_shared_words_in_inputs(proposal.task, given);
-  HIPPOCRYPT_TRY_VOID(confirm_found_settings(proposal.task, given));
+  HIPPOCRYPT_TRY_VOID(confirm_found_settings(proposal.task, given, of_start));
   return proposal;
 }
 
@@ -202,6 +205,12 @@ Status init(InitFlags flags) {
   const bool wants_token_bound = std::erase(flags.settings, "head.tokens=") +
                                      std::erase(flags.settings, "training.max_hospital_tokens=") ==
                                  0;
+  inherit_model(flags);
+  if (flags.notes.size() == 1) {
+    NotesSource own{flags.notes.front(), flags.fields};
+    inherit_own_run(flags, flags.has_effort, own, flags.hospitals);
+    flags.fields = own.fields;
+  }
   task::TaskConfig given = flags.given_task(flags.task_type);
   const task::TaskConfig of_start = task_of_start(flags);
   if (!flags.fields.answer.empty() && !flags.names_labels() && task::implied_type(given).empty())
@@ -340,6 +349,7 @@ void add_init(CLI::App& app, int& exit_code) {
       "--patients 500\n"
       "  hippocrypt init --role hospital --name st-anna --aggregator sums.example.org");
   command.callback([flags, &command, &exit_code] {
+    flags->has_effort = command.count("--effort") > 0;
     exit_code = conclude(flags->party.role.empty() ? init(*flags) : init_role(command, *flags));
   });
 }

@@ -28,13 +28,21 @@ constexpr Question patients_question{
 
 }  // namespace
 
+void add_cohort_flag(CLI::App& command, StudyAnswers& flags) {
+  add_repeatable(command, "--cohort", flags.cohorts,
+                 "Cohort of patients to use, which has a budget of its own, such as 2025; patients "
+                 "who were never used join the last one; repeatable")
+      ->delimiter(',')
+      ->type_name("NAME");
+}
+
 void add_run_answer_flags(CLI::App& command, StudyAnswers& flags) {
   command.add_option("--model", flags.model,
                      "Base model: a folder, a GGUF file, a Hugging Face name or ollama:NAME; "
                      "classification with --effort quick needs none");
   command.add_option("--epsilon", flags.epsilon,
                      "Privacy budget (epsilon) for the whole run; lower is more private. Earlier "
-                     "runs on the same patients count against it. With --practice, inf trains a "
+                     "runs on the same cohort count against it. With --practice, inf trains a "
                      "baseline without noise");
   command.add_option(
       "--patients", flags.patients,
@@ -43,6 +51,7 @@ void add_run_answer_flags(CLI::App& command, StudyAnswers& flags) {
       ->check(CLI::IsMember({"quick", "standard", "thorough"}));
   command.add_option("--start", flags.start, "Adapter or finished run that training starts from")
       ->type_name("DIR");
+  add_cohort_flag(command, flags);
   command.add_option("--rounds", flags.rounds, "Number of training rounds; default: by --effort");
   add_defaulted(command, "--backend,--oracle", flags.oracle,
                 "Compute backend for the frozen base model: plain-int8 (local), encrypted (a blind "
@@ -172,8 +181,9 @@ Status read_label_names(StudyAnswers& flags) {
                  "takes --label-names"};
   }
   for (const std::string& file : flags.name_tables) {
-    HIPPOCRYPT_TRY(const std::string summary, task::add_names_of_file(file, flags.task));
-    print_notice(Notice::info("label_names", summary));
+    HIPPOCRYPT_TRY(const auto notices,
+                   task::add_names_of_file(file, flags.task, flags.publishes_task()));
+    print_notices(notices);
   }
   return {};
 }

@@ -8,6 +8,7 @@
 
 namespace hippocrypt::cli {
 
+void add_cohort_flag(CLI::App& command, StudyAnswers& flags);
 void add_run_answer_flags(CLI::App& command, StudyAnswers& flags);
 /// `has_notes` says whether the command can recognise the task by itself.
 void add_task_answer_flags(CLI::App& command, StudyAnswers& flags, std::string& type,

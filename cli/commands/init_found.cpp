@@ -13,10 +13,14 @@
 
 namespace hippocrypt::cli {
 
-Status confirm_found_settings(const task::TaskConfig& task, const task::TaskConfig& given) {
+Status confirm_found_settings(const task::TaskConfig& task, const task::TaskConfig& given,
+                              const task::TaskConfig& of_start) {
   std::vector<std::string> found, flags;
   const auto add = [&](const char* key, const char* flag, auto member) {
-    if (task.*member == given.*member) return;
+    // What the start holds is no news, and the rule for dependencies checks where it came from.
+    if (task.*member == given.*member ||
+        (of_start.is_declared() && task.*member == of_start.*member))
+      return;
     const std::string value =
         nlohmann::json(task.*member).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
     found.push_back(fmt::format("{} = {}", key, shown(value, value.size())));

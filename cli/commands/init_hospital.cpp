@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iostream>
 
+#include "app/training/account_limits.hpp"
 #include "base/plain_name.hpp"
 #include "cli/support/app_names.hpp"
 #include "cli/support/notices.hpp"
@@ -86,6 +87,19 @@ HospitalName assume_hospital(const NotesSource& source, const HospitalNames& ear
   return assumed;
 }
 
+/// A run is refused only if no hospital's budget is enough.
+void warn_of_hopeless_run(const federation::FederationConfig& config) {
+  federation::RunNotes notes{config};
+  std::optional<Error> refusal;
+  for (const std::size_t hospital : config.all_hospitals()) {
+    const auto forecast = federation::forecast_account(notes, hospital);
+    if (!forecast || reaches_learning(config, *forecast)) return;
+    if (!refusal) refusal = hopeless_run(config, hospital, *forecast);
+  }
+  if (refusal)
+    print_notice(Notice::warning("run_refused", "a run will be refused: " + refusal->detail));
+}
+
 }  // namespace
 
 Result<std::vector<HospitalName>> name_hospitals(const std::vector<NotesSource>& sources,
@@ -136,8 +150,11 @@ void report_accounts(const federation::FederationConfig& config) {
         Notice::warning("run_refused", "a run will be refused: " + accounts.error().detail));
     return;
   }
+  if (!accounts->empty() && std::ranges::none_of(*accounts, &federation::AccountCheck::is_new))
+    warn_of_hopeless_run(config);
   for (const federation::AccountCheck& account : *accounts) {
     if (!account.is_new) continue;
+    if (account.same_ids) print_notice(*account.same_ids);
     std::cerr << account.hospital << ": this account is new";
     if (!account.others.empty()) {
       std::cerr << "; the other accounts are " << word_list(account.others, "and");

@@ -23,7 +23,8 @@ Result<std::shared_ptr<const task::TermList>> add_listed_terms(const app::StudyA
   const ModelOptions options{.on_notice = [](const Notice& notice) { print_notice(notice); },
                              .terms = answers.term_lists,
                              .skipped_terms = answers.skipped_terms};
-  HIPPOCRYPT_TRY(const app::TermLists lists, app::open_term_lists(options, given));
+  HIPPOCRYPT_TRY(const app::TermLists lists,
+                 app::open_term_lists(options, given, answers.publishes_task()));
   if (lists.is_drawn_from_notes && !may_be_drawn) {
     return Error{Errc::invalid_config,
                  "the list has terms that were drawn from notes, which every party and whoever "

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "app/patients/recognition.hpp"
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "base/utf8.hpp"
@@ -28,6 +29,7 @@
 #include "privacy/statement/collusion_wording.hpp"
 #include "privacy/statement/spending.hpp"
 #include "records/runs/ledger_target.hpp"
+#include "settings/run_lookup.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -78,7 +80,8 @@ ordered_json to_json(const privacy::LedgerRow& row) {
                     {"row_version", row.version},
                     {"previous", to_hex(row.previous)},
                     {"hash", to_hex(row.hash)},
-                    {"split", to_string(entry.split)}};
+                    {"split", to_string(entry.split)},
+                    {"cohorts", cohort_limits_text(entry.cohorts)}};
   if (entry.sharing.is_shared()) json.update(sharing_columns(entry));
   return json;
 }
@@ -89,7 +92,7 @@ bool is_same_round(const privacy::LedgerEntry& a, const privacy::LedgerEntry& b)
          a.dataset == b.dataset && a.unit == b.unit && a.mechanism == b.mechanism &&
          a.sampling_rate == b.sampling_rate && a.noise_multiplier == b.noise_multiplier &&
          a.relation == b.relation && a.sampler == b.sampler && a.noise == b.noise &&
-         a.sharing == b.sharing && a.roster == b.roster;
+         a.sharing == b.sharing && a.roster == b.roster && a.cohorts == b.cohorts;
 }
 
 /// Looks at every ledger, though one is damaged; the first error decides the exit code.
@@ -142,7 +145,8 @@ std::string table_of(std::span<const privacy::LedgerRow> rows, bool all) {
                    {"sigma", Align::right},
                    {"clip", Align::right},
                    {"steps", Align::right},
-                   {"randomness"}}};
+                   {"randomness"},
+                   {"cohort=limit"}}};
   for (std::size_t i = 0; i < rows.size();) {
     const privacy::LedgerEntry& entry = rows[i].entry;
     std::size_t end = i + 1;
@@ -156,7 +160,8 @@ std::string table_of(std::span<const privacy::LedgerRow> rows, bool all) {
          utc_text(last.entry.unix_time_s), entry.hospital, entry.run, std::to_string(entry.round),
          std::string{to_string(entry.mechanism)}, std::string{to_string(entry.unit)},
          fmt::format("{:g}", entry.sampling_rate), fmt::format("{:g}", entry.noise_multiplier),
-         fmt::format("{:g}", entry.clip), std::to_string(steps), randomness_cell(entry)});
+         fmt::format("{:g}", entry.clip), std::to_string(steps), randomness_cell(entry),
+         cohort_limits_text(entry.cohorts)});
     i = end;
   }
   return table.str();
@@ -240,6 +245,18 @@ Status export_rows(const LedgerFlags& flags) {
   return {};
 }
 
+Status recognise(const std::string& run) {
+  HIPPOCRYPT_TRY(const auto folder, find_run(run));
+  HIPPOCRYPT_TRY(const auto accounts, recognise_patients(folder));
+  for (const auto& [hospital, cohort, missing_runs] : accounts) {
+    std::cout << fmt::format(
+        "{}: the run's patients are on record in the cohort {}; {}\n", hospital, cohort,
+        missing_runs.empty() ? "new cohorts can begin"
+                             : fmt::format("do the same for {}", fmt::join(missing_runs, ", ")));
+  }
+  return {};
+}
+
 }  // namespace
 
 void add_ledger(CLI::App& app, int& exit_code) {
@@ -269,6 +286,11 @@ void add_ledger(CLI::App& app, int& exit_code) {
              "Output format; default: by the output's name, or else csv", {"csv", "json"});
   allow_standard_output(rows->add_option("-o,--output,--out", flags->out,
                                          "Write to this file instead of standard output"));
+  CLI::App& record = *command.add_subcommand(
+      "recognise", "Record the patients of an earlier release's run, so that cohorts can begin");
+  record.alias("recognize");
+  add_required(record, "run", set_work<std::string>(record, recognise, exit_code),
+               "Name or folder of the run, whose notes must still be where it read them");
   command.footer(
       "Examples:\n  hippocrypt ledger verify three_hospitals\n"
       "  hippocrypt ledger show data/cardiology.jsonl\n"

@@ -33,6 +33,8 @@ Result<Json> account_notices(federation::FederationConfig loaded) {
     const federation::AccountCheck& account = accounts[i];
     if (overlap.is_null() && !account.refusal.empty()) overlap = account.refusal;
     HIPPOCRYPT_TRY(const auto forecast, federation::forecast_account(notes, i));
+    if (account.same_ids) warnings.push_back(*account.same_ids);
+    std::ranges::move(raise_notices(account.hospital, forecast), std::back_inserter(warnings));
     hospitals.push_back(
         {{"name", account.hospital},
          {"is_new", account.is_new},

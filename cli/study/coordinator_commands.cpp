@@ -11,6 +11,7 @@
 #include "app/planning/model_advice.hpp"
 #include "app/provision/show.hpp"
 #include "app/study/approve.hpp"
+#include "app/study/next_run.hpp"
 #include "app/study/terms.hpp"
 #include "base/file.hpp"
 #include "base/text_table.hpp"
@@ -127,7 +128,8 @@ void report_total(const federation::FederationConfig& config) {
                                          config.evaluation.counting.comes_first, statement))));
 }
 
-void report_invitation(const Invited& invited) {
+/// `short_budget` takes the place of the advice, which assumes that all rounds are trained.
+void report_invitation(const Invited& invited, const std::optional<Notice>& short_budget = {}) {
   print_notices(federation::setting_warnings(invited.config));
   if (!invited.config.masks_sums()) {
     print_notice(
@@ -138,7 +140,11 @@ void report_invitation(const Invited& invited) {
   if (const auto hidden = app::EvaluationForecast::public_warning(invited.config))
     print_notice(*hidden);
   report_total(invited.config);
-  if (const auto advice = learning_advice(invited.config)) print_advice(advice->text + '\n');
+  if (short_budget) {
+    print_notice(*short_budget);
+  } else if (const auto advice = learning_advice(invited.config)) {
+    print_advice(advice->text + '\n');
+  }
   std::cout << fmt::format("wrote {}\n  fingerprint {}\n", invited.invitation.string(),
                            invited.fingerprint);
   report_roster(invited.config);
@@ -173,18 +179,29 @@ Status run_study_create(const CoordinatorFlags& flags) {
 }
 
 Status run_study_update(const CoordinatorFlags& flags) {
-  HIPPOCRYPT_TRY(
-      const Invited invited,
-      update_study(flags.folder, flags.settings(), flags.study.hospitals, WallTime::clock::now()));
+  const NewStudy& study = flags.study;
+  std::vector<std::string> given = flags.settings();
+  if (!study.epsilon.empty()) given.push_back("privacy.epsilon=" + study.epsilon);
+  if (!study.cohorts.empty()) given.push_back(list_setting("privacy.cohorts", study.cohorts));
+  const LabelAdditions additions{study.task.labels, study.name_tables};
+  HIPPOCRYPT_TRY(const auto settings,
+                 next_run_settings(flags.folder, std::move(given), additions, print_notice));
+  HIPPOCRYPT_TRY(const Invited invited,
+                 update_study(flags.folder, settings, study.hospitals, WallTime::clock::now()));
   print_advice(changes_text(invited.changes));
-  report_invitation(invited);
+  const EarlierRuns earlier = earlier_runs_of(flags.folder, invited.config);
+  report_invitation(invited, earlier.short_budget);
+  const bool continues = !earlier.newest.empty() && invited.config.adapter.start.empty();
   std::cout << fmt::format(
       "next: send the invitation to new parties, or to all if the model has changed\n"
-      "      {}\n"
-      "      (add --from-adapter RUN to continue from the result of an earlier run)\n"
+      "      {}{}\n"
+      "      ({})\n"
       "      hippocrypt study status, and tell the hospitals the fingerprint that it shows\n"
       "      the hospitals then fetch the settings with: hippocrypt study accept\n",
-      aggregator_command(flags.folder));
+      aggregator_command(flags.folder),
+      continues ? " --from-adapter " + shell_word(earlier.newest) : "",
+      continues ? "this sends the last model to all hospitals; leave out the flag to start afresh"
+                : "add --from-adapter RUN to continue from the result of an earlier run");
   return {};
 }
 
@@ -258,8 +275,8 @@ void add_membership_flags(CLI::App& command, CoordinatorFlags& flags) {
                   "Names of all hospitals; each is also the name of its privacy account")
       ->delimiter(',');
   command.add_option("--budget", flags.budget,
-                     "Limit on a hospital's epsilon over all its runs; without one, the run's "
-                     "epsilon is the limit");
+                     "Limit on a hospital's epsilon over all runs on a cohort; default: its "
+                     "account's limit, or else the run's epsilon");
   command
       .add_option("--noise", flags.noise,
                   "Who adds the noise: each hospital all of it (own, the default of a new study), "
@@ -294,6 +311,18 @@ void add_study_update(CLI::App& study, int& exit_code) {
   auto& flags = set_coordinator_work(command, run_study_update, exit_code);
   command.add_option("--run", flags.run, "Name of the next run")->type_name("NAME");
   add_membership_flags(command, flags);
+  add_cohort_flag(command, flags.study);
+  command.add_option("--epsilon", flags.study.epsilon,
+                     "Privacy budget (epsilon) of the next run; default: as before");
+  command
+      .add_option("--labels", flags.study.task.labels,
+                  "Labels to add to the study's, such as site=liver; they become public")
+      ->delimiter(',')
+      ->type_name("LABEL");
+  command
+      .add_option("--names", flags.study.name_tables,
+                  "Table or terminology with names to add to those of the labels; repeatable")
+      ->type_name("FILE");
   add_repeatable(command, "--set", flags.study.settings,
                  "Setting to change, such as privacy.epsilon=4; repeatable");
 }

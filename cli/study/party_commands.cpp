@@ -65,17 +65,37 @@ Status send_request(const StudyParty& party, const std::string& study = {}) {
   return {};
 }
 
+/// Checks what the flags say about the party and the study that an answer is for.
+Status check_answer_flags(const AcceptFlags& flags, const StudyParty& party) {
+  const PartyChoices& choices = flags.choices;
+  if ((!choices.name.empty() && choices.name != party.name) ||
+      (choices.role == "server" && party.role != net::Role::server)) {
+    return Error{Errc::invalid_config,
+                 "this folder is that of " + party.name + "; give the right one with --folder"};
+  }
+  if (flags.fingerprint.empty()) return {};
+  HIPPOCRYPT_TRY(const auto trusted, net::TrustAnchor::load(party.authority, {}));
+  if (actors::fingerprint_digits(flags.fingerprint) ==
+      actors::fingerprint_digits(trusted.authority().fingerprint))
+    return {};
+  return Error{Errc::mismatch,
+               "the study of this folder has another fingerprint than the one that you gave; ask "
+               "the coordinator"};
+}
+
 /// `is_last` is false if an invitation follows, which the other flags are for.
 Status accept_answer(const AcceptFlags& flags, const std::string& file, bool is_last) {
   const PartyChoices& choices = flags.choices;
-  const std::string given = choices.notes.path + choices.model + choices.start + flags.shared_noise;
-  if (is_last && !(choices.overrides.empty() && given.empty())) {
-    return Error{Errc::invalid_config,
-                 "an answer changes no settings; give --set, --notes, --model, --start and "
-                 "--shared-noise with the invitation"};
+  const std::string given = choices.model + choices.start + flags.shared_noise;
+  if (is_last && (!choices.overrides.empty() || !given.empty() || choices.names_notes())) {
+    return Error{
+        Errc::invalid_config,
+        "an answer changes no settings; give --set, --notes with its options, --model, --start and "
+        "--shared-noise with the invitation"};
   }
   HIPPOCRYPT_TRY(const auto site, find_site_file(choices.folder));
   HIPPOCRYPT_TRY(const auto party, StudyParty::load(site));
+  if (is_last) HIPPOCRYPT_TRY_VOID(check_answer_flags(flags, party));
   const auto now = WallTime::clock::now();
   HIPPOCRYPT_TRY(const auto facts, install_answer(party, file, now));
   std::cout << fmt::format("{} is approved until {}\n", member_text(facts.identity),

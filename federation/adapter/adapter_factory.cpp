@@ -156,7 +156,7 @@ Result<std::vector<float>> values_of_file(const model::LoraAdapter& loaded,
   if (loaded.config().head() != start.config().head()) {
     return Error{Errc::mismatch,
                  "the adapter's head does not fit this run; use the same head.layer, and the same "
-                 "kinds or labels in the same order"};
+                 "kinds or labels, or begin a new run from it with adapter.start"};
   }
   if (loaded.config().rank() != start.config().rank() ||
       loaded.first_block() != start.first_block() ||
@@ -185,6 +185,13 @@ Result<std::vector<float>> continued_values(const std::filesystem::path& folder,
                                             const model::LoraAdapter& start, AdapterMode mode,
                                             const model::ModelConfig& model_config) {
   HIPPOCRYPT_TRY(const auto loaded, model::load_lora_adapter(folder, model_config));
+  return continued_values(loaded, folder, start, mode, model_config);
+}
+
+Result<std::vector<float>> continued_values(const model::LoraAdapter& loaded,
+                                            const std::filesystem::path& folder,
+                                            const model::LoraAdapter& start, AdapterMode mode,
+                                            const model::ModelConfig& model_config) {
   auto values = values_of_file(loaded, start, mode, model_config);
   if (!values) return values.error().with_detail(folder.string() + ": " + values.error().detail);
   if (mode != AdapterMode::ffa && mode != AdapterMode::fed_sb) return values;

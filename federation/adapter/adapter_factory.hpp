@@ -47,6 +47,11 @@ Result<std::vector<float>> values_of_file(const model::LoraAdapter& loaded,
 Result<std::vector<float>> continued_values(const std::filesystem::path& folder,
                                             const model::LoraAdapter& start, AdapterMode mode,
                                             const model::ModelConfig& model_config);
+/// Does the same for an adapter that was loaded from `folder`.
+Result<std::vector<float>> continued_values(const model::LoraAdapter& loaded,
+                                            const std::filesystem::path& folder,
+                                            const model::LoraAdapter& start, AdapterMode mode,
+                                            const model::ModelConfig& model_config);
 
 /// Over the mode, the shapes and every value of A, B, the basis and the head.
 Hash256 adapter_fingerprint(AdapterMode mode, const model::LoraAdapter& adapter,

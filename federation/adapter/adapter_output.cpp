@@ -22,6 +22,7 @@ StatedRun planned_run(const FederationConfig& config, const std::string& run,
                    settings.sampling_rate,
                    settings.noise_multiplier,
                    settings.delta};
+  stated.cohorts = config.named_cohorts();
   for (const auto& hospital : config.hospitals) stated.hospitals.push_back({hospital.name});
   privacy::RunBound& bound = stated.bound.emplace(planned_bound(config));
   // A run that an earlier release began may have had less noise above the cap, and a larger delta.

@@ -22,8 +22,7 @@ constexpr const char* run_plan_file = "planned_run.json";
 
 std::string history_file_text(const AdapterStatement& history,
                               const StatementJson& derived = StatementJson::object()) {
-  // A release that knows only version 1 would state the first epsilon without its condition.
-  StatementJson value{{"version", history.has_shared_noise(true) ? 2 : 1}};
+  StatementJson value{{"version", history_version(history)}};
   value.update(derived);
   value.update(history_json(history));
   return value.dump(2, ' ', false, StatementJson::error_handler_t::replace) + '\n';

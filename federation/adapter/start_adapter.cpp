@@ -28,18 +28,31 @@ void take_over_head(const model::LoraAdapter& start, model::LoraAdapter& adapter
   }
 }
 
-Status take_over_names(const FederationConfig& config, const model::LoraAdapter& start,
-                       model::LoraAdapter& adapter) {
+Status take_over_names(const FederationConfig& config, const std::filesystem::path& folder,
+                       const model::LoraAdapter& start, model::LoraAdapter& adapter) {
   if (start.names().size() == 0 || adapter.names().size() == 0) return {};
-  HIPPOCRYPT_TRY(const auto record, read_adapter_record(config.adapter.start));
+  HIPPOCRYPT_TRY(const auto record, read_adapter_record(folder));
   if (!record || start.config().head() != head_shape_of(record->task, config.head.layer)) {
-    return Error{Errc::mismatch, config.adapter.start.string() +
-                                     " lacks the record of its task; copy the whole folder again"};
+    return Error{Errc::mismatch,
+                 folder.string() + " lacks the record of its task; copy the whole folder again"};
   }
   if (start.config().head().kind == adapter.config().head().kind)
     take_over_name_values(record->task, start.names().values(), config.task,
                           adapter.names().values());
   return {};
+}
+
+/// Returns whether a run with `wanted` keeps all that `own` has learned, and has more outputs.
+bool only_gains_outputs(const model::LoraAdapter& own, const model::LoraAdapter& wanted) {
+  const model::HeadShape &before = own.config().head(), &after = wanted.config().head();
+  const auto is_kept = [&after](const std::string& output) {
+    return std::ranges::count(after.outputs, output) > 0;
+  };
+  return before != after && before.layer > 0 && before.layer == after.layer &&
+         before.kind == after.kind && std::ranges::all_of(before.outputs, is_kept) &&
+         own.config().rank() == wanted.config().rank() &&
+         own.first_block() == wanted.first_block() &&
+         own.config().targets() == wanted.config().targets();
 }
 
 Status keep_scaled_start(const FederationConfig& config, const std::filesystem::path& folder) {
@@ -82,7 +95,28 @@ Status begin_with_start(const FederationConfig& run, const model::ModelConfig& m
   }
   model::take_over_update(start, adapter);
   take_over_head(start, adapter);
-  return take_over_names(run, start, adapter);
+  return take_over_names(run, config.start, start, adapter);
+}
+
+Result<model::LoraAdapter> adapter_to_continue(const FederationConfig& config,
+                                               const std::filesystem::path& folder,
+                                               const model::ModelConfig& model_config) {
+  HIPPOCRYPT_TRY(auto loaded, model::load_lora_adapter(folder, model_config));
+  if (!config.has_head() || config.evaluation.only) return loaded;
+  HIPPOCRYPT_TRY(auto adapter, make_initial_adapter(config, model_config));
+  const auto record = read_adapter_record(folder);
+  if (!record || !*record || !only_gains_outputs(loaded, adapter)) return loaded;
+  const task::TaskConfig &learned = (*record)->task, &asked = config.task;
+  if (learned.labels.empty() || learned.matching != asked.matching ||
+      (learned.selected_words && !asked.selected_words))
+    return loaded;
+  for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
+    for (std::size_t i = 0; i < adapter.shapes().size(); ++i)
+      adapter.at(block, i) = loaded.at(block, i);
+  }
+  take_over_head(loaded, adapter);
+  HIPPOCRYPT_TRY_VOID(take_over_names(config, folder, loaded, adapter));
+  return adapter;
 }
 
 Status keep_start(const FederationConfig& config, const std::filesystem::path& run_folder) {

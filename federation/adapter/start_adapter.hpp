@@ -25,6 +25,12 @@ std::string start_hash_of(const model::LoraAdapter& start);
 Status begin_with_start(const FederationConfig& run, const model::ModelConfig& model_config,
                         model::LoraAdapter& adapter);
 
+/// Loads the adapter that --from-adapter names. If the run has further labels, it gets their
+/// initial weights beside its own. Errors: those of load_lora_adapter and make_initial_adapter.
+Result<model::LoraAdapter> adapter_to_continue(const FederationConfig& config,
+                                               const std::filesystem::path& folder,
+                                               const model::ModelConfig& model_config);
+
 /// Keeps the run's plan in its folder. With adapter.start, it also keeps the first adapter once,
 /// with the run's task and the start's statement, as checkpoints do not hold its frozen factors.
 /// Errors: io, those of make_initial_adapter and read_statement.

@@ -1,7 +1,10 @@
 #include "federation/adapter/statement_json.hpp"
 
+#include <algorithm>
+
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/versioned_json.hpp"
+#include "privacy/accounting/cohort_limit.hpp"
 #include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::federation {
@@ -56,6 +59,7 @@ nlohmann::ordered_json stated_runs_json(const std::vector<privacy::StatedRun>& r
     auto& entry = list.emplace_back();
     stated_run_fields(JsonFieldWriter{entry}, run);
     if (!run.id.empty()) entry["id"] = run.id;
+    if (!run.cohorts.empty()) entry["cohorts"] = run.cohorts;
     write_collusion(entry, run.collusion);
     if (run.bound) {
       run_bound_fields(JsonFieldWriter{entry["bound"]}, *run.bound);
@@ -80,6 +84,9 @@ std::vector<privacy::StatedRun> stated_runs_in(const nlohmann::json& list) {
     privacy::StatedRun& run = runs.emplace_back();
     stated_run_fields(JsonFieldReader{entry}, run);
     run.id = entry.value("id", "");
+    run.cohorts = entry.value("cohorts", run.cohorts);
+    require_json(run.cohorts.size() <= privacy::most_cohorts_of_run &&
+                 std::ranges::all_of(run.cohorts, privacy::is_cohort_name));
     run.collusion = read_collusion(entry);
     require_json(run.delta >= 0 && run.planned_epsilon.value_or(0) >= 0);
     if (entry.contains("bound")) {
@@ -131,6 +138,13 @@ nlohmann::ordered_json statement_json(const privacy::Statement& statement) {
                  statement.further_assumptions.end());
   write("assumptions", clauses_json(assumed));
   return value;
+}
+
+std::uint64_t history_version(const privacy::ModelHistory& history) {
+  // An earlier release would pass the runs on as if they were of the first cohort.
+  if (history.has_cohorts()) return 3;
+  // A release that knows only version 1 would state the first epsilon without its condition.
+  return history.has_shared_noise(true) ? 2 : 1;
 }
 
 nlohmann::ordered_json history_json(const privacy::ModelHistory& history) {

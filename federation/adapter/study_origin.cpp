@@ -13,7 +13,7 @@ namespace {
 constexpr std::size_t most_received_runs = 256, most_reported_bytes = std::size_t{2} << 20;
 
 constexpr JsonFormat study_origin_format{1,     64U << 20, 9, " is damaged; restart the aggregator",
-                                         false, 2};
+                                         false, 3};
 
 AdapterStatement within_run_limit(const AdapterStatement& history) {
   return history.charged().size() > most_received_runs ? AdapterStatement{{}, true} : history;

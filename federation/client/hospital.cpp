@@ -155,7 +155,7 @@ events::Hospital Hospital::round_event(std::uint32_t round, DurableRounds::Traff
   event.epsilon = site_->engine().spent().epsilon;
   set_collusion(event, site_->engine().collusion());
   event.delta = site_->engine().delta_total();
-  event.budget = site_->config().budget_of(site_->hospital());
+  event.budget = site_->engine().budget();
   event.steps = site_->trainer().steps_done();
   event.bytes_up = traffic().up - before.up;
   event.bytes_down = traffic().down - before.down;

@@ -168,6 +168,7 @@ Result<std::unique_ptr<LocalSite>> LocalSite::create(
     LocalSiteOptions options, const model::ModelConfig& model_config,
     std::shared_ptr<const model::ClientWeights> weights, LocalPlan plan,
     model::LinearOracle& oracle) {
+  plan.identity.patients.fingerprint = plan.data.fingerprint;
   HIPPOCRYPT_TRY(auto opened, open_ledger(options, std::move(plan.identity)));
   if (opened.account) options.lots = LotSource::secret;
   HIPPOCRYPT_TRY(const Hash256 fingerprint, dataset_in(opened, options, plan.data.fingerprint));

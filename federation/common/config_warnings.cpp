@@ -43,6 +43,14 @@ std::vector<Notice> setting_warnings(const FederationConfig& config) {
                                                         : "privacy.noise_multiplier is 0")
                             .text));
   }
+  if (config.privacy.ledger == LedgerPlace::run && !config.privacy.cohorts.empty() &&
+      is_private(config.privacy)) {
+    warnings.push_back(Notice::warning(
+        "cohorts_ignored",
+        "only a privacy account knows the cohorts of patients, so this run uses all of them and "
+        "its epsilon adds to that of any start; to try cohorts, leave out --practice and set "
+        "HIPPOCRYPT_HOME to an empty folder"));
+  }
   if (const auto keys = unused_lora_settings(config); !keys.empty()) {
     warnings.push_back(Notice::warning(
         "no_lora_rounds", "this run trains only a head, so it ignores " + word_list(keys, "and") +

@@ -15,23 +15,21 @@
 #include "crypto/core/params.hpp"
 #include "federation/common/engine_config.hpp"
 #include "federation/common/evaluation_config.hpp"
+#include "federation/common/privacy_config.hpp"
 #include "federation/common/round_config.hpp"
 #include "federation/common/simulation_config.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/training/schedule.hpp"
 #include "model/transformer/transformer_options.hpp"
 #include "notes/read_options.hpp"
+#include "privacy/accounting/cohort_limit.hpp"
 #include "privacy/accounting/noise_sharing.hpp"
-#include "privacy/ledger/dp_sgd_choices.hpp"
 #include "task/config/task_type.hpp"
 
 namespace hippocrypt::federation {
 
 using model::Backprop;
 using model::ScheduleKind;
-using privacy::Clipping;
-using privacy::PrivacyUnit;  // a patient or a note
-using privacy::StepScheduleKind;
 
 /// Who multiplies: the hospital itself, the blind server on packed ciphertexts, or the blind server
 /// by the scalar LWE scheme that is kept for comparison. `automatic` splits the blocks between
@@ -57,11 +55,6 @@ enum class AdapterMode : std::uint8_t { ffa, lora, rolora, fed_sb };
 enum class OptimizerKind : std::uint8_t { sgd, adamw };
 /// Which tokens are learned: all, or not those of prompts and of others' turns.
 enum class LossTokens : std::uint8_t { all, completion };
-/// Where a hospital's ledger lives: in the user's ledger home, so that every run on the same
-/// patients is on one account, or in the run folder, for simulations on data that is nobody's.
-enum class LedgerPlace : std::uint8_t { dataset, run };
-/// Says whether a hospital adds all of the noise to its update, or a share of it to a masked sum.
-enum class NoiseMode : std::uint8_t { own, shared };
 
 /// How much computing the recipe may take.
 enum class Effort : std::uint8_t { quick, standard, thorough };
@@ -74,8 +67,6 @@ const char* to_string(StateKeeping keeping);
 const char* to_string(AdapterMode mode);
 const char* to_string(OptimizerKind kind);
 const char* to_string(LossTokens tokens);
-const char* to_string(LedgerPlace place);
-const char* to_string(NoiseMode mode);
 
 /// A number that the file does not give, and that follows from the machine.
 inline constexpr std::uint32_t left_open = std::numeric_limits<std::uint32_t>::max();
@@ -155,63 +146,6 @@ struct TrainingConfig {
   double full_weight_loss = 0;
   std::uint32_t notes_per_patient = 0;  ///< It sizes max_patient_tokens; 0: not given.
   bool reuse_hidden_states = false;     ///< They stay on disk after the run.
-};
-
-struct PrivacyConfig {
-  PrivacyUnit unit = PrivacyUnit::patient;
-  double epsilon = 0;          ///< of all steps of the run; 0: not given
-  std::uint64_t patients = 0;  ///< no hospital trains on more; a public number; 0: not given
-  double noise_multiplier =
-      1.0;                      ///< sigma: noise std is sigma·clip; 0 only with an infinite budget
-  double clip = 1.0;            ///< L2 bound on one unit's gradient
-  double sampling_rate = 0.05;  ///< q of the Poisson sampling
-  double expected_lot = 32;     ///< what the noisy sum is divided by: a constant, not a count
-  double delta = 1e-5;
-  double budget = std::numeric_limits<double>::infinity();  ///< epsilon; a hospital may set its own
-  LedgerPlace ledger = LedgerPlace::dataset;
-  std::filesystem::path ledger_home;  ///< empty: the user's (ledger_place.hpp)
-  Clipping clipping = Clipping::flat;
-  double clip_quantile = 0.5;       ///< adaptive: the share of units that should be within the norm
-  double clip_learning_rate = 0.2;  ///< adaptive: how fast the norm moves
-  double clip_count_noise = 10;     ///< adaptive: sigma of the count of such units
-  StepScheduleKind noise_schedule = StepScheduleKind::constant;
-  double final_noise_multiplier = 1.0;  ///< at the last step, with a noise_schedule
-  StepScheduleKind clip_schedule = StepScheduleKind::constant;
-  double final_clip = 1.0;            ///< at the last step, with a clip_schedule
-  std::uint32_t schedule_stages = 4;  ///< of `step` schedules
-  bool deidentify = false;            ///< mask identifiers in the notes before they become tokens
-  bool constant_time = false;         ///< a round takes as long as one of full batches
-  bool is_public = false;             ///< the notes need no protection, so nothing is noised
-  /// Set by --first-use, never by a file: the user states that a new account's patients were never
-  /// trained on.
-  bool is_first_use = false;
-  /// Set by --allow-overlap, never by a file: a new account may have notes that were used before.
-  bool allows_overlap = false;
-  /// Set by --allow-not-private or by a hospital's site file, never by the shared settings.
-  bool allows_not_private = false;
-  bool is_internal = false;  ///< the model stays in the hospital, so nothing is noised or charged
-  /// Set by the recipe, never by a file: an internal run stays near its start (kept_start.hpp).
-  bool keeps_start = false;
-  NoiseMode noise = NoiseMode::own;
-  /// It limits the epsilon that holds if all other hospitals collude; a hospital may set its own.
-  double collusion_budget = std::numeric_limits<double>::infinity();
-};
-
-/// Returns whether a run trains with differential privacy. It takes the run's PrivacyConfig, or
-/// whatever is derived from that: its DP-SGD parameters, its record or its statement.
-template <class Settings>
-bool is_private(const Settings& settings) {
-  return settings.noise_multiplier > 0;
-}
-
-/// Embeddings with noise on them (privacy/dp_forward) instead of the embeddings themselves.
-struct DpForwardConfig {
-  double epsilon = 8;           ///< of one release of a sequence; unless there is a multiplier
-  double noise_multiplier = 0;  ///< standard deviation over the sensitivity 2·clip; 0: by epsilon
-  double delta = 1e-5;
-  double clip = 1;           ///< Frobenius norm of a sequence's matrix
-  std::uint32_t tokens = 0;  ///< that every sequence is padded to; 0: training.max_note_tokens
-  double budget = std::numeric_limits<double>::infinity();  ///< epsilon of all releases together
 };
 
 struct EncryptionConfig {
@@ -294,6 +228,8 @@ struct HospitalConfig {
   double share = 1;        ///< a patient takes part if the hash of the id, in [0, 1), is below it
   double collusion_budget = std::numeric_limits<double>::quiet_NaN();  ///< NaN: that of [privacy]
   std::string public_key = {};  ///< It signs with this Ed25519 key, in hex; empty: not pinned.
+  /// Set when a run starts, never by a file: what its account makes of a default budget.
+  std::optional<double> account_limit = {};
 
   /// Returns what messages call the notes.
   std::string notes_name() const {
@@ -376,8 +312,28 @@ struct FederationConfig {
     return evaluation.is_enabled() ? count_layout(task).size() + 1 : 0;
   }
   /// The hospital's own budget, or that of the federation.
-  double budget_of(const HospitalConfig& hospital) const {
+  double given_budget(const HospitalConfig& hospital) const {
     return hospital.budget > 0 ? hospital.budget : privacy.budget;
+  }
+  /// Returns whether nobody has stated a budget for the hospital's account.
+  bool has_default_budget(const HospitalConfig& hospital) const {
+    return privacy.ledger == LedgerPlace::dataset && privacy.is_budget_default &&
+           !(hospital.budget > 0);
+  }
+  /// Returns the budget that records and displays show.
+  double budget_of(const HospitalConfig& hospital) const {
+    const double given = given_budget(hospital);
+    return has_default_budget(hospital) ? hospital.account_limit.value_or(given) : given;
+  }
+  /// Returns none for a run on the first cohort alone. Without an account, there is no other.
+  std::vector<std::string> named_cohorts() const {
+    const bool is_first =
+        privacy.cohorts.size() == 1 && privacy.cohorts[0] == hippocrypt::privacy::first_cohort;
+    if (is_first || privacy.ledger == LedgerPlace::run) return {};
+    return privacy.cohorts;
+  }
+  std::vector<std::string> charged_cohorts() const {
+    return hippocrypt::privacy::cohorts_or_first(named_cohorts());
   }
   double collusion_budget_of(const HospitalConfig& hospital) const {
     return hospital.collusion_budget > 0 ? hospital.collusion_budget : privacy.collusion_budget;

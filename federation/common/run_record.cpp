@@ -76,6 +76,7 @@ RunRecord record_from(const json& value) {
   require_json(record.delta > 0 && record.delta < 1);
   record.status = status_from(value.at("status"));
   record.release = value.value("release", std::string{});
+  record.cohorts = value.value("cohorts", record.cohorts);
   record.sharing = read_sharing(value);
   require_json(!record.sharing.is_shared() ||
                record.sharing.colluders < record.sharing.contributors);
@@ -116,6 +117,7 @@ Status save_run_record(const std::filesystem::path& run_folder, const RunRecord&
   run_fields(JsonFieldWriter{value}, record);
   value["status"] = to_string(record.status);
   if (!record.release.empty()) value["release"] = record.release;
+  if (!record.cohorts.empty()) value["cohorts"] = record.cohorts;
   write_sharing(value, record.sharing);
   if (record.dp_forward) forward_fields(JsonFieldWriter{value["dp_forward"]}, *record.dp_forward);
   for (const HospitalRecord& hospital : record.hospitals) {
@@ -182,6 +184,7 @@ RunRecord start_record(const FederationConfig& config, std::span<const HospitalC
   record.steps_per_round = config.run.steps_per_round;
   record.sampling_rate = config.privacy.sampling_rate;
   record.noise_multiplier = config.privacy.noise_multiplier;
+  record.cohorts = config.named_cohorts();
   record.sharing = config.noise_sharing();
   for (const auto& hospital : hospitals) {
     HospitalRecord entry;

@@ -58,7 +58,8 @@ struct RunRecord {
   std::optional<ForwardRecord> dp_forward;
   std::vector<HospitalRecord> hospitals;
   privacy::NoiseSharing sharing = {};
-  std::string release = {};  ///< that began the run; empty before 0.2.0
+  std::string release = {};               ///< that began the run; empty before 0.2.0
+  std::vector<std::string> cohorts = {};  ///< that it charges; empty: the first
 };
 
 /// Whether JSON can hold a path that will be read back. Errors: invalid_config (it is not UTF-8).

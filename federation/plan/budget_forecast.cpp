@@ -94,7 +94,7 @@ Status forecast_evaluations(const EvaluationConfig& evaluation, std::uint32_t ro
 
 /// Takes the account after the forecast's charges.
 double worst_epsilon(const BudgetForecast& forecast, const privacy::DpAccount& account,
-                     std::optional<std::uint64_t> repeats) {
+                     privacy::LedgerAccountant worst, std::optional<std::uint64_t> repeats) {
   const double limit = std::max(forecast.budget, forecast.after.epsilon);
   // What a short budget pays for depends on the rounds that the hospital takes part in.
   if (!repeats || !forecast.covers_run() || !forecast.covers_evaluations()) return limit;
@@ -102,7 +102,6 @@ double worst_epsilon(const BudgetForecast& forecast, const privacy::DpAccount& a
   // An entry for all steps has the least noise of a schedule.
   auto wasted = account.entry(0, 0, account.params().noise_schedule.steps, account.params().clip);
   wasted.steps = *repeats;
-  privacy::LedgerAccountant worst = account.accountant();
   worst.add(wasted);
   return std::clamp(worst.spent(forecast.delta).epsilon, forecast.after.epsilon, limit);
 }
@@ -121,6 +120,27 @@ void bound_both_epsilons(privacy::LedgerAccountant worst, privacy::LedgerEntry r
   second.epsilon = std::max(second.epsilon, std::min(asked, second.budget));
   if (repeats)
     out.at_most = std::clamp(worst.spent(out.delta).epsilon, out.after.epsilon, out.at_most);
+}
+
+/// Returns the forecast with the most that one cohort may reach, after crashes and missed rounds.
+BudgetForecast with_bounds(BudgetForecast out, const privacy::DpAccount& account,
+                           const privacy::CohortAccount& cohort, const RunConfig& run,
+                           const RunProgress& progress, privacy::LedgerEntry evaluation) {
+  const privacy::DpSgdParams& params = account.params();
+  privacy::LedgerAccountant worst = cohort.accountant;
+  out.budget = cohort.limit;
+  out.after = worst.spent(out.delta);
+  out.at_most = worst_epsilon(out, account, worst, progress.repeats);
+  auto round = account.entry(0, 0, params.noise_schedule.steps, params.clip);
+  round.steps = run.steps_per_round;
+  if (!out.covers_run() && std::isfinite(params.collusion_budget) &&
+      worst.account_for(round).fits(round.event(), out.delta, out.budget)) {
+    out.short_collusion_budget = params.collusion_budget;
+  }
+  evaluation.steps = out.evaluations_wanted - out.evaluations;
+  if (!out.covers_evaluations()) worst.add(evaluation);
+  bound_both_epsilons(std::move(worst), std::move(round), progress.repeats, out);
+  return out;
 }
 
 /// All hospitals of a run ask the same questions, which are slow with little noise.
@@ -157,6 +177,8 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
   privacy::DpAccount scoring = account_with(evaluation_params(evaluation, params));
   HIPPOCRYPT_TRY_VOID(account.absorb());
   BudgetForecast out;
+  out.raises = account.raises();
+  if (params.cohorts != privacy::cohorts_or_first({})) out.cohorts = params.cohorts;
   out.before = account.spent();
   out.collusion_before = account.collusion();
   out.steps_before = account.steps();
@@ -175,20 +197,17 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
   out.collusion_after = account.collusion();
   out.delta = params.delta;
   out.delta_total = account.delta_total();
-  out.budget = params.budget;
+  out.budget = account.budget();
   out.steps = account.steps() - out.steps_before;
   out.limits_waste = progress.repeats.has_value();
-  out.at_most = worst_epsilon(out, account, progress.repeats);
-  auto round = account.entry(0, 0, params.noise_schedule.steps, params.clip);
-  round.steps = run.steps_per_round;
-  privacy::LedgerAccountant worst = account.accountant();
-  if (!out.covers_run() && std::isfinite(params.collusion_budget) &&
-      worst.account_for(round).fits(round.event(), out.delta, out.budget)) {
-    out.short_collusion_budget = params.collusion_budget;
+  const BudgetForecast planned = out;
+  for (const privacy::CohortAccount& cohort : account.cohorts()) {
+    const BudgetForecast own = with_bounds(planned, account, cohort, run, progress,
+                                           scoring.entry(0, 0, 1, evaluation.clip));
+    out.at_most = std::max(out.at_most, own.at_most);
+    out.collusion_at_most = worse_collusion(out.collusion_at_most, own.collusion_at_most, 0);
+    if (own.short_collusion_budget) out.short_collusion_budget = own.short_collusion_budget;
   }
-  if (!out.covers_evaluations())
-    worst.add(scoring.entry(0, 0, out.evaluations_wanted - out.evaluations, evaluation.clip));
-  bound_both_epsilons(std::move(worst), std::move(round), progress.repeats, out);
   return out;
 }
 
@@ -211,9 +230,13 @@ Result<BudgetForecast> forecast_account(RunNotes& run_notes, std::size_t hospita
 }
 
 std::string spending_sentence(const std::string& hospital, const BudgetForecast& forecast) {
+  const std::string subject =
+      forecast.cohorts.empty()
+          ? hospital
+          : fmt::format("{}, cohort {}", hospital, fmt::join(forecast.cohorts, " and "));
   const auto takes = [&](double after) {
     return fmt::format(
-        "{}: this run takes its {}", hospital,
+        "{}: this run takes its {}", subject,
         privacy::spending_range({forecast.before.epsilon, forecast.collusion_before}, after));
   };
   if (!forecast.limits_waste && std::isfinite(forecast.after.epsilon)) {
@@ -232,6 +255,23 @@ std::string spending_sentence(const std::string& hospital, const BudgetForecast&
   if (forecast.collusion_at_most)
     text += "; " + privacy::collusion_remark(*forecast.collusion_at_most);
   return text + "; this is final";
+}
+
+std::string raise_words(const privacy::LimitRaise& raise) {
+  return fmt::format("raises the limit{} from {:g} to {:g}",
+                     raise.cohort == privacy::first_cohort ? "" : " of the cohort " + raise.cohort,
+                     raise.from, raise.to);
+}
+
+std::vector<Notice> raise_notices(const std::string& hospital, const BudgetForecast& forecast) {
+  std::vector<Notice> notices;
+  notices.reserve(forecast.raises.size());
+  for (const privacy::LimitRaise& raise : forecast.raises) {
+    notices.push_back(Notice::warning(
+        "limit_raised", fmt::format("{}: the stated budget {}; its ledger records that", hospital,
+                                    raise_words(raise))));
+  }
+  return notices;
 }
 
 std::string skipped_evaluations_sentence(const std::string& hospital,

@@ -14,10 +14,11 @@
 #include "federation/client/training/local_plan.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/spare_steps.hpp"
+#include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
 #include "privacy/accounting/collusion.hpp"
-#include "privacy/ledger/ledger_entry.hpp"
+#include "privacy/ledger/cohort_rows.hpp"
 
 namespace hippocrypt::federation {
 
@@ -40,6 +41,8 @@ struct BudgetForecast {
                                     collusion_at_most = {};
   /// Holds collusion_budget if that, and not `budget`, stops a round of the run.
   std::optional<double> short_collusion_budget = {};
+  std::vector<privacy::LimitRaise> raises = {};  ///< that the run's first charge will record
+  std::vector<std::string> cohorts = {};  ///< that the run names; the figures are the costliest's
 
   bool covers_first_round() const { return rounds > 0 || rounds_wanted == 0; }
   bool covers_evaluations() const { return evaluations == evaluations_wanted; }
@@ -79,6 +82,12 @@ Result<BudgetForecast> forecast_account(RunNotes& run_notes, std::size_t hospita
 
 /// Returns one sentence: what the run spends of the budget, what it leaves, and that this is final.
 std::string spending_sentence(const std::string& hospital, const BudgetForecast& forecast);
+
+/// Returns "raises the limit from 3 to 8", and names the cohort unless it is the first.
+std::string raise_words(const privacy::LimitRaise& raise);
+
+/// Returns a warning for each limit that the run raises.
+std::vector<Notice> raise_notices(const std::string& hospital, const BudgetForecast& forecast);
 
 /// Returns a sentence with the remedy for a forecast that does not cover all evaluations.
 std::string skipped_evaluations_sentence(const std::string& hospital,

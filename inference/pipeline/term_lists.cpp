@@ -5,6 +5,7 @@
 #include "base/file.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "task/codes/public_table.hpp"
 #include "task/codes/term_list.hpp"
 #include "task/codes/term_stems.hpp"
 #include "task/config/assertions.hpp"
@@ -25,7 +26,8 @@ Status check_kind_of_terms(const task::TermList& list, const std::string& kind,
 
 /// Adds the terms of "FILE" or "KIND=FILE".
 Status add_term_file(std::string_view named, const ModelOptions& options,
-                     const task::TaskConfig& task, task::TermList& list, TermLists& lists) {
+                     const task::TaskConfig& task, bool is_public, task::TermList& list,
+                     TermLists& lists) {
   const bool has_kind = !is_there(named) && named.find('=') < named.find('/');
   const std::string given{has_kind ? cut_at(named, '=') : ""}, file{named};
   ModelOptions own{.on_notice = options.on_notice, .codes = file};
@@ -34,10 +36,12 @@ Status add_term_file(std::string_view named, const ModelOptions& options,
   std::string fallback = task.kinds.size() == 1 ? task.kinds[0] : name.substr(0, name.find('.'));
   if (!given.empty()) fallback = given;
   HIPPOCRYPT_TRY(const auto coder, MentionCoder::open(own, {}, given));
+  HIPPOCRYPT_TRY(auto table, is_public ? task::PublicTable::inspect(file) : task::PublicTable{});
   std::set<std::string> kinds;
   Status status;
   coder.for_each_term(given, [&](const task::ListedTerm& one) {
     const std::string kind = given.empty() && !one.domain.empty() ? lower(one.domain) : fallback;
+    if (!table.admits(one.text) || (kind != fallback && !table.admits(kind))) return;
     if (status && kinds.insert(kind).second) status = check_kind_of_terms(list, kind, file);
     if (!status) return;
     lists.is_drawn_from_notes |= one.vocabulary == vocabulary_of_notes;
@@ -45,6 +49,8 @@ Status add_term_file(std::string_view named, const ModelOptions& options,
     const std::string shortened = task::without_optional_words(one.text);
     if (shortened.size() < one.text.size()) list.add(kind, after_spaces(shortened));
   });
+  if (const auto warning = table.warning(); warning && options.on_notice)
+    options.on_notice(*warning);
   if (!coder.terminology().has_codes()) return status;
   if (!lists.coder) lists.coder = coder;
   for (const std::string& kind : kinds) lists.coder->take_for_kind(kind, coder);
@@ -53,12 +59,13 @@ Status add_term_file(std::string_view named, const ModelOptions& options,
 
 }  // namespace
 
-Result<TermLists> open_term_lists(const ModelOptions& options, const task::TaskConfig& task) {
+Result<TermLists> open_term_lists(const ModelOptions& options, const task::TaskConfig& task,
+                                  bool is_public) {
   const auto list = std::make_shared<task::TermList>();
   TermLists lists{list};
   list->add_all(task);
   for (const std::string& named : options.terms)
-    HIPPOCRYPT_TRY_VOID(add_term_file(named, options, task, *list, lists));
+    HIPPOCRYPT_TRY_VOID(add_term_file(named, options, task, is_public, *list, lists));
   list->finish();
   for (const std::string& term : options.skipped_terms) {
     if (list->remove(term)) continue;

@@ -21,9 +21,10 @@ struct TermLists {
 };
 
 /// Joins options.terms and the terms of `task`, without options.skipped_terms. A term without a
-/// kind gets the task's only one, or else its file's name. Errors: invalid_config; those of
-/// MentionCoder::open.
-Result<TermLists> open_term_lists(const ModelOptions& options, const task::TaskConfig& task);
+/// kind gets the task's only one, or else its file's name. With `is_public`, only what PublicTable
+/// admits is taken. Errors: invalid_config; those of MentionCoder::open and PublicTable::inspect.
+Result<TermLists> open_term_lists(const ModelOptions& options, const task::TaskConfig& task,
+                                  bool is_public = false);
 
 /// Returns whether the options name a list, but no model.
 inline bool names_only_terms(const ModelOptions& options) {

@@ -168,6 +168,26 @@ Status ReviewQueue::decide(const std::string& key, const std::string& field,
   });
 }
 
+Result<std::size_t> ReviewQueue::erase_patients(
+    const std::function<bool(const std::string&)>& is_erased) {
+  std::vector<std::string> keys;
+  const auto erase = [&]() -> Status {
+    HIPPOCRYPT_TRY(auto rows, database_.prepare("SELECT key, body ->> 'patient' FROM cases"));
+    for (;;) {
+      HIPPOCRYPT_TRY(const bool has_row, rows.step());
+      if (!has_row) break;
+      if (is_erased(rows.text(1).value_or(""))) keys.push_back(rows.text(0).value_or(""));
+    }
+    for (const std::string& key : keys)
+      HIPPOCRYPT_TRY_VOID(database_.run("DELETE FROM cases WHERE key = ?", key));
+    return {};
+  };
+  HIPPOCRYPT_TRY_VOID(database_.in_transaction(erase));
+  // Free pages and the log also hold earlier forms of the cases, even of those that were removed.
+  HIPPOCRYPT_TRY_VOID(database_.execute("VACUUM; PRAGMA wal_checkpoint(TRUNCATE)"));
+  return keys.size();
+}
+
 Status ReviewQueue::for_each(Part part, const std::function<void(const ReviewCase&)>& take) {
   constexpr const char* queries[] = {
       "SELECT body FROM cases WHERE is_waiting ORDER BY rowid",

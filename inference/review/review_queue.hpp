@@ -120,6 +120,10 @@ class ReviewQueue {
   Status decide(const std::string& key, const std::string& field, std::vector<std::string> values,
                 const std::vector<std::string>& replaced = {});
 
+  /// Deletes the cases of these patients with their decisions, overwrites their bytes in the file,
+  /// and returns their number.
+  Result<std::size_t> erase_patients(const std::function<bool(const std::string&)>& is_erased);
+
   enum class Part : std::uint8_t { waiting, decided, newest_checks };
   Status for_each(Part part, const std::function<void(const ReviewCase&)>& take);
   /// Returns the numbers of cases as {waiting, waiting_checks, reviewed}.

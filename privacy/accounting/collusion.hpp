@@ -1,8 +1,10 @@
 #pragma once
 // The second figure of an account or a model with shared noise. It is absent without such noise.
 
+#include <algorithm>
 #include <cstdint>
 #include <limits>
+#include <optional>
 
 namespace hippocrypt::privacy {
 
@@ -14,5 +16,18 @@ struct Collusion {
 
   bool operator==(const Collusion&) const = default;
 };
+
+/// Returns the figure that holds for two cohorts. That of a cohort without shared noise is its
+/// first epsilon, of which `largest_first` is a bound.
+inline std::optional<Collusion> worse_collusion(std::optional<Collusion> one,
+                                                const std::optional<Collusion>& other,
+                                                double largest_first) {
+  if (!one) one = other;
+  if (!one) return one;
+  const Collusion second = other.value_or(*one);
+  one->epsilon = std::max({one->epsilon, second.epsilon, largest_first});
+  one->colluders = std::min(one->colluders, second.colluders);
+  return one;
+}
 
 }  // namespace hippocrypt::privacy

@@ -6,7 +6,7 @@
 #include <fmt/core.h>
 
 #include "hippocrypt/check.hpp"
-#include "privacy/ledger/budget_report.hpp"
+#include "privacy/accounting/overflow.hpp"
 #include "privacy/statement/refusals.hpp"
 
 namespace hippocrypt::privacy {
@@ -19,7 +19,15 @@ DpAccount::DpAccount(const DpSgdParams& params, Ledger& ledger, const DatasetId&
       dataset_{dataset},
       template_{std::move(entry_template)},
       clock_{std::move(clock)},
-      accountant_{workspace} {}
+      delta_total_{params.delta} {
+  HIPPOCRYPT_CHECK(!params_.cohorts.empty());
+  for (const std::string& cohort : params_.cohorts)
+    cohorts_.push_back({cohort, params_.budget, LedgerAccountant{workspace}});
+}
+
+std::vector<CohortLimit> DpAccount::limits() const {
+  return recorded_.for_run(params_.cohorts, params_.budget, params_.is_budget_default);
+}
 
 LedgerEntry DpAccount::entry(std::uint64_t round, std::uint64_t first_step, std::uint64_t steps,
                              double clip) const {
@@ -39,12 +47,14 @@ LedgerEntry DpAccount::entry(std::uint64_t round, std::uint64_t first_step, std:
   entry.delta = params_.delta;
   entry.overflow_probability = params_.overflow_probability;
   entry.unix_time_s = clock_();
+  entry.cohorts = limits();
   return entry;
 }
 
 Status DpAccount::absorb(std::span<const LedgerRow> rows) {
   for (; rows_absorbed_ < rows.size(); ++rows_absorbed_) {
     const LedgerRow& row = rows[rows_absorbed_];
+    recorded_.add(row.entry);
     if (!spends_budget(row.entry)) continue;
     if (row.entry.unit != dataset_.unit) {
       return Error{
@@ -54,15 +64,26 @@ Status DpAccount::absorb(std::span<const LedgerRow> rows) {
                       "both, give this run its own ledger home (privacy.ledger_home)",
                       row.id, to_string(row.entry.unit), to_string(dataset_.unit))};
     }
-    accountant_.add(row.entry);
+    bool is_counted = false;
+    for (CohortAccount& own : cohorts_) {
+      if (!is_of_cohort(row.entry, own.cohort)) continue;
+      own.accountant.add(row.entry);
+      is_counted = true;
+    }
+    if (!is_counted) continue;
     ++rows_counted_;
+    if (is_dp_sgd(row.entry))
+      delta_total_ += overflow_delta(row.entry.overflow_probability, row.entry.steps);
   }
+  const std::vector<CohortLimit> now = limits();
+  for (std::size_t i = 0; i < now.size(); ++i) cohorts_[i].limit = now[i].limit;
   return {};
 }
 
-Status DpAccount::check_collusion_fits(const LedgerEntry& planned, const std::string& what) {
-  if (!planned.sharing.is_shared() && !accountant_.has_shared_noise()) return {};
-  BudgetAccountant& account = accountant_.collusion_account_for(planned);
+Status DpAccount::check_collusion_fits(LedgerAccountant& accountant, const LedgerEntry& planned,
+                                       const std::string& what) const {
+  if (!planned.sharing.is_shared() && !accountant.has_shared_noise()) return {};
+  BudgetAccountant& account = accountant.collusion_account_for(planned);
   const SampledGaussian event = planned.collusion_event();
   if (account.fits(event, params_.delta, params_.collusion_budget)) return {};
   return Error{Errc::budget_exhausted,
@@ -72,13 +93,19 @@ Status DpAccount::check_collusion_fits(const LedgerEntry& planned, const std::st
 }
 
 Status DpAccount::check_fits(const LedgerEntry& planned, const std::string& what) {
-  BudgetAccountant& account = accountant_.account_for(planned);
-  if (account.fits(planned.event(), params_.delta, params_.budget))
-    return check_collusion_fits(planned, what);
-  const SpentEpsilon after = account.spent_with(planned.event(), 1, params_.delta);
-  const Spending before{account.spent(params_.delta).epsilon, accountant_.collusion(params_.delta),
-                        params_.budget};
-  return Error{Errc::budget_exhausted, over_budget(what, before, after, params_.delta)};
+  for (auto& [cohort, limit, accountant] : cohorts_) {
+    const std::string subject =
+        cohorts_.size() == 1 ? what : fmt::format("in the cohort {}, {}", cohort, what);
+    BudgetAccountant& account = accountant.account_for(planned);
+    if (!account.fits(planned.event(), params_.delta, limit)) {
+      const SpentEpsilon after = account.spent_with(planned.event(), 1, params_.delta);
+      const Spending before{account.spent(params_.delta).epsilon,
+                            accountant.collusion(params_.delta), limit};
+      return Error{Errc::budget_exhausted, over_budget(subject, before, after, params_.delta)};
+    }
+    HIPPOCRYPT_TRY_VOID(check_collusion_fits(accountant, planned, subject));
+  }
+  return {};
 }
 
 Result<RoundPermit> DpAccount::permit(std::uint64_t round, std::uint64_t first_step,
@@ -99,35 +126,61 @@ Result<RoundPermit> DpAccount::permit(std::uint64_t round, std::uint64_t first_s
   return RoundPermit{round, rows_counted_, first_step};
 }
 
-Result<std::uint64_t> DpAccount::charge_lot(RoundPermit& permit, double clip) {
-  const LedgerEntry planned = entry(permit.round, permit.next_step, 1, clip);
-  const auto admit = [&](std::span<const LedgerRow> rows) -> Status {
-    HIPPOCRYPT_TRY_VOID(absorb(rows));
-    if (rows_counted_ == permit.rows_counted) return {};  // as the round was looked at
-    return check_fits(planned, fmt::format("another batch of round {}", permit.round));
-  };
-  HIPPOCRYPT_TRY(const LedgerRow row, ledger_->charge_if(planned, admit));
-  ++permit.rows_counted;
-  ++permit.next_step;
-  HIPPOCRYPT_TRY_VOID(absorb());
-  if (dataset_.on_charge) HIPPOCRYPT_TRY_VOID(dataset_.on_charge(row.id, row.hash));
-  return row.id;
+Status DpAccount::record_raise(std::uint64_t round) {
+  if (raises().empty()) return {};
+  LedgerEntry raise = entry(round, 0, 0, params_.clip);
+  raise.mechanism = Mechanism::limit_raised;
+  raise.sampling_rate = 1;
+  raise.sharing = {};
+  raise.roster = {};
+  HIPPOCRYPT_TRY_VOID(ledger_->charge(raise));
+  return absorb();
 }
 
-SpentEpsilon DpAccount::spent() {
-  static_cast<void>(absorb());  // as in status()
-  return accountant_.spent(params_.delta);
+Result<std::uint64_t> DpAccount::charge_lot(RoundPermit& permit, double clip) {
+  for (;;) {
+    HIPPOCRYPT_TRY_VOID(record_raise(permit.round));
+    const LedgerEntry planned = entry(permit.round, permit.next_step, 1, clip);
+    bool is_outdated = false;  // Another process has changed a limit that the row would repeat.
+    const auto admit = [&](std::span<const LedgerRow> rows) -> Status {
+      HIPPOCRYPT_TRY_VOID(absorb(rows));
+      is_outdated = planned.cohorts != limits() || !raises().empty();
+      if (is_outdated) return Error{Errc::stale, "a limit has changed"};
+      if (rows_counted_ == permit.rows_counted) return {};  // as the round was looked at
+      return check_fits(planned, fmt::format("another batch of round {}", permit.round));
+    };
+    const Result<LedgerRow> row = ledger_->charge_if(planned, admit);
+    if (is_outdated) continue;
+    if (!row) return row.error();
+    ++permit.rows_counted;
+    ++permit.next_step;
+    HIPPOCRYPT_TRY_VOID(absorb());
+    if (dataset_.on_charge) HIPPOCRYPT_TRY_VOID(dataset_.on_charge(row->id, row->hash));
+    return row->id;
+  }
 }
+
+CohortAccount& DpAccount::costliest() {
+  static_cast<void>(absorb());  // as in status()
+  if (cohorts_.size() == 1) return cohorts_.front();
+  return *std::ranges::max_element(cohorts_, {}, [this](CohortAccount& one) {
+    return one.accountant.spent(params_.delta).epsilon;
+  });
+}
+
+SpentEpsilon DpAccount::spent() { return costliest().accountant.spent(params_.delta); }
+
+double DpAccount::budget() { return costliest().limit; }
 
 std::optional<Collusion> DpAccount::collusion() {
   static_cast<void>(absorb());  // as in status()
-  std::optional<Collusion> second = accountant_.collusion(params_.delta);
+  std::optional<Collusion> second;
+  for (CohortAccount& own : cohorts_) {
+    if (own.accountant.has_shared_noise())
+      second = worse_collusion(second, own.accountant.collusion(params_.delta), spent().epsilon);
+  }
   if (second) second->budget = params_.collusion_budget;
   return second;
-}
-
-double DpAccount::delta_total() const {
-  return delta_with_overflow(ledger_->rows(), params_.delta);
 }
 
 BudgetStatus DpAccount::status(std::uint64_t steps_per_round) {
@@ -139,14 +192,18 @@ BudgetStatus DpAccount::status(std::uint64_t steps_per_round) {
   LedgerEntry round = entry(0, 0, params_.noise_schedule.steps, params_.clip);
   round.steps = steps_per_round;
   BudgetStatus status;
-  status.spent = accountant_.spent(params_.delta);
+  status.spent = spent();
   status.delta = params_.delta;
   status.delta_total = delta_total();
-  status.budget = params_.budget;
-  status.remaining = std::max(0.0, params_.budget - status.spent.epsilon);
+  status.budget = budget();
+  status.remaining = std::max(0.0, status.budget - status.spent.epsilon);
   status.steps = steps();
-  status.rounds_that_fit =
-      accountant_.rounds_that_fit(round, params_.delta, params_.budget, params_.collusion_budget);
+  status.rounds_that_fit = UINT64_MAX;
+  for (auto& [cohort, limit, accountant] : cohorts_) {
+    status.rounds_that_fit =
+        std::min(status.rounds_that_fit,
+                 accountant.rounds_that_fit(round, params_.delta, limit, params_.collusion_budget));
+  }
   status.collusion = collusion();
   return status;
 }

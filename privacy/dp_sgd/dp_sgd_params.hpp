@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <string>
+#include <vector>
 
 #include "base/sha256.hpp"
 #include "hippocrypt/result.hpp"
@@ -48,6 +50,9 @@ struct DpSgdParams {
   Hash256 roster{};           ///< It identifies the hospitals that share the noise.
   /// It limits the epsilon that holds if all other hospitals collude.
   double collusion_budget = std::numeric_limits<double>::infinity();
+  std::vector<std::string> cohorts = {first_cohort};  ///< that are charged; at least one
+  /// Nobody has stated `budget`, so the limits that the ledger records hold instead.
+  bool is_budget_default = false;
 
   /// Errors: out_of_range (names the field, its value and what is allowed), invalid_config (no
   /// noise under a finite budget, a counter with less noise than the whole may have).
@@ -70,8 +75,8 @@ struct DpSgdParams {
 /// of whoever keeps that.
 using ChargeHook = std::function<Status(std::uint64_t rows, const Hash256& hash)>;
 
-/// What is trained on, and stamped into every row. The account is the ledger's: all of its rows
-/// count, whatever they were charged for.
+/// What is trained on, and stamped into every row. All rows of the run's cohorts count, whatever
+/// they were charged for.
 struct DatasetId {
   Hash256 fingerprint{};
   PrivacyUnit unit = PrivacyUnit::patient;

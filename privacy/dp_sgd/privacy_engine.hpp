@@ -86,7 +86,7 @@ class PrivacyEngine {
 
   /// Looks whether `steps` more steps fit, so that a hospital sits a round out rather than stops in
   /// the middle of it, and hands out the round; nothing is charged yet. Everything that the ledger
-  /// holds counts, whichever run spent it. Errors: budget_exhausted (what is
+  /// holds for the cohorts counts, whichever run spent it. Errors: budget_exhausted (what is
   /// spent, what it would be, the budget), out_of_range (steps of 0 or above max_ledger_steps),
   /// limit_exceeded, mismatch, and those of Ledger::refresh. `first_step` is where the round starts
   /// in the whole training: schedules follow it, and each lot is charged with its own multiplier.
@@ -99,6 +99,7 @@ class PrivacyEngine {
   /// status().spent, without counting rounds.
   SpentEpsilon spent() { return account_->spent(); }
   std::optional<Collusion> collusion() { return account_->collusion(); }
+  double budget() { return account_->budget(); }
   /// status().delta_total, without counting rounds.
   double delta_total() const { return account_->delta_total(); }
 

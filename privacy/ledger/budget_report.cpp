@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include "privacy/accounting/overflow.hpp"
+#include "privacy/ledger/cohort_rows.hpp"
 #include "privacy/ledger/ledger_accountant.hpp"
 #include "privacy/statement/collusion_wording.hpp"
 #include "privacy/statement/spending.hpp"
@@ -39,7 +40,8 @@ void add_variant(StepVariants& variants, const LedgerEntry& entry) {
   variants.noises.emplace(to_string(entry.noise));
 }
 
-void add_report_row(std::vector<BudgetReportRow>& rows, const LedgerRow& row) {
+void add_report_row(std::vector<BudgetReportRow>& rows, const LedgerRow& row,
+                    const std::string& cohort) {
   const LedgerEntry& entry = row.entry;
   if (rows.empty() || is_evaluation(entry) || !goes_on(rows.back(), entry)) {
     rows.push_back({row.id, entry.run, entry.hospital, entry.round, entry.sampling_rate,
@@ -50,6 +52,7 @@ void add_report_row(std::vector<BudgetReportRow>& rows, const LedgerRow& row) {
   shown.id = row.id;
   shown.steps += entry.steps;
   shown.unix_time_s = entry.unix_time_s;
+  shown.limit = limit_in(entry, cohort);
 }
 
 /// Returns the evaluations that add to the epsilon of training.
@@ -97,6 +100,52 @@ void account_collusion(BudgetReport& report, const BudgetReportOptions& options)
   if (report.collusion) account(alone, report.delta, options);
   for (std::size_t i = 0; i < report.rows.size(); ++i)
     report.rows[i].collusion_epsilon = alone.rows[i].epsilon;
+}
+
+/// Takes only the rows of that cohort.
+BudgetReport cohort_report(std::span<const LedgerRow> rows, const CohortLimit& own,
+                           PrivacyUnit unit, double delta, const BudgetReportOptions& options) {
+  const double budget = own.limit;
+  BudgetReport report;
+  report.cohort = own.cohort;
+  report.delta = delta;
+  report.budget = budget;
+  report.unit = unit;
+  report.counts = count_steps(rows);
+  LedgerAccountant accountant{options.workspace};
+  for (const LedgerRow& row : rows) {
+    const LedgerEntry& entry = row.entry;
+    if (!spends_budget(entry)) continue;
+    if (entry.unit != unit) {
+      report.steps_of_other_unit += entry.steps;
+      continue;
+    }
+    accountant.add(entry);
+    add_variant(report.variants, entry);
+    add_report_row(is_evaluation(entry) ? report.evaluation.rows : report.rows, row, own.cohort);
+  }
+  if (!report.evaluation.rows.empty()) {
+    report.evaluation.epsilon = accountant.evaluation_epsilon(delta);
+    report.evaluation.is_parallel = accountant.is_parallel();
+    report.evaluation.sequential_epsilon = accountant.sequential_epsilon(delta);
+    if (accountant.has_shared_noise())
+      report.evaluation.sequential_collusion_epsilon =
+          accountant.sequential_collusion_epsilon(delta);
+  }
+  account(report, delta, options);
+  report.spent = accountant.spent(delta);
+  report.collusion = accountant.collusion(delta);
+  if (report.collusion) report.collusion->budget = options.collusion_budget;
+  account_collusion(report, options);
+  report.steps = accountant.training_steps();
+  report.remaining = std::max(0.0, budget - report.spent.epsilon);
+  report.delta_total = delta_with_overflow(rows, delta);
+  if (!report.rows.empty()) {
+    const auto last = std::ranges::find(rows, report.rows.back().id, &LedgerRow::id);
+    report.rounds_that_fit = accountant.rounds_that_fit(last_round(last->entry, report.rows), delta,
+                                                        budget, options.collusion_budget);
+  }
+  return report;
 }
 
 }  // namespace
@@ -151,45 +200,22 @@ Status check_report_terms(double delta, double budget) {
 Result<BudgetReport> budget_report(std::span<const LedgerRow> rows, PrivacyUnit unit, double delta,
                                    double budget, const BudgetReportOptions& options) {
   HIPPOCRYPT_TRY_VOID(check_report_terms(delta, budget));
-  BudgetReport report;
-  report.delta = delta;
-  report.budget = budget;
-  report.unit = unit;
-  report.counts = count_steps(rows);
-  LedgerAccountant accountant{options.workspace};
-  for (const LedgerRow& row : rows) {
-    const LedgerEntry& entry = row.entry;
-    if (!spends_budget(entry)) continue;
-    if (entry.unit != unit) {
-      report.steps_of_other_unit += entry.steps;
-      continue;
-    }
-    accountant.add(entry);
-    add_variant(report.variants, entry);
-    add_report_row(is_evaluation(entry) ? report.evaluation.rows : report.rows, row);
+  const RecordedLimits limits =
+      options.takes_recorded_limit ? RecordedLimits{rows} : RecordedLimits{};
+  std::vector<BudgetReport> reports;
+  for (const std::string& cohort : options.cohorts.empty() ? cohorts_in(rows) : options.cohorts) {
+    const CohortLimit own{cohort, limits.of(cohort).value_or(budget)};
+    reports.push_back(cohort_report(rows_of_cohort(rows, cohort), own, unit, delta, options));
   }
-  if (!report.evaluation.rows.empty()) {
-    report.evaluation.epsilon = accountant.evaluation_epsilon(delta);
-    report.evaluation.is_parallel = accountant.is_parallel();
-    report.evaluation.sequential_epsilon = accountant.sequential_epsilon(delta);
-    if (accountant.has_shared_noise())
-      report.evaluation.sequential_collusion_epsilon =
-          accountant.sequential_collusion_epsilon(delta);
+  BudgetReport worst = *std::ranges::max_element(
+      reports, {}, [](const BudgetReport& one) { return one.spent.epsilon; });
+  for (const BudgetReport& other : reports) {
+    worst.collusion = worse_collusion(worst.collusion, other.collusion, worst.spent.epsilon);
+    worst.delta_total = std::max(worst.delta_total, other.delta_total);
+    if (!other.rows.empty())
+      worst.rounds_that_fit = std::min(worst.rounds_that_fit, other.rounds_that_fit);
   }
-  account(report, delta, options);
-  report.spent = accountant.spent(delta);
-  report.collusion = accountant.collusion(delta);
-  if (report.collusion) report.collusion->budget = options.collusion_budget;
-  account_collusion(report, options);
-  report.steps = accountant.training_steps();
-  report.remaining = std::max(0.0, budget - report.spent.epsilon);
-  report.delta_total = delta_with_overflow(rows, delta);
-  if (!report.rows.empty()) {
-    const auto last = std::ranges::find(rows, report.rows.back().id, &LedgerRow::id);
-    report.rounds_that_fit = accountant.rounds_that_fit(last_round(last->entry, report.rows), delta,
-                                                        budget, options.collusion_budget);
-  }
-  return report;
+  return worst;
 }
 
 }  // namespace hippocrypt::privacy

@@ -36,7 +36,8 @@ struct BudgetReportRow {
   bool replaces = false;
   NoiseSharing sharing = {};
   Hash256 roster{};
-  double collusion_epsilon = 0;  ///< It equals `epsilon` until the first row with shared noise.
+  double collusion_epsilon = 0;      ///< It equals `epsilon` until the first row with shared noise.
+  std::optional<double> limit = {};  ///< of that time; nothing in rows of earlier releases
 
   SampledGaussian event() const { return {sampling_rate, noise_multiplier, steps, replaces}; }
   SampledGaussian collusion_event() const {
@@ -63,6 +64,7 @@ struct EvaluationSpending {
 };
 
 struct BudgetReport {
+  std::string cohort = first_cohort;  ///< that the rows and figures are of
   std::vector<BudgetReportRow> rows;  ///< of training
   EvaluationSpending evaluation;
   PrivacyUnit unit = PrivacyUnit::patient;
@@ -93,13 +95,16 @@ struct BudgetReportOptions {
   /// Shared by reports on accounts that are alike.
   std::shared_ptr<PldWorkspace> workspace = std::make_shared<PldWorkspace>();
   double collusion_budget = std::numeric_limits<double>::infinity();
+  std::vector<std::string> cohorts = {};  ///< to choose from; empty: all of the ledger
+  bool takes_recorded_limit = false;      ///< A cohort's own limit then replaces the given budget.
 };
 
 /// Errors: out_of_range (delta not in (0, 1), budget not above 0).
 Status check_report_terms(double delta, double budget);
 
-/// The account of `unit` from the ledger's rows, whatever data set they are of. Needs delta in (0,
-/// 1). Errors: out_of_range (delta, budget).
+/// The account of `unit` from the ledger's rows, whatever data set they are of. Of several
+/// cohorts, it is that of the one which has spent the most, with the largest second epsilon and
+/// total delta and the fewest rounds left of all. Errors: out_of_range (delta, budget).
 Result<BudgetReport> budget_report(std::span<const LedgerRow> rows, PrivacyUnit unit, double delta,
                                    double budget, const BudgetReportOptions& options = {});
 

@@ -1,6 +1,9 @@
 #include "privacy/ledger/guarantee.hpp"
 
+#include <algorithm>
+
 #include "privacy/ledger/budget_report.hpp"
+#include "privacy/ledger/cohort_rows.hpp"
 #include "privacy/ledger/ledger_accountant.hpp"
 #include "privacy/statement/wording.hpp"
 
@@ -32,17 +35,21 @@ std::vector<std::string> caveats(const StepCounts& steps) {
 
 Guarantee guarantee_of(std::span<const LedgerRow> rows, double delta) {
   Guarantee guarantee;
-  LedgerAccountant accountant;
-  for (const LedgerRow& row : rows) {
-    if (!spends_budget(row.entry)) continue;
-    accountant.add(row.entry);
-    // Where a ledger holds both units, only the weaker claim is true.
-    if (row.entry.unit == PrivacyUnit::note) guarantee.unit = PrivacyUnit::note;
+  guarantee.delta = guarantee.delta_total = delta;
+  for (const std::string& cohort : cohorts_in(rows)) {
+    const std::vector<LedgerRow> own = rows_of_cohort(rows, cohort);
+    LedgerAccountant accountant;
+    for (const LedgerRow& row : own) {
+      if (!spends_budget(row.entry)) continue;
+      accountant.add(row.entry);
+      // Where a ledger holds both units, only the weaker claim is true.
+      if (row.entry.unit == PrivacyUnit::note) guarantee.unit = PrivacyUnit::note;
+    }
+    guarantee.epsilon = std::max(guarantee.epsilon, accountant.spent(delta).epsilon);
+    guarantee.collusion =
+        worse_collusion(guarantee.collusion, accountant.collusion(delta), guarantee.epsilon);
+    guarantee.delta_total = std::max(guarantee.delta_total, delta_with_overflow(own, delta));
   }
-  guarantee.epsilon = accountant.spent(delta).epsilon;
-  guarantee.collusion = accountant.collusion(delta);
-  guarantee.delta = delta;
-  guarantee.delta_total = delta_with_overflow(rows, delta);
   guarantee.steps = count_steps(rows);
   return guarantee;
 }

@@ -29,7 +29,7 @@ StepCounts count_steps(std::span<const LedgerRow> rows);
 std::vector<std::string> caveats(const StepCounts& steps);
 
 struct Guarantee {
-  double epsilon = 0;  ///< of the whole account; infinite after a step without noise
+  double epsilon = 0;  ///< of the costliest cohort; infinite after a step without noise
   double delta = 0;
   double delta_total = 0;  ///< with what batches that overflow add
   PrivacyUnit unit = PrivacyUnit::patient;

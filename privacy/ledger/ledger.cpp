@@ -28,7 +28,8 @@ CREATE TABLE entries(
   noise TEXT NOT NULL DEFAULT 'gaussian_doubles', split TEXT NOT NULL DEFAULT 'unknown',
   contributors INTEGER NOT NULL DEFAULT 0, colluders INTEGER NOT NULL DEFAULT 0,
   roster BLOB NOT NULL
-  DEFAULT x'0000000000000000000000000000000000000000000000000000000000000000') STRICT;
+  DEFAULT x'0000000000000000000000000000000000000000000000000000000000000000',
+  cohorts TEXT NOT NULL DEFAULT '') STRICT;
 CREATE TABLE head(only INTEGER PRIMARY KEY CHECK (only = 0), rows INTEGER NOT NULL,
   hash BLOB NOT NULL) STRICT;
 INSERT INTO head VALUES (0, 0, zeroblob(32));
@@ -37,7 +38,7 @@ CREATE TRIGGER entries_never_change BEFORE UPDATE ON entries
 CREATE TRIGGER entries_never_go BEFORE DELETE ON entries
   BEGIN SELECT RAISE(ABORT, 'the privacy ledger is append-only'); END;
 PRAGMA application_id = 1213221959;
-PRAGMA user_version = 4;
+PRAGMA user_version = 5;
 COMMIT;
 )sql";
 
@@ -60,13 +61,18 @@ ALTER TABLE entries ADD COLUMN roster BLOB NOT NULL
   DEFAULT x'0000000000000000000000000000000000000000000000000000000000000000';
 PRAGMA user_version = 4;
 )sql";
+constexpr const char* from_schema_4 = R"sql(
+ALTER TABLE entries ADD COLUMN cohorts TEXT NOT NULL DEFAULT '';
+PRAGMA user_version = 5;
+)sql";
 
 constexpr Schema ledger_schema{
     .application_id = 0x48504c47,  // "HPLG"
-    .version = 4,
+    .version = 5,
     .from_version_1 = from_schema_1,
     .from_version_2 = from_schema_2,
     .from_version_3 = from_schema_3,
+    .from_version_4 = from_schema_4,
     .refusal = "is not a privacy ledger, or was cut short; restore the ledger from a backup"};
 static_assert(ledger_schema.application_id == 1213221959);
 
@@ -74,9 +80,9 @@ constexpr const char* select_after =
     "SELECT id, run, hospital, round, dataset, unit, relation, mechanism, sampler, sampling_rate, "
     "noise_multiplier, clip, steps, delta, overflow_probability, noise_source, unix_time_s, "
     "software_version, previous, hash, version, clipping, noise, split, contributors, colluders, "
-    "roster FROM entries WHERE id > ? ORDER BY id";
+    "roster, cohorts FROM entries WHERE id > ? ORDER BY id";
 constexpr const char* insert_row =
-    "INSERT INTO entries VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)";
+    "INSERT INTO entries VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)";
 
 /// The fields of a row in the order of the columns.
 template <class Row>
@@ -84,7 +90,7 @@ auto columns_of(Row& row) {
   return std::tuple_cat(std::tie(row.id), first_fields(row.entry),
                         std::tie(row.previous, row.hash, row.version, row.entry.clipping,
                                  row.entry.noise, row.entry.split, row.entry.sharing.contributors,
-                                 row.entry.sharing.colluders, row.entry.roster));
+                                 row.entry.sharing.colluders, row.entry.roster, row.entry.cohorts));
 }
 
 Error tampered(const std::string& name, std::uint64_t row, const std::string& reason) {
@@ -116,6 +122,11 @@ class RowReader {
   void read(Clipping& field) { choose(clipping_names, field); }
   void read(NoiseKind& field) { choose(noise_names, field); }
   void read(PatientSplit& field) { choose(split_names, field); }
+  void read(std::vector<CohortLimit>& field) {
+    std::string text;
+    read(text);
+    take(parse_cohort_limits(text), field);
+  }
   bool is_complete() const { return is_complete_; }
   bool is_known() const { return is_known_; }
 
@@ -159,9 +170,10 @@ Result<LedgerRow> read_row(const SqliteStatement& statement, const std::string& 
                                row.entry.noise == defaults.noise && row.version == 1;
   const bool is_as_version_2 =
       row.entry.split == defaults.split && (is_as_version_1 || row.version == 2);
-  const bool is_as_earlier = row.entry.sharing == defaults.sharing &&
-                             row.entry.roster == defaults.roster &&
-                             (is_as_version_2 || row.version == 3);
+  const bool is_as_version_3 = row.entry.sharing == defaults.sharing &&
+                               row.entry.roster == defaults.roster &&
+                               (is_as_version_2 || row.version == 3);
+  const bool is_as_earlier = row.entry.cohorts.empty() && (is_as_version_3 || row.version == 4);
   if (row.version != ledger_row_version && !is_as_earlier) {
     return tampered(name, expected, "has a version that this schema does not know");
   }

@@ -1,5 +1,6 @@
 #include "privacy/ledger/ledger_entry.hpp"
 
+#include <algorithm>
 #include <bit>
 #include <cmath>
 
@@ -60,6 +61,17 @@ Status check_claim(const LedgerEntry& entry) {
   return {};
 }
 
+Status check_cohorts(const std::vector<CohortLimit>& cohorts) {
+  if (cohorts.size() > most_cohorts_of_run)
+    return not_allowed("number of cohorts", cohorts.size(), "at most 64");
+  for (const auto& [name, limit] : cohorts) {
+    if (!is_cohort_name(name) || std::ranges::count(cohorts, name, &CohortLimit::cohort) > 1)
+      return not_allowed("cohort", name, "a plain name that stands once");
+    if (!(limit > 0)) return not_allowed("limit", limit, "a value above 0, or infinity");
+  }
+  return {};
+}
+
 }  // namespace
 
 Status LedgerEntry::check() const {
@@ -69,7 +81,11 @@ Status LedgerEntry::check() const {
   HIPPOCRYPT_TRY_VOID(check_text("noise source", noise_source));
   HIPPOCRYPT_TRY_VOID(check_text("software version", software_version));
   if (round > max_ledger_steps) return not_allowed("round", round, "at most 2^32");
-  if (steps == 0 || steps > max_ledger_steps) return not_allowed("steps", steps, "1 to 2^32");
+  if (mechanism == Mechanism::limit_raised) {
+    if (steps != 0) return not_allowed("steps", steps, "0 for a raised limit");
+  } else if (steps == 0 || steps > max_ledger_steps) {
+    return not_allowed("steps", steps, "1 to 2^32");
+  }
   if (!(sampling_rate > 0.0 && sampling_rate <= 1.0)) {
     return not_allowed("sampling rate", sampling_rate, "a value in (0, 1]");
   }
@@ -83,6 +99,7 @@ Status LedgerEntry::check() const {
   if (!is_stored_exactly(overflow_probability) || overflow_probability > 1.0) {
     return not_allowed("overflow probability", overflow_probability, "a value in [0, 1]");
   }
+  HIPPOCRYPT_TRY_VOID(check_cohorts(cohorts));
   return check_claim(*this);
 }
 
@@ -101,6 +118,7 @@ Hash256 row_hash(const LedgerRow& row) {
     hash.add_u64(entry.sharing.colluders);
     hash.add_field(ByteView{entry.roster});
   }
+  if (row.version >= 5) hash.add_field(cohort_limits_text(entry.cohorts));
   hash.add_field(ByteView{row.previous});
   return hash.finish();
 }

@@ -7,9 +7,11 @@
 #include <string_view>
 #include <tuple>
 #include <type_traits>
+#include <vector>
 
 #include "base/sha256.hpp"
 #include "hippocrypt/result.hpp"
+#include "privacy/accounting/cohort_limit.hpp"
 #include "privacy/accounting/noise_sharing.hpp"
 #include "privacy/accounting/rdp_accountant.hpp"
 #include "privacy/ledger/dp_sgd_choices.hpp"
@@ -22,8 +24,13 @@ enum class NeighbouringRelation { add_remove, any_pair, replace_one };
 /// What was run. DP-SGD hides patients or notes under add_remove or replace_one; the matrix
 /// Gaussian mechanism (DP-Forward, arXiv:2309.06746) hides sequences under any_pair. The two are
 /// never composed. An evaluation releases a noisy sum of clipped counts, and shares DP-SGD's
-/// budget.
-enum class Mechanism { poisson_sampled_gaussian, matrix_gaussian, evaluation_gaussian };
+/// budget. A row of limit_raised has no steps: it records that somebody has stated a higher budget.
+enum class Mechanism {
+  poisson_sampled_gaussian,
+  matrix_gaussian,
+  evaluation_gaussian,
+  limit_raised
+};
 /// What keeps the patients that are trained on apart from those that are scored.
 enum class PatientSplit {
   unknown,  ///< nothing: a row of an earlier release, or an evaluation on all patients
@@ -36,7 +43,7 @@ enum class NoiseKind { gaussian_doubles, discrete_gaussian };
 
 inline constexpr std::array relation_names{"add_remove", "any_pair", "replace_one"};
 inline constexpr std::array mechanism_names{"poisson_sampled_gaussian", "matrix_gaussian",
-                                            "evaluation_gaussian"};
+                                            "evaluation_gaussian", "limit_raised"};
 inline constexpr std::array split_names{"unknown", "of_run", "id_hash"};
 inline constexpr std::array noise_names{"gaussian_doubles", "discrete_gaussian"};
 
@@ -77,6 +84,8 @@ struct LedgerEntry {
   PatientSplit split = PatientSplit::unknown;
   NoiseSharing sharing = {};  ///< With shared noise, noise_multiplier is that of an opened sum.
   Hash256 roster{};           ///< It identifies the hospitals that shared the noise.
+  /// Those that are charged, with their limits at that time. Empty: the first, at an unknown limit.
+  std::vector<CohortLimit> cohorts = {};
 
   /// Errors: out_of_range, naming the field, its value and what is allowed.
   Status check() const;
@@ -105,6 +114,8 @@ decltype(auto) as_stored(const Field& field) {
     return to_string(field);
   } else if constexpr (std::is_same_v<Field, std::uint32_t>) {
     return std::uint64_t{field};
+  } else if constexpr (std::is_same_v<Field, std::vector<CohortLimit>>) {
+    return cohort_limits_text(field);
   } else {
     return field;
   }
@@ -121,9 +132,9 @@ inline bool spends_budget(const LedgerEntry& entry) {
   return is_dp_sgd(entry) || is_evaluation(entry);
 }
 
-/// Version 2 added clipping and noise kind, version 3 the split, and version 4 shared noise. Rows
-/// stay as they were written.
-inline constexpr std::uint64_t ledger_row_version = 4;
+/// Version 2 added clipping and noise kind, version 3 the split, version 4 shared noise, and
+/// version 5 cohorts with their limits. Rows stay as they were written.
+inline constexpr std::uint64_t ledger_row_version = 5;
 
 /// An entry in its place in the chain.
 struct LedgerRow {

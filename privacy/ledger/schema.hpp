@@ -17,6 +17,7 @@ struct Schema {
   const char* from_version_1;            ///< SQL
   const char* from_version_2 = nullptr;  ///< SQL; null if that is the newest
   const char* from_version_3 = nullptr;  ///< likewise
+  const char* from_version_4 = nullptr;  ///< likewise
   const char* refusal;  ///< what is said of a file of another kind, behind its name
 
   /// Whether this program can read the file; `name` is for messages. Errors also: malformed,
@@ -43,7 +44,8 @@ struct Schema {
       HIPPOCRYPT_TRY(const std::int64_t now, database.query_integer("PRAGMA user_version"));
       if (now == 1) HIPPOCRYPT_TRY_VOID(database.execute(from_version_1));
       if (now <= 2 && version > 2) HIPPOCRYPT_TRY_VOID(database.execute(from_version_2));
-      return now <= 3 && version > 3 ? database.execute(from_version_3) : Status{};
+      if (now <= 3 && version > 3) HIPPOCRYPT_TRY_VOID(database.execute(from_version_3));
+      return now <= 4 && version > 4 ? database.execute(from_version_4) : Status{};
     });
   }
 };

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "hippocrypt/result.hpp"
+#include "privacy/registry/cohort_members.hpp"
 #include "privacy/registry/note_tags.hpp"
 #include "privacy/registry/split_record.hpp"
 
@@ -22,13 +23,15 @@ struct NotesIdentity {
   std::optional<SplitTags> split = {};  ///< nothing if the notes name their own split
   /// Holds the NotesMarker::digest() of each account that the notes themselves name.
   std::vector<std::string> accounts = {};
+  RunPatients patients = {};  ///< by cohort; none where the notes name no patients
 };
 
 struct AccountStanding {
   bool is_new = false;
-  std::vector<std::string> others;       ///< all other accounts of the home
-  std::vector<std::string> overlapping;  ///< those that have some of these notes
-  std::vector<std::string> untagged;     ///< those of which only an exact copy is recognised
+  std::vector<std::string> others;              ///< all other accounts of the home
+  std::vector<std::string> overlapping;         ///< those that have some of these notes
+  std::vector<std::string> untagged;            ///< those of which only an exact copy is recognised
+  std::vector<std::string> with_same_ids = {};  ///< those that have most IDs of a new account
 };
 
 std::filesystem::path tags_file(const std::filesystem::path& home, const std::string& hospital);

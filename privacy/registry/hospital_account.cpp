@@ -9,6 +9,7 @@
 #include "base/file.hpp"
 #include "base/file_system.hpp"
 #include "base/hmac.hpp"
+#include "privacy/ledger/cohort_rows.hpp"
 #include "privacy/registry/tag_store.hpp"
 
 namespace hippocrypt::privacy {
@@ -58,10 +59,8 @@ Status check_marker(const std::optional<NotesMarker>& marker, const std::string&
   return {};
 }
 
-SecretBytes tag_key(const HomeKey& key) { return key.derive("note tags"); }
-
 NotesIdentity keyed_identity(const NotesIdentity& identity, const HomeKey& key) {
-  return {identity.tags.keyed(tag_key(key)), identity.fingerprints, {}, identity.accounts};
+  return {identity.tags.keyed(key.for_note_tags()), identity.fingerprints, {}, identity.accounts};
 }
 
 /// Says only what the home knows: other homes, and other exports of the same patients, may exist.
@@ -77,7 +76,33 @@ std::string new_account_text(const AccountStanding& standing, const std::filesys
              listed_accounts(standing.untagged));
 }
 
+/// Returns the other accounts that have more than half of the patients' IDs.
+std::vector<std::string> accounts_with_same_ids(const AccountPlace& place, const HomeKey& key,
+                                                const std::vector<std::string>& others) {
+  constexpr std::size_t fewest_patients = 10;  // Fewer short IDs are often equal by chance.
+  std::vector<std::string> names;
+  for (const std::string& other : others) {
+    const auto members = CohortMembers::read(place.home, other, key);
+    if (!members) continue;
+    std::size_t all = 0, known = 0;
+    for (const CohortPatients& own : place.identity.patients.cohorts) {
+      all += own.patients.size();
+      for (const auto& standing : members->standings(own.patients))
+        known += standing.cohort != nullptr ? 1 : 0;
+    }
+    if (known >= fewest_patients && 2 * known > all) names.push_back(other);
+  }
+  return names;
+}
+
 }  // namespace
+
+Status HospitalAccount::enrol_patients(const RunPatients& patients,
+                                       std::span<const LedgerRow> rows) {
+  HIPPOCRYPT_TRY(auto members, CohortMembers::read(place_.home, place_.hospital, file_.key));
+  HIPPOCRYPT_TRY_VOID(members.check_recognised(rows, patients.rule, place_.cohorts.back()));
+  return members.enrol(patients);
+}
 
 Status HospitalAccount::leave_marker() {
   const Status written = place_.notes.empty()
@@ -96,16 +121,23 @@ Status HospitalAccount::leave_marker() {
 
 Status HospitalAccount::enrol(bool is_marked) {
   NotesIdentity keyed = keyed_identity(place_.identity, file_.key);
-  if (place_.identity.split) keyed.split = place_.identity.split->keyed(tag_key(file_.key));
+  if (place_.identity.split) keyed.split = place_.identity.split->keyed(file_.key.for_note_tags());
   HIPPOCRYPT_TRY(const auto public_runs,
                  TagStore::of_public_runs(place_.home).sharing(place_.identity.tags));
+  const RunPatients patients = std::move(place_.identity.patients);
   place_.identity = {};
+  HIPPOCRYPT_TRY(auto rows, rows_to_take_over(place_.notes, &file_));
+  if (is_there(own_ledger())) {
+    HIPPOCRYPT_TRY(const auto ledger, Ledger::open_to_read(own_ledger()));
+    rows.insert(rows.end(), ledger.rows().begin(), ledger.rows().end());
+  }
   return file_.database.in_transaction([&]() -> Status {
     standing_ = standing_in(place_.home, place_.hospital, keyed, file_.id);
     if (standing_.is_new && !standing_.overlapping.empty() && !place_.allows_overlap) {
       return overlap_refusal(place_.hospital, standing_.overlapping);
     }
     if (!is_marked) HIPPOCRYPT_TRY_VOID(leave_marker());
+    HIPPOCRYPT_TRY_VOID(enrol_patients(patients, rows));
     HIPPOCRYPT_TRY_VOID(
         record_overlaps(place_.home, place_.hospital, {standing_.overlapping, public_runs}));
     if (keyed.split) {
@@ -122,13 +154,17 @@ Result<AccountStanding> HospitalAccount::standing(const AccountPlace& place) {
     return standing_in(place.home, place.hospital,
                        {.tags = {}, .fingerprints = {}, .accounts = place.identity.accounts});
   HIPPOCRYPT_TRY(const auto file, RegistryFile::open(place.home));
-  return standing_in(place.home, place.hospital, keyed_identity(place.identity, file.key), file.id);
+  AccountStanding standing =
+      standing_in(place.home, place.hospital, keyed_identity(place.identity, file.key), file.id);
+  if (standing.is_new)
+    standing.with_same_ids = accounts_with_same_ids(place, file.key, standing.others);
+  return standing;
 }
 
 bool HospitalAccount::would_move_split(const AccountPlace& place, const SplitTags& split) {
   if (!is_there(place.home / "registry.sqlite")) return false;
   const auto file = RegistryFile::open(place.home);
-  return file && !keeps_split(place.home, place.hospital, split.keyed(tag_key(file->key)));
+  return file && !keeps_split(place.home, place.hospital, split.keyed(file->key.for_note_tags()));
 }
 
 Hash256 HospitalAccount::dataset_in(const Ledger& ledger, const Hash256& fingerprint) const {
@@ -137,7 +173,7 @@ Hash256 HospitalAccount::dataset_in(const Ledger& ledger, const Hash256& fingerp
     return !is_dp_sgd(row.entry) && row.entry.dataset == fingerprint;
   });
   if (is_named) return fingerprint;
-  return HmacSha256{file_.key.derive("notes fingerprint")}.add(fingerprint).finish();
+  return HmacSha256{file_.key.for_fingerprints()}.add(fingerprint).finish();
 }
 
 Result<std::vector<HospitalAccount::SeenHead>> HospitalAccount::known_heads() {
@@ -276,9 +312,14 @@ std::string HospitalAccount::explanation(const Ledger& ledger) const {
   }
   std::map<std::string, std::uint64_t> steps;
   for (const LedgerRow& row : ledger.rows()) {
-    if (!spends_budget(row.entry)) continue;
+    const auto is_charged = [&row](const std::string& one) { return is_of_cohort(row.entry, one); };
+    if (!spends_budget(row.entry) || std::ranges::none_of(place_.cohorts, is_charged)) continue;
     steps[row.entry.run] += is_dp_sgd(row.entry) ? row.entry.steps : 0;
   }
+  const bool has_cohorts = place_.cohorts != cohorts_in(ledger.rows());
+  const std::string cohorts = "the cohort " + listed_accounts(place_.cohorts);
+  if (steps.empty() && has_cohorts && !standing_.is_new)
+    return fmt::format("no earlier run of {} has charged {}{}", place_.hospital, cohorts, remarks);
   if (steps.empty()) return new_account_text(standing_, place_.home) + remarks;
   constexpr std::size_t most_shown = 5;
   std::string runs;
@@ -292,7 +333,7 @@ std::string HospitalAccount::explanation(const Ledger& ledger) const {
   return fmt::format(
       "all earlier runs of {} count, whichever patients they trained on: the budget continues from "
       "{}; for a patient who was in only some of these, it is an upper bound{}",
-      place_.hospital, runs, remarks);
+      has_cohorts ? place_.hospital + " on " + cohorts : place_.hospital, runs, remarks);
 }
 
 }  // namespace hippocrypt::privacy

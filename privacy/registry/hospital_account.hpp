@@ -1,10 +1,10 @@
 #pragma once
-// The privacy account of a hospital: one ledger in the user's ledger home. Every run on it counts,
-// whichever patients it trained on, so what a run may still spend follows from earlier runs alone:
+// The privacy account of a hospital: one ledger in the user's ledger home. Every run counts for the
+// cohorts that it names, so what a run may still spend follows from earlier runs alone:
 // no single patient can move it, and whoever sees a hospital sit out learns nothing of any.
 //
-// A home is a folder: registry.sqlite, key, and for every hospital hospitals/NAME/ledger.sqlite
-// and notes/NAME.tags.
+// A home is a folder: registry.sqlite, key, and for every hospital hospitals/NAME/ledger.sqlite,
+// notes/NAME.tags and the files of cohort_members.hpp.
 // The registry notes each ledger's head, and so does every run in its own folder, outside of the
 // home: an older copy of a ledger, or of the whole home, is recognised by them.
 
@@ -36,6 +36,7 @@ struct AccountPlace {
   std::vector<std::filesystem::path> other_heads = {};  ///< that earlier runs have kept
   NotesIdentity identity = {};                          ///< of the notes
   bool allows_overlap = false;                          ///< a new account may overlap others
+  std::vector<std::string> cohorts = {first_cohort};    ///< that the run charges
 };
 
 class HospitalAccount {
@@ -46,7 +47,7 @@ class HospitalAccount {
   /// the notes' marker names an account that this home does not hold), mismatch (the marker names
   /// another hospital; the account is new and overlaps another, without allows_overlap),
   /// invalid_config (the marker cannot be left, and nothing says that the home will last), those of
-  /// check_home.
+  /// check_home, CohortMembers::check_recognised and CohortMembers::enrol.
   static Result<std::shared_ptr<HospitalAccount>> open(AccountPlace place);
   /// The rows that count already, for a look ahead. Makes and charges nothing. Errors: those of
   /// open() and open_ledger().
@@ -79,8 +80,8 @@ class HospitalAccount {
   Hash256 dataset_in(const Ledger& ledger, const Hash256& fingerprint) const;
   /// Returns whether the hash of the ID may put a patient on another side than in earlier runs.
   bool moves_split() const { return moves_split_; }
-  /// One line for people: which earlier runs count, or that the account is new and which others
-  /// there are, and what could not be written.
+  /// One line for people: which earlier runs count for the run's cohorts, or that the account is
+  /// new and which others there are, and what could not be written.
   std::string explanation(const Ledger& ledger) const;
   /// Returns the warnings of a home on a network file system, and of known_overlaps.
   std::vector<Notice> warnings() const;
@@ -97,6 +98,8 @@ class HospitalAccount {
   /// Refuses or records an overlap, marks the notes and remembers them. Other processes wait
   /// meanwhile, so that two of them cannot both begin an account for the same notes.
   Status enrol(bool is_marked);
+  /// Adds the run's patients to their cohorts. The caller holds the registry's lock.
+  Status enrol_patients(const RunPatients& patients, std::span<const LedgerRow> rows);
   /// What the registry and other runs saw of this ledger.
   Result<std::vector<SeenHead>> known_heads();
 

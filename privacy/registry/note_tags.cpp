@@ -1,6 +1,7 @@
 #include "privacy/registry/note_tags.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <iterator>
 
 #include "base/byte_reader.hpp"
@@ -50,18 +51,18 @@ void NoteTags::settle() {
 
 NoteTags NoteTags::keyed(const SecretBytes& key) const {
   NoteTags tags = *this;
+  HmacSha256 hash{key};
   for (auto* list : {&tags.certain, &tags.likely}) {
-    for (std::uint64_t& tag : *list) tag = tag_of(HmacSha256{key}.add(little_endian(tag)).finish());
+    for (std::uint64_t& tag : *list) tag = tag_of(hash.restart().add(little_endian(tag)).finish());
   }
   tags.settle();
   return tags;
 }
 
 NoteTags NoteTags::joined(const NoteTags& other) const {
-  NoteTags tags = *this;
-  tags.certain.insert(tags.certain.end(), other.certain.begin(), other.certain.end());
-  tags.likely.insert(tags.likely.end(), other.likely.begin(), other.likely.end());
-  tags.settle();
+  NoteTags tags;
+  std::ranges::set_union(certain, other.certain, std::back_inserter(tags.certain));
+  std::ranges::set_union(likely, other.likely, std::back_inserter(tags.likely));
   return tags;
 }
 
@@ -69,6 +70,26 @@ std::uint64_t tag_of(const Hash256& hash) {
   std::uint64_t tag = 0;
   for (std::size_t i = 0; i < sizeof tag; ++i) tag = tag << 8U | hash[i];
   return tag;
+}
+
+bool has_tag(std::span<const std::uint64_t> tags, std::uint64_t tag) {
+  // Hashes are spread evenly, so a few steps from the expected place enclose the tag. That saves
+  // most of the cache misses of a binary search.
+  const auto expected =
+      std::min(static_cast<std::size_t>(std::ldexp(static_cast<double>(tag), -64) *
+                                        static_cast<double>(tags.size())),
+               tags.size());
+  std::size_t begin = expected, end = expected;
+  for (std::size_t step = 64; begin > 0 && tags[begin - 1] >= tag; step *= 2)
+    begin -= std::min(step, begin);
+  for (std::size_t step = 64; end < tags.size() && tags[end] <= tag; step *= 2)
+    end = std::min(end + step, tags.size());
+  return std::ranges::binary_search(tags.subspan(begin, end - begin), tag);
+}
+
+std::size_t renamed_notes(const NoteTags& first, const NoteTags& second) {
+  const std::size_t texts = matching_tags(first.likely, second.likely);
+  return texts - std::min(texts, matching_tags(first.certain, second.certain));
 }
 
 std::size_t common_notes(const NoteTags& first, const NoteTags& second) {

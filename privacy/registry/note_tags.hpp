@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <span>
 #include <vector>
 
 #include "base/secret.hpp"
@@ -22,6 +23,7 @@ struct NoteTags {
   void settle();
   /// Returns the tags under `key`, without which nobody can test a guess against them.
   NoteTags keyed(const SecretBytes& key) const;
+  /// Both must be settled.
   NoteTags joined(const NoteTags& other) const;
 
   friend bool operator==(const NoteTags&, const NoteTags&) = default;
@@ -29,6 +31,12 @@ struct NoteTags {
 
 /// Returns the first 64 bits of a hash.
 std::uint64_t tag_of(const Hash256& hash);
+
+/// Returns whether an ascending list of hashes has `tag`.
+bool has_tag(std::span<const std::uint64_t> tags, std::uint64_t tag);
+
+/// Returns how many texts both have under different IDs.
+std::size_t renamed_notes(const NoteTags& first, const NoteTags& second);
 
 /// Returns how many notes both have, or 0 if chance explains the matches: none is certain, and the
 /// likely ones are fewer than three or than a fifth of the shorter list.

@@ -25,6 +25,8 @@ class HomeKey {
   Hash256 check_value() const;
   /// A key that follows from this one, for one use only.
   SecretBytes derive(std::string_view use) const;
+  SecretBytes for_note_tags() const { return derive("note tags"); }
+  SecretBytes for_fingerprints() const { return derive("notes fingerprint"); }
 
  private:
   explicit HomeKey(SecretBytes bytes) : bytes_{std::move(bytes)} {}

@@ -45,6 +45,19 @@ bool keeps_split(const std::filesystem::path& home, const std::string& hospital,
   return known && continues_split(keyed, *known);
 }
 
+NoteTags split_id_rule(const std::filesystem::path& home, const std::string& hospital) {
+  const auto rule = read_tags(split_files(home, hospital).id_rule);
+  return rule ? *rule : NoteTags{};
+}
+
+Result<NoteTags> tags_of_both_sides(const std::filesystem::path& home,
+                                    const std::string& hospital) {
+  const SplitFiles files = split_files(home, hospital);
+  HIPPOCRYPT_TRY(const NoteTags trained, read_tags(files.trained));
+  HIPPOCRYPT_TRY(const NoteTags heldout, read_tags(files.heldout));
+  return trained.joined(heldout);
+}
+
 Result<bool> remember_split(const std::filesystem::path& home, const std::string& hospital,
                             const SplitTags& keyed) {
   const SplitFiles files = split_files(home, hospital);

@@ -25,6 +25,11 @@ struct SplitTags {
 bool keeps_split(const std::filesystem::path& home, const std::string& hospital,
                  const SplitTags& keyed);
 
+/// Returns the keyed tag of the rule that the record's IDs follow; none if it cannot be read.
+NoteTags split_id_rule(const std::filesystem::path& home, const std::string& hospital);
+/// Returns the keyed tags of both sides. Errors: those of read_tags, also for a missing file.
+Result<NoteTags> tags_of_both_sides(const std::filesystem::path& home, const std::string& hospital);
+
 /// Returns keeps_split(), and adds the tags to the record if it holds. Otherwise the ledger's rows
 /// will tell, so that a run which is never charged changes nothing. Call it before remember_notes.
 /// Errors: those of add_tags.

@@ -120,7 +120,11 @@ const Clauses& assumptions_with_subject() {
   static const Clauses all{
       {"unknown_model",
        "its outputs were used and it has no privacy statement, so it is assumed to hold nothing "
-       "about these patients"}};
+       "about these patients"},
+      {"separate_cohorts",
+       "epsilon is the largest over the cohorts that the runs name, which assumes that each "
+       "hospital "
+       "has kept its account, and that no returning patient had a new ID"}};
   return all;
 }
 

@@ -105,6 +105,10 @@ bool ModelHistory::has_shared_noise(bool with_local) const {
   });
 }
 
+bool ModelHistory::has_cohorts() const {
+  return std::ranges::any_of(charged(), [](const StatedRun* run) { return !run->cohorts.empty(); });
+}
+
 bool StatedRun::lacks_noise() const {
   return noise_multiplier <= 0 || std::ranges::any_of(hospitals, &StatedHospital::no_noise);
 }

@@ -48,6 +48,7 @@ struct StatedRun {
   std::optional<Collusion> collusion = {};  ///< It accompanies `planned_epsilon`.
   /// It is derived from the weights that the run made, once another model depends on those.
   std::string id = {};
+  std::vector<std::string> cohorts = {};  ///< that it has charged; empty: the first
 
   bool operator==(const StatedRun&) const = default;
   /// Returns whether its training, or any on a ledger that it charged, had no noise.
@@ -82,6 +83,8 @@ struct ModelHistory {
   /// Returns the runs, followed by the evaluations.
   std::vector<const StatedRun*> charged() const;
   bool lacks_noise() const;
+  /// Returns whether any run names its cohorts.
+  bool has_cohorts() const;
   /// Returns whether a run or a ledger had shared noise. Local ledgers count only on request.
   bool has_shared_noise(bool with_local = false) const;
 };

@@ -5,6 +5,9 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <set>
+
+#include "privacy/accounting/cohort_limit.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -72,6 +75,43 @@ PrivacyLoss composed_loss(const StatedRuns& runs) {
   return std::isfinite(epsilon) ? PrivacyLoss{epsilon, std::min(delta, 1.0)} : PrivacyLoss{};
 }
 
+/// Only a run that keeps to an account's record of its patients can leave a cohort out.
+bool may_have_used(const StatedRun& run, const std::string& cohort) {
+  return run.ledger != "dataset" || std::ranges::count(cohorts_or_first(run.cohorts), cohort) > 0;
+}
+
+/// Returns the different sets of runs that one patient may have been in.
+std::set<StatedRuns> runs_by_cohort(const StatedRuns& runs) {
+  constexpr std::size_t most_cohorts = 256;  // More would take too long, and count as one.
+  std::set<std::string> cohorts;
+  for (const StatedRun* run : runs) {
+    for (std::string& cohort : cohorts_or_first(run->cohorts)) cohorts.insert(std::move(cohort));
+  }
+  // Two overlapping accounts may have one patient in different cohorts.
+  const auto overlaps = [](const StatedRun* run) {
+    return std::ranges::any_of(run->hospitals, &StatedHospital::accounts_overlap);
+  };
+  if (cohorts.size() < 2 || cohorts.size() > most_cohorts || std::ranges::any_of(runs, overlaps))
+    return {runs};
+  std::set<StatedRuns> sets;
+  for (const std::string& cohort : cohorts) {
+    StatedRuns own = runs;
+    std::erase_if(own, [&cohort](const StatedRun* run) { return !may_have_used(*run, cohort); });
+    sets.insert(std::move(own));
+  }
+  return sets;
+}
+
+PrivacyLoss largest_loss(const StatedRuns& runs) {
+  PrivacyLoss largest{0, 0};
+  for (const StatedRuns& own : runs_by_cohort(runs)) {
+    const PrivacyLoss loss = composed_loss(own);
+    if (!loss.epsilon) return {};
+    largest = {std::max(largest.epsilon, loss.epsilon), std::max(largest.delta, loss.delta)};
+  }
+  return largest;
+}
+
 /// Returns the run as it is if all other hospitals collude, and appends what it tolerates.
 StatedRun under_collusion(StatedRun run, std::vector<std::uint32_t>& colluders) {
   if (run.bound && run.bound->sharing.is_shared()) {
@@ -87,12 +127,12 @@ StatedRun under_collusion(StatedRun run, std::vector<std::uint32_t>& colluders) 
 }
 
 PrivacyLoss loss_of(const StatedRuns& runs) {
-  PrivacyLoss loss = composed_loss(runs);
+  PrivacyLoss loss = largest_loss(runs);
   std::vector<std::uint32_t> colluders;
   ModelHistory colluded;
   for (const StatedRun* run : runs) colluded.runs.push_back(under_collusion(*run, colluders));
   if (loss.epsilon && !colluders.empty()) {
-    loss.collusion = Collusion{composed_loss(colluded.charged()).epsilon.value_or(HUGE_VAL),
+    loss.collusion = Collusion{largest_loss(colluded.charged()).epsilon.value_or(HUGE_VAL),
                                std::ranges::min(colluders)};
   }
   return loss;
@@ -182,6 +222,7 @@ Statement state_model(const ModelHistory& history, const std::optional<PrivacyLo
   statement.has_shared_noise = history.has_shared_noise();
   statement.reservations = reservations_of(history);
   statement.further_assumptions = named_assumptions(history);
+  if (history.has_cohorts()) statement.further_assumptions.push_back(clause("separate_cohorts"));
   if (!runs.empty() && !statement.epsilon && statement.reservations.empty())
     statement.reservations.push_back(clause("unknown_epsilon"));
   if (!statement.reservations.empty()) statement.status = StatementStatus::unconfirmed;

@@ -1,6 +1,7 @@
 #pragma once
-// The privacy statement of a model as a whole. Its figure composes every run of the history,
-// whatever the hospitals and accounts are called, since a name does not prove that patients differ.
+// The privacy statement of a model as a whole. Its figure is the largest over the cohorts, and
+// composes every run that a cohort may have been in, whatever the hospitals and accounts are
+// called.
 
 #include <map>
 
@@ -28,7 +29,7 @@ struct Statement : PrivacyLoss {
   std::string relation = "add_remove";
   Clauses reservations = {};
   bool has_shared_noise = false;                     ///< It selects the assumptions.
-  Clauses further_assumptions = {};                  ///< of named_assumptions
+  Clauses further_assumptions = {};                  ///< of named_assumptions, and of cohorts
   std::vector<std::string> runs_without_noise = {};  ///< They make it not private.
 };
 

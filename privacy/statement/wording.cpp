@@ -33,7 +33,10 @@ std::vector<std::vector<std::string>> figures_behind(const ModelHistory& history
   };
   for (const StatedRun* run : history.charged()) {
     if (run->bound) {
-      add(fmt::format("run {} alone, at most, for each {}", run->run, run->unit),
+      const std::string cohorts =
+          run->cohorts.empty() ? ""
+                               : fmt::format(" of the cohort {}", fmt::join(run->cohorts, " or "));
+      add(fmt::format("run {} alone, at most, for each {}{}", run->run, run->unit, cohorts),
           run->planned_epsilon, run->collusion, run->delta + run->bound->overflow_delta);
     }
     const auto shown = [](const StatedHospital& one) {
@@ -92,6 +95,16 @@ std::string asked_and_planned(double asked, bool counts_first, const Statement& 
                      planned_headline(statement));
 }
 
+std::string withdrawal_sentences(double epsilon, double delta,
+                                 const std::optional<Collusion>& collusion, std::string_view unit) {
+  const std::string unchanged = "Models and scores that were already made do not change.";
+  if (!std::isfinite(epsilon))
+    return unchanged + " Some steps had no noise, so no epsilon bounds what they reveal.";
+  return fmt::format("{} Together they are differentially private, with epsilon {}{} {}.",
+                     unchanged, epsilon_text(epsilon), collusion_suffix(collusion),
+                     claim_terms(delta_text(delta), std::string{unit}));
+}
+
 Passage model_passage(const Statement& statement, const ModelHistory& history) {
   Passage passage = clause_list("Privacy", statement.reservations, true, true);
   passage.paragraphs = {headline(statement)};
@@ -100,6 +113,17 @@ Passage model_passage(const Statement& statement, const ModelHistory& history) {
     passage.paragraphs.push_back(
         fmt::format("These runs trained it without noise, on notes that were declared public: {}.",
                     fmt::join(history.public_runs, ", ")));
+  }
+  std::vector<std::string> uncharged;
+  for (const StatedRun* run : history.charged()) {
+    if (run->ledger == "run" && !run->lacks_noise()) uncharged.push_back(run->run);
+  }
+  if (!uncharged.empty()) {
+    passage.paragraphs.push_back(fmt::format(
+        "No privacy account was charged for these practice runs: {}. They are meant for synthetic "
+        "notes, so other training on the same patients is not counted, and labels that only one "
+        "patient has may have been kept.",
+        fmt::join(uncharged, ", ")));
   }
   if (statement.status != StatementStatus::not_private) passage.table = figures_behind(history);
   for (const Clause& one : statement.further_assumptions) passage.items.push_back(one.sentence());

@@ -64,4 +64,8 @@ const char* embedding_claim();
 /// Returns the lines that stand under a table of their accounts.
 const char* embedding_scope();
 
+/// Says what stays of a patient who withdraws, after runs that have spent this much.
+std::string withdrawal_sentences(double epsilon, double delta,
+                                 const std::optional<Collusion>& collusion, std::string_view unit);
+
 }  // namespace hippocrypt::privacy

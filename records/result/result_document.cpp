@@ -2,13 +2,17 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
 #include <set>
+#include <span>
 
+#include "federation/adapter/adapter_record.hpp"
 #include "records/result/count_views.hpp"
 #include "records/result/usage_passages.hpp"
 #include "settings/suggest.hpp"
 #include "task/config/head_traits.hpp"
+#include "task/config/public_text.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -37,6 +41,23 @@ Passage model_section(const SharedResult& result) {
           .items = {"Task: " + type_of(record.task).description(record.task), kind + base,
                     "Hospitals in training: " + listed(trained),
                     "Hospitals in evaluation: " + listed(evaluated)}};
+}
+
+Passage public_text_section(const std::vector<task::PublicList>& lists) {
+  constexpr std::size_t most_listed = 1000;  // A list of terms may have megabytes.
+  Passage section{"Text in this model",
+                  {"The model holds this text as it was written, and epsilon does not cover it."}};
+  for (const auto& [key, entry, texts] : lists) {
+    const auto listed = std::span{texts}.first(std::min(texts.size(), most_listed));
+    std::string item = fmt::format("task.{}: {}", key, fmt::join(listed, "; "));
+    std::ranges::replace(item, '\n', ' ');
+    if (listed.size() < texts.size()) {
+      item += fmt::format("; and {} more, which {} lists", texts.size() - listed.size(),
+                          federation::adapter_record_file);
+    }
+    section.items.push_back(std::move(item));
+  }
+  return section;
 }
 
 Passage measures_section(const federation::EvaluationResult& result) {
@@ -119,6 +140,8 @@ std::vector<Passage> result_sections(const SharedResult& result) {
     if (last != nullptr && !evaluation.layout.fields.empty())
       sections.push_back(fields_section(evaluation.counts_of(*last)));
   }
+  if (const auto lists = public_lists(task); !lists.empty())
+    sections.push_back(public_text_section(lists));
   sections.push_back(model_passage(result.statement, result.history));
   if (!result.history.lacks_noise())
     std::ranges::move(privacy::scope_passages(true, result.statement.has_shared_noise),

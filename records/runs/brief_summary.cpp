@@ -65,7 +65,9 @@ std::string reservation_lines(const StoredResult& result) {
 
 std::string privacy_entries(const StoredResult& result) {
   const std::string spent = spending_line(result);
-  const std::string lines = (spent.empty() ? "" : spent + ", over all its runs.\n") +
+  const std::vector<std::string>& cohorts = result.record.cohorts;
+  const std::string scope = cohorts.empty() ? "" : " on the cohort " + word_list(cohorts, "or");
+  const std::string lines = (spent.empty() ? "" : spent + ", over all its runs" + scope + ".\n") +
                             headline_lines(result.statement, result.record) +
                             reservation_lines(result);
   std::string text;

@@ -17,6 +17,7 @@
 #include "privacy/ledger/ledger_accountant.hpp"
 #include "privacy/registry/ledger_head.hpp"
 #include "privacy/statement/wording.hpp"
+#include "records/runs/account_history.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -37,6 +38,14 @@ std::vector<std::string> qualifications_of(const privacy::BudgetReport& report) 
   capped.all = report.counts.all;
   capped.replace_one = report.counts.replace_one;
   std::vector<std::string> all = privacy::caveats(capped);
+  if (report.cohort != privacy::first_cohort)
+    all.push_back("these figures are those of the cohort " + report.cohort);
+  if (!report.rows.empty() && !report.rows.back().limit) {
+    all.push_back(
+        fmt::format("this includes the run {}, whose budget the ledger does not record and which "
+                    "may have had a higher one",
+                    report.rows.back().run));
+  }
   if (report.collusion) all.push_back(collusion_remark(*report.collusion));
   if (report.steps_of_other_unit > 0) {
     all.push_back(fmt::format(
@@ -71,9 +80,6 @@ std::string remark_lines(const std::vector<HospitalBudget>& budgets, std::size_t
   return text + fmt::format("--verbose shows {} more remarks\n", remarks.size() - shown);
 }
 
-/// Rounds down, so that what is spent and what is left add up to the budget.
-std::string left_text(double left) { return budget_figure(std::floor(left * 1e4 + 1e-9) / 1e4); }
-
 bool endless(const privacy::BudgetReport& report) {
   return has_no_limit(report.budget, report.collusion);
 }
@@ -95,6 +101,7 @@ privacy::BudgetReport untouched(const federation::HospitalRecord& hospital,
                                 const federation::RunRecord& record,
                                 const privacy::BudgetReportOptions& options) {
   privacy::BudgetReport nothing;
+  nothing.cohort = privacy::cohorts_or_first(record.cohorts).back();
   nothing.delta = nothing.delta_total = record.delta;
   nothing.budget = nothing.remaining = hospital.budget;
   privacy::LedgerEntry round;
@@ -136,12 +143,19 @@ Result<std::vector<HospitalBudget>> read_budgets(const std::filesystem::path& ru
     const auto rows = ledger.rows();
     privacy::BudgetReportOptions limited = options;
     limited.collusion_budget = hospital.collusion_budget;
+    limited.cohorts = privacy::cohorts_or_first(record.cohorts);
+    // Today's spending belongs beside today's limit, which a later run may have changed.
+    limited.takes_recorded_limit = std::filesystem::path{hospital.ledger}.is_absolute();
     HIPPOCRYPT_TRY(auto report, privacy::budget_report(rows, unit_of_run(record, rows),
                                                        record.delta, hospital.budget, limited));
     const auto& charged = report.rows.empty() ? report.evaluation.rows : report.rows;
     HospitalBudget budget{hospital.name, {}, std::nullopt, ledger.head_hash()};
     if (!charged.empty()) budget.last = rows[charged.back().id - 1].entry;
     budget.report = budget.last ? std::move(report) : untouched(hospital, record, options);
+    // A row of an earlier release has no limit, but a run knows the one that it had itself.
+    for (privacy::BudgetReportRow& row : budget.report.rows) {
+      if (!row.limit && row.run == record.run) row.limit = hospital.budget;
+    }
     budgets.push_back(std::move(budget));
   }
   return budgets;
@@ -170,11 +184,13 @@ ordered_json to_json(double delta, const std::vector<HospitalBudget>& budgets) {
                         {"epsilon", row.epsilon},
                         {"epsilon_rdp", row.rdp},
                         {"epsilon_pld", or_null(row.pld)},
-                        {"run", row.run}});
+                        {"run", row.run},
+                        {"limit", or_null(row.limit)}});
       if (report.collusion) rounds.back()["collusion_epsilon"] = row.collusion_epsilon;
       federation::write_sharing(rounds.back(), row.sharing);
     }
     hospitals.push_back({{"name", name},
+                         {"cohort", report.cohort},
                          {"budget", report.budget},
                          {"epsilon", report.spent.epsilon},
                          {"epsilon_rdp", report.spent.rdp.epsilon},
@@ -224,16 +240,17 @@ std::string round_table(const std::vector<HospitalBudget>& budgets) {
   TextTable table{std::move(columns)};
   for (const auto& [name, report, last, head] : budgets) {
     for (const auto& row : report.rows) {
-      std::vector<std::string> cells{name,
-                                     row.run,
-                                     std::to_string(row.round),
-                                     fmt::format("{:g}", row.sampling_rate),
-                                     fmt::format("{:g}", row.noise_multiplier),
-                                     std::to_string(row.steps),
-                                     epsilon_text(row.rdp),
-                                     optional_text(row.pld),
-                                     budget_figure(report.budget),
-                                     left_text(std::max(0.0, report.budget - row.epsilon))};
+      std::vector<std::string> cells{
+          name,
+          row.run,
+          std::to_string(row.round),
+          fmt::format("{:g}", row.sampling_rate),
+          fmt::format("{:g}", row.noise_multiplier),
+          std::to_string(row.steps),
+          epsilon_text(row.rdp),
+          optional_text(row.pld),
+          row.limit ? budget_figure(*row.limit) : "-",
+          row.limit ? budget_figure(left_of(*row.limit, row.epsilon)) : "-"};
       if (is_shared) cells.push_back(epsilon_text(row.collusion_epsilon));
       table.add_row(std::move(cells));
     }
@@ -263,7 +280,7 @@ std::string summary_table(const std::vector<HospitalBudget>& budgets) {
         epsilon_text(report.spent.rdp.epsilon),
         optional_text(report.spent.pld),
         budget_figure(report.budget),
-        left_text(report.remaining),
+        budget_figure(left_of(report.budget, report.spent.epsilon)),
         endless(report) ? std::string{"unlimited"} : std::to_string(report.rounds_that_fit),
         fmt::format("{:g}", report.delta),
         fmt::format("{:.6g}", report.delta_total)};

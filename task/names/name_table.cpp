@@ -11,6 +11,7 @@
 #include "notes/reading/tables/table_opener.hpp"
 #include "notes/words.hpp"
 #include "task/codes/index_cache.hpp"
+#include "task/codes/public_table.hpp"
 #include "task/codes/term_files.hpp"
 #include "task/config/label_fields.hpp"
 #include "task/config/name_list.hpp"
@@ -21,7 +22,7 @@ namespace {
 /// Collects the names of a file for the labels that they belong to.
 class NameCollector {
  public:
-  explicit NameCollector(const TaskConfig& task) {
+  NameCollector(const TaskConfig& task, PublicTable source) : table{std::move(source)} {
     for (const LabelField& field : label_fields(task)) {
       labels_.emplace("", FieldLabel{lower(field.name), field.column()});
       for (const std::string& label : field.of(task.labels))
@@ -38,13 +39,14 @@ class NameCollector {
     for (auto at = first; at != last; ++at) {
       const FieldLabel& own = at->second;
       if (!field.empty() && !own.field.empty() && own.field != lower(field)) continue;
+      is_found = true;
+      if (!table.admits(name)) continue;
       std::string entry = fmt::format("{}: {}", own.label, name);
       // A cell may be wrapped or hold a tab, and a configuration takes no control character.
       std::ranges::replace_if(
           entry, [](unsigned char c) { return c < ' '; }, ' ');
       entries.insert(std::move(entry));
       (value.empty() ? named_fields : named).insert(own.label);
-      is_found = true;
     }
     return is_found;
   }
@@ -57,6 +59,7 @@ class NameCollector {
     while (!add("", code, term) && has_levels && code.size() > category) code.remove_suffix(1);
   }
 
+  PublicTable table;
   std::set<std::string> entries, named, named_fields;
   std::vector<std::string> warnings;  ///< of a terminology
   std::string first_unused;  ///< It is the value of a table's first row that fits no label.
@@ -148,10 +151,14 @@ Status read_terminology_names(const std::filesystem::path& path, NameCollector& 
 
 }  // namespace
 
-Result<std::string> add_names_of_file(const std::filesystem::path& file, TaskConfig& task) {
-  NameCollector names{task};
+Result<std::vector<Notice>> add_names_of_file(const std::filesystem::path& file, TaskConfig& task,
+                                              bool is_public) {
+  HIPPOCRYPT_TRY(PublicTable table, is_public ? PublicTable::inspect(file) : PublicTable{});
+  NameCollector names{task, std::move(table)};
   HIPPOCRYPT_TRY(const bool is_table, read_name_table(file, names));
   if (!is_table) HIPPOCRYPT_TRY_VOID(read_terminology_names(file, names));
+  const std::optional<Notice> of_patients = names.table.warning();
+  if (names.entries.empty() && of_patients) return Error{Errc::invalid_config, of_patients->text};
   if (names.entries.empty()) {
     return Error{Errc::invalid_config,
                  fmt::format("{} names none of the labels, such as '{}'; write its fields and "
@@ -164,15 +171,19 @@ Result<std::string> add_names_of_file(const std::filesystem::path& file, TaskCon
     return Error{Errc::invalid_config, fmt::format("{}: {}", file.string(), fault)};
   std::string warnings;
   for (const std::string& one : names.warnings) warnings += "warning: " + one + '\n';
-  return fmt::format("{}{} names {} of the {} labels{}{}.", warnings, file.string(),
-                     names.named.size(), task.labels.size(),
-                     names.named_fields.empty()
-                         ? ""
-                         : fmt::format(" and {} of the fields", names.named_fields.size()),
-                     names.first_unused.empty()
-                         ? ""
-                         : fmt::format("; its rows for other values, such as '{}', are left out",
-                                       shown(names.first_unused)));
+  std::vector<Notice> notices;
+  if (of_patients) notices.push_back(*of_patients);
+  const std::string summary = fmt::format(
+      "{}{} names {} of the {} labels{}{}.", warnings, file.string(), names.named.size(),
+      task.labels.size(),
+      names.named_fields.empty() ? ""
+                                 : fmt::format(" and {} of the fields", names.named_fields.size()),
+      names.first_unused.empty()
+          ? ""
+          : fmt::format("; its rows for other values, such as '{}', are left out",
+                        shown(names.first_unused)));
+  notices.push_back(Notice::info("label_names", summary));
+  return notices;
 }
 
 }  // namespace hippocrypt::task

@@ -3,15 +3,18 @@
 
 #include <filesystem>
 
+#include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 #include "task/config/task_config.hpp"
 
 namespace hippocrypt::task {
 
-/// Adds to task.names what the file says about task.labels, and returns a sentence about that.
+/// Adds to task.names what the file says about task.labels, and returns notices about that.
 /// A table has the columns value, name or pattern, and optionally field. In a terminology, a label
-/// also gets the terms of the codes below it, as C50 gets those of C50.1. Errors: those of
-/// Terminology::open; invalid_config (no row fits a label, or name_fault objects).
-Result<std::string> add_names_of_file(const std::filesystem::path& file, TaskConfig& task);
+/// also gets the terms of the codes below it, as C50 gets those of C50.1. With `is_public`, only
+/// what PublicTable admits is taken. Errors: those of Terminology::open and PublicTable::inspect;
+/// invalid_config (no row fits a label, or name_fault objects).
+Result<std::vector<Notice>> add_names_of_file(const std::filesystem::path& file, TaskConfig& task,
+                                              bool is_public);
 
 }  // namespace hippocrypt::task

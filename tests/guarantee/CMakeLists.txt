@@ -6,7 +6,7 @@ foreach(script IN LISTS scripts)
   set_tests_properties(Guarantee.${name} PROPERTIES LABELS slow+privacy TIMEOUT 900 SKIP_REGULAR_EXPRESSION "skipped="
                        ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/terminal)
 endforeach()
-foreach(pair IN ITEMS histories:random origins:origin headlines:headline)
+foreach(pair IN ITEMS histories:random origins:origin headlines:headline cohorts:cohort)
   string(REGEX MATCH "(.*):(.*)" pair ${pair})
   add_test(NAME Guarantee.${CMAKE_MATCH_1}
            COMMAND ${PROJECT_SOURCE_DIR}/tests/support/with_package.sh ${CMAKE_CURRENT_BINARY_DIR}/dp_accounting

@@ -61,7 +61,7 @@ async function showRunBudget(place, run) {
   try {
     const { hospitals } = await get(runPath(run, "/budget"));
     fill(place, element("div", { class: "no-print" },
-      hint("Epsilon adds up over all training runs of a hospital. The statement below says what it means."),
+      hint("Epsilon adds up over all training runs on a cohort of patients. The statement below says what it means."),
       table(columns, hospitals.map(row), { class: "hospitals", "aria-label": "Budgets" })),
     whatIf(run), statementView(run, hospitals.map((one) => one.name)));
   } catch (error) {
@@ -69,18 +69,43 @@ async function showRunBudget(place, run) {
   }
 }
 
-const accountColumns = [{ name: "Hospital", css: "name" }, { name: "Run", css: "name" }, { name: "Rounds", css: "number" },
-  { name: "Epsilon spent after it", css: "number" }, { name: "Last charge (UTC)" }];
+const cohortColumns = [{ name: "Hospital", css: "name" }, { name: "Cohort", css: "name" }, { name: "Epsilon spent", css: "number" },
+  { name: "Limit now", css: "number" }, { name: "Left", css: "number" }];
+
+const accountColumns = [{ name: "Hospital", css: "name" }, { name: "Run", css: "name" }, { name: "Cohort", css: "name" }, { name: "Rounds", css: "number" },
+  { name: "Epsilon spent after it", css: "number" }, { name: "Limit then", css: "number" }, { name: "Last charge (UTC)" }];
+
+const roundColumns = [{ name: "Run", css: "name" }, { name: "Round", css: "number" }, { name: "Epsilon spent after it", css: "number" },
+  { name: "Limit then", css: "number" }];
+
+/** JSON has null both for no limit and for one that an earlier release did not record. */
+const limitOf = (one) => String(one.limit ?? "none on record");
+
+const leftOf = (one) => (one.left === null ? "-" : (Math.floor(one.left * 100) / 100).toFixed(2));
+
+/** Builds the table of a cohort's rounds only when it is opened, because years of runs have thousands. */
+function cohortRounds({ hospital, cohort }) {
+  const details = element("details", {}, element("summary", { class: "user-text" }, `Rounds of ${hospital}, cohort ${cohort.cohort}`));
+  const rows = () => cohort.rounds.map((round) => [named(round.run), String(round.round), epsilons(round), limitOf(round)]);
+  details.addEventListener("toggle", () => details.append(table(roundColumns, rows(), { class: "hospitals", "aria-label": "Rounds" })), { once: true });
+  return details;
+}
+
+const raiseNotes = ({ hospital, cohort }) => cohort.raises.map((raise) => element("p", { class: "note user-text" },
+  `${hospital}, cohort ${cohort.cohort}: at ${raise.time} UTC, the run ${raise.run} raised the limit from ${raise.from} to ${raise.to ?? "unlimited"}.`));
 
 /** Accounts outlive run folders: this is what counts for the next training. */
 async function accounts() {
   const { accounts: found, home } = await get("/api/accounts");
   if (found.length === 0) return null;
+  const cohorts = found.flatMap(({ hospital, cohorts: own }) => own.map((cohort) => ({ hospital, cohort })));
+  const totals = cohorts.map(({ hospital, cohort }) => [named(hospital), named(cohort.cohort), epsilons(cohort), limitOf(cohort), leftOf(cohort)]);
   const rows = found.flatMap((account) => account.runs.map((run) =>
-    [named(account.hospital), named(run.run), String(run.rounds), epsilons(run), run.last_charge]));
+    [named(account.hospital), named(run.run), named(run.cohort), String(run.rounds), epsilons(run), limitOf(run), run.last_charge]));
   return element("section", {}, element("h2", {}, "Accounts on this machine"),
-    element("p", {}, "Epsilon adds up over all training runs of a hospital, whichever patients they used. Runs on synthetic notes are not on these accounts."),
-    table(accountColumns, rows, { class: "hospitals", "aria-label": "Accounts" }),
+    element("p", {}, "Epsilon adds up over all training runs on a cohort of patients. Runs on synthetic notes are not on these accounts."),
+    table(cohortColumns, totals, { class: "hospitals", "aria-label": "Cohorts" }), ...cohorts.flatMap(raiseNotes),
+    element("h3", {}, "By run"), table(accountColumns, rows, { class: "hospitals", "aria-label": "Accounts" }), ...cohorts.map(cohortRounds),
     element("p", { class: "soft" }, "They are kept in ", element("code", {}, home), "; back that folder up after every run."));
 }
 

@@ -245,7 +245,7 @@ Status check_privacy_unit(const notes::NoteFileReport& report, const std::string
 Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string& name,
                                         TextCodec codec, const TrainingConfig& training,
                                         PrivacyUnit unit, std::size_t max_context,
-                                        std::size_t eval_capacity_tokens) {
+                                        std::size_t eval_capacity_tokens, bool may_be_empty) {
   HIPPOCRYPT_TRY_VOID(check_privacy_unit(file.report, name, unit));
   HospitalData data;
   HIPPOCRYPT_TRY(data.prefix, task::prompt_prefix(codec));
@@ -280,7 +280,14 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
     }
   }
   gather_cases(codec.task, data.heldout);
-  if (data.train.empty()) return no_usable_note(name, cut);
+  if (data.train.empty() && !may_be_empty) return no_usable_note(name, cut);
+  if (data.train.empty()) {
+    data.train.emplace_back();
+    data.report.warnings.push_back(Notice::warning(
+        "empty_cohort",
+        name + " has nothing to learn from in the run's cohorts, so this hospital sends only "
+               "noise; it takes part all the same, because its absence would show that"));
+  }
   if (data.heldout.empty()) {
     data.report.warnings.push_back(Notice::warning(
         "no_heldout_notes",

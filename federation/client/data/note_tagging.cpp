@@ -49,13 +49,19 @@ std::vector<TaggedText> tagged_texts(std::span<const notes::Note> notes, const F
   return texts;
 }
 
+std::uint64_t scoped_id_tag(std::string_view id, std::string_view scope) {
+  return privacy::tag_of(
+      Sha256{}.add_field(scope).add_field(notes::canonical_id(id, false)).finish());
+}
+
 void add_patient_tags(const TaggedText& one, std::string_view id_scope, privacy::NoteTags& tags) {
-  const std::string id = notes::canonical_id(one.patient, false);
-  tags.certain.push_back(privacy::tag_of(Sha256{}.add_field(id_scope).add_field(id).finish()));
+  tags.certain.push_back(scoped_id_tag(one.patient, id_scope));
   if (one.is_boilerplate) return;
   tags.likely.push_back(one.text);
   if (!one.is_short) tags.certain.push_back(one.text);
 }
+
+}  // namespace
 
 /// Without patients the ID is derived from the text, and so from all that shapes the text.
 std::uint64_t id_rule_tag(const notes::NoteFileReport& report, const notes::ReadOptions& options) {
@@ -69,7 +75,7 @@ std::uint64_t id_rule_tag(const notes::NoteFileReport& report, const notes::Read
   return privacy::tag_of(hash.finish());
 }
 
-}  // namespace
+std::uint64_t split_id_tag(std::string_view id) { return scoped_id_tag(id, {}); }
 
 privacy::NoteTags tags_of(std::span<const notes::Note> notes, notes::Split split) {
   const auto texts = tagged_texts(notes, [split](const auto& note) { return note.split == split; });

@@ -26,4 +26,9 @@ privacy::NoteTags patient_tags(std::span<const notes::Note> notes, std::string_v
 /// Returns the same for each side of the split, without the tags that both sides have.
 privacy::SplitTags split_tags(const notes::NoteFile& file, const notes::ReadOptions& options);
 
+/// Returns the tag that those have for a patient's ID.
+std::uint64_t split_id_tag(std::string_view id);
+/// Returns the one tag of their id_rule.
+std::uint64_t id_rule_tag(const notes::NoteFileReport& report, const notes::ReadOptions& options);
+
 }  // namespace hippocrypt::federation

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/sha256.hpp"
+#include "federation/client/data/cohort_selection.hpp"
 #include "federation/client/data/note_tagging.hpp"
 #include "federation/client/training/capped_noise.hpp"
 
@@ -187,7 +188,7 @@ Result<Participants> choose_participants(const FederationConfig& config, std::si
   const std::set<Hash256> places = places_of(file);
   const auto in_share = static_cast<std::uint64_t>(std::ranges::count_if(
       places, [&](const Hash256& place) { return is_in_share(place, hospital.share); }));
-  if (in_share == 0 && !places.empty()) {
+  if (in_share == 0 && !places.empty() && !may_lack_patients(config)) {
     return Error{Errc::invalid_config,
                  fmt::format("with share = {:g} no patient of {} takes part; raise it",
                              hospital.share, hospital.name)};

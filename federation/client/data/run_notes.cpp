@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "federation/client/data/cohort_selection.hpp"
 #include "federation/client/data/other_readings.hpp"
 
 namespace hippocrypt::federation {
@@ -31,32 +32,40 @@ Status check_cases_of_notes(const HospitalConfig& hospital, const notes::CaseRep
 }  // namespace
 
 Result<notes::NoteFile> RunNotes::read(std::size_t hospital) {
+  HIPPOCRYPT_TRY(notes::NoteFile file, read_export(hospital));
+  HIPPOCRYPT_TRY_VOID(select_cohorts(config_, hospital, file));
+  return file;
+}
+
+Result<notes::NoteFile> RunNotes::read_export(std::size_t hospital) {
   const HospitalConfig& own = config_.hospitals[hospital];
   if (supply_.by_hospital.contains(own.name)) return std::move(supply_.by_hospital[own.name]);
-  const auto read_export = [this](const std::filesystem::path& path, notes::ReadOptions options) {
+  const auto read_file = [this](const std::filesystem::path& path, notes::ReadOptions options) {
     options.needs_patients = config_.privacy.unit == PrivacyUnit::patient;
     return supply_.read ? supply_.read(path, options) : notes::read_notes(path, options);
   };
-  if (own.deal.pool.empty()) return read_export(own.notes, own.note_fields);
-  Result<DealtNotes>& dealt = dealt_ ? *dealt_ : dealt_.emplace(deal_notes(config_, read_export));
+  if (own.deal.pool.empty()) return read_file(own.notes, own.note_fields);
+  Result<DealtNotes>& dealt = dealt_ ? *dealt_ : dealt_.emplace(deal_notes(config_, read_file));
   if (!dealt) return dealt.error();
   return std::move((*dealt)[hospital]).value_or(notes::NoteFile{});
 }
 
 Result<HospitalNotes> RunNotes::load(std::size_t hospital) {
   HospitalNotes own{hospital, {}};
-  HIPPOCRYPT_TRY(own.file, read(hospital));
+  HIPPOCRYPT_TRY(own.file, read_export(hospital));
   HIPPOCRYPT_TRY_VOID(check_privacy_unit(own.file.report, config_.hospitals[hospital].notes_name(),
                                          config_.privacy.unit));
   if (config_.privacy.unit == PrivacyUnit::note)
     HIPPOCRYPT_TRY_VOID(check_cases_of_notes(config_.hospitals[hospital], own.file.report.cases));
-  if (config_.evaluation.is_enabled()) {
-    HIPPOCRYPT_TRY(own.scored, scored_units(config_, hospital, own.file));
-  }
   const bool has_new_ids = config_.privacy.ledger == LedgerPlace::dataset &&
                            !own.file.report.has_split &&
                            had_other_ids(config_.hospitals[hospital], own.file);
+  HIPPOCRYPT_TRY(auto patients, select_cohorts(config_, hospital, own.file));
+  if (config_.evaluation.is_enabled()) {
+    HIPPOCRYPT_TRY(own.scored, scored_units(config_, hospital, own.file));
+  }
   HIPPOCRYPT_TRY(own.participants, choose_participants(config_, hospital, own.file));
+  own.participants.identity.patients = std::move(patients);
   auto& split = own.participants.identity.split;
   if (split && has_new_ids) ++split->id_rule.certain.front();  // Another rule needs another tag.
   return own;

@@ -46,9 +46,12 @@ class RunNotes {
   /// Returns the held-out notes, masked as for training. Errors also: those of heldout_notes.
   Result<std::vector<notes::Note>> heldout(std::size_t hospital);
 
-  /// Hands over all notes of a hospital, unchecked. Call it once, and instead of the functions
-  /// above. Errors: those of read_notes and deal_notes.
+  /// Hands over the notes of the run's cohorts, unchecked. Call it once, and instead of the
+  /// functions above. Errors: those of read_export() and select_cohorts.
   Result<notes::NoteFile> read(std::size_t hospital);
+  /// Does the same for all notes, also of other cohorts and of withdrawn patients. Errors: those of
+  /// read_notes and deal_notes.
+  Result<notes::NoteFile> read_export(std::size_t hospital);
 
  private:
   struct Loaded {

@@ -9,6 +9,7 @@
 #include "federation/client/state/own_account.hpp"
 #include "federation/common/spare_steps.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
+#include "privacy/ledger/cohort_rows.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -19,9 +20,13 @@ Result<double> budget_for_later_training(const FederationConfig& config, std::si
   if (planned.epsilon == 0) return 0.0;
   HIPPOCRYPT_TRY(const auto place, account_place(config, hospital));
   HIPPOCRYPT_TRY(const auto rows, privacy::HospitalAccount::preview(place));
-  if (rows.empty()) return planned.epsilon;
   privacy::BudgetAccountant account;
-  for (const privacy::LedgerRow& row : rows) account.add(row.entry.event());
+  for (const privacy::LedgerRow& row : rows) {
+    const auto is_charged = [&row](const std::string& one) { return is_of_cohort(row.entry, one); };
+    if (spends_budget(row.entry) && std::ranges::any_of(place.cohorts, is_charged))
+      account.add(row.entry.event());
+  }
+  if (account.steps() == 0) return planned.epsilon;
   account.add({1, config.evaluation.noise_multiplier, 1});
   account.add({config.privacy.sampling_rate, config.privacy.noise_multiplier,
                std::uint64_t{config.run.rounds} * config.run.steps_per_round + spare_steps});
@@ -42,13 +47,14 @@ Result<LocalPlan> make_counting_plan(const FederationConfig& config, HospitalNot
   const privacy::DpSgdParams params = configured_params(config, own.index, false);
   // An account that cannot be read is reported when it is opened.
   const auto needed = budget_for_later_training(config, own.index);
-  if (needed && *needed > params.budget) {
+  const double budget = config.budget_of(config.hospitals[own.index]);
+  if (needed && *needed > budget) {
     data.report.warnings.push_back(Notice::warning(
         "budget_short",
         fmt::format("after this count, the planned training needs a budget of {:g}, but this "
                     "hospital's is {:g}; have a larger one approved, or agree on a lower "
                     "privacy.epsilon",
-                    *needed, params.budget)));
+                    *needed, budget)));
   }
   HIPPOCRYPT_TRY(auto adapter, make_initial_adapter(config, model_config));
   return LocalPlan{std::move(data), params, std::move(adapter),

@@ -141,15 +141,18 @@ Status PrivateEvaluator::check_training_fits(const privacy::DpSgdParams& params,
   if (round >= config.training_rounds()) return {};
   const std::uint64_t steps = config.run.steps_per_round;
   const privacy::DpAccount& training = parts_.site.engine().account();
-  privacy::LedgerAccountant planned = training.accountant();
-  auto entry = training.entry(round, round * steps, (config.run.rounds - round) * steps, 1);
-  planned.add(entry);
+  const auto rest = training.entry(round, round * steps, (config.run.rounds - round) * steps, 1);
+  auto entry = rest;
   entry.mechanism = params.mechanism;
   const privacy::SampledGaussian event{1, params.noise_multiplier, 1};
-  if (planned.account_for(entry).fits(event, params.delta, params.budget) &&
-      (!planned.has_shared_noise() ||
-       planned.collusion_account_for(entry).fits(event, params.delta, params.collusion_budget)))
-    return {};
+  const auto fits = [&](const privacy::CohortAccount& cohort) {
+    privacy::LedgerAccountant planned = cohort.accountant;
+    planned.add(rest);
+    return planned.account_for(entry).fits(event, params.delta, cohort.limit) &&
+           (!planned.has_shared_noise() || planned.collusion_account_for(entry).fits(
+                                               event, params.delta, params.collusion_budget));
+  };
+  if (std::ranges::all_of(training.cohorts(), fits)) return {};
   return Error{Errc::budget_exhausted,
                "the rest of its budget is needed for training; have a larger budget approved"};
 }

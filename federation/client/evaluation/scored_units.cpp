@@ -47,6 +47,8 @@ privacy::DpSgdParams evaluation_params(const EvaluationConfig& config,
       .mechanism = privacy::Mechanism::evaluation_gaussian,
       .split = config.split == ScoredSplit::all ? privacy::PatientSplit::unknown : training.split};
   params.collusion_budget = training.collusion_budget;
+  params.cohorts = training.cohorts;
+  params.is_budget_default = training.is_budget_default;
   return params;
 }
 

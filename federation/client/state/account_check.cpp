@@ -54,6 +54,15 @@ std::vector<std::string> overlapping_accounts(const InspectedAccount& own,
   return names;
 }
 
+Notice same_ids_warning(const InspectedAccount& own) {
+  return Notice::warning(
+      "same_patient_ids",
+      fmt::format("most patient IDs of the new account '{}' are also those of {}; if these are the "
+                  "same patients, their epsilons add up unseen, so use the existing account, and "
+                  "name a cohort for its new patients",
+                  own.hospital, privacy::listed_accounts(own.standing.with_same_ids)));
+}
+
 }  // namespace
 
 Result<std::vector<AccountCheck>> inspect_accounts(RunNotes& run_notes,
@@ -72,6 +81,8 @@ Result<std::vector<AccountCheck>> inspect_accounts(RunNotes& run_notes,
     if (!own.standing.is_new) continue;
     const auto names = overlapping_accounts(own, all);
     checks.back().overlapping = names;
+    if (names.empty() && !own.standing.with_same_ids.empty())
+      checks.back().same_ids = same_ids_warning(own);
     if (!names.empty())
       checks.back().overlap = privacy::overlap_refusal(own.hospital, names).detail;
     if (!config.privacy.allows_overlap) checks.back().refusal = checks.back().overlap;

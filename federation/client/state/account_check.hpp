@@ -23,6 +23,8 @@ struct AccountCheck {
   std::string overlap;              ///< the refusal, also where --allow-overlap overrides it
   std::string patients = {};        ///< notes::describe_patients, which is not private
   std::vector<std::string> overlapping = {};  ///< the accounts that `overlap` names
+  /// It warns if another account has most IDs of a new one, although none of its notes.
+  std::optional<Notice> same_ids = {};
 };
 
 /// Inspects the accounts of these hospitals; returns none with ledger = "run". A new account is

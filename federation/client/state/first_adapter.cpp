@@ -2,6 +2,7 @@
 
 #include "base/file.hpp"
 #include "federation/adapter/adapter_record.hpp"
+#include "federation/adapter/start_adapter.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/open_weights.hpp"
 
@@ -30,7 +31,7 @@ Status keep_first_adapter(const FederationConfig& config, const model::LoraAdapt
 Status copy_first_adapter(const FederationConfig& config, const std::filesystem::path& folder,
                           const std::filesystem::path& run_folder) {
   HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
-  HIPPOCRYPT_TRY(const auto adapter, model::load_lora_adapter(folder, shape));
+  HIPPOCRYPT_TRY(const auto adapter, adapter_to_continue(config, folder, shape));
   return keep_first_adapter(config, adapter, run_folder);
 }
 

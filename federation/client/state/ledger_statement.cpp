@@ -21,9 +21,9 @@ namespace hippocrypt::federation {
 namespace {
 
 /// Fills in what the rows say about `hospital`, and the run's unit.
-void state_rows(std::span<const privacy::LedgerRow> rows,
-                const privacy::BudgetReportOptions& options, StatedRun& run,
-                StatedHospital& hospital) {
+void state_rows(std::span<const privacy::LedgerRow> rows, privacy::BudgetReportOptions options,
+                StatedRun& run, StatedHospital& hospital) {
+  options.cohorts = privacy::cohorts_or_first(run.cohorts);
   auto unit = PrivacyUnit::patient;
   for (const auto& row : rows) {
     if (!privacy::spends_budget(row.entry)) continue;
@@ -98,6 +98,7 @@ StatedRun run_in_ledgers(const RunRecord& record, const std::filesystem::path& r
   StatedRun run{"", "", "", record.sampling_rate, record.noise_multiplier, record.delta};
   if (const auto plan = read_run_plan(run_folder)) run = plan->runs.back();
   run.run = record.run;
+  run.cohorts = record.cohorts;
   return with_ledgers(std::move(run), record, run_folder, false);
 }
 

@@ -18,6 +18,7 @@ Result<privacy::AccountPlace> account_place(const FederationConfig& config, std:
   place.is_home_chosen = is_ledger_home_chosen(configured);
   place.allows_overlap = config.privacy.allows_overlap;
   place.hospital = hospital.name;
+  place.cohorts = config.charged_cohorts();
   if (!hospital.notes.empty()) place.notes = std::filesystem::absolute(hospital.notes);
   if (run_folder.empty()) return place;
   place.head = ledger_head_of(run_folder, hospital.name);

@@ -6,6 +6,7 @@
 
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/backend/hidden_states.hpp"
+#include "federation/client/data/cohort_selection.hpp"
 #include "federation/client/data/window_draw.hpp"
 #include "federation/client/evaluation/counting_plan.hpp"
 #include "federation/client/features/feature_bounds.hpp"
@@ -129,7 +130,9 @@ privacy::DpSgdParams configured_params(const FederationConfig& config, std::size
   params.clip = privacy.clip;
   params.expected_lot = privacy.expected_lot;
   params.delta = privacy.delta;
-  params.budget = config.budget_of(config.hospitals[index]);
+  params.budget = config.given_budget(config.hospitals[index]);
+  params.is_budget_default = config.has_default_budget(config.hospitals[index]);
+  params.cohorts = config.charged_cohorts();
   const std::uint64_t steps = std::uint64_t{config.run.rounds} * config.run.steps_per_round;
   params.clipping = privacy.clipping;
   params.adaptive = {privacy.clip_quantile, privacy.clip_learning_rate, privacy.clip_count_noise};
@@ -178,10 +181,10 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
   const privacy::PatientSplit split = patient_split_of(notes.file.report);
   Participants& chosen = notes.participants;
   std::vector<Notice> of_annotations = annotation_notices(config, notes);
-  HIPPOCRYPT_TRY(auto data,
-                 make_hospital_data(std::move(notes.file), config.hospitals[index].notes_name(),
-                                    codec, config.training, config.privacy.unit,
-                                    model_config->max_context, eval_capacity(config.encryption)));
+  HIPPOCRYPT_TRY(auto data, make_hospital_data(
+                                std::move(notes.file), config.hospitals[index].notes_name(), codec,
+                                config.training, config.privacy.unit, model_config->max_context,
+                                eval_capacity(config.encryption), may_lack_patients(config)));
   std::vector<TokenSequence> public_text, synthetic;
   if (config.has_head()) {
     HIPPOCRYPT_TRY_VOID(bound_feature_units(config, data.train));

@@ -53,7 +53,14 @@ SettingRows settings_of(PrivacyConfig& config) {
       {"delta", real(config.delta, probability), Use::result,
        "delta of the (epsilon, delta) privacy guarantee; choose it below 1 / patients"},
       {"budget", real(config.budget, privacy_budget), Use::other,
-       "maximum epsilon that a hospital may spend over all its runs"},
+       "maximum epsilon that a hospital may spend on a cohort over all its runs. Stating it "
+       "changes "
+       "[the account's limit](how-to/budgets.md#the-limit)",
+       "(the account's limit, or else `epsilon`)"},
+      {"cohorts", Values{&config.cohorts}, Use::result_if_set,
+       "[cohorts](how-to/budgets.md#a-new-cohort-each-year) of patients that the run uses and "
+       "charges; patients who were never used join the last one",
+       "`[\"first\"]`"},
       {"noise", choice(config.noise, noise_modes), Use::result_if_set,
        "who adds the noise. `own`: each hospital adds all of it, and relies on nobody. `shared`: "
        "each adds [a share](explanation/shared-noise.md), and relies on at most `secagg.colluders` "

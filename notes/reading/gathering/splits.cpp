@@ -170,4 +170,21 @@ Status assign_splits(GatheredNotes& gathered, const NumberedPatients& patients,
   return {};
 }
 
+void split_remaining_patients(std::vector<Note>& notes, NoteFileReport& report) {
+  const NumberedPatients patients{notes};
+  if (!report.has_split) {
+    const std::vector<Split> splits = split_patients(notes, patients);
+    for (std::size_t i = 0; i < notes.size(); ++i) notes[i].split = splits[patients.of_note[i]];
+    report.forced_heldout.clear();
+  }
+  report.notes = notes.size();
+  report.train_patients = report.heldout_patients = 0;
+  for (const std::uint32_t first : patients.first_note) {
+    const Note& note = notes[first];
+    ++(note.split == Split::train ? report.train_patients : report.heldout_patients);
+    if (!report.has_split && note.split != Split::train && draw_of(note.patient_id) >= a_tenth)
+      report.forced_heldout = note.patient_id;
+  }
+}
+
 }  // namespace hippocrypt::notes

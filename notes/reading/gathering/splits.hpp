@@ -27,6 +27,10 @@ void make_up_patients(GatheredNotes& gathered, NoteFileReport& report);
 Status assign_splits(GatheredNotes& gathered, const NumberedPatients& patients,
                      NoteFileReport& report);
 
+/// Draws the split and counts the patients again after some were removed, so that those have no
+/// influence on who is held out.
+void split_remaining_patients(std::vector<Note>& notes, NoteFileReport& report);
+
 /// Returns the side that is given, or else the one that the patient's ID draws.
 Split usual_split(std::string_view patient_id, GivenSplit given);
 

@@ -34,8 +34,8 @@ class LedgerUpgradeTest : public LedgerTest {
              to_hex(row.hash) + "' WHERE id = " + std::to_string(id) + ";";
     }
     sql += "UPDATE head SET hash = x'" + to_hex(row.hash) + "';";
-    for (const char* column :
-         {"version", "clipping", "noise", "split", "contributors", "colluders", "roster"}) {
+    for (const char* column : {"version", "clipping", "noise", "split", "contributors", "colluders",
+                               "roster", "cohorts"}) {
       sql += std::string{"ALTER TABLE entries DROP COLUMN "} + column + ";";
     }
     force_sql(sql + "PRAGMA user_version = 1;");
@@ -106,6 +106,20 @@ TEST_F(LedgerUpgradeTest, ASharedRowCannotPassForAnOrdinaryOne) {
   load_sample("ledger_4.sql");
   EXPECT_EQ(open_or_die().rows()[0].entry.sharing, (NoiseSharing{3, 1}));
   force_sql("UPDATE entries SET contributors = 0, colluders = 0");
+  EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 1 "}));
+}
+
+TEST_F(LedgerUpgradeTest, ARowCannotMoveToAnotherCohortOrLimit) {
+  load_sample("ledger_5.sql");
+  EXPECT_EQ(open_or_die().rows()[1].entry.cohorts, (std::vector<CohortLimit>{{"2025", 4}}));
+  force_sql("UPDATE entries SET cohorts = '2026=4' WHERE id = 2");
+  EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 2 "}));
+}
+
+TEST_F(LedgerUpgradeTest, AnOldRowCannotLeaveTheFirstCohort) {
+  load_sample("ledger_4.sql");
+  open_or_die();
+  force_sql("UPDATE entries SET cohorts = '2025=8' WHERE id = 1");
   EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 1 "}));
 }
 

@@ -1,0 +1,124 @@
+#include "app/study/next_run.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+#include "base/folder_entries.hpp"
+#include "federation/adapter/adapter_statement.hpp"
+#include "federation/adapter/planned_bound.hpp"
+#include "federation/common/run_name.hpp"
+#include "federation/common/run_record.hpp"
+#include "federation/common/settings/row.hpp"
+#include "model/files/open_weights.hpp"
+#include "settings/load_config.hpp"
+#include "settings/run_lookup.hpp"
+#include "settings/site_config.hpp"
+#include "task/config/label_changes.hpp"
+#include "task/config/name_layout.hpp"
+#include "task/names/name_table.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+Result<std::vector<std::string>> label_settings(const federation::FederationConfig& config,
+                                                const LabelAdditions& additions,
+                                                const OnNotice& note) {
+  task::TaskConfig task = config.task;
+  if (task.labels.empty() ||
+      (!additions.name_tables.empty() && !model::is_encoder(config.model.path.string()))) {
+    return Error{Errc::invalid_config,
+                 "--labels adds to a study that classifies, and --names to one that does so with "
+                 "an encoder or no model; change other lists with --set"};
+  }
+  std::vector<std::string> settings;
+  if (!add_labels(task, additions.labels).empty()) {
+    settings.push_back(list_setting("task.labels", task.labels));
+    if (!task.label_names.empty())
+      settings.push_back(list_setting("task.label_names", task.label_names));
+  }
+  for (const std::string& file : additions.name_tables) {
+    HIPPOCRYPT_TRY(const auto notices, task::add_names_of_file(file, task, true));
+    std::ranges::for_each(notices, note);
+  }
+  if (!additions.name_tables.empty()) settings.push_back(list_setting("task.names", *task.names));
+  // With more labels the recipe might do without selected words, and a start would lose them.
+  if (task.selected_words && task.labels.size() <= task::most_labels_with_inputs)
+    settings.emplace_back("task.selected_words=true");
+  return settings;
+}
+
+/// Leaves out what may not add up: evaluations, and the cost of a cap that does not cut.
+privacy::RunBound training_part(privacy::RunBound bound) {
+  bound.evaluations = 0;
+  bound.has_cap = false;
+  return bound;
+}
+
+}  // namespace
+
+Result<std::vector<std::string>> next_run_settings(const CoordinatorFolder& folder,
+                                                   std::vector<std::string> overrides,
+                                                   const LabelAdditions& additions,
+                                                   const OnNotice& note) {
+  HIPPOCRYPT_TRY_VOID(folder.invitation());
+  HIPPOCRYPT_TRY(const auto site, load_site(folder.site_file(), {}));
+  constexpr std::string_view start_key = "adapter.start=";
+  for (std::string& setting : overrides) {
+    if (!setting.starts_with(start_key)) continue;
+    StudyAnswers given;
+    given.settings = {setting};
+    if (const auto start = find_adapter(site.aggregator.runs, given.setting("adapter.start"))) {
+      setting = std::string{start_key} +
+                federation::settings::toml_string(std::filesystem::absolute(*start).string());
+    }
+  }
+  if (additions.labels.empty() && additions.name_tables.empty()) return overrides;
+  HIPPOCRYPT_TRY(const Document present, Document::load(site.federation, overrides));
+  HIPPOCRYPT_TRY(const auto config, read_federation(present, federation::PartyRole::hospital));
+  HIPPOCRYPT_TRY(const auto settings, label_settings(config, additions, note));
+  overrides.insert(overrides.end(), settings.begin(), settings.end());
+  return overrides;
+}
+
+EarlierRuns earlier_runs_of(const CoordinatorFolder& folder,
+                            const federation::FederationConfig& next) {
+  EarlierRuns earlier;
+  const auto site = load_site(folder.site_file(), {});
+  if (!site || next.evaluation.only) return earlier;
+  const auto own = federation::newest_run_of(site->aggregator.runs, next.run.name);
+  std::map<std::string, std::vector<privacy::RunBound>> by_cohort;
+  std::filesystem::file_time_type newest_time = std::filesystem::file_time_type::min();
+  for (const auto& run : folder_entries(site->aggregator.runs)) {
+    const auto record = federation::load_run_record(run);
+    const auto plan = federation::read_run_plan(run);
+    if (run == own || !record || !plan || record->status != federation::RunStatus::finished ||
+        record->rounds_planned == 0 || !plan->runs.back().bound)
+      continue;
+    std::error_code ignored;
+    if (const auto time = last_write_time(run / "run.json", ignored); time > newest_time) {
+      newest_time = time;
+      earlier.newest = record->run;
+    }
+    for (const std::string& cohort : privacy::cohorts_or_first(record->cohorts))
+      by_cohort[cohort].push_back(training_part(*plan->runs.back().bound));
+  }
+  if (next.privacy.ledger == federation::LedgerPlace::run) return earlier;
+  for (const std::string& cohort : next.charged_cohorts()) {
+    std::vector<privacy::RunBound>& runs = by_cohort[cohort];
+    runs.push_back(training_part(federation::planned_bound(next)));
+    const double needed = runs.size() > 1 ? bound_epsilon(runs, next.privacy.delta) : 0;
+    if (needed <= next.privacy.budget) continue;
+    earlier.short_budget = Notice::warning(
+        "budget_short",
+        fmt::format("hospitals that took part in the earlier runs need a budget of about {:g} for "
+                    "this one, and with less they skip some or all of its rounds; train on new "
+                    "patients with --cohort NAME, or propose that limit with --budget",
+                    std::ceil(10 * needed) / 10));
+  }
+  return earlier;
+}
+
+}  // namespace hippocrypt::app

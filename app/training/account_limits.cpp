@@ -1,0 +1,103 @@
+#include "app/training/account_limits.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "common/quantities.hpp"
+#include "federation/common/ledger_place.hpp"
+#include "federation/common/run_record.hpp"
+#include "privacy/ledger/cohort_rows.hpp"
+#include "privacy/statement/spending.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// Returns the budget of the run that charged the last row, if that run's folder still tells it.
+std::optional<double> budget_of_last_run(std::span<const privacy::LedgerRow> rows,
+                                         const std::filesystem::path& runs,
+                                         const std::filesystem::path& ledger) {
+  if (rows.empty()) return std::nullopt;
+  const auto record = federation::load_run_record(runs / rows.back().entry.run);
+  if (!record) return std::nullopt;
+  for (const federation::HospitalRecord& hospital : record->hospitals) {
+    if (hospital.ledger == ledger && std::isfinite(hospital.budget)) return hospital.budget;
+  }
+  return std::nullopt;
+}
+
+bool has_other_cohorts(const privacy::StatedRun& run, const std::vector<std::string>& own) {
+  return privacy::cohorts_or_first(run.cohorts) != own;
+}
+
+}  // namespace
+
+void take_account_limits(federation::FederationConfig& config,
+                         std::span<const std::size_t> hospitals,
+                         const std::optional<std::filesystem::path>& runs) {
+  const std::vector<std::string> cohorts = config.charged_cohorts();
+  for (const std::size_t index : hospitals) {
+    federation::HospitalConfig& hospital = config.hospitals[index];
+    if (!config.has_default_budget(hospital)) continue;
+    const auto rows = federation::rows_before(config, index);
+    if (!rows) continue;  // The run meets the same error, and reports it.
+    const auto has_limit = [](const privacy::LedgerRow& row) { return !row.entry.cohorts.empty(); };
+    if (runs && config.named_cohorts().empty() && std::ranges::none_of(*rows, has_limit)) {
+      const auto ledger = federation::ledger_of(config.privacy, hospital.name);
+      hospital.budget = budget_of_last_run(*rows, *runs, ledger).value_or(hospital.budget);
+    }
+    const auto limits =
+        privacy::RecordedLimits{*rows}.for_run(cohorts, config.privacy.budget, true);
+    hospital.account_limit = std::ranges::max(limits, {}, &privacy::CohortLimit::limit).limit;
+  }
+}
+
+bool reaches_learning(const federation::FederationConfig& config,
+                      const federation::BudgetForecast& forecast) {
+  if (config.evaluation.only) return forecast.evaluations > 0 || forecast.covers_evaluations();
+  return forecast.covers_run() || forecast.last_round > 2 * config.head.selection_rounds;
+}
+
+Error hopeless_run(const federation::FederationConfig& config, std::size_t hospital,
+                   const federation::BudgetForecast& forecast) {
+  const char* key = forecast.short_collusion_budget ? "collusion_budget" : "budget";
+  const bool is_untouched = forecast.before.epsilon == 0;
+  const privacy::Spending spent{forecast.before.epsilon, forecast.collusion_before,
+                                forecast.budget};
+  return {
+      Errc::budget_exhausted,
+      fmt::format(
+          "{} has {}, and what is left of its {} covers {}, so the run does not start "
+          "and nothing is charged; {}lower privacy.epsilon, or state a higher "
+          "privacy.{}",
+          config.hospitals[hospital].name, privacy::spent_text(spent), key,
+          config.evaluation.only ? "no evaluation"
+          : forecast.rounds > 0  ? "little more than the rounds that select words"
+                                 : "no round",
+          is_untouched ? "" : "name a cohort for new patients (`init --cohort`, privacy.cohorts), ",
+          key)};
+}
+
+Status check_account_of_start(const federation::FederationConfig& config, std::size_t hospital,
+                              const privacy::ModelHistory& inherited) {
+  if (config.privacy.ledger == federation::LedgerPlace::run) return {};
+  const std::string& name = config.hospitals[hospital].name;
+  for (const privacy::StatedRun& run : inherited.runs) {
+    const auto own = std::ranges::find(run.hospitals, name, &privacy::StatedHospital::name);
+    if (run.ledger != "dataset" || own == run.hospitals.end() || own->steps == 0 ||
+        !has_other_cohorts(run, config.charged_cohorts()))
+      continue;
+    const auto rows = federation::rows_before(config, hospital);
+    const auto is_of_run = [&run](const auto& row) { return row.entry.run == run.run; };
+    if (!rows || std::ranges::any_of(*rows, is_of_run)) continue;
+    return Error{Errc::mismatch,
+                 fmt::format("the model descends from the run {}, which charged {} on another "
+                             "account, so its patients could be taken for a new cohort here; set "
+                             "HIPPOCRYPT_HOME or privacy.ledger_home to that run's ledger home",
+                             run.run, name)};
+  }
+  return {};
+}
+
+}  // namespace hippocrypt::app

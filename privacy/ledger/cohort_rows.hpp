@@ -1,0 +1,50 @@
+#pragma once
+// Which rows of a ledger belong to a cohort, and the limit that holds for it.
+
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "privacy/ledger/ledger_entry.hpp"
+
+namespace hippocrypt::privacy {
+
+/// Returns the cohorts that the entry names, or else the first cohort.
+std::vector<std::string> cohorts_of(const LedgerEntry& entry);
+bool is_of_cohort(const LedgerEntry& entry, const std::string& cohort);
+/// Returns nothing for a row of a release that recorded no limits.
+std::optional<double> limit_in(const LedgerEntry& entry, const std::string& cohort);
+
+/// Returns the cohorts of all rows in the order of their first use, or else the first cohort.
+std::vector<std::string> cohorts_in(std::span<const LedgerRow> rows);
+/// Returns copies, which keep their IDs.
+std::vector<LedgerRow> rows_of_cohort(std::span<const LedgerRow> rows, const std::string& cohort);
+
+struct LimitRaise {
+  std::string cohort;
+  double from = 0, to = 0;
+};
+
+/// Follows the limits that a ledger's rows record. A cohort's limit is that of its last row.
+class RecordedLimits {
+ public:
+  RecordedLimits() = default;
+  explicit RecordedLimits(std::span<const LedgerRow> rows);
+  void add(const LedgerEntry& entry);
+
+  std::optional<double> of(const std::string& cohort) const;
+  /// Returns the limits under which a run is charged. A stated budget becomes the limit of all its
+  /// cohorts. A default changes no finite limit, and gives a new cohort at most the newest one.
+  std::vector<CohortLimit> for_run(std::span<const std::string> cohorts, double budget,
+                                   bool is_default) const;
+  /// Returns those of `limits` that are above the recorded ones.
+  std::vector<LimitRaise> raised_by(std::span<const CohortLimit> limits) const;
+
+ private:
+  std::map<std::string, double> limits_;
+  std::optional<double> newest_;  ///< the lowest of the last row that has any
+};
+
+}  // namespace hippocrypt::privacy
