@@ -13,6 +13,10 @@ hippocrypt_sources(sources peak)
 add_executable(int8-peak EXCLUDE_FROM_ALL ${sources})
 target_link_libraries(int8-peak PRIVATE hippocrypt_options base)
 
+hippocrypt_sources(sources accounts)
+add_executable(account-time EXCLUDE_FROM_ALL ${sources})
+target_link_libraries(account-time PRIVATE hippocrypt_options federation_client)
+
 hippocrypt_sources(sources .)
 add_executable(hippocrypt-bench ${sources})
 target_link_libraries(hippocrypt-bench PRIVATE hippocrypt_options actors_hospital aggregator_process server_process

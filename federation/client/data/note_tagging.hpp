@@ -5,7 +5,7 @@
 
 #include "federation/common/federation_config.hpp"
 #include "notes/note_file.hpp"
-#include "privacy/registry/split_record.hpp"
+#include "privacy/registry/account_overlap.hpp"
 
 namespace hippocrypt::federation {
 
@@ -23,10 +23,12 @@ privacy::NoteTags charged_tags(const FederationConfig& config, std::span<const n
 /// spelled, and one for each text that only one patient has. IDs match only within one `id_scope`.
 privacy::NoteTags patient_tags(std::span<const notes::Note> notes, std::string_view id_scope);
 
-/// Returns the same for each side of the split, without the tags that both sides have.
-privacy::SplitTags split_tags(const notes::NoteFile& file, const notes::ReadOptions& options);
+/// Returns the charged tags and the fingerprint, and for an account also the patients' tags on each
+/// side of a split that was drawn by their IDs. It hashes each text once for all these tags.
+privacy::NotesIdentity identity_of(const FederationConfig& config, const notes::NoteFile& file,
+                                   const notes::ReadOptions& options);
 
-/// Returns the tag that those have for a patient's ID.
+/// Returns the tag that the sides of the split have for a patient's ID.
 std::uint64_t split_id_tag(std::string_view id);
 /// Returns the one tag of their id_rule.
 std::uint64_t id_rule_tag(const notes::NoteFileReport& report, const notes::ReadOptions& options);

@@ -178,13 +178,11 @@ Result<Participants> choose_participants(const FederationConfig& config, std::si
   const bool has_account = config.privacy.ledger == LedgerPlace::dataset;
   Participants chosen;
   if (has_account || config.privacy.is_public)
-    chosen.identity = {charged_tags(config, file.notes), {notes::dataset_fingerprint(file.notes)}};
+    chosen.identity = identity_of(config, file, hospital.note_fields);
   for (const std::string& mark : file.report.origins) {
     if (mark.starts_with(notes::account_mark_start))
       chosen.identity.accounts.push_back(mark.substr(notes::account_mark_start.size()));
   }
-  if (has_account && !file.report.has_split)
-    chosen.identity.split = split_tags(file, hospital.note_fields);
   const std::set<Hash256> places = places_of(file);
   const auto in_share = static_cast<std::uint64_t>(std::ranges::count_if(
       places, [&](const Hash256& place) { return is_in_share(place, hospital.share); }));
