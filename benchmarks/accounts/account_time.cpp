@@ -53,7 +53,7 @@ int main(int count, char** arguments) {
   for (const auto& [cohort, notes] : {std::pair{"first", arguments[2]}, {"second", arguments[3]}}) {
     config.privacy.cohorts = {cohort};
     config.hospitals = {{.name = "anna", .notes = notes}};
-    const hippocrypt::Status timed = time_account(config);
+    const hippocrypt::Status timed = hippocrypt::federation::time_account(config);
     if (timed) continue;
     fmt::print(stderr, "error: {}\n", timed.error().detail);
     return 1;

@@ -87,7 +87,7 @@ std::string consequences_text(const Withdrawal& withdrawal, const std::vector<St
     if (!names.empty()) text += wrap_text(fmt::format("{}: {}.", what, fmt::join(names, ", ")));
   };
   say(runs_without_noise(withdrawal, runs),
-      "These models were trained without noise, so no epsilon bounds what they hold of a patient; "
+      "These models were trained without noise, so they may hold anything about a patient; "
       "delete them and train them again");
   say(names_of_runs(runs, &StoredRun::is_running),
       "These runs are under way and have already read their notes; end them with `hippocrypt stop "

@@ -46,7 +46,7 @@ Passage model_section(const SharedResult& result) {
 Passage public_text_section(const std::vector<task::PublicList>& lists) {
   constexpr std::size_t most_listed = 1000;  // A list of terms may have megabytes.
   Passage section{"Text in this model",
-                  {"The model holds this text as it was written, and epsilon does not cover it."}};
+                  {"The model holds this text as it was written, without any noise."}};
   for (const auto& [key, entry, texts] : lists) {
     const auto listed = std::span{texts}.first(std::min(texts.size(), most_listed));
     std::string item = fmt::format("task.{}: {}", key, fmt::join(listed, "; "));

@@ -144,8 +144,11 @@ Result<std::vector<HospitalBudget>> read_budgets(const std::filesystem::path& ru
     privacy::BudgetReportOptions limited = options;
     limited.collusion_budget = hospital.collusion_budget;
     limited.cohorts = privacy::cohorts_or_first(record.cohorts);
-    // Today's spending belongs beside today's limit, which a later run may have changed.
-    limited.takes_recorded_limit = std::filesystem::path{hospital.ledger}.is_absolute();
+    // Today's spending belongs beside today's limit, which a later run may have changed. A run
+    // that was charged nothing has recorded no limit, and its own explains why.
+    const auto is_of_run = [&record](const auto& row) { return row.entry.run == record.run; };
+    limited.takes_recorded_limit = std::filesystem::path{hospital.ledger}.is_absolute() &&
+                                   std::ranges::any_of(rows, is_of_run);
     HIPPOCRYPT_TRY(auto report, privacy::budget_report(rows, unit_of_run(record, rows),
                                                        record.delta, hospital.budget, limited));
     const auto& charged = report.rows.empty() ? report.evaluation.rows : report.rows;

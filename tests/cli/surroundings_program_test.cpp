@@ -63,10 +63,13 @@ notes = "notes.jsonl"
                  {"is on a network file system (NFS)"});
   EXPECT_FALSE(std::filesystem::exists(folder() / "home/registry.sqlite"));
   succeeded(run_after(before + "no-links", "train c.toml"));
-  const Outcome moved = run_after(before + "nfs", "train c.toml");
-  EXPECT_EQ(moved.exit_code, 3) << "an account that is there goes on, and counts: " << moved.err;
-  EXPECT_THAT(moved.err, HasSubstr("warning: "));
-  EXPECT_THAT(run_after(before + "gpfs", "train c.toml").err, HasSubstr("shared file system"));
+  const Outcome spent = run_after(before + "nfs", "train c.toml");
+  EXPECT_EQ(spent.exit_code, 3) << "an account that is there still counts: " << spent.err;
+  const std::string again = "train c.toml --set privacy.budget=inf";
+  const Outcome moved = run_after(before + "nfs", again);
+  EXPECT_EQ(moved.exit_code, 0) << "and goes on: " << moved.err;
+  EXPECT_THAT(moved.err, HasSubstr("network file system"));
+  EXPECT_THAT(run_after(before + "gpfs", again).err, HasSubstr("shared file system"));
 }
 
 TEST_F(SurroundingsTest, AReaderThatHasHadEnoughIsNoError) {

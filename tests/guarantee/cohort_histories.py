@@ -77,6 +77,7 @@ class CohortHistory(FrontEndTest):
                 time.sleep(0.002)
             process.kill()
         said = "".join(process.communicate(timeout=PATIENCE_S))
+        self.assertTrue((run / "run.json").exists(), said)
         if json.loads((run / "run.json").read_text())["status"] != "finished":
             said += self.finish(*command, "--resume", year.name)
         return said
@@ -127,7 +128,7 @@ class CohortHistory(FrontEndTest):
         self.folder.mkdir()
         self.environment["HIPPOCRYPT_HOME"] = str(self.folder / "accounts")
         for year in self.years:
-            self.train(year, ["Pextra"])
+            self.train(year, ["P9x99"])
         found = self.cohorts_on_record(list(cohort_of))
         self.assertEqual({patient: one["cohort"] for patient, one in found.items()}, cohort_of)
 

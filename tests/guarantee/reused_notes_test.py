@@ -142,7 +142,7 @@ class SplitTest(ReusedNotesTest):
         self.finish("train", moved, "--set", "privacy.budget=1", code=3)
         self.succeed("train", self.config("same"), "--set", "privacy.budget=1")
         self.assertEqual(self.composition(), "parallel")
-        self.succeed("train", moved)
+        self.succeed("train", moved, "--set", "privacy.budget=inf")
         self.assertEqual(self.composition(), "sequential")
 
 

@@ -33,6 +33,7 @@ OTHER_FIGURES = {
     "a target that the user has typed": (
         "app/compare/arms.cpp cli/commands/budget_plan.cpp cli/commands/budget_what_if.cpp "
         "privacy/accounting/calibration.cpp"),
+    "the budget that a study's next run needs": "app/study/next_run.cpp",
     "an audit's measurement": "privacy/audit/canaries.cpp app/audit/audit_report.hpp app/audit/run_audit.cpp",
     "what is spent, in users' programs": "examples/01_simulate.cpp examples/03_sqlite_notes.cpp",
     "the help of a setting": "federation/common/settings/site_settings.cpp",

@@ -141,7 +141,7 @@ class HelpTest(ProgramTest):
             "perplexity": "did you mean 'eval perplexity'?",
             "ledger verfy x": "unknown command 'verfy', did you mean 'verify'? See hippocrypt ledger --help",
             "help ledger verfy": "did you mean 'verify'?",
-            "ledger": "add verify, show or export; see hippocrypt ledger --help",
+            "ledger": "add verify, show, export or recognise; see hippocrypt ledger --help",
             "xyzzy": "unknown command 'xyzzy'; see hippocrypt --help",
             "--verison": "unknown flag '--verison', did you mean '--version'?",
             "synth --speciality cardiology --ouput=x": "unknown flag '--ouput', did you mean '--output'?",

@@ -23,8 +23,8 @@ class BulkWriter {
     sqlite3_exec(database_, "PRAGMA synchronous = OFF", nullptr, nullptr, nullptr);
     const char* insert =
         "INSERT INTO entries VALUES (?,'r','h',0,zeroblob(32),'patient','add_remove',"
-        "'poisson_sampled_gaussian','s',0.5,1.0,1.0,1,0.5,0.0,'n',0,'v',?,?,4,'flat',"
-        "'gaussian_doubles','unknown',0,0,zeroblob(32))";
+        "'poisson_sampled_gaussian','s',0.5,1.0,1.0,1,0.5,0.0,'n',0,'v',?,?,5,'flat',"
+        "'gaussian_doubles','unknown',0,0,zeroblob(32),'')";
     EXPECT_EQ(sqlite3_prepare_v2(database_, insert, -1, &insert_, nullptr), SQLITE_OK);
   }
   ~BulkWriter() {

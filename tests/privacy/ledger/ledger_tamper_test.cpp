@@ -85,7 +85,7 @@ TEST_F(LedgerTest, ShowsAnAppendedForgery) {
       "INSERT INTO entries SELECT 3, run, hospital, round, dataset, unit, relation, mechanism,"
       "sampler, sampling_rate, noise_multiplier, clip, steps, delta, overflow_probability,"
       "noise_source, unix_time_s, software_version, hash, hash, version, clipping, noise, split, "
-      "contributors, colluders, roster FROM entries WHERE id = 2");
+      "contributors, colluders, roster, cohorts FROM entries WHERE id = 2");
   EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 3 "}));
 }
 
