@@ -11,7 +11,6 @@
 #include "federation/client/backend/hidden_states.hpp"
 #include "federation/common/run_record.hpp"
 #include "inference/review/review_queue.hpp"
-#include "notes/reading/patient_id.hpp"
 #include "privacy/registry/overlap_record.hpp"
 #include "records/runs/invocation.hpp"
 
@@ -35,17 +34,6 @@ void add_hidden_states(const StoredRun& run, const std::string& hospital,
     if (name.starts_with(hospital + '-') && name.find(".states") != std::string::npos)
       files.insert(file);
   }
-}
-
-Result<std::size_t> erase_from_queue(const std::filesystem::path& file,
-                                     const std::vector<std::string>& patients) {
-  const auto key_of = [](const std::string& id) {
-    return notes::canonical_id(notes::plain_id(id), false);
-  };
-  std::set<std::string> keys;
-  for (const std::string& id : patients) keys.insert(key_of(id));
-  HIPPOCRYPT_TRY(ReviewQueue queue, ReviewQueue::open(file));
-  return queue.erase_patients([&](const std::string& id) { return keys.contains(key_of(id)); });
 }
 
 }  // namespace
@@ -97,8 +85,15 @@ Result<Erasure> erase_stored_notes(const Withdrawal& withdrawal, const std::vect
                                        "this command again",
                                        file.string(), failure.message())};
   }
-  for (const auto& queue : queues) {
-    HIPPOCRYPT_TRY(const std::size_t cases, erase_from_queue(queue, withdrawal.patients));
+  std::ranges::copy(stores_of_hospital(withdrawal.home, withdrawal.hospital),
+                    std::back_inserter(queues));
+  std::set<std::filesystem::path> stores;  // Several runs share one.
+  for (const auto& file : queues) {
+    Result<ReviewQueue> opened = ReviewQueue::open(file);
+    if (!opened && opened.error().code == Errc::not_found) continue;  // Its store was deleted.
+    HIPPOCRYPT_TRY(ReviewQueue queue, std::move(opened));
+    if (!stores.insert(queue.file()).second) continue;
+    HIPPOCRYPT_TRY(const std::size_t cases, queue.erase_patients(withdrawal.patients));
     erased.review_cases += cases;
   }
   return erased;

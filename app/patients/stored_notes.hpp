@@ -26,8 +26,8 @@ struct Erasure {
 };
 
 /// Deletes the files that quote notes or hold their features, all of which can be made again, and
-/// takes the patients' cases out of the review queues of these runs and of `queues`. Errors: io,
-/// those of ReviewQueue.
+/// takes the patients' cases out of the hospital's review stores, those of these runs and `queues`.
+/// Errors: io, those of ReviewQueue.
 Result<Erasure> erase_stored_notes(const Withdrawal& withdrawal, const std::vector<StoredRun>& runs,
                                    std::vector<std::filesystem::path> queues);
 

@@ -8,6 +8,7 @@
 #include "cli/commands/task_commands.hpp"
 #include "cli/support/output.hpp"
 #include "inference/review/review_files.hpp"
+#include "inference/review/review_tasks.hpp"
 #include "inference/writers/table_format.hpp"
 #include "settings/run_lookup.hpp"
 
@@ -16,12 +17,12 @@ namespace {
 
 struct ReviewFlags {
   std::string run, file, input, output, format = "csv";
-  bool json = false;
+  bool json = false, replaces = false, drops_texts = false;
 };
 
 /// Returns what to do next.
 Result<std::string> write_review_output(const ReviewFlags& flags, ReviewQueue& queue) {
-  const bool is_table = flags.format == "csv";
+  const bool is_table = flags.format != "label-studio";
   if (const std::string named = format_in_name(flags.output);
       !named.empty() && named != (is_table ? "csv" : "json")) {
     return Error{Errc::invalid_config,
@@ -29,15 +30,17 @@ Result<std::string> write_review_output(const ReviewFlags& flags, ReviewQueue& q
                      ": end the name of a table with .csv, and that of the tasks of "
                      "--format label-studio with .json"};
   }
-  HIPPOCRYPT_TRY(const std::string text, is_table ? review_table(queue) : review_tasks(queue));
+  const auto write_table = flags.format == "history" ? decision_history : review_table;
+  HIPPOCRYPT_TRY(const std::string text, is_table ? write_table(queue) : review_tasks(queue));
   HIPPOCRYPT_TRY_VOID(write_file_atomically(flags.output, as_bytes(text), Readers::owner));
+  if (flags.format == "history") return std::string{};
   if (is_table)
     return fmt::format(
         "next: put {} and the registry in one folder, and give that to `init "
         "--internal --label-file`\n",
         flags.output);
-  HIPPOCRYPT_TRY_VOID(write_file_atomically(
-      flags.output + ".xml", as_bytes(review_interface(queue.model())), Readers::owner));
+  HIPPOCRYPT_TRY_VOID(write_file_atomically(flags.output + ".xml",
+                                            as_bytes(review_interface(queue)), Readers::owner));
   return fmt::format(
       "next: create a project with the labeling interface in {0}.xml, and import {0}\n",
       flags.output);
@@ -53,13 +56,21 @@ Status run_review(const ReviewFlags& flags) {
   HIPPOCRYPT_TRY(ReviewQueue queue, ReviewQueue::open(file));
   std::string text, next = "next: review them in `hippocrypt console`\n";
   if (!flags.input.empty()) {
-    HIPPOCRYPT_TRY(const ImportedDecisions imported, import_review_tasks(flags.input, queue));
+    HIPPOCRYPT_TRY(const ImportedDecisions imported,
+                   import_review_tasks(flags.input, queue, flags.replaces));
     for (const std::string& refusal : imported.refusals)
       print_notice(Notice::warning("decision_refused", refusal));
     text = fmt::format("{} decisions are stored, and {} are not\n", imported.stored,
                        imported.refusals.size());
   }
-  HIPPOCRYPT_TRY(const auto counts, queue.counts());
+  HIPPOCRYPT_TRY(auto counts, queue.counts());
+  counts["store"] = queue.file().string();
+  if (flags.drops_texts) {
+    HIPPOCRYPT_TRY(const std::size_t dropped, queue.drop_texts());
+    counts["dropped_texts"] = dropped;
+    text += fmt::format("the notes of {} decided cases are erased, and their decisions stay\n",
+                        dropped);
+  }
   if (counts["waiting"] == 0)
     next = "next: `classify` with the same target now gives their values\n";
   if (!flags.output.empty()) {
@@ -68,6 +79,10 @@ Status run_review(const ReviewFlags& flags) {
   text += fmt::format("{} cases are reviewed, and {} are waiting ({} as random checks)\n",
                       counts["reviewed"].dump(), counts["waiting"].dump(),
                       counts["waiting_checks"].dump());
+  if (counts["changed"] > 0)
+    text += fmt::format("{} of the waiting cases have had new text since they were decided\n",
+                        counts["changed"].dump());
+  text += fmt::format("they are kept in {}\n", queue.file().string());
   print_either(flags.json, counts, text + next);
   return {};
 }
@@ -89,8 +104,8 @@ void add_review_flags(CLI::App& command, ReviewOptions& options) {
       ->excludes(accuracy);
   command
       .add_option("--review", options.file,
-                  "File that holds the thresholds and the notes for review; default: review.sqlite "
-                  "in the run's folder")
+                  "File that holds the thresholds, the cases and the decisions; default: the run's "
+                  "folder for the thresholds, and the ledger home for the rest")
       ->type_name("FILE");
   if (command.get_name() == task::classification_type().name) {
     accuracy->description(
@@ -108,20 +123,28 @@ void add_review(CLI::App& app, int& exit_code) {
   CLI::App& command = *app.add_subcommand(
       "review", "Export the labels or the waiting cases of a review queue, or import decisions");
   auto& flags = set_work<ReviewFlags>(command, run_review, exit_code);
+  auto* const annotations =
+      command
+          .add_option("annotations", flags.input,
+                      "Label Studio's JSON export, whose decisions are stored")
+          ->type_name("FILE");
   command
-      .add_option("annotations", flags.input,
-                  "Label Studio's JSON export, whose decisions are stored")
-      ->type_name("FILE");
+      .add_flag("--replace", flags.replaces,
+                "Let the annotations replace decisions that were made elsewhere")
+      ->needs(annotations);
   auto* const run =
       command.add_option("--run", flags.run, "Run whose queue is used: its name or its folder");
-  command.add_option("--review", flags.file, "File of the queue, if it is not in a run's folder")
+  command.add_option("--review", flags.file, "File of the queue, or a store in the ledger home")
       ->type_name("FILE")
       ->excludes(run);
   auto* const output = command.add_option("-o,--output,--out", flags.output, "File to write");
   add_choice(command, "--format", flags.format,
-             "What --output gets: the reviewed labels, or the waiting cases as tasks",
-             {"csv", "label-studio"});
+             "What --output gets: the reviewed labels, the waiting cases as tasks, or every "
+             "decision with its reviewer and time",
+             {"csv", "label-studio", "history"});
   command.get_option("--format")->needs(output);
+  command.add_flag("--drop-texts", flags.drops_texts,
+                   "Erase the stored notes of all decided cases, and keep the decisions");
   command.add_flag("--json", flags.json, "Print the numbers of cases as JSON");
   command.footer(
       "`classify --accuracy` fills the queue, and the console has a page for reviewing it.\n"

@@ -1,6 +1,13 @@
 // Shows the cases of a run's review queue, and stores what a reviewer decides.
 
+#include <pwd.h>
+#include <unistd.h>
+
+#include <array>
+
 #include "base/file.hpp"
+#include "base/parse.hpp"
+#include "base/trim.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
 #include "inference/review/review_files.hpp"
@@ -22,6 +29,50 @@ Result<Json> review_state(app::ReviewQueue& queue, const std::string& key) {
   if (key.empty()) return state;
   HIPPOCRYPT_TRY(const app::ReviewCase one, queue.find(key));
   state["case"] = nlohmann::json(one.for_reviewer());
+  HIPPOCRYPT_TRY(const auto earlier, queue.earlier_notes(one));
+  state["earlier_notes"] = nlohmann::json(earlier);
+  return state;
+}
+
+/// Only people at this machine may review, so the console's user is the likeliest reviewer.
+std::string user_of_console() {
+  passwd entry{};
+  passwd* found = nullptr;
+  std::array<char, 4096> strings{};
+  ::getpwuid_r(::getuid(), &entry, strings.data(), strings.size(), &found);
+  return found != nullptr ? found->pw_name : "";
+}
+
+Result<Json> store_decision(app::ReviewQueue& queue, const net::HttpCall& call, const Json& body) {
+  const std::string name{without_outer_spaces(text_in(body, "reviewer"))};
+  const app::Decision decision{text_in(body, "field"), texts_in(body, "values"),
+                               name.empty() ? user_of_console() : name, "", "console"};
+  HIPPOCRYPT_TRY_VOID(queue.decide(call.names.back(), decision, texts_in(body, "replaced"),
+                                   is_set(body, "allows_unlisted")));
+  return review_state(queue, call.names.back());
+}
+
+Json worklist_row(const app::ReviewCase& one) {
+  Json row{{"key", one.key},         {"patient", one.patient},    {"case_id", one.case_id},
+           {"notes", Json::array()}, {"is_check", one.is_check},  {"waiting", one.waiting_fields()},
+           {"changed", one.changed}, {"decisions", one.decisions}};
+  for (const app::QueuedNote& note : one.notes) row["notes"].push_back(note.note);
+  if (!one.history.empty()) {
+    row["reviewer"] = one.history.back().reviewer;
+    row["time"] = one.history.back().time;
+  }
+  return row;
+}
+
+Result<Json> list_review_cases(app::ReviewQueue& queue, const net::HttpCall& call, const Json&) {
+  app::CaseFilter filter{.field = call.parameter("field"), .search = call.parameter("search")};
+  if (!call.parameter("state").empty()) filter.state = call.parameter("state");
+  filter.offset = parse_number<std::size_t>(call.parameter("offset")).value_or(0);
+  HIPPOCRYPT_TRY(const app::CaseList found, queue.list(filter));
+  HIPPOCRYPT_TRY(Json state, queue.counts());
+  state["total"] = found.total;
+  state["cases"] = Json::array();
+  for (const app::ReviewCase& one : found.cases) state["cases"].push_back(worklist_row(one));
   return state;
 }
 
@@ -57,7 +108,7 @@ void add_review_routes(net::HttpRouter& router, Workplace& workplace) {
   add_json(router, "GET", "/api/reviews",
            [&](const auto& call, const Json&) { return list_review_queues(call, workplace); });
   add("GET", "/api/reviews/*", [](auto& queue, auto&, auto&) -> Result<Json> {
-    return Json{{"fields", nlohmann::json(queue.model().fields)}};
+    return Json{{"fields", nlohmann::json(queue.fields())}, {"reviewer", user_of_console()}};
   });
   add("POST", "/api/reviews/*/next", [](auto& queue, auto&, auto&) -> Result<Json> {
     HIPPOCRYPT_TRY(const std::string key, queue.show_next());
@@ -65,20 +116,21 @@ void add_review_routes(net::HttpRouter& router, Workplace& workplace) {
   });
   add("GET", "/api/reviews/*/cases/*",
       [](auto& queue, auto& call, auto&) { return review_state(queue, call.names.back()); });
-  add("POST", "/api/reviews/*/cases/*", [](auto& queue, auto& call, auto& body) -> Result<Json> {
-    HIPPOCRYPT_TRY_VOID(queue.decide(call.names.back(), text_in(body, "field"),
-                                     texts_in(body, "values"), texts_in(body, "replaced")));
-    return review_state(queue, call.names.back());
-  });
-  add_route(router, "GET", "/api/reviews/*/table", [&](net::HttpCall& call) -> Status {
-    HIPPOCRYPT_TRY(app::ReviewQueue queue, queue_of_call(call, workplace));
-    HIPPOCRYPT_TRY(const std::string table, review_table(queue));
-    net::HttpAnswer answer =
-        attachment("text/csv; charset=utf-8", call.names.front() + "-reviews.csv");
-    answer.body = "\xEF\xBB\xBF" + table;  // Without a byte order mark, Excel does not read UTF-8.
-    call.exchange.answer(answer);
-    return {};
-  });
+  add("POST", "/api/reviews/*/cases/*", store_decision);
+  add("GET", "/api/reviews/*/cases", list_review_cases);
+  const auto add_table = [&](const char* pattern, const char* ending, auto write) {
+    add_route(router, "GET", pattern, [&workplace, ending, write](net::HttpCall& call) -> Status {
+      HIPPOCRYPT_TRY(app::ReviewQueue queue, queue_of_call(call, workplace));
+      HIPPOCRYPT_TRY(const std::string table, write(queue));
+      net::HttpAnswer answer = attachment("text/csv; charset=utf-8", call.names.front() + ending);
+      answer.body =
+          "\xEF\xBB\xBF" + table;  // Without a byte order mark, Excel does not read UTF-8.
+      call.exchange.answer(answer);
+      return {};
+    });
+  };
+  add_table("/api/reviews/*/table", "-reviews.csv", app::review_table);
+  add_table("/api/reviews/*/history", "-decisions.csv", app::decision_history);
 }
 
 }  // namespace hippocrypt::cli

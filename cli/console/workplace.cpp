@@ -6,6 +6,7 @@
 #include "cli/console/files.hpp"
 #include "cli/console/routes.hpp"
 #include "federation/common/run_name.hpp"
+#include "inference/review/review_queue.hpp"
 #include "settings/run_lookup.hpp"
 
 namespace hippocrypt::cli {
@@ -95,6 +96,10 @@ Status Workplace::delete_run(const std::string& run) {
   if (federation::is_claimed(folder) || text_in(trainings_.word_of(run), "status") == "starting") {
     return Error{Errc::unavailable, run + " is running; stop it before you delete it"};
   }
+  // A queue of release 0.3.0 still has its decisions in the folder. A damaged one has none to save.
+  if (const Status saved = app::ReviewQueue::take_over(folder);
+      !saved && saved.error().code != Errc::malformed)
+    return saved;
   HIPPOCRYPT_TRY_VOID(delete_path(folder));
   trainings_.forget(run);
   const std::lock_guard lock{mutex_};

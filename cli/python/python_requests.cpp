@@ -71,9 +71,10 @@ PythonJson note_nlp_objects(const app::NoteResult& found, const app::NlpSource& 
 Status answer_by_case(const app::Pipeline& pipeline, const PythonJson& request,
                       std::vector<app::NoteResult>& results) {
   const auto sizes = request.value("cases", std::vector<std::size_t>(results.size(), 1));
-  HIPPOCRYPT_TRY(const auto cases,
-                 app::answer_cases(pipeline.task(), pipeline.models().triage.get(), results, sizes,
-                                   request.value("by_case", false)));
+  HIPPOCRYPT_TRY(
+      const auto cases,
+      app::answer_cases(pipeline.task(), pipeline.models().triage.get(), results, sizes,
+                        {request.value("by_case", false), request.value("has_note_ids", false)}));
   results.clear();
   for (const app::NoteResult& one : cases)
     results.insert(results.end(), std::max<std::size_t>(one.case_notes.size(), 1), one);
@@ -159,6 +160,8 @@ Result<std::vector<notes::Note>> PythonRequests::notes_of(const PythonJson& requ
     if (request.contains("ids")) {
       request["ids"].at(input.size() - 1).at(0).get_to(note.patient_id);
       request["ids"].at(input.size() - 1).at(1).get_to(note.note_id);
+      if (models_.triage && pipeline_->task().case_field == "patient")
+        note.case_id = note.patient_id;
     }
   }
   if (has_markup) {

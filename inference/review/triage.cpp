@@ -197,7 +197,8 @@ bool Triage::is_open(std::size_t field, const task::Prediction& answer, bool by_
          std::ranges::count(task::chosen_labels(probabilities, multi_label), sought_) == 0;
 }
 
-ReviewCase Triage::review_case(const NoteResult& result, std::size_t kept_fields) const {
+ReviewCase Triage::review_case(const NoteResult& result, const CaseNaming& naming,
+                               std::size_t kept_fields) const {
   const std::span<const notes::Note* const> all =
       result.case_notes.empty() ? std::span{&result.note, 1} : std::span{result.case_notes};
   ReviewCase one{{}, result.note->patient_id, result.note->case_id, false, goal_};
@@ -207,14 +208,16 @@ ReviewCase Triage::review_case(const NoteResult& result, std::size_t kept_fields
                          notes::digest_of_note(*note)});
     digests.insert(one.notes.back().digest);
   }
+  locate_case(one, naming);
+  one.model = marks_id_;
   const Hash256 hash = sha256(
       as_bytes(fmt::format("{} {} {}", queue_.model().salt, one.patient, fmt::join(digests, " "))));
   one.key = to_hex(hash).substr(0, 24);
   one.is_check = (hash[31] << 16 | hash[30] << 8 | hash[29]) < sampling_rate_ * (1 << 24);
   for (std::size_t i = 0; i < fields_.size(); ++i) {
-    if (!one.is_check && !result.open_fields[i]) continue;
-    one.fields.push_back(asked_field(task_, fields_[i], result, all, kept_fields));
-    one.fields.back().is_open = result.open_fields[i];
+    auto& list = one.is_check || result.open_fields[i] ? one.fields : one.other_fields;
+    list.push_back(asked_field(task_, fields_[i], result, all, kept_fields));
+    list.back().is_open = result.open_fields[i];
   }
   return one;
 }
@@ -224,28 +227,39 @@ void Triage::take_decisions(const ReviewCase& one, NoteResult& result) const {
   for (std::size_t i = 0; i < fields_.size(); ++i) {
     const auto decision = one.decisions.find(fields_[i].column());
     if (decision == one.decisions.end()) continue;
-    result.open_fields[i] = false;
+    result.open_fields[i] = one.has_changed(decision->first);
     erase_field(fields_[i], result);
     std::vector<std::size_t>& chosen = result.reviewed[i];
     const std::vector<std::string> values = task::values_of_field(task_.labels, fields_[i].name);
+    std::vector<std::string> decided;
     for (std::size_t v = 0; v < values.size(); ++v) {
       if (std::ranges::count(decision->second, values[v]) == 0) continue;
       chosen.push_back(v);
-      if (values[v] != task::no_value)
-        result.labels.push_back({task_.labels[fields_[i].first + v], 1});
+      decided.push_back(values[v]);
+    }
+    // A typed value, or one that only another model has, follows those of this model.
+    for (const std::string& value : decision->second) {
+      if (std::ranges::count(values, value) == 0) decided.push_back(value);
+    }
+    for (const std::string& value : decided) {
+      // In a list of values, "none of these" is the empty list.
+      const bool is_blank = value == task::no_value || value == value_not_stated ||
+                            (value == value_not_listed && fields_[i].multi_label);
+      if (!is_blank) result.labels.push_back({fields_[i].prefix() + value, 1});
     }
   }
 }
 
-Status Triage::apply(std::span<NoteResult> results, bool by_case, std::size_t kept_fields) const {
+Status Triage::apply(std::span<NoteResult> results, const CaseNaming& naming,
+                     std::size_t kept_fields) const {
   std::vector<ReviewCase> cases;
   for (NoteResult& result : results) {
     if (result.probabilities.empty()) continue;
     for (std::size_t i = 0; i < fields_.size(); ++i) {
-      result.open_fields.push_back(is_open(i, result, by_case));
+      result.open_fields.push_back(is_open(i, result, naming.by_case));
       if (result.open_fields.back()) erase_field(fields_[i], result);
     }
-    cases.push_back(review_case(result, kept_fields));
+    cases.push_back(review_case(result, naming, kept_fields));
   }
   const std::lock_guard lock{mutex_};
   HIPPOCRYPT_TRY_VOID(queue_.add(cases));
@@ -255,16 +269,42 @@ Status Triage::apply(std::span<NoteResult> results, bool by_case, std::size_t ke
   return {};
 }
 
+Result<std::int64_t> Triage::revision_of(const notes::Note& note, const CaseNaming& naming) const {
+  const std::lock_guard lock{mutex_};
+  if (!decided_patients_) {
+    HIPPOCRYPT_TRY(decided_patients_, queue_.decided_patients());
+  }
+  if (!decided_patients_->contains(patient_key(note.patient_id))) return 0;
+  ReviewCase one{{}, note.patient_id, note.case_id};
+  one.notes.push_back({note.note_id, {}, notes::digest_of_note(note)});
+  locate_case(one, naming);
+  HIPPOCRYPT_TRY_VOID(queue_.recall(one));
+  return one.revision;
+}
+
+Status Triage::for_each_decided_note(
+    const std::function<void(notes::Note, std::int64_t)>& take) const {
+  const std::lock_guard lock{mutex_};
+  return queue_.for_each(ReviewQueue::Part::decided, [&take](const ReviewCase& one) {
+    for (const QueuedNote& stored : one.notes) {
+      notes::Note note{one.patient, stored.note, {}, stored.text};
+      note.case_id = one.case_id;
+      take(std::move(note), one.revision);
+    }
+  });
+}
+
 Result<std::vector<NoteResult>> answer_cases(const task::TaskConfig& task, const Triage* triage,
                                              std::span<const NoteResult> notes,
-                                             std::span<const std::size_t> sizes, bool by_case) {
+                                             std::span<const std::size_t> sizes,
+                                             const CaseNaming& naming) {
   std::vector<NoteResult> cases;
   for (const std::size_t size : sizes) {
     const auto own = notes.first(std::min(size, notes.size()));
     if (!own.empty()) cases.push_back(size > 1 ? combine_results(task, own) : own.front());
     notes = notes.subspan(own.size());
   }
-  if (triage != nullptr && !cases.empty()) HIPPOCRYPT_TRY_VOID(triage->apply(cases, by_case));
+  if (triage != nullptr && !cases.empty()) HIPPOCRYPT_TRY_VOID(triage->apply(cases, naming));
   return cases;
 }
 

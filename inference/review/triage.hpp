@@ -30,14 +30,23 @@ class Triage {
   std::string digest() const;
 
   /// Takes the labels of open fields out of the results, and stores their cases and the random
-  /// checks. A field that a reviewer has decided gets that answer. Notes that are answered apart
-  /// from their cases have thresholds of their own. Errors: those of ReviewQueue.
-  Status apply(std::span<NoteResult> results, bool by_case, std::size_t kept_fields = 0) const;
+  /// checks. A field that a reviewer has decided gets that answer, and stays open too if the case
+  /// has had new text since. Notes that are answered apart from their cases have thresholds of
+  /// their own. Errors: those of ReviewQueue.
+  Status apply(std::span<NoteResult> results, const CaseNaming& naming,
+               std::size_t kept_fields = 0) const;
+
+  /// Returns ReviewCase::revision for a note that is answered alone. It ignores patients who were
+  /// first decided after its first call. Errors: those of ReviewQueue.
+  Result<std::int64_t> revision_of(const notes::Note& note, const CaseNaming& naming) const;
+  /// Gives the stored notes of all decided cases, with their revisions. Their texts may be dropped.
+  Status for_each_decided_note(const std::function<void(notes::Note, std::int64_t)>& take) const;
 
  private:
   std::optional<Notice> warning_of_unknown() const;
   bool is_open(std::size_t field, const task::Prediction& answer, bool by_case) const;
-  ReviewCase review_case(const NoteResult& result, std::size_t kept_fields) const;
+  ReviewCase review_case(const NoteResult& result, const CaseNaming& naming,
+                         std::size_t kept_fields) const;
   void take_decisions(const ReviewCase& one, NoteResult& result) const;
 
   task::TaskConfig task_;
@@ -48,11 +57,14 @@ class Triage {
   std::map<std::pair<bool, std::size_t>, Threshold> thresholds_;  // by `by_case` and field
   mutable std::mutex mutex_;                                      // guards the queue's file
   mutable ReviewQueue queue_;
+  std::string marks_id_ = CaseStore::id_of_marks(queue_.model().marks);
+  mutable std::optional<std::set<std::string>> decided_patients_;
 };
 
 /// Combines the notes of cases that follow each other and have these sizes, and applies any triage.
 Result<std::vector<NoteResult>> answer_cases(const task::TaskConfig& task, const Triage* triage,
                                              std::span<const NoteResult> notes,
-                                             std::span<const std::size_t> sizes, bool by_case);
+                                             std::span<const std::size_t> sizes,
+                                             const CaseNaming& naming);
 
 }  // namespace hippocrypt::app

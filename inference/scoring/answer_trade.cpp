@@ -40,9 +40,12 @@ nlohmann::ordered_json trade_of_field(const std::string& name, std::vector<Score
 
 /// Returns whether a check shows a success, or nothing if it says nothing about the goal.
 std::optional<bool> outcome_of_check(const ReviewCase& one, const AskedField& field) {
-  const auto decided = one.decisions.find(field.name);
-  if (decided == one.decisions.end()) return {};
-  std::vector<std::string> truth = decided->second;
+  // A decision on a later text of the case says nothing about the answer to this one.
+  std::vector<std::string> truth;
+  for (const Decision& decision : one.history) {
+    if (decision.key == one.key && decision.field == field.name) truth = decision.values;
+  }
+  if (truth.empty()) return {};
   if (one.goal.field.empty()) {
     if (field.is_open) return {};
     std::vector<std::string> chosen = field.chosen;
@@ -131,8 +134,14 @@ Result<task::Report> answer_trade(const ReviewOptions& options, const Pipeline& 
     }
   }
   if (is_there(file) || !options.file.empty()) {
-    HIPPOCRYPT_TRY(ReviewQueue queue, ReviewQueue::open(file));
-    HIPPOCRYPT_TRY(out.json["in_use"], measures_in_use(queue, progress));
+    Result<ReviewQueue> queue = queue_of_model(options, pipeline);
+    if (queue) {
+      HIPPOCRYPT_TRY(out.json["in_use"], measures_in_use(*queue, progress));
+    } else if (options.file.empty() && queue.error().code == Errc::not_found) {
+      progress.note(Notice::warning("reviews_missing", queue.error().detail));
+    } else {
+      return queue.error();
+    }
   }
   for (const TradeTable& table : trade_tables(out.json))
     out.text += fmt::format("\n{}{}\n", table_of_figures(table.rows), table.caption);

@@ -67,7 +67,15 @@ Result<ReviewQueue> queue_with_scores(const ReviewOptions& options, const Pipeli
                                       ProgressListener& progress) {
   const std::filesystem::path file = review_file_of(options, pipeline.models());
   if (!is_there(file)) return score_heldout_of_run(options, pipeline, progress);
-  HIPPOCRYPT_TRY(ReviewQueue queue, ReviewQueue::open(file));
+  HIPPOCRYPT_TRY(const ReviewedModel model, reviewed_model(pipeline));
+  HIPPOCRYPT_TRY(ReviewQueue queue, ReviewQueue::open(file, model.identity));
+  if (queue.model().identity != model.identity) {
+    if (are_related(model.fields, queue.about().fields))
+      return score_heldout_of_run(options, pipeline, progress);
+    return Error{Errc::mismatch, file.string() +
+                                     " has the thresholds of another model, or of "
+                                     "other options; name another file with --review"};
+  }
   if (queue.model().counts_rows) return queue;
   Result<ReviewQueue> renewed = score_heldout_of_run(options, pipeline, progress);
   progress.note(
@@ -139,6 +147,11 @@ Status check_unchosen(const task::ScoredNotes& scored) {
                "derived from them; give cases that were coded without a model"};
 }
 
+Result<ReviewQueue> queue_of_model(const ReviewOptions& options, const Pipeline& pipeline) {
+  HIPPOCRYPT_TRY(const ReviewedModel model, reviewed_model(pipeline));
+  return ReviewQueue::open(review_file_of(options, pipeline.models()), model.identity);
+}
+
 Result<ReviewQueue> store_scores(const ReviewOptions& options, const Pipeline& pipeline,
                                  const task::ScoredNotes& scored, bool are_own,
                                  const task::ScoredModel& answered, ProgressListener& progress) {
@@ -174,17 +187,21 @@ Result<ReviewQueue> store_scores(const ReviewOptions& options, const Pipeline& p
 Status add_triage(const ReviewOptions& options, const task::Request& request, bool by_case,
                   PipelineModels& models, ProgressListener& progress,
                   const std::atomic<bool>& stop) {
-  if (!options.has_target() && options.file.empty()) return {};
+  if (!options.has_target() && options.file.empty()) {
+    if (!models.task().labels.empty() && is_there(review_file_of(options, models))) {
+      progress.note(Notice::info("reviews_unused",
+                                 "these are the model's own answers; the decisions of its "
+                                 "reviewers replace them only with --accuracy or --recall"));
+    }
+    return {};
+  }
   HIPPOCRYPT_TRY(const Pipeline pipeline, Pipeline::create(models, request, stop));
   HIPPOCRYPT_TRY(ReviewGoal goal, review_goal(options, pipeline.task()));
-  const std::filesystem::path file = review_file_of(options, models);
   HIPPOCRYPT_TRY(ReviewQueue queue, queue_with_scores(options, pipeline, progress));
-  HIPPOCRYPT_TRY(const ReviewedModel model, reviewed_model(pipeline));
-  if (model.identity != queue.model().identity) {
-    return Error{Errc::mismatch, file.string() +
-                                     " has the thresholds of another model, or of "
-                                     "other options; name another file with --review"};
-  }
+  HIPPOCRYPT_TRY(const auto counts, queue.counts());
+  progress.note(Notice::info(
+      "review_store", fmt::format("the cases for review are kept in {}, where {} are reviewed",
+                                  queue.file().string(), counts["reviewed"].dump())));
   models.triage = std::make_shared<const Triage>(pipeline.task(), std::move(goal),
                                                  options.sampling_rate, std::move(queue));
   models.triage_digest = models.triage->digest();

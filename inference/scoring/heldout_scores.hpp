@@ -17,6 +17,9 @@ struct NoticeListener final : ProgressListener {
 /// Returns the file that the options name, or else that of the model's run; empty without either.
 std::filesystem::path review_file_of(const ReviewOptions& options, const PipelineModels& models);
 
+/// Opens the queue with this model's scores, if it has any. Errors: those of ReviewQueue::open.
+Result<ReviewQueue> queue_of_model(const ReviewOptions& options, const Pipeline& pipeline);
+
 /// Errors: invalid_config (thresholds have chosen or labelled some of the notes).
 Status check_unchosen(const task::ScoredNotes& scored);
 
@@ -30,7 +33,7 @@ Result<ReviewQueue> store_scores(const ReviewOptions& options, const Pipeline& p
 
 /// Gives the models thresholds and their mark if the options have a target. Without stored scores,
 /// it scores the run's held-out patients first. Errors: those of review_goal, store_scores and
-/// read_scored_notes; mismatch (the stored scores are another model's).
+/// read_scored_notes; mismatch (the file is about another task).
 Status add_triage(const ReviewOptions& options, const task::Request& request, bool by_case,
                   PipelineModels& models, ProgressListener& progress,
                   const std::atomic<bool>& stop);

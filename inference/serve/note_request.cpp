@@ -56,7 +56,8 @@ void name_served_note(const nlohmann::ordered_json& ids, const task::TaskConfig&
 Result<nlohmann::ordered_json> served_rows(const ResultRows& table,
                                            std::span<const nlohmann::ordered_json> ids,
                                            std::span<const std::vector<std::uint32_t>> cases,
-                                           const std::vector<NoteResult>& answers) {
+                                           const std::vector<NoteResult>& answers,
+                                           bool has_note_ids) {
   std::vector<NoteResult> ordered;
   std::vector<std::size_t> sizes;
   for (const auto& positions : cases) {
@@ -64,8 +65,8 @@ Result<nlohmann::ordered_json> served_rows(const ResultRows& table,
     sizes.push_back(positions.size());
   }
   const bool by_case = !answers.empty() && !answers.front().note->case_id.empty();
-  HIPPOCRYPT_TRY(const auto results,
-                 answer_cases(table.task(), table.triage(), ordered, sizes, by_case));
+  HIPPOCRYPT_TRY(const auto results, answer_cases(table.task(), table.triage(), ordered, sizes,
+                                                  {by_case, has_note_ids}));
   auto rows = nlohmann::ordered_json::array();
   for (std::size_t i = 0; i < cases.size(); ++i) {
     nlohmann::ordered_json first = ids[cases[i].front()];
@@ -110,7 +111,9 @@ Result<NoteRequest> read_table_request(const nlohmann::json& body, const ResultR
   NoteRequest request;
   std::vector<nlohmann::ordered_json> found;
   auto plain = nlohmann::ordered_json::array();
+  bool has_note_ids = true;
   for (const nlohmann::json& note : given) {
+    has_note_ids &= !request_field(note, "note_id").is_null();
     HIPPOCRYPT_TRY(auto own, served_note_ids(note, found.size() + 1, !table.task().labels.empty()));
     auto text = note["text"].get<std::string>();
     if (notes::NoteFileReport report; !keeps_markup && !notes::convert_markup(text, report)) {
@@ -125,10 +128,10 @@ Result<NoteRequest> read_table_request(const nlohmann::json& body, const ResultR
     name_served_note(own, table.task(), request.input.back());
     found.push_back(std::move(own));
   }
-  request.reply = [&table, ids = std::move(found), cases = notes::positions_by_case(request.input),
-                   converted = std::move(plain)](
+  request.reply = [&table, has_note_ids, ids = std::move(found),
+                   cases = notes::positions_by_case(request.input), converted = std::move(plain)](
                       const std::vector<NoteResult>& answers) -> Result<nlohmann::ordered_json> {
-    HIPPOCRYPT_TRY(auto rows, served_rows(table, ids, cases, answers));
+    HIPPOCRYPT_TRY(auto rows, served_rows(table, ids, cases, answers, has_note_ids));
     auto incomplete = nlohmann::ordered_json::array();
     for (std::size_t i = 0; i < answers.size(); ++i) {
       if (answers[i].is_incomplete()) incomplete.push_back(ids[i]["note"]);

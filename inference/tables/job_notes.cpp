@@ -21,6 +21,19 @@ std::string job_note_key(const notes::Note& note, bool is_omop) {
                  : JobState::key_of(note.patient_id, note.note_id);
 }
 
+using NoteContent = decltype(ProcessedNote::content);
+constexpr std::size_t revision_place = 12;
+
+NoteContent content_of_note(const notes::Note& note, std::int64_t revision) {
+  Sha256 hash;
+  add_table_note(hash, note);
+  NoteContent content{};
+  std::copy_n(hash.finish().begin(), content.size(), content.begin());
+  for (std::size_t i = revision_place; revision != 0 && i < content.size(); ++i)
+    content[i] = static_cast<std::uint8_t>(revision >> 8 * (i - revision_place));
+  return content;
+}
+
 void report_other_methods(const JobState& state, const std::string& method, std::size_t redone,
                           ProgressListener& progress) {
   if (redone > 0) {
@@ -43,9 +56,12 @@ void report_other_methods(const JobState& state, const std::string& method, std:
 
 }  // namespace
 
+bool has_note_ids(const notes::NoteFileReport& report) {
+  return !report.fields.note.empty() || report.format == notes::NoteFormat::folder;
+}
+
 NoteIdCheck::NoteIdCheck(const notes::NoteFileReport& report, const TableFormat& format)
-    : is_omop_{format.layout == "omop"},
-      has_ids_{!report.fields.note.empty() || report.format == notes::NoteFormat::folder} {}
+    : is_omop_{format.layout == "omop"}, has_ids_{has_note_ids(report)} {}
 
 Status NoteIdCheck::add(const notes::Note& note) {
   const char* flaw = nullptr;
@@ -82,12 +98,14 @@ ChangedNotes::ChangedNotes(JobState& state, const TableFormat& format, JobMethod
   replaced_ = printer_.header();
 }
 
-bool ChangedNotes::add(const notes::Note& note) {
-  Sha256 hash;
-  add_table_note(hash, note);
-  ProcessedNote now{job_note_key(note, is_omop_), {}, method_};
-  std::copy_n(hash.finish().begin(), now.content.size(), now.content.begin());
+bool ChangedNotes::add(const notes::Note& note, std::int64_t revision) {
+  ProcessedNote now{job_note_key(note, is_omop_), content_of_note(note, revision), method_};
   ProcessedNote* const earlier = state_.find(now.key);
+  if (revision != 0) {
+    seen_.insert(earlier);
+    if (earlier == nullptr || earlier->content != now.content || earlier->method != method_)
+      revisions_ += fmt::format("{} {}\n", now.key, revision);
+  }
   if (earlier == nullptr) {
     ++counts_["new"];
     state_.notes.push_back(std::move(now));
@@ -106,7 +124,35 @@ bool ChangedNotes::add(const notes::Note& note) {
   return true;
 }
 
+bool ChangedNotes::add_stored(const notes::Note& note, std::int64_t revision) {
+  const ProcessedNote* const earlier = state_.find(job_note_key(note, is_omop_));
+  if (earlier == nullptr || seen_.contains(earlier)) return false;
+  const NoteContent content = content_of_note(note, revision);
+  const auto is_equal_in = [&](std::size_t first, std::size_t count) {
+    return std::ranges::equal(std::span{content}.subspan(first, count),
+                              std::span{earlier->content}.subspan(first, count));
+  };
+  if (is_equal_in(revision_place, content.size() - revision_place)) return false;
+  if (!is_equal_in(0, revision_place)) {
+    outdated_.insert(earlier);
+    return false;
+  }
+  return add(note, revision);
+}
+
+std::string ChangedNotes::decisions_digest() const {
+  return revisions_.empty() ? "" : to_hex(sha256(as_bytes(revisions_)));
+}
+
 std::string ChangedNotes::finish(ProgressListener& progress) {
+  std::erase_if(outdated_, [this](const ProcessedNote* note) { return seen_.contains(note); });
+  if (!outdated_.empty()) {
+    progress.note(Notice::warning(
+        "decisions_not_loaded",
+        fmt::format("the rows of {} reviewed notes lack their newest decision, because these notes "
+                    "are not in this export; include them in the next one",
+                    outdated_.size())));
+  }
   report_other_methods(state_, state_.methods[method_].digest, counts_["redone"], progress);
   progress.note(Notice::info(
       "job_notes",

@@ -15,6 +15,9 @@
 
 namespace hippocrypt::app {
 
+/// Returns whether the notes have IDs of their own, and not only their positions.
+bool has_note_ids(const notes::NoteFileReport& report);
+
 /// Checks that each note has an ID of its own, and for OMOP a whole number.
 class NoteIdCheck {
  public:
@@ -35,8 +38,13 @@ class ChangedNotes {
  public:
   /// `state` and `format` must outlive it.
   ChangedNotes(JobState& state, const TableFormat& format, JobMethod method);
-  /// Returns whether the note must be processed.
-  bool add(const notes::Note& note);
+  /// Returns whether the note must be processed. `revision` is that of the decisions about it.
+  bool add(const notes::Note& note, std::int64_t revision = 0);
+  /// Does the same for a decided note from the review queue, after all notes of the export. It is
+  /// processed if its row lacks the decision, and if it still is what the job has read.
+  bool add_stored(const notes::Note& note, std::int64_t revision);
+  /// Identifies the decisions about the notes that must be processed; empty without any.
+  std::string decisions_digest() const;
   /// Reports the counts, and returns the table of the notes whose earlier rows are replaced.
   std::string finish(ProgressListener& progress);
 
@@ -47,6 +55,8 @@ class ChangedNotes {
   RecordPrinter printer_;
   std::string replaced_;
   TableCounts counts_;
+  std::string revisions_;
+  std::unordered_set<const ProcessedNote*> seen_, outdated_;
 };
 
 }  // namespace hippocrypt::app

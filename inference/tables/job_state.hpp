@@ -24,9 +24,11 @@ struct JobMethod {
 };
 
 struct ProcessedNote {
-  std::string key;                       ///< from JobState::key_of
-  std::array<std::uint8_t, 16> content;  ///< a digest of the text and the kept values
-  std::uint32_t method;                  ///< its place in JobState::methods
+  std::string key;  ///< from JobState::key_of
+  /// A digest of the text and the kept values. Once a reviewer has decided the note, the revision
+  /// of the decisions takes the last four bytes.
+  std::array<std::uint8_t, 16> content;
+  std::uint32_t method;  ///< its place in JobState::methods
 };
 
 class JobState {

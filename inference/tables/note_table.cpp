@@ -64,6 +64,11 @@ struct NoteTableWriter {
   bool is_per_patient() const { return options.per == "patient"; }
   std::string unit() const { return chosen.has_groups() ? options.per + 's' : "notes"; }
 
+  CaseNaming naming() const {
+    return {chosen.has_groups(), has_note_ids(input.report()),
+            options.reading.similar_ids == "different"};
+  }
+
   std::size_t first_piece_items() const {
     return pipeline.task().writes_answers() ? pipeline.request().batch : 4;
   }
@@ -118,6 +123,16 @@ struct NoteTableWriter {
     return {};
   }
 
+  /// An export of the last days lacks the older notes that reviewers have decided since.
+  Status add_decided_notes(const Triage& triage, ChangedNotes& changes) {
+    HIPPOCRYPT_TRY_VOID(triage.for_each_decided_note([&](notes::Note note, std::int64_t revision) {
+      if (changes.add_stored(note, revision)) chosen.append(std::move(note));
+    }));
+    // The rows of an interrupted job may lack a decision that the new state would claim for them.
+    chosen.digest += changes.decisions_digest();
+    return {};
+  }
+
   /// Checks all notes, and chooses those that need work.
   Status survey(const std::string& model) {
     std::optional<ChangedNotes> changes;
@@ -128,14 +143,20 @@ struct NoteTableWriter {
                                 nlp_system(pipeline, lines.model_version())});
     }
     NoteIdCheck ids{input.report(), format()};
+    const auto& triage = pipeline.models().triage;
     const auto choose = [&](const notes::Note& note, std::size_t position) -> Result<bool> {
       if (format().layout == "omop" || changes) HIPPOCRYPT_TRY_VOID(ids.add(note));
       if (format().layout == "brat") HIPPOCRYPT_TRY_VOID(check_brat_patient(note, position));
-      if (changes && !changes->add(note)) return false;
+      if (changes) {
+        HIPPOCRYPT_TRY(const std::int64_t revision,
+                       triage ? triage->revision_of(note, naming()) : std::int64_t{0});
+        if (!changes->add(note, revision)) return false;
+      }
       if (!of_markup) of_markup = markup_warning(options, note);
       return true;
     };
     HIPPOCRYPT_TRY_VOID(chosen.survey(choose));
+    if (changes && triage) HIPPOCRYPT_TRY_VOID(add_decided_notes(*triage, *changes));
     if (changes) companion = changes->finish(progress);
     items = chosen.items();
     if (!is_per_patient() || items > 0 || chosen.notes == 0) return {};
@@ -158,10 +179,11 @@ struct NoteTableWriter {
                                              options.restart,
                                              state.has_value()}));
     if (!out->has_restarted()) return {};
-    progress.note(Notice::warning("job_restarted",
-                                  "an unfinished table of other notes, options or weights was "
-                                  "discarded; if this export lacks "
-                                  "the notes of that job, run the job on those too"));
+    progress.note(
+        Notice::warning("job_restarted",
+                        "an unfinished table of other notes, decisions, options or weights was "
+                        "discarded; if this export lacks "
+                        "the notes of that job, run the job on those too"));
     return {};
   }
 
@@ -179,8 +201,7 @@ struct NoteTableWriter {
     if (!part.empty()) {
       HIPPOCRYPT_TRY(std::vector<NoteResult> found, results(part));
       if (const auto& triage = pipeline.models().triage) {
-        HIPPOCRYPT_TRY_VOID(
-            triage->apply(found, chosen.has_groups(), options.reading.kept_fields.size()));
+        HIPPOCRYPT_TRY_VOID(triage->apply(found, naming(), options.reading.kept_fields.size()));
       }
       for (const NoteResult& result : found) {
         count_result(pipeline, options.per, result, counts);

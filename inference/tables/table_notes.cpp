@@ -46,6 +46,14 @@ Status TableNotes::survey(const Choose& choose) {
   return {};
 }
 
+void TableNotes::append(notes::Note note) {
+  Sha256 hash;
+  add_table_note(hash.add_field(digest), note);
+  digest = to_hex(hash.finish());
+  ++notes;
+  appended_.push_back(std::move(note));
+}
+
 Status TableNotes::take_groups(std::size_t begin, std::size_t end, const TakeItems& take) const {
   std::deque<notes::Note> slice;
   std::vector<NoteList> groups(end - begin);
@@ -68,7 +76,7 @@ Status TableNotes::for_each_slice(std::size_t first, const TakeItems& take) cons
   }
   if (has_groups() || first >= items()) return {};
   std::size_t position = 0, item = 0;
-  return input_.for_each_batch([&](std::span<const notes::Note> batch) {
+  const auto take_batch = [&](std::span<const notes::Note> batch) {
     std::vector<NoteList> slice;
     for (const notes::Note& note : batch) {
       // An input that has grown is refused at its end.
@@ -76,7 +84,13 @@ Status TableNotes::for_each_slice(std::size_t first, const TakeItems& take) cons
       if (is_chosen && item++ >= first) slice.push_back({&note});
     }
     return take(slice);
-  });
+  };
+  HIPPOCRYPT_TRY_VOID(input_.for_each_batch(take_batch));
+  std::vector<NoteList> rest;
+  for (const notes::Note& note : appended_) {
+    if (item++ >= first) rest.push_back({&note});
+  }
+  return take(rest);
 }
 
 }  // namespace hippocrypt::app

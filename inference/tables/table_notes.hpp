@@ -30,6 +30,9 @@ class TableNotes {
   /// Reads the input, and is the first call. Errors: those of `choose` and of the input.
   Status survey(const Choose& choose);
 
+  /// Adds a note after those of the input, to a table that has no groups.
+  void append(notes::Note note);
+
   std::size_t items() const { return has_groups() ? group_bytes_.size() : notes; }
   /// Gives the items from `first` on, in order. Errors: those of `take` and of the input.
   Status for_each_slice(std::size_t first, const TakeItems& take) const;
@@ -46,6 +49,7 @@ class TableNotes {
   const notes::NoteStream& input_;
   std::string per_;
   std::vector<bool> is_chosen_;
+  std::vector<notes::Note> appended_;
   std::unordered_map<std::string, std::uint32_t> groups_;  // numbered by their first notes
   std::vector<std::uint32_t> group_of_note_;
   std::vector<std::size_t> group_bytes_;

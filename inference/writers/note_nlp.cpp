@@ -13,10 +13,22 @@
 #include "inference/writers/link_columns.hpp"
 #include "notes/origin_marks.hpp"
 #include "task/config/counted_value.hpp"
+#include "task/config/label_fields.hpp"
 #include "task/facts/assertion.hpp"
 
 namespace hippocrypt::app {
 namespace {
+
+/// Only a decision gives a label to a field that is open.
+bool has_changed_since_review(const NoteResult& note, const task::TaskConfig& task,
+                              const std::string& label) {
+  if (note.reviewed.empty()) return false;
+  const std::vector<task::LabelField> fields = label_fields(task);
+  for (std::size_t i = 0; i < fields.size(); ++i) {
+    if (label.starts_with(fields[i].prefix())) return note.is_open(i);
+  }
+  return false;
+}
 
 constexpr std::size_t nlp_text_bytes = 250, nlp_context_characters = 40;
 
@@ -161,7 +173,11 @@ std::vector<NoteNlpRow> note_nlp_rows(const NoteResult& note, std::int64_t note_
     const bool is_placed = evidence && evidence->bytes.end > 0;
     add(evidence ? Cell(nlp_snippet(evidence->text)) : Cell(),
         is_placed ? Cell(std::to_string(evidence->characters.begin)) : Cell(), label.label,
-        {nullptr, nullptr, fmt::format("kind=label;confidence={}{}", label.probability, origin)});
+        {nullptr, nullptr,
+         fmt::format(
+             "kind=label;confidence={}{}{}", label.probability,
+             has_changed_since_review(note, source.learned, label.label) ? ";review=changed" : "",
+             origin)});
   }
   return rows;
 }

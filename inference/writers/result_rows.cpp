@@ -53,7 +53,9 @@ Cells ResultRows::label_row(Cells cells, const NoteResult& result,
     for (const LabelProbability& one : labels) {
       if (one.label.starts_with(field.prefix())) chosen.push_back(field.value_of(one.label));
     }
-    const bool is_blank = result.is_open(index++) || (chosen.empty() && !field.multi_label);
+    const bool is_undecided = result.is_open(index) && !result.reviewed.contains(index);
+    const bool is_blank = is_undecided || (chosen.empty() && !field.multi_label);
+    ++index;
     cells.push_back(is_blank ? Cell{} : field.multi_label ? chosen : chosen.front());
   }
   for (const LabelColumn& column : of_labels_) cells.push_back(column.cell(result));

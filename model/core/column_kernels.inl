@@ -107,9 +107,9 @@ void norm_of_columns_backward(const LayerNormBackward& given) {
     const Floats mean = at.mean(task.x), inverse = at.load(task.inverse_rms, 0);
     const auto centred = [&](std::size_t r) { return at.load(task.x, r) - mean; };
     const auto rows = static_cast<float>(at.rows);
-    const Floats inner = at.sum([&](std::size_t r) {
-      return task.gain[r] * (at.load(task.dy, r) * centred(r));
-    }) * (1.0F / rows * (inverse * (inverse * inverse)));
+    const Floats inner =
+        at.sum([&](std::size_t r) { return task.gain[r] * (at.load(task.dy, r) * centred(r)); }) *
+        (1.0F / rows * (inverse * (inverse * inverse)));
     const auto gradient = [&](std::size_t r) {
       return task.gain[r] * (at.load(task.dy, r) * inverse) - centred(r) * inner;
     };

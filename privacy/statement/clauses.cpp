@@ -123,8 +123,7 @@ const Clauses& assumptions_with_subject() {
        "about these patients"},
       {"separate_cohorts",
        "epsilon is the largest over the cohorts that the runs name, which assumes that each "
-       "hospital "
-       "has kept its account, and that no returning patient had a new ID"}};
+       "hospital has kept its account, and that no returning patient had a new ID"}};
   return all;
 }
 

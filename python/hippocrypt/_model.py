@@ -172,7 +172,7 @@ class Model:
         for piece in pieces_of(texts, cases or [[place] for place in range(len(texts))]):
             places = [place for case in piece for place in case]
             answer = self._loaded.ask({**request, "texts": [texts[place] for place in places],
-                                       "ids": [ids[place] for place in places],
+                                       "ids": [ids[place] for place in places], "has_note_ids": "note" in given.ids,
                                        "cases": list(map(len, piece)), "are_prompts": "prompt" in given.fields})
             by_note.update(zip(places, answer["rows"]))
         return [(place, row) for place in range(len(texts)) for row in by_note[place]], answer["columns"]

@@ -20,7 +20,7 @@ class TriageTest : public testing::Test {
   NoteResult answer(double lung, bool by_case = true, double sampling_rate = 0) const {
     NoteResult result{{.probabilities = {lung, 1 - lung}}, &note_};
     choose_labels(task_, result);
-    EXPECT_TRUE(Triage(task_, {0.9}, sampling_rate, queue()).apply({&result, 1}, by_case));
+    EXPECT_TRUE(Triage(task_, {0.9}, sampling_rate, queue()).apply({&result, 1}, {by_case}));
     return result;
   }
 
@@ -33,7 +33,7 @@ TEST_F(TriageTest, AnUnsureFieldWaitsUntilAReviewerDecides) {
   EXPECT_EQ(answer(0.95).labels.at(0).label, "lung");
   EXPECT_EQ(queue().counts().value()["waiting"], 0);
   EXPECT_TRUE(answer(0.7).labels.empty());
-  ASSERT_TRUE(queue().decide(queue().show_next().value(), "label", {"colon"}));
+  ASSERT_TRUE(queue().decide(queue().show_next().value(), {"label", {"colon"}}));
   const NoteResult decided = answer(0.7);
   EXPECT_FALSE(decided.is_open(0));
   EXPECT_EQ(decided.labels.at(0).label, "colon");

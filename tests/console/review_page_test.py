@@ -7,7 +7,7 @@ import unittest
 from pathlib import Path
 
 from console import PROGRAM, Browser, Console, need_a_browser
-from doubtful_registry import FIELDS, HOSTILE, read_table, write_registry
+from doubtful_registry import FIELDS, HOSTILE, read_table, write_registry, write_table
 from screens import check_screen
 from seeded import seeded_entropy
 
@@ -17,6 +17,7 @@ class ReviewTest(unittest.TestCase):
         need_a_browser()
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.truth = write_registry(self.folder)
+        self.keys: dict[str, str] = {}
         self.train("study", "coded.csv")
         self.browser = Browser()
         self.addCleanup(self.browser.close)
@@ -47,17 +48,19 @@ class ReviewTest(unittest.TestCase):
         return str(self.browser.find("main h2").text.split()[1])
 
     def decide_case(self) -> str:
-        """Gives each field its true value: by Enter, by its number, or for a check by typing."""
+        """Gives each field its true value: by Enter, by its key, or for a check by typing."""
         patient = self.patient()
         while self.patient() == patient:
             value = self.truth[patient][self.browser.texts("[aria-current=step] h3")[0]]
             offered = self.browser.texts(".values .user-text")
+            key = self.browser.texts(".values kbd")[offered.index(value)]
+            self.assertEqual(self.keys.setdefault(value, key), key)
             if "random check" in self.browser.text():
                 self.assertEqual(self.browser.texts(".review mark, .values [aria-pressed=true]"), [])
                 self.browser.driver.switch_to.active_element.send_keys("/")
                 self.press(f"{value[:3]}\n")
             else:
-                self.press("\n" if offered[0] == value else str(offered.index(value) + 1))
+                self.press("\n" if self.browser.texts(".values [aria-pressed=true] .user-text") == [value] else key)
         return patient
 
     def test_from_a_file_to_an_own_model(self) -> None:
@@ -84,6 +87,7 @@ class ReviewTest(unittest.TestCase):
                          {patient: self.truth[patient]["p_stage"] for patient in reviewed})
         (self.folder / "labels/reviews.csv").write_bytes(table.read_bytes())
         self.assertRegex(self.train("own", "all.csv"), "(?s)cases with labels from a review: 20.*outcome: finished")
+        self.check_correction(reviewed[0])
         self.check_evidence()
         status, _ = self.console.send("GET", "/api/reviews/study/table", headers={"X-Forwarded-For": "192.0.2.1"})
         self.assertEqual(status, 409)
@@ -100,6 +104,39 @@ class ReviewTest(unittest.TestCase):
         self.assertIn("%", cells["p_p_stage=late"])
         self.assertIn("<script>", cells["site_evidence"])
         browser.click("Review the open cases")
+
+    def check_correction(self, patient: str) -> None:
+        """A reviewed case is found in the worklist, gets a typed value in a sure field, and then an addendum."""
+        browser, typed = self.browser, "=1+<b>liver</b>"
+        browser.fill("reviewer", "@<i>Ada</i>\n")
+        browser.click("Worklist")
+        browser.choose("state", "reviewed")
+        browser.see("Cases 1 to 20 of 20")
+        check_screen(browser, "worklist")
+        browser.fill("search", patient.upper())
+        browser.see("Cases 1 to 1 of 1")
+        browser.click(patient)
+        browser.fill("value", typed)
+        browser.click("Use as typed")
+        browser.see(f"Accept {typed}")
+        browser.click("Worklist")
+        browser.see("@<i>Ada</i>")
+        self.assertEqual(browser.texts("main b, main i"), [])
+        last = read_table(browser.download("Download all decisions", "*-decisions.csv"))[-1]
+        self.assertEqual((last["field"], last["value"], last["reviewer"]), ("site", f"'{typed}", "'@<i>Ada</i>"))
+        notes = [note for note in read_table(self.folder / "new.csv") if note["patient_id"] == patient]
+        write_table(self.folder / "signed.csv", [notes[0], notes[1] | {"text": notes[1]["text"] + " Signed."}])
+        self.call("classify", "signed.csv", "--run=study", "--accuracy=0.95", "-o", "signed-rows.csv")
+        self.assertEqual(read_table(self.folder / "signed-rows.csv")[0]["site"], f"'{typed}")
+        browser.choose("state", "changed")
+        browser.wait(lambda: browser.texts("td .badge") == ["new text"], "changed case")
+        browser.click(patient)
+        browser.see("confirm again")
+        self.assertEqual(browser.texts(".change ins, .change del"), ["Signed."])
+        check_screen(browser, "review-changed")
+        self.press("\n")
+        self.press("\n")
+        browser.see("20 reviewed")
 
     def check_evidence(self) -> None:
         """No site is answered at this target, so the page highlights the sentence that states it."""

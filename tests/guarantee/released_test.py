@@ -6,6 +6,7 @@ import json
 import os
 import re
 import shutil
+import time
 import unittest
 
 from program import SOURCE, ProgramTest
@@ -61,6 +62,39 @@ class ReleasedTest(ProgramTest):
         self.assertNotIn("earlier release", self.start(*classify).communicate()[1])
         self.succeed("review", "--run=fields", "-o", "again.csv")
         self.assertEqual((self.folder / "again.csv").read_text(), (self.folder / "reviews.csv").read_text())
+
+    def check_decisions_of_0_3_0(self, run: str) -> None:
+        counts = json.loads(self.succeed("review", "--run", run, "--json", "--format=history", "-o", "all.csv"))
+        self.assertEqual((counts["reviewed"], counts["waiting"]), (5, 12))
+        self.assertEqual(len((self.folder / "all.csv").read_text().splitlines()), 1 + 15)
+        self.succeed("review", "--run", run, "-o", "again.csv")
+        self.assertEqual((self.folder / "again.csv").read_text(), (self.folder / "reviews.csv").read_text())
+
+    def test_its_queue_survives_a_migration_that_is_killed(self) -> None:
+        self.copy_sample("fb56348c")
+        queue, stores = self.folder / "runs/fields/review.sqlite", self.folder / "home/reviews"
+        old = queue.read_bytes()
+        for delay_ms in range(0, 20, 2):
+            shutil.rmtree(stores, ignore_errors=True)
+            queue.write_bytes(old)
+            process = self.start("review", "--run=fields")
+            while not stores.exists() and process.poll() is None:
+                time.sleep(0.0002)
+            time.sleep(delay_ms / 1000)
+            process.kill()
+            process.communicate()
+            self.check_decisions_of_0_3_0("fields")
+        # This is what a kill leaves after the store has committed, and before the run's file has.
+        queue.write_bytes(old)
+        self.check_decisions_of_0_3_0("fields")
+
+    def test_a_new_model_takes_over_the_queue_of_an_earlier_run(self) -> None:
+        self.copy_sample("fb56348c")
+        self.succeed("train", "fields.toml", "--set=run.name=next")
+        rows = json.loads(self.succeed("classify", "new.csv", "--run=next", "--accuracy=0.9", "--format=json"))
+        self.assertEqual({row["patient"]: row["t"] for row in rows if row["reviewed"]},
+                         {row["patient"]: row["t"] for row in csv.DictReader(
+                             io.StringIO((self.folder / "reviews.csv").read_text()))})
 
 
 if __name__ == "__main__":

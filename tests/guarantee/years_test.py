@@ -4,10 +4,8 @@ import csv
 import io
 import json
 import shutil
-import sqlite3
 import tomllib
 import unittest
-from contextlib import closing
 from pathlib import Path
 from typing import Any
 
@@ -164,7 +162,8 @@ class Registry(YearsTest):
         run = self.folder / "runs/one"
 
         def quoting_files() -> list[str]:
-            return [file.name for file in run.rglob("*") if file.is_file() and b"Specimen 17 of" in file.read_bytes()]
+            return [file.name for folder in (run, self.folder / "accounts") for file in folder.rglob("*")
+                    if file.is_file() and b"Specimen 17 of" in file.read_bytes()]
 
         self.assertTrue(quoting_files())
         self.assertIn("--yes", self.refusal("withdraw", "P17"))
@@ -172,8 +171,9 @@ class Registry(YearsTest):
         self.assertRegex(said, r"may have used them: one\. .* do not change\. .* epsilon 7\.\d+ at delta")
         self.assertEqual(quoting_files(), [])
         self.assertFalse((run / "report.html").exists())
-        with closing(sqlite3.connect(run / "review.sqlite")) as queue:
-            self.assertEqual(queue.execute("SELECT count(*) FROM cases").fetchone(), (299,))
+        self.finish("classify", "one.csv", "--run=one", "--accuracy=0.999", "-o", "rows.csv")
+        self.assertEqual(quoting_files(), [])
+        self.assertEqual(json.loads(self.succeed("review", "--run=one", "--json"))["waiting"], 299)
         write_export(self.folder / "own", range(100))
         self.init("own", "--label=site", "--effort=quick", "--internal")
         for run_file, flags in (("own.toml", ()), ("one.toml", ("--set=privacy.budget=16",))):

@@ -183,8 +183,8 @@ class Review(ProgramTest):
         self.assertIn("at least 29 patients, and there are 20", self.told(
             *received, "--data", "few.csv", "--case", "stay_id", "--accuracy", "0.9", "--review", "queue")[1])
         with closing(sqlite3.connect(self.folder / "queue")) as queue:
-            queue.execute("PRAGMA user_version = 2")
-        self.assertIn("version 2", self.refusal("review", "--review", "queue"))
+            queue.execute("PRAGMA user_version = 3")
+        self.assertIn("version 3", self.refusal("review", "--review", "queue"))
 
 
 class Tables(ProgramTest):
@@ -205,10 +205,11 @@ class Tables(ProgramTest):
         self.assertIn(("Also kaba.", "11"), [(one["snippet"], one["offset"]) for one in rows[:2]])
 
     def test_a_stored_queue_opens(self) -> None:
-        with closing(sqlite3.connect(self.folder / "queue")) as queue:
-            queue.executescript((SOURCE / "tests/terminal/review_queue_1.sql").read_text(encoding="utf-8"))
-        self.assertIn("reviewed, and 1 are waiting", self.succeed("review", "--review", "queue", "-o", "a.csv"))
-        self.assertEqual([row["p_stage"] for row in read_table(self.folder / "a.csv")], ["late"])
+        for name in ("review_queue_1", "review_queue_2"):
+            with closing(sqlite3.connect(self.folder / name)) as queue:
+                queue.executescript((SOURCE / f"tests/terminal/{name}.sql").read_text(encoding="utf-8"))
+            self.assertIn("reviewed, and 1 are waiting", self.succeed("review", "--review", name, "-o", "a.csv"))
+            self.assertEqual([row["p_stage"] for row in read_table(self.folder / "a.csv")], ["late"])
 
 
 if __name__ == "__main__":

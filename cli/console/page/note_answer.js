@@ -1,6 +1,6 @@
 // One pasted note, with the answer, facts or labels of the base model beside those of the fine-tuned one.
 
-import { action, busy, element, field, fill, fold, hint, percent, problem, row, table, warning } from "./elements.js";
+import { action, busy, element, field, fill, fold, hint, named, percent, problem, row, table, warning } from "./elements.js";
 import { markedText } from "./marked_text.js";
 import { shares } from "./note_source.js";
 import { post, runPath } from "./server.js";
@@ -26,17 +26,24 @@ function evidenceView(found, column) {
 }
 
 function labelsView(found, { labels, label_names: names, fields }) {
-  const mostValues = fields.length > 0 ? 5 : 50;
-  const values = (column, prefix) => {
+  const mostValues = fields.length > 0 ? 3 : 50;
+  const partsOf = (column, prefix) => {
     const nameOf = (value) => (names.length > 0 ? `${value} (${names[labels.indexOf(prefix + value)]})` : value);
     const all = labels.filter((label) => label.startsWith(prefix)).map((label) => [label.slice(prefix.length), found[`p_${label}`]]).sort(([, a], [, b]) => b - a);
-    return [element("p", { class: "figure user-text" }, [found[column]].flat().map(nameOf).join(", ") || "None of the labels"),
-      evidenceView(found, prefix ? `${column}_evidence` : "evidence"),
-      shares(all.slice(0, mostValues).map(([value, share]) => [nameOf(value), share, percent(share)])),
-      all.length > mostValues && hint(`These are the likeliest of ${all.length}.`)];
+    return { value: [found[column]].flat().filter((one) => one !== null).map(nameOf).join(", ") || "None of the labels",
+      evidence: evidenceView(found, prefix ? `${column}_evidence` : "evidence"),
+      likeliest: [shares(all.slice(0, mostValues).map(([value, share]) => [nameOf(value), share, percent(share)])),
+        fields.length === 0 && all.length > mostValues && hint(`These are the likeliest of ${all.length}.`)] };
   };
-  return fields.length === 0 ? values("label", "") : element("div", { class: "beside" },
-    fields.map((name) => element("section", {}, element("h3", { class: "user-text" }, name), values(name, `${name}=`))));
+  if (fields.length === 0) {
+    const { value, evidence, likeliest } = partsOf("label", "");
+    return [element("p", { class: "figure user-text" }, value), evidence, likeliest];
+  }
+  const cells = (name) => {
+    const { value, evidence, likeliest } = partsOf(name, `${name}=`);
+    return [named(name), element("strong", { class: "user-text" }, value), evidence, likeliest];
+  };
+  return table([{ name: "Field" }, { name: "Value" }, { name: "Evidence", css: "long" }, { name: "Likeliest values", css: "long" }], fields.map(cells), { class: "rows of-fields", "aria-label": "Fields" });
 }
 
 export function noteView({ run, task, has_head: hasHead }, details) {

@@ -60,7 +60,7 @@ function extent(state) {
 }
 
 async function deleteRun(run) {
-  const consequence = "Its adapter and reports are deleted for good. What it has charged to a hospital's privacy account stays charged.";
+  const consequence = "Its adapter and reports are deleted for good. What it has charged to a hospital's privacy account stays charged, and its reviewers' decisions stay too.";
   if (!await confirmed(`Delete ${run}?`, consequence, "delete")) return;
   await remove(runPath(run));
   location.hash = "#/";

@@ -54,8 +54,7 @@ SettingRows settings_of(PrivacyConfig& config) {
        "delta of the (epsilon, delta) privacy guarantee; choose it below 1 / patients"},
       {"budget", real(config.budget, privacy_budget), Use::other,
        "maximum epsilon that a hospital may spend on a cohort over all its runs. Stating it "
-       "changes "
-       "[the account's limit](how-to/budgets.md#the-limit)",
+       "changes [the account's limit](how-to/budgets.md#the-limit)",
        "(the account's limit, or else `epsilon`)"},
       {"cohorts", Values{&config.cohorts}, Use::result_if_set,
        "[cohorts](how-to/budgets.md#a-new-cohort-each-year) of patients that the run uses and "
