@@ -20,7 +20,7 @@ using ReviewAnswer = Result<Json> (*)(app::ReviewQueue&, const net::HttpCall&, c
 Result<app::ReviewQueue> queue_of_call(const net::HttpCall& call, const Workplace& workplace) {
   HIPPOCRYPT_TRY_VOID(check_may_review(call.exchange, workplace));
   HIPPOCRYPT_TRY(const auto folder, workplace.folder_of(call.names.front()));
-  return app::ReviewQueue::open(folder / app::review_file_name);
+  return app::ReviewQueue::open_without_scores(folder / app::review_file_name);
 }
 
 /// Returns the queue's counts, with the case unless `key` is empty.
@@ -81,7 +81,7 @@ Result<Json> list_review_queues(const net::HttpCall& call, const Workplace& work
   Json queues = Json::array();
   for (const auto& [run, folder] : workplace.all_runs()) {
     if (!is_there(folder / app::review_file_name)) continue;
-    auto queue = app::ReviewQueue::open(folder / app::review_file_name);
+    auto queue = app::ReviewQueue::open_without_scores(folder / app::review_file_name);
     const Result<Json> counts = queue ? queue->counts() : queue.error();
     queues.emplace_back(counts ? *counts : Json{{"error", counts.error().detail}})["run"] = run;
   }

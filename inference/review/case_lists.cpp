@@ -11,17 +11,26 @@
 namespace hippocrypt::app {
 namespace {
 
+/// Each condition is a range of the index cases_by_state.
 Result<std::string> condition_of_state(const std::string& state) {
-  const std::map<std::string, std::string> conditions{{"waiting", "+state = 1"},
-                                                      {"changed", "+state = 1 AND is_changed"},
-                                                      {"checks", "+state = 1 AND is_check"},
-                                                      {"reviewed", "+state = 2"},
-                                                      {"all", "+state > 0"}};
+  const std::map<std::string, std::string> conditions{
+      {"waiting", "state = 1"},
+      {"changed", "state = 1 AND is_check IN (0, 1) AND is_changed = 1"},
+      {"checks", "state = 1 AND is_check = 1"},
+      {"reviewed", "state = 2"},
+      {"all", "state > 0"}};
   if (conditions.contains(state)) return conditions.at(state);
   return Error{Errc::invalid_config,
                fmt::format("'{}' is no state of a case; ask for waiting, changed, checks, reviewed "
                            "or all",
                            shown(state))};
+}
+
+Result<std::size_t> count_cases(SqliteDatabase& database, const std::string& state) {
+  HIPPOCRYPT_TRY(const std::string condition, condition_of_state(state));
+  HIPPOCRYPT_TRY(const std::int64_t count,
+                 database.query_integer(("SELECT count(*) FROM cases WHERE " + condition).c_str()));
+  return static_cast<std::size_t>(count);
 }
 
 }  // namespace
@@ -60,9 +69,13 @@ Status CaseStore::for_each(Part part, const std::function<void(const ReviewCase&
 
 Result<CaseList> CaseStore::list(const CaseFilter& filter) {
   HIPPOCRYPT_TRY(const std::string condition, condition_of_state(filter.state));
-  // The plus sign in the condition makes SQLite read the table once, in the order of the list.
+  const std::string field = filter.field.empty() ? "" : '\n' + filter.field + '\n';
+  const std::string search = lower(without_outer_spaces(filter.search));
+  // A search must read all rows to count its matches. Otherwise the index has their number.
+  const bool searches = !field.empty() || !search.empty();
   const std::string sql = fmt::format(
-      "SELECT id FROM cases WHERE {} AND instr(fields, ?) AND instr(words, ?) ORDER BY id",
+      "SELECT id FROM cases NOT INDEXED WHERE {} AND instr(fields, ?) AND instr(words, ?) "
+      "ORDER BY id LIMIT ?",
       condition);
   CaseList found;
   const auto take = [&](const SqliteStatement& row) -> Status {
@@ -71,21 +84,22 @@ Result<CaseList> CaseStore::list(const CaseFilter& filter) {
     found.cases.push_back(std::move(one));
     return {};
   };
-  HIPPOCRYPT_TRY_VOID(for_each_row(database_, take, sql.c_str(),
-                                   filter.field.empty() ? "" : '\n' + filter.field + '\n',
-                                   lower(without_outer_spaces(filter.search))));
+  const auto most = searches ? -1 : static_cast<std::int64_t>(filter.offset + filter.limit);
+  HIPPOCRYPT_TRY_VOID(for_each_row(database_, take, sql.c_str(), field, search, most));
+  if (searches) return found;
+  HIPPOCRYPT_TRY(found.total, count_cases(database_, filter.state));
   return found;
 }
 
 Result<nlohmann::ordered_json> CaseStore::counts() {
-  HIPPOCRYPT_TRY(auto row, database_.prepare("SELECT sum(state = 1), sum(state = 1 AND is_check), "
-                                             "sum(state = 2), sum(state = 1 AND is_changed) "
-                                             "FROM cases"));
-  HIPPOCRYPT_TRY_VOID(row.step());
-  return nlohmann::ordered_json{{"waiting", row.integer(0).value_or(0)},
-                                {"waiting_checks", row.integer(1).value_or(0)},
-                                {"reviewed", row.integer(2).value_or(0)},
-                                {"changed", row.integer(3).value_or(0)}};
+  nlohmann::ordered_json counts;
+  for (const auto& [name, state] : {std::pair{"waiting", "waiting"},
+                                    {"waiting_checks", "checks"},
+                                    {"reviewed", "reviewed"},
+                                    {"changed", "changed"}}) {
+    HIPPOCRYPT_TRY(counts[name], count_cases(database_, state));
+  }
+  return counts;
 }
 
 }  // namespace hippocrypt::app

@@ -186,7 +186,7 @@ Status CaseStore::add_one(ReviewCase& one) {
   if (earlier.body.is_text_dropped && !one.is_waiting()) one.drop_text();
   HIPPOCRYPT_TRY(const std::int64_t id, write(one, earlier.id));
   HIPPOCRYPT_TRY_VOID(enter_place(one, id));
-  return refresh(id);
+  return write_state(one, id);
 }
 
 Result<std::int64_t> CaseStore::write(const ReviewCase& one, std::int64_t id) {
@@ -204,7 +204,7 @@ Result<std::int64_t> CaseStore::write(const ReviewCase& one, std::int64_t id) {
   return id;
 }
 
-Status CaseStore::enter_place(const ReviewCase& one, std::int64_t id) {
+Status CaseStore::enter_place(ReviewCase& one, std::int64_t id) {
   // An old export brings back a text that was decided, which must not hide the text that waits.
   HIPPOCRYPT_TRY(const auto replaced,
                  query_integers(database_,
@@ -215,6 +215,7 @@ Status CaseStore::enter_place(const ReviewCase& one, std::int64_t id) {
   HIPPOCRYPT_TRY_VOID(database_.run("INSERT OR REPLACE INTO places VALUES (?, ?, ?, ?)",
                                     one.place.name, one.place.owner, id,
                                     std::int64_t{!is_outdated}));
+  one.is_current = !is_outdated;
   return is_outdated ? Status{} : retire_earlier_texts(one, id);
 }
 
@@ -239,6 +240,10 @@ Status CaseStore::retire_earlier_texts(const ReviewCase& one, std::int64_t id) {
 
 Status CaseStore::refresh(std::int64_t id) {
   HIPPOCRYPT_TRY(ReviewCase one, case_of(id));
+  return write_state(std::move(one), id);
+}
+
+Status CaseStore::write_state(ReviewCase one, std::int64_t id) {
   std::vector<std::string> fields = one.waiting_fields();
   std::int64_t state = state_waiting;
   if (fields.empty()) {

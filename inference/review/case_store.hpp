@@ -110,10 +110,12 @@ class CaseStore {
   Status attach_decisions(ReviewCase& one);
   Status add_one(ReviewCase& one);
   Result<std::int64_t> write(const ReviewCase& one, std::int64_t id);
-  Status enter_place(const ReviewCase& one, std::int64_t id);
+  /// Sets `is_current` too.
+  Status enter_place(ReviewCase& one, std::int64_t id);
   Status retire_earlier_texts(const ReviewCase& one, std::int64_t id);
   /// Derives a row of `cases` from its body, its places and the decisions.
   Status refresh(std::int64_t id);
+  Status write_state(ReviewCase one, std::int64_t id);
   Status refresh_owners_of(std::int64_t id);
   Status append_decision(std::int64_t id, const ReviewCase& one, Decision decision,
                          bool is_migrated);

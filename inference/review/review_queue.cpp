@@ -23,15 +23,18 @@ Result<SqliteDatabase> open_review_file(const std::filesystem::path& file) {
   return database;
 }
 
-Result<ReviewedModel> stored_model(SqliteDatabase& database, const std::string& identity) {
+Result<ReviewedModel> stored_model(SqliteDatabase& database, const std::string& identity,
+                                   bool with_scores) {
   ReviewedModel model;
   const auto take = [&model](const SqliteStatement& row) -> Status {
     HIPPOCRYPT_TRY(model, review_value<ReviewedModel>(row.text(0)));
     return {};
   };
   HIPPOCRYPT_TRY_VOID(for_each_row(
-      database, take, "SELECT body FROM model ORDER BY instr(body, ?) > 0 DESC, rowid DESC LIMIT 1",
-      R"("identity":)" + review_text(identity)));
+      database, take,
+      "SELECT iif(?, body, json_remove(body, '$.by_case', '$.by_note')) FROM model WHERE rowid = "
+      "(SELECT rowid FROM model ORDER BY instr(body, ?) > 0 DESC, rowid DESC LIMIT 1)",
+      std::int64_t{with_scores}, R"("identity":)" + review_text(identity)));
   return model;
 }
 
@@ -59,7 +62,7 @@ Status upgrade_review_file(const std::filesystem::path& file) {
   HIPPOCRYPT_TRY(SqliteDatabase database, open_review_file(file));
   HIPPOCRYPT_TRY(const std::int64_t version, database.query_integer("PRAGMA user_version"));
   if (version != 1) return {};
-  HIPPOCRYPT_TRY(const ReviewedModel model, stored_model(database, {}));
+  HIPPOCRYPT_TRY(const ReviewedModel model, stored_model(database, {}, false));
   if (is_review_file_of_run(file)) return move_cases_to_store(database, file.parent_path(), model);
   return CaseStore::upgrade_in_place(std::move(database), model);
 }
@@ -88,15 +91,24 @@ Status create_review_file(const std::filesystem::path& file, const ReviewedModel
 
 }  // namespace
 
-Result<ReviewQueue> ReviewQueue::open(const std::filesystem::path& given,
+Result<ReviewQueue> ReviewQueue::open(const std::filesystem::path& file,
                                       const std::string& identity) {
+  return read(file, identity, true);
+}
+
+Result<ReviewQueue> ReviewQueue::open_without_scores(const std::filesystem::path& file) {
+  return read(file, {}, false);
+}
+
+Result<ReviewQueue> ReviewQueue::read(const std::filesystem::path& given,
+                                      const std::string& identity, bool with_scores) {
   if (!is_there(given)) {
     return Error{Errc::not_found,
                  given.string() + " does not exist; `classify --accuracy 0.95` begins a queue"};
   }
   const std::filesystem::path file = std::filesystem::absolute(given).lexically_normal();
   HIPPOCRYPT_TRY(SqliteDatabase database, open_review_file(file));
-  HIPPOCRYPT_TRY(ReviewedModel model, stored_model(database, identity));
+  HIPPOCRYPT_TRY(ReviewedModel model, stored_model(database, identity, with_scores));
   HIPPOCRYPT_TRY(const std::int64_t version, database.query_integer("PRAGMA user_version"));
   if (version == 1) {
     if (is_review_file_of_run(file)) take_over_other_runs(file.parent_path());

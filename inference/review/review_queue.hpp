@@ -14,6 +14,8 @@ class ReviewQueue : public CaseStore {
   /// (another version), those of store_of_run and open_named_store.
   static Result<ReviewQueue> open(const std::filesystem::path& file,
                                   const std::string& identity = {});
+  /// Does the same for a reviewer, and leaves out the scores, which take long to read.
+  static Result<ReviewQueue> open_without_scores(const std::filesystem::path& file);
   /// Creates the file, or adds or replaces the model's scores. Errors: mismatch (the file is about
   /// another task), those of `open`.
   static Result<ReviewQueue> store(const std::filesystem::path& file, ReviewedModel model);
@@ -28,6 +30,8 @@ class ReviewQueue : public CaseStore {
  private:
   ReviewQueue(CaseStore store, ReviewedModel model)
       : CaseStore{std::move(store)}, model_{std::move(model)} {}
+  static Result<ReviewQueue> read(const std::filesystem::path& given, const std::string& identity,
+                                  bool with_scores);
 
   ReviewedModel model_;
 };

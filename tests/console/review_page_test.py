@@ -132,7 +132,7 @@ class ReviewTest(unittest.TestCase):
         browser.wait(lambda: browser.texts("td .badge") == ["new text"], "changed case")
         browser.click(patient)
         browser.see("confirm again")
-        self.assertEqual(browser.texts(".change ins, .change del"), ["Signed."])
+        self.assertEqual(browser.texts(".text-change ins, .text-change del"), ["Signed."])
         check_screen(browser, "review-changed")
         self.press("\n")
         self.press("\n")

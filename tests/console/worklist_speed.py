@@ -27,14 +27,16 @@ const look = () => requestAnimationFrame(text() && text() !== before
 const [kind, value] = action;
 if (kind === "go") location.hash = value;
 if (kind === "key") document.body.dispatchEvent(new KeyboardEvent("keydown", { key: value, bubbles: true }));
-if (kind === "search") Object.assign(document.querySelector("[name=search]"), { value }).dispatchEvent(new Event("input"));
+const box = document.querySelector("[name=search]");
+if (kind === "search") Object.assign(box, { value }).dispatchEvent(new Event("input"));
 look();
 """
 
 
 def fill_queue(corpus: Path, work: Path) -> None:
     def call(*words: str | Path) -> None:
-        subprocess.run([PROGRAM, *words], cwd=work, check=True, env=os.environ | {"HIPPOCRYPT_HOME": str(work / "home")})
+        environment = os.environ | {"HIPPOCRYPT_HOME": str(work / "home")}
+        subprocess.run([PROGRAM, *words], cwd=work, check=True, env=environment)
 
     with gzip.open(corpus / "reports.csv.gz", "rt", newline="") as file:
         texts = [row["text"] for row in csv.DictReader(file)]

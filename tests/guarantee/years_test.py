@@ -153,7 +153,8 @@ class Registry(YearsTest):
     def test_a_rest_that_would_go_on_selecting_words_is_not_spent(self) -> None:
         before = self.succeed("ledger", "export", "one")
         self.assertIn("little more than the rounds that select words",
-                      self.finish("train", "one.toml", "--set=task.selected_words=true", "--set=privacy.budget=8.3", code=3))
+                      self.finish("train", "one.toml", "--set=task.selected_words=true",
+                                  "--set=privacy.budget=8.3", code=3))
         self.assertEqual(self.succeed("ledger", "export", "one"), before)
 
     def test_a_withdrawal_erases_the_notes_and_holds_for_every_later_run(self) -> None:
@@ -202,7 +203,8 @@ class PublicText(YearsTest):
         (self.folder / "names.csv").write_text(f"value,name,hippocrypt_origin\nlung,bronchus,{mark}\n")
         self.assertIn("is not private", self.refusal(*self.init("--names=names.csv", "--epsilon=8", "--practice")))
         self.finish(*self.init("--names=names.csv", "--internal"))
-        self.assertIn("name 1 carries the mark", self.refusal("plan", "study.toml", f'--set=task.names=["lung: {mark}"]'))
+        self.assertIn("name 1 carries the mark",
+                      self.refusal("plan", "study.toml", f'--set=task.names=["lung: {mark}"]'))
 
 
 if __name__ == "__main__":

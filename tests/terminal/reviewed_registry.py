@@ -48,7 +48,8 @@ class ReviewedRegistry(ProgramTest):
 
     def annotation(self, task: Task, values: dict[str, str], run: str = "study", **details: object) -> tuple[str, ...]:
         """Writes Label Studio's export of one annotation, and returns the command that imports it."""
-        results = [{"from_name": f"field{task['data']['hippocrypt_fields'].index(field)}", "value": {"choices": [value]}}
+        fields = task["data"]["hippocrypt_fields"]
+        results = [{"from_name": f"field{fields.index(field)}", "value": {"choices": [value]}}
                    for field, value in values.items()]
         (self.folder / "done.json").write_text(json.dumps([task | {"annotations": [{"result": results, **details}]}]))
         return ("review", "done.json", "--run", run)

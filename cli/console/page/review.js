@@ -85,10 +85,12 @@ class Review {
     const chooseByKey = () => {
       const keys = keysOf(this.known);
       const value = offeredValues(this.known, this.asked.likeliest, this.draft).find((one) => keys.get(one) === key);
-      return value !== undefined && this.choose(value);
+      if (value !== undefined) return this.choose(value);
+      // Unless the field has a value such as N0, this key is an alias.
+      return key === "0" && ![...keys.values()].includes(key) && this.decide([notStated]);
     };
-    return { ...steps, Enter: () => this.draft.length > 0 && this.decide(this.draft), 0: () => this.decide([notStated]), x: () => this.decide([notListed]),
-      j: move(1), k: move(-1), "/": () => this.view.querySelector("[name=value]").focus() }[key] ?? (/^[1-9a-z]$/.test(key) && chooseByKey);
+    return { ...steps, Enter: () => this.draft.length > 0 && this.decide(this.draft), "-": () => this.decide([notStated]), x: () => this.decide([notListed]),
+      j: move(1), k: move(-1), "/": () => this.view.querySelector("[name=value]").focus() }[key] ?? (/^[0-9a-z]$/.test(key) && chooseByKey);
   }
 
   press(event) {
@@ -106,18 +108,20 @@ class Review {
     const [first] = this.asked.likeliest;
     return [valueButtons(this.known, this.asked.likeliest, this.draft, choose), first && first.begin === first.end && hint("No sentence stands out."), valueBox(this.known, choose),
       row(this.draft.length > 0 && this.key("Enter", this.known.multi_label ? "Accept the marked values" : ["Accept ", named(this.draft[0])], { class: "main" }),
-        this.key("0", "Not stated"), this.key("x", "None of these"))];
+        this.key("-", "Not stated"), this.key("x", "None of these"))];
   }
 
   /** Says in one line what a field has now, and from whom. */
-  fieldView({ name }, i) {
+  fieldView({ name, values, names }, i) {
     const one = this.state.case;
     const [decided, { chosen, likeliest }, waits] = [decidedIn(one, name), answerIn(one, name), waitsIn(one, name)];
     const ofModel = likeliest.length > 0 ? `model, ${percent(likeliest[0].probability)}` : "not asked";
     const [css, state] = decided ? (waits ? ["warn", "confirm again"] : ["good", "decided"]) : (waits ? ["warn", "to decide"] : ["soft", ofModel]);
+    const now = decided ?? (waits ? [] : chosen);
     return element("section", { "aria-current": i === this.at && "step" },
       element("div", { class: "title" }, element("h3", {}, button(named(name), () => this.act(() => this.show(this.state, i)))),
-        named((decided ?? (waits ? [] : chosen)).join("; ")), element("span", { class: `badge ${css}` }, state)), i === this.at && this.choices());
+        named(now.join("; ")), now.length === 1 && element("span", { class: "soft" }, named((names[values.indexOf(now[0])] ?? "").slice(0, 30))),
+        element("span", { class: `badge ${css}` }, state)), i === this.at && this.choices());
   }
 
   notesView() {

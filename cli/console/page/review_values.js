@@ -12,7 +12,7 @@ const mostListed = 12;
 export function keysOf({ values, names }) {
   const [keys, used] = [new Map(), new Set()];
   values.forEach((value, i) => {
-    const digit = /^\D*([1-9])\D*$/.exec(value)?.[1];
+    const digit = /^\D*(\d)\D*$/.exec(value)?.[1];
     const letters = [...`${names[i]}${value}`.toLowerCase()].filter((letter) => freeLetters.includes(letter));
     const key = [digit, ...letters, ...freeLetters].find((one) => one && !used.has(one));
     if (key) keys.set(value, key);
@@ -31,7 +31,7 @@ export function valueButtons(known, likeliest, marked, choose) {
   const keys = keysOf(known);
   const option = (value) => {
     const { probability } = likeliest.find((one) => one.value === value) ?? {};
-    const remarks = [known.values.includes(value) ? known.names[known.values.indexOf(value)] : "typed", probability !== undefined && percent(probability)];
+    const remarks = [probability !== undefined && percent(probability), known.values.includes(value) ? known.names[known.values.indexOf(value)] : "typed"];
     return keyed(keys.get(value), [named(value), " ", element("span", { class: "soft" }, remarks.filter(Boolean).join(" · "))], () => choose(() => value),
       { "aria-pressed": `${marked.includes(value)}`, title: [value, ...remarks].filter(Boolean).join(" · ") });
   };

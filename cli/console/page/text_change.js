@@ -43,7 +43,7 @@ export function textChange(earlier, notes) {
   const runs = compare(wordsOf(earlier), wordsOf(notes));
   const piece = ([kind, words], i) => [kind === "same" ? shortened(words, i === 0, i === runs.length - 1).join(" ") : element(kind, {}, words.join(" ")), " "];
   const isOtherNote = notes.length === 1 && earlier.length === 1 && notes[0].note !== earlier[0].note;
-  return element("div", { class: "change notice warn" }, element("strong", {}, "The text has changed since this case was decided."),
+  return element("div", { class: "text-change notice warn" }, element("strong", {}, "The text has changed since this case was decided."),
     isOtherNote && element("p", { class: "user-text" }, `The decision was made on note ${earlier[0].note}.`),
     earlier.length === 0 ? hint("The earlier text is no longer stored.") : element("p", { class: "user-text" }, runs.map(piece)));
 }

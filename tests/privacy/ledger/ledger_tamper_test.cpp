@@ -31,10 +31,11 @@ INSTANTIATE_TEST_SUITE_P(
                       "steps = -1", "delta = 1e-6", "overflow_probability = 0",
                       "noise_source = 'x'", "unix_time_s = 0", "software_version = '9'",
                       "previous = zeroblob(32)", "hash = zeroblob(32)", "hash = x''", "version = 1",
-                      "version = 2", "version = 4", "version = 6", "cohorts = 'first=99'", "contributors = 3", "colluders = 4294967296",
-                      "roster = hash", "split = 'x'", "clipping = 'adaptive'", "clipping = 'x'",
-                      "noise = 'discrete_gaussian'", "noise = 'x'", "unit = 'sequence'",
-                      "relation = 'any_pair'", "mechanism = 'matrix_gaussian'"));
+                      "version = 2", "version = 4", "version = 6", "cohorts = 'first=99'",
+                      "contributors = 3", "colluders = 4294967296", "roster = hash", "split = 'x'",
+                      "clipping = 'adaptive'", "clipping = 'x'", "noise = 'discrete_gaussian'",
+                      "noise = 'x'", "unit = 'sequence'", "relation = 'any_pair'",
+                      "mechanism = 'matrix_gaussian'"));
 
 TEST_F(LedgerTest, ShowsAFieldOfTheWrongKind) {
   make_ledger(3);
