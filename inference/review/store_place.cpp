@@ -177,6 +177,22 @@ Result<CaseStore> store_of_run(const std::filesystem::path& run,
   return create_store(home / stores_folder / hospital / new_store_name(about, run), about);
 }
 
+std::vector<std::filesystem::path> stores_of_other_hospitals(const CaseStore& own) {
+  const std::filesystem::path of_all = own.file().parent_path().parent_path();
+  std::vector<std::filesystem::path> found;
+  if (of_all.filename() != stores_folder) return found;
+  for (const std::filesystem::path& folder : folder_entries(of_all)) {
+    if (folder == own.file().parent_path()) continue;
+    for (const auto& file : stores_of_hospital(of_all.parent_path(), folder.filename().string())) {
+      auto other = CaseStore::open(file);
+      if (!other || !is_same_task(own.about(), other->about())) continue;
+      if (const auto patients = other->decided_patients(); patients && !patients->empty())
+        found.push_back(file);
+    }
+  }
+  return found;
+}
+
 Result<CaseStore> open_named_store(const CaseStore& of_run) {
   const std::filesystem::path named = of_run.about().cases_file;
   std::vector<std::filesystem::path> files{named};

@@ -24,6 +24,9 @@ bool are_related(std::span<const ReviewField> first, std::span<const ReviewField
 Result<CaseStore> store_of_run(const std::filesystem::path& run,
                                const std::vector<ReviewField>& fields);
 
+/// Returns the stores with decisions that other hospitals of the ledger home have for this task.
+std::vector<std::filesystem::path> stores_of_other_hospitals(const CaseStore& own);
+
 /// Opens the store that a run's review file names, also in a ledger home that has moved. Errors:
 /// not_found, those of CaseStore::open.
 Result<CaseStore> open_named_store(const CaseStore& of_run);

@@ -88,6 +88,23 @@ Result<ReviewQueue> queue_with_scores(const ReviewOptions& options, const Pipeli
   return renewed ? std::move(*renewed) : std::move(queue);
 }
 
+Status describe_store(ReviewQueue& queue, ProgressListener& progress) {
+  HIPPOCRYPT_TRY(const auto counts, queue.counts());
+  progress.note(Notice::info(
+      "review_store", fmt::format("the cases for review are kept in {}, where {} are reviewed",
+                                  queue.file().string(), counts["reviewed"].dump())));
+  if (counts["reviewed"] != 0) return {};
+  // A hospital is named after its file of notes by default, so one hospital may have two names.
+  for (const std::filesystem::path& other : stores_of_other_hospitals(queue)) {
+    progress.note(Notice::info(
+        "other_reviews",
+        fmt::format("the decisions of the hospital {} for this task are not used; if it is the "
+                    "same hospital, give --review {}",
+                    other.parent_path().filename().string(), other.string())));
+  }
+  return {};
+}
+
 Status score_unseen(const Pipeline& pipeline, const task::ScoredNotes& scored, bool are_own,
                     const task::ScoredModel& answered, ReviewedModel& model,
                     ProgressListener& progress) {
@@ -198,10 +215,7 @@ Status add_triage(const ReviewOptions& options, const task::Request& request, bo
   HIPPOCRYPT_TRY(const Pipeline pipeline, Pipeline::create(models, request, stop));
   HIPPOCRYPT_TRY(ReviewGoal goal, review_goal(options, pipeline.task()));
   HIPPOCRYPT_TRY(ReviewQueue queue, queue_with_scores(options, pipeline, progress));
-  HIPPOCRYPT_TRY(const auto counts, queue.counts());
-  progress.note(Notice::info(
-      "review_store", fmt::format("the cases for review are kept in {}, where {} are reviewed",
-                                  queue.file().string(), counts["reviewed"].dump())));
+  HIPPOCRYPT_TRY_VOID(describe_store(queue, progress));
   models.triage = std::make_shared<const Triage>(pipeline.task(), std::move(goal),
                                                  options.sampling_rate, std::move(queue));
   models.triage_digest = models.triage->digest();

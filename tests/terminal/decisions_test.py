@@ -42,6 +42,9 @@ class Decisions(ReviewedRegistry):
         self.rows("sites")
         self.assertEqual(self.counts("sites")["reviewed"], 0)
         store = self.counts()["store"]
+        elsewhere = ("classify", "export.csv", "--run=elsewhere", *TARGET)
+        self.assertIn(f"give --review {store}", self.told(*elsewhere))
+        self.assertIn("where 1 are reviewed", self.told(*elsewhere, "--review", store))
         shutil.rmtree(self.folder / "runs/study")
         self.assertIn("1 cases are reviewed", self.succeed("review", "--review", store, "-o", "kept.csv"))
         self.train("next")
