@@ -1,5 +1,7 @@
 #include "app/planning/run_plan.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <map>

@@ -66,9 +66,10 @@ void keep_purpose_of_review(ReviewCase& one, const ReviewCase& earlier) {
     one.other_fields.clear();
   } else if (one.is_check && !earlier.is_check) {
     one.is_check = false;
-    const auto sure = std::ranges::stable_partition(one.fields, &AskedField::is_open);
-    one.other_fields.assign(sure.begin(), sure.end());
-    one.fields.erase(sure.begin(), sure.end());
+    const auto sure = std::stable_partition(one.fields.begin(), one.fields.end(),
+                                            [](const AskedField& field) { return field.is_open; });
+    one.other_fields.assign(sure, one.fields.end());
+    one.fields.erase(sure, one.fields.end());
   }
 }
 

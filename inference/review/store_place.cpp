@@ -166,7 +166,7 @@ Result<CaseStore> store_of_run(const std::filesystem::path& run,
   const auto is_inherited = [&](const auto& file) {
     return file.filename() == inherited.filename();
   };
-  std::ranges::stable_partition(files, is_inherited);
+  std::stable_partition(files.begin(), files.end(), is_inherited);
   for (const std::filesystem::path& file : files) {
     HIPPOCRYPT_TRY(CaseStore store, CaseStore::open(file));
     const bool is_unnamed = about.label_column.empty() || store.about().label_column.empty();
