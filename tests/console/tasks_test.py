@@ -41,7 +41,7 @@ class TasksTest(unittest.TestCase):
         return subprocess.run([PROGRAM, *arguments], cwd=self.console.folder, check=True, capture_output=True,
                               encoding="utf-8").stdout
 
-    def answer_privacy(self, rounds: int, settings: dict[str, str]) -> None:
+    def answer_privacy(self, rounds: int, settings: dict[str, str], *, has_start: bool = False) -> None:
         self.browser.see("million")
         self.browser.click("Next")
         self.browser.click("More settings")
@@ -54,7 +54,10 @@ class TasksTest(unittest.TestCase):
                 self.browser.answer(key, value)
         for name, value in (("rounds", str(rounds)), ("budget", "20"), ("patients", "100"), ("epsilon", "8")):
             self.browser.fill(name, value)
-        self.browser.click("They identify nobody")
+        if has_start:  # The start's labels are public already, so nobody is asked about them again.
+            self.browser.see("What the model learns from these notes")
+        else:
+            self.browser.click("They identify nobody")
         # The browser logs the refusal that led to this question.
         self.assertEqual([one for one in self.browser.complaints() if "/api/drafts - " not in one], [])
 
@@ -240,7 +243,7 @@ class TasksTest(unittest.TestCase):
             browser.see(words)
         browser.click("st-anna (epsilon")
         browser.click("Next")
-        self.answer_privacy(2, {})
+        self.answer_privacy(2, {}, has_start=True)
         browser.click("Next")
         self.start("further")
         self.assertTrue((self.console.folder / "runs/further/start").is_dir())

@@ -44,7 +44,8 @@ OTHER_FIGURES = {
 }
 CELLS = {
     "tables and plots of what ledgers have spent or will spend": (
-        "app/planning/planned_budgets.cpp cli/commands/budget_statement.cpp cli/console/statement_page.cpp "
+        "app/planning/planned_budgets.cpp cli/commands/budget_accounts.cpp cli/commands/budget_statement.cpp "
+        "cli/console/statement_page.cpp "
         "records/plot/cairo_plot.cpp records/plot/terminal_plot.cpp records/runs/forward_accounts.cpp "
         "records/runs/run_budgets.cpp common/quantities.cpp common/quantities.hpp"),
     "a table of planned statements": "app/planning/noise_advice.cpp",

@@ -72,8 +72,10 @@ class Call(ModuleScratch):
         self.assertTrue(Path("study.toml").is_file())
         with self.assertRaisesRegex(HippocryptError, "train_one_hospital"):
             call("stop", run.folder)
+        with self.assertRaisesRegex(HippocryptError, "has charged no account"):
+            call("ledger", "recognise", run.folder)
         without = {" ".join(command) for command in self.commands() if not takes_json([*command, "--out", "file"])}
-        self.assertLessEqual(without, {*cases, "stop", "console", "serve"})
+        self.assertLessEqual(without, {*cases, "ledger recognise", "stop", "console", "serve"})
 
     def test_the_console_shows_its_address_and_ends_with_an_interrupt(self) -> None:
         script = "import hippocrypt; hippocrypt.call('console', '--port=0')"

@@ -146,7 +146,8 @@ class EvaluationTest(FrontEndTest):
 
     def test_stored_counts_forbid_a_second_adapter_in_their_round(self) -> None:
         settings = flags("evaluation.epsilon=1", "evaluation.only=true", "federation.retry_cap=0")
-        self.finish("simulate", "study.toml", *settings, *flags("privacy.budget=0.5"), code=3)
+        # On an account, a run that cannot afford its evaluation would not begin.
+        self.finish("simulate", "study.toml", *settings, *flags("privacy.budget=0.5", "privacy.ledger=run"), code=3)
         stored = '{"round":1,"start":"of another adapter","values":[11.5,5.75,1.0],"version":1}'
         (self.folder / "runs/study/hospitals/a/evaluation.state").write_text(stored)
         self.assertIn("another adapter was scored",
