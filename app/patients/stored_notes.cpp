@@ -89,7 +89,7 @@ Result<Erasure> erase_stored_notes(const Withdrawal& withdrawal, const std::vect
                     std::back_inserter(queues));
   std::set<std::filesystem::path> stores;  // Several runs share one.
   for (const auto& file : queues) {
-    Result<ReviewQueue> opened = ReviewQueue::open_without_scores(file);
+    Result<ReviewQueue> opened = ReviewQueue::open(file);
     if (!opened && opened.error().code == Errc::not_found) continue;  // Its store was deleted.
     HIPPOCRYPT_TRY(ReviewQueue queue, std::move(opened));
     if (!stores.insert(queue.file()).second) continue;

@@ -19,8 +19,6 @@ std::tm utc(WallTime time) { return fmt::gmtime(std::chrono::system_clock::to_ti
 
 }  // namespace
 
-std::string iso_time(WallTime time) { return fmt::format("{:%Y-%m-%dT%H:%M:%SZ}", utc(time)); }
-
 std::string expiry_text(WallTime expiry, WallTime now) {
   const std::string date = fmt::format("{:%Y-%m-%d}", utc(expiry));
   return now < expiry ? fmt::format("{} ({} left)", date, days(whole_days(expiry - now)))

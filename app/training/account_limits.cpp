@@ -83,21 +83,23 @@ Status check_account_of_start(const federation::FederationConfig& config, std::s
                               const privacy::ModelHistory& inherited) {
   if (config.privacy.ledger == federation::LedgerPlace::run) return {};
   const std::string& name = config.hospitals[hospital].name;
+  std::vector<std::string> missing;  // the runs that this account must have
   for (const privacy::StatedRun& run : inherited.runs) {
     const auto own = std::ranges::find(run.hospitals, name, &privacy::StatedHospital::name);
-    if (run.ledger != "dataset" || own == run.hospitals.end() || own->steps == 0 ||
-        !has_other_cohorts(run, config.charged_cohorts()))
-      continue;
-    const auto rows = federation::rows_before(config, hospital);
-    const auto is_of_run = [&run](const auto& row) { return row.entry.run == run.run; };
-    if (!rows || std::ranges::any_of(*rows, is_of_run)) continue;
-    return Error{Errc::mismatch,
-                 fmt::format("the model descends from the run {}, which charged {} on another "
-                             "account, so its patients could be taken for a new cohort here; set "
-                             "HIPPOCRYPT_HOME or privacy.ledger_home to that run's ledger home",
-                             run.run, name)};
+    if (run.ledger == "dataset" && own != run.hospitals.end() && own->steps > 0 &&
+        has_other_cohorts(run, config.charged_cohorts()))
+      missing.push_back(run.run);
   }
-  return {};
+  if (missing.empty()) return {};
+  const auto rows = federation::rows_before(config, hospital);
+  if (!rows) return {};  // The run meets the same error, and reports it.
+  for (const privacy::LedgerRow& row : *rows) std::erase(missing, row.entry.run);
+  if (missing.empty()) return {};
+  return Error{Errc::mismatch,
+               fmt::format("the model descends from the run {}, which charged {} on another "
+                           "account, so its patients could be taken for a new cohort here; set "
+                           "HIPPOCRYPT_HOME or privacy.ledger_home to that run's ledger home",
+                           missing.front(), name)};
 }
 
 }  // namespace hippocrypt::app

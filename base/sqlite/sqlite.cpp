@@ -36,12 +36,19 @@ Error error_of(sqlite3* database, int status, const std::string& name, const cha
 }  // namespace
 
 void SqliteStatement::Finalize::operator()(sqlite3_stmt* statement) const {
-  sqlite3_finalize(statement);
+  const std::shared_ptr<Cache> idle = cache.lock();
+  if (!idle) {
+    sqlite3_finalize(statement);
+    return;
+  }
+  sqlite3_reset(statement);
+  sqlite3_clear_bindings(statement);
+  (*idle)[sqlite3_sql(statement)] = Handle{statement};
 }
 
-SqliteStatement::SqliteStatement(sqlite3_stmt* statement, sqlite3* database, std::string name,
+SqliteStatement::SqliteStatement(Handle statement, sqlite3* database, std::string name,
                                  const char* kind)
-    : statement_{statement}, database_{database}, name_{std::move(name)}, kind_{kind} {}
+    : statement_{std::move(statement)}, database_{database}, name_{std::move(name)}, kind_{kind} {}
 
 void SqliteStatement::bind(std::uint64_t value) { bind(static_cast<std::int64_t>(value)); }
 
@@ -149,6 +156,8 @@ Result<SqliteDatabase> SqliteDatabase::connect(const std::filesystem::path& path
   // by whoever reads it.
   const std::string cache = fmt::format("PRAGMA cache_size = -{}", options.cache_kib);
   HIPPOCRYPT_TRY_VOID(database.execute(cache.c_str()));
+  if (options.caches_statements)
+    database.idle_statements_ = std::make_shared<SqliteStatement::Cache>();
   return database;
 }
 
@@ -169,9 +178,15 @@ Status SqliteDatabase::in_transaction(const std::function<Status()>& body) {
 
 Result<SqliteStatement> SqliteDatabase::prepare(const char* sql) {
   sqlite3_stmt* statement = nullptr;
-  const int status = sqlite3_prepare_v2(database_.get(), sql, -1, &statement, nullptr);
-  if (status != SQLITE_OK) return error_of(database_.get(), status, name_, kind_);
-  return SqliteStatement{statement, database_.get(), name_, kind_};
+  if (idle_statements_) {
+    const auto idle = idle_statements_->find(std::string_view{sql});
+    if (idle != idle_statements_->end()) statement = idle->second.release();
+  }
+  if (statement == nullptr) {
+    const int status = sqlite3_prepare_v2(database_.get(), sql, -1, &statement, nullptr);
+    if (status != SQLITE_OK) return error_of(database_.get(), status, name_, kind_);
+  }
+  return SqliteStatement{SqliteStatement::Handle{statement, {idle_statements_}}, database_.get(), name_, kind_};
 }
 
 Result<std::int64_t> SqliteDatabase::query_integer(const char* sql) {
@@ -191,6 +206,7 @@ Result<std::string> SqliteDatabase::query_text(const char* sql) {
 }
 
 Status SqliteDatabase::close() {
+  idle_statements_.reset();
   sqlite3* raw = database_.release();
   const int status = sqlite3_close_v2(raw);
   if (status != SQLITE_OK) return error_of(nullptr, status, name_, kind_);

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -41,12 +42,17 @@ class SqliteStatement {
 
  private:
   friend class SqliteDatabase;
+  struct Finalize;
+  using Handle = std::unique_ptr<sqlite3_stmt, Finalize>;
+  using Cache = std::map<std::string, Handle, std::less<>>;
+  /// Puts the statement back into its connection's cache, if there is one.
   struct Finalize {
+    std::weak_ptr<Cache> cache;
     void operator()(sqlite3_stmt* statement) const;
   };
-  SqliteStatement(sqlite3_stmt* statement, sqlite3* database, std::string name, const char* kind);
+  SqliteStatement(Handle statement, sqlite3* database, std::string name, const char* kind);
 
-  std::unique_ptr<sqlite3_stmt, Finalize> statement_;
+  Handle statement_;
   sqlite3* database_;
   std::string name_;
   const char* kind_;
@@ -68,6 +74,8 @@ class SqliteDatabase {
     /// take 2 MiB for each.
     int cache_kib = 256;
     const char* kind = "ledger";  ///< what the file is called in messages
+    /// Each text of SQL is compiled only once, so no such text may contain values.
+    bool caches_statements = false;
   };
   static Result<SqliteDatabase> open(const std::filesystem::path& path, const Options& options);
   /// For readers who may not write: what is executed cannot change the file. SQLite needs to write
@@ -109,6 +117,7 @@ class SqliteDatabase {
 
   std::shared_ptr<const void> copy_;  ///< removes the private copy, after the connection is closed
   std::unique_ptr<sqlite3, Close> database_;
+  std::shared_ptr<SqliteStatement::Cache> idle_statements_;
   std::string name_;
   const char* kind_;
 };

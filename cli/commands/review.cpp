@@ -53,7 +53,7 @@ Status run_review(const ReviewFlags& flags) {
     HIPPOCRYPT_TRY(const auto run, find_run(flags.run));
     file = run / review_file_name;
   }
-  HIPPOCRYPT_TRY(ReviewQueue queue, ReviewQueue::open_without_scores(file));
+  HIPPOCRYPT_TRY(ReviewQueue queue, ReviewQueue::open(file));
   std::string text, next = "next: review them in `hippocrypt console`\n";
   if (!flags.input.empty()) {
     HIPPOCRYPT_TRY(const ImportedDecisions imported,

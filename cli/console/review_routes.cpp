@@ -1,12 +1,8 @@
 // Shows the cases of a run's review queue, and stores what a reviewer decides.
 
-#include <pwd.h>
-#include <unistd.h>
-
-#include <array>
-
 #include "base/file.hpp"
 #include "base/parse.hpp"
+#include "base/system_user.hpp"
 #include "base/trim.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
@@ -20,7 +16,7 @@ using ReviewAnswer = Result<Json> (*)(app::ReviewQueue&, const net::HttpCall&, c
 Result<app::ReviewQueue> queue_of_call(const net::HttpCall& call, const Workplace& workplace) {
   HIPPOCRYPT_TRY_VOID(check_may_review(call.exchange, workplace));
   HIPPOCRYPT_TRY(const auto folder, workplace.folder_of(call.names.front()));
-  return app::ReviewQueue::open_without_scores(folder / app::review_file_name);
+  return app::ReviewQueue::open(folder / app::review_file_name);
 }
 
 /// Returns the queue's counts, with the case unless `key` is empty.
@@ -34,19 +30,11 @@ Result<Json> review_state(app::ReviewQueue& queue, const std::string& key) {
   return state;
 }
 
-/// Only people at this machine may review, so the console's user is the likeliest reviewer.
-std::string user_of_console() {
-  passwd entry{};
-  passwd* found = nullptr;
-  std::array<char, 4096> strings{};
-  ::getpwuid_r(::getuid(), &entry, strings.data(), strings.size(), &found);
-  return found != nullptr ? found->pw_name : "";
-}
-
 Result<Json> store_decision(app::ReviewQueue& queue, const net::HttpCall& call, const Json& body) {
   const std::string name{without_outer_spaces(text_in(body, "reviewer"))};
+  // Only people at this machine may review, so the console's user is the likeliest reviewer.
   const app::Decision decision{text_in(body, "field"), texts_in(body, "values"),
-                               name.empty() ? user_of_console() : name, "", "console"};
+                               name.empty() ? system_user().name : name, "", "console"};
   HIPPOCRYPT_TRY_VOID(queue.decide(call.names.back(), decision, texts_in(body, "replaced"),
                                    is_set(body, "allows_unlisted")));
   return review_state(queue, call.names.back());
@@ -69,9 +57,7 @@ Result<Json> list_review_cases(app::ReviewQueue& queue, const net::HttpCall& cal
   if (!call.parameter("state").empty()) filter.state = call.parameter("state");
   filter.offset = parse_number<std::size_t>(call.parameter("offset")).value_or(0);
   HIPPOCRYPT_TRY(const app::CaseList found, queue.list(filter));
-  HIPPOCRYPT_TRY(Json state, queue.counts());
-  state["total"] = found.total;
-  state["cases"] = Json::array();
+  Json state{{"total", found.total}, {"cases", Json::array()}};
   for (const app::ReviewCase& one : found.cases) state["cases"].push_back(worklist_row(one));
   return state;
 }
@@ -81,7 +67,7 @@ Result<Json> list_review_queues(const net::HttpCall& call, const Workplace& work
   Json queues = Json::array();
   for (const auto& [run, folder] : workplace.all_runs()) {
     if (!is_there(folder / app::review_file_name)) continue;
-    auto queue = app::ReviewQueue::open_without_scores(folder / app::review_file_name);
+    auto queue = app::ReviewQueue::open(folder / app::review_file_name);
     const Result<Json> counts = queue ? queue->counts() : queue.error();
     queues.emplace_back(counts ? *counts : Json{{"error", counts.error().detail}})["run"] = run;
   }
@@ -108,7 +94,7 @@ void add_review_routes(net::HttpRouter& router, Workplace& workplace) {
   add_json(router, "GET", "/api/reviews",
            [&](const auto& call, const Json&) { return list_review_queues(call, workplace); });
   add("GET", "/api/reviews/*", [](auto& queue, auto&, auto&) -> Result<Json> {
-    return Json{{"fields", nlohmann::json(queue.fields())}, {"reviewer", user_of_console()}};
+    return Json{{"fields", nlohmann::json(queue.fields())}, {"reviewer", system_user().name}};
   });
   add("POST", "/api/reviews/*/next", [](auto& queue, auto&, auto&) -> Result<Json> {
     HIPPOCRYPT_TRY(const std::string key, queue.show_next());

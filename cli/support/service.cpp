@@ -1,6 +1,5 @@
 #include "cli/support/service.hpp"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -10,21 +9,17 @@
 #include <cstddef>
 #include <cstdlib>
 #include <cstring>
-#include <ctime>
 #include <iostream>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "base/descriptor.hpp"
 #include "base/notice_stream.hpp"
+#include "base/utc_time.hpp"
 #include "cli/support/output.hpp"
 
 namespace hippocrypt::cli {
 namespace {
-
-std::string time_text() {
-  return fmt::format("{:%Y-%m-%dT%H:%M:%SZ}", fmt::gmtime(std::time(nullptr)));
-}
 
 std::string json_line(const nlohmann::ordered_json& entry) {
   return entry.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n';
@@ -48,9 +43,9 @@ std::string log_line(LogFormat format, const Notice& notice) {
     case LogFormat::plain:
       break;
     case LogFormat::timed:
-      return time_text() + " " + without_controls(text) + '\n';
+      return iso_time_now() + " " + without_controls(text) + '\n';
     case LogFormat::json:
-      return json_line({{"time", time_text()}, {"message", text}, {"code", notice.code}});
+      return json_line({{"time", iso_time_now()}, {"message", text}, {"code", notice.code}});
   }
   return text + '\n';
 }
@@ -58,7 +53,7 @@ std::string log_line(LogFormat format, const Notice& notice) {
 ExitCode log_error(LogFormat format, const Error& error) {
   if (format != LogFormat::json) return report_error(std::cerr, error);
   send_error(error.code, error.detail, error.reason);
-  std::cerr << json_line({{"time", time_text()}, {"level", "error"}, {"message", error.detail}})
+  std::cerr << json_line({{"time", iso_time_now()}, {"level", "error"}, {"message", error.detail}})
             << std::flush;
   return exit_code(error.code);
 }

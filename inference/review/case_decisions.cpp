@@ -1,11 +1,11 @@
 // Stores decisions, and finds those that hold for a case.
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
 
+#include "base/utc_time.hpp"
 #include "base/utf8.hpp"
 #include "inference/review/case_store.hpp"
 #include "inference/review/review_sql.hpp"
@@ -72,8 +72,7 @@ Status CaseStore::decide(const std::string& key, Decision decision,
     return Error{Errc::not_found, fmt::format("the model has no field '{}'", shown(field))};
   HIPPOCRYPT_TRY(decision.values, checked_values(*known, decision.values, allows_unlisted));
   decision.reviewer = shown(decision.reviewer, most_reviewer_bytes);
-  if (decision.time.empty())
-    decision.time = fmt::format("{:%Y-%m-%dT%H:%M:%SZ}", fmt::gmtime(std::time(nullptr)));
+  if (decision.time.empty()) decision.time = iso_time_now();
   return database_.in_transaction([&]() -> Status {
     HIPPOCRYPT_TRY(const std::int64_t id, id_of_key(key));
     HIPPOCRYPT_TRY(ReviewCase one, case_of(id));

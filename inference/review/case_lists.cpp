@@ -13,12 +13,13 @@ namespace {
 
 /// Each condition is a range of the index cases_by_state.
 Result<std::string> condition_of_state(const std::string& state) {
+  const std::string waits = fmt::format("state = {}", state_waiting);
   const std::map<std::string, std::string> conditions{
-      {"waiting", "state = 1"},
-      {"changed", "state = 1 AND is_check IN (0, 1) AND is_changed = 1"},
-      {"checks", "state = 1 AND is_check = 1"},
-      {"reviewed", "state = 2"},
-      {"all", "state > 0"}};
+      {"waiting", waits},
+      {"changed", waits + " AND is_check IN (0, 1) AND is_changed = 1"},
+      {"checks", waits + " AND is_check = 1"},
+      {"reviewed", fmt::format("state = {}", state_reviewed)},
+      {"all", fmt::format("state > {}", state_idle)}};
   if (conditions.contains(state)) return conditions.at(state);
   return Error{Errc::invalid_config,
                fmt::format("'{}' is no state of a case; ask for waiting, changed, checks, reviewed "
@@ -41,13 +42,13 @@ Result<std::string> CaseStore::show_next() {
     HIPPOCRYPT_TRY(
         const auto ids,
         query_integers(database_,
-                       "SELECT id FROM cases WHERE state = 1 ORDER BY shown, id LIMIT 1"));
+                       "SELECT id FROM cases WHERE state = ? ORDER BY shown, id LIMIT 1", state_waiting));
     if (ids.empty()) return {};
     HIPPOCRYPT_TRY(const ReviewCase one, body_of(ids.front()));
     key = one.key;
     return database_.run(
-        "UPDATE cases SET shown = 1 + (SELECT max(shown) FROM cases WHERE state = 1) WHERE id = ?",
-        ids.front());
+        "UPDATE cases SET shown = 1 + (SELECT max(shown) FROM cases WHERE state = ?) WHERE id = ?",
+        state_waiting, ids.front());
   };
   HIPPOCRYPT_TRY_VOID(database_.in_transaction(take_turn));
   return key;
@@ -55,16 +56,16 @@ Result<std::string> CaseStore::show_next() {
 
 Status CaseStore::for_each(Part part, const std::function<void(const ReviewCase&)>& take) {
   // A check still counts when its text has been replaced.
-  constexpr const char* queries[] = {
-      "SELECT id FROM cases WHERE state = 1 ORDER BY id",
-      "SELECT id FROM cases WHERE state > 0 AND is_decided ORDER BY id",
+  const std::string queries[] = {
+      fmt::format("SELECT id FROM cases WHERE state = {} ORDER BY id", state_waiting),
+      fmt::format("SELECT id FROM cases WHERE state > {} AND is_decided ORDER BY id", state_idle),
       "SELECT id FROM cases WHERE is_check AND id IN (SELECT id FROM decisions) ORDER BY id DESC"};
   const auto take_row = [&](const SqliteStatement& row) -> Status {
     HIPPOCRYPT_TRY(const ReviewCase one, case_of(row.integer(0).value_or(0)));
     take(one);
     return {};
   };
-  return for_each_row(database_, take_row, queries[static_cast<std::size_t>(part)]);
+  return for_each_row(database_, take_row, queries[static_cast<std::size_t>(part)].c_str());
 }
 
 Result<CaseList> CaseStore::list(const CaseFilter& filter) {

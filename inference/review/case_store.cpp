@@ -7,7 +7,6 @@
 
 #include <algorithm>
 
-#include "base/format_version.hpp"
 #include "base/random.hpp"
 #include "base/text.hpp"
 #include "inference/review/review_sql.hpp"
@@ -76,11 +75,11 @@ void keep_purpose_of_review(ReviewCase& one, const ReviewCase& earlier) {
 }  // namespace
 
 Result<CaseStore> CaseStore::open(const std::filesystem::path& file) {
-  HIPPOCRYPT_TRY(SqliteDatabase database, SqliteDatabase::open(file, review_file_options));
-  HIPPOCRYPT_TRY(const std::int64_t version, database.query_integer("PRAGMA user_version"));
-  HIPPOCRYPT_TRY_VOID(check_version(file.string(), static_cast<std::uint64_t>(version),
-                                    KnownVersions{1, review_file_version}));
-  HIPPOCRYPT_TRY_VOID(database.execute("PRAGMA synchronous = FULL; PRAGMA secure_delete = ON"));
+  HIPPOCRYPT_TRY(SqliteDatabase database, open_review_file(file));
+  return open(std::move(database), file);
+}
+
+Result<CaseStore> CaseStore::open(SqliteDatabase database, const std::filesystem::path& file) {
   CaseStore store{std::move(database), file};
   HIPPOCRYPT_TRY_VOID(store.read_description());
   return store;
@@ -249,11 +248,11 @@ Status CaseStore::write_state(ReviewCase one, std::int64_t id) {
   std::int64_t state = state_waiting;
   if (fields.empty()) {
     for (const auto& [field, values] : one.decisions) fields.push_back(field);
-    state = fields.empty() ? 0 : state_reviewed;
+    state = fields.empty() ? state_idle : state_reviewed;
   }
-  if (!one.is_current) state = 0;
+  if (!one.is_current) state = state_idle;
   const bool was_seen = std::ranges::count(one.history, one.key, &Decision::key) > 0;
-  if (state == 0 && !was_seen && !one.is_text_dropped) {
+  if (state == state_idle && !was_seen && !one.is_text_dropped) {
     one.drop_text();
     HIPPOCRYPT_TRY_VOID(write(one, id));
   }

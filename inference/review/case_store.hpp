@@ -40,6 +40,8 @@ class CaseStore {
  public:
   /// Opens a file of the current version. Errors: unsupported.
   static Result<CaseStore> open(const std::filesystem::path& file);
+  /// Takes over a connection to such a file.
+  static Result<CaseStore> open(SqliteDatabase database, const std::filesystem::path& file);
   /// Adds the store's tables to a database, with a new salt unless `about` has one.
   static Status create_tables(SqliteDatabase& database, StoreDescription about);
 

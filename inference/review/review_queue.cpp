@@ -6,25 +6,13 @@
 
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
-#include "base/format_version.hpp"
-#include "base/sqlite/sqlite_file.hpp"
 #include "inference/review/review_sql.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
-Result<SqliteDatabase> open_review_file(const std::filesystem::path& file) {
-  HIPPOCRYPT_TRY(SqliteDatabase database, SqliteDatabase::open(file, review_file_options));
-  HIPPOCRYPT_TRY_VOID(database.query_integer("SELECT count(*) FROM model"));
-  HIPPOCRYPT_TRY(const std::int64_t version, database.query_integer("PRAGMA user_version"));
-  HIPPOCRYPT_TRY_VOID(check_version(file.string(), static_cast<std::uint64_t>(version),
-                                    KnownVersions{1, review_file_version}));
-  HIPPOCRYPT_TRY_VOID(database.execute("PRAGMA synchronous = FULL; PRAGMA secure_delete = ON"));
-  return database;
-}
-
-Result<ReviewedModel> stored_model(SqliteDatabase& database, const std::string& identity,
-                                   bool with_scores) {
+/// Returns the model with this identity, or else the newest one without its scores.
+Result<ReviewedModel> stored_model(SqliteDatabase& database, const std::string& identity) {
   ReviewedModel model;
   const auto take = [&model](const SqliteStatement& row) -> Status {
     HIPPOCRYPT_TRY(model, review_value<ReviewedModel>(row.text(0)));
@@ -32,9 +20,10 @@ Result<ReviewedModel> stored_model(SqliteDatabase& database, const std::string& 
   };
   HIPPOCRYPT_TRY_VOID(for_each_row(
       database, take,
-      "SELECT iif(?, body, json_remove(body, '$.by_case', '$.by_note')) FROM model WHERE rowid = "
-      "(SELECT rowid FROM model ORDER BY instr(body, ?) > 0 DESC, rowid DESC LIMIT 1)",
-      std::int64_t{with_scores}, R"("identity":)" + review_text(identity)));
+      "SELECT iif(instr(body, ?1), body, json_remove(body, '$.by_case', '$.by_note')) FROM model "
+      "WHERE rowid = (SELECT rowid FROM model ORDER BY instr(body, ?1) > 0 DESC, rowid DESC "
+      "LIMIT 1)",
+      R"("identity":)" + review_text(identity)));
   return model;
 }
 
@@ -62,7 +51,7 @@ Status upgrade_review_file(const std::filesystem::path& file) {
   HIPPOCRYPT_TRY(SqliteDatabase database, open_review_file(file));
   HIPPOCRYPT_TRY(const std::int64_t version, database.query_integer("PRAGMA user_version"));
   if (version != 1) return {};
-  HIPPOCRYPT_TRY(const ReviewedModel model, stored_model(database, {}, false));
+  HIPPOCRYPT_TRY(const ReviewedModel model, stored_model(database, {}));
   if (is_review_file_of_run(file)) return move_cases_to_store(database, file.parent_path(), model);
   return CaseStore::upgrade_in_place(std::move(database), model);
 }
@@ -75,46 +64,33 @@ void take_over_other_runs(const std::filesystem::path& run) {
   }
 }
 
-Status create_review_file(const std::filesystem::path& file, const ReviewedModel& model) {
+Status create_queue(const std::filesystem::path& file, const ReviewedModel& model) {
   StoreDescription about{model.fields};
   if (is_review_file_of_run(file)) {
     take_over_other_runs(file.parent_path());
     HIPPOCRYPT_TRY(const CaseStore store, store_of_run(file.parent_path(), model.fields));
     about = link_to(store);
   }
-  const auto fill = [&about](SqliteDatabase& database) -> Status {
-    HIPPOCRYPT_TRY_VOID(database.execute(model_schema));
-    return CaseStore::create_tables(database, about);
-  };
-  return create_sqlite_file(file, fill, review_file_options);
+  return create_review_file(file, about);
 }
 
 }  // namespace
 
-Result<ReviewQueue> ReviewQueue::open(const std::filesystem::path& file,
-                                      const std::string& identity) {
-  return read(file, identity, true);
-}
-
-Result<ReviewQueue> ReviewQueue::open_without_scores(const std::filesystem::path& file) {
-  return read(file, {}, false);
-}
-
-Result<ReviewQueue> ReviewQueue::read(const std::filesystem::path& given,
-                                      const std::string& identity, bool with_scores) {
+Result<ReviewQueue> ReviewQueue::open(const std::filesystem::path& given,
+ const std::string& identity) {
   if (!is_there(given)) {
     return Error{Errc::not_found,
                  given.string() + " does not exist; `classify --accuracy 0.95` begins a queue"};
   }
   const std::filesystem::path file = std::filesystem::absolute(given).lexically_normal();
   HIPPOCRYPT_TRY(SqliteDatabase database, open_review_file(file));
-  HIPPOCRYPT_TRY(ReviewedModel model, stored_model(database, identity, with_scores));
+  HIPPOCRYPT_TRY(ReviewedModel model, stored_model(database, identity));
   HIPPOCRYPT_TRY(const std::int64_t version, database.query_integer("PRAGMA user_version"));
   if (version == 1) {
     if (is_review_file_of_run(file)) take_over_other_runs(file.parent_path());
     HIPPOCRYPT_TRY_VOID(upgrade_review_file(file));
   }
-  HIPPOCRYPT_TRY(CaseStore own, CaseStore::open(file));
+  HIPPOCRYPT_TRY(CaseStore own, CaseStore::open(std::move(database), file));
   if (own.about().cases_file.empty()) return ReviewQueue{std::move(own), std::move(model)};
   HIPPOCRYPT_TRY(CaseStore named, open_named_store(own));
   return ReviewQueue{std::move(named), std::move(model)};
@@ -123,7 +99,7 @@ Result<ReviewQueue> ReviewQueue::read(const std::filesystem::path& given,
 Result<ReviewQueue> ReviewQueue::store(const std::filesystem::path& file, ReviewedModel model) {
   if (!is_there(file))
     HIPPOCRYPT_TRY_VOID(
-        create_review_file(std::filesystem::absolute(file).lexically_normal(), model));
+        create_queue(std::filesystem::absolute(file).lexically_normal(), model));
   HIPPOCRYPT_TRY(ReviewQueue queue, open(file, model.identity));
   if (!are_related(model.fields, queue.about().fields) && queue.model_.identity != model.identity) {
     return Error{Errc::mismatch,

@@ -9,13 +9,11 @@ namespace hippocrypt::app {
 
 class ReviewQueue : public CaseStore {
  public:
-  /// Opens the queue for the model with this identity or, if it has no scores in the file, for the
-  /// newest one. A file of release 0.3.0 is taken over first. Errors: not_found, unsupported
-  /// (another version), those of store_of_run and open_named_store.
-  static Result<ReviewQueue> open(const std::filesystem::path& file,
+  /// Opens the queue with the scores of the model with this identity. If the file has none, the
+  /// queue describes the newest model, without scores. A file of release 0.3.0 is taken over first.
+  /// Errors: not_found, unsupported (another version), those of store_of_run and open_named_store.
+  static Result<ReviewQueue> open(const std::filesystem::path& given,
                                   const std::string& identity = {});
-  /// Does the same for a reviewer, and leaves out the scores, which take long to read.
-  static Result<ReviewQueue> open_without_scores(const std::filesystem::path& file);
   /// Creates the file, or adds or replaces the model's scores. Errors: mismatch (the file is about
   /// another task), those of `open`.
   static Result<ReviewQueue> store(const std::filesystem::path& file, ReviewedModel model);
@@ -30,8 +28,6 @@ class ReviewQueue : public CaseStore {
  private:
   ReviewQueue(CaseStore store, ReviewedModel model)
       : CaseStore{std::move(store)}, model_{std::move(model)} {}
-  static Result<ReviewQueue> read(const std::filesystem::path& given, const std::string& identity,
-                                  bool with_scores);
 
   ReviewedModel model_;
 };

@@ -5,11 +5,12 @@
 
 #include "base/sqlite/sqlite.hpp"
 #include "federation/common/versioned_json.hpp"
+#include "inference/review/case_store.hpp"
 
 namespace hippocrypt::app {
 
 inline constexpr SqliteDatabase::Options review_file_options{
-    .largest_value_bytes = std::size_t{1} << 29, .cache_kib = 8192, .kind = "review queue"};
+    .largest_value_bytes = std::size_t{1} << 29, .cache_kib = 8192, .kind = "review queue", .caches_statements = true};
 
 inline constexpr std::int64_t review_file_version = 2;
 
@@ -40,8 +41,13 @@ inline constexpr const char* case_schema = R"(
 /// Makes room for these tables in a file of version 1.
 inline constexpr const char* set_version_1_aside = "ALTER TABLE cases RENAME TO cases_1";
 
-/// The column `state` has these. A replaced text, and one that no longer needs a review, has 0.
-inline constexpr std::int64_t state_waiting = 1, state_reviewed = 2;
+/// The column `state` has these. A replaced text, and one that no longer needs a review, is idle.
+inline constexpr std::int64_t state_idle = 0, state_waiting = 1, state_reviewed = 2;
+
+/// Opens a file of any known version. Errors: unsupported, those of SqliteDatabase.
+Result<SqliteDatabase> open_review_file(const std::filesystem::path& file);
+/// Creates a file without cases and scores, unless another process was faster. Errors: io.
+Status create_review_file(const std::filesystem::path& file, const StoreDescription& about);
 
 inline std::string review_text(const nlohmann::json& value) {
   return value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);

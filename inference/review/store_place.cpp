@@ -7,7 +7,6 @@
 
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
-#include "base/sqlite/sqlite_file.hpp"
 #include "base/text.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "federation/common/run_record.hpp"
@@ -120,11 +119,7 @@ Result<CaseStore> create_store(const std::filesystem::path& file, const StoreDes
   const std::filesystem::path of_all = file.parent_path().parent_path();
   for (const auto& folder : {of_all.parent_path(), of_all, file.parent_path()})
     HIPPOCRYPT_TRY_VOID(create_private_folder(folder));
-  const auto fill = [&about](SqliteDatabase& database) -> Status {
-    HIPPOCRYPT_TRY_VOID(database.execute(model_schema));
-    return CaseStore::create_tables(database, about);
-  };
-  HIPPOCRYPT_TRY_VOID(create_sqlite_file(file, fill, review_file_options));
+  HIPPOCRYPT_TRY_VOID(create_review_file(file, about));
   return CaseStore::open(file);
 }
 

@@ -9,6 +9,7 @@
 #include <cstdlib>
 
 #include "base/file.hpp"
+#include "base/system_user.hpp"
 #include "base/text.hpp"
 
 namespace hippocrypt::model {
@@ -31,11 +32,7 @@ bool is_hub_part(std::string_view part) {
 
 fs::path home_of_user() {
   if (const char* home = std::getenv("HOME"); home != nullptr && *home != '\0') return home;
-  passwd entry{};
-  passwd* found = nullptr;
-  std::array<char, 4096> strings{};
-  ::getpwuid_r(::getuid(), &entry, strings.data(), strings.size(), &found);
-  return found != nullptr ? found->pw_dir : "/";
+  return system_user().home;
 }
 
 std::string with_home_expanded(const std::string& text) {

@@ -46,7 +46,7 @@ export function privacyFields(answers, changed = () => {}) {
   return fields(
     field("Epsilon of this run", input("epsilon", "such as 8"), "Lower is more private. 1 is strict, and 8 is usual."),
     field("Number of patients", input("patients", "such as 500"), "Upper bound per hospital. It becomes public, so give a round number, not the true count."),
-    field("Limit for all runs", input("budget"), "A hospital's privacy budget: the most epsilon that its runs may spend together. If empty, this run leaves nothing for another."),
+    field("Limit for all runs", input("budget"), "A hospital's privacy budget: the most epsilon that its runs may spend together. If empty, its account keeps its limit, and a new account leaves nothing for a later run."),
     field("Effort", select("effort", ["quick", "standard", "thorough"], answers.effort, (effort) => set("effort", effort)),
       "More effort takes longer, and gives a better model at the same epsilon."),
     field("Rounds", input("rounds"), "If empty, the effort decides. Fewer rounds are quicker, and learn less."));

@@ -203,7 +203,7 @@ Result<Participants> choose_participants(const FederationConfig& config, std::si
 std::vector<Notice> training_warnings(const FederationConfig& config, const DataReport& report,
                                       std::size_t units, std::size_t max_context) {
   std::vector<Notice> warnings;
-  add_lot_warnings(warnings, config.privacy, units);
+  if (units > 0) add_lot_warnings(warnings, config.privacy, units);
   const double lost = static_cast<double>(report.lost_tokens) /
                       static_cast<double>(std::max<std::size_t>(report.tokens, 1));
   if (lost >= 0.25) {

@@ -202,8 +202,10 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
     HIPPOCRYPT_TRY_VOID(check_token_bound(config, stored_tokens(data.train)));
   data.report.patients_beyond = chosen.beyond_cap;
   data.report.outside_share = chosen.outside_share;
+  // An empty cohort has one unit without any text.
+  const std::size_t units = data.training_tokens() > 0 ? data.train.size() : 0;
   std::ranges::move(
-      training_warnings(config, data.report, data.train.size(), model_config->max_context),
+      training_warnings(config, data.report, units, model_config->max_context),
       std::back_inserter(data.report.warnings));
   std::ranges::move(of_annotations, std::back_inserter(data.report.warnings));
   if (auto padded = padding_warning(config, data.train))
