@@ -24,6 +24,28 @@ def abstracts(program: Program, corpora: Path, heldout: str) -> tuple[list[Note]
     return part(notes, "train"), part(notes, "heldout")
 
 
+def phee_drugs(program: Program, corpora: Path, heldout: str) -> tuple[list[Note], list[Note]]:
+    """Does the same for PHEE's sentences, with only their drugs."""
+    notes = convert(program, *reading_flags("phee", corpora, heldout))
+    for note in notes:
+        note["spans"] = [span for span in note.get("spans", []) if kind_of(span) == "drug"]
+    return part(notes, "train"), part(notes, "heldout")
+
+
+def kind_of(span: Note) -> str:
+    return str(span.get("label") or span["kind"])
+
+
+def list_of_first_half(program: Program, training: list[Note], kind: str) -> tuple[list[Note], str]:
+    """Writes the annotations of half the notes as a list. Returns the other half, and the list as KIND=FILE."""
+    half, file = len(training) // 2, program.folder / "annotated.csv"
+    terms = {" ".join(note["text"][span["start"]:span["end"]].split())
+             for note in map(document, training[:half]) for span in note["spans"] if kind_of(span) == kind}
+    with file.open("w", encoding="utf-8", newline="") as table:
+        csv.writer(table).writerows([("term", "kind"), *((term, kind) for term in sorted(terms))])
+    return training[half:], f"{kind}={file}"
+
+
 def document(note: Note) -> Note:
     return {"patient_id": note["patient_id"], "note_id": note.get("note_id", note["patient_id"]),
             "text": note.get("text") or text_of(note), "spans": note.get("spans", [])}
@@ -38,6 +60,8 @@ def strict_f1(program: Program, notes: list[Note], kind: str, *flags: object) ->
 
 
 def accuracy(program: Program, training: list[Note], scored: list[Note], terms: str, runs: int) -> None:
+    if "=" not in terms:
+        training, terms = list_of_first_half(program, training, terms)
     kind, scored = terms.partition("=")[0], [document(note) for note in scored]
     plain = [{key: value for key, value in document(note).items() if key != "spans"} for note in training]
     patients = len({note["patient_id"] for note in plain})
@@ -46,7 +70,7 @@ def accuracy(program: Program, training: list[Note], scored: list[Note], terms: 
                  for one in sentences_of(document(note) | {"split": "train", "prompt": document(note)["text"]})]
     scores: dict[str, list[float]] = {}
     for seed in range(runs):
-        fifty = [note | {"spans": [span for span in note["spans"] if kind in (span.get("label"), span.get("kind"))]}
+        fifty = [note | {"spans": [span for span in note["spans"] if kind_of(span) == kind]}
                  for note in random.Random(seed).sample(sentences, ANNOTATED)]
         rows: list[tuple[str, list[Note], int, list[str]]] = [
             ("the list with its head", plain, patients, [f"--terms={terms}"]),
@@ -113,8 +137,10 @@ def speed(program: Program, table: Path, real: Path, count: int) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     add = parser.add_argument
-    add("terms", help="The list, as KIND=FILE; for --reports, a table with the column 'name'")
+    add("terms", help="The list, as KIND=FILE; for --reports, a table with the column 'name'. With only KIND, the "
+                      "annotations of half the training part are the list")
     add("--ncbi", type=Path, metavar="CORPORA", help="Folder that holds the unpacked NCBI disease corpus")
+    add("--phee", type=Path, metavar="CORPORA", help="Folder that holds the unpacked PHEE corpus; only drugs count")
     add("--documents", type=Path, metavar="SPLITS", help="Folder with train, development and test.jsonl")
     add("--reports", type=Path, help="Table with the column 'text', as .csv.gz; the comparison needs spaCy")
     add("--heldout", choices=["test", "dev"], default="test", help="Split that is scored")
@@ -126,6 +152,8 @@ def main() -> None:
         program = Program(arguments.program, Path(folder))
         if arguments.ncbi:
             accuracy(program, *abstracts(program, arguments.ncbi, arguments.heldout), arguments.terms, arguments.runs)
+        if arguments.phee:
+            accuracy(program, *phee_drugs(program, arguments.phee, arguments.heldout), arguments.terms, arguments.runs)
         if arguments.documents:
             training, scored = (read_lines(arguments.documents / f"{split}.jsonl")
                                 for split in ("train", "test" if arguments.heldout == "test" else "development"))

@@ -34,8 +34,24 @@ bool opens_sentence(std::string_view after) {
   return has_word(sentence_openers, lower(first_word(after)));
 }
 
+/// A letter ends a sentence unless it is an initial. That follows a name or a word such as "by" or
+/// "of", or stands before a species.
+bool ends_after_letter(std::string_view earlier, std::string_view after) {
+  static const RE2 species{R"((?i)^(?:albicans|aureus|coli|diff|difficile|pneumoniae|pylori)\b)"};
+  constexpr std::string_view lettered =
+      "class factor flu grade group haemophilia hemophilia hep hepatitis influenza protein stage "
+      "strep type vit vitamin";
+  constexpr std::string_view before_initials =
+      "a an and by con de for from mit of or per por the to von with";
+  if (earlier.empty() || has_match(after, species)) return false;
+  if (has_word(lettered, lower(earlier))) return begins_with_letter(after);
+  return is_capitalised(after) &&
+         (is_digit(earlier.back()) || (begins_lower(earlier) && !earlier.ends_with('.') &&
+                                       !has_word(before_initials, earlier)));
+}
+
 /// Takes the text on both sides of a full stop.
-bool ends_between(std::string_view before, std::string_view after) {
+bool ends_between(std::string_view before, std::string_view after, StructureRules rules) {
   static const RE2 item_number{R"(^(?:[0-9]*|[A-Za-z])\)?$)"};
   // Words are shortened behind a consonant, and before their endings.
   static const RE2 whole_word{"(?:[aeiosy0-9%)]|er|ion|ing|ed|ain|ash|gh|ght|ent|mal|ol)$"};
@@ -56,6 +72,7 @@ bool ends_between(std::string_view before, std::string_view after) {
   if (has_word(leading_abbreviations, key))
     return word.size() == 2 && is_acronym && begins_upper(after);
   if (count_characters(word) == 1 && begins_with_letter(word)) {  // "vitamin D.", but "by J. Li"
+    if (rules >= StructureRules::third) return ends_after_letter(earlier, after);
     return looks_new && !earlier.empty() &&
            (is_digit(earlier.back()) || (count_characters(earlier) >= 5 && begins_lower(earlier)));
   }
@@ -91,7 +108,7 @@ bool ends_in_leading_abbreviation(std::string_view text) {
   return has_word(leading_abbreviations, word) || has_word(titles_of_persons, word);
 }
 
-std::string_view sentence_by_both_sides(std::string_view item) {
+std::string_view sentence_by_both_sides(std::string_view item, StructureRules rules) {
   static const RE2 any_stop{R"([.!?][)\]"'”»]*|[\x{3002}\x{ff01}\x{ff1f}])"};
   static const RE2 address{
       R"(\b(?:C/|(?:Av|Avda|Avenida|Avenue|Calle|Ctra|Departamento|Hospital|Paseo|Plaza|Road|Rue|)"
@@ -109,7 +126,7 @@ std::string_view sentence_by_both_sides(std::string_view item) {
     if (gap == 0 && !is_glued_stop(item, at)) continue;
     last = end;
     is_address = is_address || has_match(piece, address);
-    if (item[at] != '.' || (ends_between(item.substr(0, at), after) &&
+    if (item[at] != '.' || (ends_between(item.substr(0, at), after, rules) &&
                             !(is_address && continues_address(piece, after))))
       return item.substr(0, end);
   }

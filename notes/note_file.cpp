@@ -8,6 +8,7 @@
 #include "base/text.hpp"
 #include "notes/case_report.hpp"
 #include "notes/reading/annotations/label_fields.hpp"
+#include "notes/reading/cases/case_columns.hpp"
 #include "notes/reading/cases/reviewed_labels.hpp"
 #include "notes/reading/containers/unwrap.hpp"
 #include "notes/reading/field_names.hpp"
@@ -58,8 +59,8 @@ Result<LabelFile> read_label_file(const ReadOptions& options, NoteSource& notes)
   const bool are_notes_workbook = lower(notes.path.extension().string()) == ".xlsx";
   LabelFile labels{options};
   NoteSource source{options.label_file,
-                    {.patient = options.patient,
-                     .note = options.note,
+                    {.patient = NamePair{options.patient}.right,
+                     .note = NamePair{options.note}.right,
                      .line = "none",
                      .quotes = options.quotes,
                      .sheet = are_notes_workbook ? "" : options.sheet,
@@ -81,6 +82,9 @@ Result<NoteFile> gather_unreviewed(const std::filesystem::path& name, ReadOption
   NoteSource source{name, own};
   source.file_names = file_names;
   source.batches = batches;
+  if (!options.value_map.empty()) {
+    HIPPOCRYPT_TRY(source.cases.value_map, ValueMap::read(options.value_map));
+  }
   std::optional<LabelFile>& labels = source.cases.label_file;
   if (has_label_file) {
     HIPPOCRYPT_TRY(labels, read_label_file(options, source));

@@ -1,6 +1,7 @@
 #pragma once
 // What a user may say about how notes are read. Empty values leave the choice to the reader.
 
+#include <array>
 #include <string>
 #include <vector>
 
@@ -25,7 +26,8 @@ struct AskedLabels {
 
 struct ReadOptions {
   // Fields, as the file calls them. The fields of a folder are "folder1", "folder2" and so on, and
-  // "file". The value "none" says that there is no such field.
+  // "file". The value "none" says that there is no such field. `patient` and `note` may be
+  // "NOTES=TABLE", which also names the column of the label file.
   std::string text = {}, patient = {}, note = {}, split = {};
   std::string line = {};   ///< numbers the rows of a note that has several
   std::string label = {};  ///< holds a document's labels, or its spans
@@ -62,8 +64,9 @@ struct ReadOptions {
   std::vector<std::string> where = {};  ///< "COLUMN=VALUE": only such notes are read
   /// What means "unknown" in a field: "FIELD=VALUE", "FIELD=" for its blanks, or any field's VALUE.
   std::vector<std::string> not_recorded = {};
-  std::string answer = {};  ///< holds the answer that a decoder learns to write for `text`
-  AskedLabels asked = {};   ///< the caller sets it, never the user
+  std::string value_map = {};  ///< a table that gives the file's spellings the task's values
+  std::string answer = {};     ///< holds the answer that a decoder learns to write for `text`
+  AskedLabels asked = {};      ///< the caller sets it, never the user
 
   /// False where no guarantee rests on the patient: doubts about it are then remarks, not errors.
   /// The caller sets it, never the user.
@@ -79,5 +82,8 @@ struct ReadOptions {
 
   bool operator==(const ReadOptions&) const = default;
 };
+
+/// These options name further files.
+inline constexpr std::array file_options{&ReadOptions::label_file, &ReadOptions::value_map};
 
 }  // namespace hippocrypt::notes

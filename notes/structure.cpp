@@ -68,7 +68,7 @@ class Outline {
     if (!is_sub_item(line, opens)) parent_ = &line;
     for (std::string_view label; !text.empty(); opens = Opening::sentence) {
       const std::string_view own =
-          has_first_rules() ? first_sentence(text) : sentence_by_both_sides(text);
+          has_first_rules() ? first_sentence(text) : sentence_by_both_sides(text, rules_);
       const std::string_view own_label = leading_label(own, rules_);
       text.remove_prefix(own.size());
       text.remove_prefix(leading_spaces(text));
@@ -79,7 +79,7 @@ class Outline {
         add(line, own, opens, {});
         continue;
       }
-      if (!own_label.empty()) take_label(own_label, opens);
+      if (!own_label.empty()) take_label(line, own_label, opens);
       add(line, own, opens, own_label.empty() && !label.empty() ? label : heading_);
       if (!own_label.empty()) label = own_label;
     }
@@ -136,10 +136,17 @@ class Outline {
     governed_ = nullptr;
   }
 
+  /// Returns whether a label follows the text of a section, and is laid out as its title is.
+  bool stands_beside_title(const NoteLine& line, std::string_view label, Opening opens) const {
+    return rules_ >= StructureRules::third && opens == Opening::item && heading_.empty() &&
+           line.indent <= title_indent_ && !line.has_marker() && !names_detail(label) &&
+           !stands_above(*heading_line_, line, label);
+  }
+
   /// A label such as "Fever:" begins a section only where it is no detail under a heading.
-  void take_label(std::string_view label, Opening opens) {
+  void take_label(const NoteLine& line, std::string_view label, Opening opens) {
     const bool is_detail = has_title_line_ && (opens != Opening::paragraph || !heading_.empty());
-    if (is_detail && !is_named(label)) return;
+    if (is_detail && !is_named(label) && !stands_beside_title(line, label, opens)) return;
     section_ = label;
     has_title_line_ = false;
   }
@@ -149,6 +156,9 @@ class Outline {
       title = bare_title(title);
       const std::string_view last = last_word(title);
       if (last != title && has_word("course diagnosis exam medications", lower(last))) return true;
+      if (rules_ >= StructureRules::third &&
+          has_word("fh fhx hpi pmh pmhx psh ros shx", lower(title)))
+        return true;
     }
     return is_usual_title(title) && !lower(title).starts_with("denies");
   }

@@ -6,6 +6,6 @@
 
 namespace hippocrypt::notes {
 
-enum class StructureRules : std::uint8_t { first = 1, second, newest = second };
+enum class StructureRules : std::uint8_t { first = 1, second, third, newest = third };
 
 }  // namespace hippocrypt::notes

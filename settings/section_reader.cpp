@@ -209,7 +209,9 @@ struct SectionReader::ValueReader {
         accept_other_forms(option, *given, options.*option.word, rows[i].field);
     }
     inner.read(rows);
-    if (!options.label_file.empty()) options.label_file = resolved(options.label_file).string();
+    for (const auto file : notes::file_options) {
+      if (!(options.*file).empty()) options.*file = resolved(options.*file).string();
+    }
     const Status status = inner.finish();
     if (!status && !reader.problem_) reader.problem_ = status.error();
   }

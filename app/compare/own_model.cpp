@@ -50,7 +50,8 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
     return is_there(path) ? std::filesystem::absolute(path).string() : path.string();
   };
   NotesSource source{absolute(hospital.notes), hospital.note_fields};
-  source.fields.label_file = absolute(source.fields.label_file);
+  for (const auto option : notes::file_options)
+    source.fields.*option = absolute(source.fields.*option);
   std::vector<std::string> given{
       "model.path=" + toml_string(absolute(study.model.path)),
       fmt::format("training.recipe={}", head_traits(study.task).recipe), "privacy.internal=true",

@@ -26,7 +26,7 @@ bool still_applies(const notes::OptionRow& row, const NotesSource& earlier,
   if (row.word == nullptr || before == now) return true;
   const std::string& value = earlier.fields.*row.word;
   if (notes::has_word("text answer patient note split line", row.key))
-    return export_has_column(next, value);
+    return export_has_column(next, value.substr(0, value.find('=')));
   if (notes::has_word("sheet quotes", row.key)) return before.extension() == now.extension();
   if (notes::has_word("label case within date", row.key)) {
     if (earlier.fields.label_file.empty() != next.fields.label_file.empty()) return false;
@@ -66,6 +66,7 @@ std::vector<Notice> inherit_reading(const NotesSource& earlier, NotesSource& nex
     if (is_kept && row.word != nullptr) own.*row.word = earlier.fields.*row.word;
     if (is_kept && row.list != nullptr) own.*row.list = earlier.fields.*row.list;
   }
+  if (own.value_map == "none") own.value_map.clear();
   std::vector<Notice> notices;
   if (!kept.empty()) {
     notices.push_back(

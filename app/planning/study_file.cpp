@@ -49,8 +49,10 @@ std::string hospital_lines(const HospitalName& hospital, const NotesSource& note
   if (!hospital.title.empty()) text += fmt::format("title = {}\n", toml_string(hospital.title));
   if (notes.path.empty()) return text;  // They are at the hospital.
   NotesSource moved{from_folder(notes.path, folder), notes.fields};
-  std::string& label_file = moved.fields.label_file;
-  if (!label_file.empty()) label_file = from_folder(label_file, folder);
+  for (const auto option : notes::file_options) {
+    std::string& file = moved.fields.*option;
+    if (!file.empty()) file = from_folder(file, folder);
+  }
   return text + fmt::format("notes = {}\n", notes_value(moved));
 }
 
@@ -122,8 +124,9 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
   }
   if (type_of(task).has_key("structure") && answers.setting("task.structure").empty() &&
       answers.start.empty() && model::is_encoder(answers.model)) {
-    text += fmt::format("structure = {}  # the version of the rules for sentences and headings\n",
-                        task::newest_structure);
+    text += fmt::format(
+        "structure = {}  # the version of the rules for sentences, headings and terms\n",
+        task::newest_structure);
   }
   for (const auto& [key, list] :
        {std::pair{"names", answers.task.names}, std::pair{"terms", answers.task.terms}}) {

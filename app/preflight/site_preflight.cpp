@@ -25,6 +25,7 @@
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/client/backend/own_check_key.hpp"
 #include "federation/client/backend/run_engine.hpp"
+#include "federation/client/data/value_check.hpp"
 #include "federation/client/state/own_account.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/common/config_warnings.hpp"
@@ -80,10 +81,14 @@ std::vector<Check> check_cases(const notes::NoteFileReport& report) {
 }
 
 /// The notes of the hospital `index`, tokenised and cut, and the privacy constants that follow.
-std::vector<Check> check_notes(federation::RunNotes& notes, std::size_t index,
+std::vector<Check> check_notes(federation::RunNotes& notes, std::size_t index, bool is_begun,
                                FeatureWork& features) {
   constexpr const char* name = "notes";
   const auto own = notes.of(index);
+  if (own && !is_begun) {
+    const Status fits = federation::check_values_fit(notes.config(), **own);
+    if (!fits) return {failed(name, fits.error().detail)};
+  }
   const auto of_cases = own ? check_cases((*own)->file.report) : std::vector<Check>{};
   const auto data = read_data(notes, index);
   if (!data) return {failed(name, data.error().detail)};
@@ -336,7 +341,8 @@ std::vector<Check> check_hospital_data(const federation::SiteFile& site,
   const std::size_t index = hospital_index(config, site);
   federation::RunNotes notes{config};
   FeatureWork features;
-  auto checks = check_notes(notes, index, features);
+  const bool is_begun = federation::unfinished_run(site.hospital.folder, site.name).has_value();
+  auto checks = check_notes(notes, index, is_begun, features);
   if (feature_rows != nullptr) *feature_rows = features.most_rows;
   checks.push_back(check_account(config, index));
   const auto spending =

@@ -29,7 +29,7 @@ namespace hippocrypt::app {
 namespace {
 
 NotesSource absolute_notes(NotesSource notes) {
-  for (std::string* path : {&notes.path, &notes.fields.label_file}) {
+  for (std::string* path : {&notes.path, &notes.fields.label_file, &notes.fields.value_map}) {
     if (!path->empty() && *path != "none")
       *path = std::filesystem::absolute(*path).lexically_normal();
   }

@@ -14,6 +14,7 @@
 #include "base/utf8.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/adapter/start_adapter.hpp"
+#include "federation/client/data/value_check.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "federation/common/ledger_place.hpp"
@@ -155,6 +156,7 @@ Status check_notes(const IntendedRun& run, RunChannel& channel) {
     if (!loaded) return unreadable_notes(run, loaded.error());
     const federation::HospitalNotes& own = **loaded;
     const federation::HospitalConfig& hospital = run.config.hospitals[index];
+    if (!run.resumed) HIPPOCRYPT_TRY_VOID(federation::check_values_fit(run.config, own));
     readable.push_back(index);
     warn_of_moved_split(run, own, channel);
     if (run.config.privacy.ledger != federation::LedgerPlace::run) {

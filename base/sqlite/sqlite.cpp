@@ -186,7 +186,8 @@ Result<SqliteStatement> SqliteDatabase::prepare(const char* sql) {
     const int status = sqlite3_prepare_v2(database_.get(), sql, -1, &statement, nullptr);
     if (status != SQLITE_OK) return error_of(database_.get(), status, name_, kind_);
   }
-  return SqliteStatement{SqliteStatement::Handle{statement, {idle_statements_}}, database_.get(), name_, kind_};
+  return SqliteStatement{SqliteStatement::Handle{statement, {idle_statements_}}, database_.get(),
+                         name_, kind_};
 }
 
 Result<std::int64_t> SqliteDatabase::query_integer(const char* sql) {

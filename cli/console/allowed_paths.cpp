@@ -7,6 +7,7 @@
 #include "common/shipped_files.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "model/files/hub_cache.hpp"
+#include "notes/words.hpp"
 #include "settings/document.hpp"
 #include "settings/load_config.hpp"
 
@@ -45,11 +46,11 @@ Error path_refusal(const fs::path& path, Purpose purpose) {
           path.string() + " is not among the files that this console may use; " + remedy};
 }
 
-/// Adds every string under a key "path", "notes", "label_file" or "start", however deep it is.
+/// Adds every string under a key that names a file, however deep it is.
 void gather_inputs(const toml::node& node, bool is_input, std::vector<std::string>& inputs) {
   if (const auto* table = node.as_table()) {
     for (const auto& [key, value] : *table) {
-      gather_inputs(value, key == "path" || key == "notes" || key == "label_file" || key == "start",
+      gather_inputs(value, notes::has_word("path notes label_file value_map start", key.str()),
                     inputs);
     }
   } else if (const auto* array = node.as_array()) {
@@ -130,8 +131,10 @@ Status AllowedPaths::check_loaded(const federation::FederationConfig& config) co
   }
   for (const auto& hospital : config.hospitals) {
     if (!hospital.notes.empty()) HIPPOCRYPT_TRY_VOID(check_tree(hospital.notes, Purpose::notes));
-    const std::string& labels = hospital.note_fields.label_file;
-    if (!labels.empty()) HIPPOCRYPT_TRY_VOID(check_tree(labels, Purpose::notes));
+    for (const auto option : notes::file_options) {
+      const std::string& table = hospital.note_fields.*option;
+      if (!table.empty()) HIPPOCRYPT_TRY_VOID(check_tree(table, Purpose::notes));
+    }
     for (const auto& file : hospital.deal.pool) {
       HIPPOCRYPT_TRY_VOID(check_tree(file, Purpose::notes));
     }

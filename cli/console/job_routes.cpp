@@ -63,8 +63,10 @@ Result<Json> job_request(const Json& body, const Workplace& workplace) {
   // The list of errors quotes the notes, so the request must be allowed to read them.
   HIPPOCRYPT_TRY(const auto config, config_of_adapter(text_in(request, "adapter")));
   for (const app::NoteFileSpec& source : app::note_sources(config)) {
-    HIPPOCRYPT_TRY_VOID(allowed_notes(
-        {{"path", source.path}, {"label_file", source.fields.label_file}}, workplace.paths()));
+    HIPPOCRYPT_TRY_VOID(allowed_notes({{"path", source.path},
+                                       {"label_file", source.fields.label_file},
+                                       {"value_map", source.fields.value_map}},
+                                      workplace.paths()));
   }
   return request;
 }

@@ -23,7 +23,8 @@ namespace {
 
 Status add_reading_flags(std::vector<std::string>& flags, const Json& body,
                          const AllowedPaths& paths) {
-  HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "label_file"), AllowedPaths::Purpose::notes));
+  for (const char* table : {"label_file", "value_map"})
+    HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, table), AllowedPaths::Purpose::notes));
   for (const notes::OptionRow& row : notes::option_rows()) {
     const auto values =
         row.list != nullptr ? texts_in(body, row.key) : std::vector{text_in(body, row.key)};

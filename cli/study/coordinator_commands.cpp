@@ -30,6 +30,7 @@
 #include "privacy/statement/wording.hpp"
 #include "records/runs/run_summary.hpp"
 #include "settings/suggest.hpp"
+#include "task/names/name_table.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -87,6 +88,11 @@ Status ask_for_study(NewStudy& study, const std::string& task_type) {
       ask_if_open(study.aggregator, "--aggregator",
                   "Address at which the hospitals reach the aggregator: HOST or HOST:PORT"));
   const bool is_interview = study.model.empty();
+  if (study.given_task(task_type).labels.empty()) {
+    study.task.fields = study.given_task(task_type).fields;
+    for (const std::string& file : study.name_tables)
+      HIPPOCRYPT_TRY_VOID(task::add_labels_of_file(file, study.task, study.publishes_task()));
+  }
   const bool has_labels = !study.given_task(task_type).labels.empty();
   HIPPOCRYPT_TRY_VOID(
       settle_model(study, has_labels && study.server.empty() && can_do_without_encoder(study)));

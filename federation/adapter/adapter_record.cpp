@@ -22,7 +22,7 @@ using AdapterRecordJson = nlohmann::ordered_json;
 
 constexpr JsonFormat adapter_record_format{
     1,     32U << 20, 8, ": this record of the task and the base model is damaged; copy it again",
-    false, 7};
+    false, 8};
 constexpr std::uint64_t most_recorded_window = 1'000'000;
 
 /// Spells the template out, so that a later default cannot change what this adapter is asked.
@@ -155,6 +155,7 @@ AdapterRecord adapter_record_in(const nlohmann::json& value) {
 
 /// Earlier releases still read every record that has nothing new.
 std::uint64_t record_version(const task::TaskConfig& task) {
+  if (task.structure > 2) return 8;
   if (task.reads_context()) return 7;
   if (task.has_examples()) return 6;
   if (task.writes_answers()) return 5;

@@ -9,6 +9,7 @@
 #include "base/utf8.hpp"
 #include "notes/facts.hpp"
 #include "notes/words.hpp"
+#include "task/codes/snomed_release.hpp"
 #include "task/config/assertions.hpp"
 #include "task/config/counted_value.hpp"
 
@@ -40,16 +41,18 @@ Result<CodeLimits> read_code_limits(const std::vector<std::string>& given,
   return limits;
 }
 
+/// Domains in lower case are the semantic tags of SNOMED CT, and the others are OMOP's.
 constexpr std::pair<std::string_view, std::string_view> kind_domains[] = {
     {"diagnosis disease disorder condition problem finding symptom sign complaint effect reaction "
      "ade",
-     "Condition,Observation"},
-    {"drug medication medicine med chemical substance", "Drug"},
-    {"procedure surgery operation", "Procedure"},
-    {"treatment therapy", "Procedure,Drug"},
-    {"test lab measurement", "Measurement,Procedure"},
-    {"observation", "Observation"},
-    {"device", "Device"},
+     "Condition,Observation,disorder,finding,morphologic abnormality"},
+    {"drug medication medicine med chemical substance",
+     "Drug,substance,product,medicinal product,clinical drug"},
+    {"procedure surgery operation", "Procedure,procedure"},
+    {"treatment therapy", "Procedure,Drug,procedure,regime/therapy,substance"},
+    {"test lab measurement", "Measurement,Procedure,procedure,observable entity"},
+    {"observation", "Observation,finding,observable entity"},
+    {"device", "Device,physical object"},
     {"route", "Route"},
     {"unit", "Unit"}};
 
@@ -74,14 +77,16 @@ Result<MentionCoder> MentionCoder::open(const ModelOptions& options,
     if (options.on_notice) options.on_notice(Notice::warning("terminology", warning));
   }
   coder.threshold_ = options.code_threshold.value_or(task::default_code_threshold);
-  coder.identity_ = fmt::format("rules 3 {} {}", coder.terminology_.digest(), coder.threshold_);
+  coder.identity_ = fmt::format("rules 4 {} {}", coder.terminology_.digest(), coder.threshold_);
   for (const auto& [kind, names] : limits) {
     coder.identity_ += fmt::format(" {}={}", kind, fmt::join(names, ","));
     std::optional<task::CodeFilter>& filter = coder.filters_[kind];
     if (names.size() == 1 && names.contains("none")) continue;
     HIPPOCRYPT_TRY(filter, coder.terminology_.filter({names.begin(), names.end()}));
   }
-  if (limits.at("").empty() && coder.terminology_.has_concept_ids())
+  const bool has_known_domains = coder.terminology_.has_concept_ids() ||
+                                 coder.terminology_.has_vocabulary(task::snomed_vocabulary);
+  if (limits.at("").empty() && has_known_domains)
     HIPPOCRYPT_TRY_VOID(
         coder.choose_domains(kind_of_list.value_or("").empty() ? kinds : std::vector{*kind_of_list},
                              kind_of_list == "" ? OnNotice{} : options.on_notice));

@@ -61,9 +61,8 @@ Status add_term_file(std::string_view named, const ModelOptions& options,
 
 Result<TermLists> open_term_lists(const ModelOptions& options, const task::TaskConfig& task,
                                   bool is_public) {
-  const auto list = std::make_shared<task::TermList>();
+  const auto list = std::make_shared<task::TermList>(task);
   TermLists lists{list};
-  list->add_all(task);
   for (const std::string& named : options.terms)
     HIPPOCRYPT_TRY_VOID(add_term_file(named, options, task, is_public, *list, lists));
   list->finish();

@@ -32,8 +32,9 @@ Status CaseStore::overwrite_free_space() {
 Result<std::size_t> CaseStore::drop_texts() {
   std::size_t dropped = 0;
   const auto drop = [&]() -> Status {
-    HIPPOCRYPT_TRY(const auto ids,
-                   query_integers(database_, "SELECT id FROM cases WHERE state != ?", state_waiting));
+    HIPPOCRYPT_TRY(
+        const auto ids,
+        query_integers(database_, "SELECT id FROM cases WHERE state != ?", state_waiting));
     for (const std::int64_t id : ids) {
       HIPPOCRYPT_TRY(ReviewCase one, body_of(id));
       if (one.is_text_dropped) continue;
@@ -55,7 +56,8 @@ Result<std::size_t> CaseStore::erase_patients(std::span<const std::string> patie
       const std::string key = patient_key(patient);
       HIPPOCRYPT_TRY(
           const auto listed,
-          query_integers(database_, "SELECT 1 FROM cases WHERE patient = ? AND state > ?", key, state_idle));
+          query_integers(database_, "SELECT 1 FROM cases WHERE patient = ? AND state > ?", key,
+                         state_idle));
       erased += listed.size();
       for (const char* table : {"decisions", "places", "keys", "bodies", "cases"}) {
         const std::string sql = fmt::format(

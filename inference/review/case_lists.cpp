@@ -41,8 +41,8 @@ Result<std::string> CaseStore::show_next() {
   const auto take_turn = [&]() -> Status {
     HIPPOCRYPT_TRY(
         const auto ids,
-        query_integers(database_,
-                       "SELECT id FROM cases WHERE state = ? ORDER BY shown, id LIMIT 1", state_waiting));
+        query_integers(database_, "SELECT id FROM cases WHERE state = ? ORDER BY shown, id LIMIT 1",
+                       state_waiting));
     if (ids.empty()) return {};
     HIPPOCRYPT_TRY(const ReviewCase one, body_of(ids.front()));
     key = one.key;

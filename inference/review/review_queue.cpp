@@ -77,7 +77,7 @@ Status create_queue(const std::filesystem::path& file, const ReviewedModel& mode
 }  // namespace
 
 Result<ReviewQueue> ReviewQueue::open(const std::filesystem::path& given,
- const std::string& identity) {
+                                      const std::string& identity) {
   if (!is_there(given)) {
     return Error{Errc::not_found,
                  given.string() + " does not exist; `classify --accuracy 0.95` begins a queue"};
@@ -98,8 +98,7 @@ Result<ReviewQueue> ReviewQueue::open(const std::filesystem::path& given,
 
 Result<ReviewQueue> ReviewQueue::store(const std::filesystem::path& file, ReviewedModel model) {
   if (!is_there(file))
-    HIPPOCRYPT_TRY_VOID(
-        create_queue(std::filesystem::absolute(file).lexically_normal(), model));
+    HIPPOCRYPT_TRY_VOID(create_queue(std::filesystem::absolute(file).lexically_normal(), model));
   HIPPOCRYPT_TRY(ReviewQueue queue, open(file, model.identity));
   if (!are_related(model.fields, queue.about().fields) && queue.model_.identity != model.identity) {
     return Error{Errc::mismatch,

@@ -10,7 +10,10 @@
 namespace hippocrypt::app {
 
 inline constexpr SqliteDatabase::Options review_file_options{
-    .largest_value_bytes = std::size_t{1} << 29, .cache_kib = 8192, .kind = "review queue", .caches_statements = true};
+    .largest_value_bytes = std::size_t{1} << 29,
+    .cache_kib = 8192,
+    .kind = "review queue",
+    .caches_statements = true};
 
 inline constexpr std::int64_t review_file_version = 2;
 

@@ -199,6 +199,9 @@ bool FieldChoice::uses(std::size_t place) const {
 
 FieldFinder::FieldFinder(ReadOptions names, bool needs_text)
     : names_{std::move(names)}, needs_text_{needs_text} {
+  // What follows an equals sign names the column of the label file.
+  for (std::string* name : {&names_.patient, &names_.note})
+    name->resize(std::min(name->find('='), name->size()));
   if (is_switched_off(names_.answer) || !needs_text_) names_.answer.clear();
   if (names_.text.empty()) return;
   text_form_ = form_of(alias_role(names_.text));

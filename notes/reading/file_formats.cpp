@@ -70,6 +70,8 @@ Status read_export(const Unwrapped& input, NoteSource& source) {
   }
   HIPPOCRYPT_TRY(TextFile file, TextFile::open(input.file));
   const ReadOptions& options = source.options();
+  // It holds no notes, and so has no row among their formats.
+  if (begins_naaccr(file.start())) return read_naaccr_rows(file, source);
   const FormatRow& row = format_row_of(file, options.has_first_rules());
   if (!row.is_certain && !options.has_first_rules() && options.label != "none")
     HIPPOCRYPT_TRY_VOID(refuse_annotations(input.file.name(), file.start()));

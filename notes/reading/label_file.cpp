@@ -27,12 +27,16 @@ namespace {
 constexpr Finding notes_without_row{
     "without_label_row", "notes without labels, as the label file has no row for them", true};
 constexpr Finding rows_without_note{"unused_label_rows", "rows of the label file without a note"};
-constexpr Finding undated_rows{
-    "undated_rows", "rows of the label file without a whole date such as 2024-03-31", true};
-constexpr Finding undated_notes{"undated_notes", "notes without a whole date such as 2024-03-31",
-                                true};
+constexpr Finding undated_rows{"undated_rows",
+                               "rows of the label file without a date such as 2024-03-31", true};
+constexpr Finding undated_notes{"undated_notes", "notes without a date such as 2024-03-31", true};
 constexpr Finding contested_notes{
     "notes_in_two_windows", "notes within the days of several cases, given to the nearest", true};
+constexpr Finding undecided_notes{
+    "notes_of_partial_dates",
+    "notes without labels, as a date lacks the day that would decide their case", true};
+
+bool is_icd_version(std::string_view name) { return simplified(name) == "icdversion"; }
 
 /// Numbers keys in their order. They share one buffer, because the nodes of a map miss the cache.
 class KeyNumbers {
@@ -75,8 +79,6 @@ struct LabelFile::Matcher {
     std::size_t first_row;
     std::string id;  // of a case that is found by its date
   };
-  /// Holds the groups of one key by their day and ID, so that the order of the rows breaks no tie.
-  using Calendar = std::map<std::pair<int, std::string>, std::uint32_t>;
 
   LabelFile& file;
   LabelJoin join;
@@ -86,7 +88,7 @@ struct LabelFile::Matcher {
   JoinedLabels joined = {};
   std::vector<Group> groups = {};
   KeyNumbers by_key = {};
-  std::unordered_map<std::string, Calendar> calendars = {};
+  std::unordered_map<std::string, CaseCalendar> calendars = {};
   std::set<std::string> merged_columns = {};
   std::map<std::string_view, std::vector<std::size_t>> first_lines = {};
 
@@ -96,33 +98,35 @@ struct LabelFile::Matcher {
       first_lines[finding.words].push_back(line);
   }
 
+  std::string patient_key(std::string_view patient) const {
+    const std::string key = plain_id(patient);
+    return options.similar_ids == "same" ? canonical_id(key, report.format == NoteFormat::fhir)
+                                         : key;
+  }
+
   /// Returns an empty key if an ID is missing.
   std::string key_of(std::string_view patient, std::string_view note, std::string ids) const {
     if ((join.patient && patient.empty()) || (join.note && note.empty()) ||
         (!join.keys.empty() && ids.empty()))
       return {};
-    std::string key = join.patient ? plain_id(patient) : "";
-    if (options.similar_ids == "same") {
-      key = canonical_id(key, report.format == NoteFormat::fhir);
-      ids = canonical_id(ids, false);
-    }
-    return key + '\n' + (join.note ? plain_id(note) : ids);
+    if (options.similar_ids == "same") ids = canonical_id(ids, false);
+    return (join.patient ? patient_key(patient) : "") + '\n' + (join.note ? plain_id(note) : ids);
   }
 
   void add_row(std::size_t index, const Cells& cells, const std::string& key) {
     Row& row = file.rows_[index];
-    std::optional<int> day;
+    std::optional<DaySpan> day;
     std::string id;
     if (join.dates) {
       calendars.try_emplace(key);  // The patient is listed, even if the date is unknown.
-      day = join.dates->of_rows.day_of(cells[join.dates->of_rows.place]);
+      day = join.dates->of_rows.days_of(cells[join.dates->of_rows.place]);
       if (!day) return count(undated_rows, row.line);
       id = joined_ids(cells, join.own_ids);
       if (id.empty()) id = iso_date(*day);
     }
     row.group = by_key.add(day ? key + '\n' + id : key);
     const bool is_new = row.group == groups.size();
-    if (day) calendars[key][{*day, id}] = row.group;
+    if (day) calendars[key].add(*day, id, row.group);
     if (is_new) {
       groups.push_back({index, id});
       joined.groups.emplace_back().labels.reserve(join.labels.fields.size());
@@ -153,21 +157,63 @@ struct LabelFile::Matcher {
     std::ranges::for_each(joined.groups, drop_repeated_labels, &CaseLabels::labels);
   }
 
-  /// Returns the nearest case whose window holds the day; of two, that is the earlier.
-  std::uint32_t nearest(const Calendar& calendar, const LabelJoin::Dates& dates, int day,
-                        std::size_t line) {
-    const auto begin = calendar.lower_bound({day - dates.after, ""});
-    const auto end = calendar.lower_bound({day + dates.before + 1, ""});
-    if (begin == end) return no_number;
-    auto best = calendar.lower_bound({day, ""});
-    if (best != begin) {
-      const int earlier = std::prev(best)->first.first;
-      if (best == end || day - earlier <= best->first.first - day)
-        best = calendar.lower_bound({earlier, ""});
+  /// Returns the number of the notes' patients that a column has.
+  std::size_t patients_found(std::size_t column, const std::set<std::string>& of_notes) const {
+    std::set<std::string> found;
+    for (std::size_t i = 0; i < file.rows_.size(); ++i) {
+      std::string key = patient_key(file.cells_of(i)[column]);
+      if (of_notes.contains(key)) found.insert(std::move(key));
     }
-    if (begin->second != best->second || std::prev(end)->second != best->second)
-      count(contested_notes, line);
-    return best->second;
+    return found.size();
+  }
+
+  /// The values may stop the reading, but never choose the column, because one patient could then
+  /// change the labels of all.
+  Status check_other_patients(std::span<const Note> notes) const {
+    if (!join.patient || join.other_patients.empty()) return {};
+    std::set<std::string> of_notes;
+    for (const Note& note : notes) of_notes.insert(patient_key(note.patient_id));
+    const std::size_t own = patients_found(*join.patient, of_notes);
+    for (const std::size_t column : join.other_patients) {
+      const std::size_t other = patients_found(column, of_notes);
+      if (other == 0 || (join.is_patient_alike ? other <= own : 2 * other < own) ||
+          are_equal_columns(*join.patient, column))
+        continue;
+      const std::string name = shown(report.fields.patient);
+      return Error{Errc::invalid_config,
+                   fmt::format("the notes' '{}' may be its '{}', which has {} of their patients, "
+                               "or its '{}', which has {}; name both columns, as with {}",
+                               name, shown(names[*join.patient]), own, shown(names[column]), other,
+                               how_to_set("patient", name + '=' + shown(names[column])))};
+    }
+    return {};
+  }
+
+  bool are_equal_columns(std::size_t first, std::size_t second) const {
+    for (std::size_t i = 0; i < file.rows_.size(); ++i) {
+      const Cells cells = file.cells_of(i);
+      if (patient_key(cells[first]) != patient_key(cells[second])) return false;
+    }
+    return true;
+  }
+
+  void warn_of_icd_versions() const {
+    const auto column = std::ranges::find_if(names, is_icd_version);
+    std::set<std::string> versions;
+    for (std::size_t i = 0; column != names.end() && i < file.rows_.size() && versions.size() < 2;
+         ++i) {
+      const std::string version =
+          plain_id(file.cells_of(i)[static_cast<std::size_t>(column - names.begin())]);
+      if (!version.empty()) versions.insert(shown(version));
+    }
+    if (versions.size() < 2) return;
+    warn(report,
+         Notice::warning(
+             "code_versions",
+             fmt::format(
+                 "the label file has codes of the ICD versions {}, so one disease has two labels, "
+                 "and a code such as E872 two meanings; keep only the rows of one version",
+                 fmt::join(versions, " and "))));
   }
 
   std::uint32_t match(Note& note, const Cells& cells, std::size_t line) {
@@ -176,9 +222,12 @@ struct LabelFile::Matcher {
     if (join.dates) {
       const auto calendar = calendars.find(key_of(note.patient_id, note.note_id, ids));
       if (calendar == calendars.end()) return no_number;
-      const auto day = join.dates->of_notes.day_of(cells[join.dates->of_notes.place]);
+      const auto day = join.dates->of_notes.days_of(cells[join.dates->of_notes.place]);
       if (!day) count(undated_notes, line);
-      const auto group = day ? nearest(calendar->second, *join.dates, *day, line) : no_number;
+      const auto [group, is_contested, is_undecided] =
+          day ? calendar->second.find(*day, join.dates->window) : CaseCalendar::Match{};
+      if (is_contested) count(contested_notes, line);
+      if (is_undecided) count(undecided_notes, line);
       if (group == no_number) note.case_id = outside_every_case;
       if (group != no_number && !join.note)
         note.case_id = (ids.empty() ? "" : ids + '|') + groups[group].id;
@@ -237,18 +286,25 @@ struct LabelFile::Matcher {
   }
 };
 
+bool LabelFile::wants(std::string_view name) {
+  if (const auto known = is_wanted_.find(name); known != is_wanted_.end()) return known->second;
+  const bool is_wanted = (options_.label.empty() && options_.asked.fields.empty()) ||
+                         names_label_column(options_, name) || may_join_on(options_, name) ||
+                         lists_column(options_.patient + ',' + options_.note, name) ||
+                         is_numbering_name(name) ||
+                         rank_date_name(name) + rank_plain_id_name(name) > 0 ||
+                         rank_id_name(name).kind != IdName::none || is_icd_version(name) ||
+                         simplified(name).starts_with("sequence");
+  if (is_wanted_.size() < max_columns) is_wanted_.emplace(name, is_wanted);
+  return is_wanted;
+}
+
 Status LabelFile::add(std::span<const std::string> names, std::span<const std::string> values,
                       std::size_t line) {
   if (rows_.size() == max_notes) {
     return Error{Errc::limit_exceeded, fmt::format("more than {} rows; split the file", max_notes)};
   }
-  cells_ += columns_.pack(names, values, [this](std::string_view name) {
-    return (options_.label.empty() && options_.asked.fields.empty()) ||
-           names_label_column(options_, name) || may_join_on(options_, name) ||
-           lists_column(options_.patient + ',' + options_.note, name) || is_numbering_name(name) ||
-           rank_date_name(name) + rank_plain_id_name(name) > 0 ||
-           rank_id_name(name).kind != IdName::none;
-  });
+  cells_ += columns_.pack(names, values, [this](std::string_view name) { return wants(name); });
   rows_.push_back({cells_.size(), static_cast<std::uint32_t>(line)});
   return {};
 }
@@ -263,8 +319,9 @@ Cells LabelFile::cells_of(std::size_t row) const {
 Result<JoinedLabels> LabelFile::join(GatheredNotes& gathered, const CellColumns& of_notes,
                                      NoteFileReport& report) {
   if (rows_.empty())
-    return Error{Errc::invalid_config,
-                 "no labels; it needs a row of column names and rows below it"};
+    return Error{
+        Errc::invalid_config,
+        "no labels; it needs a row of column names and rows below it, or in NAACCR XML a tumour"};
   report.cases.rows = rows_.size();
   HIPPOCRYPT_TRY(LabelJoin chosen, choose_join(columns_, of_notes, options_, report));
   if (chosen.dates) {
@@ -276,6 +333,8 @@ Result<JoinedLabels> LabelFile::join(GatheredNotes& gathered, const CellColumns&
     for (const DateColumn* dates : {&rows, &notes}) HIPPOCRYPT_TRY_VOID(dates->check_order());
   }
   Matcher matcher{*this, std::move(chosen), report};
+  HIPPOCRYPT_TRY_VOID(matcher.check_other_patients(gathered.notes));
+  matcher.warn_of_icd_versions();
   matcher.group_rows();
   std::string{}.swap(cells_);
   std::vector<bool> has_note(matcher.groups.size());
@@ -298,7 +357,7 @@ Result<JoinedLabels> LabelFile::join(GatheredNotes& gathered, const CellColumns&
                              "spell IDs alike{}, and see the options --case, --patient, --note, "
                              "--patient-pattern and --similar-ids",
                              cases.rows, list_names(cases.keys),
-                             matcher.join.dates ? " and have whole dates such as 2024-03-31" : "")};
+                             matcher.join.dates ? " and have dates such as 2024-03-31" : "")};
   }
   matcher.describe(of_notes);
   return std::move(matcher.joined);

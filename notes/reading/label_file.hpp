@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <span>
 #include <string>
 #include <utility>
@@ -43,9 +44,11 @@ class LabelFile {
     std::uint32_t line, group = no_number;
   };
   Cells cells_of(std::size_t row) const;
+  bool wants(std::string_view name);
 
   ReadOptions options_;
   CellColumns columns_;
+  std::map<std::string, bool, std::less<>> is_wanted_;  // The rows may differ in their columns.
   std::string cells_;
   std::vector<Row> rows_;
 };

@@ -25,6 +25,15 @@ bool abbreviates(std::string_view letters, std::string_view mention, std::string
          std::ranges::all_of(own, is_there);
 }
 
+std::string initials_of(std::string_view words) {
+  std::string initials;
+  for (std::size_t at = 0; at < words.size(); ++at) {
+    if (is_letter(words[at]) && (at == 0 || is_space(words[at - 1]) || words[at - 1] == '-'))
+      initials += to_lower(words[at]);
+  }
+  return initials;
+}
+
 }  // namespace
 
 std::string_view defined_abbreviation(std::string_view text, notes::TextPlace mention) {
@@ -47,6 +56,21 @@ std::string_view defined_abbreviation(std::string_view text, notes::TextPlace me
   const auto start = std::find_if_not(before.rbegin(), before.rend(), is_abbreviation_byte).base();
   const std::string_view letters{start, before.end()};
   return abbreviates(letters, value, value) ? letters : std::string_view{};
+}
+
+std::string_view sure_abbreviation(std::string_view text, notes::TextPlace mention) {
+  constexpr std::string_view tests =
+      "ABG ANA ANCA BAL BMI BMP BNP BP CBC CEA CMP CRP CSF CT CTA CXR DEXA DXA ECG ECHO EEG EGD "
+      "EKG "
+      "ELISA EMG ER ERCP ESR EUS FISH FNA HR ICU IHC INR LP MR MRA MRCP MRI MRT NGS PCR PET PFT "
+      "PSA "
+      "SPECT TAC TC TEE TSH TST TTE UA US WBC XR";
+  const std::string_view letters = defined_abbreviation(text, mention);
+  if (letters.empty()) return {};
+  if (std::ranges::is_permutation(initials_of(text_at(text, mention)), lower(letters)))
+    return letters;
+  const std::string_view after = after_spaces({letters.end(), text.end()});
+  return notes::has_word(tests, letters) || after.starts_with(',') ? std::string_view{} : letters;
 }
 
 }  // namespace hippocrypt::task

@@ -8,4 +8,8 @@ namespace hippocrypt::task {
 // Reads "cystic fibrosis (CF)" and "CF (cystic fibrosis)". Returns an empty text if there is none.
 std::string_view defined_abbreviation(std::string_view text, notes::TextPlace mention);
 
+// Does the same, but takes neither a test, as in "cholecystitis (CT)", nor the first of several
+// items for an abbreviation, unless it has just the mention's initials.
+std::string_view sure_abbreviation(std::string_view text, notes::TextPlace mention);
+
 }  // namespace hippocrypt::task

@@ -4,6 +4,7 @@
 
 #include "base/text.hpp"
 #include "notes/reading/fields.hpp"
+#include "task/codes/term_formats.hpp"
 #include "task/codes/term_words.hpp"
 
 namespace hippocrypt::task {
@@ -17,10 +18,10 @@ const ColumnPatterns term_column_names = {
     "(long|code)?desc(ription)?|longtitle|descripcion|nombre|libelle|bezeichnung",
     "text|mention|phrase|title|diagnosis|disease|condition|drug|concept",
     "label|synonym|.*(term|name|description)"};
-const ColumnPatterns code_column_names = {"codes?|conceptcode|codigo|codice|kode",
-                                          ".*code|(rx)?cui|sctid|(icdo?|cie|cim)[0-9]*(cm|gm)?|("
+const ColumnPatterns code_column_names = {"codes?|conceptcode|codigo|codice|kode", "classid",
+                                          ".*code|(rx)?cui|sctid|(icdo?|cie|cim)[0-9.]*(cm|gm)?|("
                                           "snomed(ct)?|loinc|mesh|atc|hpo|rxnorm)(id|num)?",
-                                          "(omop)?conceptid", "id|classid"};
+                                          "(omop)?conceptid", "id"};
 
 // Returns the columns that fit the first pattern that any column fits.
 std::vector<std::size_t> columns_named(const std::vector<std::string>& names,
@@ -38,9 +39,11 @@ std::vector<std::size_t> columns_named(const std::vector<std::string>& names,
 
 std::optional<TermColumns> term_columns_of(std::vector<std::string> names, bool is_list,
                                            bool may_be_entry) {
+  static const RE2 other_code{"(lang|language|country|status|type|parent|case.*)code"};
   for (std::string& name : names) {
     name = fold_term(name.substr(0, 100));
     std::erase(name, ' ');
+    if (RE2::FullMatch(name, other_code)) name.clear();
   }
   const auto only = [&](ColumnPatterns patterns) {
     const std::vector<std::size_t> found = columns_named(names, patterns);
@@ -58,6 +61,9 @@ std::optional<TermColumns> term_columns_of(std::vector<std::string> names, bool 
   columns.standard = only({"standardconcept", "standard"});
   columns.invalid_reason = only({"invalidreason", "validity"});
   columns.active = only({"active"});
+  columns.obsolete = only({"(is)?(obsolete|deprecated|retired)"});
+  columns.icd_version = only({"icdversion"});
+  if (has_code && names[columns.code].starts_with("icdo")) columns.level = only({"level"});
   columns.synonyms = columns_named(names, {"(synonyms?|alias(es)?|abbreviations?)[0-9]*"});
   std::erase(columns.synonyms, columns.term);
   // SNOMED CT calls its own codes concept IDs too. Athena's search page calls OMOP's "Id".
@@ -90,15 +96,15 @@ Result<TermColumns> find_term_columns(notes::TextFile& file, bool is_list) {
   const auto is_header = [&](const notes::LeadingRow& row) { return columns_of(row).has_value(); };
   HIPPOCRYPT_TRY(notes::OpenedTable table, open_text_table(file, is_header));
   if (auto columns = columns_of(table.header)) {
-    // In the files of Athena and SNOMED CT, every quotation mark is text.
+    // In the files of Athena, every quotation mark is text.
     const std::string header = lower(table.header.written);
-    if (header.starts_with("concept_id\t") || header.starts_with("id\teffective") ||
-        header.starts_with("id\tcode\tname\t"))
+    if (header.starts_with("concept_id\t") || header.starts_with("id\tcode\tname\t"))
       table.dialect.quotes = notes::TableQuotes::none;
     columns->table = std::move(table);
     return *columns;
   }
   if (!is_table) {
+    HIPPOCRYPT_TRY_VOID(check_plain_list(file.start()));
     table.dialect.separator = '\t';
     table.dialect.columns = 1;
     if (!term_columns_of({table.header.written}, true, false)) table.header = {};

@@ -14,6 +14,8 @@ struct TermColumns {
   notes::OpenedTable table = {};
   std::size_t term = none, code = none, vocabulary = none, domain = none;
   std::size_t concept_id = none, standard = none, invalid_reason = none, active = none;
+  std::size_t obsolete = none, icd_version = none;
+  std::size_t level = none;  // of ICD-O, where a number marks the heading of a group of codes
   std::vector<std::size_t> synonyms = {};
 };
 

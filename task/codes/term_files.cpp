@@ -24,13 +24,28 @@ TermPaths with_companions(const std::filesystem::path& concepts, const TermPaths
   return tables;
 }
 
-Result<TermPaths> pick_omop_tables(const std::filesystem::path& place, const TermPaths& all) {
+// Appends the snapshots of one kind of RF2 file.
+void add_snomed_snapshots(const TermPaths& all, const std::string& content, TermPaths& files) {
+  for (const auto& path : all) {
+    const std::string name = lower(path.filename().string());
+    if (is_snomed_file(path, content) && name.find("snapshot") != name.npos) files.push_back(path);
+  }
+}
+
+Result<TermPaths> pick_tables(const std::filesystem::path& place, const TermPaths& all) {
   for (const auto& path : all) {
     if (is_omop_table(path, "concept")) return with_companions(path, all);
   }
+  TermPaths release;
+  add_snomed_snapshots(all, "description", release);
+  if (!release.empty()) {
+    add_snomed_snapshots(all, "concept", release);
+    return release;
+  }
   return Error{Errc::not_found, place.string() +
-                                    " holds no CONCEPT.csv; give Athena's download, or one CSV "
-                                    "file with the columns 'term' and 'code'"};
+                                    " holds no CONCEPT.csv and no sct2_Description_Snapshot file; "
+                                    "give Athena's download, a release of SNOMED CT, or the one "
+                                    "file that has the terms"};
 }
 
 TermPaths sorted_paths_in(const std::filesystem::path& folder) {
@@ -54,7 +69,7 @@ Result<TermPaths> tables_in_archive(const notes::InputFile& archive) {
     }
   }
   if (names.size() == 1) return names;
-  return pick_omop_tables(archive.name(), names);
+  return pick_tables(archive.name(), names);
 }
 
 }  // namespace
@@ -64,10 +79,24 @@ bool is_omop_table(const std::filesystem::path& path, const std::string& table) 
   return name == table + ".csv" || name == table + ".tsv" || name == table + ".txt";
 }
 
+bool is_snomed_file(const std::filesystem::path& path, const std::string& content) {
+  const std::string name = lower(path.filename().string()), start = "sct2_" + content;
+  return name.starts_with(start) || name.starts_with('x' + start);  // The x marks a beta release.
+}
+
 Result<TermPaths> find_term_files(const std::filesystem::path& table) {
   std::error_code failure;
-  if (std::filesystem::is_directory(table, failure))
-    return pick_omop_tables(table, sorted_paths_in(table));
+  if (std::filesystem::is_directory(table, failure)) {
+    TermPaths all = sorted_paths_in(table);
+    for (const char* inner : {"Terminology", "Snapshot/Terminology"})
+      std::ranges::copy(sorted_paths_in(table / inner), std::back_inserter(all));
+    return pick_tables(table, all);
+  }
+  if (is_snomed_file(table, "description")) {
+    TermPaths release{table};
+    add_snomed_snapshots(sorted_paths_in(table.parent_path()), "concept", release);
+    return release;
+  }
   if (!is_omop_table(table, "concept")) return TermPaths{table};
   return with_companions(table, sorted_paths_in(table.parent_path()));
 }

@@ -11,7 +11,11 @@ namespace hippocrypt::task {
 // Takes the table's name in lower case.
 bool is_omop_table(const std::filesystem::path& path, const std::string& table);
 
-// Returns the files on disk that `table` stands for, with OMOP's concepts first. Errors: not_found.
+// Takes "concept" or "description".
+bool is_snomed_file(const std::filesystem::path& path, const std::string& content);
+
+// Returns the files on disk that `table` stands for, with the one that has the terms first.
+// Errors: not_found.
 Result<std::vector<std::filesystem::path>> find_term_files(const std::filesystem::path& table);
 
 // Returns their tables in the same order, unpacked while they are read.

@@ -3,8 +3,8 @@
 #include <bit>
 #include <numeric>
 
+#include "notes/sentence_marks.hpp"
 #include "notes/words.hpp"
-#include "task/codes/abbreviations.hpp"
 #include "task/codes/term_words.hpp"
 #include "task/config/assertions.hpp"
 
@@ -18,11 +18,8 @@ std::uint64_t extended_key(std::uint64_t key, std::uint64_t token) {
   return (std::rotl(key, 23) ^ token) * 0x9E3779B97F4A7C15;
 }
 
-std::string letters_in(std::string_view text) {
-  std::string letters{text};
-  std::erase_if(letters, std::not_fn(is_letter));
-  return letters;
-}
+// Heads that read notes by these rules, or by newer ones, find their terms by the newest rules.
+constexpr std::uint32_t structure_of_newest_rules = 3;
 
 // Holds mentions, of which those of one kind never overlap.
 class PlacedMentions {
@@ -60,8 +57,8 @@ class PlacedMentions {
 // Searches one text. Each token begins a walk that is no longer than the longest term.
 class TermList::Search {
  public:
-  Search(std::string_view text, std::vector<notes::Sentence>& sentences)
-      : text_{text}, tokens_{text_tokens(text)}, sentences_{sentences} {}
+  Search(const TermRules& rules, std::string_view text, std::vector<notes::Sentence>& sentences)
+      : rules_{rules}, text_{text}, tokens_{rules.tokens_of(text)}, sentences_{sentences} {}
 
   std::vector<notes::Mention> matches(const TermList& list) {
     static const std::uint64_t negation = key_of_letters("non");
@@ -80,10 +77,10 @@ class TermList::Search {
 
   // Adds every place of the abbreviations that the text defines for the mentions.
   void add_abbreviations(PlacedMentions& mentions) {
-    TermList defined;
+    TermList defined{first_term_rules()};  // By these rules, an abbreviation always keeps its case.
     std::map<std::string, notes::Mention> meanings;
     for (notes::Mention& mention : mentions.in_order()) {
-      std::string_view letters = defined_abbreviation(text_, mention.span());
+      std::string_view letters = rules_.abbreviation_of(text_, mention.span());
       if (letters.ends_with('s') && is_upper(letters[letters.size() - 2])) letters.remove_suffix(1);
       if (!letters.empty() && meanings.emplace(letters, std::move(mention)).second)
         defined.add("", letters, true);
@@ -146,6 +143,7 @@ class TermList::Search {
       const auto written = text_at(text_, {place.begin, tokens_[at].place.end});
       const auto fits = [&](const Entry& one) { return list.fits_case(one.term, written); };
       if (gap_at(at + 1) == TokenGap::none || std::ranges::none_of(entries, fits)) continue;
+      if (!rules_.keeps_meaning(text_, std::span{tokens_}.subspan(first, at + 1 - first))) continue;
       longest = entries;
       end = at + 1;
     }
@@ -162,6 +160,7 @@ class TermList::Search {
     return end;
   }
 
+  const TermRules& rules_;
   std::string_view text_;
   std::vector<TextToken> tokens_;
   std::vector<notes::Sentence>& sentences_;
@@ -169,22 +168,26 @@ class TermList::Search {
 
 std::shared_ptr<const TermList> TermList::of(const TaskConfig& task) {
   if (task.terms->empty()) return nullptr;
-  auto list = std::make_shared<TermList>();
-  list->add_all(task);
+  auto list = std::make_shared<TermList>(task);
   list->finish();
   return list;
 }
 
-void TermList::add_all(const TaskConfig& task) {
+TermList::TermList(const TaskConfig& task) : TermList{} {
+  const bool is_older = !task.terms->empty() && task.structure < structure_of_newest_rules;
+  if (is_older) rules_ = &first_term_rules();
+  std::map<std::string_view, std::vector<std::size_t>> words;
   for (std::string_view entry : *task.terms) {
     const std::string_view kind = cut_at(entry, '=');
     add(kind, entry);
+    if (!is_older) words[kind].push_back(notes::count_words(entry));
   }
+  for (auto& [kind, counts] : words) trust_.emplace(kind, HeadTrust::for_terms(std::move(counts)));
 }
 
 void TermList::add(std::string_view kind, std::string_view term, bool keeps_case) {
   term = term.substr(0, term.find_last_not_of(" .,;:") + 1);
-  const std::vector<TextToken> tokens = text_tokens(term);
+  const std::vector<TextToken> tokens = rules_->tokens_of(term);
   if (tokens.empty()) return;
   for (std::uint64_t key = 0; const TextToken& token : tokens)
     entries_.push_back({key = extended_key(key, token.key), no_term});
@@ -237,13 +240,12 @@ std::span<const TermList::Entry> TermList::entries_with(std::uint64_t key) const
 
 bool TermList::fits_case(std::uint32_t term, std::string_view written) const {
   if (term == no_term || terms_[term].capitals == 0) return term != no_term;
-  const std::string own = letters_in(texts_.view().text(term)), other = letters_in(written);
-  return other == own || other == own + 's';
+  return rules_->fits_case(texts_.view().text(term), written);
 }
 
 bool TermList::remove(std::string_view text) {
   std::uint64_t key = 0;
-  for (const TextToken& token : text_tokens(text)) key = extended_key(key, token.key);
+  for (const TextToken& token : rules_->tokens_of(text)) key = extended_key(key, token.key);
   bool has_any = false;
   for (const Entry& entry : entries_with(key)) {
     if (!fits_case(entry.term, text)) continue;
@@ -270,7 +272,7 @@ std::vector<std::string> TermList::entries() const {
 }
 
 std::string TermList::digest() const {
-  std::uint64_t sum = 0;
+  auto sum = static_cast<std::uint64_t>(rules_->version - 1);
   for (const Entry& entry : entries_) {
     if (entry.term == no_term) continue;
     sum += extended_key(spelling_hash(task_.kinds[terms_[entry.term].kind]),
@@ -283,13 +285,16 @@ std::vector<notes::Mention> TermList::find(std::string_view text,
                                            std::vector<notes::Sentence>& sentences,
                                            std::vector<notes::Mention> of_head,
                                            double least) const {
-  Search search{text, sentences};
+  Search search{*rules_, text, sentences};
   PlacedMentions all;
   for (notes::Mention& match : search.matches(*this)) all.add(std::move(match));
   search.add_abbreviations(all);
   for (notes::Mention& mention : of_head) {
     mention.found_by = found_by_model;
-    if (mention.confidence >= least) all.add(mention, true);
+    const auto learned = trust_.find(bare_kind(mention.kind));
+    const HeadTrust trust = learned == trust_.end() ? HeadTrust{} : learned->second;
+    mention.confidence = trust.confidence_of(mention.confidence);
+    if (mention.confidence >= least) all.add(mention, trust.may_widen);
   }
   if (!of_head.empty()) search.add_abbreviations(all);
   for (notes::Mention& mention : of_head) all.add(std::move(mention));

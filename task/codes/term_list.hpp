@@ -2,8 +2,9 @@
 // the privacy guarantee of a run that learns from a list relies on that.
 #pragma once
 
+#include "task/codes/head_trust.hpp"
 #include "task/codes/index_builder.hpp"
-#include "task/codes/text_tokens.hpp"
+#include "task/codes/term_rules.hpp"
 #include "task/prediction.hpp"
 
 namespace hippocrypt::task {
@@ -14,11 +15,13 @@ inline constexpr const char *found_by_list = "list", *found_by_model = "model";
 // Once it is finished, any number of threads may use it.
 class TermList {
  public:
+  explicit TermList(const TermRules& rules = newest_term_rules()) : rules_{&rules} {}
+  // Begins with the terms that a head has learned from, and with that head's rules.
+  explicit TermList(const TaskConfig& task);
   // Returns the finished list of task.terms, or null if that is empty.
   static std::shared_ptr<const TermList> of(const TaskConfig& task);
 
   void add(std::string_view kind, std::string_view term, bool keeps_case = false);
-  void add_all(const TaskConfig& task);
   void finish();
   // Removes the terms of a finished list that match all of `text`, and returns whether it had any.
   bool remove(std::string_view text);
@@ -33,7 +36,8 @@ class TermList {
   // Returns the longest matches from left to right, with the abbreviations that the text defines
   // for them. It fills in empty `sentences` if a match may cross a line break.
   // A head's mentions are added where the list is silent. One of at least the confidence `least`
-  // also replaces the matches that are a part of it, and may define an abbreviation.
+  // also replaces the matches that are a part of it, and may define an abbreviation. Its
+  // HeadTrust may lower that confidence first, and forbid such a replacement.
   std::vector<notes::Mention> find(std::string_view text, std::vector<notes::Sentence>& sentences,
                                    std::vector<notes::Mention> of_head = {},
                                    double least = 1) const;
@@ -54,6 +58,8 @@ class TermList {
   std::span<const Entry> entries_with(std::uint64_t key) const;
   bool fits_case(std::uint32_t term, std::string_view written) const;
 
+  const TermRules* rules_;
+  std::map<std::string, HeadTrust, std::less<>> trust_;  // for each kind that a head has learned
   TaskConfig task_{.type = "extraction", .tagging = Tagging::mentions};
   GrowingLists<char> texts_;
   std::vector<Term> terms_;

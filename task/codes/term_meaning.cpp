@@ -67,6 +67,23 @@ std::string common_spelling(std::string_view stem) {
   return word;
 }
 
+// A wrong letter is a slip only if its key lies beside the right one, or if both sound alike.
+bool is_unlikely_exchange(std::string_view stem, std::string_view known) {
+  constexpr std::string_view keys = "qwertyuiop_asdfghjkl__zxcvbnm",
+                             alike[] = {"aeiouy", "cksz", "gj"};
+  constexpr std::size_t row = 11;
+  if (stem.size() != known.size()) return false;
+  const auto [typed, meant] = std::mismatch(stem.begin(), stem.end(), known.begin());
+  if (typed == stem.end() || !std::equal(typed + 1, stem.end(), meant + 1)) return false;
+  const std::size_t a = keys.find(*typed), b = keys.find(*meant);
+  const std::size_t distance = std::max(a, b) - std::min(a, b);
+  const auto has_both = [one = *typed, other = *meant](std::string_view group) {
+    return group.find(one) != group.npos && group.find(other) != group.npos;
+  };
+  return distance != 1 && distance != row && distance != row - 1 &&
+         std::ranges::none_of(alike, has_both);
+}
+
 }  // namespace
 
 bool reverses_meaning(std::string_view mention, std::string_view term) {
@@ -86,6 +103,7 @@ bool reverses_meaning(std::string_view mention, std::string_view term) {
 }
 
 bool is_other_word(std::string_view word, std::string_view stem, std::string_view known) {
+  if (is_unlikely_exchange(stem, known)) return true;
   // Medicine forms more words of these parts than any dictionary lists.
   constexpr std::string_view parts[] = {"ostom otom",    "ureter urethr uretr", "arter arthr artr",
                                         "cyst cyt",      "phag phas plas plak", "fagi fasi",

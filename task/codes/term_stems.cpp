@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "notes/pattern_places.hpp"
 #include "notes/words.hpp"
 #include "task/codes/term_words.hpp"
 
@@ -68,13 +69,14 @@ std::vector<std::string> term_stems(std::string_view folded) {
 }
 
 std::string without_optional_words(std::string_view term) {
+  static const RE2 vague_clause{
+      R"(^\s*(?:(?i:unspecified|not otherwise spec|not elsewhere class|no especificad)|)"
+      R"((?:NOS|NEC|SAI)\b))"};
+  static const RE2 vague_end{R"(^(?i:unspecified) | +(?:NOS|NEC|SAI|(?i:unspecified)) *$)"};
   std::string kept;
   for (std::size_t at = 0, depth = 0, closed = term.npos; at < term.size(); ++at) {
     if (term[at] == ',' && depth == 0) {
-      const std::string clause = lower(after_spaces(term.substr(at + 1, 24)));
-      if (clause.starts_with("unspecified") || clause.starts_with("not otherwise spec") ||
-          clause.starts_with("no especificad"))
-        at = term.find(',', at + 1);
+      if (notes::has_match(term.substr(at + 1, 32), vague_clause)) at = term.find(',', at + 1);
       if (at == term.npos) break;
     }
     if (opens_optional_words(term, at, at == closed)) ++depth;
@@ -84,6 +86,7 @@ std::string without_optional_words(std::string_view term) {
       closed = at + 1;
     }
   }
+  RE2::GlobalReplace(&kept, vague_end, "");
   return kept;
 }
 

@@ -16,8 +16,8 @@ bool is_filler(std::string_view word);
 
 inline bool is_negated_stem(std::string_view stem) { return stem.starts_with('!'); }
 
-// Returns the term without what stands in brackets, and without a clause such as ", unspecified
-// organism".
+// Returns the term without what stands in brackets, without a clause such as ", unspecified
+// organism" or ", NOS", and without such a word at its beginning or end.
 std::string without_optional_words(std::string_view term);
 
 // Returns the stems that differ by one slip of the keyboard. Similar words with another meaning

@@ -4,9 +4,12 @@
 
 #include "base/parse.hpp"
 #include "base/trim.hpp"
+#include "base/utf8.hpp"
 #include "notes/words.hpp"
+#include "task/codes/snomed_release.hpp"
 #include "task/codes/term_columns.hpp"
 #include "task/codes/term_files.hpp"
+#include "task/codes/term_formats.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -15,9 +18,7 @@ class TermTableReader {
  public:
   TermTableReader(IndexBuilder& builder, bool is_list) : builder_{builder}, is_list_{is_list} {}
 
-  Status read(const notes::InputFile& table, bool has_synonyms) {
-    const std::string name = table.name().string();
-    HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(table));
+  Status read(notes::TextFile& file, const std::string& name, bool has_synonyms) {
     const Result<TermColumns> columns = find_term_columns(file, is_list_);
     if (!columns) return columns.error().with_detail(name + ":1: " + columns.error().detail);
     columns_ = *columns;
@@ -82,13 +83,21 @@ class TermTableReader {
                  "separator, and double those within it"};
   }
 
+  bool is_current_concept() const {
+    return !notes::has_word("D U Invalid", cell(columns_.invalid_reason)) &&
+           !notes::has_word("0 false no falsch faux falso onwaar", lower(cell(columns_.active))) &&
+           !notes::has_word("1 true yes wahr vrai", lower(cell(columns_.obsolete))) &&
+           !(notes::has_word("1 2 3", cell(columns_.level)) &&
+             cell(columns_.code).find_first_of("/C") == std::string_view::npos);
+  }
+
   Status add_concept(std::size_t line) {
-    if (notes::has_word("D U Invalid", cell(columns_.invalid_reason)) ||
-        notes::has_word("0 false no falsch faux falso onwaar", lower(cell(columns_.active)))) {
-      return {};
-    }
+    if (!is_current_concept()) return {};
     ConceptRow row{cell(columns_.code), cell(columns_.vocabulary), cell(columns_.domain),
                    concept_id()};
+    const std::string version = "ICD" + std::string{cell(columns_.icd_version)};
+    if (row.vocabulary.empty() && columns_.icd_version != TermColumns::none)
+      row.vocabulary = version;
     has_cpt4_ |= row.vocabulary == "CPT4";
     while (row.code.ends_with("\u00a0")) row.code.remove_suffix(2);
     // Exports for Excel protect leading zeros as ="007".
@@ -110,13 +119,20 @@ class TermTableReader {
                                            ? add_terms(row)
                                            : Result<bool>{false});
     if (!is_used && unusable_++ == 0) first_unusable_ = line;
+    has_codes_ |= has_code;
     return {};
   }
 
   Result<bool> add_terms(const ConceptRow& row) {
     HIPPOCRYPT_TRY(const std::uint32_t number, builder_.add_concept(row));
     if (row.id != 0) concepts_.emplace_back(row.id, number);
-    HIPPOCRYPT_TRY(bool is_used, builder_.add_term(number, cell(columns_.term)));
+    bool is_used = false;
+    // Tables for MedCAT join a concept's names by bars.
+    for (std::string_view names = cell(columns_.term); !names.empty();) {
+      HIPPOCRYPT_TRY(const bool is_term,
+                     builder_.add_term(number, without_outer_spaces(cut_at(names, '|')), is_used));
+      is_used |= is_term;
+    }
     for (const std::size_t column : columns_.synonyms) {
       std::string_view list = cell(column);
       char separator = list.find(';') != list.npos ? ';' : '\n';
@@ -150,6 +166,12 @@ class TermTableReader {
           "rows without a code or a usable term were left out: {}, the first in line {}",
           std::exchange(unusable_, 0), first_unusable_));
     }
+    if (is_list_ && columns_.code != TermColumns::none && !std::exchange(has_codes_, true)) {
+      builder_.warn(
+          fmt::format("the column '{}' is empty, so the terms have no codes; if another column has "
+                      "them, call it 'code'",
+                      shown(columns_.table.header.cells[columns_.code])));
+    }
     if (repairs.lost_characters > 0) {
       builder_.warn(fmt::format("characters that could not be read: {}; save the table as UTF-8",
                                 repairs.lost_characters));
@@ -161,27 +183,43 @@ class TermTableReader {
   TermColumns columns_;
   std::span<const std::string> cells_;
   std::vector<std::pair<std::int32_t, std::uint32_t>> concepts_;  // OMOP's ID and our number
-  bool has_cpt4_ = false;
+  bool has_cpt4_ = false, has_codes_ = false;
   std::size_t unusable_ = 0, first_unusable_ = 0;
 };
 
-}  // namespace
-
-Status read_term_tables(std::span<const notes::InputFile> tables, IndexBuilder& builder,
-                        bool is_list) {
+Status read_tables(notes::TextFile& first, std::span<const notes::InputFile> tables,
+                   IndexBuilder& builder, bool is_list) {
   TermTableReader reader{builder, is_list};
-  HIPPOCRYPT_TRY_VOID(reader.read(tables[0], false));
+  HIPPOCRYPT_TRY_VOID(reader.read(first, tables[0].name().string(), false));
   for (const notes::InputFile& table : tables.subspan(1)) {
     if (is_omop_table(table.name(), "concept_relationship")) {
       HIPPOCRYPT_TRY_VOID(reader.read_mappings(table));
     } else if (!is_omop_table(table.name(), "concept_cpt4")) {
-      HIPPOCRYPT_TRY_VOID(reader.read(table, true));
+      HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(table));
+      HIPPOCRYPT_TRY_VOID(reader.read(file, table.name().string(), true));
     } else if (!reader.has_cpt4()) {
       builder.warn(
           "CONCEPT_CPT4.csv is not read, as it has no names; to get its codes, run Athena's "
           "cpt4.jar, which adds them to CONCEPT.csv");
     }
   }
+  return {};
+}
+
+Status read_by_form(std::span<const notes::InputFile> tables, IndexBuilder& builder, bool is_list) {
+  HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(tables[0]));
+  if (begins_snomed_descriptions(file.start())) return read_snomed_release(tables, builder);
+  const Result<bool> is_read = read_term_lines(file, builder);
+  if (!is_read)
+    return is_read.error().with_detail(tables[0].name().string() + ": " + is_read.error().detail);
+  return *is_read ? Status{} : read_tables(file, tables, builder, is_list);
+}
+
+}  // namespace
+
+Status read_term_tables(std::span<const notes::InputFile> tables, IndexBuilder& builder,
+                        bool is_list) {
+  HIPPOCRYPT_TRY_VOID(read_by_form(tables, builder, is_list));
   if (!builder.is_empty()) return {};
   return Error{Errc::malformed,
                fmt::format("{} has no row with a term{}; add at least one",

@@ -8,7 +8,7 @@
 
 namespace hippocrypt::task {
 
-// The first table has the concepts, and the others are OMOP's. Errors name the file
+// The first file has the terms, and the others are OMOP's or SNOMED CT's. Errors name the file
 // and the line: malformed (also if no term is left), limit_exceeded, io, unsupported.
 Status read_term_tables(std::span<const notes::InputFile> tables, IndexBuilder& builder,
                         bool is_list);

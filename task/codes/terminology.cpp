@@ -133,6 +133,10 @@ void Terminology::for_each_term(const CodeFilter& filter,
   }
 }
 
+bool Terminology::has_vocabulary(const std::string& name) const {
+  return distinct_names(index_->vocabularies).contains(name);
+}
+
 bool Terminology::has_codes() const { return !index_->codes.values.empty(); }
 
 std::set<std::string> Terminology::domains() const { return distinct_names(index_->domains); }

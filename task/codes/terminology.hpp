@@ -32,9 +32,10 @@ class TermIndex;
 // Copies share one index, and any number of threads may use it at once.
 class Terminology {
  public:
-  // Opens a table of terms and codes, or Athena's download as a folder, an archive or the path of
-  // its CONCEPT.csv. The index of a large table is kept in `cache`, unless that is empty.
-  // With `is_list`, codes and the header may be missing, and a column of kinds gives the domains.
+  // Opens a file of terms and codes, or a download of Athena or SNOMED CT as a folder, an archive
+  // or the path of its main file. The index of a large table is kept in `cache`, unless that is
+  // empty. With `is_list`, codes and the header may be missing, and a column of kinds gives the
+  // domains.
   static Result<Terminology> open(const std::filesystem::path& table,
                                   const std::filesystem::path& cache, bool is_list = false);
 
@@ -55,6 +56,7 @@ class Terminology {
   void for_each_term(const CodeFilter& filter,
                      const std::function<void(const ListedTerm&)>& take) const;
   std::set<std::string> domains() const;
+  bool has_vocabulary(const std::string& name) const;
   bool has_codes() const;
   bool has_concept_ids() const;
   std::size_t term_count() const;

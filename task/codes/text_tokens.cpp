@@ -2,6 +2,10 @@
 
 #include <utf8proc.h>
 
+#include <algorithm>
+#include <span>
+#include <utility>
+
 #include "base/text.hpp"
 #include "task/codes/term_words.hpp"
 
@@ -59,7 +63,53 @@ void unify_number(std::string& word) {
   if (word.ends_with("us")) word.replace(word.size() - 2, 2, "i");
 }
 
+enum class Script : std::uint8_t { spaced, unspaced, katakana, mark };
+
+Script script_of(utf8proc_int32_t code) {
+  // Thai to Myanmar, Khmer, hiragana, Korean (whose particles join their words), rare ideographs.
+  constexpr std::pair<int, int> unspaced[] = {{0x0E00, 0x109F}, {0x1780, 0x17FF},
+                                              {0x3040, 0x309F}, {0xAC00, 0xD7A3},
+                                              {0xF900, 0xFAFF}, {0x20000, 0x3FFFF}};
+  const auto category = utf8proc_category(code);
+  if ((category >= UTF8PROC_CATEGORY_MN && category <= UTF8PROC_CATEGORY_ME) || code == 0xFF9E ||
+      code == 0xFF9F)
+    return Script::mark;
+  if ((code >= 0x30A0 && code <= 0x30FF) || (code >= 0xFF66 && code <= 0xFF9D))
+    return Script::katakana;
+  const auto has_it = [code](const auto& range) {
+    return code >= range.first && code <= range.second;
+  };
+  return std::ranges::any_of(unspaced, has_it) ? Script::unspaced : Script::spaced;
+}
+
+// Appends the words of a token that may mix scripts, and returns the script of the last one.
+Script add_by_script(std::string_view text, TextToken token, std::vector<TextToken>& tokens) {
+  const std::size_t first = tokens.size();
+  Script last = Script::mark;
+  for (std::size_t at = token.place.begin; at < token.place.end;) {
+    utf8proc_int32_t code = 0;
+    const auto bytes = utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(&text[at]),
+                                        static_cast<std::ptrdiff_t>(token.place.end - at), &code);
+    const Script script = bytes > 0 ? script_of(code) : Script::spaced;
+    if (script != Script::spaced && token.gap == TokenGap::none) token.gap = TokenGap::plain;
+    if (tokens.size() == first || script == Script::unspaced ||
+        (script != Script::mark && script != last))
+      tokens.push_back({{at, at}, token.key, std::exchange(token.gap, TokenGap::plain)});
+    if (script != Script::mark) last = script;
+    tokens.back().place.end = at += bytes > 0 ? static_cast<std::size_t>(bytes) : 1;
+  }
+  if (tokens.size() == first + 1) return last;
+  for (TextToken& word : std::span{tokens}.subspan(first))
+    word.key = key_of_letters(text_at(text, word.place));
+  return last;
+}
+
 }  // namespace
+
+bool is_dash(const TextToken& token) {
+  static const std::uint64_t dash = spelling_hash("-");
+  return token.key == dash;
+}
 
 std::uint64_t key_of_letters(std::string_view letters) {
   // "UTIs" is the plural of an abbreviation.
@@ -105,6 +155,34 @@ std::vector<TextToken> text_tokens(std::string_view text) {
         glyph == letter ? key_of_letters(own) : spelling_hash(glyph == hyphen ? "-" : own);
     tokens.push_back({{at, next}, key, gap});
     if (is_word) word_end = next;
+  }
+  return tokens;
+}
+
+std::vector<TextToken> refined_tokens(std::string_view text) {
+  static const std::uint64_t negation = key_of_letters("non");
+  constexpr std::size_t negation_size = 3, least_negated_size = 4;
+  const auto begins_wide = [](char c) { return static_cast<unsigned char>(c) >= 0xE0; };
+  const std::vector<TextToken> coarse = text_tokens(text);
+  std::vector<TextToken> tokens;
+  tokens.reserve(coarse.size());
+  for (Script last = Script::spaced; TextToken token : coarse) {
+    const std::string_view own = text_at(text, token.place);
+    if (std::exchange(last, Script::spaced) != Script::spaced && token.gap == TokenGap::none)
+      token.gap = TokenGap::plain;
+    if (own == "\u2212") token.key = spelling_hash("-");
+    if (is_dash(token) && !tokens.empty() && tokens.back().key == negation) continue;
+    if (std::ranges::any_of(own, begins_wide)) {
+      last = add_by_script(text, token, tokens);
+    } else if (own.size() >= negation_size + least_negated_size && to_lower(own[0]) == 'n' &&
+               lower(own.substr(0, negation_size)) == "non" && own.find('\'') == own.npos) {
+      const std::size_t middle = token.place.begin + negation_size;
+      tokens.push_back({{token.place.begin, middle}, negation, token.gap});
+      tokens.push_back(
+          {{middle, token.place.end}, key_of_letters(own.substr(negation_size)), TokenGap::none});
+    } else {
+      tokens.push_back(token);
+    }
   }
   return tokens;
 }

@@ -28,6 +28,12 @@ struct TextToken {
 // divide, and a possessive belongs to its word.
 std::vector<TextToken> text_tokens(std::string_view text);
 
+// Does the same, but "non" is a token without a hyphen however it is spaced, and the scripts that
+// have no spaces are divided into characters, or into runs of katakana.
+std::vector<TextToken> refined_tokens(std::string_view text);
+
+bool is_dash(const TextToken& token);
+
 // Returns the key of a run of letters, which may be divided by a hyphen and a line break.
 std::uint64_t key_of_letters(std::string_view letters);
 

@@ -35,7 +35,7 @@ inline const char* to_string(PromptFormat format) {
   return format == PromptFormat::chat ? "chat" : "plain";
 }
 
-inline constexpr std::uint32_t newest_structure = 2;
+inline constexpr std::uint32_t newest_structure = 3;
 
 /// Marks the place of the document in a template.
 inline constexpr std::string_view text_placeholder = "{text}";
@@ -85,7 +85,7 @@ struct TaskConfig {
   /// What has labels: "note", "patient", or the column that names a patient's case. If it is empty,
   /// each note is learned and scored alone.
   std::string case_field = {};
-  /// The version of the rules by which a head for whole mentions reads a note.
+  /// The version of the rules by which a head for whole mentions reads a note and its terms.
   std::uint32_t structure = 1;
   SharedList terms = {};  ///< A head for whole mentions learns from these, each "KIND=TERM".
   /// Above 0, a head for labels compares notes with the labels' names by this version of the rules.

@@ -40,8 +40,10 @@ class MentionDistances {
     return from > to ? 0 : before_[to] - before_[from];
   }
 
-  static constexpr std::size_t conjunction = 3, both_sides = 8;
+  static constexpr std::size_t conjunction = 3;
   static constexpr std::size_t comma = 1U << 8, sentence = 1U << 20, unreachable = 1U << 30;
+  /// A dose crosses a comma rather than go to a drug that has its own behind it.
+  static constexpr std::size_t both_sides = comma + 8;
 
  private:
   std::vector<std::size_t> before_;

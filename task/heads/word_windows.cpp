@@ -134,6 +134,8 @@ Result<WordWindows> cut_word_windows(const model::Tokenizer& tokenizer, std::str
                                      std::size_t limit, WindowCut how) {
   HIPPOCRYPT_CHECK(limit > 0);
   if (how == WindowCut::structured)
+    return cut_structured_windows(tokenizer, document, limit, notes::StructureRules::third);
+  if (how == WindowCut::second_structured)
     return cut_structured_windows(tokenizer, document, limit, notes::StructureRules::second);
   if (how == WindowCut::first_structured)
     return cut_structured_windows(tokenizer, document, limit, notes::StructureRules::first);

@@ -76,14 +76,15 @@ enum class WindowCut : std::uint8_t {
   full,         ///< each window takes as many further words as fit
   sentences,    ///< windows end with paragraphs, lines or sentences, so they read like short notes
   structured,   ///< as task/heads/structured_windows.hpp says; a number and its unit are two words
-  first_structured  ///< the same by the first rules
+  first_structured,  ///< the same by the first rules
+  second_structured  ///< the same by the second rules
 };
 
 /// Returns how documents are cut for the heads that we train.
 inline WindowCut trained_window_cut(HeadLayout layout) {
-  if (layout.scores_mentions())
-    return layout.structure == 1 ? WindowCut::first_structured : WindowCut::structured;
-  return layout.has_tags() ? WindowCut::sentences : WindowCut::full;
+  if (!layout.scores_mentions()) return layout.has_tags() ? WindowCut::sentences : WindowCut::full;
+  if (layout.structure == 1) return WindowCut::first_structured;
+  return layout.structure == 2 ? WindowCut::second_structured : WindowCut::structured;
 }
 
 /// Returns windows of whole words with at most `limit` tokens. A word of more tokens counts as

@@ -8,13 +8,16 @@
 #include "base/text.hpp"
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
+#include "notes/reading/field_names.hpp"
 #include "notes/reading/tables/table_opener.hpp"
 #include "notes/words.hpp"
 #include "task/codes/index_cache.hpp"
 #include "task/codes/public_table.hpp"
 #include "task/codes/term_files.hpp"
+#include "task/config/label_changes.hpp"
 #include "task/config/label_fields.hpp"
 #include "task/config/name_list.hpp"
+#include "task/names/code_names.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -25,8 +28,10 @@ class NameCollector {
   NameCollector(const TaskConfig& task, PublicTable source) : table{std::move(source)} {
     for (const LabelField& field : label_fields(task)) {
       labels_.emplace("", FieldLabel{lower(field.name), field.column()});
-      for (const std::string& label : field.of(task.labels))
-        labels_.emplace(key_of(field.value_of(label)), FieldLabel{lower(field.name), label});
+      for (const std::string& label : field.of(task.labels)) {
+        for (const std::string& key : keys_of(field.value_of(label)))
+          labels_.emplace(key, FieldLabel{lower(field.name), label});
+      }
     }
   }
 
@@ -34,29 +39,26 @@ class NameCollector {
   /// any label has the value.
   bool add(std::string_view field, std::string_view value, std::string_view name) {
     if (field.empty() && value.empty()) return false;
-    const auto [first, last] = labels_.equal_range(key_of(value));
     bool is_found = false;
-    for (auto at = first; at != last; ++at) {
-      const FieldLabel& own = at->second;
-      if (!field.empty() && !own.field.empty() && own.field != lower(field)) continue;
-      is_found = true;
-      if (!table.admits(name)) continue;
-      std::string entry = fmt::format("{}: {}", own.label, name);
-      // A cell may be wrapped or hold a tab, and a configuration takes no control character.
-      std::ranges::replace_if(
-          entry, [](unsigned char c) { return c < ' '; }, ' ');
-      entries.insert(std::move(entry));
-      (value.empty() ? named_fields : named).insert(own.label);
+    for (const std::string& key : keys_of(value)) {
+      for (auto [at, last] = labels_.equal_range(key); at != last; ++at) {
+        const FieldLabel& own = at->second;
+        if (!field.empty() && !own.field.empty() && own.field != lower(field)) continue;
+        is_found = true;
+        add_entry(own.label, name, value.empty() ? named_fields : named);
+      }
     }
     return is_found;
   }
 
-  /// Gives a code's term to the nearest label above it. The digits of a long number, such as one of
-  /// SNOMED CT, say nothing about a hierarchy.
-  void add_term(std::string_view code, std::string_view term) {
-    constexpr std::size_t category = 3, longest_numeric_code = 6;
-    const bool has_levels = !is_digit(code.front()) || code.size() <= longest_numeric_code;
-    while (!add("", code, term) && has_levels && code.size() > category) code.remove_suffix(1);
+  void add_entry(const std::string& label, std::string_view name, std::set<std::string>& counted) {
+    if (!table.admits(name)) return;
+    std::string entry = fmt::format("{}: {}", label, name);
+    // A cell may be wrapped or hold a tab, and a configuration takes no control character.
+    std::ranges::replace_if(
+        entry, [](unsigned char c) { return c < ' '; }, ' ');
+    entries.insert(std::move(entry));
+    counted.insert(label);
   }
 
   PublicTable table;
@@ -69,11 +71,9 @@ class NameCollector {
     std::string field, label;
   };
 
-  /// Codes are written with and without the dot that follows their category.
-  static std::string key_of(std::string_view value) {
-    std::string key = label_key(value);
-    if (key.find('.') >= 3) std::erase(key, '.');
-    return key;
+  /// 428.0 may be a code without its dot, 4280, or a number to which a spreadsheet has added ".0".
+  static std::set<std::string> keys_of(std::string_view value) {
+    return {code_key(value), label_key(value)};
   }
 
   std::multimap<std::string, FieldLabel> labels_;
@@ -99,28 +99,13 @@ std::optional<NameColumns> name_columns_of(const std::vector<std::string>& heade
   return columns;
 }
 
-Status add_name_row(const std::vector<std::string>& cells, std::size_t width,
-                    const NameColumns& columns, NameCollector& names) {
-  const auto cell = [&cells](std::size_t at) {
-    return at < cells.size() ? without_outer_spaces(cells[at]) : std::string_view{};
-  };
-  if (!cell(width).empty()) {
-    return Error{Errc::malformed,
-                 "the row has more cells than the header; put quotation marks round a name or "
-                 "pattern that holds the separator"};
-  }
-  std::string pattern{cell(columns.pattern)};
-  if (!pattern.empty() && !(pattern.starts_with('/') && pattern.ends_with('/')))
-    pattern = fmt::format("/{}/", pattern);
-  for (const std::string_view name : {cell(columns.name), std::string_view{pattern}}) {
-    if (name.empty() || names.add(cell(columns.field), cell(columns.value), name)) continue;
-    if (names.first_unused.empty()) names.first_unused = cell(columns.value);
-  }
-  return {};
-}
+struct NameRow {
+  std::string_view field, value, name, pattern;
+};
 
 /// Returns false if the file is no table of names.
-Result<bool> read_name_table(const std::filesystem::path& path, NameCollector& names) {
+Result<bool> for_each_name_row(const std::filesystem::path& path,
+                               const std::function<void(const NameRow&)>& take) {
   HIPPOCRYPT_TRY(const auto files, find_term_files(path));
   HIPPOCRYPT_TRY(const auto tables, open_term_files(files));
   HIPPOCRYPT_TRY(notes::TextFile file, notes::TextFile::open(tables.front()));
@@ -130,33 +115,80 @@ Result<bool> read_name_table(const std::filesystem::path& path, NameCollector& n
   HIPPOCRYPT_TRY(const notes::OpenedTable table, open_text_table(file, is_header));
   const auto columns = name_columns_of(table.header.cells);
   if (!columns) return false;
-  const auto add_row = [&](const notes::TextRows& row) {
-    return add_name_row(row.cells(), table.dialect.columns, *columns, names);
+  const auto take_cells = [&](const notes::TextRows& row) -> Status {
+    const auto cell = [&cells = row.cells()](std::size_t at) {
+      return at < cells.size() ? without_outer_spaces(cells[at]) : std::string_view{};
+    };
+    if (!cell(table.dialect.columns).empty()) {
+      return Error{Errc::malformed,
+                   "the row has more cells than the header; put quotation marks round a name or "
+                   "pattern that holds the separator"};
+    }
+    take({cell(columns->field), cell(columns->value), cell(columns->name), cell(columns->pattern)});
+    return {};
   };
-  HIPPOCRYPT_TRY_VOID(for_each_table_row(file, table, path.string(), add_row));
+  HIPPOCRYPT_TRY_VOID(for_each_table_row(file, table, path.string(), take_cells));
   return true;
 }
 
-Status read_terminology_names(const std::filesystem::path& path, NameCollector& names) {
+void add_name_row(const NameRow& row, NameCollector& names) {
+  std::string pattern{row.pattern};
+  if (!pattern.empty() && !(pattern.starts_with('/') && pattern.ends_with('/')))
+    pattern = fmt::format("/{}/", pattern);
+  for (const std::string_view name : {row.name, std::string_view{pattern}}) {
+    if (name.empty() || names.add(row.field, row.value, name)) continue;
+    if (names.first_unused.empty()) names.first_unused = row.value;
+  }
+}
+
+Status read_terminology_names(const std::filesystem::path& path, const TaskConfig& task,
+                              NameCollector& names) {
   const auto opened = open_term_index(path, {}, false, names.warnings);
   if (!opened && opened.error().code == Errc::malformed) {
     return opened.error().with_detail(opened.error().detail +
                                       " (a table of names has the columns 'value' and 'name')");
   }
   HIPPOCRYPT_TRY(const auto index, opened);
-  for (std::size_t term = 0; term < index->terms.texts.size(); ++term)
-    names.add_term(index->codes.text(index->term_concepts[term]), index->terms.texts.text(term));
+  const CodeNames found = names_of_codes(*index, task);
+  for (const auto& [label, term] : found.names)
+    names.add_entry(task.labels[label], term, names.named);
+  names.warnings = found.warnings;
+  for (std::size_t i = 0; i < index->warnings.size(); ++i)
+    names.warnings.emplace_back(index->warnings.text(i));
   return {};
 }
 
 }  // namespace
 
+Status add_labels_of_file(const std::filesystem::path& file, TaskConfig& task, bool is_public) {
+  HIPPOCRYPT_TRY(PublicTable table, is_public ? PublicTable::inspect(file) : PublicTable{});
+  const std::vector<std::string> chosen = task.fields;
+  std::set<std::string> known;
+  for (const std::string& label : task.labels) known.insert(lower(label));
+  const auto add_label = [&](const NameRow& row) {
+    const auto& fields = chosen.empty() ? task.fields : chosen;
+    const auto place = notes::place_of_field(fields, row.field);
+    if (row.value.empty() || (!place && !chosen.empty()) || !table.admits(row.value) ||
+        (!row.field.empty() && !table.admits(row.field)))
+      return;
+    const std::string field{place ? fields[*place] : row.field};
+    if (!place && !field.empty()) task.fields.push_back(field);
+    const std::string label = (field.empty() ? "" : field + '=') + std::string{row.value};
+    if (known.insert(lower(label)).second) task.labels.push_back(label);
+  };
+  HIPPOCRYPT_TRY_VOID(for_each_name_row(file, add_label));
+  group_labels_by_field(task);
+  return {};
+}
+
 Result<std::vector<Notice>> add_names_of_file(const std::filesystem::path& file, TaskConfig& task,
                                               bool is_public) {
   HIPPOCRYPT_TRY(PublicTable table, is_public ? PublicTable::inspect(file) : PublicTable{});
   NameCollector names{task, std::move(table)};
-  HIPPOCRYPT_TRY(const bool is_table, read_name_table(file, names));
-  if (!is_table) HIPPOCRYPT_TRY_VOID(read_terminology_names(file, names));
+  HIPPOCRYPT_TRY(const bool is_table, for_each_name_row(file, [&names](const NameRow& row) {
+                   add_name_row(row, names);
+                 }));
+  if (!is_table) HIPPOCRYPT_TRY_VOID(read_terminology_names(file, task, names));
   const std::optional<Notice> of_patients = names.table.warning();
   if (names.entries.empty() && of_patients) return Error{Errc::invalid_config, of_patients->text};
   if (names.entries.empty()) {
@@ -169,13 +201,12 @@ Result<std::vector<Notice>> add_names_of_file(const std::filesystem::path& file,
   task.names.edit().assign(names.entries.begin(), names.entries.end());
   if (const std::string fault = name_fault(task); !fault.empty())
     return Error{Errc::invalid_config, fmt::format("{}: {}", file.string(), fault)};
-  std::string warnings;
-  for (const std::string& one : names.warnings) warnings += "warning: " + one + '\n';
   std::vector<Notice> notices;
+  for (const std::string& one : names.warnings)
+    notices.push_back(Notice::warning("terminology", file.string() + ": " + one));
   if (of_patients) notices.push_back(*of_patients);
   const std::string summary = fmt::format(
-      "{}{} names {} of the {} labels{}{}.", warnings, file.string(), names.named.size(),
-      task.labels.size(),
+      "{} names {} of the {} labels{}{}.", file.string(), names.named.size(), task.labels.size(),
       names.named_fields.empty() ? ""
                                  : fmt::format(" and {} of the fields", names.named_fields.size()),
       names.first_unused.empty()

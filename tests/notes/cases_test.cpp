@@ -65,6 +65,88 @@ TEST_F(Cases, TablesJoinOnTheIdsOfCasesOnly) {
   EXPECT_THAT(cases(stays, billing, {.case_field = "ward"}), HasSubstr("no such column"));
 }
 
+TEST_F(Cases, PatientsAreJoinedByTheKindOfTheirId) {
+  const std::string registry = "patient_id,medical_record_number,y\n2,1,a\n3,2,b\n4,3,c\n";
+  EXPECT_EQ(cases(three, registry, {.label = "y"}), "1:a 2:b 3:c");
+  const std::string numbered = "subject_id,text\n1,A.\n2,B.\n3,C.\n";
+  EXPECT_THAT(cases(numbered, registry, {.label = "y"}),
+              HasSubstr("--patient subject_id=medical_record_number"));
+  EXPECT_EQ(
+      cases(numbered, registry, {.patient = "subject_id=medical_record_number", .label = "y"}),
+      "1:a 2:b 3:c");
+  EXPECT_EQ(cases(numbered, registry, {.patient = "subject_id=patient_id", .label = "y"}),
+            "1:? 2:a 3:b");
+  EXPECT_THAT(cases(numbered, registry, {.patient = "subject_id=serial", .label = "y"}),
+              HasSubstr("no column serial"));
+  for (const char* row : {"1,9001,a\n", "1,1,a\n"})
+    EXPECT_EQ(cases(numbered, std::string{"patient_id,mrn,y\n"} + row, {.label = "y"}),
+              "1:a 2:? 3:?");
+  EXPECT_THAT(cases(three, "nhs_number,y\n1,a\n"), HasSubstr("different kinds of ID"));
+}
+
+TEST_F(Cases, ARegistrysAccessionNumberNamesNoCase) {
+  const std::string reports = "mrn,accession,date,text\n1,S1,2023-03-10,A.\n1,S2,2023-09-10,B.\n";
+  const std::string registry =
+      "mrn,Accession Number,Sequence "
+      "Number,dx_date,y\n1,202301,01,20230308,a\n1,202301,02,20230908,b\n";
+  EXPECT_EQ(cases(reports, registry, {.label = "y", .within = "30"}), "01:a 02:b");
+  EXPECT_EQ(cases(reports, registry, {.label = "y"}), "1:a+b 1:a+b doubtful_join");
+}
+
+TEST_F(Cases, APartialDateIsAnInterval) {
+  const std::string reports = "mrn,date,text\n1,2023-03-10,A.\n1,2023-05-16,B.\n";
+  const auto with_date = [&](const std::string& notes, const std::string& date) {
+    return cases(notes, "mrn,tumor_id,dx_date,y\n1,1,20230308,a\n1,2," + date + ",b\n",
+                 {.label = "y", .within = "90"});
+  };
+  for (const char* may : {"202305", "2023-05", "20230599", "2023-05-00", "05/2023", "5/99/2023",
+                          "May 2023", "202305.0", "2023-05-UN"})
+    EXPECT_EQ(with_date(reports, may), "1:a 2:b") << may;
+  for (const char* year : {"2023", "20239999", "99/99/2023"})
+    EXPECT_EQ(with_date(reports + "1,2023-12-01,C.\n", year), "(no case):? (no case):? 2:b")
+        << year;
+  EXPECT_EQ(last.report.count_of("notes_of_partial_dates"), 2);
+  EXPECT_EQ(with_date("mrn,date,text\n1,2023-02,A.\n1,2023,B.\n", "20231020"), "1:a (no case):?");
+}
+
+TEST_F(Cases, NaaccrXmlGivesARowForEachTumour) {
+  const auto item = [](const char* id, const char* value) {
+    return fmt::format("<n:Item naaccrId=\"{}\">{}</n:Item>", id, value);
+  };
+  const auto tumour = [&](const char* date, const char* site) {
+    return "<n:Tumor>" + item("medicalRecordNumber", "1") + item("dateOfDiagnosis", date) +
+           item("primarySite", site) + "<x:More>" + item("primarySite", "of an extension") +
+           "</x:More></n:Tumor>";
+  };
+  const std::string xml =
+      "\n<?xml version=\"1.0\"?>\n<n:NaaccrData xmlns:n=\"n\" xmlns:x=\"x\"><n:Patient>" +
+      item("patientIdNumber", "2") + tumour("20230308", "C509") +
+      tumour("202305", "<![CDATA[C34]]>1") + "</n:Patient><n:Patient>" +
+      item("patientIdNumber", "3") + "</n:Patient></n:NaaccrData>";
+  const std::string reports = "mrn,date,text\n1,2023-03-10,A.\n1,2023-05-16,B.\n2,2023-03-10,C.\n";
+  EXPECT_EQ(cases(reports, xml, {.label = "primarySite", .within = "30"}), "01:C509 02:C341 2:?");
+  EXPECT_EQ(last.report.cases.rows, 2);
+  EXPECT_THAT(cases(reports, xml.substr(0, xml.size() - 20), {.label = "primarySite"}),
+              HasSubstr("is the file complete?"));
+  EXPECT_THAT(cases(xml, ""), HasSubstr("--label-file"));
+}
+
+TEST_F(Cases, CodesOfTwoIcdVersionsAreDoubted) {
+  EXPECT_EQ(cases(three, "mrn,icd_code,icd_version\n1,E872,9\n2,E872,10\n3,I10,10\n",
+                  {.label = "icd_code"}),
+            "1:E872 2:E872 3:I10 code_versions");
+}
+
+TEST_F(Cases, AValueMapReplacesSpellings) {
+  const std::string table = "mrn,t,n\n1,PT2,2\n2,2,0\n3,TX,0\n", map = (folder() / "map").string();
+  write("map", "Field;Spelling;Value\nt;pT2;T2\nt;2.0;T2\nt;TX;\n;0;N0\n");
+  EXPECT_EQ(cases(three, table, {.label = "t,n", .value_map = map}),
+            "1:t=T2+n=2 2:t=T2+n=N0 3:n=N0");
+  EXPECT_EQ(cases(three, table, {.label = "t", .value_map = map}), "1:T2 2:T2 3:?");
+  write("map", "spelling,value\na,b\nA,c\n");
+  EXPECT_THAT(cases(three, table, {.label = "t", .value_map = map}), HasSubstr("another value"));
+}
+
 TEST_F(Cases, MergedRowsAreDoubtedUnlessConfirmed) {
   for (const std::string column : {"tumour_id", "dx_date"}) {
     const std::string table = "mrn," + column + ",y\n1,1,a\n1,2,b\n";

@@ -129,12 +129,27 @@ TEST(StructureTest, EveryFormOfLineBreakGivesTheSameItems) {
             "Site: lung,. left.|No sign of. Paget disease.|");
 }
 
+TEST(StructureTest, ALetterEndsASentenceUnlessItIsAnInitial) {
+  for (const std::string first : {"Denies Hep C.", "NO HEP B.", "Not on vit D.", "Takes no K."})
+    EXPECT_EQ(outline(first + " Gout is mild."), first + "|Gout is mild.|");
+  for (const std::string text : {"No sign of C. diff colitis.", "She had C. Diff colitis.",
+                                 "Seen by J. Li today.", "John F. Li came."})
+    EXPECT_EQ(outline(text), text + '|');
+  EXPECT_EQ(outline("Denies Hep C. Gout is mild.", StructureRules::second),
+            "Denies Hep C. Gout is mild.|");
+}
+
 TEST(StructureTest, OnlyLayoutNestsAHeading) {
   for (const auto& [note, section] : {std::pair{"Allergies:\n\nProblems:\ngout", "Problems"},
                                       {"Allergies:\nProblems:\ngout", "Problems"},
                                       {"Family history:\n\nProblems: gout", "Problems"},
                                       {"History:\n  Joints:\n    gout", "History"},
                                       {"HISTORY:\nJoints:\ngout", "HISTORY"},
+                                      {"FAMILY:\nMother had a stroke.\nPMH: gout", "PMH"},
+                                      {"Famille :\nUn AVC.\nBilan : gout", "Bilan"},
+                                      {"EXAM:\nLooks well.\nJoints: gout", "EXAM"},
+                                      {"Family:\nMother: stroke\nAunt: gout", "Family"},
+                                      {"Family:\nMother: stroke\nPMH: gout", "PMH"},
                                       {"## History\n### Joints\ngout", "History"},
                                       {"## History\n## Joints\ngout", "Joints"},
                                       {"Antécédents : gout", "Antécédents"},

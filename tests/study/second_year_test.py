@@ -49,11 +49,29 @@ class SecondYear(StudyTest):
         self.train(aggregator, *joined, hospitals=["lakeside"])
 
         self.assertIn("sends only noise", joined[-1].log.read_text())
+        self.assertNotIn("1 patients", joined[-1].log.read_text())
         for party in ("centre", "east", "south", "lakeside"):
             model = json.loads(self.at(party, "budget", "second", "--statement", "--json"))["model"]
             self.assertEqual(model["status"], "private")
             self.assertAlmostEqual(model["epsilon"], 8, delta=0.01)
         self.assertIn("p_site=liver", self.at("lakeside", "classify", "../lakeside-two.csv", "--run=second"))
+
+    def test_a_hospital_maps_its_spellings_before_it_consents(self) -> None:
+        (self.folder / "names.csv").write_text("field,value,name\nsite,lung,\nt,T1,\nsite,colon,large bowel\n"
+                                               "site,breast,\nt,T2,\nt,T3,\nt,,tumour stage\n")
+        self.at("centre", "study", "create", "heart", "--aggregator", free_address(), "--hospital", *FOUNDERS,
+                "--names=../names.csv", "--effort=quick", "--epsilon=8", "--patients=200", "--set=task.case=patient")
+        accept = ("study", "accept", INVITATION, "--name=east", "--yes", *self.export("east", "one", 0))
+        registry = self.folder / "east-one-registry.csv"
+        registry.write_text(registry.read_text().replace(",T1", ",pT1").replace(",T2", ",2").replace(",T3", ",T3a"))
+        self.refuses("east", "'pT1' for 'T1'.*--value-map", *accept)
+        self.assertIn("proposal for 3", Process(self, "east", PROGRAM, *accept, "--value-map=values.csv").ends(2))
+        self.assertFalse((self.folder / "east/site.toml").exists())
+        rows = (self.folder / "east/values.csv").read_text().splitlines()
+        self.assertCountEqual([row.rpartition(",")[0] for row in rows[1:]], ["t,pT1,T1", "t,2,T2", "t,T3a,T3"])
+        self.assertNotIn("does not list", self.at("east", *accept, "--value-map=values.csv"))
+        self.assertIn("values.csv", (self.folder / "east/site.toml").read_text())
+        self.assertIn("site=colon: large bowel", (self.folder / "east/federation.toml").read_text())
 
     def test_every_flag_of_accept_is_used_or_refused(self) -> None:
         self.create_registry()

@@ -12,12 +12,10 @@
 namespace hippocrypt::task {
 namespace {
 
+using HeadMentions = std::vector<std::pair<std::string, double>>;
+
 /// Returns the values that are found, with a star behind those of the head.
-std::string listed_in(const std::vector<std::string>& terms, std::string_view text,
-                      const std::vector<std::pair<std::string, double>>& of_head = {}) {
-  TermList list;
-  for (const std::string& term : terms) list.add("a", term);
-  list.finish();
+std::string found_in(const TermList& list, std::string_view text, const HeadMentions& of_head) {
   std::vector<notes::Mention> mentions;
   for (const auto& [value, confidence] : of_head) {
     const std::size_t at = text.find(value);
@@ -28,6 +26,105 @@ std::string listed_in(const std::vector<std::string>& terms, std::string_view te
   for (const notes::Mention& one : list.find(text, sentences, mentions, 0.5))
     values += fmt::format("[{}]{}", one.value, one.found_by == found_by_model ? "*" : "");
   return values;
+}
+
+std::string listed_in(const std::vector<std::string>& terms, std::string_view text,
+                      const HeadMentions& of_head = {}) {
+  TermList list;
+  for (const std::string& term : terms) list.add("a", term);
+  list.finish();
+  return found_in(list, text, of_head);
+}
+
+/// Returns the list of a head that has learned from `terms`, and from so many more of one pattern.
+std::shared_ptr<const TermList> learned_list(std::uint32_t structure,
+                                             const std::vector<std::string>& terms,
+                                             const std::string& pattern = {}, int more = 0) {
+  TaskConfig task{.structure = structure};
+  for (const std::string& term : terms) task.terms.edit().push_back("a=" + term);
+  for (int i = 0; i < more; ++i) task.terms.edit().push_back(fmt::format("a={}{}", pattern, i));
+  return TermList::of(task);
+}
+
+TEST(TermListTest, ADashBeforeAResultIsNoMinusSign) {
+  for (const char* text :
+       {"PR-, HER2+", "(PR-)", "PR- tumor", "ER+ PR -", "PR -/HER2 +", "PR\u2212."})
+    EXPECT_NE(listed_in({"PR-"}, text), "") << text;
+  for (const char* text :
+       {"PR - positive", "PR- POSITIVE", "PR - see addendum", "PR- 80 %", "PR -\nweakly stained",
+        "PR \u2013 pending", "PR- and ER-positive", "PR-: strong"})
+    EXPECT_EQ(listed_in({"PR-"}, text), "") << text;
+}
+
+TEST(TermListTest, NonCountsHoweverItIsSpaced) {
+  for (const std::string non :
+       {"Non-", "non- ", "non - ", "non -", "non ", "non", "non- \n", "non\u2013"}) {
+    const std::string text = "Findings of a " + non + "small cell carcinoma.";
+    EXPECT_EQ(listed_in({"small cell carcinoma"}, text), "") << text;
+    EXPECT_TRUE(listed_in({"non-small cell carcinoma"}, text).ends_with("small cell carcinoma]"))
+        << text;
+  }
+}
+
+TEST(TermListTest, AnArticleIsNoLetterOfATerm) {
+  for (const char* text : {"Had hepatitis A.", "Hepatitis A vaccine", "had hepatitis a vaccine",
+                           "Had hepatitis a, too"})
+    EXPECT_NE(listed_in({"hepatitis A"}, text), "") << text;
+  for (const char* text :
+       {"She had hepatitis a second time", "HEPATITIS A YEAR AGO", "hepatitis a year ago"})
+    EXPECT_EQ(listed_in({"hepatitis A"}, text), "") << text;
+  EXPECT_EQ(listed_in({"A", "vitamin A deficiency"}, "A man has a Vitamin a deficiency"),
+            "[Vitamin a deficiency]");
+}
+
+TEST(TermListTest, AnAbbreviationThatIsNoWordMatchesInAnyCase) {
+  EXPECT_EQ(listed_in({"COVID-19", "COVID", "COPD", "HIV", "HER2", "MG", "MAP", "WAS", "gout"},
+                      "Covid-19, covid, copd, hiv, Her2; her 2 sons, 5 mg, a map was"),
+            "[Covid-19][covid][copd][hiv][Her2]");
+}
+
+TEST(TermListTest, ATestInBracketsIsNoAbbreviation) {
+  const std::vector<std::string> terms{"cholecystitis", "computed tomography", "hypertension"};
+  EXPECT_EQ(listed_in(terms, "cholecystitis (CT). CT; cholecystitis (CHL, HIDA). CHL"),
+            "[cholecystitis][cholecystitis]");
+  EXPECT_EQ(listed_in(terms, "computed tomography (CT, native), hypertension (HTN)"),
+            "[computed tomography][CT][hypertension][HTN]");
+}
+
+TEST(TermListTest, FindsTermsInScriptsWithoutSpaces) {
+  const std::vector<std::string> terms{"アスピリン", "てんかん", "胃がん",
+                                       "HER2",       "당뇨병",   "เบาหวาน"};
+  EXPECT_EQ(
+      listed_in(terms,
+                "既往にてんかんがある。胃がんでHER2が陽性、アスピリン100mgを内服。バイアスピリン"),
+      "[てんかん][胃がん][HER2][アスピリン]");
+  EXPECT_EQ(listed_in(terms, "ｱｽﾋﾟﾘﾝと胃か\u3099ん"), "[ｱｽﾋﾟﾘﾝ][胃か\u3099ん]");
+  EXPECT_EQ(listed_in(terms, "당뇨병이 있다 เป็นโรคเบาหวานมานาน"), "[당뇨병][เบาหวาน]");
+}
+
+TEST(TermListTest, AReleasedHeadKeepsItsRules) {
+  const std::vector<std::string> terms{"PR-", "COPD", "gout"};
+  const std::string text = "PR - positive, copd, mild gout";
+  EXPECT_EQ(found_in(*learned_list(2, terms, "x", 500), text, {{"mild gout", 0.6}}),
+            "[PR -][mild gout]*");
+  EXPECT_EQ(found_in(*learned_list(3, terms, "x", 500), text, {{"mild gout", 0.6}}),
+            "[copd][gout]");
+}
+
+TEST(TermListTest, AHeadIsTrustedLessBesideManyShortTerms) {
+  const auto beside = [](const std::string& pattern, int count) {
+    std::vector<notes::Sentence> sentences;
+    const auto list = learned_list(3, {"gout"}, pattern, count);
+    const auto found = list->find("mild gout, acne", sentences,
+                                  {{"a", "mild gout", notes::TextPlace{0, 9}, 0.9},
+                                   {"a", "acne", notes::TextPlace{11, 15}, 0.5}},
+                                  0.3);
+    return fmt::format("{}; {:.2f}", found.at(0).value, found.at(1).confidence);
+  };
+  EXPECT_EQ(beside("a long name ", 500), "mild gout; 0.50");
+  EXPECT_EQ(beside("short ", 20), "mild gout; 0.50");
+  EXPECT_EQ(beside("short ", 500), "mild gout; 0.17");
+  EXPECT_EQ(beside("word", 500), "gout; 0.17");
 }
 
 TEST(TermListTest, TakesTheLongestMatchOfWholeWords) {

@@ -85,7 +85,11 @@ class HeadFilesTest(ProgramTest):
         record = json.loads(file.read_text())
         file.write_text(json.dumps(record | {"version": 3, "task": record["task"] | {"structure": 2}}))
         self.assertIn(",Drugs", self.succeed(*extract))
-        file.write_text(file.read_text().replace('"structure": 2', '"structure": 3'))
+        (self.folder / "note.csv").write_text('text\n"Allergies:\nNone known.\nDrugs: apixaban 5 mg twice daily."\n')
+        self.assertNotIn(",Drugs", self.succeed(*extract))
+        file.write_text(json.dumps(record | {"version": 8, "task": record["task"] | {"structure": 3}}))
+        self.assertIn(",Drugs", self.succeed(*extract))
+        file.write_text(file.read_text().replace('"structure": 3', '"structure": 4'))
         self.assertIn("damaged", self.refusal(*extract))
 
     def test_labels_of_a_federation_with_a_head_alone(self) -> None:

@@ -35,7 +35,9 @@ class MentionsTest(TorchTest):
         joined += [textwrap.fill(joined[0], 43), "MEDICATIONS\n- " + "\n- ".join(texts[:3]),
                    "Denies:\n  " + joined[4].replace(". ", ", ") + "\nPlan: aspirin\t75 mg | fever",
                    "\u2028".join(texts[3:6]).replace(". ", "."), "Plan :  - " + "  - ".join(texts[6:9]),
-                   "[ ] " + texts[9].replace(". ", " (-). [ ] "), "No " + joined[0].replace(". ", " but ")]
+                   "[ ] " + texts[9].replace(". ", " (-). [ ] "), "No " + joined[0].replace(". ", " but "),
+                   " Denies Hep C. ".join(texts[10:12]) + " No C. diff. Takes no K. " + texts[12],
+                   f"Family:\nMother: {texts[13]}\nPMH: {texts[14]}"]
         self.write_lines("new.jsonl", [{"note_id": str(i), "text": text} for i, text in enumerate(joined)])
         self.succeed("init", "--model", ENCODER, "--notes=notes.jsonl", "--epsilon=inf", "--patients=100", "--practice",
                      "--backend=plain-fp32", "--rounds=8", *flags("head.rounds=7", "privacy.sampling_rate=0.5"))

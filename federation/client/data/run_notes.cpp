@@ -4,8 +4,10 @@
 #include <iterator>
 #include <utility>
 
+#include "base/file.hpp"
 #include "federation/client/data/cohort_selection.hpp"
 #include "federation/client/data/other_readings.hpp"
+#include "federation/client/data/value_check.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -40,9 +42,14 @@ Result<notes::NoteFile> RunNotes::read(std::size_t hospital) {
 Result<notes::NoteFile> RunNotes::read_export(std::size_t hospital) {
   const HospitalConfig& own = config_.hospitals[hospital];
   if (supply_.by_hospital.contains(own.name)) return std::move(supply_.by_hospital[own.name]);
-  const auto read_file = [this](const std::filesystem::path& path, notes::ReadOptions options) {
+  const auto read_file = [this](const std::filesystem::path& path,
+                                notes::ReadOptions options) -> Result<notes::NoteFile> {
     options.needs_patients = config_.privacy.unit == PrivacyUnit::patient;
-    return supply_.read ? supply_.read(path, options) : notes::read_notes(path, options);
+    const std::string missing_map =
+        is_there(options.value_map) ? "" : std::exchange(options.value_map, {});
+    auto file = supply_.read ? supply_.read(path, options) : notes::read_notes(path, options);
+    if (!file || missing_map.empty()) return file;
+    return propose_value_map(config_.task, file->notes, missing_map);
   };
   if (own.deal.pool.empty()) return read_file(own.notes, own.note_fields);
   Result<DealtNotes>& dealt = dealt_ ? *dealt_ : dealt_.emplace(deal_notes(config_, read_file));

@@ -7,6 +7,7 @@
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/backend/hidden_states.hpp"
 #include "federation/client/data/cohort_selection.hpp"
+#include "federation/client/data/value_check.hpp"
 #include "federation/client/data/window_draw.hpp"
 #include "federation/client/evaluation/counting_plan.hpp"
 #include "federation/client/features/feature_bounds.hpp"
@@ -19,7 +20,6 @@
 #include "privacy/accounting/overflow.hpp"
 #include "task/example.hpp"
 #include "task/heads/head_tasks.hpp"
-#include "task/labels/cases.hpp"
 #include "task/survey.hpp"
 
 namespace hippocrypt::federation {
@@ -70,31 +70,14 @@ Result<privacy::DpSgdParams> dp_params(const FederationConfig& config, std::size
   return params;
 }
 
-/// A value that is spelled otherwise than in the study's list can silence a whole field.
-void warn_of_unlisted_labels(const task::TaskConfig& task, std::span<const notes::Note> all,
-                             std::vector<Notice>& warnings) {
-  if (task.labels.empty()) return;
-  const task::Documents cases = task::case_documents(all, task);
-  for (const task::LabelField& field : label_fields(task)) {
-    const auto count = std::ranges::count_if(cases, [&](const task::Document& one) {
-      return one.note->annotated().empty() && labels_of(*one.note, task, field).outside > 0;
-    });
-    if (count == 0) continue;
-    warnings.push_back(Notice::warning(
-        "labels_left_out",
-        fmt::format("{} of {} cases have a value{} that task.labels does not list, which is left "
-                    "out; unless that is intended, spell it as the list does",
-                    count, cases.size(), field.name.empty() ? "" : " of " + field.name)));
-  }
-}
-
 std::vector<Notice> annotation_notices(const FederationConfig& config, const HospitalNotes& own) {
   if (!type_of(config.task).has_answers) return {};
   task::TaskSurvey survey;
   survey.add(own.file, /*counts_quotes=*/false);
   std::vector<Notice> notices = survey.annotation_warnings(
       0, config.task, config.hospitals[own.index].note_fields.annotated, config.has_head());
-  warn_of_unlisted_labels(config.task, own.file.notes, notices);
+  std::ranges::move(unlisted_value_warnings(config.task, own.file.notes),
+                    std::back_inserter(notices));
   return notices;
 }
 
@@ -204,9 +187,8 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
   data.report.outside_share = chosen.outside_share;
   // An empty cohort has one unit without any text.
   const std::size_t units = data.training_tokens() > 0 ? data.train.size() : 0;
-  std::ranges::move(
-      training_warnings(config, data.report, units, model_config->max_context),
-      std::back_inserter(data.report.warnings));
+  std::ranges::move(training_warnings(config, data.report, units, model_config->max_context),
+                    std::back_inserter(data.report.warnings));
   std::ranges::move(of_annotations, std::back_inserter(data.report.warnings));
   if (auto padded = padding_warning(config, data.train))
     data.report.warnings.push_back(std::move(*padded));

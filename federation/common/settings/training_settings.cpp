@@ -146,7 +146,8 @@ SettingRows settings_of(task::TaskConfig& config) {
        "`words`; `mentions` with recipe 3"},
       {"structure", whole(config.structure, {1, task::newest_structure}), Use::result_if_set,
        "with `tagging = \"mentions\"`: the version of the [rules](explanation/structure.md) that "
-       "find sentences and headings. `init` writes the newest, and the head of `adapter.start` "
+       "find sentences, headings and listed terms. `init` writes the newest, and the head of "
+       "`adapter.start` "
        "keeps its own"},
       {"matching", whole(config.matching, {0, task::newest_matching}), Use::result_if_set,
        "`classification` with a head: 1 gives it [name features](how-to/label-names.md), and with "

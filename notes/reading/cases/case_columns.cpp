@@ -55,6 +55,15 @@ std::optional<std::size_t> place_of_case_id(std::span<const std::string> names,
   return static_cast<std::size_t>(std::ranges::find(names, kind, case_id_kind) - names.begin());
 }
 
+PatientIdKind patient_id_kind(std::string_view name) {
+  static const RE2 record{"mrn|medicalrecord|medrec|^ipp$"}, master{"empi|^mpi|masterpatient"};
+  static const RE2 national{"nhs|^chi|^nhi|ssn|socialsecurity|personnummer"};
+  const std::string simple = simplified(name);
+  if (RE2::PartialMatch(simple, record)) return PatientIdKind::record_number;
+  if (RE2::PartialMatch(simple, master)) return PatientIdKind::master_index;
+  return RE2::PartialMatch(simple, national) ? PatientIdKind::national : PatientIdKind::unspecified;
+}
+
 bool is_numbering_name(std::string_view name) {
   static const RE2 ending{".(id|no|nr|num|nbr|number|nummer|key|seq|#)$"};
   return RE2::PartialMatch(simplified(name), ending);
@@ -65,6 +74,7 @@ int rank_date_name(std::string_view name) {
   static const RE2 unrelated{"birth|geburt|death|last|update|modif|export|extract|store|surviv"};
   static const RE2 usual{"^date$|note|chart|report|document|service|diagnos|dx|incidence|index"};
   const std::string simple = simplified(name);
+  if (simple == "dateofdiagnosis") return 4;  // A registry has many other dates.
   if (!RE2::PartialMatch(simple, date) || RE2::PartialMatch(simple, unrelated)) return 0;
   return !RE2::PartialMatch(simple, usual) ? 1 : simple.ends_with("time") ? 2 : 3;
 }

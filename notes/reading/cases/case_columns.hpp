@@ -2,6 +2,7 @@
 // What the names of columns, and the options that list them, say about cases.
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <string>
@@ -21,6 +22,12 @@ int case_id_kind(std::string_view name);
 /// Returns the column with this name, or else the only one with a synonym of it.
 std::optional<std::size_t> place_of_case_id(std::span<const std::string> names,
                                             std::string_view name);
+
+/// IDs of different kinds may have the same values for different patients.
+enum class PatientIdKind : std::uint8_t { unspecified, record_number, master_index, national };
+/// Takes the name of a column that identifies patients.
+PatientIdKind patient_id_kind(std::string_view name);
+
 /// Returns whether a name ends as those of IDs do, whatever it identifies.
 bool is_numbering_name(std::string_view name);
 /// A higher rank is more likely the date of a note or a case, and 0 is no such date.

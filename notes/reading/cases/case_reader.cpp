@@ -22,6 +22,8 @@ namespace hippocrypt::notes {
 namespace {
 
 constexpr Finding unchosen_notes{"unchosen_notes", "notes that --where does not choose"};
+constexpr Finding mapped_cases{"mapped_values",
+                               "cases with a spelling that the value map replaces"};
 constexpr Finding beyond_64_labels{
     "labels_cut", "notes that lost their labels beyond 64, as the task has no 'case'", true};
 constexpr Finding beyond_most_labels{"labels_cut", "cases that lost their labels beyond 2,000",
@@ -211,7 +213,10 @@ bool CaseReader::settle_labels(CaseLabels& all, bool is_blank_unknown) {
   const auto is_unknown = [this](const std::string& one) {
     return is_not_recorded(options_, "", one);
   };
-  if (report_.cases.fields.empty() && std::erase_if(labels, is_unknown) > 0 && labels.empty()) {
+  const bool has_fields = !report_.cases.fields.empty();
+  const bool is_mapped = value_map.apply(labels, has_fields);
+  if (is_mapped) report_.count(mapped_cases);
+  if (!has_fields && (std::erase_if(labels, is_unknown) > 0 || is_mapped) && labels.empty()) {
     all.is_coded = false;
     is_blank_unknown = true;
   }

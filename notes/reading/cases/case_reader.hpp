@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "notes/reading/cases/label_columns.hpp"
+#include "notes/reading/cases/value_map.hpp"
 #include "notes/reading/label_file.hpp"
 
 namespace hippocrypt::notes {
@@ -39,6 +40,7 @@ class CaseReader {
   void finish();
 
   std::optional<LabelFile> label_file;
+  ValueMap value_map;
 
  private:
   bool may_have_own_fields() const;

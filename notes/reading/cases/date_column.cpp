@@ -5,6 +5,7 @@
 
 #include <chrono>
 
+#include "base/parse.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "notes/reading/cases/case_columns.hpp"
@@ -21,6 +22,34 @@ std::optional<int> day_number(int year, unsigned month, unsigned day) {
   const auto date = std::chrono::year{year} / std::chrono::month{month} / std::chrono::day{day};
   if (!date.ok()) return {};
   return static_cast<int>(std::chrono::sys_days{date}.time_since_epoch().count());
+}
+
+/// Returns 0 for a word that is no month's beginning.
+unsigned month_named(std::string_view word) {
+  const std::size_t at = find_word("jan feb mar apr may jun jul aug sep oct nov dec", word);
+  return at == std::string::npos ? 0 : static_cast<unsigned>(at / 4 + 1);
+}
+
+/// Reads a date without its day, or without its month too. Registries write those parts as 99, as
+/// 00 or as letters, or leave them out.
+std::optional<DaySpan> read_partial_date(std::string_view text) {
+  static const std::string year = R"(((?:19|20)\d\d))", blank = R"((?:99|00|xx|un|unk|--|\?\?))";
+  static const RE2 year_first{
+      fmt::format(R"({0}(?:[-/. ]?(?:(0[1-9]|1[0-2])|{1}))?(?:[-/. ]?{1})?(?:\.0)?)", year, blank)};
+  static const RE2 year_last{fmt::format(
+      R"((?:{1}[-/. ])*(?:0?([1-9]|1[0-2]|[a-z]{{3,9}})[-/., ]+)?(?:{1}[-/. ])?{0})", year, blank)};
+  const std::string cell = lower(text);
+  int number = 0;
+  std::string word;
+  if (!RE2::FullMatch(cell, year_first, &number, &word) &&
+      !RE2::FullMatch(cell, year_last, &word, &number))
+    return {};
+  const unsigned first = parse_number<unsigned>(word).value_or(month_named(word.substr(0, 3)));
+  const auto begin = day_number(number, std::max(first, 1U), 1);
+  const auto end =
+      first % 12 == 0 ? day_number(number + 1, 1, 1) : day_number(number, first + 1, 1);
+  if (!begin || !end) return {};
+  return DaySpan{*begin, *end - 1};
 }
 
 /// Holds what a date is if its day comes before its month, and if it comes after it.
@@ -52,9 +81,7 @@ DateReadings read_date(std::string_view text) {
   if (!RE2::PartialMatch(cell, day_month, &day, &word, &year) &&
       !RE2::PartialMatch(cell, month_day, &word, &day, &year))
     return {};
-  const std::size_t at = find_word("jan feb mar apr may jun jul aug sep oct nov dec", word);
-  if (at == std::string::npos) return {};
-  return {day_number(year, static_cast<unsigned>(at / 4 + 1), day)};
+  return {day_number(year, month_named(word), day)};
 }
 
 }  // namespace
@@ -104,15 +131,18 @@ Status DateColumn::check_order() const {
                            how_to_set("date", shown(name) + ":dmy"))};
 }
 
-std::optional<int> DateColumn::day_of(std::string_view cell) const {
+std::optional<DaySpan> DateColumn::days_of(std::string_view cell) const {
   const DateReadings readings = read_date(cell);
-  return has_day_first_ ? readings.day_first : readings.month_first;
+  const std::optional<int> day = has_day_first_ ? readings.day_first : readings.month_first;
+  return day ? DaySpan{*day, *day} : read_partial_date(cell);
 }
 
-std::string iso_date(int day) {
-  const std::chrono::year_month_day date{std::chrono::sys_days{std::chrono::days{day}}};
-  return fmt::format("{:04}-{:02}-{:02}", int{date.year()}, unsigned{date.month()},
-                     unsigned{date.day()});
+std::string iso_date(DaySpan days) {
+  const std::chrono::year_month_day date{std::chrono::sys_days{std::chrono::days{days.first}}};
+  const std::string whole = fmt::format("{:04}-{:02}-{:02}", int{date.year()},
+                                        unsigned{date.month()}, unsigned{date.day()});
+  if (days.first == days.last) return whole;
+  return whole.substr(0, days.last - days.first < 31 ? whole.rfind('-') : whole.find('-'));
 }
 
 }  // namespace hippocrypt::notes

@@ -1,6 +1,7 @@
 #pragma once
 // Reads a column of dates as days since 1970.
 
+#include <compare>
 #include <cstddef>
 #include <optional>
 #include <span>
@@ -10,6 +11,12 @@
 #include "hippocrypt/result.hpp"
 
 namespace hippocrypt::notes {
+
+/// Holds the days that a date may mean: one, or those of a month or a year.
+struct DaySpan {
+  int first = 0, last = 0;
+  auto operator<=>(const DaySpan&) const = default;
+};
 
 class DateColumn {
  public:
@@ -25,7 +32,7 @@ class DateColumn {
   /// The cells must prove one order of day and month wherever it matters. One patient's dates can
   /// therefore stop the reading, but never change another's. Errors: invalid_config.
   Status check_order() const;
-  std::optional<int> day_of(std::string_view cell) const;
+  std::optional<DaySpan> days_of(std::string_view cell) const;
 
   std::size_t place = 0;
   std::string name;
@@ -35,7 +42,7 @@ class DateColumn {
   std::optional<std::size_t> ambiguous_line_;
 };
 
-/// Returns a day as 2024-03-31.
-std::string iso_date(int day);
+/// Returns a date as 2024-03-31, 2024-03 or 2024.
+std::string iso_date(DaySpan days);
 
 }  // namespace hippocrypt::notes

@@ -1,9 +1,11 @@
 #include "notes/reading/cases/label_join.hpp"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <utility>
 
 #include "base/parse.hpp"
@@ -47,7 +49,7 @@ struct JoinChooser {
   const std::vector<std::string>& names = table.names();
   std::vector<std::string> free = names;  // A column that has a use loses its name here.
   LabelJoin join = {};
-  std::optional<std::size_t> plain = {};
+  std::optional<std::size_t> plain = {}, sequence_number = {};
   bool are_keys_inferred = false;
 
   /// Takes the column that is named as the notes' field is, or else one with a usual name.
@@ -62,13 +64,73 @@ struct JoinChooser {
     return place;
   }
 
+  /// Prefers the column with the name of the notes' ID, and then one of its kind.
+  void take_patient(const std::string& of_notes) {
+    const NamePair given{options.patient};
+    const PatientIdKind kind = patient_id_kind(of_notes);
+    const auto is_alike = [kind](const std::string& name) {
+      return rank_id_name(name).names_patient() && patient_id_kind(name) == kind;
+    };
+    std::vector<std::string> alike = free;
+    std::ranges::replace_if(alike, std::not_fn(is_alike), "");
+    const bool is_named =
+        place_of_field(free, given.right.empty() ? of_notes : given.right).has_value();
+    const bool is_open =
+        !reads_by_note(options) && !of_notes.empty() && !is_switched_off(given.right);
+    const auto of_kind =
+        is_open && !is_named ? best_name(alike, rank_patient_column) : std::nullopt;
+    join.patient = take_id(of_kind ? names[*of_kind] : given.right, of_notes, rank_patient_column);
+    join.is_patient_alike = is_named || (of_kind && kind != PatientIdKind::unspecified);
+    if (!is_open || !join.patient || given.left != given.right ||
+        (is_named && !given.right.empty()))
+      return;
+    for (std::size_t i = 0; i < free.size(); ++i) {
+      if (rank_id_name(free[i]).names_patient()) join.other_patients.push_back(i);
+    }
+  }
+
+  /// Refuses a missing column that the user has named, and IDs of two different kinds.
+  Status check_ids(const FieldNames& of_notes) const {
+    for (const NamePair& given : {NamePair{options.patient}, NamePair{options.note}}) {
+      if (given.left == given.right || place_of_field(names, given.right)) continue;
+      return unclear_join(fmt::format("there is no column {}; the columns are {}",
+                                      shown(given.right), list_names(names)));
+    }
+    if (!join.patient || reads_by_note(options) || options.patient.find('=') != std::string::npos)
+      return {};
+    const std::string& name = names[*join.patient];
+    const auto [low, high] =
+        std::minmax({patient_id_kind(of_notes.patient), patient_id_kind(name)});
+    if (low == high || low == PatientIdKind::unspecified) return {};
+    return unclear_join(
+        fmt::format("its '{}' and the notes' '{}' are different kinds of ID; export the same one "
+                    "in both files, or confirm the join with {}",
+                    shown(name), shown(of_notes.patient),
+                    how_to_set("patient", shown(of_notes.patient + '=' + name))));
+  }
+
+  /// A cancer registry numbers a patient's tumours in sequence. Its accession number then names the
+  /// patient, and not a specimen as a laboratory's does.
+  void take_sequence_number(const std::vector<std::string>& of_notes) {
+    static const RE2 sequence{"seq(?:uence)?(?:number|num|nbr|no)(hospital|hosp|central)?"};
+    const auto accession = place_of_case_id(free, "accession");
+    for (std::size_t i = 0; i < free.size() && join.patient && !sequence_number; ++i) {
+      std::string owner;
+      if (!RE2::FullMatch(simplified(free[i]), sequence, &owner) || (owner.empty() && !accession) ||
+          place_of_field(of_notes, free[i]))
+        continue;
+      sequence_number = i;
+      if (accession) free[*accession].clear();
+    }
+  }
+
   void take_ids(const FieldNames& of_notes) {
     // The labels' own column names nobody, even if it is called patient_outcome.
     join.labels = LabelColumns{options.label, options, names};
     for (const std::size_t place : join.labels.places) free[place].clear();
     std::ranges::replace(free, origin_field, "");
-    join.patient = take_id(options.patient, of_notes.patient, rank_patient_column);
-    join.note = take_id(options.note, of_notes.note, rank_note_column);
+    take_patient(of_notes.patient);
+    join.note = take_id(NamePair{options.note}.right, of_notes.note, rank_note_column);
     if (!join.patient && !join.note) plain = best_name(free, rank_plain_id_name);
   }
 
@@ -109,6 +171,7 @@ struct JoinChooser {
     const bool is_row_id =
         join.note && options.note.empty() && rank_note_column(names[*join.note]) == 1;
     if (join.note && !is_row_id) return {};
+    if (!reads_by_note(options)) take_sequence_number(of_notes);
     take_shared_keys(of_notes);
     are_keys_inferred = true;
     if (reads_by_note(options) && !join.keys.empty()) {
@@ -181,7 +244,7 @@ struct JoinChooser {
     HIPPOCRYPT_TRY(DateColumn own, DateColumn::find(of_notes, left, "the notes"));
     HIPPOCRYPT_TRY(DateColumn rows, DateColumn::find(names, right, "the label file"));
     free[rows.place].clear();
-    join.dates = {std::move(own), std::move(rows), *before, *after};
+    join.dates = {std::move(own), std::move(rows), {*before, *after}};
     return {};
   }
 
@@ -234,7 +297,7 @@ struct JoinChooser {
   void sort_other_columns(const std::vector<std::string>& of_notes) {
     const bool is_by_patient = join.keys.empty() && !join.dates;
     for (std::size_t i = 0; i < free.size() && !join.note; ++i) {
-      if (case_id_kind(free[i]) > 0) {
+      if (case_id_kind(free[i]) > 0 || i == sequence_number) {
         (join.dates ? join.own_ids : join.unused).push_back(i);
       } else if ((is_by_patient && rank_date_name(free[i]) > 0) ||
                  (is_numbering_name(free[i]) && place_of_field(of_notes, free[i]))) {
@@ -260,6 +323,7 @@ Result<LabelJoin> choose_join(const CellColumns& table, const CellColumns& notes
   JoinChooser chooser{table, options};
   LabelJoin& join = chooser.join;
   chooser.take_ids(report.fields);
+  HIPPOCRYPT_TRY_VOID(chooser.check_ids(report.fields));
   if (!options.is_verbatim) HIPPOCRYPT_TRY_VOID(join.labels.check(table.names()));
   HIPPOCRYPT_TRY_VOID(chooser.take_keys(notes.names(), report));
   HIPPOCRYPT_TRY_VOID(chooser.settle_ids(report));

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "hippocrypt/result.hpp"
-#include "notes/reading/cases/date_column.hpp"
+#include "notes/reading/cases/case_calendar.hpp"
 #include "notes/reading/cases/label_columns.hpp"
 
 namespace hippocrypt::notes {
@@ -16,11 +16,13 @@ namespace hippocrypt::notes {
 struct LabelJoin {
   struct Dates {
     DateColumn of_notes, of_rows;
-    int before = 0, after = 0;  ///< the days by which a note may precede and follow its case
+    CaseCalendar::Window window;
   };
 
   LabelColumns labels;
   std::optional<std::size_t> patient, note;
+  std::vector<std::size_t> other_patients;  ///< IDs that may be the notes' instead of `patient`
+  bool is_patient_alike = false;            ///< It has the name or the kind of the notes' ID.
   std::vector<std::size_t> keys, keys_of_notes;  ///< the further IDs that both sides have
   std::optional<Dates> dates;
   std::vector<std::size_t> own_ids;  ///< name the cases that `dates` find

@@ -1,0 +1,63 @@
+#include "federation/client/data/value_check.hpp"
+
+#include <fmt/format.h>
+
+#include "base/file.hpp"
+#include "notes/reading/option_help.hpp"
+#include "task/labels/unlisted_values.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+/// A new cohort may be tiny, and a few patients must not decide whether their hospital takes part.
+constexpr std::size_t least_unfit_cases = 10;
+
+std::string how_to_map_values() {
+  return "to have a table of spellings proposed, name a new file with " +
+         notes::how_to_set("value_map", "values.csv");
+}
+
+}  // namespace
+
+std::vector<Notice> unlisted_value_warnings(const task::TaskConfig& task,
+                                            std::span<const notes::Note> notes) {
+  std::vector<Notice> warnings;
+  for (const task::UnlistedValues& one : task::unlisted_values(notes, task)) {
+    warnings.push_back(Notice::warning(
+        "labels_left_out",
+        fmt::format("{}, which is left out; {}", one.describe(), how_to_map_values())));
+  }
+  return warnings;
+}
+
+Status check_values_fit(const FederationConfig& config, const HospitalNotes& own) {
+  const bool is_charged = config.privacy.ledger == LedgerPlace::dataset;
+  const HospitalConfig& hospital = config.hospitals[own.index];
+  for (const task::UnlistedValues& one : task::unlisted_values(own.file.notes, config.task)) {
+    const std::size_t unfit = is_charged && !one.field.multi_label ? one.lost : one.misspelled;
+    if (2 * unfit <= one.cases || unfit < least_unfit_cases) continue;
+    return Error{Errc::invalid_config,
+                 fmt::format("{}: {}, so the run does not start and nothing is charged; {}",
+                             hospital.name, one.describe(), how_to_map_values())};
+  }
+  return {};
+}
+
+Error propose_value_map(const task::TaskConfig& task, std::span<const notes::Note> notes,
+                        const std::string& path) {
+  std::vector<notes::ValueSpelling> rows;
+  for (const task::UnlistedValues& one : task::unlisted_values(notes, task))
+    rows.insert(rows.end(), one.spellings.begin(), one.spellings.end());
+  if (rows.empty()) {
+    return {Errc::invalid_config,
+            path + " does not exist, and all values fit the task; leave the value map out"};
+  }
+  const Status written = write_file_atomically(path, as_bytes(notes::ValueMap::table_of(rows)));
+  if (!written) return written.error();
+  return {Errc::invalid_config,
+          fmt::format("{} did not exist, and now has a proposal for {} spellings; check its column "
+                      "'value', where a blank means not recorded, and run this command again",
+                      path, rows.size())};
+}
+
+}  // namespace hippocrypt::federation

@@ -1,0 +1,18 @@
+// Recognises a terminology by its form, and reads the forms that are no tables.
+#pragma once
+
+#include "notes/reading/text_file.hpp"
+#include "task/codes/index_builder.hpp"
+
+namespace hippocrypt::task {
+
+// The errors of these functions lack the file's name.
+
+// Reads OBO, or lines of a code and its term as in the text files of ICD-10-CM. Returns false for
+// other forms. Errors: unsupported (a form that is known, but not read), those of IndexBuilder.
+Result<bool> read_term_lines(notes::TextFile& file, IndexBuilder& builder);
+
+// Takes the start of a file without a header. Errors: malformed (most lines are no terms).
+Status check_plain_list(std::string_view start);
+
+}  // namespace hippocrypt::task
