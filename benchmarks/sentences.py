@@ -38,7 +38,7 @@ def splitters(language: str) -> dict[str, Splitter]:
     loguru.logger.remove()
     segmenter = pysbd.Segmenter(language=language, char_span=True)
     rush = pyrush.RuSH(str(Path(pyrush.__path__[0]).parent / "conf/rush_rules.tsv"))
-    return {"rules 2": lambda text: (one.end for one in ours.find_sentences(text, 2)),
+    return {"rules 3": lambda text: (one.end for one in ours.find_sentences(text, 3)),
             "rules 1": lambda text: (one.end for one in ours.find_sentences(text, 1)),
             "pySBD": lambda text: (one.end for one in segmenter.segment(text)),
             "PyRuSH": lambda text: (one.end for one in rush.segToSentenceSpans(text))}

@@ -18,10 +18,11 @@ const ColumnPatterns term_column_names = {
     "(long|code)?desc(ription)?|longtitle|descripcion|nombre|libelle|bezeichnung",
     "text|mention|phrase|title|diagnosis|disease|condition|drug|concept",
     "label|synonym|.*(term|name|description)"};
+constexpr const char* system_column_names =
+    ".*code|(rx)?cui|sctid|(icdo?|cie|cim)[0-9.]*(cm|gm)?|"
+    "(snomed(ct)?|loinc|mesh|atc|hpo|rxnorm)(id|num)?";
 const ColumnPatterns code_column_names = {"codes?|conceptcode|codigo|codice|kode", "classid",
-                                          ".*code|(rx)?cui|sctid|(icdo?|cie|cim)[0-9.]*(cm|gm)?|("
-                                          "snomed(ct)?|loinc|mesh|atc|hpo|rxnorm)(id|num)?",
-                                          "(omop)?conceptid", "id"};
+                                          system_column_names, "(omop)?conceptid", "id"};
 
 // Returns the columns that fit the first pattern that any column fits.
 std::vector<std::size_t> columns_named(const std::vector<std::string>& names,

@@ -117,7 +117,8 @@ const RE2& order_line() {
 }
 
 const RE2& code_line() {
-  static const RE2 line{R"(([A-Z]\d[0-9A-Z][0-9A-Z.-]{0,6}|\d{3}[\d./]{0,4})[ \t]+([^\t]+))"};
+  static const RE2 line{
+      R"(([A-Z](?:\d[0-9A-Z]|[A-Z]\d)[0-9A-Z.-]{0,6}|\d{3}[\d./]{0,4})[ \t]+([^\t]+))"};
   return line;
 }
 

@@ -177,6 +177,9 @@ Status add_labels_of_file(const std::filesystem::path& file, TaskConfig& task, b
     if (known.insert(lower(label)).second) task.labels.push_back(label);
   };
   HIPPOCRYPT_TRY_VOID(for_each_name_row(file, add_label));
+  // Beside fields, a row without one only names a value that another row has.
+  if (!task.fields.empty())
+    std::erase_if(task.labels, [](const auto& label) { return label.find('=') == label.npos; });
   group_labels_by_field(task);
   return {};
 }

@@ -87,8 +87,8 @@ TEST_F(TermForms, OboHasCurrentTermsAndExactSynonyms) {
 }
 
 TEST_F(TermForms, ReadsTheFilesOfIcd) {
-  EXPECT_EQ(read_text("A000    Cholera, classical\r\nM1A0110 Gout\r\n"),
-            "Cholera, classical=A000|Gout=M1A0110");
+  EXPECT_EQ(read_text("A000    Cholera, classical\r\nM1A0110 Gout\r\nQA00101 Ataxia\r\n"),
+            "Ataxia=QA00101|Cholera, classical=A000|Gout=M1A0110");
   EXPECT_EQ(read_text(fmt::format("00001 A00     0 {:60} Cholera of all kinds\n", "Chol")),
             "Cholera of all kinds=A00");
   EXPECT_EQ(read_text("8140/3 Adenocarcinoma, NOS\n"), "Adenocarcinoma, NOS=8140/3");
@@ -160,9 +160,9 @@ TEST_F(TermForms, ALabelGetsTheNamesOfOneSystem) {
 
 TEST_F(TermForms, ATableOfNamesGivesFieldsAndValuesButNoPatientsText) {
   TaskConfig task;
-  const auto file =
-      save("names.csv",
-           "field,value,name\nt,T1,\nsite,C50,breast\nT,T2,\nsite,c50,mamma\ner,,estrogen\n");
+  const auto file = save(
+      "names.csv",
+      "field,value,name\nt,T1,\nsite,C50,breast\nT,T2,\nsite,c50,mamma\ner,,estrogen\n,T1,small\n");
   ASSERT_TRUE(add_labels_of_file(file, task, true));
   EXPECT_THAT(task.labels, testing::ElementsAre("t=T1", "t=T2", "site=C50"));
   task = {.fields = {"site"}};
