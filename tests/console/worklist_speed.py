@@ -63,7 +63,7 @@ def measure(browser: Browser) -> dict[str, list[float]]:
         timed("clearing the search", "main tbody", "search", "")
         timed("the first case", "main h2", "go", "#/review/study")
         timed("the next case", "main h2", "key", "s")
-        timed("a decision", ".review", "key", "Enter")
+        timed("a decision", ".review", "key", "-")  # A random check has no answer that Enter could accept.
     return times
 
 
