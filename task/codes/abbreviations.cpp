@@ -61,10 +61,8 @@ std::string_view defined_abbreviation(std::string_view text, notes::TextPlace me
 std::string_view sure_abbreviation(std::string_view text, notes::TextPlace mention) {
   constexpr std::string_view tests =
       "ABG ANA ANCA BAL BMI BMP BNP BP CBC CEA CMP CRP CSF CT CTA CXR DEXA DXA ECG ECHO EEG EGD "
-      "EKG "
-      "ELISA EMG ER ERCP ESR EUS FISH FNA HR ICU IHC INR LP MR MRA MRCP MRI MRT NGS PCR PET PFT "
-      "PSA "
-      "SPECT TAC TC TEE TSH TST TTE UA US WBC XR";
+      "EKG ELISA EMG ER ERCP ESR EUS FISH FNA HR ICU IHC INR LP MR MRA MRCP MRI MRT NGS PCR PET "
+      "PFT PSA SPECT TAC TC TEE TSH TST TTE UA US WBC XR";
   const std::string_view letters = defined_abbreviation(text, mention);
   if (letters.empty()) return {};
   if (std::ranges::is_permutation(initials_of(text_at(text, mention)), lower(letters)))

@@ -6,6 +6,7 @@
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/tables/table_opener.hpp"
 #include "task/codes/term_files.hpp"
+#include "task/codes/term_formats.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -18,8 +19,8 @@ struct SnomedRow {
   std::string_view id, active, concept_id, type, term;
 };
 
-Status for_each_snomed_row(const notes::InputFile& input,
-                           const std::function<Status(const SnomedRow&)>& take) {
+Result<notes::Repairs> for_each_snomed_row(const notes::InputFile& input,
+                                           const std::function<Status(const SnomedRow&)>& take) {
   const Error history{
       Errc::unsupported,
       "this RF2 file holds changes or earlier versions; give the release's Snapshot"};
@@ -41,14 +42,10 @@ Status for_each_snomed_row(const notes::InputFile& input,
       return places[i] < row.cells().size() ? without_outer_spaces(row.cells()[places[i]]) : "";
     };
     if (!cell(0).empty() && std::exchange(last_id, cell(0)) == cell(0)) return history;
-    if (cell(2).find("E+") != std::string_view::npos) {
-      return Error{Errc::malformed,
-                   "a spreadsheet has rounded this code; give the release's own file"};
-    }
+    HIPPOCRYPT_TRY_VOID(check_unrounded_code(cell(2)));
     return take({cell(0), cell(1), cell(2), cell(3), cell(4)});
   };
-  HIPPOCRYPT_TRY_VOID(for_each_table_row(file, table, name, take_cells));
-  return {};
+  return for_each_table_row(file, table, name, take_cells);
 }
 
 // Divides "Asthma (disorder)" into its term and its semantic tag.
@@ -118,7 +115,9 @@ Status read_snomed_release(std::span<const notes::InputFile> files, IndexBuilder
       return reader.take_description(row, wants_full_names);
     };
     for (const notes::InputFile& file : files) {
-      if (!has_concepts(file)) HIPPOCRYPT_TRY_VOID(for_each_snomed_row(file, take));
+      if (has_concepts(file)) continue;
+      HIPPOCRYPT_TRY(const notes::Repairs repairs, for_each_snomed_row(file, take));
+      if (wants_full_names) warn_of_lost_characters(repairs, builder);
     }
   }
   return {};

@@ -50,14 +50,17 @@ std::vector<std::string_view> sample_lines(std::string_view start) {
   return lines;
 }
 
-Status for_each_line(notes::TextFile& file, const std::function<Status(std::string_view)>& take) {
+Status for_each_line(notes::TextFile& file, IndexBuilder& builder,
+                     const std::function<Status(std::string_view)>& take) {
   HIPPOCRYPT_TRY_VOID(file.rewind());
   notes::LineReader lines{file};
   for (;;) {
     HIPPOCRYPT_TRY(const bool has_line, lines.next());
-    if (!has_line) return {};
+    if (!has_line) break;
     HIPPOCRYPT_TRY_VOID(take(notes::trim_spaces(lines.line())));
   }
+  warn_of_lost_characters(lines.repairs(), builder);
+  return {};
 }
 
 // Returns an OBO value up to the first of `ends` that no backslash protects.
@@ -102,7 +105,7 @@ struct OboStanza {
 
 Status read_obo(notes::TextFile& file, IndexBuilder& builder) {
   OboStanza stanza;
-  HIPPOCRYPT_TRY_VOID(for_each_line(file, [&](std::string_view line) -> Status {
+  HIPPOCRYPT_TRY_VOID(for_each_line(file, builder, [&](std::string_view line) -> Status {
     if (line.starts_with('[')) return std::exchange(stanza, {line == "[Term]"}).add_to(builder);
     stanza.read(line);
     return {};
@@ -126,9 +129,11 @@ bool is_line_of(const RE2& form, std::string_view line) {
   return RE2::FullMatch({line.data(), line.size()}, form);
 }
 
-// "B12 deficiency" and "500 mg" are terms, so codes must also be aligned, or of one evident form.
+// "B12 deficiency", "T790M mutation" and "500 mg" are terms. So codes must also be aligned, have a
+// dot or a slash, or have ICD's form before a description that begins with a capital.
 bool has_code_lines(std::span<const std::string_view> lines) {
-  static const RE2 evident{R"(^\S+(?:  |\t)|^[A-Z]\d\d\.?\d|^\d{4}/\d )"};
+  static const RE2 evident{
+      R"(^\S+(?:  |\t)|^[A-Z]\d\d\.\d|^\d{4}/\d |^[A-Z]\d\d(?:\d+|\w{4}) \p{Lu})"};
   const auto is_coded = [](std::string_view line) { return is_line_of(code_line(), line); };
   const auto is_evident = [](std::string_view line) { return notes::has_match(line, evident); };
   return 10 * std::ranges::count_if(lines, is_coded) >= 9 * std::ssize(lines) &&
@@ -139,7 +144,7 @@ Status read_coded_lines(notes::TextFile& file, const RE2& form, std::string_view
                         IndexBuilder& builder) {
   std::size_t others = 0;
   std::string code, term;
-  HIPPOCRYPT_TRY_VOID(for_each_line(file, [&](std::string_view line) -> Status {
+  HIPPOCRYPT_TRY_VOID(for_each_line(file, builder, [&](std::string_view line) -> Status {
     if (!RE2::FullMatch({line.data(), line.size()}, form, &code, &term)) {
       others += line.empty() ? 0U : 1U;
       return {};
@@ -180,6 +185,19 @@ Result<bool> read_term_lines(notes::TextFile& file, IndexBuilder& builder) {
     return false;
   }
   return true;
+}
+
+void warn_of_lost_characters(const notes::Repairs& repairs, IndexBuilder& builder) {
+  if (repairs.lost_characters == 0) return;
+  builder.warn(fmt::format("characters that could not be read: {}; save the file as UTF-8",
+                           repairs.lost_characters));
+}
+
+Status check_unrounded_code(std::string_view code) {
+  if (code.find("E+") == code.npos || !is_digit(code.front()) || !is_digit(code.back())) return {};
+  return Error{Errc::malformed,
+               "a spreadsheet has rounded this code; give the original file, or import the codes "
+               "as text and save again"};
 }
 
 Status check_plain_list(std::string_view start) {

@@ -15,16 +15,12 @@ namespace {
 // Only so many bytes around a match are read, which keeps the work linear.
 constexpr std::size_t context_bytes = 300;
 
-std::string letters_in(std::string_view text) {
-  std::string letters{text};
-  std::erase_if(letters, std::not_fn(is_letter));
-  return letters;
-}
+// Unlike is_letter, this is false for the bytes of dashes such as U+2212.
+bool is_plain_letter(char c) { return is_lower(c) || is_upper(c); }
 
-// Also leaves out the bytes of dashes such as U+2212, which count as letters above.
-std::string ascii_letters_in(std::string_view text) {
+std::string letters_in(std::string_view text, bool (*counts)(char) = is_letter) {
   std::string letters{text};
-  std::erase_if(letters, [](char c) { return !is_lower(c) && !is_upper(c); });
+  std::erase_if(letters, std::not_fn(counts));
   return letters;
 }
 
@@ -47,7 +43,8 @@ bool is_ordinary_word(const std::string& word) {
 
 // "COPD" matches "copd" and "HER2" matches "Her2", but "ALL" is not "all", and "MG" is not "mg".
 bool fits_unless_word(std::string_view term, std::string_view written) {
-  const std::string own = ascii_letters_in(term), letters = ascii_letters_in(written);
+  const std::string own = letters_in(term, is_plain_letter);
+  const std::string letters = letters_in(written, is_plain_letter);
   if (has_same_capitals(own, letters)) return true;
   const bool is_numbered =
       std::ranges::any_of(written, is_digit) && std::ranges::none_of(written, is_space);

@@ -103,11 +103,7 @@ class TermTableReader {
     // Exports for Excel protect leading zeros as ="007".
     if (row.code.size() > 3 && row.code.starts_with("=\"") && row.code.ends_with('"'))
       row.code = row.code.substr(2, row.code.size() - 3);
-    if (row.code.find("E+") != row.code.npos && is_digit(row.code[0]) &&
-        is_digit(row.code.back())) {
-      return Error{Errc::malformed,
-                   "a spreadsheet has rounded this code; import the codes as text and save again"};
-    }
+    HIPPOCRYPT_TRY_VOID(check_unrounded_code(row.code));
     row.is_standard = row.id != 0 && (columns_.standard == TermColumns::none ||
                                       notes::has_word("S Standard", cell(columns_.standard)));
     // R, databases and spreadsheets write these words for a missing value.
@@ -172,10 +168,7 @@ class TermTableReader {
                       "them, call it 'code'",
                       shown(columns_.table.header.cells[columns_.code])));
     }
-    if (repairs.lost_characters > 0) {
-      builder_.warn(fmt::format("characters that could not be read: {}; save the table as UTF-8",
-                                repairs.lost_characters));
-    }
+    warn_of_lost_characters(repairs, builder_);
   }
 
   IndexBuilder& builder_;

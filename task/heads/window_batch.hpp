@@ -49,13 +49,13 @@ using WindowBatchSink = std::function<Status(const WindowBatch&)>;
 Status pack_windows(const model::Tokenizer& tokenizer, const Request& request, std::size_t batches,
                     std::span<const Document> documents, const WindowBatchSink& sink,
                     ProgressListener& progress, const std::atomic<bool>& stop,
-                    WindowCut how = WindowCut::overlapping);
+                    WindowCut how = PlainCut::overlapping);
 
 class TaskModel;
 /// Does the same in the batches that suit an open model.
 Status pack_windows(const TaskModel& model, const Request& request,
                     std::span<const Document> documents, const WindowBatchSink& sink,
                     ProgressListener& progress, const std::atomic<bool>& stop,
-                    WindowCut how = WindowCut::overlapping);
+                    WindowCut how = PlainCut::overlapping);
 
 }  // namespace hippocrypt::task

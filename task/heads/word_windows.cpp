@@ -133,13 +133,10 @@ std::vector<std::uint8_t> WordWindows::row_marks() const {
 Result<WordWindows> cut_word_windows(const model::Tokenizer& tokenizer, std::string_view document,
                                      std::size_t limit, WindowCut how) {
   HIPPOCRYPT_CHECK(limit > 0);
-  if (how == WindowCut::structured)
-    return cut_structured_windows(tokenizer, document, limit, notes::StructureRules::third);
-  if (how == WindowCut::second_structured)
-    return cut_structured_windows(tokenizer, document, limit, notes::StructureRules::second);
-  if (how == WindowCut::first_structured)
-    return cut_structured_windows(tokenizer, document, limit, notes::StructureRules::first);
-  const std::size_t shared = how == WindowCut::overlapping ? limit / 4 : 0;
+  if (const auto* rules = std::get_if<notes::StructureRules>(&how))
+    return cut_structured_windows(tokenizer, document, limit, *rules);
+  const PlainCut plain = std::get<PlainCut>(how);
+  const std::size_t shared = plain == PlainCut::overlapping ? limit / 4 : 0;
   HIPPOCRYPT_TRY(const auto located, tokenizer.locate(document));
   WordWindows cut;
   for (const model::LocatedToken& token : located) cut.tokens.push_back(token.id);
@@ -148,7 +145,7 @@ Result<WordWindows> cut_word_windows(const model::Tokenizer& tokenizer, std::str
   const std::vector<Word>& words = cut.words =
       words_in(document, located, is_unigram ? WordEnd::at_punctuation : WordEnd::nowhere, limit);
   std::vector<std::size_t> starts;
-  if (how == WindowCut::sentences && cut.tokens.size() > limit) {
+  if (plain == PlainCut::sentences && cut.tokens.size() > limit) {
     HIPPOCRYPT_TRY(starts, sentence_window_starts(tokenizer, document, located, limit));
   }
   const auto part_of = [&](std::size_t word) {

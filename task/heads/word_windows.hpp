@@ -2,6 +2,8 @@
 // Cuts a document into words, and these into the windows that an encoder reads.
 
 #include <span>
+#include <variant>
+
 #include "notes/negation_cues.hpp"
 #include "notes/structure.hpp"
 #include "task/config/head_outputs.hpp"
@@ -71,25 +73,25 @@ struct WordWindows {
   std::vector<std::uint8_t> row_marks() const;
 };
 
-enum class WindowCut : std::uint8_t {
+enum class PlainCut : std::uint8_t {
   overlapping,  ///< neighbours share up to a quarter of the limit
   full,         ///< each window takes as many further words as fit
-  sentences,    ///< windows end with paragraphs, lines or sentences, so they read like short notes
-  structured,   ///< as task/heads/structured_windows.hpp says; a number and its unit are two words
-  first_structured,  ///< the same by the first rules
-  second_structured  ///< the same by the second rules
+  sentences     ///< windows end with paragraphs, lines or sentences, so they read like short notes
 };
+
+/// With rules, windows follow the note's structure, as task/heads/structured_windows.hpp says, and
+/// a number and its unit are two words.
+using WindowCut = std::variant<PlainCut, notes::StructureRules>;
 
 /// Returns how documents are cut for the heads that we train.
 inline WindowCut trained_window_cut(HeadLayout layout) {
-  if (!layout.scores_mentions()) return layout.has_tags() ? WindowCut::sentences : WindowCut::full;
-  if (layout.structure == 1) return WindowCut::first_structured;
-  return layout.structure == 2 ? WindowCut::second_structured : WindowCut::structured;
+  if (layout.scores_mentions()) return static_cast<notes::StructureRules>(layout.structure);
+  return layout.has_tags() ? PlainCut::sentences : PlainCut::full;
 }
 
 /// Returns windows of whole words with at most `limit` tokens. A word of more tokens counts as
 /// several. Errors: the tokenizer's.
 Result<WordWindows> cut_word_windows(const model::Tokenizer& tokenizer, std::string_view document,
-                                     std::size_t limit, WindowCut how = WindowCut::overlapping);
+                                     std::size_t limit, WindowCut how = PlainCut::overlapping);
 
 }  // namespace hippocrypt::task

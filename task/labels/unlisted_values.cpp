@@ -140,8 +140,4 @@ std::vector<UnlistedValues> unlisted_values(std::span<const notes::Note> notes,
   return all;
 }
 
-std::string proposed_value(std::string_view spelling, std::span<const std::string> values) {
-  return likeliest_value(spelling, values, std::vector<ValueWords>(values.begin(), values.end()));
-}
-
 }  // namespace hippocrypt::task

@@ -25,7 +25,4 @@ struct UnlistedValues {
 std::vector<UnlistedValues> unlisted_values(std::span<const notes::Note> notes,
                                             const TaskConfig& task);
 
-/// Returns the only one of `values` that `spelling` looks like, or an empty text.
-std::string proposed_value(std::string_view spelling, std::span<const std::string> values);
-
 }  // namespace hippocrypt::task

@@ -163,8 +163,7 @@ Status read_terminology_names(const std::filesystem::path& path, const TaskConfi
 Status add_labels_of_file(const std::filesystem::path& file, TaskConfig& task, bool is_public) {
   HIPPOCRYPT_TRY(PublicTable table, is_public ? PublicTable::inspect(file) : PublicTable{});
   const std::vector<std::string> chosen = task.fields;
-  std::set<std::string> known;
-  for (const std::string& label : task.labels) known.insert(lower(label));
+  std::vector<std::string> labels;
   const auto add_label = [&](const NameRow& row) {
     const auto& fields = chosen.empty() ? task.fields : chosen;
     const auto place = notes::place_of_field(fields, row.field);
@@ -173,14 +172,13 @@ Status add_labels_of_file(const std::filesystem::path& file, TaskConfig& task, b
       return;
     const std::string field{place ? fields[*place] : row.field};
     if (!place && !field.empty()) task.fields.push_back(field);
-    const std::string label = (field.empty() ? "" : field + '=') + std::string{row.value};
-    if (known.insert(lower(label)).second) task.labels.push_back(label);
+    labels.push_back((field.empty() ? "" : field + '=') + std::string{row.value});
   };
   HIPPOCRYPT_TRY_VOID(for_each_name_row(file, add_label));
   // Beside fields, a row without one only names a value that another row has.
   if (!task.fields.empty())
-    std::erase_if(task.labels, [](const auto& label) { return label.find('=') == label.npos; });
-  group_labels_by_field(task);
+    std::erase_if(labels, [](const auto& label) { return label.find('=') == label.npos; });
+  add_labels(task, labels);
   return {};
 }
 

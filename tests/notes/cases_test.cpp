@@ -106,6 +106,10 @@ TEST_F(Cases, APartialDateIsAnInterval) {
     EXPECT_EQ(with_date(reports + "1,2023-12-01,C.\n", year), "(no case):? (no case):? 2:b")
         << year;
   EXPECT_EQ(last.report.count_of("notes_of_partial_dates"), 2);
+  for (const char* unread : {"Mai 2023", "before 2023"}) {
+    EXPECT_EQ(with_date(reports, unread), with_date(reports, "")) << unread;
+    EXPECT_NE(with_date(reports, unread), with_date(reports, "2023")) << unread;
+  }
   EXPECT_EQ(with_date("mrn,date,text\n1,2023-02,A.\n1,2023,B.\n", "20231020"), "1:a (no case):?");
 }
 

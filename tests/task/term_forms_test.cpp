@@ -51,6 +51,14 @@ class TermForms : public testing::Test {
   test_support::TemporaryFolder folder_;
 };
 
+/// Returns the value that is proposed for a case with this spelling.
+std::string proposed_value(const std::string& spelling, const std::vector<std::string>& values) {
+  notes::Note note{.patient_id = "1", .note_id = "1", .speciality = "", .text = "A report."};
+  note.annotate({.labels = {spelling}});
+  const auto found = unlisted_values({&note, 1}, {.type = "classification", .labels = values});
+  return found.at(0).spellings.at(0).value;
+}
+
 TEST_F(TermForms, SnomedHasTheCodesOfItsCurrentConcepts) {
   const auto row = [](int id, int active, int code, bool is_full, const char* term) {
     return fmt::format("{}\t20240101\t{}\t9\t{}\ten\t{}\t{}\t9\r\n", id, active, code,
@@ -96,6 +104,12 @@ TEST_F(TermForms, ReadsTheFilesOfIcd) {
                       "reference\n814-838,2,Adenomas,\n8140/3,Preferred,Adenocarcinoma,\n"),
             "Adenocarcinoma=8140/3");
   EXPECT_EQ(read_text("B12 deficiency\nC26 excess\n"), "B12 deficiency=|C26 excess=");
+  EXPECT_EQ(read_text("T790M mutation\nL858R Mutation\nS100 protein\n"),
+            "L858R Mutation=|S100 protein=|T790M mutation=");
+  EXPECT_EQ(read_text("A000 Cholera\nS72001A Fracture\n"), "Cholera=A000|Fracture=S72001A");
+  EXPECT_THAT(read_text("\xEF\xBB\xBF"
+                        "A00.0 Chol\x81ra\n"),
+              HasSubstr("could not be read: 1"));
   EXPECT_EQ(read_text("500 mg\n250 mg\n"), "250 mg=|500 mg=");
 }
 

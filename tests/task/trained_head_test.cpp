@@ -234,9 +234,9 @@ TEST_F(TrainedHeadTest, TheLinesOfALongNoteAreReadLikeShortNotes) {
 TEST_F(TrainedHeadTest, EachSentenceOrItemIsReadBehindItsHeading) {
   const model::Tokenizer& tokenizer = session->bundle().tokenizer;
   const auto windows_of = [&](std::string_view text, std::string_view longest) {
-    const WordWindows cut =
-        cut_word_windows(tokenizer, text, tokenizer.encode(longest)->size(), WindowCut::structured)
-            .value();
+    const WordWindows cut = cut_word_windows(tokenizer, text, tokenizer.encode(longest)->size(),
+                                             notes::StructureRules::newest)
+                                .value();
     std::string all;
     for (std::size_t w = 0; w < cut.windows.size(); ++w) {
       for (const Word& word : cut.words_of(w)) {

@@ -45,6 +45,7 @@ std::optional<DaySpan> read_partial_date(std::string_view text) {
       !RE2::FullMatch(cell, year_last, &word, &number))
     return {};
   const unsigned first = parse_number<unsigned>(word).value_or(month_named(word.substr(0, 3)));
+  if (first == 0 && !word.empty()) return {};  // "Mai 2023" and "before 2023" are not all of 2023.
   const auto begin = day_number(number, std::max(first, 1U), 1);
   const auto end =
       first % 12 == 0 ? day_number(number + 1, 1, 1) : day_number(number, first + 1, 1);

@@ -28,6 +28,15 @@ class NaaccrHandler : public XmlHandler {
  public:
   explicit NaaccrHandler(NoteSource& source) : source_{source} {}
 
+  /// The parser must not see white space before the XML declaration, but its lines count.
+  void skip_leading_space(std::string& bytes) {
+    const std::string rest{after_spaces(bytes)};
+    const std::string_view space{bytes.data(), bytes.size() - rest.size()};
+    skipped_lines_ = static_cast<std::size_t>(std::ranges::count(space, '\n'));
+    bytes = rest;
+  }
+  std::size_t line() const { return skipped_lines_ + reader.line(); }
+
   Status begin(std::string_view name, const XmlAttributes& attributes) override {
     // The elements of an extension are skipped, whatever they are called.
     if (++depth_ != levels_.size() + 1) return {};
@@ -35,7 +44,7 @@ class NaaccrHandler : public XmlHandler {
     if (levels_.size() < std::size(level_names) && name == level_names[levels_.size()]) {
       levels_.push_back(levels_.empty() ? joining_items : levels_.back());
       tumours_ = name == "Tumor" ? tumours_ + 1 : 0;
-      line_ = reader.line();
+      line_ = line();
     } else if (const std::string id{attributes.get("naaccrId")};
                name == "Item" && !id.empty() && !levels_.empty()) {
       value_ = &(levels_.back()[id] = {});
@@ -85,7 +94,7 @@ class NaaccrHandler : public XmlHandler {
   NoteSource& source_;
   std::vector<NaaccrItems> levels_;  // Each has the items of those above it too.
   std::string* value_ = nullptr;     // of the item that is being read
-  std::size_t depth_ = 0, tumours_ = 0, line_ = 0, bytes_ = 0;
+  std::size_t depth_ = 0, tumours_ = 0, line_ = 0, skipped_lines_ = 0, bytes_ = 0;
 };
 
 }  // namespace
@@ -104,16 +113,16 @@ Status read_naaccr_rows(TextFile& file, NoteSource& source) {
   std::string bytes;
   for (bool is_more = true, is_first = true; is_more; is_first = false) {
     HIPPOCRYPT_TRY(is_more, file.read_piece(bytes));
-    if (is_first) bytes = after_spaces(bytes);
+    if (is_first) handler.skip_leading_space(bytes);
     const bool is_whole = !is_more || bytes.size() > max_note_line_bytes;
     const std::size_t size = is_whole ? bytes.size() : bytes.rfind('>') + 1;
     HIPPOCRYPT_TRY(const auto piece, repairer.repair(std::string_view{bytes}.substr(0, size)));
     const Status added = handler.reader.add(piece);
-    HIPPOCRYPT_TRY_VOID(source.at(handler.reader.line(), added));
+    HIPPOCRYPT_TRY_VOID(source.at(handler.line(), added));
     bytes.erase(0, size);
   }
   const Status finished = handler.reader.finish();
-  return source.at(handler.reader.line(), finished);
+  return source.at(handler.line(), finished);
 }
 
 }  // namespace hippocrypt::notes
