@@ -31,12 +31,12 @@ constexpr Command commands[] = {{"Start", add_demo},
                                 {"Train", add_simulate},
                                 {"Train", add_plan},
                                 {"Train", add_compare},
+                                {"Inference", add_generate},
                                 {"Inference", add_extract},
                                 {"Inference", add_classify},
                                 {"Inference", add_review},
                                 {"Inference", add_eval},
                                 {"Inference", add_serve},
-                                {"Inference", add_generate},
                                 {"Federation", add_study},
                                 {"Federation", add_join},
                                 {"Federation", add_preflight},
@@ -64,20 +64,22 @@ constexpr Command commands[] = {{"Start", add_demo},
                                 {"Research", add_attack}};
 
 constexpr const char* program_description =
-    "Train models that turn clinical notes into tables of facts or labels, at one hospital or in a "
-    "federation that shares no text. Each hospital trains a head or a LoRA adapter with DP-SGD, "
-    "and records the epsilon that it spends in a ledger: its privacy account. An aggregator sums "
-    "the updates. The frozen base model runs locally, or on a blind server, which computes on "
-    "encrypted activations that it cannot read.";
+    "Fine-tune a language model across hospitals without sharing their text. Each hospital trains "
+    "a LoRA adapter or a task head with DP-SGD, and records the epsilon that it spends in a "
+    "ledger: its privacy account. An aggregator sums the masked updates. The frozen base model "
+    "runs locally, or on a blind server, which computes on encrypted activations that it cannot "
+    "read. Trained models write answers, fill in a registry's fields, or find mentions in notes.";
 
 constexpr const char* program_footer =
     "Exit codes: 0 success, 1 failure, 2 invalid command line or configuration, 3 privacy budget "
     "exhausted, 4 damaged ledger or file, 130 interrupted.\n"
     "Examples:\n"
-    "  hippocrypt simulate first_run              # three hospitals train on synthetic notes\n"
-    "  hippocrypt init                            # a configuration for your own notes\n"
-    "  hippocrypt extract notes.csv --run NAME    # a table of the facts in notes\n"
-    "  hippocrypt help extract                    # the options of a command";
+    "  hippocrypt simulate fine_tune    # three hospitals fine-tune a toy model on synthetic "
+    "notes\n"
+    "  hippocrypt budget fine_tune      # the epsilon that this run has spent, by round\n"
+    "  hippocrypt init                  # a configuration for your own notes\n"
+    "  hippocrypt study create NAME     # an invitation to a real federation\n"
+    "  hippocrypt help generate         # the options of a command";
 
 /// Lets the inputs of all commands name what ships with the program.
 void accept_shipped(CLI::App& app) {
@@ -94,14 +96,15 @@ void accept_shipped(CLI::App& app) {
   for (CLI::App* command : app.get_subcommands({})) accept_shipped(*command);
 }
 
-/// Leaves the flags of `init` that a first run does not need to --help-all.
+/// Leaves the flags of `init` that the main jobs do not need to --help-all.
 void shorten_init_help(CLI::App& init) {
-  constexpr std::array first_run{"--output",      "--notes",    "--hospital", "--model",
-                                 "--epsilon",     "--patients", "--practice", "--task",
-                                 "--instruction", "--examples", "--help"};
+  constexpr std::array main_flags{
+      "--output",   "--notes",  "--hospital",    "--model",    "--epsilon",  "--patients",
+      "--practice", "--task",   "--instruction", "--examples", "--internal", "--terms",
+      "--names",    "--effort", "--start",       "--backend",  "--help"};
   for (CLI::Option* option : init.get_options()) {
     if (option->get_group().empty() || option->get_group() == note_flags_heading) continue;
-    if (std::ranges::count(first_run, option->get_name()) == 0) option->group(more_flags_heading);
+    if (std::ranges::count(main_flags, option->get_name()) == 0) option->group(more_flags_heading);
   }
 }
 

@@ -345,8 +345,10 @@ void add_init(CLI::App& app, int& exit_code) {
       "Asks for whatever the flags leave open. With --role it writes site.toml, server.toml or "
       "aggregator.toml.\n"
       "Examples:\n"
-      "  hippocrypt init --model data/model --notes a.csv --hospital st-anna --epsilon 8 "
-      "--patients 500\n"
+      "  hippocrypt init --model HuggingFaceTB/SmolLM2-135M-Instruct --notes pairs.csv \\\n"
+      "      --text message --answer summary --hospital st-anna --epsilon 8 --patients 700\n"
+      "  hippocrypt init --notes reports.csv --label-file registry.csv --label site,grade \\\n"
+      "      --names names.csv --effort quick --internal\n"
       "  hippocrypt init --role hospital --name st-anna --aggregator sums.example.org");
   command.callback([flags, &command, &exit_code] {
     flags->has_effort = command.count("--effort") > 0;

@@ -158,7 +158,7 @@ void add_simulate(CLI::App& app, int& exit_code) {
       .add_flag_callback("--list-strategies", list,
                          "List the values of aggregation.strategy and exit")
       ->trigger_on_parse();
-  command.footer("Example:\n  hippocrypt simulate first_run --set run.seed=2");
+  command.footer("Example:\n  hippocrypt simulate fine_tune --set run.seed=2");
 }
 
 }  // namespace hippocrypt::cli

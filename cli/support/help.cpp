@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "cli/support/app_names.hpp"
+#include "cli/support/flag_order.hpp"
 #include "common/text_wrap.hpp"
 #include "settings/suggest.hpp"
 
@@ -88,9 +89,12 @@ std::string footer_text(const CLI::App& command) {
 }
 
 /// Returns whether --help lists `option`, and does not leave it to --help-all.
-bool is_in_short_help(const CLI::Option& option) {
+bool is_in_short_help(const CLI::App& command, const CLI::Option& option) {
   if (option.get_group() != note_flags_heading) return option.get_group() != more_flags_heading;
-  return option.get_name().ends_with("-text") || option.get_name().ends_with("-patient");
+  const std::string name = option.get_name();
+  const bool sets_up_training = command.get_option_no_throw("--practice") != nullptr;
+  return name.ends_with("-text") || name.ends_with("-patient") ||
+         (sets_up_training && (name == "--answer" || name == "--label" || name == "--label-file"));
 }
 
 }  // namespace
@@ -122,7 +126,8 @@ std::vector<const CLI::Option*> all_options_of(const CLI::App& command) {
 std::string flag_list(const CLI::App& command, const std::string& heading, bool shows_all) {
   std::string list;
   for (const CLI::Option* option : all_options_of(command)) {
-    if (option->get_group() != heading || !(shows_all || is_in_short_help(*option))) continue;
+    if (option->get_group() != heading || !(shows_all || is_in_short_help(command, *option)))
+      continue;
     list += help_entry(option_term(command, *option), option_description(*option), option_column);
   }
   return list.empty() ? list : fmt::format("\n{}:\n{}", heading, list);
@@ -132,7 +137,7 @@ std::string help_text(const CLI::App& command, bool shows_all) {
   std::string usage = "Usage: " + full_name(command);
   usage += subcommands_of(command).empty() ? " [OPTIONS]" : " COMMAND [OPTIONS]";
   std::string arguments, flags;
-  for (const CLI::Option* option : all_options_of(command)) {
+  for (const CLI::Option* option : in_help_order(all_options_of(command))) {
     const std::string& group = option->get_group();  // CLI11 hides an option without one
     if (group.empty() || group == note_flags_heading || group == more_flags_heading) continue;
     const std::string term = option_term(command, *option);

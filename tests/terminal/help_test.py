@@ -110,19 +110,31 @@ class HelpTest(ProgramTest):
 
         topic = reading_flags(self.succeed("help", "reading"))
         self.assertIn("--similar-ids", topic)
+        of_training = ["--text", "--answer", "--patient", "--label", "--label-file"]
         for command, whole in helps().items():
             short = helps("--help")[command]
             if reading_flags(whole):
                 self.assertEqual(reading_flags(whole), topic, command)
-                self.assertEqual(reading_flags(short), ["--text", "--patient"], command)
+                expected = of_training if command in {"init", "study accept"} else ["--text", "--patient"]
+                self.assertEqual(reading_flags(short), expected, command)
                 self.assertIn("hippocrypt help reading", short)
             else:
                 self.assertEqual(short, whole)
 
-    def test_init_shows_the_flags_of_a_first_run(self) -> None:
+    def test_init_shows_the_flags_of_the_main_jobs(self) -> None:
         self.assertCountEqual([names[-1] for names in flag_lists(helps("--help")["init"])],
                               ["--out", "--notes", "--hospital", "--model", "--epsilon", "--patients", "--practice",
-                               "--task", "--instruction", "--examples", "--text", "--patient", "--help", "--help-all"])
+                               "--task", "--instruction", "--examples", "--text", "--patient", "--help", "--help-all",
+                               "--internal", "--terms", "--codes", "--effort", "--start", "--oracle", "--answer",
+                               "--label", "--label-file"])
+
+    def test_the_flags_of_the_main_jobs_come_first(self) -> None:
+        for command, first in (("classify", ["--run", "--model", "--accuracy", "-o"]),
+                               ("generate", ["--run", "--prompt", "--model", "-o"]),
+                               ("init", ["--notes", "--hospital", "--model", "--epsilon"])):
+            self.assertEqual([names[0] for names in flag_lists(helps("--help")[command])][:4], first)
+        flags = [names[0] for names in flag_lists(helps("--help")["classify"])]
+        self.assertLess(flags.index("--min-uncertainty"), flags.index("--pad-mib"))
 
     def test_the_completion_knows_what_the_short_help_leaves_out(self) -> None:
         words = dict(re.findall(r'"hippocrypt ([^"]*)"\]="(.*)"', output_of(PROGRAM, "completion", "bash")))
