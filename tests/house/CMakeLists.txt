@@ -19,10 +19,12 @@ add_test(NAME House.NoCodeMatchesAMessage
          COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/message_matching_test.py)
 add_test(NAME House.SlowGroups
          COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/slow_groups_test.py)
+add_test(NAME House.BuildProgress
+         COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/build_progress_test.py)
 add_test(NAME House.EverydayTests
          COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/everyday_test.py ${PROJECT_BINARY_DIR})
 set_tests_properties(House.GuaranteeWording House.NoticeCodes House.LinksInDocumentation House.BrokenDocumentationIsFound
-  House.NoCodeMatchesAMessage House.SlowGroups House.EverydayTests
+  House.NoCodeMatchesAMessage House.SlowGroups House.BuildProgress House.EverydayTests
   PROPERTIES LABELS unit TIMEOUT 60)
 if(TARGET hippocrypt)
   hippocrypt_tests_run(hippocrypt hippocrypt-server hippocrypt-aggregator actors_test)
