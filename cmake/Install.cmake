@@ -19,7 +19,7 @@ endfunction()
 # hippocrypt_install_data(COMPONENT [EXCLUDE_FROM_ALL]): models, notes and examples.
 function(hippocrypt_install_data component)
   install(DIRECTORY data/model data/gaussian_model data/encoder data/no_encoder data/extraction data/hospitals
-    data/questions data/registry DESTINATION share/hippocrypt/data COMPONENT ${component} ${ARGN})
+    data/questions data/referrals data/registry DESTINATION share/hippocrypt/data COMPONENT ${component} ${ARGN})
   install(PROGRAMS scripts/make_federation DESTINATION share/hippocrypt/scripts COMPONENT ${component} ${ARGN})
   install(PROGRAMS examples/nightly_omop.sh DESTINATION share/hippocrypt/examples COMPONENT ${component} ${ARGN})
   install(DIRECTORY ${PROJECT_BINARY_DIR}/examples/ DESTINATION share/hippocrypt/configs COMPONENT ${component} ${ARGN})
