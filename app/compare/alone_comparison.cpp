@@ -153,7 +153,7 @@ std::string own_note_sentence(const AloneComparison& comparison) {
     return sign * (one.federated - one.without_noise) > 0;
   });
   return fmt::format(
-      "By the {} on each hospital's own held-out notes, the federated model beats staying at home "
+      "By the {} on each hospital's own held-out notes, the federated model beats training alone "
       "without noise at {} of {} hospitals.",
       comparison.measure, wins, comparison.own_notes.size());
 }

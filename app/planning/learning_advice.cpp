@@ -51,7 +51,7 @@ std::string home_advice(const FederationConfig& config) {
   constexpr const char* shareable =
       "For such a hospital, this run adds little: its gain is a model that may be shared, for "
       "hospitals without annotations.";
-  std::string text = "\nStaying at home needs no noise (`train --internal`). ";
+  std::string text = "\nA model that stays in the hospital needs no noise (`train --internal`). ";
   const MeasuredTask task = noise_limits(config).task;
   if (task.words == nullptr) {
     return text + "With hundreds of annotated patients, that usually beats a model with noise. " +

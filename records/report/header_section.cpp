@@ -178,7 +178,7 @@ std::string comparison_section(const ReportData& data) {
   }
   std::string pooled = html_section("Federated compared with training alone", body);
   if (comparison.own_notes.empty()) return pooled;
-  return passages_html({{"Joining compared with staying at home",
+  return passages_html({{"Joining compared with training alone",
                          {comparison.own_notes_sentence},
                          comparison.own_notes}}) +
          pooled;

@@ -39,7 +39,7 @@ bool is_clear(const OwnModelComparison& result, const ComparedModel& model) {
 
 std::string joining_sentence(const OwnModelComparison& result, const ComparedModel& alone) {
   if (!is_clear(result, alone)) return "These patients do not show whether joining has paid.";
-  return fmt::format("Joining has {}: the own model is {:.1f} points {} than staying at home.",
+  return fmt::format("Joining has {}: the own model is {:.1f} points {} than one trained alone.",
                      alone.gain > 0 ? "paid" : "not paid here", 100 * std::abs(alone.gain),
                      alone.gain > 0 ? "better" : "worse");
 }
