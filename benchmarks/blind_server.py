@@ -56,10 +56,12 @@ def layers(program: Program, arguments: argparse.Namespace) -> None:
     notes = deal(read_notes(arguments.file, "train") + heldout[:30], program.folder)
     test = write_notes(program.folder / "test.jsonl", heldout[::arguments.every])
     examples = ["--examples", arguments.examples.resolve()] if arguments.examples else []
-    for name, settings in (("last", ()), ("all", ("--set", "adapter.blocks=all"))):
+    for name in arguments.adapted:
+        settings = ("--set", "adapter.blocks=all") if name == "all" else ()
         config = program.folder / f"{name}.toml"
-        program.run("init", "--output", config, "--model", model, "--epsilon", 8, "--patients", 1000, "--practice",
-                    "--effort", "quick", "--backend", "encrypted", *settings, *examples, "--notes", *notes)
+        program.run("init", "--output", config, "--model", model, "--epsilon", arguments.epsilon, "--patients", 1000,
+                    "--practice", "--effort", "quick", "--backend", "encrypted", *settings, *examples,
+                    "--notes", *notes)
         run = program.train("simulate", config, "--backend", "plain-int8")
         scores = program.run("eval", "extraction", "--model", model, "--data", test,
                              "--adapter", run.folder / "adapter", "--json").result()
@@ -76,6 +78,9 @@ def main() -> None:
     parser.add_argument("--model")
     parser.add_argument("--sentences", type=int, default=5, help="in the step of `gradient`")
     parser.add_argument("--examples", type=Path, help="table of few-shot examples for `layers`")
+    parser.add_argument("--epsilon", default="8", help="for `layers`; inf trains without noise")
+    parser.add_argument("--adapted", nargs="+", choices=("last", "all"), default=("last", "all"),
+                        help="layers that `layers` gives an adapter, with one run for each")
     parser.add_argument("--every", type=int, default=1, help="score only every so many held-out sentences")
     parser.add_argument("--build", type=Path, default=ROOT / "build/release", help="folder with the programs")
     parser.add_argument("--keep", type=Path, help="new folder that keeps all files")

@@ -30,7 +30,7 @@ from check_docs import Example, is_shown, prepare, walk_page
 
 PAGES = ROOT / "docs/tutorials"
 TOLERANCE = 5.0  # in percentage points
-COMMAND_SECONDS = 600
+COMMAND_SECONDS = 2400
 PERCENTAGE = re.compile(r"(\d+(?:\.\d+)?) %(?: \((\d+\.\d+) to (\d+\.\d+)\))?")
 
 
@@ -69,6 +69,19 @@ def link(place: Path, target: Path) -> None:
 
 def link_phee(corpora: Path, folder: Path) -> None:
     link(folder / "PHEE/data/clean", find(corpora, "data/clean"))
+
+
+def write_meqsum(corpora: Path, folder: Path) -> None:
+    """Writes our copy of MeQSum as a workbook with the published file's name and columns."""
+    import openpyxl  # noqa: PLC0415 (only this tutorial needs it)
+
+    book = openpyxl.Workbook()
+    sheet = book.worksheets[0]
+    sheet.append(["File", "CHQ", "Summary"])
+    for row in rows_of(find(corpora, "meqsum") / "questions.csv"):
+        sheet.append([row["patient_id"], row["message"], row["summary"]])
+    (folder / "MeQSum").mkdir()
+    book.save(folder / "MeQSum/MeQSum_ACL2019_BenAbacha_Demner-Fushman.xlsx")
 
 
 def link_cohort_corpora(corpora: Path, folder: Path) -> None:
@@ -127,6 +140,8 @@ class Tutorial:
 
 TUTORIALS = {
     "ideas": Tutorial(("1-ideas.md",)),
+    "fine-tune": Tutorial(("fine-tune.md",), write_meqsum, ports=(8480,)),
+    "real-federation": Tutorial(("real-federation.md",), ports=(8443, 8444)),
     "registry": Tutorial(("registry.md",), lesson=registry_lesson),
     "tcga-registry": Tutorial(("registry.md",), link_real_registry, registry_lesson, has_the_data_of_its_page=False),
     "terms": Tutorial(("terms.md",), lesson=terms_lesson),
@@ -162,6 +177,7 @@ def run_tutorial(name: str, folder: Path, options: argparse.Namespace) -> Genera
     tutorial, program = TUTORIALS[name], options.program.resolve()
     environment = prepare(folder, program) | {"HF_HUB_OFFLINE": "1", "no_proxy": "*"}
     link(folder / "bin/hippocrypt-aggregator", program.with_name("hippocrypt-aggregator"))
+    link(folder / "bin/hippocrypt-server", program.parent / "server/hippocrypt-server")
     if tutorial.get_data:
         tutorial.get_data(options.corpora.resolve(), folder)
     for port in tutorial.ports:
@@ -182,7 +198,7 @@ def run_tutorial(name: str, folder: Path, options: argparse.Namespace) -> Genera
                         return
                 elif tutorial.has_the_data_of_its_page:
                     yield from (f"{place}: {problem}" for problem in distant_percentages(example, printed))
-            print(f"{name:<14} {page:<18} {time.monotonic() - start:5.0f} s", flush=True)
+            print(f"{name:<16} {page:<20} {time.monotonic() - start:5.0f} s", flush=True)
     if tutorial.lesson:
         yield from (f"{name}: {problem}" for problem in tutorial.lesson(folder, transcript))
 
@@ -195,7 +211,7 @@ def main() -> int:
         help="Tutorials to run; phee stands for 2, 3, 4 and 6 (default: all)")
     add("--verbose", action="store_true", help="Print all output of the tutorials' commands")
     add("--program", type=Path, default=ROOT / "build/release/cli/hippocrypt",
-        help="Our program, with hippocrypt-aggregator beside it (default: the one in build/release)")
+        help="Our program, in the build folder of all three (default: the one in build/release)")
     options = parser.parse_args()
     # The shell has a session of its own, so these signals do not reach it. Exiting closes it.
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):

@@ -2,7 +2,8 @@
 """Checks the Markdown files: links that lead nowhere, examples that no longer hold.
 
   check_docs.py links                             links, anchors, names of sources and of CMake
-                                                  targets, and outdated terms in the manual
+                                                  targets, outdated terms in the manual, and
+                                                  how-to pages that open without a command
   check_docs.py commands --program PATH PAGE...   the examples of these pages
 
 An example is a fenced block of type `console`. Lines that start with `$ ` are run (a
@@ -179,6 +180,16 @@ def broken_references_in(root: Path, page: Path, names: set[str]) -> Iterator[tu
             yield number, source, "there is no such file in the repository"
 
 
+def opens_with_a_command(page: Path) -> bool:
+    """Returns whether a command comes before the page's first section and its first table."""
+    for block in blocks_of(page):
+        if block.kind in {"sh", "console", "python"}:
+            return True
+        if not block.fence and any(line.startswith(("## ", "|")) for line in block.lines):
+            return False
+    return False
+
+
 def check_links(root: Path) -> int:
     files = files_under(root)
     names = {file.name for file in files}
@@ -192,6 +203,8 @@ def check_links(root: Path) -> int:
                      for number, target in targets_named_in(page) if target not in targets]
         if name.parts[0] in {"README.md", "docs"}:
             problems += outdated_terms_in(page)
+        if name.parent == Path("docs/how-to") and not opens_with_a_command(page):
+            problems.append((1, page.stem, "a how-to page opens with a worked command"))
         for number, subject, problem in sorted(problems):
             print(f"{name}:{number}: {subject}: {problem}")
         count += len(problems)

@@ -51,6 +51,14 @@ class CheckDocsTest(unittest.TestCase):
         code, _ = self.links('<img src="none.svg">\n')
         self.assertEqual(code, 1)
 
+    def test_a_how_to_page_opens_with_a_command(self) -> None:
+        page = self.folder / "docs/how-to/job.md"
+        page.parent.mkdir(parents=True)
+        command = "```sh\nhippocrypt train\n```\n"
+        for opening, expected in (("One sentence.", 0), ("## Section", 1), ("| a table |", 1)):
+            page.write_text(f"# Job\n\n{opening}\n\n{command}", encoding="utf-8")
+            self.assertEqual(self.links("")[0], expected, opening)
+
     def test_names_of_sources_must_exist(self) -> None:
         (self.folder / "base").mkdir()
         (self.folder / "base" / "here.cpp").touch()

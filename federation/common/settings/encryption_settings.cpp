@@ -75,7 +75,7 @@ SettingRows settings_of(EncryptionConfig& config) {
        "traffic"},
       {"two_trips", flag(config.two_trips), Use::other,
        "let the blind server offer fused matrices, so that `generate --site` needs only [two "
-       "requests per layer](how-to/compute-backend.md#two-requests-per-layer)"},
+       "requests per layer](explanation/research.md#two-trips)"},
       {"insecure_test", flag(config.insecure_test), Use::other,
        "allow `params = \"test512\"`, which protects nothing, with a warning on every run"},
   };

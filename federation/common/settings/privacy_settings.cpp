@@ -57,7 +57,7 @@ SettingRows settings_of(PrivacyConfig& config) {
        "changes [the account's limit](how-to/budgets.md#the-limit)",
        "(the account's limit, or else `epsilon`)"},
       {"cohorts", Values{&config.cohorts}, Use::result_if_set,
-       "[cohorts](how-to/budgets.md#a-new-cohort-each-year) of patients that the run uses and "
+       "[cohorts](how-to/second-year.md) of patients that the run uses and "
        "charges; patients who were never used join the last one",
        "`[\"first\"]`"},
       {"noise", choice(config.noise, noise_modes), Use::result_if_set,

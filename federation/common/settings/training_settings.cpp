@@ -41,7 +41,7 @@ SettingRows settings_of(ModelSource& config) {
        "the folder that holds config.json, model.safetensors and tokenizer.json, a GGUF file, a "
        "Hugging Face name, or ollama:NAME"},
       {"attention", settings::Text{&config.attention, {"softmax", "gaussian"}}, Use::other,
-       "the [attention](how-to/models.md#kernel-attention) that the model must have been "
+       "the [attention](explanation/research.md#gaussian-attention) that the model must have been "
        "pretrained with",
        "the model's"},
       {"weight_scale", real(config.weight_scale, above_zero), Use::other,
@@ -147,8 +147,7 @@ SettingRows settings_of(task::TaskConfig& config) {
       {"structure", whole(config.structure, {1, task::newest_structure}), Use::result_if_set,
        "with `tagging = \"mentions\"`: the version of the [rules](explanation/structure.md) that "
        "find sentences, headings and listed terms. `init` writes the newest, and the head of "
-       "`adapter.start` "
-       "keeps its own"},
+       "`adapter.start` keeps its own"},
       {"matching", whole(config.matching, {0, task::newest_matching}), Use::result_if_set,
        "`classification` with a head: 1 gives it [name features](how-to/label-names.md), and with "
        "them evidence; 2, which `init` writes, also reads values in their context. The head of "
