@@ -129,15 +129,17 @@ bool is_line_of(const RE2& form, std::string_view line) {
   return RE2::FullMatch({line.data(), line.size()}, form);
 }
 
-// "B12 deficiency", "T790M mutation" and "500 mg" are terms. So codes must also be aligned, have a
-// dot or a slash, or have ICD's form before a description that begins with a capital.
+// "B12 deficiency", "T790M mutation" and "500 mg" are terms. So most lines must also be aligned, or
+// some code must have a dot, a slash, or ICD's form before a description with a capital.
 bool has_code_lines(std::span<const std::string_view> lines) {
-  static const RE2 evident{
-      R"(^\S+(?:  |\t)|^[A-Z]\d\d\.\d|^\d{4}/\d |^[A-Z]\d\d(?:\d+|\w{4}) \p{Lu})"};
+  static const RE2 aligned{R"(^\S+(?:  |\t))"};
+  static const RE2 evident{R"(^[A-Z]\d\d\.\d|^\d{4}/\d[ \t]|^[A-Z]\d\d(?:\d+|\w{4})[ \t]+\p{Lu})"};
+  const auto count = [lines](const RE2& form) {
+    return std::ranges::count_if(lines, [&](auto line) { return notes::has_match(line, form); });
+  };
   const auto is_coded = [](std::string_view line) { return is_line_of(code_line(), line); };
-  const auto is_evident = [](std::string_view line) { return notes::has_match(line, evident); };
   return 10 * std::ranges::count_if(lines, is_coded) >= 9 * std::ssize(lines) &&
-         is_coded(lines.front()) && std::ranges::any_of(lines, is_evident);
+         is_coded(lines.front()) && (2 * count(aligned) > std::ssize(lines) || count(evident) > 0);
 }
 
 Status read_coded_lines(notes::TextFile& file, const RE2& form, std::string_view vocabulary,

@@ -106,6 +106,7 @@ TEST_F(TermForms, ReadsTheFilesOfIcd) {
   EXPECT_EQ(read_text("B12 deficiency\nC26 excess\n"), "B12 deficiency=|C26 excess=");
   EXPECT_EQ(read_text("T790M mutation\nL858R Mutation\nS100 protein\n"),
             "L858R Mutation=|S100 protein=|T790M mutation=");
+  EXPECT_THAT(read_text("T790M mutation\nL858R  mutation\n"), HasSubstr("T790M mutation="));
   EXPECT_EQ(read_text("A000 Cholera\nS72001A Fracture\n"), "Cholera=A000|Fracture=S72001A");
   EXPECT_THAT(read_text("\xEF\xBB\xBF"
                         "A00.0 Chol\x81ra\n"),
