@@ -17,7 +17,7 @@ using federation::FederationConfig;
 std::string expectation(LearningOutlook outlook) {
   return std::array{
       "This run is likely to learn its task, though less well than a run without noise.",
-      "This run is likely to learn its task only in part; rare kinds or labels are lost first.",
+      "This run is likely to learn its task only in part; what is rare in the notes is lost first.",
       "This run is unlikely to learn its task, because the noise that hides each patient also "
       "hides most of what they have in common."}
       .at(static_cast<std::size_t>(outlook));
@@ -31,8 +31,8 @@ std::string remedies(const FederationConfig& config) {
                                      (config.shares_noise() ? 1 : factor));
   std::string text = "\n- More patients at each hospital help most.";
   if (!config.shares_noise() || hospitals <= federation::secagg::max_hospitals) {
-    text += fmt::format(" Of this size, it takes about {:.0f} hospitals with {} noise.", hospitals,
-                        to_string(config.privacy.noise));
+    text += fmt::format(" With {1} noise, about {0:.0f} hospitals of this size are enough.",
+                        hospitals, to_string(config.privacy.noise));
   }
   if (!config.has_head() && config.training.effort != federation::Effort::thorough) {
     text += "\n- More training.effort lowers the noise, and takes longer.";
@@ -49,13 +49,11 @@ constexpr double least_gain_of_joining = 2;
 
 std::string home_advice(const FederationConfig& config) {
   constexpr const char* shareable =
-      "For such a hospital, this run adds little: its gain is a model that may be shared, for "
-      "hospitals without annotations.";
+      "For such a hospital, the gain of this run is a model that may be shared with others.";
   std::string text = "\nA model that stays in the hospital needs no noise (`train --internal`). ";
   const MeasuredTask task = noise_limits(config).task;
   if (task.words == nullptr) {
-    return text + "With hundreds of annotated patients, that usually beats a model with noise. " +
-           shareable;
+    return text + "With hundreds of patients, that usually beats a model with noise. " + shareable;
   }
   const double patients = std::max(20.0, static_cast<double>(config.privacy.patients));
   const double home = task.best_at_home - task.deficit / std::pow(patients, task.power);
@@ -82,7 +80,7 @@ std::string advice_summary(const FederationConfig& config, LearningOutlook outlo
   if (outlook != LearningOutlook::poor) {
     text += fmt::format(
         "\nThat assumes {}nearly as many patients as privacy.patients says."
-        "\nIt is based on {}; other tasks can need more patients or effort.",
+        "\nThis forecast is based on {}; other tasks can need more patients or effort.",
         noise_limits(config).assumption, noise_limits(config).basis);
   }
   text += home_advice(config);

@@ -149,8 +149,8 @@ std::string evaluation_words(const federation::FederationConfig& config) {
   if (config.evaluation.counts_patients()) return federation::count_terms(config.evaluation);
   const std::uint32_t count = config.evaluation.count(config.training_rounds());
   return fmt::format(
-      "You score the adapter {} on {} patients, and send totals with noise, {} in all. All parties "
-      "get {}, and may publish it.",
+      "You score the adapter {} on {} patients, and send totals with noise, {} in all, which is "
+      "included in what you spend. All parties get {}, and may publish it.",
       count == 1 ? "once" : fmt::format("{} times", count),
       config.evaluation.split == federation::ScoredSplit::all ? "all your" : "your held-out",
       privacy::cost_text(config.evaluation.epsilon),

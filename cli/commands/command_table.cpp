@@ -74,9 +74,8 @@ constexpr const char* program_footer =
     "Exit codes: 0 success, 1 failure, 2 invalid command line or configuration, 3 privacy budget "
     "exhausted, 4 damaged ledger or file, 130 interrupted.\n"
     "Examples:\n"
-    "  hippocrypt simulate fine_tune    # three hospitals fine-tune a toy model on synthetic "
-    "notes\n"
-    "  hippocrypt budget fine_tune      # the epsilon that this run has spent, by round\n"
+    "  hippocrypt simulate fine_tune    # three hospitals fine-tune a toy model\n"
+    "  hippocrypt budget fine_tune      # the epsilon that this run has spent\n"
     "  hippocrypt init                  # a configuration for your own notes\n"
     "  hippocrypt study create NAME     # an invitation to a real federation\n"
     "  hippocrypt help generate         # the options of a command";

@@ -165,6 +165,8 @@ Status settle_model(StudyAnswers& flags, bool needs_none, const task::TaskConfig
   }
   if (needs_none) flags.model = model::no_encoder;
   if (flags.model.empty()) {
+    // A start would have named the model, so a missing one is the cause to report.
+    if (!flags.start.empty()) HIPPOCRYPT_TRY_VOID(find_adapter("runs", flags.start));
     HIPPOCRYPT_TRY(flags.model, ask_for_model());
   }
   flags.measures_model = flags.model != model::no_encoder;

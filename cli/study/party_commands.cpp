@@ -16,6 +16,7 @@
 #include "cli/study/study_commands.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
+#include "common/shipped_files.hpp"
 #include "common/text_wrap.hpp"
 #include "federation/common/run_name.hpp"
 #include "records/runs/run_summary.hpp"
@@ -132,6 +133,7 @@ std::string brief_review(const Proposal& proposal) {
          (is_first ? "--verbose shows the terms in full, all settings and all checks.\n" : "");
 }
 
+/// A typed answer may name a bundled file, as a flag may.
 Status ask_for_choices(const StudyOffer& offer, PartyChoices& choices) {
   if (find_site_file(choices.folder)) return {};
   if (choices.role == "hospital") {
@@ -141,11 +143,14 @@ Status ask_for_choices(const StudyOffer& offer, PartyChoices& choices) {
     HIPPOCRYPT_TRY_VOID(
         ask_if_open(choices.notes.path, "--notes",
                     "Notes of this hospital: an exported file, an archive or a folder"));
+    choices.notes.path = own_or_shipped(choices.notes.path);
   }
   if (offer.has_global_model_name()) return {};
-  return ask_if_open(
+  HIPPOCRYPT_TRY_VOID(ask_if_open(
       choices.model, "--model",
-      without_controls("Folder or file with your copy of the model \"" + offer.model() + '"'));
+      without_controls("Folder or file with your copy of the model \"" + offer.model() + '"')));
+  choices.model = own_or_shipped(choices.model);
+  return {};
 }
 
 /// Asks one question at most, and returns the roster fingerprint that the user consents to.

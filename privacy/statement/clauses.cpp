@@ -26,8 +26,8 @@ const Clauses& not_covered() {
       {"task_settings",
        "epsilon does not cover settings that were taken from the notes, such as labels, their "
        "names, "
-       "kinds, terms, the template, a bound on tokens or annotated, which other parties can see or "
-       "infer"},
+       "kinds, terms, the template, a bound on tokens or what a hospital annotates, which other "
+       "parties can see or infer"},
       {"internal_files",
        "the notes, the hospital's run folder and internal report, and tables that the model makes "
        "from notes hold exact data, so they must stay in the hospital"},

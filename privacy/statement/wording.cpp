@@ -73,7 +73,7 @@ std::string headline(const Statement& statement) {
       "runs that it builds on{}.{}",
       epsilon_text(*statement.epsilon), delta_text(statement.delta), statement.unit,
       collusion_condition(statement.collusion),
-      is_confirmed ? "" : " This is not confirmed, because of its reservations.");
+      is_confirmed ? "" : " This is not confirmed, for the reasons in its privacy statement.");
 }
 
 std::string short_headline(const Statement& statement) {

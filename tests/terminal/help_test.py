@@ -136,6 +136,17 @@ class HelpTest(ProgramTest):
         flags = [names[0] for names in flag_lists(helps("--help")["classify"])]
         self.assertLess(flags.index("--min-uncertainty"), flags.index("--pad-mib"))
 
+    def test_init_names_a_missing_start_instead_of_asking_for_its_model(self) -> None:
+        self.assertIn("runs/year2024", self.refusal("init", "--start", "runs/year2024", "--notes", NOTES))
+
+    def test_a_typed_answer_may_name_a_bundled_file(self) -> None:
+        self.succeed("study", "create", "heart", "--hospital", "a", "b", "c", "--aggregator=localhost:8443",
+                     "--model=data/model", "--task=text", "--epsilon=8", "--patients=1000", "--practice")
+        accept = [str(PROGRAM), "study", "accept", "heart.invitation", "--folder=a", "--name=a", "--practice", "--yes"]
+        done = subprocess.run(accept, cwd=self.folder, env=self.environment, text=True, capture_output=True,
+                              input="data/hospitals/st-anna.jsonl\ndata/model\n", check=False)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
     def test_the_completion_knows_what_the_short_help_leaves_out(self) -> None:
         words = dict(re.findall(r'"hippocrypt ([^"]*)"\]="(.*)"', output_of(PROGRAM, "completion", "bash")))
         self.assertLessEqual({"--role", "--sheet", "--help-all"}, set(words["init"].split()))
