@@ -73,7 +73,7 @@ def link_phee(corpora: Path, folder: Path) -> None:
 
 def write_meqsum(corpora: Path, folder: Path) -> None:
     """Writes our copy of MeQSum as a workbook with the published file's name and columns."""
-    import openpyxl  # noqa: PLC0415 (only this tutorial needs it)
+    import openpyxl  # type: ignore[import-untyped]  # noqa: PLC0415 (only this tutorial needs it)
 
     book = openpyxl.Workbook()
     sheet = book.worksheets[0]
