@@ -69,8 +69,8 @@ std::string headline(const Statement& statement) {
                : "The guarantee is not confirmed: no epsilon bounds the model as a whole.";
   }
   return fmt::format(
-      "Epsilon {} at delta {} for each {} is the model's privacy guarantee, including any earlier "
-      "runs that it builds on{}.{}",
+      "Epsilon {} at delta {} for each {} is the privacy guarantee of the model, including any "
+      "earlier runs that it builds on{}.{}",
       epsilon_text(*statement.epsilon), delta_text(statement.delta), statement.unit,
       collusion_condition(statement.collusion),
       is_confirmed ? "" : " This is not confirmed, for the reasons in its privacy statement.");
