@@ -165,12 +165,13 @@ Result<std::vector<Measure>> measures_named(const std::vector<std::string>& keys
   return measures;
 }
 
-Status fit_measures_to_task(bool writes_answers, Comparison& comparison) {
+Status fit_measures_to_task(const task::TaskConfig& task, Comparison& comparison) {
+  const bool has_rouge = count_layout(task).kind == task::CountKind::rouge;
   std::vector<std::string> keys;
-  if (writes_answers && comparison.has_default_measures) keys.emplace_back("rouge");
+  if (has_rouge && comparison.has_default_measures) keys.emplace_back("rouge");
   for (const Measure& measure : comparison.measures)
-    keys.emplace_back(writes_answers && measure.kind == MeasureKind::f1 ? "rouge" : measure.key);
-  if (!writes_answers && std::ranges::count(keys, "rouge") > 0)
+    keys.emplace_back(has_rouge && measure.kind == MeasureKind::f1 ? "rouge" : measure.key);
+  if (!has_rouge && std::ranges::count(keys, "rouge") > 0)
     return Error{Errc::invalid_config,
                  "the measure rouge needs the task generation; use f1 or loss"};
   HIPPOCRYPT_TRY(comparison.measures, measures_named(keys));

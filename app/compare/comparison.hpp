@@ -77,7 +77,7 @@ Result<std::vector<Measure>> measures_named(const std::vector<std::string>& keys
 
 /// Takes ROUGE as the measure of the task generation, also by default. Errors: invalid_config (it
 /// is asked of another task).
-Status fit_measures_to_task(bool writes_answers, Comparison& comparison);
+Status fit_measures_to_task(const task::TaskConfig& task, Comparison& comparison);
 
 struct Arm {
   std::string name;

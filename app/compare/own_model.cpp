@@ -65,7 +65,8 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
                                  study_run / "own.toml", given));
   toml::table settings = own.root();
   if (const toml::node* task = shared.find("task")) settings.insert("task", *task);
-  if (study.task.writes_answers()) {  // The study may have taken its prompt from its start.
+  // The study may have taken its prompt from its start.
+  if (type_of(study.task).has_key("instruction")) {
     toml::table& own_task = *settings["task"].as_table();
     own_task.insert("instruction", study.task.instruction);
     own_task.insert("template", std::string{template_of(study.task)});

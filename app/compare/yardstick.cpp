@@ -37,7 +37,9 @@ std::optional<double> kept_value(const std::filesystem::path& file) {
 
 /// Arms may differ in their prompts, and each is asked as it was trained.
 task::TaskConfig with_prompt_of(const task::TaskConfig& trained, task::TaskConfig task) {
-  if (task.writes_answers() && trained.writes_answers()) return trained;
+  // Without a list of kinds or labels, the arm's own task asks for the same answers.
+  if (trained.type == task.type && type_of(task).has_answers && type_of(task).list.key == nullptr)
+    return trained;
   if (trained.type != task.type || trained.labels != task.labels ||
       trained.multi_label != task.multi_label)
     return task;

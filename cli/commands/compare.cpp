@@ -46,7 +46,7 @@ Result<compare::Comparison> comparison_of(const CompareFlags& flags) {
 Status run_compare(const CompareFlags& flags) {
   HIPPOCRYPT_TRY(auto comparison, comparison_of(flags));
   HIPPOCRYPT_TRY(const auto arms, compare::make_arms(comparison));
-  HIPPOCRYPT_TRY_VOID(fit_measures_to_task(arms.base.task.writes_answers(), comparison));
+  HIPPOCRYPT_TRY_VOID(fit_measures_to_task(arms.base.task, comparison));
   std::filesystem::path folder = flags.out;
   if (folder.empty()) folder = "comparisons" / std::filesystem::path{flags.file}.stem();
   HIPPOCRYPT_TRY_VOID(create_private_folder(folder));

@@ -27,6 +27,7 @@
 #include "model/inference/choice.hpp"
 #include "model/inference/confidence.hpp"
 #include "model/inference/question_file.hpp"
+#include "task/config/task_type.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -111,20 +112,21 @@ Status evaluate_answers(const PerplexityFlags& flags, std::span<const notes::Not
 Status evaluate(const PerplexityFlags& flags) {
   const InterruptToken interrupt;
   const auto learned = app::recorded_task(flags.model);  // Opening the model reports an error.
-  const bool writes_answers = learned && learned->writes_answers();
+  // An adapter with a prompt format of its own is scored in that format.
+  const bool has_format = learned && type_of(*learned).has_key("format");
   notes::ReadOptions reading = flags.reading;
-  if (writes_answers)
+  if (has_format)
     app::take_trained_columns(flags.model, flags.text, app::TrainedColumns::input_and_answer,
                               reading);
   std::vector<notes::Note> pairs;
   const auto keep_pairs = [&](const notes::NoteFile& file) {
-    if (writes_answers)
+    if (has_format)
       std::ranges::remove_copy_if(file.notes, std::back_inserter(pairs), &notes::Note::is_plain);
     return Status{};
   };
   HIPPOCRYPT_TRY(const auto texts, read_input_texts(flags.text, reading, keep_pairs));
   if (!pairs.empty()) return evaluate_answers(flags, pairs);
-  if (writes_answers) {
+  if (has_format) {
     print_notice(
         Notice::warning("other_task",
                         "the adapter was trained to write answers, but these texts have none and "

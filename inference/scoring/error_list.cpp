@@ -150,7 +150,8 @@ std::vector<ComparedAnswer> compared_answers(const task::ScoredModel& model) {
            (text.size() > most_bytes ? " ..." : "");
   };
   std::vector<ComparedAnswer> answers;
-  if (!model.request.task.writes_answers()) return answers;
+  // Only ROUGE compares a prediction with a reference text.
+  if (count_layout(model.request.task).kind != task::CountKind::rouge) return answers;
   for (std::size_t i = 0; i < std::min(most_answers, model.documents.size()); ++i) {
     const task::Exchange known = task::last_exchange(*model.documents[i].note, model.request.task);
     std::string input;

@@ -18,6 +18,7 @@
 #include "inference/tables/job_notes.hpp"
 #include "inference/tables/resumable_file.hpp"
 #include "inference/tables/table_checks.hpp"
+#include "inference/tables/table_kind.hpp"
 #include "inference/tables/table_lines.hpp"
 #include "inference/tables/table_notes.hpp"
 #include "inference/writers/brat_folder.hpp"
@@ -70,7 +71,7 @@ struct NoteTableWriter {
   }
 
   std::size_t first_piece_items() const {
-    return pipeline.task().writes_answers() ? pipeline.request().batch : 4;
+    return table_kind(pipeline).piece_batches > 0 ? pipeline.request().batch : 4;
   }
   std::size_t done() const {
     if (!out || !out->counts().contains("items")) return 0;
@@ -98,7 +99,7 @@ struct NoteTableWriter {
         fmt::format("{} {} {}{} {} {} {} {} {} {} {}", type_of(task).command, asked, syntax,
                     format().layout, columns, task.kinds, task.labels, task.label_names,
                     task.multi_label, task.window, task::template_of(task));
-    if (task.writes_answers())
+    if (type_of(task).has_key("instruction"))
       text += fmt::format(" {} {} {}", to_string(task.format), task.max_answer_tokens,
                           task.instruction);
     if (task.has_examples())
@@ -305,10 +306,10 @@ struct NoteTableWriter {
   }
 };
 
-Status check_suggestions(const TableFormat& format, const task::TaskConfig& task) {
-  if (task.writes_answers() && !format.layout.empty())
-    return Error{Errc::invalid_config,
-                 "written answers have no such format; use csv, tsv or jsonl"};
+Status check_suggestions(const TableFormat& format, const Pipeline& pipeline) {
+  const char* refusal = table_kind(pipeline).layout_refusal;
+  if (refusal != nullptr && !format.layout.empty()) return Error{Errc::invalid_config, refusal};
+  const task::TaskConfig& task = pipeline.task();
   if (!format.is_for_annotators() || !task.kinds.empty() || !task.labels.empty()) return {};
   return Error{Errc::invalid_config,
                "this model finds no mentions to suggest; use one that does, and name this one with "
@@ -322,7 +323,7 @@ Result<std::string> table_origins(const TableOptions& options, const TableFormat
                                   notes::OriginMarks marks, const Pipeline& pipeline,
                                   const std::string& version) {
   const std::string own = pipeline.models().row_mark();
-  const bool has_pairs = pipeline.task().writes_answers() && !options.reading.kept_fields.empty();
+  const bool has_pairs = table_kind(pipeline).gives_pairs && !options.reading.kept_fields.empty();
   if (!format.is_for_annotators() && !options.min_uncertainty && !(has_pairs && own.empty())) {
     return own.empty() ? not_private_mark(inherited_history(models_of_marks(marks, {}))) : own;
   }
@@ -340,11 +341,12 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
                                      const Pipeline& pipeline, const PrintTable& print,
                                      ProgressListener& progress, const std::atomic<bool>& stop) {
   HIPPOCRYPT_TRY(const TableFormat format, table_format(options.format, options.out));
-  HIPPOCRYPT_TRY_VOID(check_suggestions(format, pipeline.task()));
+  HIPPOCRYPT_TRY_VOID(check_suggestions(format, pipeline));
+  const TableKind kind = table_kind(pipeline);
   const PipelineModels& models = pipeline.models();
   const ModelSession* session = models.sessions().empty() ? nullptr : models.sessions().front();
   std::string version;
-  if (!format.layout.empty() || pipeline.task().writes_answers()) {
+  if (!format.layout.empty() || kind.gives_pairs) {
     HIPPOCRYPT_TRY(version, models.version());
   }
   HIPPOCRYPT_TRY(const auto origins,
@@ -378,8 +380,8 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
   const std::size_t batch =
       pipeline.request().batch * (session != nullptr ? session->parallel_batches() : 1);
   const std::size_t least = session != nullptr ? least_piece_items(*session, batch) : 1;
-  // The longest answers of a piece are finished nearly alone, so a piece has many batches.
-  const std::size_t full = pipeline.task().writes_answers() ? 8 * pipeline.request().batch : batch;
+  const std::size_t full =
+      kind.piece_batches > 0 ? kind.piece_batches * pipeline.request().batch : batch;
   auto counts = table.write_pieces(least, full, print, stop);
   if (!counts && table.done() > 0) {
     return counts.error().with_detail(fmt::format("{}; {}, and the same command continues it",

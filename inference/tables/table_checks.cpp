@@ -84,7 +84,7 @@ std::vector<Notice> fit_table_to_model(const ModelOptions& model, TableOptions& 
   const task::TaskConfig task = recorded ? *recorded : task::TaskConfig{};
   notes::ReadOptions& reading = options.reading;
   read_for_task(task, reading);
-  if (task.writes_answers())
+  if (reading.asked.reads_inputs)
     take_trained_columns(model, options.input, TrainedColumns::input, reading);
   if (options.per != "auto") return {};
   options.per = "note";

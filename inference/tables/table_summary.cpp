@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/text.hpp"
+#include "inference/tables/table_kind.hpp"
 #include "inference/writers/answer_columns.hpp"
 #include "task/facts/assertion.hpp"
 
@@ -85,8 +86,9 @@ std::string label_summary(TableCounts& counts, const std::string& per) {
 
 void count_result(const Pipeline& pipeline, const std::string& per, const NoteResult& result,
                   TableCounts& counts) {
-  if (pipeline.task().writes_answers()) return count_answer(pipeline.task(), result, counts);
-  if (!pipeline.classifies()) return count_mentions(result, counts);
+  const RowContent rows = table_kind(pipeline).rows;
+  if (rows == RowContent::answers) return count_answer(pipeline.task(), result, counts);
+  if (rows == RowContent::mentions) return count_mentions(result, counts);
   counts["windows"] += result.windows;
   const bool is_open = std::ranges::count(result.open_fields, true) > 0;
   if (pipeline.models().triage) counts["open"] += is_open ? 1U : 0U;
@@ -103,8 +105,10 @@ void count_result(const Pipeline& pipeline, const std::string& per, const NoteRe
 }
 
 std::string table_summary(const Pipeline& pipeline, const std::string& per, TableCounts counts) {
-  if (pipeline.task().writes_answers()) return answer_summary(counts) + '\n';
-  std::string text = pipeline.classifies() ? label_summary(counts, per) : mention_summary(counts);
+  const RowContent rows = table_kind(pipeline).rows;
+  if (rows == RowContent::answers) return answer_summary(counts) + '\n';
+  std::string text =
+      rows == RowContent::labels ? label_summary(counts, per) : mention_summary(counts);
   if (per != "patient" && counts["without_patient"] > 0)
     text += fmt::format("; {} notes without a patient", counts["without_patient"]);
   if (const auto& coder = pipeline.models().coder) {
