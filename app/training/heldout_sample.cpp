@@ -17,16 +17,26 @@ constexpr std::size_t least_sample_notes = 30, most_sample_notes = 200;
 /// Orders cases by their position within the patient, then by the hash of the patient's ID.
 using SampleCandidates = std::map<std::pair<std::size_t, std::string>, task::Document>;
 
-void add_sample_candidates(std::span<notes::Note> heldout, const std::string& hospital,
-                           const task::TaskConfig& task, SampleCandidates& candidates) {
+/// Two hospitals may give the same ID to different patients. `eval` tells them apart by their
+/// files, and the same names give it and the verdict the same bootstrap samples.
+std::string patient_prefix(const federation::HospitalConfig& hospital) {
+  const auto& pool = hospital.deal.pool;
+  if (pool.size() == 1) return pool.front().string() + '\n';
+  return (pool.empty() && !hospital.notes.empty() ? hospital.notes.string() : hospital.name) + '\n';
+}
+
+void add_sample_candidates(std::span<notes::Note> heldout,
+                           const federation::HospitalConfig& hospital, const task::TaskConfig& task,
+                           SampleCandidates& candidates) {
   std::map<std::string, std::size_t> cases_of_patient;
   for (const task::Document& one : task::case_documents(heldout, task)) {
     if (!task::task_of(task).has_answer(*one.note, task)) continue;
-    const auto hash = to_hex(Sha256{}.add_field(hospital).add_field(one.note->patient_id).finish());
+    const auto hash =
+        to_hex(Sha256{}.add_field(hospital.name).add_field(one.note->patient_id).finish());
     candidates.emplace(std::pair{cases_of_patient[hash]++, hash}, one);
   }
-  // Two hospitals may give the same ID to different patients.
-  for (notes::Note& note : heldout) note.patient_id.insert(0, hospital + '\n');
+  const std::string prefix = patient_prefix(hospital);
+  for (notes::Note& note : heldout) note.patient_id.insert(0, prefix);
 }
 
 /// The limit counts operations and not seconds, so that the same run always scores the same cases.
@@ -46,7 +56,7 @@ Result<HeldoutSample> sample_heldout_notes(federation::RunNotes& notes,
   std::vector<std::vector<notes::Note>> held(config.hospitals.size());
   for (const std::size_t at : hospitals) {
     HIPPOCRYPT_TRY(held[at], notes.heldout(at));
-    add_sample_candidates(held[at], config.hospitals[at].name, config.task, candidates);
+    add_sample_candidates(held[at], config.hospitals[at], config.task, candidates);
   }
   const bool has_labels = !config.task.labels.empty();
   const std::size_t most = has_labels ? most_labelled_tokens(model.config()) : most_sample_tokens;

@@ -2,12 +2,12 @@
 // Finds out whether a finished run helped.
 
 #include <cstddef>
-#include <filesystem>
 #include <span>
 
 #include "actors/run_folder.hpp"
 #include "app/training/run_channel.hpp"
 #include "federation/client/hospital_resources.hpp"
+#include "inference/scoring/starting_model.hpp"
 
 namespace hippocrypt::app {
 
@@ -16,7 +16,7 @@ struct FinishedRun {
   const federation::HospitalResources& resources;
   const actors::RunResult& result;
   std::span<const std::size_t> hospitals;  ///< those of `config` whose notes this process has
-  std::filesystem::path first_adapter;     ///< empty: it is compared with the base model
+  StartingModel start;
 };
 
 /// Saves the run's verdict, and warns if it is worse than its start. The held-out losses of the run

@@ -19,7 +19,6 @@
 #include "app/training/train_checkpoints.hpp"
 #include "app/training/train_run.hpp"
 #include "federation/adapter/adapter_record.hpp"
-#include "federation/adapter/adapter_statement.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/client/backend/run_engine.hpp"
 #include "federation/client/state/first_adapter.hpp"
@@ -69,7 +68,9 @@ class RunStarter {
                                     "the result's page was not written: " + shared.error().detail));
     // The runs of a comparison have neither, and are measured by the comparison.
     if (result && !config().evaluation.only && (request_.invocation || request_.site)) {
-      judge_run({config(), resources_, *result, hospitals_, first_adapter_of(*result)}, channel_);
+      judge_run(
+          {config(), resources_, *result, hospitals_, start_of_run(result->run_folder, config())},
+          channel_);
     }
     resources_.engine.reset();  // Metrics open a model of their own.
     if (result) tell_metrics(*result);
@@ -121,14 +122,6 @@ class RunStarter {
             request_.kind == RunKind::train,
             request_.site.has_value(),
             first_adapter_};
-  }
-
-  /// Returns the folder of the adapter that the run began with; it is empty for a new one.
-  std::filesystem::path first_adapter_of(const actors::RunResult& result) const {
-    auto kept = federation::kept_first_adapter(result.run_folder);
-    if (!kept.empty()) return kept;
-    if (!first_adapter_.empty() || config().adapter.start.empty()) return first_adapter_;
-    return result.run_folder / federation::start_folder;
   }
 
   /// Names the changed settings that are behind a refusal, if there are any.
@@ -333,12 +326,11 @@ class RunStarter {
     if (options_.metrics.empty()) return;
     channel_.attach(result.run_folder);
     channel_.monitor().show("evaluating metrics");
-    // A resumed run of an earlier release has not kept the adapter that it started from.
-    const auto origin = federation::read_kept_origin(result.run_folder);
-    const auto first = first_adapter_of(result);
-    const bool knows_start = !first.empty() || (origin && origin->runs.empty());
+    StartingModel start = start_of_run(result.run_folder, config());
+    // A run that only evaluates keeps no copy.
+    if (config().evaluation.only && !first_adapter_.empty()) start = {first_adapter_};
     for (const std::size_t hospital : hospitals_) {
-      if (knows_start) tell_metrics_of(hospital, 0, first);
+      if (!start.is_lost) tell_metrics_of(hospital, 0, start.adapter);
       tell_metrics_of(hospital, result.record.rounds, result.run_folder / "adapter");
     }
   }

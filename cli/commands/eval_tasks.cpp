@@ -41,7 +41,7 @@ Status evaluate_task(const TaskEvalFlags& flags) {
     errors += "--errors FILE lists every error in its passage\n";
   print_either(flags.json, result.json, result.text + (errors.empty() ? "" : '\n' + errors));
   if (plan.results_file.empty()) return {};
-  // The stored answers would otherwise lose those of the base model.
+  // The stored answers would otherwise lose those from before training.
   const bool lacks_before = options.skips_base && !result.examples.answers.empty();
   if (options.model.adapter.empty() && !lacks_before)
     HIPPOCRYPT_TRY_VOID(save_examples(plan.results_file.parent_path(), result.examples));
@@ -71,7 +71,8 @@ EvaluationOptions& add_task_eval_flags(CLI::App& command, int& exit_code) {
   command.add_option(
       "--versus", options.versus,
       "Another adapter to compare on the same notes, as DIR or NAME=DIR; repeatable");
-  command.add_flag("--no-base", options.skips_base, "Score only the adapters, not the base model");
+  command.add_flag("--no-base", options.skips_base,
+                   "Score only the adapters, not the base model or the start");
   command
       .add_option(
           "--predictions", options.predictions,

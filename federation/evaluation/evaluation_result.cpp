@@ -7,6 +7,7 @@
 
 #include "base/text_table.hpp"
 #include "federation/evaluation/patient_counts.hpp"
+#include "task/config/verdict_rule.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -20,13 +21,17 @@ std::string comparison_sentence(const EvaluationResult& result, const EvaluatedR
   const task::CountKind kind = result.layout.kind;
   const task::Estimate before = result.measure_of(first), after = result.measure_of(last);
   const auto& [lower, higher] = std::ranges::minmax(before, after, {}, &task::Estimate::value);
+  // The noise on the two scores is independent, so their facing half-intervals add up in squares.
   const double margin = std::hypot(lower.high - lower.value, higher.value - higher.low);
-  const double gain = gain_of(kind, before, after);
+  const auto gain = task::ScoreGain::around(gain_of(kind, before, after), margin);
   const bool are_alike = first.has_hospitals_of(last);
-  const char* opening = gain > 0 ? "Training helped" : "Training made the model worse";
-  // Only a hospital's own verdict also compares with copying and with the commonest answer.
-  if (gain > 0 && kind == task::CountKind::rouge) opening = "The score rose";
-  if (std::abs(gain) <= margin || !are_alike) opening = "It is unclear whether training helped";
+  task::TrainingGains gains{.task_measure = kind};
+  if (are_alike) gains.over_start = gain;
+  const task::TrainingOutcome outcome = outcome_of(gains);
+  // Only a hospital's own verdict also compares with the task's baselines.
+  const bool lacks_baselines =
+      are_alike && gain.is_better() && outcome != task::TrainingOutcome::helped;
+  const char* opening = lacks_baselines ? "The score rose" : verdict_opening(outcome);
   return fmt::format("{}: {} went from {} to {}{}.", opening, after.name,
                      estimate_text(kind, before), estimate_text(kind, after),
                      are_alike ? " at " + scoring_hospitals(last)

@@ -57,6 +57,59 @@ void count_all_rows(const task::ScoredModel& answered, task::TaskMeasure& measur
   }
 }
 
+/// Returns the measure with all that a verdict needs.
+task::TaskMeasure measure_for_verdict(const task::Task& task, const task::ScoredModel& answered) {
+  task::TaskMeasure measure = measure_of(task, answered);
+  if (!answered.request.task.labels.empty()) measure.chance = measure_by_chance(task, answered);
+  for (const task::ScoredModel& baseline : task.baselines(answered))
+    measure.baselines.push_back(measure_of(task, baseline));
+  measure.warning = task.measure_warning(answered);
+  return measure;
+}
+
+/// Returns the plan's models, followed by the first adapter's starting adapter if it has one.
+std::vector<EvaluatedModel> models_to_score(const EvaluationPlan& plan) {
+  std::vector<EvaluatedModel> models = plan.models;
+  if (plan.start.adapter.empty()) return models;
+  const EvaluatedModel& judged = plan.models.at(1);
+  models.push_back({plan.start.name(plan.task), judged.options, judged.task});
+  models.back().options.adapter = plan.start.adapter.string();
+  return models;
+}
+
+/// Scripts find a model by its name or its place in "models", so titles and the starting adapter
+/// get fields of their own.
+void arrange_scored_models(const EvaluationPlan& plan, std::span<const task::ScoredModel> scored,
+                           nlohmann::ordered_json& json) {
+  for (std::size_t i = 0; i < plan.models.size(); ++i) {
+    if (scored[i].name == plan.models[i].name) continue;
+    json["models"][i]["model"] = plan.models[i].name;
+    json["models"][i]["title"] = scored[i].name;
+  }
+  if (plan.start.adapter.empty()) return;
+  nlohmann::ordered_json start = json["models"].at(plan.models.size());
+  json["models"].erase(plan.models.size());
+  json["start"] = std::move(start);
+}
+
+/// `start` is null for an untrained head, since beating that proves nothing.
+void add_verdict(const task::Task& task, const EvaluationPlan& plan, const task::ScoredModel& model,
+                 const task::ScoredModel* start, task::Report& out) {
+  task::JudgedScores scores{.model = measure_for_verdict(task, model),
+                            .is_start_lost = plan.start.is_lost,
+                            .higher_loss = plan.start.higher_loss,
+                            .are_heldout = plan.scored.are_heldout};
+  if (start != nullptr) {
+    scores.start = measure_of(task, *start);
+    out.json["compared_with"] = start->name;
+  }
+  const task::Judgement verdict = judge(model.request.task, scores);
+  out.json["outcome"] = outcome_name(verdict.outcome);
+  out.json["helped"] = verdict.outcome == task::TrainingOutcome::helped;
+  out.json["verdict"] = verdict.sentence();
+  out.text += verdict.sentence() + '\n';
+}
+
 }  // namespace
 
 Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPlan& plan,
@@ -88,7 +141,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
     examples = examples_of(models, list, plan.scored.notes, plan.scored.keys);
     HIPPOCRYPT_TRY_VOID(write_errors(options, plan, models, list, examples, stop));
   }
-  for (const EvaluatedModel& model : plan.models) {
+  for (const EvaluatedModel& model : models_to_score(plan)) {
     models.first.reset();
     std::shared_ptr<ModelSession> session;
     std::string title = model.title.empty() ? model.name : model.title;
@@ -113,20 +166,22 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
         fmt::format("{} notes", documents_of_notes(asked.documents, asked.request.task).size()));
     if (input.models.size() == input.detailed) {
       examples = examples_of(models, asked, plan.scored.notes, plan.scored.keys);
-      if (input.detailed > 0) add_answers_before(compared_answers(input.models.front()), examples);
       HIPPOCRYPT_TRY_VOID(write_errors(options, plan, models, asked, examples, stop));
       HIPPOCRYPT_TRY(trade, trade_of_model(options, plan, models, asked, progress, stop));
     }
     input.models.emplace_back(std::move(asked)).name = title;
   }
   HIPPOCRYPT_TRY(task::Report out, task.report(input));
-  for (std::size_t i = 0; i < plan.models.size(); ++i) {
-    if (input.models[i].name == plan.models[i].name) continue;
-    const nlohmann::ordered_json names{{"model", plan.models[i].name},
-                                       {"title", input.models[i].name}};
-    out.json["models"][i].update(names);
-    if (!out.json.contains("fields")) continue;
-    for (auto& field : out.json["fields"]) field["models"][i].update(names);
+  arrange_scored_models(plan, input.models, out.json);
+  if (out.json.contains("fields")) {
+    for (auto& field : out.json["fields"]) arrange_scored_models(plan, input.models, field);
+  }
+  if (input.detailed > 0) {
+    const bool is_new = plan.start.adapter.empty();
+    const task::ScoredModel& start = is_new ? input.models.front() : input.models.back();
+    add_answers_before(compared_answers(start), examples);
+    add_verdict(task, plan, input.models[input.detailed],
+                is_new && has_untrained_head ? nullptr : &start, out);
   }
   out.json["scored"] = plan.scored.are_heldout ? "heldout" : "all";
   out.json["notes_passed_over"] = plan.scored.passed_over;
@@ -149,12 +204,8 @@ Result<task::TaskMeasure> task_measure(const std::shared_ptr<ModelSession>& sess
   HIPPOCRYPT_TRY(auto question, answering->question(*session, config, input, {config}));
   HIPPOCRYPT_TRY_VOID(answer_question({session}, question, progress, stop));
   if (examples != nullptr) *examples = examples_of({session}, question, input);
-  task::TaskMeasure measure = measure_of(*answering, question);
+  task::TaskMeasure measure = measure_for_verdict(*answering, question);
   count_all_rows(question, measure);
-  if (!config.labels.empty()) measure.chance = measure_by_chance(*answering, question);
-  for (const task::ScoredModel& baseline : answering->baselines(question))
-    measure.baselines.push_back(measure_of(*answering, baseline));
-  measure.warning = answering->measure_warning(question);
   return measure;
 }
 

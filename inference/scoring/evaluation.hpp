@@ -11,6 +11,7 @@
 
 #include "inference/review/review_options.hpp"
 #include "inference/scoring/scored_notes.hpp"
+#include "inference/scoring/starting_model.hpp"
 #include "inference/session/model_session.hpp"
 #include "records/runs/model_examples.hpp"
 #include "task/scoring/measure.hpp"
@@ -42,6 +43,7 @@ struct EvaluationPlan {
   task::TaskConfig task = {};               ///< of the run, or of the first adapter that has one
   task::ScoredNotes scored = {};
   std::filesystem::path results_file = {};  ///< empty unless the notes are those of a run
+  StartingModel start = {};                 ///< of the first adapter, if the base model is scored
 };
 
 /// Finds the models and reads the notes. Errors: invalid_config (an adapter of another task);
@@ -56,8 +58,8 @@ struct Evaluation : task::Report {
 
 using OpenSession = std::function<Result<std::unique_ptr<ModelSession>>(const ModelOptions&)>;
 
-/// Opens one model at a time, with a stage of `progress` for each. Errors: those of `open`, of
-/// PipelineModels::open_details and of the task.
+/// Opens one model at a time, with a stage of `progress` for each, and judges the first adapter
+/// against its start. Errors: those of `open`, of PipelineModels::open_details and of the task.
 Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPlan& plan,
                             const OpenSession& open, ProgressListener& progress,
                             const std::atomic<bool>& stop);

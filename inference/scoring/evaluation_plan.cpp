@@ -43,7 +43,7 @@ Status add_notes_of_run(const std::filesystem::path& folder, federation::Federat
 Status add_evaluated_run(const EvaluationOptions& options, ModelOptions& base,
                          notes::ReadOptions& reading, EvaluationPlan& plan) {
   HIPPOCRYPT_TRY(const auto folder, find_run(options.model.run));
-  auto known = config_with_notes_of(folder);
+  auto known = config_for_scoring(folder);
   if (!known && options.data.empty()) {
     return known.error().with_detail(known.error().detail + " (--data names other notes)");
   }
@@ -94,9 +94,10 @@ Status settle_evaluated_models(const EvaluationOptions& options, EvaluationPlan&
     }
   }
   if (base.adapter.empty() || options.skips_base) return {};
+  plan.start = start_of_adapter(base);
   base.adapter.clear();
-  plan.models.insert(plan.models.begin(), {plan.task.terms->empty() ? "base model" : "list alone",
-                                           std::move(base), plan.task});
+  plan.models.insert(plan.models.begin(),
+                     {StartingModel{}.name(plan.task), std::move(base), plan.task});
   return {};
 }
 
@@ -127,7 +128,7 @@ Result<EvaluationPlan> plan_evaluation(const EvaluationOptions& options) {
   sources.reserve(options.data.size());
   for (const std::string& path : options.data) {
     sources.push_back({path, reading});
-    if (!plan.task.writes_answers()) continue;
+    if (!reading.asked.reads_inputs) continue;
     take_trained_columns(options.model, path, TrainedColumns::input_and_answer,
                          sources.back().fields);
   }

@@ -37,9 +37,17 @@ std::string title_of_model(const nlohmann::json& model) {
   return model.at(model.contains("title") ? "title" : "model");
 }
 
+/// Returns the scored models, with a starting adapter after the base model.
+nlohmann::json models_with_start(const nlohmann::json& value) {
+  nlohmann::json models = value.at("models");
+  if (value.contains("start") && !models.empty())
+    models.insert(models.begin() + 1, value.at("start"));
+  return models;
+}
+
 FactResults fact_results_in(const nlohmann::json& value) {
   FactResults results{value.at("notes"), value.at("patients"), {}, value.value("threshold", 0.0)};
-  for (const auto& model : value.at("models")) {
+  for (const auto& model : models_with_start(value)) {
     const auto& strict = model.at("all").at("strict");
     results.adapters.push_back({title_of_model(model), strict.at("f1"), strict.at("f1_low"),
                                 strict.at("f1_high"), model.at("all").at("lenient").at("f1")});
@@ -66,7 +74,7 @@ LabelResults label_results_in(const nlohmann::json& value) {
                                 estimate("micro_f1"), estimate("precision_at_5")});
   };
   add(value.at("majority"));
-  for (const auto& model : value.at("models")) add(model);
+  for (const auto& model : models_with_start(value)) add(model);
   return results;
 }
 

@@ -8,13 +8,12 @@
 
 #include "base/text_table.hpp"
 #include "federation/common/versioned_json.hpp"
+#include "task/config/verdict_rule.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
 constexpr federation::JsonFormat own_model_format{1, 1U << 20, 6, " is damaged; delete the file"};
-/// A bootstrap over fewer patients gives intervals that are far too short.
-constexpr std::uint64_t least_compared_patients = 10;
 
 template <class Field, class Model>
 void compared_model_fields(const Field& field, Model& model) {
@@ -34,7 +33,7 @@ const char* compared_title(const ComparedModel& model) {
 }
 
 bool is_clear(const OwnModelComparison& result, const ComparedModel& model) {
-  return result.patients >= least_compared_patients && (model.gain_low > 0 || model.gain_high < 0);
+  return task::ScoreGain{model.gain_low, model.gain_high, result.patients}.is_clear();
 }
 
 std::string joining_sentence(const OwnModelComparison& result, const ComparedModel& alone) {

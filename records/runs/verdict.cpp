@@ -19,6 +19,7 @@ nlohmann::ordered_json verdict_json(const Verdict& verdict) {
                               {"sentence", verdict.sentence},
                               {"likely_cause", verdict.likely_cause},
                               {"evaluation", verdict.evaluation}};
+  if (!verdict.compared_with.empty()) json["compared_with"] = verdict.compared_with;
   for (const auto& [field, score] : verdict.fields)
     json["fields"][field] = {{"measure", score.first}, {"value", score.second}};
   return json;
@@ -36,6 +37,7 @@ Result<std::optional<Verdict>> load_verdict(const std::filesystem::path& run_fol
     Verdict verdict{json.at("outcome"),      json.at("measure"),   json.at("before"),
                     json.at("after"),        json.at("notes"),     json.at("sentence"),
                     json.at("likely_cause"), json.at("evaluation")};
+    verdict.compared_with = json.value("compared_with", "");
     const auto fields = json.value("fields", nlohmann::json::object());
     for (const auto& [field, score] : fields.items())
       verdict.fields[field] = {score.at("measure").get<std::string>(),

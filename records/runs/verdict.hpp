@@ -29,6 +29,8 @@ struct Verdict {
   std::string evaluation = {};    ///< the subcommand of `eval` for the task; empty: none
   /// Holds the name and the value of each named field's score.
   std::map<std::string, std::pair<std::string, double>> fields = {};
+  /// Names the model that scored `before`. It is empty if a new head only has its score.
+  std::string compared_with = {};
 
   /// Every other measure is a share from 0 to 1.
   bool is_of_loss() const { return measure == loss_measure; }
@@ -42,7 +44,7 @@ Result<std::optional<Verdict>> load_verdict(const std::filesystem::path& run_fol
 std::string verdict_sentence(const std::filesystem::path& run_folder);
 
 /// Returns {outcome, measure, before, after, notes, sentence, likely_cause, evaluation}, and any
-/// fields.
+/// fields and compared_with.
 nlohmann::ordered_json verdict_json(const Verdict& verdict);
 
 }  // namespace hippocrypt::app

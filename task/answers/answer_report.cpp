@@ -1,4 +1,4 @@
-// Writes what `eval generation` says: ROUGE beside the baselines, and whether the model beats them.
+// Writes what `eval generation` says: ROUGE beside the baselines, and faults of the answers.
 
 #include <fmt/format.h>
 
@@ -11,7 +11,7 @@
 #include "task/answers/answer_variety.hpp"
 #include "task/answers/new_numbers.hpp"
 #include "task/answers/rouge.hpp"
-#include "task/scoring/measure.hpp"
+#include "task/scoring/judgement.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -65,24 +65,6 @@ Result<ScoredModel> answers_in_table(const Task& task, const ReportInput& input,
   return model;
 }
 
-void add_answer_verdict(const TaskMeasure& own, std::span<const TaskMeasure> others, bool has_base,
-                        Report& out) {
-  std::vector<std::string> beaten, unbeaten;
-  for (const TaskMeasure& other : others)
-    (is_clearly_better(own, other) ? beaten : unbeaten).push_back(other.model);
-  std::string sentence = unbeaten.empty()
-                             ? "ROUGE-L is clearly above that of " + word_list(beaten, "and")
-                             : "ROUGE-L is not clearly above that of " + word_list(unbeaten, "or");
-  if (has_base) {
-    sentence.insert(0, unbeaten.empty() ? "Training helped: " : "Training is not shown to help: ");
-    out.json["helped"] = unbeaten.empty();
-  }
-  out.json["verdict"] = sentence + '.';
-  out.text += sentence +
-              ".\nROUGE counts the words that two texts share. It does not measure whether an "
-              "answer is true.\n";
-}
-
 void add_answer_details(const ScoredModel& model, const ReportInput& input, Report& out) {
   std::size_t cut_inputs = 0, cut_answers = 0, empty = 0, with_numbers = 0;
   for (std::size_t i = 0; i < model.documents.size(); ++i) {
@@ -133,14 +115,22 @@ Result<Report> AnswerTask::report(const ReportInput& input) const {
   scores.reserve(models.size());
   for (const ScoredModel& model : models)
     scores.push_back(add_rouge_row(*this, model, table, out.json["models"]));
-  const bool has_base = input.detailed > 0;
-  if (has_base) others.emplace_back(scores.front()).model = "the base model";
-  const TaskMeasure& own = scores[input.detailed];
+  TaskMeasure& own = scores[input.detailed];
+  own.baselines = std::move(others);
   out.json["notes"] = own.notes;
   out.json["patients"] = own.patients;
   out.text = fmt::format("ROUGE on {}, with 95 % intervals\n\n{}\n",
                          input.scope(own.notes, own.patients), table.str());
-  add_answer_verdict(own, others, has_base, out);
+  // A caller that scores the base model adds the verdict itself, because it knows the run's start.
+  if (input.detailed == 0) {
+    const std::string sentence =
+        judge({type().name}, {.model = own, .are_heldout = input.scored.are_heldout}).sentence();
+    out.json["verdict"] = sentence;
+    out.text += sentence + '\n';
+  }
+  out.text +=
+      "ROUGE counts the words that two texts share. It does not measure whether an answer is "
+      "true.\n";
   add_answer_details(detailed, input, out);
   return out;
 }

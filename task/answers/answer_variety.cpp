@@ -93,7 +93,11 @@ std::vector<DistinctReference> most_frequent_references(const ScoredModel& score
 
 std::vector<std::string> commonest_answers(const ScoredModel& scored) {
   std::vector<DistinctReference> candidates = most_frequent_references(scored);
-  const ComparedTexts references = compared_references(scored);
+  ComparedTexts references = compared_references(scored);
+  // A run and `eval` order the same notes differently, which must not decide a tie.
+  std::ranges::sort(references);
+  std::ranges::sort(candidates, {},
+                    [](const DistinctReference& one) { return rouge_words(one.text); });
   for (DistinctReference& candidate : candidates) {
     const RougeWords words = rouge_words(candidate.text);
     for (const RougeWords& other : references) {

@@ -18,7 +18,7 @@ double measure_by_chance(const Task& task, const ScoredModel& answered) {
 notes::ScoreInterval gain_interval(const TaskMeasure& model, const TaskMeasure& other) {
   std::vector<double> gains = model.draws;
   for (std::size_t i = 0; i < gains.size(); ++i) gains[i] -= other.draws.at(i);
-  return notes::interval_of(std::move(gains));
+  return notes::interval_around(model.value - other.value, std::move(gains));
 }
 
 TaskMeasure measure_of(const Task& task, const ScoredModel& answered) {

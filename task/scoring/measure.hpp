@@ -3,6 +3,7 @@
 
 #include "notes/bootstrap.hpp"
 #include "task/config/estimate.hpp"
+#include "task/config/verdict_rule.hpp"
 #include "task/task.hpp"
 
 namespace hippocrypt::task {
@@ -47,13 +48,6 @@ TaskMeasure measure_of(
 
 /// Returns the 95 % interval of the gain of `model` over `other`, which has the same patients.
 notes::ScoreInterval gain_interval(const TaskMeasure& model, const TaskMeasure& other);
-
-/// With fewer patients, not even a gain for each of them is significant at 5 %.
-inline constexpr std::size_t least_judged_patients = 6;
-
-inline bool is_clearly_better(const TaskMeasure& model, const TaskMeasure& other) {
-  return model.patients >= least_judged_patients && gain_interval(model, other).low > 0;
-}
 
 /// Returns the measure of the predictions when they are paired with arbitrary documents.
 double measure_by_chance(const Task& task, const ScoredModel& answered);

@@ -69,6 +69,8 @@ class OwnModelTest(FrontEndTest):
         self.assertEqual(file.stat().st_mode & 0o77, 0)
         study, alone, own = json.loads(file.read_text())["models"]
         self.assertRegex(self.succeed("eval", "extraction", "--run", file.parent), r"\nuntrained head .*\nown model ")
+        scores, verdict = (json.loads((file.parent / name).read_text()) for name in ("extraction.json", "verdict.json"))
+        self.assertEqual((scores["verdict"], scores["compared_with"]), (verdict["sentence"], "starting adapter"))
         for other in (study, alone):
             self.assertAlmostEqual(other["gain"], own["value"] - other["value"])
         runs = json.loads((file.parent / "adapter/privacy_statement.json").read_text())["runs"]

@@ -10,7 +10,7 @@
 #include "task/generation/answer_prompt.hpp"
 #include "task/generation/answer_text.hpp"
 #include "task/generation/example_texts.hpp"
-#include "task/scoring/measure.hpp"
+#include "task/scoring/judgement.hpp"
 #include "tests/support/paths.hpp"
 
 namespace hippocrypt::task {
@@ -142,6 +142,11 @@ TEST_F(WrittenAnswers, TheCommonestAnswerIsNeverOnlyThePatientsOwn) {
               ElementsAre("left lung mass", "left mass", "left lung mass"));
 }
 
+TEST_F(WrittenAnswers, TheOrderOfTheNotesDoesNotChooseTheCommonestAnswer) {
+  const auto first = commonest_answers(scored({"mass", "mass", "cyst", "cyst"}, {""}));
+  EXPECT_EQ(commonest_answers(scored({"cyst", "cyst", "mass", "mass"}, {""})), first);
+}
+
 TEST_F(WrittenAnswers, VariantsOfOneAnswerGetAWarningAndRightAnswersDoNot) {
   std::vector<std::string> references{"Left effusion.", "Mild cardiomegaly.", "Rib fracture.",
                                       "Emphysema.",     "Right nodule.",      "Pneumonia."};
@@ -166,15 +171,12 @@ TEST_F(WrittenAnswers, BeatingTheBaseModelAloneIsNoHelp) {
     constant.predictions[i].answer = "normal";
     right.predictions[i].answer = references[i];
   }
-  ScoredNotes all;
-  all.notes = notes_;
-  ProgressListener silent;
+  const Task& task = task_of(codec_.task);
   const auto helped = [&](const ScoredModel& model) {
-    return task_of(codec_.task)
-        .report({all, base.request, silent, {base, model}, {}, 1})
-        .value()
-        .json.at("helped")
-        .get<bool>();
+    JudgedScores scores{measure_of(task, model), measure_of(task, base)};
+    for (const ScoredModel& baseline : task.baselines(model))
+      scores.model.baselines.push_back(measure_of(task, baseline));
+    return judge(codec_.task, scores).outcome == TrainingOutcome::helped;
   };
   EXPECT_FALSE(helped(constant));
   EXPECT_TRUE(helped(right));

@@ -55,6 +55,7 @@ class TrainedHeadsTest(ProgramTest):
         self.assertEqual((scores["untrained_base"], base["all"]["found"]), (True, 0))
         self.assertAlmostEqual(trained["all"]["strict"]["f1"], verdict["after"])
         self.assertGreater(verdict["after"], 0.5)
+        self.assertEqual((scores["verdict"], scores["helped"]), (verdict["sentence"], False))
         rows = self.rows("extract", "--run=run")
         self.assertEqual(rows, self.merged_rows("extract"))
         self.assertEqual(scores["threshold"], 0.3)

@@ -71,7 +71,8 @@ class VerdictTest(ProgramTest):
         self.prepare_text()
         output, errors = self.run_study()
         sentence = output.splitlines()[-1]
-        self.assertRegex(sentence, r"^Training helped: the held-out loss fell from \S+ to \S+ on 8 held-out notes\.$")
+        self.assertRegex(sentence, r"^Training helped: the held-out loss fell from \S+ \(base model\) to \S+ "
+                                   r"on 8 held-out notes\.$")
         self.assertNotIn("worse", errors)
         self.assertIn(f"study: {sentence}", self.succeed("runs"))
         page = self.succeed("report", "study", "--out", "-")
