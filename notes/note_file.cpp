@@ -16,6 +16,7 @@
 #include "notes/reading/folder_notes.hpp"
 #include "notes/reading/foreign_formats.hpp"
 #include "notes/reading/gathering/note_batches.hpp"
+#include "notes/reading/json_record.hpp"
 #include "notes/reading/markup.hpp"
 #include "notes/reading/readers.hpp"
 #include "notes/reading/sources.hpp"
@@ -179,6 +180,13 @@ Result<NoteFile> read_notes(std::istream& pipe, const std::filesystem::path& nam
                       [&file](NoteSource& source) { return read_input_records(file, source); });
 }
 
+Result<NoteFile> read_record(std::string_view json, const std::string& name,
+                             const ReadOptions& options) {
+  return gather_notes(name, options, FileNames::hidden, [json](NoteSource& source) {
+    return source.at(0, FieldRecords{source}.add_object(json, 1));
+  });
+}
+
 Result<NoteFile> survey_notes(const std::filesystem::path& path, const ReadOptions& options) {
   std::error_code failure;
   ReadOptions plain = options;
@@ -217,6 +225,7 @@ std::vector<std::string> names_in_first_record(const std::filesystem::path& path
   // Asked for a text that is not there, a reader stops at the first record with all of its names.
   options.text = "a column that no file has";
   options.answer.clear();
+  options.pairs = {};
   NoteSource first_record{path, options};
   first_record.keeps_texts = false;
   (void)read_path_records(first_record);

@@ -41,6 +41,10 @@ Result<NoteFile> read_notes(const std::filesystem::path& path, const ReadOptions
 Result<NoteFile> read_notes(std::istream& pipe, const std::filesystem::path& name,
                             const ReadOptions& options = {});
 
+/// Reads one JSON object in memory, as if it were a file with this `name`.
+Result<NoteFile> read_record(std::string_view json, const std::string& name,
+                             const ReadOptions& options);
+
 /// The largest file that read_texts takes unless its name says that it holds notes.
 inline constexpr std::size_t max_text_file_bytes = std::size_t{256} << 20;
 

@@ -139,6 +139,11 @@ std::vector<std::string> describe_highlights(const NoteFileReport& report) {
 }
 
 std::string describe_patients(const NoteFileReport& report) {
+  const bool has_answers =
+      !report.pairs.answer.empty() ||
+      std::ranges::count(report.pairs.inputs, FieldRole::messages, usual_role) > 0;
+  if (report.has_input_units && has_answers && report.most_notes > 1)
+    return "no field names the patient, so the rows with the same input count as one patient";
   if (!report.has_patients) {
     return "no field names the patient, so every note counts as a patient of its own";
   }

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "hippocrypt/notice.hpp"
 #include "notes/origin_marks.hpp"
 #include "notes/reading/encoding.hpp"
 
@@ -63,6 +64,14 @@ struct CaseReport {
   std::vector<std::pair<std::string, std::string>> warnings = {};
 };
 
+/// Describes the fields of inputs and their answers.
+struct PairReport {
+  std::vector<std::string> inputs = {};        ///< of any record
+  std::vector<std::string> usual_inputs = {};  ///< of most records, so in a table all of them
+  std::string answer = {};                     ///< of most records
+  std::vector<Notice> notices = {};  ///< say which columns are used, and what may be a mistake
+};
+
 struct NoteFileReport {
   /// Of a folder or an archive, that of its exports; `folder` if it holds single texts.
   NoteFormat format = NoteFormat::json_lines;
@@ -73,6 +82,7 @@ struct NoteFileReport {
   std::vector<std::string> ignored;        ///< other fields
   std::vector<std::string> ignored_files;  ///< of a folder or an archive; they may name patients
   bool has_patients = true;                ///< false: every text stands for a patient of its own
+  bool has_input_units = false;            ///< the notes with one input stand for one patient
   bool has_split = true;                   ///< false: held-out patients were drawn by their ids
   /// The ID of a patient who is held out only because no hash is low enough; it is never printed.
   std::string forced_heldout;
@@ -100,6 +110,7 @@ struct NoteFileReport {
   std::vector<std::string> doubts;
   OriginMarks origins;  ///< that stand anywhere in the notes or their label file
   CaseReport cases;
+  PairReport pairs;
 
   /// Counts a finding, whose texts must be literals.
   void count(const Finding& finding, std::size_t times = 1);

@@ -24,6 +24,16 @@ struct AskedLabels {
   bool operator==(const AskedLabels&) const = default;
 };
 
+/// Says how inputs with their answers are read. The defaults read them as release 0.4 did.
+struct PairReading {
+  bool has_second_rules = false;  ///< as with task.reading = 2; see docs/reference/notes.md
+  std::string input = {};  ///< composes the input of several columns; see base/placeholders.hpp
+  /// The input columns on which a model was trained. They are preferred to the usual names.
+  std::vector<std::string> trained_columns = {};
+
+  bool operator==(const PairReading&) const = default;
+};
+
 struct ReadOptions {
   // Fields, as the file calls them. The fields of a folder are "folder1", "folder2" and so on, and
   // "file". The value "none" says that there is no such field. `patient` and `note` may be
@@ -67,6 +77,7 @@ struct ReadOptions {
   std::string value_map = {};  ///< a table that gives the file's spellings the task's values
   std::string answer = {};     ///< holds the answer that a decoder learns to write for `text`
   AskedLabels asked = {};      ///< the caller sets it, never the user
+  PairReading pairs = {};      ///< likewise
 
   /// False where no guarantee rests on the patient: doubts about it are then remarks, not errors.
   /// The caller sets it, never the user.

@@ -21,12 +21,20 @@ inline std::vector<Notice> case_warnings(const NoteFileReport& report, const std
   return warnings;
 }
 
-/// Returns those, the doubts that were no errors, and the losses, each behind the `name` of the
+/// Returns the notices about inputs and their answers, each behind the `name` of the notes.
+inline std::vector<Notice> pair_notices(const NoteFileReport& report, const std::string& name) {
+  std::vector<Notice> notices = report.pairs.notices;
+  for (Notice& notice : notices) notice.text.insert(0, name + ": ");
+  return notices;
+}
+
+/// Returns both, the doubts that were no errors, and the losses, each behind the `name` of the
 /// notes.
 inline std::vector<Notice> reading_warnings(const NoteFileReport& report, const std::string& name) {
   const std::string prefix = name + ": ";
   const std::vector<std::string> losses = describe_losses(report);
   std::vector<Notice> warnings = case_warnings(report, name);
+  for (Notice& notice : pair_notices(report, name)) warnings.push_back(std::move(notice));
   for (const auto& doubt : report.doubts)
     warnings.push_back(Notice::warning("notes_doubt", prefix + doubt));
   for (const auto& loss : losses)

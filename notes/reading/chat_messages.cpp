@@ -8,6 +8,8 @@
 
 #include "base/text.hpp"
 #include "notes/reading/json_fields.hpp"
+#include "notes/reading/pair_notices.hpp"
+#include "notes/reading/sources.hpp"
 #include "notes/words.hpp"
 
 namespace hippocrypt::notes {
@@ -42,10 +44,11 @@ Result<Role> read_speaker(const JsonField& field) {
   return Error{Errc::malformed, "the role of a message must be system, user or assistant"};
 }
 
-Result<std::string> read_words(JsonField field) {
+Result<std::string> read_words(JsonField field, NoteSource& source) {
   if (field.type == JsonType::string) return std::move(field.value);
   if (!field.is_nested()) return not_a_string("text", field.type);
-  HIPPOCRYPT_TRY(std::optional<std::string> text, read_text_parts(field.value));
+  HIPPOCRYPT_TRY(std::optional<std::string> text, read_text_parts(field.value, source));
+  if (!text) source.report.count(json_messages);
   return std::move(text).value_or(std::move(field.value));
 }
 
@@ -93,7 +96,7 @@ bool has_chat_marker(std::string_view text) {
       [text](const char* marker) { return text.find(marker) != std::string_view::npos; });
 }
 
-Result<Turn> read_message(const JsonField& entry, NoteFileReport& report) {
+Result<Turn> read_message(const JsonField& entry, NoteSource& source) {
   if (entry.type != JsonType::object) {
     return Error{
         Errc::malformed,
@@ -107,17 +110,44 @@ Result<Turn> read_message(const JsonField& entry, NoteFileReport& report) {
     if (names_speaker(field.name)) {
       HIPPOCRYPT_TRY(speaker, read_speaker(field));
     } else if (names_words(field.name)) {
-      HIPPOCRYPT_TRY(words, read_words(std::move(field)));
+      HIPPOCRYPT_TRY(words, read_words(std::move(field), source));
     } else {
-      is_masked |= read_further_field(field, report);
+      is_masked |= read_further_field(field, source.report);
     }
   }
   const bool is_learned = !is_masked || speaker != Role::assistant;
-  if (!is_learned) report.count(unlearned_answers);
+  if (!is_learned) source.report.count(unlearned_answers);
   if (speaker && words) return Turn{*speaker, std::move(*words), is_learned};
   return Error{Errc::malformed,
                fmt::format("a message has no '{}'; it needs role and content, or from and value",
                            speaker ? "content" : "role")};
+}
+
+Status refuse_media_part(const std::string& type) {
+  if (!is_among({"image", "image_url", "input_image", "audio", "input_audio", "video", "file",
+                 "input_file", "tool_use", "tool_result"},
+                type))
+    return {};
+  return Error{Errc::malformed, fmt::format("a message has a part of the type '{}'; only text can "
+                                            "be learned, so remove the part or the record",
+                                            type)};
+}
+
+/// Returns the words of one part of a message, and nothing if it is no text.
+std::optional<std::string> words_of_part(const std::vector<JsonField>& fields,
+                                         const std::string& type, bool has_second_rules) {
+  const bool is_bare = has_second_rules && fields.size() == 1 && fields.front().name == "text";
+  if (!is_bare && !is_among({"text", "input_text", "output_text"}, type)) return {};
+  for (const JsonField& field : fields) {
+    if (field.name != "text" && !(has_second_rules && names_words(field.name))) continue;
+    if (field.type == JsonType::string) return field.value;
+    if (field.type != JsonType::object || !has_second_rules) continue;
+    // OpenAI's threads have {"type": "text", "text": {"value": "..."}}.
+    const auto inner = split_json(field.value, names_words);
+    if (inner && inner->size() == 1 && inner->front().type == JsonType::string)
+      return inner->front().value;
+  }
+  return {};
 }
 
 }  // namespace
@@ -135,49 +165,52 @@ bool begins_with_message(std::string_view json) {
          std::ranges::any_of(*fields, names_words, &JsonField::name);
 }
 
-Result<std::vector<Turn>> read_messages(std::string_view list, NoteFileReport& report) {
+Result<std::vector<Turn>> read_messages(std::string_view list, NoteSource& source) {
   HIPPOCRYPT_TRY(const std::vector<JsonField> entries, split_json(list));
   std::vector<Turn> turns;
   turns.reserve(entries.size());
   for (const JsonField& entry : entries) {
-    HIPPOCRYPT_TRY(Turn turn, read_message(entry, report));
+    HIPPOCRYPT_TRY(Turn turn, read_message(entry, source));
     turns.push_back(std::move(turn));
   }
   return turns;
 }
 
-Result<std::optional<std::string>> read_text_parts(std::string_view json) {
+Result<std::optional<std::string>> read_text_parts(std::string_view json, NoteSource& source) {
+  const bool has_second_rules = source.options().pairs.has_second_rules;
   std::optional<std::string> joined;
-  if (!json.starts_with("[{")) return joined;
-  HIPPOCRYPT_TRY(const std::vector<JsonField> parts, split_json(json));
+  std::vector<JsonField> parts;
+  const bool is_list = json.starts_with("[{");
+  if (is_list) {
+    HIPPOCRYPT_TRY(parts, split_json(json));
+  } else if (has_second_rules && json.starts_with('{')) {
+    parts.push_back({{}, JsonType::object, std::string{json}});
+  }
+  std::size_t thoughts = 0;
   for (const JsonField& part : parts) {
     if (part.type != JsonType::object) return std::optional<std::string>{};
     HIPPOCRYPT_TRY(const std::vector<JsonField> fields, split_json(part.value));
-    const auto type = std::ranges::find(fields, "type", &JsonField::name);
-    const auto text = std::ranges::find(fields, "text", &JsonField::name);
-    if (type == fields.end()) return std::optional<std::string>{};
-    if (is_among({"image", "image_url", "input_image", "audio", "input_audio", "video", "file",
-                  "input_file", "tool_use", "tool_result"},
-                 type->value)) {
-      return Error{
-          Errc::malformed,
-          fmt::format("a message has a part of the type '{}'; only text can be learned, so "
-                      "remove the part or the record",
-                      type->value)};
+    const auto found = std::ranges::find(fields, "type", &JsonField::name);
+    const std::string type = found == fields.end() ? "" : found->value;
+    // A single object is more often a structured answer, so it must have just a type and a text.
+    if (!is_list && (type != "text" || fields.size() != 2)) return joined;
+    HIPPOCRYPT_TRY_VOID(refuse_media_part(type));
+    if (has_second_rules && is_among({"thinking", "redacted_thinking", "reasoning"}, type)) {
+      ++thoughts;
+      continue;
     }
-    if (!is_among({"text", "input_text", "output_text"}, type->value) || text == fields.end() ||
-        text->type != JsonType::string) {
-      return std::optional<std::string>{};
-    }
-    joined = joined ? std::move(*joined) + '\n' + text->value : text->value;
+    const auto words = words_of_part(fields, type, has_second_rules);
+    if (!words) return std::optional<std::string>{};
+    joined = joined ? std::move(*joined) + '\n' + *words : *words;
   }
+  if (joined && thoughts > 0) source.report.count(ignored_reasoning);
   return joined;
 }
 
-Result<std::vector<Turn>> read_history(std::string_view list, NoteFileReport& report) {
+Result<std::vector<Turn>> read_history(std::string_view list, NoteSource& source) {
   HIPPOCRYPT_TRY(std::vector<JsonField> entries, split_json(list));
   if (!entries.empty() && entries.front().type == JsonType::object)
-    return read_messages(list, report);
+    return read_messages(list, source);
   Error unreadable{Errc::malformed,
                    "the history must be a list of pairs of a question and its answer, or of "
                    "messages; rename the field if it is no conversation"};

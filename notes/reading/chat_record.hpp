@@ -18,4 +18,9 @@ struct Record;
 Result<bool> compose_chat(const FieldChoice& choice, Record& record, Note& note,
                           NoteSource& source);
 
+/// Makes one conversation of a prompt and its completion if either is a list of messages. Only the
+/// record's values from `first_nested` on may be JSON. Errors: malformed.
+Status read_nested_pair(const FieldChoice& choice, std::size_t first_nested, Record& record,
+                        NoteSource& source);
+
 }  // namespace hippocrypt::notes

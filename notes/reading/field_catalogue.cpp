@@ -39,6 +39,7 @@ Result<FieldChoice> FieldCatalogue::choose(const std::vector<std::string>& names
 Error FieldCatalogue::explain(const std::vector<std::string>& names, const Error& error) {
   const auto is_text = [this](const auto& name) { return role_of(name) >= FieldRole::text; };
   const bool has_text = std::ranges::count_if(names, is_text) > 0;  // This records every name.
+  if (!finder_.names().pairs.input.empty()) return error;
   if (has_text && (finder_.names().answer.empty() || !last_names_.empty())) return error;
   std::vector<std::string> all = ignored();
   if (!has_text) std::erase_if(all, is_text);
@@ -57,6 +58,10 @@ void FieldCatalogue::remember_used(const std::vector<std::string>& names) {
     if (place) name += (name.empty() ? "" : between) + names[*place];
   };
   if (used_.text.empty()) {
+    for (const std::size_t place : last_choice_.parts) {
+      if (place != last_choice_[FieldRole::prompt])
+        used_.text += (used_.text.empty() ? "" : ", ") + names[place];
+    }
     for (const auto role :
          {FieldRole::text, FieldRole::prompt, FieldRole::completion, FieldRole::instruction,
           FieldRole::input, FieldRole::output, FieldRole::messages}) {
@@ -66,6 +71,35 @@ void FieldCatalogue::remember_used(const std::vector<std::string>& names) {
   for (const NamedRole& named : named_roles) {
     if ((used_.*named.used).empty()) keep(used_.*named.used, named.role, "");
   }
+}
+
+void FieldCatalogue::count_pair(const FieldChoice& choice, std::span<const std::string> names) {
+  constexpr std::size_t most_counted = 100;
+  const auto count = [&](FieldCounts& counts, std::size_t place) {
+    for (auto& [name, records] : counts) {
+      if (name != names[place]) continue;
+      ++records;
+      return;
+    }
+    if (counts.size() < most_counted) counts.emplace_back(names[place], 1);
+  };
+  ++pairs_;
+  for (const std::size_t place : choice.inputs()) count(input_counts_, place);
+  for (const auto role : {FieldRole::completion, FieldRole::output}) {
+    if (const auto place = choice[role]) count(answer_counts_, *place);
+  }
+}
+
+PairReport FieldCatalogue::pair_fields() const {
+  PairReport report;
+  for (const auto& [name, records] : input_counts_) {
+    report.inputs.push_back(name);
+    if (2 * records > pairs_) report.usual_inputs.push_back(name);
+  }
+  for (const auto& [name, records] : answer_counts_) {
+    if (2 * records > pairs_) report.answer = name;
+  }
+  return report;
 }
 
 std::vector<std::string> FieldCatalogue::ignored() const {

@@ -28,6 +28,10 @@ class FieldCatalogue {
   const std::vector<std::string>& last_names() const { return last_names_; }
   /// The fields that notes were made of.
   const FieldNames& used() const { return used_; }
+  /// Counts the input and the answer of one record.
+  void count_pair(const FieldChoice& choice, std::span<const std::string> names);
+  /// Returns the fields that were counted, without notices.
+  PairReport pair_fields() const;
   /// All others, in the order of the file; no more than some hundred.
   std::vector<std::string> ignored() const;
   const FieldFinder& finder() const { return finder_; }
@@ -51,6 +55,9 @@ class FieldCatalogue {
   std::vector<std::string> last_names_;
   FieldChoice last_choice_;
   FieldNames used_;
+  using FieldCounts = std::vector<std::pair<std::string, std::size_t>>;
+  FieldCounts input_counts_, answer_counts_;
+  std::size_t pairs_ = 0;
 };
 
 }  // namespace hippocrypt::notes

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/placeholders.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "notes/reading/cases/case_columns.hpp"
@@ -54,12 +55,6 @@ std::size_t alias_rank(std::string_view name) {
     if (const std::size_t at = find_word(names, simple); at != names.npos) return at;
   }
   return std::string_view::npos;
-}
-
-FieldRole alias_role(std::string_view name) {
-  const FieldRole role = look_up_word<field_aliases>(simplified(name));
-  if (role != FieldRole::other) return role;
-  return rank_id_name(name).names_patient() ? FieldRole::patient : FieldRole::other;
 }
 
 /// The role that stands for the whole form of a note: text, completion, output or messages.
@@ -184,6 +179,12 @@ void keep_form(FieldChoice& choice, const TextCandidate& text) {
 
 }  // namespace
 
+FieldRole usual_role(std::string_view name) {
+  const FieldRole role = look_up_word<field_aliases>(simplified(name));
+  if (role != FieldRole::other) return role;
+  return rank_id_name(name).names_patient() ? FieldRole::patient : FieldRole::other;
+}
+
 std::string list_names(std::span<const std::string> names, std::size_t most) {
   std::vector<std::string> listed;
   for (const std::string& name : names.first(std::min(names.size(), most))) {
@@ -194,17 +195,32 @@ std::string list_names(std::span<const std::string> names, std::size_t most) {
 }
 
 bool FieldChoice::uses(std::size_t place) const {
-  return std::find(places_.begin(), places_.end(), place) != places_.end();
+  return std::find(places_.begin(), places_.end(), place) != places_.end() ||
+         std::ranges::count(parts, place) > 0;
+}
+
+std::vector<std::size_t> FieldChoice::inputs() const {
+  std::vector<std::size_t> places;
+  const auto add = [&places](std::optional<std::size_t> place) {
+    if (place && std::ranges::count(places, *place) == 0) places.push_back(*place);
+  };
+  std::ranges::for_each(parts, add);
+  for (const auto role : {FieldRole::system, FieldRole::history, FieldRole::text, FieldRole::prompt,
+                          FieldRole::instruction, FieldRole::input, FieldRole::messages})
+    add((*this)[role]);
+  return places;
 }
 
 FieldFinder::FieldFinder(ReadOptions names, bool needs_text)
-    : names_{std::move(names)}, needs_text_{needs_text} {
+    : names_{std::move(names)},
+      needs_text_{needs_text},
+      template_columns_{columns_in_template(names_.pairs.input)} {
   // What follows an equals sign names the column of the label file.
   for (std::string* name : {&names_.patient, &names_.note})
     name->resize(std::min(name->find('='), name->size()));
   if (is_switched_off(names_.answer) || !needs_text_) names_.answer.clear();
   if (names_.text.empty()) return;
-  text_form_ = form_of(alias_role(names_.text));
+  text_form_ = form_of(usual_role(names_.text));
   if (text_form_ == FieldRole::other) text_form_ = FieldRole::text;
 }
 
@@ -215,7 +231,7 @@ FieldRole FieldFinder::role_of(std::string_view name) const {
   };
   if (is_named(names_.answer)) return FieldRole::output;
   if (is_whole(text_form_) && is_named(names_.text)) return text_form_;
-  const FieldRole role = alias_role(name);
+  const FieldRole role = usual_role(name);
   bool is_other = form_of(role) != FieldRole::other && !names_.text.empty() &&
                   (is_whole(text_form_) || form_of(role) != text_form_);
   is_other |= !names_.answer.empty() && !is_named(names_.text) &&
@@ -229,7 +245,7 @@ FieldRole FieldFinder::role_of(std::string_view name) const {
 }
 
 bool FieldFinder::is_weak_column(std::string_view name) const {
-  if (needs_text_) return is_abstract_name(name) || is_pair_name(name);
+  if (needs_text_) return is_abstract_name(name) || wants(name);
   return rank_plain_id_name(name) > 0 || case_id_kind(name) > 0 ||
          rank_id_name(name).kind <= IdName::personal;
 }
@@ -281,10 +297,10 @@ Status FieldFinder::choose_named_pair(FieldChoice& choice,
   of_input.answer.clear();
   std::vector<std::string> others{names.begin(), names.end()};
   if (answer) others[*answer] = "(the answer)";
-  const FieldRole usual = alias_role(names_.text);
+  const FieldRole usual = usual_role(names_.text);
   if (input && (usual == FieldRole::output || usual == FieldRole::completion))
     others[*input] = of_input.text = "(the input)";
-  HIPPOCRYPT_TRY(choice, FieldFinder{of_input}.choose(others));
+  HIPPOCRYPT_TRY(choice, FieldFinder{of_input}.choose_usual(others));
   if (!answer) return no_text(names, {.text = names_.answer});
   for (const auto role : {FieldRole::text, FieldRole::messages}) {
     if (choice[role]) choice.set(FieldRole::prompt, choice[role]);
@@ -319,6 +335,9 @@ Status FieldFinder::choose_text(FieldChoice& choice, std::span<const std::string
                                       name_it(first)};
   }
   keep_form(choice, candidates.front());
+  // choose_other_pair gives the context to the same record while it has no output yet.
+  if (names_.pairs.has_second_rules && choice[FieldRole::instruction] && !choice[FieldRole::input])
+    choice.set(FieldRole::input, first_field({"context"}, choice, names));
   for (const auto half : {FieldRole::prompt, FieldRole::completion}) {
     const bool is_needed = half == FieldRole::prompt || !names_.is_verbatim;
     if (candidates.front().form == FieldRole::completion && is_needed && !choice[half]) {
@@ -330,7 +349,7 @@ Status FieldFinder::choose_text(FieldChoice& choice, std::span<const std::string
   return {};
 }
 
-Result<FieldChoice> FieldFinder::choose(std::span<const std::string> names) const {
+Result<FieldChoice> FieldFinder::choose_usual(std::span<const std::string> names) const {
   FieldChoice choice;
   for (std::size_t i = 0; i < names.size(); ++i) {
     const FieldRole role = role_of(names[i]);

@@ -61,6 +61,11 @@ class FieldChoice {
     places_[static_cast<std::size_t>(role)] = place;
   }
   bool uses(std::size_t place) const;
+  /// Returns the places of all that a model is given, without the answer.
+  std::vector<std::size_t> inputs() const;
+
+  /// Has a place for each placeholder of PairReading::input; empty: the input is not composed.
+  std::vector<std::size_t> parts = {};
 
  private:
   std::array<std::optional<std::size_t>, field_role_count> places_;
@@ -68,6 +73,12 @@ class FieldChoice {
 
 /// Names from a file in a message: the first few, shortened.
 std::string list_names(std::span<const std::string> names, std::size_t most = 12);
+
+/// Returns the role of a name where the user has named no field.
+FieldRole usual_role(std::string_view name);
+
+/// Returns whether a field with this name usually holds an input or a part of one.
+bool is_input_name(std::string_view name);
 
 class FieldFinder {
  public:
@@ -82,9 +93,28 @@ class FieldFinder {
   Result<FieldChoice> choose(std::span<const std::string> names) const;
   /// Returns whether a name marks the header of a table in which no name has a role.
   bool is_weak_column(std::string_view name) const;
+  /// Returns whether the template of the input names this field.
+  bool is_in_template(std::string_view name) const;
+  bool is_trained_column(std::string_view name) const;
+  /// Returns whether `choose` must see this field even if it has no role.
+  bool wants(std::string_view name) const;
+  /// Blanks the names in a table's header that would add to the input of a trained model. A JSON
+  /// record keeps them, because a field that few records have is not among the trained columns.
+  std::vector<std::string> without_untrained(std::vector<std::string> header) const;
   const ReadOptions& names() const { return names_; }
 
  private:
+  // These are in input_columns.cpp, as is `choose`.
+  bool has_trained_input(std::span<const std::string> names) const;
+  Result<FieldChoice> choose_trained(std::vector<std::string> names) const;
+  Result<FieldChoice> choose_composed(std::vector<std::string> names) const;
+  /// Returns the field for {text} in the template.
+  Result<std::size_t> place_of_text(std::vector<std::string> names) const;
+  /// Chooses as if the user had named `text`, or nothing if that is empty.
+  Result<FieldChoice> choose_with_text(std::span<const std::string> names, std::string text) const;
+
+  /// Chooses by the user's options and the usual names alone.
+  Result<FieldChoice> choose_usual(std::span<const std::string> names) const;
   /// Returns whether `name` is taken rather than `other`, which has the same role.
   bool is_better(FieldRole role, const std::string& name, const std::string& other) const;
   /// Completes the choice where the user has named the answer. Errors: malformed.
@@ -96,6 +126,7 @@ class FieldFinder {
 
   ReadOptions names_;
   bool needs_text_;
+  std::vector<std::string> template_columns_;
   FieldRole text_form_ = FieldRole::other;  // of the text that the caller names; other: of none
 };
 

@@ -9,6 +9,7 @@
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "notes/reading/chat_messages.hpp"
+#include "notes/reading/chat_record.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/json_fields.hpp"
 #include "notes/reading/patient_id.hpp"
@@ -118,6 +119,7 @@ void lift_abstract(std::vector<JsonField>& fields, NoteSource& source) {
   if (std::ranges::count_if(fields, is_abstract) != 1 || !source.options().text.empty()) return;
   if (has_json_role(fields, source.catalogue, FieldRole::text, FieldRole::messages)) return;
   const auto found = std::ranges::find_if(fields, is_abstract);
+  if (source.catalogue.finder().wants(found->name)) return;
   source.name_fields({.text = std::exchange(found->name, "text")});
 }
 
@@ -185,7 +187,6 @@ class RecordBuilder {
   void add_messages(JsonField field);
   void add_part(JsonField field, FieldRole role);
   bool has(FieldRole role) const { return (roles_ >> static_cast<unsigned>(role) & 1U) != 0; }
-  Status make_conversation(const FieldChoice& choice, std::size_t first_structure);
 
   NoteSource* source_;
   Record record_;
@@ -205,10 +206,11 @@ void RecordBuilder::note_wrong_type(const JsonField& field, FieldRole role) {
 }
 
 void RecordBuilder::add_messages(JsonField field) {
-  const bool is_named = simplified(field.name) == simplified(source_->options().text);
+  const bool is_named = simplified(field.name) == simplified(source_->options().text) ||
+                        source_->catalogue.finder().is_trained_column(field.name);
   if (is_named && field.type == JsonType::string) return keep(std::move(field));
   if (field.type != JsonType::array) return note_wrong_type(field, FieldRole::messages);
-  auto turns = read_messages(field.value, source_->report);
+  auto turns = read_messages(field.value, *source_);
   if (!turns) return note_problem(turns.error().detail);
   record_.turns = std::move(*turns);
   roles_ |= 1U << static_cast<unsigned>(FieldRole::messages);
@@ -233,7 +235,10 @@ void RecordBuilder::add_part(JsonField field, FieldRole role) {
 Status RecordBuilder::add(JsonField field) {
   constexpr std::size_t most_fields = 64, most_watched = 16;
   const FieldRole role = source_->catalogue.role_of(field.name);
-  const bool is_of_pair = role == FieldRole::other && is_pair_name(field.name);
+  const FieldFinder& finder = source_->catalogue.finder();
+  const bool is_of_pair = role == FieldRole::other
+                              ? finder.wants(field.name)
+                              : role != FieldRole::patient && finder.is_in_template(field.name);
   if (role == FieldRole::other && !is_of_pair && !source_->catalogue.is_watched(field.name))
     return {};
   const bool is_repeated = std::ranges::find(record_.names, field.name) != record_.names.end() ||
@@ -272,26 +277,6 @@ Status RecordBuilder::add(JsonField field) {
   return {};
 }
 
-/// A prompt and a completion of which one is a list of messages are one conversation.
-Status RecordBuilder::make_conversation(const FieldChoice& choice, std::size_t first_structure) {
-  const auto prompt = choice[FieldRole::prompt], completion = choice[FieldRole::completion];
-  if (!prompt || !completion) return {};
-  const auto has_messages = [&](std::size_t place) {
-    return place >= first_structure && begins_with_message(record_.values[place]);
-  };
-  if (!has_messages(*prompt) && !has_messages(*completion)) return {};
-  for (const std::size_t place : {*prompt, *completion}) {
-    std::string& value = record_.values[place];
-    if (has_messages(place)) {
-      HIPPOCRYPT_TRY(std::vector<Turn> turns, read_messages(value, source_->report));
-      std::ranges::move(turns, std::back_inserter(record_.turns));
-    } else if (place < first_structure || value != "[]") {
-      record_.turns.push_back({place == *prompt ? Role::user : Role::assistant, std::move(value)});
-    }
-  }
-  return {};
-}
-
 Status RecordBuilder::take(std::size_t line) {
   FieldCatalogue& catalogue = source_->catalogue;
   // Where strings make a whole note, lists and objects beside them are other fields.
@@ -303,7 +288,8 @@ Status RecordBuilder::take(std::size_t line) {
     const bool is_input = catalogue.role_of(field.name) == FieldRole::input;
     if (is_input && is_alpaca) source_->report.count(structured_inputs);
     const bool is_answer = simplified(field.name) == simplified(source_->options().answer);
-    if (is_input || is_answer || !is_whole) keep(std::move(field));
+    if (is_input || is_answer || !is_whole || catalogue.finder().is_trained_column(field.name))
+      keep(std::move(field));
   }
   const auto is_label = [&](const std::string& name) {
     return catalogue.role_of(name) == FieldRole::label;
@@ -323,7 +309,11 @@ Status RecordBuilder::take(std::size_t line) {
     return {};
   }
   if (!choice) return choice.error();
-  HIPPOCRYPT_TRY_VOID(make_conversation(*choice, first_structure));
+  for (std::size_t i = 0; i < record_.names.size() && !record_.turns.empty(); ++i) {
+    if (catalogue.role_of(record_.names[i]) == FieldRole::messages && !choice->uses(i))
+      record_.turns.clear();
+  }
+  HIPPOCRYPT_TRY_VOID(read_nested_pair(*choice, first_structure, record_, *source_));
   if (has_number_as_patient_) source_->unify_ids();
   return source_->take(*choice, record_, line);
 }
@@ -347,9 +337,9 @@ Status FieldRecords::add_object(std::string_view json, std::size_t line) {
     names.add(name);
     has_marks |= names.are_found() || name == "phrase" ||
                  (name == "sentence" && source.options().text.empty());
-    return has_marks || is_metadata_field(name) || is_abstract_name(name) || is_pair_name(name) ||
-           catalogue.role_of(name) != FieldRole::other || catalogue.is_watched(name) ||
-           source.side_fields.wants(name);
+    return has_marks || is_metadata_field(name) || is_abstract_name(name) ||
+           catalogue.finder().wants(name) || catalogue.role_of(name) != FieldRole::other ||
+           catalogue.is_watched(name) || source.side_fields.wants(name);
   };
   HIPPOCRYPT_TRY(std::vector<JsonField> fields, split_json(json, is_wanted));
   if (!has_marks) return take(std::move(fields), line, false);

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "base/placeholders.hpp"
+#include "base/trim.hpp"
 #include "base/utf8.hpp"
 #include "notes/case_report.hpp"
 #include "notes/note_line.hpp"
@@ -219,9 +221,37 @@ void NoteSource::name_fields(const FieldNames& names) {
   }
 }
 
+Status NoteSource::compose_input(const FieldChoice& choice, Record& record, bool are_cells) {
+  const auto prompt = choice[FieldRole::prompt];
+  if (choice.parts.empty() || !prompt) return {};
+  const std::string& form = options().pairs.input;
+  std::string input;
+  std::size_t copied = 0, part = 0;
+  bool has_value = false;
+  for (const Placeholder& one : find_placeholders(form)) {
+    std::string value = record.values[choice.parts[part++]];
+    if (are_cells) null_markers_.clear(value, ValueKind::part);
+    if (options().markup != "keep") HIPPOCRYPT_TRY_VOID(convert_markup(value, report));
+    has_value |= !is_blank(value);
+    input.append(form, copied, one.begin - copied).append(without_outer_spaces(value));
+    copied = one.end;
+    if (input.size() > max_note_line_bytes) {
+      return Error{Errc::limit_exceeded,
+                   fmt::format("the composed input has more than {} MiB; shorten its columns",
+                               max_note_line_bytes >> 20)};
+    }
+  }
+  record.values[*prompt] = has_value ? input.append(form, copied) : std::string{};
+  return {};
+}
+
 Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t line) {
   NoteOrigin origin;
   origin.is_cell = report.format == NoteFormat::table || report.format == NoteFormat::workbook;
+  const auto& names = record.names.empty() ? catalogue.last_names() : record.names;
+  if (options().asked.reads_inputs || options().pairs.has_second_rules)
+    catalogue.count_pair(choice, names);
+  HIPPOCRYPT_TRY_VOID(compose_input(choice, record, origin.is_cell));
   // JSON has a null of its own, so there a part that reads "NULL" is meant.
   for (const auto role :
        {FieldRole::text, FieldRole::prompt, FieldRole::completion, FieldRole::instruction,
@@ -259,8 +289,7 @@ Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t l
   HIPPOCRYPT_TRY(const bool has_text, prepare(note, record.take(choice, FieldRole::split), origin));
   if (!has_text) return {};
   add_side_values(std::move(record.side), choice, note, origin);
-  evidence_.add(record.names.empty() ? catalogue.last_names() : record.names, record.values, choice,
-                note.patient_id, records_, catalogue);
+  evidence_.add(names, record.values, choice, note.patient_id, records_, catalogue);
   if (const Status fits = check_names(note); !fits && evidence_.has_weak_name()) {
     if (!unfit_patient_) unfit_patient_ = at(line, fits.error());
     note.patient_id.clear();

@@ -12,6 +12,7 @@
 #include "notes/reading/gathering/splits.hpp"
 #include "notes/reading/health/health_export.hpp"
 #include "notes/reading/option_help.hpp"
+#include "notes/reading/pair_notices.hpp"
 #include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
@@ -219,7 +220,7 @@ Status NoteSource::settle_patients() {
         [&](std::size_t i) { return is_verbatim || has_patient(gathered_.notes[i]); });
   }
   HIPPOCRYPT_TRY_VOID(explain_patients());
-  if (!report.has_patients && !is_verbatim) make_up_patients(gathered_, report);
+  if (!report.has_patients && !is_verbatim) make_up_patients(gathered_, options().pairs, report);
   return {};
 }
 
@@ -313,6 +314,8 @@ Status NoteSource::settle_cases() {
 Result<NoteFile> NoteSource::finished_file(std::size_t notes) {
   HIPPOCRYPT_TRY_VOID(in_file(path, side_fields.check_kept(report)));
   report.notes = notes;
+  report.pairs = catalogue.pair_fields();
+  report.pairs.notices = notices_about_pairs(report, options());
   cases.finish();
   return NoteFile{std::move(gathered_.notes), std::move(report)};
 }

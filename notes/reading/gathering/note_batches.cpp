@@ -135,7 +135,7 @@ Status NoteSource::complete_batch() {
   if (batches->assumed->has_patients) {
     report.without_patient += gathered_.filter(has_patient);
   } else {
-    make_up_patients(gathered_, report);
+    make_up_patients(gathered_, options().pairs, report);
   }
   HIPPOCRYPT_TRY_VOID(number_batch(gathered_, *batches));
   NumberedPatients patients{gathered_.notes};

@@ -4,10 +4,12 @@
 
 #include <algorithm>
 #include <limits>
+#include <map>
 
 #include "base/sha256.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/option_help.hpp"
+#include "notes/same_input.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -69,6 +71,19 @@ std::string id_of_text(const Note& note) {
   return "text-" + to_hex(ByteView{digest}.first(8));
 }
 
+/// Replaces the ID of each pair's whole text by that of its input.
+void name_by_inputs(std::vector<Note>& notes) {
+  std::map<std::pair<std::string, std::string>, std::string> first_texts;
+  for (Note& note : notes) {
+    if (note.prompt.empty() && note.turns.empty()) continue;
+    const std::string text = std::exchange(note.patient_id, id_of_input(note));
+    if (note.note_id.empty()) continue;
+    // The answers to one input may share its note ID, but a patient's notes need distinct ones.
+    const auto first = first_texts.try_emplace({note.patient_id, note.note_id}, text).first;
+    if (first->second != text) note.note_id += '#' + text;
+  }
+}
+
 }  // namespace
 
 std::optional<GivenSplit> read_split(std::string_view word) {
@@ -112,9 +127,13 @@ Status choose_heldout(GatheredNotes& gathered, std::string_view heldout, NoteFil
   return {};
 }
 
-void make_up_patients(GatheredNotes& gathered, NoteFileReport& report) {
+void make_up_patients(GatheredNotes& gathered, const PairReading& pairs, NoteFileReport& report) {
   std::vector<Note>& notes = gathered.notes;
   for (Note& note : notes) note.patient_id = id_of_text(note);
+  if (pairs.has_second_rules) {
+    name_by_inputs(notes);
+    report.has_input_units = true;
+  }
   const NumberedPatients texts{notes};
   std::vector<bool> is_trained(texts.first_note.size());
   for (std::size_t i = 0; i < notes.size(); ++i) {

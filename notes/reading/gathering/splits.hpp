@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "notes/note_report.hpp"
+#include "notes/read_options.hpp"
 #include "notes/reading/gathering/gathered_notes.hpp"
 
 namespace hippocrypt::notes {
@@ -19,8 +20,9 @@ std::optional<GivenSplit> read_split(std::string_view word);
 /// Errors: invalid_config (no note is in the split that is named).
 Status choose_heldout(GatheredNotes& gathered, std::string_view heldout, NoteFileReport& report);
 
-/// Gives each note of a file without patients an ID that is derived from its text.
-void make_up_patients(GatheredNotes& gathered, NoteFileReport& report);
+/// Gives each note of a file without patients an ID that is derived from its text. By the second
+/// rules for pairs, it is derived from the input alone.
+void make_up_patients(GatheredNotes& gathered, const PairReading& pairs, NoteFileReport& report);
 
 /// Puts all notes of a patient into the split that the file gives, or else that the ID draws.
 /// Errors: mismatch (a patient in both splits).

@@ -37,8 +37,11 @@ bool marks_header(FieldRole role) {
 
 std::size_t known_columns(const std::vector<std::string>& row, const FieldFinder& finder) {
   if (!std::ranges::all_of(row, may_be_column_name)) return 0;
-  const auto known = static_cast<std::size_t>(std::ranges::count_if(
-      row, [&](const std::string& cell) { return marks_header(finder.role_of(cell)); }));
+  const auto known =
+      static_cast<std::size_t>(std::ranges::count_if(row, [&](const std::string& cell) {
+        return marks_header(finder.role_of(cell)) || finder.is_in_template(cell) ||
+               finder.is_trained_column(cell);
+      }));
   const auto is_weak = [&](const std::string& cell) {
     return finder.is_weak_column(cell) || lower(cell) == "sentence";
   };
@@ -118,8 +121,10 @@ Result<FieldChoice> TableRecords::choose() {
       signs.add(rank_label_name(name) > 0 ? "label" : name);
   }
   const auto phrases = find_phrase_fields(columns_, *source_);
-  if (options.label_names.empty() && !signs.are_found() && !phrases)
-    return catalogue.choose(columns_);
+  if (options.label_names.empty() && !signs.are_found() && !phrases) {
+    for (const std::string& name : columns_) catalogue.role_of(name);  // This records every name.
+    return catalogue.choose(catalogue.finder().without_untrained(columns_));
+  }
   annotated_.emplace(*source_);
   std::vector<std::string> names = columns_;
   if (phrases && !catalogue.finder().choose(names)) names[phrases->text] = "text";
