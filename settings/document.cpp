@@ -116,7 +116,7 @@ Result<Document> Document::parse(std::string_view text, const std::filesystem::p
   if (!parsed) return invalid(parsed.error().detail);
   Document document{path, std::move(*parsed)};
   const std::array prose{document.find("task.template"), document.find("task.instruction"),
-                         document.find("task.example_inputs"),
+                         document.find("task.input"), document.find("task.example_inputs"),
                          document.find("task.example_answers")};
   if (const auto line = line_of_escape(document.root_, prose); line > 0) {
     return invalid(path.string() + ":" + std::to_string(line) + ": " + backslash_advice);

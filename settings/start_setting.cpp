@@ -15,6 +15,7 @@
 #include "task/config/annotated.hpp"
 #include "task/config/assertions.hpp"
 #include "task/config/head_traits.hpp"
+#include "task/config/input_template.hpp"
 #include "task/config/name_list.hpp"
 #include "task/config/prompt_examples.hpp"
 
@@ -143,7 +144,7 @@ void continue_labels_of_start(const Document& document, const task::TaskConfig& 
 void continue_prompt_of_start(const Document& document, const task::TaskConfig& learned,
                               FederationConfig& config) {
   task::TaskConfig& task = config.task;
-  if (!task.writes_answers() || !learned.writes_answers()) return;
+  if (!reads_pairs(task) || !reads_pairs(learned)) return;
   const auto keep = [&](const char* key, auto member, const std::string& text) {
     if (document.find(key) != nullptr || task.*member == learned.*member) return;
     task.*member = learned.*member;
@@ -153,6 +154,11 @@ void continue_prompt_of_start(const Document& document, const task::TaskConfig& 
   keep("task.instruction", &task::TaskConfig::instruction, learned.instruction);
   keep("task.template", &task::TaskConfig::prompt_template, learned.prompt_template);
   keep("task.format", &task::TaskConfig::format, to_string(learned.format));
+  if (document.find("task.template") == nullptr)
+    keep("task.input", &task::TaskConfig::input, learned.input);
+  if (document.find("task.reading") != nullptr || task.reading == learned.reading) return;
+  task.reading = learned.reading;
+  config.derived.push_back({"task.reading", std::to_string(task.reading), "that of adapter.start"});
 }
 
 /// Keeps the starting adapter's examples, unless the file has its own or they do not fit its task.

@@ -251,7 +251,14 @@ Result<task::TaskConfig> read_task(const Document& document) {
   if (const std::string fault = example_fault(task); !fault.empty())
     reader.complain("example_inputs", fault);
   check_task_instruction(reader, task.instruction);
-  if (reader.has("template")) check_task_template(reader, task.prompt_template);
+  const bool has_columns = reads_pairs(task) && task::names_only_columns(task.prompt_template);
+  if (has_columns && reader.has("input"))
+    reader.complain("template", "must hold {text} beside task.input, which names the columns");
+  if (has_columns) split_template(task);
+  if (!task.input.empty() && !reader.has("reading")) task.reading = 2;
+  if (const auto [key, cause] = reading_fault(task); key != nullptr) reader.complain(key, cause);
+  if (reader.has("template"))
+    check_task_template(reader, has_columns ? template_of(task) : task.prompt_template);
   HIPPOCRYPT_TRY_VOID(reader.finish());
   if (!task.fields.empty() && task.case_field.empty()) task.case_field = "note";
   return task;

@@ -298,7 +298,7 @@ Result<TaskProposal> TaskSurvey::propose(TaskConfig given, bool prefers_labels,
     }
     for (const auto& [kind, tally] : kinds_for(task)) task.kinds.push_back(kind);
   }
-  if (task.type != text_type().name && task.prompt_template.empty()) {
+  if (task.type != text_type().name && task.prompt_template.empty() && task.input.empty()) {
     task.prompt_template = shared_template(task.writes_answers());
   }
   if (task.writes_answers() && task.instruction.empty() && !prompts_.is_rare() && system_ &&
@@ -314,8 +314,9 @@ TaskSummary TaskSurvey::answer_summary(const TaskConfig& task) const {
   if (prompts_.notes < notes_)
     text += fmt::format("{} notes are left out, as they lack an input or an answer.\n",
                         notes_ - prompts_.notes);
-  for (const auto& [key, value] :
-       {std::pair{"instruction", task.instruction}, {"template", task.prompt_template}}) {
+  for (const auto& [key, value] : {std::pair{"instruction", task.instruction},
+                                   {"template", task.prompt_template},
+                                   {"input", task.input}}) {
     if (!value.empty())
       text += fmt::format("{} (public): {}\n", key,
                           shown(nlohmann::json(value).dump(), most_template_bytes));

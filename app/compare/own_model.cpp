@@ -69,7 +69,9 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
   if (type_of(study.task).has_key("instruction")) {
     toml::table& own_task = *settings["task"].as_table();
     own_task.insert("instruction", study.task.instruction);
-    own_task.insert("template", std::string{template_of(study.task)});
+    own_task.insert_or_assign("template", std::string{template_of(study.task)});
+    own_task.insert("input", study.task.input);
+    own_task.insert("reading", std::int64_t{study.task.reading});
     own_task.insert("format", to_string(study.task.format));
   }
   if (study.task.has_examples()) {

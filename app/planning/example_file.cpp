@@ -6,8 +6,10 @@
 #include <set>
 #include <span>
 
+#include "base/placeholders.hpp"
 #include "base/trim.hpp"
 #include "notes/note_file.hpp"
+#include "notes/report_warnings.hpp"
 #include "notes/windows.hpp"
 #include "task/answers/rouge.hpp"
 #include "task/config/asked_labels.hpp"
@@ -33,6 +35,26 @@ std::string example_answer_of(const notes::Note& note, const task::TaskConfig& t
   return fmt::format("{}", fmt::join(note.known().labels, "\n"));
 }
 
+/// In a prompt with examples, a record's own system message stands before its input.
+std::string example_input_of(const notes::Note& note, const task::TaskConfig& task) {
+  std::string input{without_outer_spaces(task::document_of(note, task))};
+  if (!reads_pairs(task) || note.turns.empty() || note.turns.front().role != notes::Role::system)
+    return input;
+  const std::string system{without_outer_spaces(note.turns.front().text)};
+  return system.empty() || system == task.instruction ? input : system + "\n\n" + input;
+}
+
+/// Returns the shortest run from `first` on that is as long as copied_words, or none.
+std::span<const std::string> passage_at(const task::RougeWords& words,
+                                        std::span<const double> lengths, std::size_t first) {
+  double length = 0;
+  for (std::size_t last = first; last < words.size(); ++last) {
+    length += lengths[last];
+    if (length >= copied_words) return std::span{words}.subspan(first, last + 1 - first);
+  }
+  return {};
+}
+
 bool has_word_run(const task::RougeWords& text, const task::RougeWords& run) {
   return !run.empty() &&
          std::search(text.begin(), text.end(), run.begin(), run.end()) != text.end();
@@ -44,16 +66,20 @@ class ExampleWords {
   ExampleWords(const std::string& input, const std::string& answer)
       : input_{task::rouge_words(input)}, answer_{task::rouge_words(answer)} {
     for (const task::RougeWords* words : {&input_, &answer_}) {
-      for (std::size_t at = 0; at + copied_words <= words->size(); ++at)
-        passages_.emplace(words->data() + at, words->data() + at + copied_words);
+      const std::vector<double> lengths = task::lengths_in_words(*words);
+      for (std::size_t at = 0; at < words->size(); ++at) {
+        const auto passage = passage_at(*words, lengths, at);
+        if (!passage.empty()) passages_.emplace(passage.begin(), passage.end());
+      }
     }
   }
 
   bool is_copied_from(const task::RougeWords& note) const {
     if (note == input_) return true;
     if (input_.size() >= least_copied_input_words && has_word_run(note, input_)) return true;
+    const std::vector<double> lengths = task::lengths_in_words(note);
     for (std::size_t at = 0; at + copied_words <= note.size(); ++at) {
-      if (passages_.contains(std::span{note}.subspan(at, copied_words))) return true;
+      if (passages_.contains(passage_at(note, lengths, at))) return true;
     }
     return false;
   }
@@ -85,6 +111,7 @@ Status compare_examples_with(NotesSource source, std::span<const ExampleWords> e
   // Notes that the run leaves out are patients' notes too.
   source.fields.where.clear();
   source.fields.heldout.clear();
+  source.fields.asked.reads_inputs = false;
   source.fields.split = "none";
   HIPPOCRYPT_TRY(const notes::NoteFile file, notes::read_notes(source.path, source.fields));
   for (const notes::Note& note : file.notes) {
@@ -108,8 +135,9 @@ Status compare_examples_with(NotesSource source, std::span<const ExampleWords> e
 
 }  // namespace
 
-Status read_example_file(const std::string& path, const notes::ReadOptions& of_notes,
-                         task::TaskConfig& task) {
+Result<std::vector<Notice>> read_example_file(const std::string& path,
+                                              const notes::ReadOptions& of_notes,
+                                              task::TaskConfig& task) {
   using notes::ReadOptions;
   ReadOptions reading{.empty_annotations = "keep",
                       .kinds = of_notes.kinds,
@@ -121,18 +149,31 @@ Status read_example_file(const std::string& path, const notes::ReadOptions& of_n
     if (!column.empty() && notes::has_column(path, reading, column)) reading.*option = column;
   }
   read_for_task(task, reading);
+  reading.pairs.has_second_rules = reads_pairs(task);
+  const auto is_column = [&](const std::string& column) {
+    return notes::has_column(path, reading, column);
+  };
+  if (std::ranges::none_of(columns_in_template(task.input), is_column)) reading.pairs.input.clear();
   HIPPOCRYPT_TRY(const notes::NoteFile file, notes::read_notes(path, reading));
   if (file.report.has_patients) return not_invented(path + " has a field with patient IDs");
   if (!file.report.origins.empty())
     return not_invented(path + " carries the mark of a model or of a privacy account");
+  std::vector<Notice> warnings = notes::pair_notices(file.report, path);
   for (const notes::Note& note : file.notes) {
     if (without_outer_spaces(whole_text(note)).empty()) continue;
     const std::string answer = example_answer_of(note, task);
-    task.example_inputs.emplace_back(
-        notes::with_line_feeds(without_outer_spaces(task::document_of(note, task))));
+    task.example_inputs.emplace_back(notes::with_line_feeds(example_input_of(note, task)));
+    const auto is_spoken = [](const notes::Turn& turn) { return turn.role != notes::Role::system; };
+    if (std::ranges::count_if(note.turns, is_spoken) > 2) {
+      warnings.push_back(Notice::warning(
+          "example_cut", fmt::format("example {} is a conversation, and loses all turns before its "
+                                     "last question; put what the answer needs into that question",
+                                     task.example_inputs.size())));
+    }
     task.example_answers.emplace_back(notes::with_line_feeds(without_outer_spaces(answer)));
   }
-  if (std::ranges::count(task.example_answers, "") < std::ssize(task.example_answers)) return {};
+  if (std::ranges::count(task.example_answers, "") < std::ssize(task.example_answers))
+    return warnings;
   return Error{Errc::invalid_config,
                path + " has no answers; give it the columns input and answer"};
 }

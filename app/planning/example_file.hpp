@@ -4,14 +4,17 @@
 #include <string>
 
 #include "app/planning/study_file.hpp"
+#include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 
 namespace hippocrypt::app {
 
 /// Gives the task the examples of a file in any format for notes. It may have the columns that
-/// `of_notes` names. Errors: those of read_notes; invalid_config (patient IDs, marks, no answers).
-Status read_example_file(const std::string& path, const notes::ReadOptions& of_notes,
-                         task::TaskConfig& task);
+/// `of_notes` names. Returns warnings about what an example cannot keep.
+/// Errors: those of read_notes; invalid_config (patient IDs, marks, no answers).
+Result<std::vector<Notice>> read_example_file(const std::string& path,
+                                              const notes::ReadOptions& of_notes,
+                                              task::TaskConfig& task);
 
 /// Refuses examples that do not fit the task, that carry a mark, or that repeat a passage or a
 /// patient ID of `own`. Only the examples' author may give notes: refusing another party's examples

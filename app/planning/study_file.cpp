@@ -19,6 +19,7 @@
 #include "settings/factor_setting.hpp"
 #include "settings/model_scales.hpp"
 #include "settings/recipe.hpp"
+#include "task/config/input_template.hpp"
 #include "task/config/label_fields.hpp"
 #include "task/generation/answer_prompt.hpp"
 
@@ -97,7 +98,9 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
   if (!answers.task.is_declared()) return {};
   task::TaskConfig task = answers.task, unset;
   task.terms = task.names = {};
-  if (task.writes_answers()) {
+  if (reads_pairs(task)) {
+    if (answers.start.empty()) task.reading = task::newest_reading;
+    if (task::names_only_columns(answers.setting("task.template"))) task.input.clear();
     const auto model_text = model::open_model_text(answers.model);
     if (model_text && !task::has_chat_format(model_text->chat_template))
       task.format = task::PromptFormat::plain;
@@ -246,6 +249,11 @@ task::TaskConfig StudyAnswers::given_task(std::string_view type) const {
   if (!setting("task.instruction").empty()) given.instruction = setting("task.instruction");
   given.prompt_template = task::typed_template(given.prompt_template);
   if (!setting("task.template").empty()) given.prompt_template = setting("task.template");
+  if (!setting("task.input").empty()) given.input = setting("task.input");
+  const bool has_columns = task::names_only_columns(given.prompt_template);
+  if ((has_columns || !given.input.empty()) && implied_type(given).empty())
+    given.type = task::generation_type().name;
+  if (has_columns && implied_type(given) == task::generation_type().name) split_template(given);
   return given;
 }
 
@@ -334,7 +342,7 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
   if (!answers.start.empty()) {
     add_setting(text, "adapter.start=" + toml_string(from_folder(answers.start, folder)));
   }
-  if (answers.task.writes_answers() && !sources.empty() &&
+  if (reads_pairs(answers.task) && !sources.empty() &&
       std::ranges::all_of(sources, lacks_patients) &&
       answers.setting("training.notes_per_patient").empty()) {
     add_setting(text, "training.notes_per_patient=1  # each note is a privacy unit of its own");

@@ -22,6 +22,7 @@
 #include "cli/commands/init_hospital.hpp"
 #include "cli/commands/init_labels.hpp"
 #include "cli/commands/init_notes.hpp"
+#include "cli/commands/init_pairs.hpp"
 #include "cli/commands/init_party.hpp"
 #include "cli/commands/init_start.hpp"
 #include "cli/commands/init_terms.hpp"
@@ -111,7 +112,7 @@ constexpr const char* way_to_annotations =
 Status check_annotations(const InitFlags& flags, task::TaskConfig given,
                          const task::TaskSurvey& survey) {
   given.type = task::implied_type(given);
-  if (given.writes_answers() && !survey.has_pairs())
+  if (reads_pairs(given) && !survey.has_pairs())
     return Error{Errc::invalid_config, task::generation_type().no_answers};
   const bool are_needed =
       given.is_declared() ? task::type_of(given).has_answers : model::is_encoder(flags.model);
@@ -133,6 +134,27 @@ Status settle_model_by_notes(InitFlags& flags, const task::TaskConfig& given,
                       proposal && !proposal->task.labels.empty() && flags.task_type != "none");
 }
 
+bool learns_whole_texts(const InitFlags& flags, const task::TaskConfig& of_start) {
+  return flags.setting("training.loss") == "all" || of_start.type == task::text_type().name;
+}
+
+/// Reads the notes as their task will, which the flags or else the notes themselves give.
+Result<std::vector<NotesSource>> survey_for_task(InitFlags& flags, const task::TaskConfig& of_start,
+                                                 task::TaskConfig& given, NotesSurvey& survey) {
+  if (flags.task_type == "none") return survey_notes(flags.notes, flags.fields, survey);
+  // Only the template of the start may tell which columns hold the input.
+  if (!of_start.input.empty() && task::implied_type(given).empty()) given.type = of_start.type;
+  const std::string type = task::implied_type(given);
+  if (type == task::generation_type().name)
+    read_as_pairs(flags, of_start, flags.notes, given, flags.fields);
+  HIPPOCRYPT_TRY(auto sources, survey_notes(flags.notes, flags.fields, survey));
+  if (!type.empty() || !survey.has_pairs() || learns_whole_texts(flags, of_start)) return sources;
+  if (const auto found = survey.propose(given, flags.names_labels(), false);
+      found && reads_pairs(found->task))
+    HIPPOCRYPT_TRY_VOID(survey_as_pairs(flags, of_start, sources, given, survey));
+  return sources;
+}
+
 /// Returns the task that the flags and the notes give together. Errors: invalid_config.
 Result<task::TaskProposal> propose_task(const InitFlags& flags, const task::TaskConfig& given,
                                         const task::TaskConfig& of_start,
@@ -150,10 +172,8 @@ Result<task::TaskProposal> propose_task(const InitFlags& flags, const task::Task
         "labels, {}.",
         way_to_annotations);
   }
-  // Either of these asks for whole texts to be learned, and not only answers.
-  const bool learns_text =
-      flags.setting("training.loss") == "all" || of_start.type == task::text_type().name;
-  if (learns_text && proposal.task.writes_answers() && task::implied_type(given).empty())
+  if (learns_whole_texts(flags, of_start) && reads_pairs(proposal.task) &&
+      task::implied_type(given).empty())
     proposal.task = {.type = task::text_type().name, .prompt_template = given.prompt_template};
   if (flags.setting("task.multi_label") == "false") proposal.task.multi_label = given.multi_label;
   if (flags.charges_account()) {
@@ -190,6 +210,7 @@ void report_task(const federation::FederationConfig& config, const task::TaskSur
       print_notice(notice);
     }
   }
+  if (const auto unfilled = placeholder_warning(config.task)) print_notice(*unfilled);
   if (!remark.empty()) print_task_summary(remark + '\n');
   if (config.privacy.unit == federation::PrivacyUnit::note) {
     print_notice(Notice::warning("unit_is_note", privacy::clause("unit_is_note").text));
@@ -228,7 +249,7 @@ Status init(InitFlags flags) {
   NotesSurvey survey;
   HIPPOCRYPT_TRY(survey.matches.list, add_listed_terms(flags, may_publish, given));
   read_for_list(given, flags.fields);
-  HIPPOCRYPT_TRY(const auto hospitals, survey_notes(flags.notes, flags.fields, survey));
+  HIPPOCRYPT_TRY(const auto hospitals, survey_for_task(flags, of_start, given, survey));
   if (notes_decide) HIPPOCRYPT_TRY_VOID(settle_model_by_notes(flags, given, survey));
   HIPPOCRYPT_TRY(const std::string matches, survey.matches.summary());
   if (given.assertions.empty() && (!given.is_declared() || type_of(given).has_key("assertions")))
@@ -238,6 +259,7 @@ Status init(InitFlags flags) {
     given.links = of_start.links;
   HIPPOCRYPT_TRY(task::TaskProposal proposal, propose_task(flags, given, of_start, survey));
   flags.task = proposal.task;
+  record_reading(hospitals, survey, flags.task);
   HIPPOCRYPT_TRY_VOID(check_model_for_task(flags.model, flags.task, survey.quoted_share()));
   use_newest_matching(flags, flags.fields);
   HIPPOCRYPT_TRY_VOID(read_label_names(flags));

@@ -112,7 +112,8 @@ void add_task_answer_flags(CLI::App& command, StudyAnswers& flags, std::string& 
       ->type_name("FILE");
   command
       .add_option("--template", flags.task.prompt_template,
-                  "Prompt, in which {text} stands for the document")
+                  "Prompt, in which {text} stands for the document; for generation it may name "
+                  "columns, as in '{indication} {findings}'")
       ->type_name("PROMPT");
 }
 

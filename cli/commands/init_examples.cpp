@@ -60,8 +60,11 @@ Status settle_examples(app::StudyAnswers& flags, const std::vector<app::NotesSou
       flags.setting("task.example_answers").empty()) {
     if (flags.example_file.empty()) HIPPOCRYPT_TRY_VOID(offer_examples(flags, may_ask));
     if (flags.example_file.empty()) return {};
-    HIPPOCRYPT_TRY_VOID(app::read_example_file(
-        flags.example_file, own.empty() ? notes::ReadOptions{} : own.front().fields, task));
+    HIPPOCRYPT_TRY(
+        const auto warnings,
+        app::read_example_file(flags.example_file,
+                               own.empty() ? notes::ReadOptions{} : own.front().fields, task));
+    print_notices(warnings);
   } else if (flags.example_file.empty()) {
     const task::TaskConfig given = flags.given_task("");
     task.example_inputs = given.example_inputs;

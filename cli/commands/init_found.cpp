@@ -10,6 +10,7 @@
 #include "cli/commands/init_party.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/terminal_user.hpp"
+#include "task/config/input_template.hpp"
 
 namespace hippocrypt::cli {
 
@@ -54,7 +55,7 @@ Status confirm_found_settings(const task::TaskConfig& task, const task::TaskConf
 }
 
 void leave_shared_words_in_inputs(task::TaskConfig& task, const task::TaskConfig& given) {
-  if (!task.writes_answers() || has_terminal_user()) return;
+  if (!reads_pairs(task) || has_terminal_user()) return;
   if (task.instruction == given.instruction && task.prompt_template == given.prompt_template)
     return;
   task.instruction = given.instruction;

@@ -10,6 +10,9 @@
 #include "cli/support/terminal_user.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/fields.hpp"
+#include "notes/reading/pair_notices.hpp"
+#include "notes/report_warnings.hpp"
+#include "notes/same_input.hpp"
 #include "notes/suggestions.hpp"
 
 namespace hippocrypt::cli {
@@ -29,6 +32,11 @@ Status check_source(NotesSource& source, NotesSurvey& survey) {
   HIPPOCRYPT_TRY(const auto file, read_and_show_cases(source));
   if (file.report.has_patients || notes::is_switched_off(source.fields.patient)) {
     survey.add(file);
+    survey.pairs.push_back(file.report.pairs);
+    if (source.fields.asked.reads_inputs) {
+      print_notices(notes::pair_notices(file.report, source.path));
+      if (const auto seen = notes::trained_inputs_warning(file.notes)) print_notice(*seen);
+    }
     survey.matches.add(file.notes);
     survey.heldout_patients +=
         notes::positions_by_patient(file.notes, notes::Split::heldout).size();
@@ -39,10 +47,10 @@ Status check_source(NotesSource& source, NotesSurvey& survey) {
     survey.most_patients = std::max(survey.most_patients, file.report.train_patients);
     if (const auto dropped = notes::dropped_marks_warning(file.report, source.path))
       print_notice(*dropped);
-    if (const std::size_t count = file.report.count_of(notes::unreviewed_suggestions.key)) {
-      print_notice(Notice::warning(
-          "notes_left_out",
-          fmt::format("{}: {}: {}", source.path, notes::unreviewed_suggestions.words, count)));
+    for (const notes::Finding& finding : {notes::unreviewed_suggestions, notes::rejected_answers}) {
+      if (const std::size_t count = file.report.count_of(finding.key))
+        print_notice(Notice::warning("notes_left_out",
+                                     fmt::format("{}: {}: {}", source.path, finding.words, count)));
     }
     return {};
   }

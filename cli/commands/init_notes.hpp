@@ -16,6 +16,7 @@ struct NotesSurvey : task::TaskSurvey {
   std::size_t heldout_patients = 0, unlabelled_notes = 0;
   std::set<std::string> spellings;  ///< of all labels
   ListMatches matches;
+  std::vector<notes::PairReport> pairs;  ///< one for each source
 };
 
 /// Adds the notes to `survey`, and asks for them if there are no `paths`. Errors: those of

@@ -10,6 +10,7 @@
 #include "model/files/hub_cache.hpp"
 #include "model/files/open_weights.hpp"
 #include "task/config/assertions.hpp"
+#include "task/config/input_template.hpp"
 #include "task/config/label_fields.hpp"
 #include "task/config/links.hpp"
 #include "task/config/name_list.hpp"
@@ -22,8 +23,13 @@ using AdapterRecordJson = nlohmann::ordered_json;
 
 constexpr JsonFormat adapter_record_format{
     1,     32U << 20, 8, ": this record of the task and the base model is damaged; copy it again",
-    false, 8};
+    false, 9};
 constexpr std::uint64_t most_recorded_window = 1'000'000;
+
+bool has_recorded_reading(const task::TaskConfig& task) {
+  return task.reading > 1 || !task.input.empty() || !task.input_columns.empty() ||
+         !task.answer_column.empty();
+}
 
 /// Spells the template out, so that a later default cannot change what this adapter is asked.
 AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
@@ -48,6 +54,12 @@ AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
     value.update({{"instruction", task.instruction},
                   {"format", to_string(task.format)},
                   {"max_answer_tokens", task.max_answer_tokens}});
+  }
+  if (has_recorded_reading(task)) {
+    value.update({{"reading", task.reading},
+                  {"input", task.input},
+                  {"input_columns", task.input_columns},
+                  {"answer_column", task.answer_column}});
   }
   if (task.has_examples())
     value.update(
@@ -84,6 +96,16 @@ void read_recorded_prompt(const nlohmann::json& value, task::TaskConfig& task) {
   tokens.get_to(task.max_answer_tokens);
 }
 
+void read_recorded_reading(const nlohmann::json& value, task::TaskConfig& task) {
+  const nlohmann::json& version = value.at("reading");
+  require_json((version == 1 || version == task::newest_reading) && reads_pairs(task));
+  version.get_to(task.reading);
+  value.at("input").get_to(task.input);
+  value.at("input_columns").get_to(task.input_columns);
+  value.at("answer_column").get_to(task.answer_column);
+  require_json(reading_fault(task).key == nullptr);
+}
+
 /// Refuses a task that no configuration could declare.
 task::TaskConfig recorded_task_in(const nlohmann::json& value) {
   task::TaskConfig task;
@@ -102,6 +124,7 @@ task::TaskConfig recorded_task_in(const nlohmann::json& value) {
   task.fields = value.value("fields", task.fields);
   task.multi_label_fields = value.value("multi_label_fields", task.multi_label_fields);
   require_json(field_fault(task).empty());
+  if (value.contains("reading")) read_recorded_reading(value, task);
   if (value.contains("matching")) read_recorded_names(value, task);
   if (task.writes_answers()) read_recorded_prompt(value, task);
   task.example_inputs = value.value("example_inputs", task.example_inputs);
@@ -155,6 +178,7 @@ AdapterRecord adapter_record_in(const nlohmann::json& value) {
 
 /// Earlier releases still read every record that has nothing new.
 std::uint64_t record_version(const task::TaskConfig& task) {
+  if (has_recorded_reading(task)) return 9;
   if (task.structure > 2) return 8;
   if (task.reads_context()) return 7;
   if (task.has_examples()) return 6;

@@ -2,6 +2,7 @@
 #include "base/text_table.hpp"
 #include "federation/common/run_settings.hpp"
 #include "privacy/statement/clauses.hpp"
+#include "task/config/input_template.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -63,6 +64,7 @@ std::vector<Notice> setting_warnings(const FederationConfig& config) {
                         "rank, layers or targets, so a random factor replaces it; remove it, or "
                         "write the file again with these settings"));
   }
+  if (const auto unfilled = placeholder_warning(config.task)) warnings.push_back(*unfilled);
   const bool keeps_states =
       config.training.hidden_states == StateKeeping::keep && config.adapter.last_blocks() > 0;
   // For the task generation, each hospital counts the examples that this leaves out.

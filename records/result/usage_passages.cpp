@@ -209,6 +209,13 @@ std::string card_written_answer_lines(const task::TaskConfig& task) {
          fmt::format(card_writing_lines, task.max_answer_tokens);
 }
 
+/// Returns the sentence that says how an input is made of columns, if it is.
+std::string composed_input_remark(const task::TaskConfig& task) {
+  if (task.input.empty()) return {};
+  return fmt::format(" The input is {}, with each name in braces replaced by that column.",
+                     string_literal(task.input));
+}
+
 Passage transformers_lines(const task::TaskConfig& config, const std::string& base_model) {
   const char* const loader = model::vision_family_of(base_model) == model::VisionFamily::image_text
                                  ? "AutoModelForImageTextToText"
@@ -224,7 +231,8 @@ Passage transformers_lines(const task::TaskConfig& config, const std::string& ba
   return {.heading = "With transformers",
           .paragraphs = {"NOTE is a text, and BASE must be in Hugging Face's format. If the run "
                          "used a GGUF file or a hospital's part of Gemma 3, first export the "
-                         "adapter for BASE with hippocrypt adapter export."},
+                         "adapter for BASE with hippocrypt adapter export." +
+                         composed_input_remark(config)},
           .code = fmt::format(card_decoder_lines, loader) + asking};
 }
 
@@ -290,7 +298,7 @@ Passage answer_prompt_passage(const task::TaskConfig& task) {
                                  is_chat ? "these messages, in the base model's chat template"
                                          : "this prompt, without a chat template",
                                  task::text_placeholder, task.window) +
-                     (is_chat ? "" : end_of_text_remark(task))},
+                     composed_input_remark(task) + (is_chat ? "" : end_of_text_remark(task))},
       .code = is_chat ? messages_literal(task, string_literal(form)) : plain_prompt_text(task)};
 }
 

@@ -83,4 +83,16 @@ double rouge_l(const RougeWords& reference, const RougeWords& answer) {
   return overlap_f1(ends.size(), reference.size() + answer.size());
 }
 
+std::vector<double> lengths_in_words(const RougeWords& words) {
+  static const RE2 ideograph{R"(^\p{Han})"};
+  static const RE2 letter{R"(^[\p{Hiragana}\p{Katakana}ー\p{Thai}\p{Lao}\p{Khmer}\p{Myanmar}])"};
+  std::vector<double> lengths(words.size(), 1);
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    if (static_cast<unsigned char>(words[i].front()) < 0x80) continue;
+    if (RE2::PartialMatch(words[i], ideograph)) lengths[i] = 0.625;
+    if (RE2::PartialMatch(words[i], letter)) lengths[i] = 0.375;
+  }
+  return lengths;
+}
+
 }  // namespace hippocrypt::task

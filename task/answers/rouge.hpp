@@ -20,4 +20,8 @@ double rouge_n(const RougeWords& reference, const RougeWords& answer, std::size_
 /// Returns the F1 of the longest common subsequence.
 double rouge_l(const RougeWords& reference, const RougeWords& answer);
 
+/// Returns about how much of a spoken word each of these is. In scripts without spaces, rouge_words
+/// gives single characters, which are less than a word.
+std::vector<double> lengths_in_words(const RougeWords& words);
+
 }  // namespace hippocrypt::task

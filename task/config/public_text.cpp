@@ -19,6 +19,9 @@ std::vector<PublicList> public_lists(const TaskConfig& task) {
                                 {"terms", "term", *task.terms},
                                 {"instruction", "instruction", one(task.instruction)},
                                 {"template", "template", one(task.prompt_template)},
+                                {"input", "input template", one(task.input)},
+                                {"input_columns", "column name", task.input_columns},
+                                {"answer_column", "column name", one(task.answer_column)},
                                 {"example_inputs", "example", task.example_inputs},
                                 {"example_answers", "example", task.example_answers}};
   std::erase_if(lists, [](const PublicList& list) { return list.texts.empty(); });

@@ -41,6 +41,7 @@ inline constexpr std::uint32_t newest_structure = 3;
 inline constexpr std::string_view text_placeholder = "{text}";
 
 inline constexpr std::uint32_t newest_matching = 2;
+inline constexpr std::uint32_t newest_reading = 2;
 
 /// Holds a list that may have megabytes, and which copies of a task share until one changes it.
 class SharedList {
@@ -100,6 +101,11 @@ struct TaskConfig {
   std::uint32_t max_answer_tokens = 0;  ///< limits the answers that are written, not those learned
   /// A decoder sees these invented examples before every note (task/config/prompt_examples.hpp).
   std::vector<std::string> example_inputs = {}, example_answers = {};
+  // The next four say how the task generation reads its records.
+  std::uint32_t reading = 1;  ///< the version of the rules
+  std::string input = {};     ///< composes {text} of columns, as in "{indication} {findings}"
+  std::vector<std::string> input_columns = {};  ///< as `init` has found them; empty: unknown
+  std::string answer_column = {};
 
   /// Returns whether the head has name features, and so gives evidence for its answers.
   bool matches_names() const { return matching > 0; }

@@ -133,7 +133,8 @@ const TaskType& generation_type() {
       .purpose = [](auto&) { return std::string{"to write an answer for each input"}; },
       .description = [](auto&) { return std::string{"text generation from an input"}; },
       .counts = [](auto&) { return CountLayout{CountKind::rouge}; },
-      .keys = {"instruction", "format", "max_answer_tokens", "example_inputs", "example_answers"},
+      .keys = {"instruction", "format", "max_answer_tokens", "example_inputs", "example_answers",
+               "reading", "input", "input_columns", "answer_column"},
       .command = "generate",
       .no_answers =
           "no note has both an input and an answer; name their columns with --text and --answer, "

@@ -156,7 +156,7 @@ class BaseModelTest(AdapterTest):
         self.assertIn("weights and tokenizer", self.generate("--run", "study", "--model", OTHER_MODEL)[1])
         for old, new, cause in (("{text}", "", "damaged"), ('"window": 24', '"window": -1', "damaged"),
                                 ('"label_names": []', '"label_names": ["a"]', "damaged"), ("}", "", "damaged"),
-                                ('"version": 1', '"version": 9', "version 9")):
+                                ('"version": 1', '"version": 99', "version 99")):
             record.write_text(sample.replace(old, new))
             self.assertRegex(self.refusal("generate", "--run", "study", "--prompt", NOTE), f"{RECORD}.*{cause}")
 

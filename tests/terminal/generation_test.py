@@ -118,7 +118,8 @@ class Writing(PairsTest):
     def check_other_commands(self) -> None:
         record = self.folder / "runs/study/adapter/adapter_record.json"
         sample = json.loads((SOURCE / "tests/terminal/adapter_record_5.json").read_text())
-        self.assertEqual(json.loads(record.read_text())["task"], sample["task"])
+        reading = {"reading": 2, "input": "", "input_columns": ["complaint"], "answer_column": "advice"}
+        self.assertEqual(json.loads(record.read_text())["task"], sample["task"] | reading)
         shutil.copytree(record.parent, self.folder / "sample")
         (self.folder / "sample" / record.name).write_text(json.dumps(sample))
         self.succeed("merge", "--model=model", "--adapter=sample", "-o", "merged")

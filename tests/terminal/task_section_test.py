@@ -166,7 +166,9 @@ class InitTest(TaskTest):
 
     def test_json_that_quotes_nothing_is_not_extraction(self) -> None:
         self.write_answers("{}", lambda _: '{"summary":"an uneventful stay"}')
-        self.assertEqual(self.init(notes="notes.jsonl"), {"type": "generation", "format": "plain"})
+        self.assertEqual(self.init(notes="notes.jsonl"),
+                         {"type": "generation", "format": "plain", "reading": 2, "input_columns": ["prompt"],
+                          "answer_column": "completion"})
         self.assertIn("0 of its 60 values are quoted", self.output)
 
     def test_settings_that_allow_no_task_are_still_accepted(self) -> None:

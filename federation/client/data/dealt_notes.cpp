@@ -40,6 +40,8 @@ void add_report(notes::NoteFileReport& all, const notes::NoteFileReport& one) {
 Status add_last_pool(Pools& pools, NoteFile read) {
   const std::size_t file = pools.files.size() - 1;
   add_report(pools.report, read.report);
+  pools.report.has_input_units =
+      read.report.has_input_units && (file == 0 || pools.report.has_input_units);
   for (const Split split : {Split::train, Split::heldout}) {
     for (const auto& positions : notes::positions_by_patient(read.notes, split)) {
       auto& own = pools.patients.emplace_back();

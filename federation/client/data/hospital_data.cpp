@@ -6,9 +6,12 @@
 #include <utility>
 
 #include "notes/prompt_pair.hpp"
+#include "notes/reading/fields.hpp"
 #include "notes/reading/gathering/splits.hpp"
+#include "notes/same_input.hpp"
 #include "privacy/deidentify/driver.hpp"
 #include "task/config/head_outputs.hpp"
+#include "task/config/input_template.hpp"
 #include "task/generation/answer_prompt.hpp"
 #include "task/heads/head_sequences.hpp"
 #include "task/heads/head_tasks.hpp"
@@ -175,6 +178,31 @@ Error no_usable_note(const std::string& name, const task::SequenceBuilder& cut) 
   return {Errc::out_of_range, name + ": has no usable note in split \"train\"" + cause};
 }
 
+void report_reading(const notes::NoteFile& file, const task::TaskConfig& task, DataReport& report) {
+  report.reading = notes::describe(file.report);
+  report.highlights = notes::describe_highlights(file.report);
+  report.invalid_utf8_lines = file.report.invalid_utf8_lines;
+  for (const Notice& notice : file.report.pairs.notices) {
+    if (notice.code == "columns") {
+      report.reading.push_back(notice.text);
+      report.highlights.push_back(notice.text);
+    } else {
+      report.warnings.push_back(notice);
+    }
+  }
+  if (!reads_pairs(task)) return;
+  const std::vector<std::string>& read = file.report.pairs.usual_inputs;
+  if (!task.input_columns.empty() && !read.empty() &&
+      !std::ranges::is_permutation(read, task.input_columns)) {
+    report.warnings.push_back(Notice::warning(
+        "other_columns",
+        fmt::format("the input is read from {}, but the adapter will look for {}; correct "
+                    "task.input_columns",
+                    notes::list_names(read), notes::list_names(task.input_columns))));
+  }
+  if (const auto seen = notes::trained_inputs_warning(file.notes)) report.warnings.push_back(*seen);
+}
+
 }  // namespace
 
 std::size_t DataUnit::token_count() const {
@@ -225,7 +253,7 @@ std::vector<std::uint32_t> token_counts(const std::vector<DataUnit>& units) {
 Status check_privacy_unit(const notes::NoteFileReport& report, const std::string& name,
                           PrivacyUnit unit) {
   const bool is_forced = !report.forced_heldout.empty() && report.most_notes > 1;
-  if (unit == PrivacyUnit::note &&
+  if (grouping_of(report, unit) == PrivacyUnit::note &&
       (is_forced || report.count_of(notes::inherited_split_finding.key) > 0)) {
     return Error{Errc::invalid_config,
                  name +
@@ -247,6 +275,7 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
                                         PrivacyUnit unit, std::size_t max_context,
                                         std::size_t eval_capacity_tokens, bool may_be_empty) {
   HIPPOCRYPT_TRY_VOID(check_privacy_unit(file.report, name, unit));
+  unit = grouping_of(file.report, unit);
   HospitalData data;
   HIPPOCRYPT_TRY(data.prefix, task::prompt_prefix(codec));
   if (data.prefix.size() > max_context / 2) {
@@ -256,9 +285,7 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
                              data.prefix.size(), max_context)};
   }
   data.fingerprint = notes::dataset_fingerprint(file.notes);
-  data.report.reading = notes::describe(file.report);
-  data.report.highlights = notes::describe_highlights(file.report);
-  data.report.invalid_utf8_lines = file.report.invalid_utf8_lines;
+  report_reading(file, codec.task, data.report);
   // After the fingerprint: the account is the patients', whether or not they are masked.
   if (codec.deidentify) {
     HIPPOCRYPT_TRY_VOID(
@@ -301,6 +328,7 @@ Result<std::vector<DataUnit>> heldout_units(notes::NoteFile file, TextCodec code
                                             const TrainingConfig& training, PrivacyUnit unit,
                                             std::size_t max_context) {
   DataReport report;
+  unit = grouping_of(file.report, unit);
   if (codec.deidentify) {
     HIPPOCRYPT_TRY_VOID(mask_identifiers(file.notes, unit, codec.task, report, codec.is_encoder));
   }
@@ -318,6 +346,7 @@ Result<std::vector<notes::Note>> heldout_notes(notes::NoteFile file, bool deiden
   // Names are learned from all of a patient's notes, and those are in one split.
   std::erase_if(file.notes,
                 [](const notes::Note& note) { return note.split == notes::Split::train; });
+  unit = grouping_of(file.report, unit);
   DataReport report;
   if (deidentify) HIPPOCRYPT_TRY_VOID(mask_identifiers(file.notes, unit, task, report));
   return std::move(file.notes);

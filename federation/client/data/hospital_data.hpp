@@ -80,6 +80,12 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
                                         std::size_t eval_capacity_tokens,
                                         bool may_be_empty = false);
 
+/// Returns how the file's notes form privacy units. Rows with one input, which reading has given
+/// one ID, count as a single note, so they stay together as a patient's notes do.
+inline PrivacyUnit grouping_of(const notes::NoteFileReport& report, PrivacyUnit unit) {
+  return report.has_input_units ? PrivacyUnit::patient : unit;
+}
+
 /// Errors: invalid_config (patients as units of the notes `name`, which name none; notes as units,
 /// if the split of several depends on another).
 Status check_privacy_unit(const notes::NoteFileReport& report, const std::string& name,

@@ -134,6 +134,7 @@ std::uint64_t id_rule_tag(const notes::NoteFileReport& report, const notes::Read
   if (!report.has_patients) {
     hash.add_field(report.fields.text).add_field(report.fields.line);
     hash.add_field(options.markup).add_field(options.quotes);
+    if (report.has_input_units) hash.add_field("by input").add_field(options.pairs.input);
   }
   return privacy::tag_of(hash.finish());
 }

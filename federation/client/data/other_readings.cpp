@@ -1,11 +1,36 @@
 #include "federation/client/data/other_readings.hpp"
 
+#include <algorithm>
 #include <set>
 
 #include "federation/client/data/note_tagging.hpp"
 #include "notes/report_warnings.hpp"
 
 namespace hippocrypt::federation {
+namespace {
+
+/// Adds the other version of the rules for pairs, which may give other texts and other IDs.
+void add_other_pair_readings(notes::ReadOptions own, const notes::NoteFile& file,
+                             std::vector<notes::ReadOptions>& ways) {
+  const auto is_pair = [](const notes::Note& note) {
+    return !note.prompt.empty() || !note.turns.empty();
+  };
+  if (std::ranges::none_of(file.notes, is_pair)) return;
+  own.needs_patients = false;
+  std::vector<notes::ReadOptions> known = ways;
+  known.push_back(own);
+  for (notes::ReadOptions& way : known) {
+    way.pairs.has_second_rules = !way.pairs.has_second_rules;
+    ways.push_back(std::move(way));
+  }
+  if (own.pairs.input.empty()) return;
+  // An earlier run may have read any one of the template's columns.
+  own.pairs = {};
+  own.answer = file.report.pairs.answer;
+  for (const std::string& column : file.report.pairs.inputs) ways.emplace_back(own).text = column;
+}
+
+}  // namespace
 
 std::vector<privacy::NotesIdentity> other_readings(const FederationConfig& config,
                                                    const HospitalNotes& read) {
@@ -21,6 +46,7 @@ std::vector<privacy::NotesIdentity> other_readings(const FederationConfig& confi
     ways.push_back(unfiltered);
     for (const notes::Note& note : read.file.notes) chosen.insert(note.patient_id);
   }
+  add_other_pair_readings(unfiltered, read.file, ways);
   for (auto& options : ways) {
     // Tags do not depend on the join, which the further notes might stop.
     if (!chosen.empty()) options.label_file = options.label = options.within = options.date = "";

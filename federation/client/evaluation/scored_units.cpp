@@ -11,6 +11,7 @@ Result<ScoredUnits> scored_units(const FederationConfig& config, std::size_t hos
   const bool scores_all = config.evaluation.split == ScoredSplit::all;
   // A count of annotations needs the split, and masks nothing because no model reads the notes.
   const bool keeps_split = config.evaluation.counts_annotations();
+  const PrivacyUnit unit = grouping_of(file.report, config.privacy.unit);
   notes::NoteFile scored;
   for (const notes::Note& note : file.notes) {
     const bool is_heldout =
@@ -20,17 +21,16 @@ Result<ScoredUnits> scored_units(const FederationConfig& config, std::size_t hos
     notes::Note& copy = scored.notes.emplace_back(note);
     copy.split = keeps_split && !is_heldout ? notes::Split::train : notes::Split::heldout;
     // Notes are grouped by their ID below, so each unit needs an ID of its own.
-    if (config.privacy.unit == PrivacyUnit::note)
-      copy.patient_id = std::to_string(scored.notes.size());
+    if (unit == PrivacyUnit::note) copy.patient_id = std::to_string(scored.notes.size());
   }
   if (!keeps_split) {
     HIPPOCRYPT_TRY(scored.notes, heldout_notes(std::exchange(scored, {}), config.privacy.deidentify,
-                                               config.privacy.unit, config.task));
+                                               unit, config.task));
   }
   ScoredUnits units;
   // Reading has put all notes of a patient into one split.
   for (const notes::Split split : {notes::Split::train, notes::Split::heldout}) {
-    for (notes::Patient& unit : scored.patients(split)) units.push_back(std::move(unit.notes));
+    for (notes::Patient& one : scored.patients(split)) units.push_back(std::move(one.notes));
   }
   return units;
 }

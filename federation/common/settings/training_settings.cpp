@@ -119,6 +119,21 @@ SettingRows settings_of(task::TaskConfig& config) {
        "`generation` only: the most tokens that the trained model writes. Longer answers are still "
        "learned whole",
        "a quarter of `max_note_tokens`, and at least 256 if the model's context allows"},
+      {"reading", whole(config.reading, {1, task::newest_reading}), Use::result_if_set,
+       "`generation` only: the version of the "
+       "[rules](reference/notes.md#versions-of-the-rules-for-pairs) that turn records into "
+       "messages. `init` writes the newest, and `adapter.start` passes on its own"},
+      {"input", text(config.input), Use::result_if_set,
+       "`generation` only: composes the input of [several columns](how-to/generation.md#columns), "
+       "as in `{indication} {findings}`",
+       "none"},
+      {"input_columns", Values{&config.input_columns}, Use::result_if_set,
+       "`generation` only: the columns from which the trained model reads new inputs. `init` "
+       "writes those of the training notes",
+       "none"},
+      {"answer_column", text(config.answer_column), Use::result_if_set,
+       "`generation` only: the column in which `eval` looks for the answers of other notes",
+       "none"},
       {"example_inputs", Values{&config.example_inputs}, Use::result_if_set,
        "decoders only: the inputs of up to 16 invented, public [few-shot "
        "examples](how-to/examples.md), which stand before every note",

@@ -1,0 +1,27 @@
+#pragma once
+// Lets `init` read inputs and answers as the task generation will, and record their columns.
+
+#include <string>
+#include <vector>
+#include "cli/commands/init_notes.hpp"
+
+namespace hippocrypt::cli {
+
+/// Makes `fields` read the notes at `paths` for the task generation. If they have the columns that
+/// the template names beside {text}, these move into the input of `given`.
+void read_as_pairs(app::StudyAnswers& answers, const task::TaskConfig& of_start,
+                   const std::vector<std::string>& paths, task::TaskConfig& given,
+                   notes::ReadOptions& fields);
+
+/// Surveys the notes once more, after they have turned out to be pairs. Errors: those of
+/// survey_notes.
+Status survey_as_pairs(app::StudyAnswers& answers, const task::TaskConfig& of_start,
+                       std::vector<NotesSource>& sources, task::TaskConfig& given,
+                       NotesSurvey& survey);
+
+/// Gives the task the rules by which the notes were read, and the columns on which all sources
+/// agree.
+void record_reading(const std::vector<NotesSource>& sources, const NotesSurvey& survey,
+                    task::TaskConfig& task);
+
+}  // namespace hippocrypt::cli
