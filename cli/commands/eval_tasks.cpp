@@ -13,6 +13,9 @@
 #include "cli/support/notices.hpp"
 #include "cli/support/output.hpp"
 #include "inference/scoring/evaluation.hpp"
+#include "inference/scoring/seen_patients.hpp"
+#include "inference/session/adapter_source.hpp"
+#include "inference/session/trained_columns.hpp"
 #include "inference/writers/table_format.hpp"
 
 namespace hippocrypt::cli {
@@ -27,13 +30,18 @@ Status evaluate_task(const TaskEvalFlags& flags) {
   const std::atomic<bool>& stop = install_interrupt_handler();
   if (!flags.options.errors.empty())
     HIPPOCRYPT_TRY_VOID(table_format(flags.options.errors_format, flags.options.errors));
-  HIPPOCRYPT_TRY(const EvaluationPlan plan, plan_evaluation(flags.options));
+  EvaluationOptions options = flags.options;
+  app::read_for_base_model(options.model, options.request.flags, options.reading);
+  HIPPOCRYPT_TRY(EvaluationPlan plan, plan_evaluation(options));
+  if (options.reading.asked.reads_inputs) {
+    if (const auto found = app::with_base_model(options.model))
+      app::count_trained_inputs(found->adapter, plan.scored);
+  }
   print_notices(plan.scored.warnings);
   Progress progress{std::cerr, briefly_unless(flags.options.verbose, Progress::for_stderr())};
   const auto open = [&progress](const ModelOptions& model) {
     return open_session(model, progress, ModelUse::task);
   };
-  EvaluationOptions options = flags.options;
   options.model = reporting_to(progress, options.model);
   HIPPOCRYPT_TRY(const Evaluation result, app::evaluate(options, plan, open, progress, stop));
   std::string errors = errors_text(result.examples);

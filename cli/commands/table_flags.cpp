@@ -14,6 +14,7 @@
 #include "cli/support/standard_output.hpp"
 #include "cli/support/text_output.hpp"
 #include "inference/scoring/heldout_scores.hpp"
+#include "inference/session/trained_columns.hpp"
 #include "inference/tables/table_checks.hpp"
 #include "inference/tables/term_tally.hpp"
 #include "notes/report_warnings.hpp"
@@ -155,7 +156,7 @@ Status write_task_table(const TableFlags& flags) {
   print_notices(fit_table_to_model(flags.model, table));
   HIPPOCRYPT_TRY_VOID(check_table_options(table, type, is_table_file(table.out)));
   notes::ReadOptions reading = notes::verbatim_reading(table.reading);
-  reading.asked.reads_inputs = flags.request.flags.writes_answers();
+  app::read_for_base_model(flags.model, flags.request.flags, reading);
   if (table.format == "omop" && reading.markup.empty()) reading.markup = "keep";
   Progress progress{std::cerr, Progress::for_stderr()};
   progress.show({"reading the notes"});

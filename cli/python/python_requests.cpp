@@ -8,6 +8,7 @@
 #include "common/json_output.hpp"
 #include "inference/scoring/heldout_scores.hpp"
 #include "inference/session/adapter_source.hpp"
+#include "inference/session/trained_columns.hpp"
 #include "inference/writers/note_nlp.hpp"
 #include "inference/writers/result_rows.hpp"
 #include "model/files/model_sample.hpp"
@@ -16,6 +17,8 @@
 #include "notes/reading/fields.hpp"
 #include "notes/reading/gathering/null_markers.hpp"
 #include "notes/reading/markup.hpp"
+#include "notes/reading/pair_notices.hpp"
+#include "task/config/input_template.hpp"
 #include "task/config/task_type.hpp"
 
 namespace hippocrypt::cli {
@@ -23,14 +26,30 @@ namespace {
 
 using PythonJson = nlohmann::ordered_json;
 
-Result<PythonJson> roles_of_frame(const PythonJson& request) {
+/// Returns what the reader of a table with these columns would say about them.
+std::vector<Notice> notices_about_frame(const std::vector<std::string>& names,
+                                        const notes::FieldChoice& choice,
+                                        const notes::ReadOptions& reading) {
+  notes::NoteFileReport report;
+  for (const std::size_t place : choice.inputs()) report.pairs.inputs.push_back(names[place]);
+  report.pairs.usual_inputs = report.pairs.inputs;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    if (!choice.uses(i)) report.ignored.push_back(names[i]);
+  }
+  return notes::notices_about_pairs(report, reading);
+}
+
+Result<PythonJson> roles_of_frame(const PythonJson& request, const task::TaskConfig& task,
+                                  const std::function<void(const Notice&)>& tell) {
   using notes::FieldRole;
   const auto names = request.at("names").get<std::vector<std::string>>();
-  const notes::FieldFinder finder{{.text = request.value("text", ""),
-                                   .patient = request.value("patient", ""),
-                                   .note = request.value("note", ""),
-                                   .is_verbatim = true}};
-  HIPPOCRYPT_TRY(notes::FieldChoice choice, finder.choose(names));
+  notes::ReadOptions reading{.text = request.value("text", ""),
+                             .patient = request.value("patient", ""),
+                             .note = request.value("note", ""),
+                             .is_verbatim = true};
+  app::read_as_trained(task, reading);
+  const notes::FieldFinder finder{reading, request.value("needs_text", true)};
+  HIPPOCRYPT_TRY(notes::FieldChoice choice, finder.choose(finder.without_untrained(names)));
   if (!choice[FieldRole::note] && finder.names().note.empty()) {
     const auto plain = notes::best_name(names, notes::rank_plain_id_name);
     if (plain && !choice.uses(*plain)) choice.set(FieldRole::note, plain);
@@ -45,6 +64,10 @@ Result<PythonJson> roles_of_frame(const PythonJson& request) {
   if (const auto input = choice[FieldRole::input], instruction = choice[FieldRole::instruction];
       input.has_value() != instruction.has_value())
     fields["prompt"] = names[input.value_or(instruction.value_or(0))];
+  std::ranges::for_each(notices_about_frame(names, choice, reading), tell);
+  if (reads_pairs(task) && !choice[FieldRole::text]) {
+    for (const std::size_t place : choice.inputs()) fields["record"].push_back(names[place]);
+  }
   return fields;
 }
 
@@ -151,6 +174,13 @@ Result<std::vector<notes::Note>> PythonRequests::notes_of(const PythonJson& requ
       return Error{Errc::limit_exceeded, fmt::format("a note has more than {} MiB; divide it",
                                                      notes::max_note_line_bytes >> 20)};
     }
+    if (request.value("are_records", false)) {
+      HIPPOCRYPT_TRY(
+          input.emplace_back(),
+          app::read_asked_record(text, "a row", pipeline_->task(),
+                                 {.text = request.value("text", ""), .markup = flags_.markup}));
+      continue;
+    }
     has_markup |= counts_in_note && notes::find_markup(text) != notes::Markup::none;
     if (flags_.markup != "keep" && !counts_in_note)
       HIPPOCRYPT_TRY_VOID(notes::convert_markup(text, report));
@@ -182,7 +212,9 @@ Result<PythonJson> PythonRequests::result_of(const PythonJson& request) {
   if (!request.is_object())
     return Error{Errc::malformed, "a text is not valid Unicode; decode it with its own encoding"};
   const std::string asked = request.value("ask", "");
-  if (asked == "fields") return roles_of_frame(request);
+  if (asked == "fields")
+    return roles_of_frame(request, pipeline_ ? pipeline_->task() : task::TaskConfig{},
+                          [this](const Notice& notice) { note(notice); });
   if (asked == "case_columns") return case_columns_of_frame(request);
   if (!models_.first) return open();
   HIPPOCRYPT_TRY_VOID(prepare(request));

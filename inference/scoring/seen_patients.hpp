@@ -20,4 +20,8 @@ struct SeenPatients {
 SeenPatients find_seen_patients(const ModelOptions& model, const task::ScoredNotes& scored,
                                 bool only_starts, ProgressListener& progress);
 
+/// Warns of the scored inputs on which the adapter or its starts were trained. If their notes are
+/// not on this machine, the count within each scored file remains.
+void count_trained_inputs(std::filesystem::path adapter, task::ScoredNotes& scored);
+
 }  // namespace hippocrypt::app

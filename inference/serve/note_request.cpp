@@ -7,6 +7,7 @@
 
 #include "base/characters.hpp"
 #include "inference/review/triage.hpp"
+#include "inference/session/trained_columns.hpp"
 #include "notes/reading/gathering/null_markers.hpp"
 #include "notes/reading/markup.hpp"
 
@@ -19,20 +20,47 @@ bool is_served_id(const nlohmann::json& id) {
   return count_characters(id.get_ref<const std::string&>()) <= most_served_id_characters;
 }
 
+/// Returns whether the note has the fields of a record, and not just an input that is ready.
+bool is_served_record(const nlohmann::json& note, const task::TaskConfig& task) {
+  return std::ranges::any_of(request_fields(task),
+                             [&note](const std::string& field) { return note.contains(field); });
+}
+
+Status add_served_record(const nlohmann::json& note, const task::TaskConfig& task,
+                         bool keeps_markup, NoteRequest& request) {
+  auto record = nlohmann::json::object();
+  for (const std::string& field : request_fields(task)) {
+    if (note.contains(field)) record[field] = note[field];
+  }
+  // A prompt may have a system message and a history, which the text of a note has not.
+  if (note.contains("text"))
+    record[task.input.empty() && !note.contains("prompt") ? "prompt" : "text"] = note["text"];
+  HIPPOCRYPT_TRY(notes::Note read,
+                 read_asked_record(record.dump(), fmt::format("note {}", request.input.size() + 1),
+                                   task, {.markup = keeps_markup ? "keep" : ""}));
+  HIPPOCRYPT_TRY_VOID(request.add(whole_text(read)));  // This checks the limits.
+  request.input.back() = std::move(read);
+  return {};
+}
+
 /// Returns the cells with which each row of the note begins.
 Result<nlohmann::ordered_json> served_note_ids(const nlohmann::json& note, std::size_t number,
-                                               bool has_cases) {
+                                               const task::TaskConfig& task) {
+  const bool has_cases = !task.labels.empty();
+  const std::vector<std::string> fields = request_fields(task);
   const auto mistake = [number](const std::string& words) {
     return Error{Errc::malformed, fmt::format("note {} {}", number, words)};
   };
-  if (!request_field(note, "text").is_string())
+  if (!request_field(note, "text").is_string() && !is_served_record(note, task))
     return mistake(R"(has no text; send {"text": "..."} or {"notes": [{"text": "..."}]})");
   nlohmann::ordered_json ids{{"patient", ""}, {"note", std::to_string(number)}};
   for (const auto& [name, value] : note.items()) {
-    if (name == "text") continue;
+    if (name == "text" || std::ranges::count(fields, name) > 0) continue;
     if (name != "patient_id" && name != "note_id" && !(has_cases && name == "case_id")) {
-      return mistake(fmt::format("has an unknown field; send only text, patient_id{} and note_id",
-                                 has_cases ? ", case_id" : ""));
+      std::string listed;
+      for (const std::string& field : fields) listed += field + ", ";
+      return mistake(fmt::format("has an unknown field; send only text, {}patient_id{} and note_id",
+                                 listed, has_cases ? ", case_id" : ""));
     }
     if (value.is_null()) continue;
     if (!is_served_id(value)) {
@@ -114,7 +142,13 @@ Result<NoteRequest> read_table_request(const nlohmann::json& body, const ResultR
   bool has_note_ids = true;
   for (const nlohmann::json& note : given) {
     has_note_ids &= !request_field(note, "note_id").is_null();
-    HIPPOCRYPT_TRY(auto own, served_note_ids(note, found.size() + 1, !table.task().labels.empty()));
+    HIPPOCRYPT_TRY(auto own, served_note_ids(note, found.size() + 1, table.task()));
+    if (is_served_record(note, table.task())) {
+      HIPPOCRYPT_TRY_VOID(add_served_record(note, table.task(), keeps_markup, request));
+      name_served_note(own, table.task(), request.input.back());
+      found.push_back(std::move(own));
+      continue;
+    }
     auto text = note["text"].get<std::string>();
     if (notes::NoteFileReport report; !keeps_markup && !notes::convert_markup(text, report)) {
       return Error{Errc::malformed,

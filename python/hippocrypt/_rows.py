@@ -55,7 +55,7 @@ class GivenNotes:
     """A string, a list, a Series or a DataFrame. `ask` reaches the program, which knows the names of columns."""
 
     def __init__(self, notes: Any, ask: Callable[[dict[str, object]], dict[str, Any]],  # noqa: ANN401
-                 options: Mapping[str, object]) -> None:
+                 options: Mapping[str, object], *, needs_text: bool = True) -> None:
         if isinstance(notes, (bytes, Mapping, set, os.PathLike)) or not isinstance(notes, Iterable):
             raise TypeError(f"notes must be a string, a list, a Series or a DataFrame, not {type(notes).__name__}")
         given: Any = notes
@@ -66,10 +66,10 @@ class GivenNotes:
         named = {role: str(options[role]) for role in ("text", "patient", "note") if options.get(role) is not None}
         if self.index is None:
             self._texts = [notes] if isinstance(notes, str) else list(notes)
-            self.fields = {"text": "text", "note": "note_id"}
+            self.fields: dict[str, Any] = {"text": "text", "note": "note_id"}
         else:
             self.frame = flat_frame(given.to_frame("text") if is_series else given).rename(columns=str)
-            self.fields = ask({"ask": "fields", "names": list(self.frame.columns), **named,
+            self.fields = ask({"ask": "fields", "names": list(self.frame.columns), "needs_text": needs_text, **named,
                                **({"text": "text"} if is_series else {})})
         self.ids: dict[str, str] = {role: self.fields[role] for role in ("patient", "note") if role in self.fields}
 
@@ -83,9 +83,11 @@ class GivenNotes:
         return self.frame is not None and name in self.frame.columns
 
     def texts(self) -> list[str]:
-        """Returns the text of each note; a missing one is blank."""
+        """Returns the text of each note; a missing one is blank. An input of several columns is a JSON object."""
         if self.frame is None:
             return list(map(text_of, self._texts))
+        if "record" in self.fields:
+            return [line.decode() for line in lines_of(self.frame[self.fields["record"]])]
         name = self.fields.get("text", self.fields.get("prompt"))
         if name is None:
             raise ValueError("these notes are conversations or instructions; pass the column with their documents")

@@ -149,7 +149,8 @@ def rows_of(command: str, notes: Notes | Iterable[str], output: str | Path | Non
         table.columns = columns_of(command, table, flags)
         return table
     with closing(Worker([])) as worker:
-        given = GivenNotes(notes, worker.ask, flags)
+        # Only the adapter knows the columns from which `generate` reads.
+        given = GivenNotes(notes, worker.ask, flags, needs_text=command != "generate")
     keep = names_of(flags.get("keep"))
     position = POSITION
     while given.frame is not None and position in given.frame.columns:
