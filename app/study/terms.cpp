@@ -225,6 +225,8 @@ void add_study_terms(Proposal& proposal) {
   }
   if (!config.task.instruction.empty())
     terms.push_back({term("Instruction:", without_controls(config.task.instruction))});
+  if (!config.task.input.empty())
+    terms.push_back({term("Columns:", without_controls(config.task.input))});
   for (std::size_t i = 0; i < config.task.example_inputs.size(); ++i) {
     const auto in_one_line = [](const std::string& text) {
       return fmt::format("{}", fmt::join(task::example_lines(text), " / "));
