@@ -5,7 +5,7 @@ hippocrypt_library(model_files
   LIBS model_core PRIVATE PkgConfig::RE2)
 # All that knows text. A blind server links none of it.
 hippocrypt_library(model_text
-  VECTORIZED inference/sequence_writer.cpp inference/token_filter.cpp
+  VECTORIZED inference/logits.cpp inference/pass_scheduler.cpp inference/sequence_writer.cpp inference/token_filter.cpp
   HOT tokenizer/added_tokens.cpp tokenizer/ascii_words.cpp tokenizer/bpe_trainer.cpp tokenizer/encoder.cpp
       tokenizer/merge_table.cpp tokenizer/pieces tokenizer/pretokenizer.cpp tokenizer/token_index.cpp
       tokenizer/tokenizer.cpp

@@ -137,8 +137,8 @@ LAYERS: dict[str, list[str]] = {
 }
 # Public headers that count as a part of base/.
 PUBLIC_BASE = [f"include/hippocrypt/{name}.hpp"
-               for name in ("check", "code_match", "events", "gradient_engine", "note_source",
-                            "notice", "result", "strategy")]
+               for name in ("check", "code_match", "events", "generation", "gradient_engine",
+                            "note_source", "notice", "result", "strategy")]
 # Folders outside the layers: they may include everything, also by a path that starts in their own
 # folder, and need no README.md.
 FREE = ["tests", "benchmarks", "examples"]

@@ -16,7 +16,7 @@ bool follows_answer_recipe(const federation::FederationConfig& config) {
 }  // namespace
 
 bool has_answer_rules(const task::TaskConfig& task) {
-  return task.writes_answers() || task.type == task::extraction_type().name;
+  return type_of(task).recipe.has_answer_rules;
 }
 
 bool trains_on_kept_states(const federation::FederationConfig& config) {

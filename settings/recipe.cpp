@@ -78,7 +78,7 @@ class DecoderRecipe : OpenSettings {
  private:
   void with_noise() {
     const task::RecipeValues& values = type_of(config_.task).recipe;
-    if (config_.training.recipe >= answer_recipe && config_.task.writes_answers()) {
+    if (config_.training.recipe >= answer_recipe && values.weighs_answers) {
       set("training.full_weight_loss", config_.training.full_weight_loss, full_weight_loss,
           "a frequent answer counts less once it is learned");
     }

@@ -140,6 +140,24 @@ void continue_labels_of_start(const Document& document, const task::TaskConfig& 
   if (document.find("task.names") == nullptr) add_names_of_task(learned, task);
 }
 
+/// Decodes as the starting adapter does, apart from the settings that the file has.
+void continue_decoding_of_start(const Document& document, const Decoding& learned,
+                                FederationConfig& config) {
+  const Decoding given = config.task.decoding;
+  DecodingChanges changes;
+  for (const DecodingSetting& setting : decoding_settings()) {
+    if (document.find(std::string{"task."} + setting.key) != nullptr)
+      changes[setting.key] = setting.value_in(given);
+  }
+  const Decoding decoding = with_changes(learned, changes).value();  // Both have been checked.
+  for (const DecodingSetting& setting : decoding_settings()) {
+    if (setting.value_in(decoding) == setting.value_in(given)) continue;
+    config.derived.push_back(
+        {std::string{"task."} + setting.key, setting.text_in(decoding), "that of adapter.start"});
+  }
+  config.task.decoding = decoding;
+}
+
 /// Asks as the starting adapter was asked, unless the file says otherwise.
 void continue_prompt_of_start(const Document& document, const task::TaskConfig& learned,
                               FederationConfig& config) {
@@ -151,6 +169,7 @@ void continue_prompt_of_start(const Document& document, const task::TaskConfig& 
     config.derived.push_back(
         {key, federation::settings::toml_string(text), "that of adapter.start"});
   };
+  continue_decoding_of_start(document, learned.decoding, config);
   keep("task.instruction", &task::TaskConfig::instruction, learned.instruction);
   keep("task.template", &task::TaskConfig::prompt_template, learned.prompt_template);
   keep("task.format", &task::TaskConfig::format, to_string(learned.format));

@@ -250,6 +250,8 @@ Result<task::TaskConfig> read_task(const Document& document) {
   if (type.has_key("labels")) check_task_labels(reader, task);
   if (const std::string fault = example_fault(task); !fault.empty())
     reader.complain("example_inputs", fault);
+  if (const auto valid = with_changes(task.decoding, {}); !valid)
+    reader.complain("num_beams", valid.error().detail);
   check_task_instruction(reader, task.instruction);
   const bool has_columns = reads_pairs(task) && task::names_only_columns(task.prompt_template);
   if (has_columns && reader.has("input"))

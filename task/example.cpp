@@ -33,11 +33,6 @@ std::optional<std::string_view> inside_template(std::string_view prompt, std::st
   return prompt.substr(before.size(), prompt.size() - own);
 }
 
-std::string_view after_byte_order_mark(std::string_view text) {
-  constexpr std::string_view mark = "\xEF\xBB\xBF";
-  return text.substr(text.starts_with(mark) ? mark.size() : 0);
-}
-
 /// A template may have words before and behind a document with facts, if it ends like their
 /// question.
 std::string_view annotated_document(std::string_view text, std::string_view form) {
@@ -64,6 +59,11 @@ std::size_t place_of_value(std::string_view value, const TaskConfig& task,
 }
 
 }  // namespace
+
+std::string_view after_byte_order_mark(std::string_view text) {
+  constexpr std::string_view mark = "\xEF\xBB\xBF";
+  return text.substr(text.starts_with(mark) ? mark.size() : 0);
+}
 
 std::string_view document_of(const notes::Note& note, const TaskConfig& task) {
   if (note.is_plain()) return after_byte_order_mark(note.text);

@@ -59,4 +59,6 @@ struct NoteFacts {
 /// in JSON; otherwise nothing. Like labels_of(), it leaves out what the note is not annotated for.
 std::optional<NoteFacts> facts_of(const notes::Note& note, const TaskConfig& task);
 
+std::string_view after_byte_order_mark(std::string_view text);
+
 }  // namespace hippocrypt::task

@@ -17,6 +17,7 @@ struct NameReading;
 class RowMemo;
 class TaskModel;
 class TermList;
+class TextWriter;
 
 struct Request {
   TaskConfig task = {};    ///< if it is undeclared, the model's record and `flags` decide
@@ -27,14 +28,19 @@ struct Request {
   std::optional<double> threshold = {};
   double loss_clip = 0;     ///< the most that a loss counts
   RowMemo* memo = nullptr;  ///< null: a trained head always runs its encoder
-  /// A local trained head computes a window that recurs only once. The time that it takes then
-  /// shows what it has read before, so this is not for a service.
+  /// A local trained head computes a window that recurs only once, and a decoder does so with the
+  /// common beginning of its prompts. The time then shows what else it has read, so this is not
+  /// for a service.
   bool remembers_windows = false;
   /// Decides the assertions that it has learned, for the facts that the first model finds.
   std::shared_ptr<TaskModel> assertion_model = {};
   /// A head returns every word as a fact, with the probability that it has any of task.kinds.
   bool by_word = false;
   std::shared_ptr<const TermList> terms = {};  ///< null: a trained head uses the list of its task
+  // The rest is for written answers.
+  DecodingChanges decoding = {};  ///< A pipeline applies them to task.decoding.
+  std::uint64_t seed = 1;
+  std::string schema_file = {}, json_schema = {};  ///< A pipeline reads the one into the other.
 };
 
 /// Points into a note, which must outlive it.
@@ -96,6 +102,7 @@ struct Prediction {
   bool is_input_cut = false;  ///< it has not read the whole input for that answer
   /// Has a bit for each field whose answer the text leaves in doubt. No threshold passes these.
   std::uint64_t doubtful_fields = 0;
+  bool is_loop_cut = false;  ///< the loop guard has ended `answer` before its repeats
 };
 using Predictions = std::vector<Prediction>;
 
@@ -109,6 +116,10 @@ class Predictor {
   virtual Result<Predictions> predict(std::span<const Document> documents,
                                       ProgressListener& progress,
                                       const std::atomic<bool>& stop) = 0;
+
+  /// Returns the writer of a predictor of free text, and else null. Once that is shared, any number
+  /// of threads may call predict().
+  virtual TextWriter* writer() { return nullptr; }
 };
 
 }  // namespace hippocrypt::task

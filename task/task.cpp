@@ -1,5 +1,6 @@
 #include "task/task.hpp"
 
+#include "model/transformer/decoder.hpp"
 #include "task/config/estimate.hpp"
 #include "task/generation/tasks.hpp"
 #include "task/heads/head_tasks.hpp"
@@ -15,6 +16,10 @@ std::vector<const Task*>& known_tasks() {
 }
 
 }  // namespace
+
+model::Decoder TaskModel::task_decoder(const TaskConfig& /*asked*/, std::size_t positions) {
+  return decoder(positions);
+}
 
 double Task::measure(const TaskConfig& config, std::span<const double> counts) const {
   return exact_measure(type().counts(config), counts);

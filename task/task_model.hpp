@@ -1,9 +1,10 @@
 #pragma once
 // What a task needs of an open model.
 
+#include "model/core/batch.hpp"
 #include "model/core/classifier_head.hpp"
 #include "model/source/open_model.hpp"
-#include "model/transformer/decoder.hpp"
+#include "model/transformer/decoder_fwd.hpp"
 #include "task/sequences/text_codec.hpp"
 
 namespace hippocrypt::task {
@@ -24,10 +25,11 @@ class TaskModel {
   virtual bool has_server() const = 0;
   /// Returns a view for sequences of up to `positions` tokens, which must not outlive the model.
   virtual model::Decoder decoder(std::size_t positions) = 0;
-  /// Does the same for the prompts of a task, whose examples the model may compute only once.
-  virtual model::Decoder task_decoder(const TaskConfig& /*asked*/, std::size_t positions) {
-    return decoder(positions);
-  }
+  /// Does the same for the prompts of a task, whose public beginning the model may compute only
+  /// once.
+  virtual model::Decoder task_decoder(const TaskConfig& asked, std::size_t positions);
+  /// Returns the mark that its outputs must carry if it is not private; else nothing.
+  virtual std::string origin_mark() const { return {}; }
   /// Returns the tokens that end a text or a message of a conversation.
   virtual TokenIds stop_tokens() const = 0;
   virtual Result<model::LossReport> losses(const model::Batch& batch) = 0;

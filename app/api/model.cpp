@@ -12,11 +12,9 @@
 #include "inference/pipeline/label_evidence.hpp"
 #include "inference/pipeline/pipeline.hpp"
 #include "inference/text/conversation.hpp"
-#include "inference/text/text_generator.hpp"
 #include "inference/text/text_scores.hpp"
+#include "inference/text/typed_prompt.hpp"
 #include "inference/writers/result_rows.hpp"
-#include "task/generation/answer_prompt.hpp"
-#include "task/generation/task_prompt.hpp"
 #include "task/labels/label_task.hpp"
 
 namespace hippocrypt {
@@ -49,31 +47,14 @@ struct Model::State {
     return said;
   }
 
-  Status warn_if_closed_early(const Generation& generation) {
-    return app::was_closed_early(generation) ? tell(app::closed_early_warning()) : Status{};
-  }
-
-  /// Answers an input in the format that the adapter records.
-  Result<Generation> answer(std::string_view input, const GenerateOptions& options) {
-    if (after_spaces(input).empty()) return Error{Errc::invalid_config, "the prompt is empty"};
-    const task::Messages asked{{"user", std::string{input}}};
-    HIPPOCRYPT_TRY(const auto prompt,
-                   task::prompt_before_answer(session().codec(session().task()), asked,
-                                              session().config()->max_context));
-    if (prompt.is_cut) {
-      HIPPOCRYPT_TRY_VOID(tell(Notice::warning(
-          "long_prompt", fmt::format("the adapter was trained on inputs of up to {} tokens, so the "
-                                     "middle of this one is left out",
-                                     session().task().window))));
-    }
-    HIPPOCRYPT_CHECK(generator.has_value());
-    HIPPOCRYPT_TRY(Generation generation, generator->answer_prompt(prompt.tokens, options));
-    HIPPOCRYPT_TRY_VOID(warn_if_closed_early(generation));
-    return generation;
+  Status warn_of_cuts(const Generation& generation) {
+    for (const Notice& warning : app::cut_warnings(generation, session().task()))
+      HIPPOCRYPT_TRY_VOID(tell(warning));
+    return {};
   }
 
   Status expect_decoder() const {
-    if (generator) return {};
+    if (writer) return {};
     if (!models.session()) return Error{Errc::unsupported, "a list of terms only extracts"};
     HIPPOCRYPT_TRY_VOID(model::expect_decoder(session().bundle().name, "generate or score text"));
     return Error{Errc::unsupported, "the model is an encoder; use extract or classify"};
@@ -92,7 +73,7 @@ struct Model::State {
   std::atomic<bool> is_stopped{false};
   std::stop_callback<std::function<void()>> on_stop;
   app::PipelineModels models;  // uses all of the above
-  std::optional<app::TextGenerator> generator;
+  std::unique_ptr<task::TextWriter> writer;
 };
 
 struct Chat::State {
@@ -109,8 +90,8 @@ Chat::~Chat() = default;
 
 Result<Generation> Chat::send(std::string_view message, const GenerateOptions& options) {
   Model::State& open = *state_->open_model;
-  HIPPOCRYPT_TRY(Generation answer, open.generator->answer(state_->conversation, message, options));
-  const Status warned = open.warn_if_closed_early(answer);
+  HIPPOCRYPT_TRY(Generation answer, state_->conversation.answer(message, options));
+  const Status warned = open.warn_of_cuts(answer);
   if (warned) return answer;
   state_->conversation.forget_last_turn();
   return warned.error();
@@ -132,7 +113,7 @@ Result<Model> Model::open(const ModelOptions& options) {
   }
   HIPPOCRYPT_TRY(state->models, std::move(models));
   if (state->models.session() && !state->session().has_head())
-    state->generator.emplace(state->session());
+    state->writer = std::make_unique<task::TextWriter>(state->session(), state->session().task());
   return Model{std::move(state)};
 }
 
@@ -199,31 +180,20 @@ Result<std::vector<FieldAnswer>> Model::classify_case(std::span<const std::strin
 
 Result<Generation> Model::generate(std::string_view prompt, const GenerateOptions& options) {
   HIPPOCRYPT_TRY_VOID(state_->expect_decoder());
-  if (state_->session().task().writes_answers() && !options.raw_prompt)
-    return state_->answer(prompt, options);
-  const auto asked = options.raw_prompt ? task::TaskPrompt{std::string{prompt}}
-                                        : task::prompt_for_task(state_->session(), prompt);
-  for (const auto& message : asked.messages) HIPPOCRYPT_TRY_VOID(state_->tell(message));
-  HIPPOCRYPT_TRY(Generation generation, state_->generator->continue_prompt(asked.text, options));
-  HIPPOCRYPT_TRY_VOID(state_->warn_if_closed_early(generation));
-  return generation;
+  std::vector<Notice> notices;
+  HIPPOCRYPT_TRY(const auto asked, app::prompt_of_text(*state_->writer, prompt, options, notices));
+  for (const Notice& notice : notices) HIPPOCRYPT_TRY_VOID(state_->tell(notice));
+  HIPPOCRYPT_TRY(auto written, state_->writer->write({&asked, 1}, {options}));
+  HIPPOCRYPT_TRY_VOID(state_->warn_of_cuts(written.front().generation));
+  return std::move(written.front().generation);
 }
 
 Result<Chat> Model::chat(const ChatOptions& options) {
   HIPPOCRYPT_TRY_VOID(state_->expect_decoder());
   if (options.context == 0) return Error{Errc::invalid_config, "context must be at least 1"};
-  if (const task::TaskConfig& own = state_->session().task();
-      type_of(own).has_answers && !own.writes_answers()) {
-    HIPPOCRYPT_TRY_VOID(state_->tell(Notice::warning(
-        "other_task", fmt::format("the adapter was trained for {}, and not on conversations; "
-                                  "`hippocrypt {}` asks it in its own format",
-                                  own.type, type_of(own).command))));
-  }
-  app::Conversation::Options start{.system = options.system,
-                                   .max_tokens = options.context,
-                                   .cache_limit_bytes = app::cache_limit_bytes(options.cache_mib)};
-  for (const auto& [role, content] : options.history) start.said.push_back({role, content});
-  HIPPOCRYPT_TRY(auto conversation, app::Conversation::create(state_->session(), start));
+  for (const Notice& warning : app::chat_warnings(state_->session().task()))
+    HIPPOCRYPT_TRY_VOID(state_->tell(warning));
+  HIPPOCRYPT_TRY(auto conversation, app::Conversation::create(*state_->writer, options));
   return Chat{std::make_unique<Chat::State>(Chat::State{state_, std::move(conversation)})};
 }
 

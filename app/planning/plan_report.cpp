@@ -235,7 +235,7 @@ std::string derived_text(const RunPlan& plan) {
 
 std::string plan_task_text(const task::TaskConfig& task) {
   if (!task.is_declared()) return {};
-  if (task.writes_answers()) {
+  if (type_of(task).has_key("format")) {
     return fmt::format("task: generation, in the {} format, with inputs of up to {} tokens\n\n",
                        to_string(task.format), task.window);
   }

@@ -99,7 +99,10 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
   task::TaskConfig task = answers.task, unset;
   task.terms = task.names = {};
   if (reads_pairs(task)) {
-    if (answers.start.empty()) task.reading = task::newest_reading;
+    if (answers.start.empty()) {
+      task.reading = task::newest_reading;
+      task.decoding.loop_guard = true;
+    }
     if (task::names_only_columns(answers.setting("task.template"))) task.input.clear();
     const auto model_text = model::open_model_text(answers.model);
     if (model_text && !task::has_chat_format(model_text->chat_template))
@@ -115,6 +118,7 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
     if (!answers.setting(std::string{"task."} + row.key).empty()) continue;
     const bool is_list = std::holds_alternative<rows::Values>(row.field);
     const bool is_bare = is_list || std::holds_alternative<rows::Whole>(row.field) ||
+                         std::holds_alternative<rows::Real>(row.field) ||
                          std::holds_alternative<rows::Flag>(row.field);
     text += fmt::format("{} = {}{}\n", row.key, is_bare ? value : toml_string(value),
                         is_list && !answers.is_internal

@@ -5,10 +5,12 @@
 
 #include <cstdint>
 #include <iostream>
+#include <mutex>
 #include <optional>
 
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/commands/decoding_flags.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/commands/task_commands.hpp"
 #include "cli/support/interrupt_token.hpp"
@@ -19,9 +21,9 @@
 #include "hippocrypt/model.hpp"
 #include "inference/session/adapter_source.hpp"
 #include "inference/text/conversation.hpp"
-#include "inference/text/text_generator.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/inference/json_schema.hpp"
+#include "notes/origin_marks.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -30,16 +32,15 @@ using Json = nlohmann::ordered_json;
 
 struct GenerateFlags {
   ModelOptions model;
-  GenerateOptions options{.temperature = 0.8, .top_k = 40, .top_p = 0.95};
+  GenerateOptions options;
   ChatOptions start;
   std::string prompt, message;
-  std::string prompt_file, conversation, schema;  ///< files
-  std::string thinking;                           ///< "on", "off" or empty
+  std::string prompt_file, conversation;  ///< files
+  std::string thinking;                   ///< "on", "off" or empty
   bool chat = false;
-  bool greedy = false;
   bool json = false;
   TableOptions table;
-  task::TaskConfig asked;  ///< holds the flags that say how a table's rows are asked
+  task::Request request;  ///< holds the flags for decoding, and for how a table's rows are asked
   const CLI::App* command = nullptr;
 
   bool has(const char* flag) const { return command->count(flag) > 0; }
@@ -58,10 +59,8 @@ Result<GenerateFlags> with_files_read(GenerateFlags flags) {
   if (!flags.prompt_file.empty()) {
     HIPPOCRYPT_TRY(flags.prompt, read_text_file(flags.prompt_file, model::max_text_bytes));
   }
-  if (!flags.schema.empty()) {
-    std::string& schema = flags.options.json_schema;
-    HIPPOCRYPT_TRY(schema, read_text_file(flags.schema, model::max_schema_bytes));
-    HIPPOCRYPT_TRY_VOID(model::json_automaton(schema, flags.schema));  // Errors name the file.
+  if (!flags.request.schema_file.empty() && flags.table.input.empty()) {
+    HIPPOCRYPT_TRY(flags.options.json_schema, model::read_schema_file(flags.request.schema_file));
   }
   return flags;
 }
@@ -81,20 +80,45 @@ Status check_generate_flags(const GenerateFlags& flags) {
   if (!flags.model.record_request.empty() && !flags.model.backend.starts_with("encrypted")) {
     return Error{Errc::invalid_config, "--record-request needs --backend encrypted"};
   }
-  const auto sampling =
-      model::SamplingConfig::create({options.temperature, options.top_k, options.top_p});
-  return sampling ? Status{} : Error{Errc::invalid_config, sampling.error().detail};
+  HIPPOCRYPT_TRY_VOID(with_changes({}, options.decoding));
+  return {};
 }
 
-/// Ends the line of the streamed text, so that a warning about it begins a line of its own.
-void end_answer(const GenerateFlags& flags, const Generation& answer) {
-  if (!flags.json) std::cout << std::endl;
-  if (app::was_closed_early(answer)) print_notice(app::closed_early_warning());
-}
+/// Prints streamed text, and ends its line before a warning about it.
+class StreamedAnswer {
+ public:
+  explicit StreamedAnswer(bool is_shown) : is_shown_{is_shown} {}
+
+  /// Returns false if nobody reads any more.
+  bool print(std::string_view text) {
+    const std::lock_guard lock{mutex_};
+    has_begun_ = true;
+    if (is_shown_) std::cout << text << std::flush;
+    return std::cout.good();
+  }
+
+  void note(const Notice& notice) {
+    const std::lock_guard lock{mutex_};
+    if (!has_begun_) return print_notice(notice);
+    held_.push_back(notice);
+  }
+
+  void end() {
+    const std::lock_guard lock{mutex_};
+    has_begun_ = false;
+    if (is_shown_) std::cout << std::endl;
+    print_notices(std::exchange(held_, {}));
+  }
+
+ private:
+  std::mutex mutex_;  // The threads of a site's connections send notices too.
+  bool is_shown_, has_begun_ = false;
+  std::vector<Notice> held_;
+};
 
 /// Answers one message, or the lines of standard input until it ends. Returns all answers and the
 /// sum of their costs.
-Result<Generation> converse(const GenerateFlags& flags, Model& opened) {
+Result<Generation> converse(const GenerateFlags& flags, Model& opened, StreamedAnswer& streamed) {
   HIPPOCRYPT_TRY(Chat chat, opened.chat(flags.start));
   LineReader lines{STDIN_FILENO, interrupt_flag()};
   const bool typed = flags.chat && ::isatty(STDIN_FILENO) != 0;
@@ -106,7 +130,9 @@ Result<Generation> converse(const GenerateFlags& flags, Model& opened) {
   for (auto message = flags.chat ? next() : flags.message; message;
        message = flags.chat ? next() : std::nullopt) {
     HIPPOCRYPT_TRY(const Generation answer, chat.send(*message, flags.options));
-    end_answer(flags, answer);
+    streamed.end();
+    all.is_input_cut |= answer.is_input_cut;
+    all.origin = answer.origin;
     all.sequences.push_back(answer.sequences.front());
     all.prompt_tokens += answer.prompt_tokens;
     all.prompt_seconds += answer.prompt_seconds;
@@ -124,16 +150,22 @@ void print_generation(const GenerateFlags& flags, const Generation& all, std::ui
   if (flags.json) {
     Json outputs = Json::array();
     for (const auto& [text, tokens, finish] : all.sequences) {
-      outputs.push_back({{"text", text}, {"tokens", tokens}, {"finish", finish}});
+      outputs.push_back({{"text", text},
+                         {"tokens", tokens},
+                         {"finish", finish},
+                         {"answer_cut", finish != "stop" && finish != "loop"}});
     }
-    print_result({{"outputs", std::move(outputs)},
-                  {"prompt_tokens", all.prompt_tokens},
-                  {"prompt_seconds", all.prompt_seconds},
-                  {"steps", all.steps},
-                  {"seconds_per_step", per_step},
-                  {"seconds_per_token", per_token},
-                  {"bytes_up", bytes_up},
-                  {"bytes_down", bytes_down}});
+    Json result{{"outputs", std::move(outputs)},
+                {"input_cut", all.is_input_cut},
+                {"prompt_tokens", all.prompt_tokens},
+                {"prompt_seconds", all.prompt_seconds},
+                {"steps", all.steps},
+                {"seconds_per_step", per_step},
+                {"seconds_per_token", per_token},
+                {"bytes_up", bytes_up},
+                {"bytes_down", bytes_down}};
+    if (!all.origin.empty()) result[notes::origin_field] = all.origin;
+    print_result(std::move(result));
     return;
   }
   std::string line =
@@ -150,17 +182,14 @@ void print_generation(const GenerateFlags& flags, const Generation& all, std::ui
 }
 
 Status generate_table(const GenerateFlags& flags) {
-  for (const char* flag : {"--temperature", "--top-k", "--top-p", "--seed", "--raw-prompt",
-                           "--system", "--thinking", "--context", "--cache-mib", "--schema"}) {
+  for (const char* flag : {"--raw-prompt", "--system", "--thinking", "--context", "--cache-mib"}) {
     if (!flags.has(flag)) continue;
-    return Error{
-        Errc::invalid_config,
-        fmt::format("a table is written greedily and in the adapter's own format; leave out {}",
-                    flag)};
+    return Error{Errc::invalid_config,
+                 fmt::format("a table is written in the adapter's own format; leave out {}", flag)};
   }
   if (flags.table.input.find(' ') != std::string::npos && !is_there(flags.table.input))
     return Error{Errc::not_found, "there is no such file of notes; give a text with --prompt"};
-  TableFlags table{flags.model, flags.table, {.flags = flags.asked}};
+  TableFlags table{flags.model, flags.table, flags.request};
   table.request.flags.type = task::generation_type().name;
   if (flags.json && !flags.has("--format") && flags.table.out == "-") table.table.format = "jsonl";
   table.table.batch = flags.has("--batch") ? flags.options.sequences : 0;
@@ -171,31 +200,40 @@ Status generate_table(const GenerateFlags& flags) {
   return write_task_table(table);
 }
 
-/// An adapter that writes answers is asked as in a table, unless the user says otherwise.
+/// An adapter that writes answers is asked as in a table, unless the user says otherwise. Any other
+/// model samples, and so does one that is given a flag for sampling.
 void take_defaults_of_adapter(GenerateFlags& flags) {
-  const auto learned = app::recorded_task(flags.model);  // Opening the model reports an error.
-  if (!learned || !learned->writes_answers()) return;
-  if (!flags.has("--max-tokens")) flags.options.max_tokens = learned->max_answer_tokens;
-  flags.greedy |= !flags.has("--temperature") && !flags.has("--top-k") && !flags.has("--top-p") &&
-                  !flags.has("--seed");
+  const auto recorded = app::recorded_task(flags.model);  // Opening the model reports an error.
+  const task::TaskConfig learned = recorded ? *recorded : task::TaskConfig{};
+  const bool has_own_limit = learned.max_answer_tokens > 0;
+  if (has_own_limit && !flags.has("--max-tokens"))
+    flags.options.max_tokens = learned.max_answer_tokens;
+  const bool wants_sampling =
+      std::ranges::any_of(std::array{"--temperature", "--top-k", "--top-p", "--min-p", "--seed"},
+                          [&](const char* flag) { return flags.has(flag); });
+  const bool has_own_decoding = has_own_limit || !flags.table.input.empty();
+  DecodingChanges& changes = flags.request.decoding;
+  const bool searches = changes.contains("num_beams") && changes["num_beams"] > 1;
+  if ((wants_sampling || !has_own_decoding) && !searches && !learned.decoding.samples())
+    changes.insert({{"temperature", 0.8}, {"top_k", 40}, {"top_p", 0.95}});
 }
 
 Status generate(const GenerateFlags& given) {
-  if (!given.table.input.empty()) return generate_table(given);
   HIPPOCRYPT_TRY(GenerateFlags flags, with_files_read(given));
   take_defaults_of_adapter(flags);
-  if (flags.greedy) flags.options.temperature = 0.0;
+  if (!flags.table.input.empty()) return generate_table(flags);
+  flags.options.decoding = flags.request.decoding;
+  flags.options.seed = flags.request.seed;
+  flags.options.keeps_markup = flags.table.reading.markup == "keep";
   if (!flags.thinking.empty()) flags.options.thinking = flags.thinking == "on";
   HIPPOCRYPT_TRY_VOID(check_generate_flags(flags));
   const InterruptToken interrupt;
   flags.model.stop = flags.options.stop = interrupt.token();
-  flags.model.on_notice = [](const Notice& notice) {
-    if (notice.code != "closed_early") print_notice(notice);  // end_answer prints that.
-  };
+  StreamedAnswer streamed{!flags.json};
+  flags.model.on_notice = std::bind_front(&StreamedAnswer::note, &streamed);
   flags.start.cache_mib = flags.options.cache_mib;
-  flags.options.on_text = [&given](std::string_view text) {
-    if (!given.json) std::cout << text << std::flush;
-    return !interrupt_flag().load() && std::cout.good();  // nobody may read any more
+  flags.options.on_text = [&streamed](std::string_view text) {
+    return streamed.print(text) && !interrupt_flag().load();
   };
   HIPPOCRYPT_TRY_VOID(model::expect_decoder(flags.model.model, "generate or score text"));
   Result<Model> opening = Model::open(flags.model);
@@ -206,24 +244,12 @@ Status generate(const GenerateFlags& given) {
   }
   HIPPOCRYPT_TRY(Model opened, std::move(opening));
   HIPPOCRYPT_TRY(const Generation all, flags.is_chatting()
-                                           ? converse(flags, opened)
+                                           ? converse(flags, opened, streamed)
                                            : opened.generate(flags.prompt, flags.options));
-  if (!flags.is_chatting()) end_answer(flags, all);
+  if (!flags.is_chatting()) streamed.end();
   print_generation(flags, all, opened.bytes_sent(), opened.bytes_received());
   if (interrupt_flag().load()) return Error{Errc::cancelled, "stopped before the end of the text"};
   return {};
-}
-
-void add_sampling_flags(CLI::App& command, GenerateFlags& flags) {
-  add_defaulted(command, "--temperature", flags.options.temperature,
-                "Sampling temperature; 0 is greedy decoding");
-  add_defaulted(command, "--top-k", flags.options.top_k,
-                "Sample from the k likeliest tokens; 0: from all");
-  add_defaulted(
-      command, "--top-p", flags.options.top_p,
-      "Sample from the likeliest tokens whose probabilities add up to this (nucleus sampling)");
-  add_defaulted(command, "--seed", flags.options.seed, "Random seed for sampling");
-  command.add_flag("--greedy", flags.greedy, "Greedy decoding: always take the likeliest token");
 }
 
 void add_answer_table_flags(CLI::App& command, GenerateFlags& flags, CLI::Option* notes) {
@@ -233,10 +259,12 @@ void add_answer_table_flags(CLI::App& command, GenerateFlags& flags, CLI::Option
       .add_option("--format", flags.table.format,
                   "Format of the table; default: by the output's name, or else csv")
       ->check(CLI::IsMember({"csv", "tsv", "jsonl", "json"}));
-  add_answer_flags(command, flags.asked);
+  add_answer_flags(command, flags.request.flags);
   add_note_flags(command, flags.table.reading);
   const std::vector<CLI::Option*> all = command.get_options();
-  for (CLI::Option* option : std::span{all}.subspan(others)) option->needs(notes);
+  for (CLI::Option* option : std::span{all}.subspan(others)) {
+    if (option->get_name() != "--markup") option->needs(notes);
+  }
 }
 
 }  // namespace
@@ -276,7 +304,7 @@ void add_generate(CLI::App& app, int& exit_code) {
   add_defaulted(command, "--max-tokens", flags.options.max_tokens,
                 "Maximum number of tokens to generate")
       ->check(CLI::PositiveNumber);
-  add_sampling_flags(command, flags);
+  add_writing_flags(command, flags.request);
   add_defaulted(command, "--batch", flags.options.sequences,
                 "Sequences to generate as one batch; a table takes 32, or 128 with a blind server, "
                 "and of a prompt only the "
@@ -285,8 +313,8 @@ void add_generate(CLI::App& app, int& exit_code) {
   add_defaulted(command, "--cache-mib", flags.options.cache_mib,
                 "Memory limit of the KV cache, in MiB")
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1} << 24));
-  command.add_option("--schema", flags.schema,
-                     "File with a JSON Schema that the generated text must follow");
+  command.add_flag("--without-adapter", flags.model.without_adapter,
+                   "Ask the base model with the adapter's prompt and decoding, for comparison");
   command.add_option("--record-request", flags.model.record_request,
                      "Write the first request to the blind server into this file, as it was sent");
   command.add_flag("--json", flags.json,
@@ -294,7 +322,10 @@ void add_generate(CLI::App& app, int& exit_code) {
   add_answer_table_flags(command, flags, notes);
   command.footer(
       "Text is streamed to standard output; timings and network traffic go to standard error.\n"
-      "An adapter that writes answers decodes greedily by default, up to its own token limit.\n"
+      "An adapter that writes answers has its own decoding and token limit, and other tables are "
+      "greedy.\n"
+      "Otherwise, and with any flag for sampling, the defaults are temperature 0.8, top-k 40 and "
+      "top-p 0.95.\n"
       "After an interruption, the same command continues a table.\n"
       "Examples:\n"
       "  hippocrypt generate notes.csv --run summaries -o answers.csv\n"

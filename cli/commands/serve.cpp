@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "cli/commands/commands.hpp"
+#include "cli/commands/decoding_flags.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/commands/task_commands.hpp"
 #include "cli/support/notices.hpp"
@@ -75,6 +76,7 @@ void add_serve(CLI::App& app, int& exit_code) {
       ->type_name("FRACTION")
       ->check(CLI::Range(0.0, 1.0));
   add_instruction_flag(command, request.flags)->excludes(kinds)->excludes("--labels");
+  add_decoding_flags(command, request.decoding);
   add_mention_flags(command, flags->service.model);
   add_review_flags(command, flags->service.review);
   add_choice(command, "--markup", flags->service.markup,
@@ -83,7 +85,8 @@ void add_serve(CLI::App& app, int& exit_code) {
   flags->log.add_to(command);
   command.footer(
       "POST {\"text\": \"...\"} to /v1/generate, /v1/extract or /v1/classify. A model that writes "
-      "answers also has OpenAI's /v1/chat/completions, and the others are backends for Label "
+      "answers also has OpenAI's /v1/chat/completions and /v1/completions, and the others are "
+      "backends for Label "
       "Studio. /openapi.json describes the routes "
       "and their limits. Ctrl-C and SIGTERM finish the accepted requests.\n"
       "Examples:\n"

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "cli/commands/commands.hpp"
+#include "cli/commands/decoding_flags.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/support/note_flags.hpp"
 
@@ -90,6 +91,7 @@ void add_eval_generation(CLI::App& eval, int& exit_code) {
   EvaluationOptions& options = add_task_eval_flags(command, exit_code);
   options.request.flags.type = command.get_name();
   add_answer_flags(command, options.request.flags);
+  add_writing_flags(command, options.request);
   command
       .add_option("--max-tokens", options.request.flags.max_answer_tokens,
                   "Maximum number of tokens of an answer; default: the adapter's, or 256")

@@ -99,7 +99,9 @@ std::vector<std::string> generate_command(const Json& body) {
   add_flag(arguments, "--adapter", text_in(body, "adapter"));
   add_flag(arguments, body.contains("messages") ? "--conversation" : "--prompt-file", "/dev/stdin");
   if (is_set(body, "encrypted")) arguments.emplace_back("--oracle=encrypted");
-  if (!body.contains("greedy") || is_set(body, "greedy")) arguments.emplace_back("--greedy");
+  if (is_set(body, "base")) arguments.emplace_back("--without-adapter");
+  // Unlike --greedy, this keeps an adapter's beam search.
+  if (!body.contains("greedy") || is_set(body, "greedy")) arguments.emplace_back("--temperature=0");
   const auto most = body.find("max_tokens");
   if (most != body.end() && most->is_number_unsigned()) {
     add_flag(arguments, "--max-tokens", most->dump());
@@ -123,18 +125,22 @@ std::string input_of(const Json& body) {
   return messages == body.end() ? text_in(body, "prompt") : messages->dump();
 }
 
-/// The text as it comes.
+/// Sends the text as it comes. If the body asks for notices, a record separator and their list
+/// follow.
 Status generate(net::HttpExchange& exchange, const AllowedPaths& paths) {
   HIPPOCRYPT_TRY(const Json body, body_of(exchange));
   HIPPOCRYPT_TRY_VOID(check_tried_paths(body, paths));
   bool has_begun = false;
-  Status ended =
-      stream_of(generate_command(body), exchange, input_of(body), [&](auto piece) -> Status {
-        if (!has_begun) exchange.begin({200, "text/plain; charset=utf-8", ""});
-        has_begun = true;
-        if (exchange.send(piece)) return {};
-        return Error{Errc::cancelled, "the browser closed the connection"};
-      });
+  const auto send = [&](std::string_view piece) -> Status {
+    if (!has_begun) exchange.begin({200, "text/plain; charset=utf-8", ""});
+    has_begun = true;
+    if (exchange.send(piece)) return {};
+    return Error{Errc::cancelled, "the browser closed the connection"};
+  };
+  Json notices = Json::array();
+  Status ended = stream_of(generate_command(body), exchange, input_of(body), send, &notices);
+  if (ended && is_set(body, "notices"))
+    ended = send('\x1e' + notices.dump(-1, ' ', false, Json::error_handler_t::replace));
   if (has_begun) return {};
   if (ended) exchange.answer({200, "text/plain", ""});
   return ended;

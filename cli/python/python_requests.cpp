@@ -222,7 +222,7 @@ Result<PythonJson> PythonRequests::result_of(const PythonJson& request) {
   ProgressListener silent;
   HIPPOCRYPT_TRY(auto results, pipeline_->run(app::list_of(input), silent));
   if (pipeline_->classifies()) HIPPOCRYPT_TRY_VOID(answer_by_case(*pipeline_, request, results));
-  if (!pipeline_->task().writes_answers() &&
+  if (pipeline_->writer() == nullptr &&
       std::ranges::any_of(results, &app::NoteResult::is_incomplete)) {
     note(Notice::warning("closed_early",
                          "some notes reached the model's token limit, so facts may be missing; "

@@ -3,6 +3,7 @@
 #include <iostream>
 #include <string>
 
+#include "cli/commands/decoding_flags.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/commands/task_commands.hpp"
 #include "cli/python/python_requests.hpp"
@@ -47,6 +48,7 @@ int run_python_worker(int argc, const char* const* argv) {
   command.add_flag("--free", request.is_free, help);
   request.batch = 0;
   command.add_option("--batch", request.batch, help)->check(CLI::Range(1, 4096));
+  add_writing_flags(command, request);
   add_mention_flags(command, options);
   add_review_flags(command, review);
   add_choice(command, "--markup", markup, help, {"convert", "keep"});

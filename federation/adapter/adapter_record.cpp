@@ -61,6 +61,10 @@ AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
                   {"input_columns", task.input_columns},
                   {"answer_column", task.answer_column}});
   }
+  for (const DecodingSetting& setting : decoding_settings()) {
+    if (setting.value_in(task.decoding) != setting.value_in({}))
+      value["decoding"][setting.key] = AdapterRecordJson::parse(setting.text_in(task.decoding));
+  }
   if (task.has_examples())
     value.update(
         {{"example_inputs", task.example_inputs}, {"example_answers", task.example_answers}});
@@ -84,6 +88,19 @@ void read_recorded_names(const nlohmann::json& value, task::TaskConfig& task) {
   require_json(name_fault(task).empty());
 }
 
+Decoding recorded_decoding_in(const nlohmann::json& object) {
+  require_json(object.is_object());
+  DecodingChanges changes;
+  for (const auto& item : object.items()) {
+    const nlohmann::json& value = item.value();
+    changes[item.key()] =
+        value.is_boolean() ? static_cast<double>(value.get<bool>()) : value.get<double>();
+  }
+  const auto decoding = with_changes({}, changes);
+  require_json(decoding.has_value());
+  return *decoding;
+}
+
 void read_recorded_prompt(const nlohmann::json& value, task::TaskConfig& task) {
   value.at("instruction").get_to(task.instruction);
   if (value.at("format") == to_string(task::PromptFormat::plain))
@@ -94,6 +111,7 @@ void read_recorded_prompt(const nlohmann::json& value, task::TaskConfig& task) {
                tokens.is_number_unsigned() && tokens >= 1 && tokens <= most_recorded_window &&
                task.kinds.empty() && task.labels.empty());
   tokens.get_to(task.max_answer_tokens);
+  if (value.contains("decoding")) task.decoding = recorded_decoding_in(value["decoding"]);
 }
 
 void read_recorded_reading(const nlohmann::json& value, task::TaskConfig& task) {
@@ -178,7 +196,7 @@ AdapterRecord adapter_record_in(const nlohmann::json& value) {
 
 /// Earlier releases still read every record that has nothing new.
 std::uint64_t record_version(const task::TaskConfig& task) {
-  if (has_recorded_reading(task)) return 9;
+  if (has_recorded_reading(task) || task.decoding != Decoding{}) return 9;
   if (task.structure > 2) return 8;
   if (task.reads_context()) return 7;
   if (task.has_examples()) return 6;

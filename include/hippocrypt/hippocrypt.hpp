@@ -5,6 +5,7 @@
 #include "hippocrypt/code_match.hpp"
 #include "hippocrypt/config.hpp"
 #include "hippocrypt/events.hpp"
+#include "hippocrypt/generation.hpp"
 #include "hippocrypt/gradient_engine.hpp"
 #include "hippocrypt/metric.hpp"
 #include "hippocrypt/model.hpp"

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "hippocrypt/code_match.hpp"
+#include "hippocrypt/generation.hpp"
 #include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 
@@ -84,50 +85,9 @@ struct ModelOptions {
   /// finds these terms, alone if no model is named, or else beside a trained head.
   std::vector<std::string> terms = {};
   std::vector<std::string> skipped_terms = {};  ///< are left out of these lists and the model's own
-};
 
-/// How text is generated. The defaults decode greedily.
-struct GenerateOptions {
-  std::size_t max_tokens = 256;    ///< limit of new tokens
-  double temperature = 0.0;        ///< 0: always the likeliest token
-  std::size_t top_k = 0;           ///< samples from the k likeliest tokens; 0: from all
-  double top_p = 1.0;              ///< samples from the fewest tokens that reach this probability
-  std::uint64_t seed = 1;          ///< the same seed gives the same text
-  std::string json_schema = {};    ///< a JSON Schema that the text must follow; empty: none
-  std::size_t sequences = 1;       ///< continuations that are sampled as one batch; 1 in a chat
-  std::uint64_t cache_mib = 4096;  ///< memory limit of a prompt's KV cache
-  /// Receives the first sequence piece by piece, in whole UTF-8 characters. Returning false ends
-  /// the generation.
-  std::function<bool(std::string_view)> on_text = {};
-  /// Ends the generation after the current token. The text so far is returned, not an error.
-  std::stop_token stop = {};
-  /// Whether the prompt is used as it is, even if it lacks the words of the task's template.
-  bool raw_prompt = false;
-  /// Whether a model such as Qwen3 thinks before it answers in a chat. By default it does not with
-  /// a schema, and otherwise follows its chat template.
-  std::optional<bool> thinking = {};
-};
-
-/// What was generated, and how long it took.
-struct Generation {
-  /// One continuation of the prompt.
-  struct Sequence {
-    std::string text;                   ///< without the prompt
-    std::vector<std::uint32_t> tokens;  ///< with the token that ended it
-    /// "stop", "max_tokens", "context" or "interrupted". With a schema, "length" replaces the
-    /// second and third: the text is valid, but was closed early, and on_message gets a warning.
-    std::string finish;
-  };
-
-  std::vector<Sequence> sequences;  ///< at least one
-  std::size_t prompt_tokens = 0;    ///< in a chat, all that came before the answer
-  double prompt_seconds = 0.0;      ///< time to the first token
-  std::size_t steps = 0;            ///< decoding steps after the first token
-  std::size_t step_tokens = 0;      ///< tokens of those steps, over all sequences
-  double step_seconds = 0.0;        ///< time of those steps
-
-  /// Returns the text of the first sequence.
-  const std::string& text() const { return sequences.front().text; }
+  /// Whether a decoder leaves the adapter's weights out, but is asked with its prompt and decoding.
+  bool without_adapter = false;
 };
 
 /// How texts are scored.

@@ -6,6 +6,7 @@
 #include "base/text.hpp"
 #include "inference/pipeline/case_labels.hpp"
 #include "inference/pipeline/parallel_documents.hpp"
+#include "model/inference/json_schema.hpp"
 #include "notes/verbatim.hpp"
 #include "task/config/assertions.hpp"
 #include "task/facts/mention_links.hpp"
@@ -34,6 +35,20 @@ Status check_request(const PipelineModels& models, const task::TaskConfig& flags
         "filter the table by its column assertion";
   }
   return conflict == nullptr ? Status{} : Error{Errc::invalid_config, conflict};
+}
+
+/// Applies the changes to the decoding, and reads the schema.
+Status settle_writing(task::Request& request) {
+  if (request.decoding.empty() && request.schema_file.empty()) return {};
+  if (!request.task.writes_answers()) {
+    return Error{Errc::invalid_config,
+                 "this model writes no free text; leave out --schema and the flags for decoding"};
+  }
+  HIPPOCRYPT_TRY(request.task.decoding, with_changes(request.task.decoding, request.decoding));
+  if (!request.schema_file.empty()) {
+    HIPPOCRYPT_TRY(request.json_schema, model::read_schema_file(request.schema_file));
+  }
+  return {};
 }
 
 /// Moves a place from the document into the text around it, or drops it if it lies outside.
@@ -143,6 +158,7 @@ Result<Pipeline> Pipeline::for_task(PipelineModels models, task::Request request
     request.batch =
         request.task.writes_answers() && session->has_server() ? 128 : task::Request{}.batch;
   }
+  HIPPOCRYPT_TRY_VOID(settle_writing(request));
   Pipeline pipeline{std::move(models), std::move(request), stop};
   HIPPOCRYPT_TRY(pipeline.predictor_, pipeline.models_.first->predictor(pipeline.request_));
   return pipeline;

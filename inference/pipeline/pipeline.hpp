@@ -16,8 +16,9 @@ inline NoteList list_of(std::span<const notes::Note> input) {
   return list;
 }
 
-/// Only one thread at a time may use it. It keeps no text, and what it says about a note does not
-/// depend on the other notes. The `stop` that it is given must outlive it.
+/// Only one thread at a time may use it, unless its writer is shared. It keeps no text, and what it
+/// says about a note does not depend on the other notes. The `stop` that it is given must outlive
+/// it.
 class Pipeline {
  public:
   /// Errors: those of PipelineModels::open and of create.
@@ -52,9 +53,11 @@ class Pipeline {
   const task::Request& request() const { return request_; }
   /// Returns what is asked, with the assertions of both models.
   const task::TaskConfig& task() const { return task_; }
+  /// Returns the writer of a model that answers in free text, and else null.
+  task::TextWriter* writer() const { return predictor_->writer(); }
   bool classifies() const { return !task_.labels.empty(); }
   bool gives_offsets() const {
-    return classifies() ? head_traits(task_).gives_evidence : !task_.writes_answers();
+    return classifies() ? head_traits(task_).gives_evidence : writer() == nullptr;
   }
   double threshold() const;
   const std::vector<Notice>& warnings() const { return warnings_; }

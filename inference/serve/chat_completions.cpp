@@ -4,44 +4,21 @@
 
 #include <algorithm>
 #include <ctime>
+#include <random>
 
 #include "common/without_exceptions.hpp"
-#include "inference/text/text_generator.hpp"
+#include "federation/common/run_name.hpp"
+#include "inference/serve/token_logprobs.hpp"
+#include "inference/text/typed_prompt.hpp"
 #include "notes/origin_marks.hpp"
-#include "task/generation/answer_prompt.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
 using ChatJson = nlohmann::ordered_json;
 
-/// Ends a text that comes in pieces before the first of some stop texts.
-class StopFilter {
- public:
-  explicit StopFilter(std::span<const std::string> stops) : stops_{stops} {}
-
-  /// Returns what can no longer be the beginning of a stop text.
-  std::string push(std::string_view piece) {
-    held_ += piece;
-    std::size_t end = std::string::npos;
-    for (const std::string& stop : stops_) end = std::min(end, held_.find(stop));
-    has_stopped_ = end != std::string::npos;
-    if (has_stopped_) return finish().substr(0, end);
-    std::string_view rest = held_;
-    const auto may_follow = [&rest](const std::string& stop) { return stop.starts_with(rest); };
-    while (!rest.empty() && std::ranges::none_of(stops_, may_follow)) rest.remove_prefix(1);
-    std::string passed = held_.substr(0, held_.size() - rest.size());
-    held_.erase(0, passed.size());
-    return passed;
-  }
-  std::string finish() { return std::exchange(held_, {}); }
-  bool has_stopped() const { return has_stopped_; }
-
- private:
-  std::span<const std::string> stops_;
-  std::string held_;
-  bool has_stopped_ = false;
-};
+/// Bounds the memory of a reply, in which each takes about 100 bytes.
+constexpr std::size_t most_served_logprobs = 500'000;
 
 /// Returns the name of the run, or else of the folder or file, without its path.
 std::string served_model_name(const ModelOptions& source) {
@@ -51,30 +28,54 @@ std::string served_model_name(const ModelOptions& source) {
   return path.filename().string();
 }
 
-std::uint64_t cache_bytes_of(const model::ModelConfig& shape, std::size_t prompt_tokens,
-                             const GenerateOptions& options) {
-  const std::size_t answer = std::min(options.max_tokens, shape->max_context - prompt_tokens);
-  return (prompt_tokens + answer) * model::KvCache::bytes_per_token(shape);
+/// Returns a choice that has not ended, with this text or piece of it.
+ChatJson choice_with(const ChatRequest& request, std::size_t index, std::string_view text) {
+  ChatJson choice{{"index", index}};
+  if (!request.is_chat()) {
+    choice["text"] = text;
+  } else if (!request.streams) {
+    choice["message"] = {{"role", "assistant"}, {"content", text}, {"refusal", nullptr}};
+  } else {
+    choice["delta"] = text.empty() ? ChatJson::object() : ChatJson{{"content", text}};
+  }
+  choice.update({{"logprobs", nullptr}, {"finish_reason", nullptr}});
+  return choice;
 }
 
-ChatJson one_choice(const char* key, const ChatJson& message, const ChatJson& finish_reason) {
-  const ChatJson choice{
-      {"index", 0}, {key, message}, {"logprobs", nullptr}, {"finish_reason", finish_reason}};
-  return ChatJson::array({choice});
+ChatJson usage_of(std::span<const task::WrittenText> written) {
+  std::size_t read = 0, generated = 0;
+  for (const task::WrittenText& one : written) {
+    read += one.generation.prompt_tokens;
+    generated += one.generation.sequences.front().tokens.size();
+  }
+  return {{"prompt_tokens", read},
+          {"completion_tokens", generated},
+          {"total_tokens", read + generated}};
+}
+
+Result<task::TokenIds> tokens_of_raw_prompt(
+    const task::TextCodec& codec, const std::variant<std::string, task::TokenIds>& given) {
+  if (const auto* text = std::get_if<std::string>(&given)) return codec.start_with(*text);
+  const auto& tokens = std::get<task::TokenIds>(given);
+  if (std::ranges::max(tokens) < codec.tokenizer.vocab_size()) return tokens;
+  return Error{Errc::out_of_range,
+               "a prompt has a token that the model lacks; use the model's own tokenizer"};
+}
+
+Status check_logprob_count(std::span<const task::Prompt> prompts,
+                           const task::WritingOptions& options, std::size_t context) {
+  if (!options.logprobs) return {};
+  std::size_t tokens = 0;
+  for (const task::Prompt& prompt : prompts)
+    tokens +=
+        std::min(options.max_tokens, context) + (options.scores_prompt ? prompt.tokens.size() : 0);
+  if (tokens * (*options.logprobs + 1) <= most_served_logprobs) return {};
+  return Error{Errc::out_of_range,
+               fmt::format("a reply may have {} log-probabilities; ask for fewer prompts or tokens",
+                           most_served_logprobs)};
 }
 
 }  // namespace
-
-struct ChatCompletions::Completion {
-  const char* finish_reason;
-  std::size_t prompt_tokens, tokens;
-
-  ChatJson usage() const {
-    return {{"prompt_tokens", prompt_tokens},
-            {"completion_tokens", tokens},
-            {"total_tokens", prompt_tokens + tokens}};
-  }
-};
 
 ChatJson chat_error(int status, const std::string& sentence) {
   const char* type = status >= 500 || status == 429 ? "server_error" : "invalid_request_error";
@@ -82,90 +83,106 @@ ChatJson chat_error(int status, const std::string& sentence) {
       {"error", {{"message", sentence}, {"type", type}, {"param", nullptr}, {"code", nullptr}}}};
 }
 
-ChatCompletions::ChatCompletions(const Pipeline& pipeline, std::string version, ModelTurns& turns)
-    : session_{std::dynamic_pointer_cast<ModelSession>(pipeline.models().first)},
-      codec_{session_->codec(pipeline.task())},
-      name_{served_model_name(session_->source())},
+ChatCompletions::ChatCompletions(const Pipeline& pipeline, const ModelOptions& given,
+                                 std::string version)
+    : writer_{*pipeline.writer()},
       version_{std::move(version)},
       mark_{pipeline.models().row_mark()},
-      turns_{turns},
-      started_{std::time(nullptr)} {}
+      started_{std::time(nullptr)} {
+  names_ = {served_model_name(pipeline.models().first->source())};
+  for (const std::string& typed : {given.run, given.adapter}) {
+    if (!typed.empty()) names_.push_back(typed);
+  }
+}
 
 ChatJson ChatCompletions::description() const {
-  return {{"id", name_}, {"object", "model"}, {"created", started_}, {"owned_by", "hippocrypt"}};
+  return {{"id", names_.front()},
+          {"object", "model"},
+          {"created", started_},
+          {"owned_by", "hippocrypt"}};
 }
 
-Result<task::TokenIds> ChatCompletions::prompt_of(const ChatRequest& request) const {
-  // A model of the Hub may be named with its owner.
-  if (!request.model.empty() && request.model != name_ && !request.model.ends_with('/' + name_))
-    return Error{Errc::not_found,
-                 fmt::format("this service has only the model '{}'; name that one", name_)};
-  HIPPOCRYPT_TRY(task::TokenIds prompt, task::whole_prompt(codec_, request.messages));
-  const std::size_t context = session_->config()->max_context;
-  if (!prompt.empty() && prompt.size() < context) return prompt;
-  return Error{Errc::out_of_range,
-               fmt::format("the prompt has {} tokens, but the model's context length is {}; "
-                           "shorten the messages, or use /v1/generate, which shortens an input",
-                           prompt.size(), context)};
+Status ChatCompletions::check_name(const std::string& name) const {
+  if (name.empty() || federation::is_run_of(names_.front(), name)) return {};
+  for (const std::string& own : names_) {
+    // A model of the Hub may be named with its owner.
+    if (name == own || name.ends_with('/' + own)) return {};
+  }
+  return Error{Errc::not_found,
+               fmt::format("this service has only the model '{}'; name that one", names_.front())};
 }
 
-ChatJson ChatCompletions::new_reply(const char* object) {
-  ChatJson reply{{"id", fmt::format("chatcmpl-{:x}-{}", started_, ++replies_)},
-                 {"object", object},
+Result<std::vector<task::Prompt>> ChatCompletions::prompts_of(const ChatRequest& request) const {
+  HIPPOCRYPT_TRY_VOID(check_name(request.model));
+  std::vector<task::Prompt> prompts;
+  if (request.is_chat()) {
+    HIPPOCRYPT_TRY(prompts.emplace_back(),
+                   prompt_of_messages(writer_, request.messages, request.options));
+  }
+  for (const auto& given : request.prompts) {
+    HIPPOCRYPT_TRY(prompts.emplace_back().tokens, tokens_of_raw_prompt(writer_.codec(), given));
+  }
+  if (const Status fits = writer_.check(prompts, request.options); !fits)
+    return Error{Errc::out_of_range, fits.error().detail};
+  HIPPOCRYPT_TRY_VOID(
+      check_logprob_count(prompts, request.options, writer_.task_model().config()->max_context));
+  return prompts;
+}
+
+/// The ID is random, because a count would show how much the other clients ask.
+ChatJson ChatCompletions::new_reply(const ChatRequest& request) {
+  const char* object = request.streams ? "chat.completion.chunk" : "chat.completion";
+  std::random_device random;
+  ChatJson reply{{"id", fmt::format("{}-{:08x}{:08x}", request.is_chat() ? "chatcmpl" : "cmpl",
+                                    random(), random())},
+                 {"object", request.is_chat() ? object : "text_completion"},
                  {"created", std::time(nullptr)},
-                 {"model", name_},
+                 {"model", names_.front()},
                  {"system_fingerprint", version_}};
   if (!mark_.empty()) reply[notes::origin_field] = mark_;
   return reply;
 }
 
-Result<ChatCompletions::Completion> ChatCompletions::write(const ChatRequest& request,
-                                                           const task::TokenIds& prompt,
-                                                           net::HttpExchange& exchange,
-                                                           const SendText& send) {
-  const auto has_left = [&exchange] { return exchange.has_client_left(); };
-  const auto left = [] { return Error{Errc::cancelled, "the client has left"}; };
-  ModelTurns::Turn turn{turns_};
-  if (!turn.wait(has_left)) return left();
-  // Chats whose passes are joined share one limit for their keys and values.
-  const std::uint64_t bytes = cache_bytes_of(session_->config(), prompt.size(), request.options);
-  const std::uint64_t limit = cache_limit_bytes(request.options.cache_mib);
-  const auto may_begin = [&] {
-    return not_begun_.front() == &request && (cache_bytes_ == 0 || cache_bytes_ + bytes <= limit);
-  };
-  not_begun_.push_back(&request);
-  while (!may_begin() && !has_left()) turns_.yield();
-  std::erase(not_begun_, &request);
-  if (has_left()) return left();
-  StopFilter filter{request.stop};
-  GenerateOptions options = request.options;
-  options.on_text = [&](std::string_view piece) {
-    send(filter.push(piece));
-    return !filter.has_stopped();
-  };
-  TextGenerator generator{*session_, has_left};
-  cache_bytes_ += bytes;
-  const auto written = without_exceptions([&] { return generator.answer_prompt(prompt, options); });
-  cache_bytes_ -= bytes;
-  if (!written) return written.error();
-  if (has_left()) return left();
-  send(filter.finish());
-  const Generation::Sequence& answer = written->sequences.front();
-  const bool is_complete =
-      filter.has_stopped() || answer.finish == to_string(model::FinishReason::stop);
-  return Completion{is_complete ? "stop" : "length", prompt.size(), answer.tokens.size()};
+/// Returns the fields that a choice gets when it has ended.
+ChatJson ChatCompletions::ending_of(const ChatRequest& request, const task::Prompt& prompt,
+                                    const task::WrittenText& written) const {
+  ChatJson ending{{"finish_reason", written.is_cut() ? "length" : "stop"},
+                  {"input_cut", prompt.is_cut},
+                  {"loop_cut", written.ended_by(model::FinishReason::loop)}};
+  if (!request.options.logprobs) return ending;
+  const model::Tokenizer& tokenizer = writer_.codec().tokenizer;
+  const auto echoed = std::span{prompt.tokens}.first(request.echoes ? prompt.tokens.size() : 0);
+  ending["logprobs"] = request.is_chat() ? chat_logprobs(tokenizer, written)
+                                         : completion_logprobs(tokenizer, echoed, written);
+  return ending;
 }
 
-Status ChatCompletions::stream(const ChatRequest& request, const task::TokenIds& prompt,
+std::string ChatCompletions::echo_of(const ChatRequest& request, std::size_t index) const {
+  if (!request.echoes) return {};
+  if (const auto* text = std::get_if<std::string>(&request.prompts[index])) return *text;
+  return writer_.codec().tokenizer.decode(std::get<task::TokenIds>(request.prompts[index])).value();
+}
+
+Result<std::vector<task::WrittenText>> ChatCompletions::write(std::span<const task::Prompt> prompts,
+                                                              task::WritingOptions options,
+                                                              net::HttpExchange& exchange) {
+  options.gives_up = [&exchange] { return exchange.has_client_left(); };
+  HIPPOCRYPT_TRY(auto written, without_exceptions([&] { return writer_.write(prompts, options); }));
+  if (exchange.has_client_left() || written.front().ended_by(model::FinishReason::interrupted))
+    return Error{Errc::cancelled, "the client has left"};
+  return written;
+}
+
+Status ChatCompletions::stream(const ChatRequest& request, const task::Prompt& prompt,
                                net::HttpExchange& exchange) {
-  ChatJson chunk = new_reply("chat.completion.chunk");
+  ChatJson chunk = new_reply(request);
   const auto send_event = [&exchange](const ChatJson& event) {
-    exchange.send("data: " + event.dump(-1, ' ', false, ChatJson::error_handler_t::replace) +
-                  "\n\n");
+    return exchange.send("data: " + event.dump(-1, ' ', false, ChatJson::error_handler_t::replace) +
+                         "\n\n");
   };
-  const auto send_delta = [&](const ChatJson& delta, const ChatJson& finish_reason) {
-    chunk["choices"] = one_choice("delta", delta, finish_reason);
-    send_event(chunk);
+  const auto send_choice = [&](const ChatJson& choice) {
+    chunk["choices"] = ChatJson::array({choice});
+    return send_event(chunk);
   };
   // The last header keeps nginx from collecting the stream.
   exchange.begin({200,
@@ -174,38 +191,45 @@ Status ChatCompletions::stream(const ChatRequest& request, const task::TokenIds&
                   {{"Cache-Control", "no-store"},
                    {"X-Content-Type-Options", "nosniff"},
                    {"X-Accel-Buffering", "no"}}});
-  send_delta({{"role", "assistant"}, {"content", ""}}, nullptr);
-  const auto done = write(request, prompt, exchange, [&](const std::string& text) {
-    if (!text.empty()) send_delta({{"content", text}}, nullptr);
-  });
-  if (!done) {
+  ChatJson first = choice_with(request, 0, echo_of(request, 0));
+  if (request.is_chat()) first["delta"] = {{"role", "assistant"}, {"content", ""}};
+  send_choice(first);
+  task::WritingOptions options = request.options;
+  options.on_text = [&](std::string_view text) {
+    return send_choice(choice_with(request, 0, text));
+  };
+  const auto written = write({&prompt, 1}, std::move(options), exchange);
+  if (!written) {
     send_event(chat_error(500, model_failure));
-    return done.error();
+    return written.error();
   }
-  send_delta(ChatJson::object(), done->finish_reason);
+  ChatJson last = choice_with(request, 0, "");
+  last.update(ending_of(request, prompt, written->front()));
+  send_choice(last);
   if (request.streams_usage) {
     chunk["choices"] = ChatJson::array();
-    chunk["usage"] = done->usage();
+    chunk["usage"] = usage_of(*written);
     send_event(chunk);
   }
   exchange.send("data: [DONE]\n\n");
   return {};
 }
 
-Result<ChatJson> ChatCompletions::complete(const ChatRequest& request, const task::TokenIds& prompt,
+Result<ChatJson> ChatCompletions::complete(const ChatRequest& request,
+                                           std::span<const task::Prompt> prompts,
                                            net::HttpExchange& exchange) {
   if (request.streams) {
-    HIPPOCRYPT_TRY_VOID(stream(request, prompt, exchange));
+    HIPPOCRYPT_TRY_VOID(stream(request, prompts.front(), exchange));
     return ChatJson::object();
   }
-  std::string content;
-  HIPPOCRYPT_TRY(
-      const Completion done,
-      write(request, prompt, exchange, [&content](const std::string& text) { content += text; }));
-  ChatJson reply = new_reply("chat.completion");
-  reply["choices"] =
-      one_choice("message", {{"role", "assistant"}, {"content", content}}, done.finish_reason);
-  reply["usage"] = done.usage();
+  HIPPOCRYPT_TRY(const auto written, write(prompts, request.options, exchange));
+  ChatJson reply = new_reply(request);
+  for (std::size_t i = 0; i < written.size(); ++i) {
+    ChatJson choice = choice_with(request, i, echo_of(request, i) + written[i].generation.text());
+    choice.update(ending_of(request, prompts[i], written[i]));
+    reply["choices"].push_back(std::move(choice));
+  }
+  reply["usage"] = usage_of(written);
   return reply;
 }
 

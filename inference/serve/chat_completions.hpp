@@ -1,13 +1,9 @@
 #pragma once
-// Answers requests of OpenAI's Chat Completions API in the format that the model was trained on.
+// Answers requests of OpenAI's APIs: a chat in the format that the model was trained on, and a
+// completion without any format.
 
-#include <atomic>
-#include <memory>
-
-#include <deque>
 #include "inference/pipeline/pipeline.hpp"
 #include "inference/serve/chat_request.hpp"
-#include "inference/serve/model_turns.hpp"
 #include "net/http/exchange.hpp"
 
 namespace hippocrypt::app {
@@ -22,40 +18,40 @@ nlohmann::ordered_json chat_error(int status, const std::string& sentence);
 /// Any number of threads may use it at once.
 class ChatCompletions {
  public:
-  /// The pipeline's task is generation. `turns` must outlive this.
-  ChatCompletions(const Pipeline& pipeline, std::string version, ModelTurns& turns);
+  /// The pipeline has a shared writer, and must outlive this. `given` is how the user has named the
+  /// model.
+  ChatCompletions(const Pipeline& pipeline, const ModelOptions& given, std::string version);
 
   /// Returns the model's entry in the list of models.
   nlohmann::ordered_json description() const;
+  /// Errors: not_found (that is another model).
+  Status check_name(const std::string& name) const;
 
-  /// Errors: not_found (the request names another model), out_of_range (the model's context is too
-  /// short); those of task::whole_prompt.
-  Result<task::TokenIds> prompt_of(const ChatRequest& request) const;
+  /// Finds all that is the client's fault. Errors: those of check_name and prompt_of_messages;
+  /// out_of_range (a limit, such as the model's context).
+  Result<std::vector<task::Prompt>> prompts_of(const ChatRequest& request) const;
 
   /// Returns the completion. A request for a stream is answered here instead, even if it fails.
   /// Errors: cancelled (the client has left); those of the model.
-  Result<nlohmann::ordered_json> complete(const ChatRequest& request, const task::TokenIds& prompt,
+  Result<nlohmann::ordered_json> complete(const ChatRequest& request,
+                                          std::span<const task::Prompt> prompts,
                                           net::HttpExchange& exchange);
 
  private:
-  struct Completion;
-  using SendText = std::function<void(const std::string&)>;
-
-  Result<Completion> write(const ChatRequest& request, const task::TokenIds& prompt,
-                           net::HttpExchange& exchange, const SendText& send);
-  Status stream(const ChatRequest& request, const task::TokenIds& prompt,
+  Result<std::vector<task::WrittenText>> write(std::span<const task::Prompt> prompts,
+                                               task::WritingOptions options,
+                                               net::HttpExchange& exchange);
+  Status stream(const ChatRequest& request, const task::Prompt& prompt,
                 net::HttpExchange& exchange);
-  nlohmann::ordered_json new_reply(const char* object);
+  nlohmann::ordered_json new_reply(const ChatRequest& request);
+  nlohmann::ordered_json ending_of(const ChatRequest& request, const task::Prompt& prompt,
+                                   const task::WrittenText& written) const;
+  std::string echo_of(const ChatRequest& request, std::size_t index) const;
 
-  std::shared_ptr<ModelSession> session_;
-  task::TextCodec codec_;
-  std::string name_, version_, mark_;
-  ModelTurns& turns_;
-  // A turn guards these two.
-  std::deque<const ChatRequest*> not_begun_;  // wait for memory in this order
-  std::uint64_t cache_bytes_ = 0;             // of the chats that have begun
+  task::TextWriter& writer_;
+  std::vector<std::string> names_;  ///< The first one is listed.
+  std::string version_, mark_;
   std::int64_t started_;
-  std::atomic<std::uint64_t> replies_{0};
 };
 
 }  // namespace hippocrypt::app

@@ -10,15 +10,13 @@
 
 #include <fmt/ranges.h>
 
-#include "base/parallel.hpp"
 #include "base/sha256.hpp"
 #include "base/utf8.hpp"
 #include "inference/scoring/heldout_scores.hpp"
 #include "inference/serve/chat_completions.hpp"
-#include "inference/serve/joint_passes.hpp"
 #include "inference/serve/json_messages.hpp"
 #include "inference/serve/labeling_interface.hpp"
-#include "inference/serve/note_queue.hpp"
+#include "inference/serve/note_workers.hpp"
 #include "inference/serve/openapi.hpp"
 #include "inference/serve/request_gate.hpp"
 #include "inference/serve/service_metrics.hpp"
@@ -41,19 +39,9 @@ task::Request served_request(task::Request request, const PipelineModels& models
   return request;
 }
 
-/// Small batches are faster side by side than with each operation divided among the cores. Workers
-/// share the whole machine, so there is only one if the user has limited the threads.
-std::size_t serving_workers(ModelSession& session, const ModelOptions& options) {
-  const bool is_shared = session.oracle().oracle().is_thread_safe();
-  if (!is_shared || threads_of(options) < machine_threads()) return 1;
-  return std::min<std::size_t>(session.parallel_batches(), 8);
-}
-
-void join_passes(ModelSession& session, ModelTurns& turns) {
-  const model::ModelConfig& shape = session.config();
-  const auto passes =
-      std::make_shared<JointPasses>(session.decoder(shape->max_context), shape->vocab, turns);
-  session.advance_by(std::bind_front(&JointPasses::advance, passes));
+/// Returns whether OpenAI's clients ask for this path, and so expect their form of errors.
+bool is_openai_path(const std::string& path) {
+  return path == chat_route || path == completions_route || path.starts_with(models_route);
 }
 
 class RunningService final : public ModelService {
@@ -80,10 +68,11 @@ class RunningService final : public ModelService {
   net::HttpAnswer refuse_for_now();
   net::HttpAnswer refuse(const Error& error);
   template <class Read>
-  auto read(net::HttpExchange& exchange, const Read& reader) -> decltype(reader(nlohmann::json{}));
-  Result<std::shared_ptr<const Pipeline>> start_workers(const PipelineModels& models);
+  auto read(net::HttpExchange& exchange, const Read& reader)
+      -> decltype(reader(nlohmann::json{}, ""));
   void add_chat_routes();
-  net::HttpAnswer chat(net::HttpExchange& exchange, RequestGate::Ticket& ticket);
+  net::HttpAnswer chat(net::HttpExchange& exchange, RequestGate::Ticket& ticket, bool has_messages);
+  net::HttpAnswer describe_model(const net::HttpExchange& exchange) const;
   net::HttpAnswer ask(net::HttpExchange& exchange, RequestGate::Ticket& ticket,
                       const Reader& reader);
   Result<NoteRequest> set_up(const nlohmann::json& body);
@@ -95,41 +84,14 @@ class RunningService final : public ModelService {
   task::TaskConfig task_;
   std::optional<ResultRows> table_;
   std::string version_, origin_, last_warning_;
-  ModelTurns turns_;  // Chats and tables share a model that writes answers.
+  NoteWorkers workers_;
   std::unique_ptr<ChatCompletions> chat_;
-  std::unique_ptr<NoteQueue> queue_;
   std::mutex parsing_, warning_;
   RequestGate gate_;
   ServiceMetrics metrics_;
   net::HttpRouter router_;
   std::unique_ptr<net::HttpServer> server_;  // It is last, because its threads use all the others.
 };
-
-/// Returns the pipeline of one of the workers.
-Result<std::shared_ptr<const Pipeline>> RunningService::start_workers(
-    const PipelineModels& models) {
-  const task::Request request = served_request(options_.request, models);
-  std::size_t count = models.session() ? serving_workers(*models.session(), options_.model) : 4;
-  if (models.judge) count = std::min(count, serving_workers(*models.judge, options_.model));
-  if (request.flags.writes_answers() || models.task().writes_answers()) {
-    count = 1;
-    if (models.session() && models.session()->has_server()) join_passes(*models.session(), turns_);
-  }
-  std::vector<NoteQueue::Worker> workers(count);
-  std::shared_ptr<const Pipeline> pipeline;
-  for (NoteQueue::Worker& worker : workers) {
-    HIPPOCRYPT_TRY(Pipeline own, Pipeline::create(models, request, never_stops_));
-    pipeline = std::make_shared<const Pipeline>(std::move(own));
-    worker = [this, pipeline](const NoteList& input) {
-      std::optional<ModelTurns::Turn> turn;
-      if (pipeline->task().writes_answers()) turn.emplace(turns_).wait();
-      ProgressListener silent;
-      return pipeline->run(input, silent);
-    };
-  }
-  queue_ = std::make_unique<NoteQueue>(std::move(workers));
-  return pipeline;
-}
 
 Status RunningService::load() {
   if (!options_.token_file.empty()) {
@@ -140,23 +102,25 @@ Status RunningService::load() {
   NoticeListener log{options_.model.on_notice};
   HIPPOCRYPT_TRY_VOID(
       add_triage(options_.review, options_.request, true, models, log, never_stops_));
-  HIPPOCRYPT_TRY(const auto pipeline, start_workers(models));
-  if (options_.request.threshold && pipeline->task().writes_answers())
+  const task::Request request = served_request(options_.request, models);
+  HIPPOCRYPT_TRY(Pipeline pipeline, Pipeline::create(models, request, never_stops_));
+  if (options_.request.threshold && pipeline.writer() != nullptr)
     return Error{Errc::invalid_config, "this model writes answers; leave out --threshold"};
-  if (options_.request.threshold && pipeline->classifies())
+  if (options_.request.threshold && pipeline.classifies())
     return Error{Errc::invalid_config, "this model classifies; leave out --threshold"};
-  for (const Notice& warning : pipeline->warnings()) warn(warning);
-  task_ = pipeline->task();
-  table_.emplace(*pipeline);
+  for (const Notice& warning : pipeline.warnings()) warn(warning);
+  task_ = pipeline.task();
+  table_.emplace(pipeline);
   HIPPOCRYPT_TRY(version_, models.version());
   std::string asked = models.details_digest();
-  const task::Request& request = options_.request;
   if (!request.flags.kinds.empty() || request.threshold || request.flags.window > 0 ||
       !request.flags.labels.empty()) {
     asked = to_hex(
         sha256(as_bytes(fmt::format("{} {} {} {} {} {}", asked, task_.kinds, task_.labels,
-                                    task_.prompt_template, task_.window, pipeline->threshold()))));
+                                    task_.prompt_template, task_.window, pipeline.threshold()))));
   }
+  if (!request.decoding.empty())
+    asked = to_hex(sha256(as_bytes(asked + decoding_text(task_.decoding))));
   if (!asked.empty()) version_ += '-' + asked.substr(0, 8);
   HIPPOCRYPT_TRY(origin_, models.origin_mark(version_));
   if (const Status kept = remember_model_mark(version_, origin_); !kept) {
@@ -164,8 +128,9 @@ Status RunningService::load() {
                          "training may not recognise this model's suggestions by their version: " +
                              kept.error().detail));
   }
-  if (task_.writes_answers())
-    chat_ = std::make_unique<ChatCompletions>(*pipeline, version_, turns_);
+  HIPPOCRYPT_TRY_VOID(workers_.start(std::move(pipeline), request, options_.model));
+  if (workers_.pipeline().writer() != nullptr)
+    chat_ = std::make_unique<ChatCompletions>(workers_.pipeline(), options_.model, version_);
   return {};
 }
 
@@ -185,7 +150,7 @@ void RunningService::add_routes() {
   add("GET", "/ready", [this, up](auto&, auto&) { return gate_.is_closed() ? unavailable() : up; });
   add("GET", "/metrics", [this](auto&, auto&) -> net::HttpAnswer {
     return {200, "text/plain; version=0.0.4; charset=utf-8",
-            metrics_.page(*queue_, gate_.requests())};
+            metrics_.page(workers_.work(), gate_.requests())};
   });
   post(table_route(task_), [this](const nlohmann::json& body) {
     return read_table_request(body, *table_, options_.markup == "keep");
@@ -199,6 +164,7 @@ void RunningService::add_routes() {
   }
   if (chat_) return add_chat_routes();
   add("POST", chat_route, of_other_task);
+  add("POST", completions_route, of_other_task);
   add("GET", models_route, of_other_task);
   get("/labeling-interface", {.body = label_studio_interface(task_)});
   post("/setup", [this](const nlohmann::json& body) { return set_up(body); });
@@ -208,11 +174,28 @@ void RunningService::add_routes() {
 }
 
 void RunningService::add_chat_routes() {
-  add("POST", chat_route, [this](auto& exchange, auto& ticket) { return chat(exchange, ticket); });
+  add("POST", chat_route,
+      [this](auto& exchange, auto& ticket) { return chat(exchange, ticket, true); });
+  add("POST", completions_route,
+      [this](auto& exchange, auto& ticket) { return chat(exchange, ticket, false); });
   add("GET", models_route, [this](auto&, auto&) {
     return served_json(
         {{"object", "list"}, {"data", nlohmann::ordered_json::array({chat_->description()})}});
   });
+  for (const std::string name : {"/*", "/*/*"})
+    add("GET", models_route + name,
+        [this](auto& exchange, auto&) { return describe_model(exchange); });
+  router_.add_fallback([](net::HttpCall& call) {
+    const auto sentence =
+        fmt::format("this service has no such route; use {} or {}", chat_route, completions_route);
+    call.exchange.answer(served_json(chat_error(404, sentence), 404));
+  });
+}
+
+net::HttpAnswer RunningService::describe_model(const net::HttpExchange& exchange) const {
+  const std::string path = net::parse_target(exchange.target()).value().path;
+  const Status known = chat_->check_name(path.substr(std::string_view{models_route}.size() + 1));
+  return known ? served_json(chat_->description()) : served_error(404, known.error().detail);
 }
 
 Status RunningService::listen() {
@@ -239,7 +222,7 @@ void RunningService::add(const char* method, const std::string& path, const Rout
     net::HttpAnswer answer = refused ? *refused : route(call.exchange, ticket);
     answer.headers["X-Content-Type-Options"] = "nosniff";
     metrics_.count(path, answer.status);
-    if (path == chat_route || path == models_route) reword_for_chat_clients(answer);
+    if (is_openai_path(path)) reword_for_chat_clients(answer);
     if (!answer.type.empty()) call.exchange.answer(answer);
   });
 }
@@ -280,7 +263,7 @@ net::HttpAnswer RunningService::refuse(const Error& error) {
 
 template <class Read>
 auto RunningService::read(net::HttpExchange& exchange, const Read& reader)
-    -> decltype(reader(nlohmann::json{})) {
+    -> decltype(reader(nlohmann::json{}, "")) {
   std::string text;
   HIPPOCRYPT_TRY_VOID(exchange.read_body(most_served_body_bytes, [&text](std::string_view piece) {
     text += piece;
@@ -290,20 +273,21 @@ auto RunningService::read(net::HttpExchange& exchange, const Read& reader)
   std::unique_lock lock{parsing_, std::defer_lock};
   if (text.size() > 65'536) lock.lock();
   HIPPOCRYPT_TRY(const nlohmann::json body, parse_request_body(text));
-  return reader(body);
+  return reader(body, text);
 }
 
 net::HttpAnswer RunningService::ask(net::HttpExchange& exchange, RequestGate::Ticket& ticket,
                                     const Reader& reader) {
   if (!ticket.enter()) return refuse_for_now();
-  const auto request = read(exchange, reader);
+  const auto request =
+      read(exchange, [&](const nlohmann::json& body, const std::string&) { return reader(body); });
   if (!request) return refuse(request.error());
   if (!request->warning.empty()) warn(Notice::warning("request_refused", request->warning));
   std::size_t bytes = 0;
-  for (const notes::Note& note : request->input) bytes += note.text.size();
+  for (const notes::Note& note : request->input) bytes += whole_text(note).size();
   if (!ticket.reserve(bytes)) return refuse_for_now();
   const auto began = std::chrono::steady_clock::now();
-  const auto answers = queue_->answer(request->input);
+  const auto answers = workers_.answer(request->input);
   if (!answers) {
     warn(Notice::warning("request_failed", answers.error().detail));
     return served_error(500, model_failure);
@@ -319,18 +303,21 @@ net::HttpAnswer RunningService::ask(net::HttpExchange& exchange, RequestGate::Ti
   return served_json(*reply);
 }
 
-net::HttpAnswer RunningService::chat(net::HttpExchange& exchange, RequestGate::Ticket& ticket) {
+net::HttpAnswer RunningService::chat(net::HttpExchange& exchange, RequestGate::Ticket& ticket,
+                                     bool has_messages) {
   constexpr int client_has_left = 499;  // This is how nginx counts it.
   if (!ticket.enter()) return refuse_for_now();
-  const auto request = read(exchange, [this](const nlohmann::json& body) {
-    return read_chat_request(body, task_.max_answer_tokens);
+  auto request = read(exchange, [&](const nlohmann::json& body, const std::string& text) {
+    return has_messages ? read_chat_request(body, text, task_.max_answer_tokens)
+                        : read_completion_request(body, text);
   });
   if (!request) return refuse(request.error());
   if (!ticket.reserve(request->bytes())) return refuse_for_now();
-  const auto prompt = chat_->prompt_of(*request);
-  if (!prompt) return refuse(prompt.error());
+  request->options.keeps_markup = options_.markup == "keep";
+  const auto prompts = chat_->prompts_of(*request);
+  if (!prompts) return refuse(prompts.error());
   const auto began = std::chrono::steady_clock::now();
-  const auto reply = chat_->complete(*request, *prompt, exchange);
+  const auto reply = chat_->complete(*request, *prompts, exchange);
   if (!reply && reply.error().code == Errc::cancelled) return nothing_to_send(client_has_left);
   if (!reply) {
     warn(Notice::warning("request_failed", reply.error().detail));

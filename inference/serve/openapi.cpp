@@ -7,6 +7,7 @@
 #include "inference/serve/chat_request.hpp"
 #include "inference/serve/labeling_interface.hpp"
 #include "inference/serve/note_request.hpp"
+#include "inference/session/trained_columns.hpp"
 #include "notes/origin_marks.hpp"
 #include "task/config/task_type.hpp"
 
@@ -65,18 +66,28 @@ constexpr const char* api_chat_schemas = R"({
     "messages": {"type": "array", "minItems": 1, "items": {"$ref": "#/components/schemas/Message"}},
     "max_tokens": {"type": "integer", "minimum": 1},
     "max_completion_tokens": {"type": "integer", "minimum": 1},
-    "temperature": {"type": "number", "minimum": 0, "maximum": 2, "default": 0},
-    "top_p": {"type": "number", "minimum": 0, "exclusiveMinimum": true, "maximum": 1},
-    "top_k": {"type": "integer", "minimum": 0},
+    "response_format": {"type": "object", "required": ["type"], "properties": {
+      "type": {"type": "string", "enum": ["text", "json_object", "json_schema"]},
+      "json_schema": {"type": "object", "properties": {"schema": {"type": "object"}}}}},
+    "logprobs": {"type": "boolean"},
+    "top_logprobs": {"type": "integer", "minimum": 0, "maximum": 20},
     "seed": {"type": "integer"},
     "stop": {"oneOf": [
-      {"type": "string"}, {"type": "array", "maxItems": 4, "items": {"type": "string"}}]},
+      {"type": "string"}, {"type": "array", "maxItems": 16, "items": {"type": "string"}}]},
     "stream": {"type": "boolean"},
     "stream_options": {"type": "object", "properties": {"include_usage": {"type": "boolean"}}}}},
+  "Prompts": {"type": "object", "required": ["prompt"], "properties": {
+    "prompt": {"description": "A text, its tokens, or a list of these, without any template.",
+      "oneOf": [{"type": "string"}, {"type": "array", "minItems": 1, "items": {}}]},
+    "max_tokens": {"type": "integer", "minimum": 0, "default": 16},
+    "echo": {"type": "boolean"},
+    "logprobs": {"type": "integer", "minimum": 0, "maximum": 20}}},
   "Completion": {"type": "object", "required": ["choices", "usage"], "properties": {
     "usage": {"type": "object"},
     "choices": {"type": "array", "items": {"type": "object", "properties": {
       "message": {"$ref": "#/components/schemas/Message"},
+      "text": {"type": "string"}, "logprobs": {"type": "object", "nullable": true},
+      "input_cut": {"type": "boolean"}, "loop_cut": {"type": "boolean"},
       "finish_reason": {"type": "string", "enum": ["stop", "length"]}}}}}},
   "Models": {"type": "object", "required": ["data"], "properties": {"data": {"type": "array",
     "items": {"type": "object", "properties": {"id": {"type": "string"}}}}}},
@@ -88,10 +99,31 @@ ApiJson api_reference(const std::string& name) {
   return {{"$ref", "#/components/schemas/" + name}};
 }
 
+ApiJson chat_schemas(const Decoding& defaults) {
+  ApiJson schemas = ApiJson::parse(api_chat_schemas);
+  ApiJson& of_chat = schemas["Chat"]["properties"];
+  for (const DecodingSetting& setting : decoding_settings()) {
+    ApiJson one{{"type", "boolean"},
+                {"description", setting.help},
+                {"default", ApiJson::parse(setting.text_in(defaults))}};
+    if (!setting.is_flag())
+      one.update({{"type", setting.is_real() ? "number" : "integer"},
+                  {"minimum", setting.low},
+                  {"maximum", setting.high}});
+    of_chat[setting.key] = std::move(one);
+  }
+  of_chat["temperature"]["maximum"] = 2;
+  for (const auto& parameter : of_chat.items()) {
+    if (parameter.key() != "messages")
+      schemas["Prompts"]["properties"].emplace(parameter.key(), ApiJson(parameter.value()));
+  }
+  return schemas;
+}
+
 ApiJson api_row_schema(const task::TaskConfig& task, const ResultRows& table) {
   const ApiJson fraction{{"type", "number"}, {"minimum", 0}, {"maximum", 1}};
   ApiJson cells{{"patient", api_reference("Id")}, {"note", api_reference("Id")}};
-  if (task.writes_answers()) {
+  if (!table.of_answers().empty()) {
     for (const LabelColumn& column : table.of_answers())
       cells[column.name] = ApiJson::parse(column.schema);
   } else if (task.labels.empty()) {
@@ -128,10 +160,15 @@ ApiJson api_schemas(const task::TaskConfig& task, const ResultRows& table) {
   schemas["Note"]["properties"]["text"]["description"] =
       fmt::format("At most {} characters, after RTF and HTML have been converted.",
                   most_served_note_characters);
+  for (const std::string& field : request_fields(task)) {
+    schemas["Note"]["properties"][field] = {
+        {"description", "A part of the input, as in the training notes."}};
+    schemas["Note"].erase("required");
+  }
   schemas["Notes"]["properties"]["notes"]["maxItems"] = most_served_notes;
   schemas["Tasks"]["properties"]["tasks"]["maxItems"] = most_served_notes;
   schemas["Row"] = api_row_schema(task, table);
-  if (task.writes_answers()) schemas.update(ApiJson::parse(api_chat_schemas));
+  if (!table.of_answers().empty()) schemas.update(chat_schemas(task.decoding));
   if (task.labels.empty()) return schemas;
   schemas["Note"]["properties"]["case_id"] = api_reference("Id");
   schemas["Row"]["properties"]["case"] = api_reference("Id");
@@ -186,13 +223,15 @@ void add_label_studio_paths(ApiJson& paths, bool has_token) {
 }
 
 void add_chat_paths(ApiJson& paths, bool has_token) {
-  ApiJson completion = api_body("A chat completion, as in OpenAI's API.", "Completion");
+  ApiJson completion = api_body("A completion, as in OpenAI's API.", "Completion");
   completion["content"]["text/event-stream"]["schema"] = api_reference("Text");
   paths[chat_route] = api_path("chatCompletions", completion, has_token, "Chat");
-  paths[chat_route]["post"]["responses"]["404"] = api_body("The request names another model.");
+  paths[completions_route] = api_path("completions", completion, has_token, "Prompts");
+  for (const char* path : {chat_route, completions_route})
+    paths[path]["post"]["responses"]["404"] = api_body("The request names another model.");
   paths[models_route] =
       api_path("models", api_body("The one model of this service.", "Models"), has_token);
-  for (const char* path : {chat_route, models_route}) {
+  for (const char* path : {chat_route, completions_route, models_route}) {
     for (ApiJson& response : paths[path].front()["responses"]) {
       ApiJson& schema = response["content"]["application/json"]["schema"];
       if (schema == api_reference("Error")) schema = api_reference("ChatError");
@@ -217,7 +256,7 @@ std::string openapi_description(const task::TaskConfig& task, const ResultRows& 
   paths["/ready"]["get"]["responses"]["503"] = api_body("The service is stopping.");
   paths["/metrics"] =
       api_path("metrics", api_body("Prometheus metrics.", "Text", "text/plain"), has_token);
-  if (task.writes_answers()) {
+  if (!table.of_answers().empty()) {
     add_chat_paths(paths, has_token);
   } else {
     add_label_studio_paths(paths, has_token);

@@ -20,7 +20,7 @@ void ServiceMetrics::observe(double seconds) {
   seconds_ += seconds;
 }
 
-std::string ServiceMetrics::page(const NoteQueue& queue, std::size_t open_requests) const {
+std::string ServiceMetrics::page(const ServedWork& work, std::size_t open_requests) const {
   std::string text, family;
   const auto begin = [&](const char* name, const char* type, const char* help) {
     family = std::string{"hippocrypt_serve_"} + name;
@@ -33,9 +33,9 @@ std::string ServiceMetrics::page(const NoteQueue& queue, std::size_t open_reques
     begin(name, type, help);
     sample("", value);
   };
-  single("notes_total", "counter", "Notes that the model has read.", queue.notes());
-  single("batches_total", "counter", "Batches that the model has computed.", queue.batches());
-  single("waiting_notes", "gauge", "Notes that wait for a batch.", queue.waiting_notes());
+  single("notes_total", "counter", "Notes that the model has read.", work.notes);
+  single("batches_total", "counter", "Batches that the model has computed.", work.batches);
+  single("waiting_notes", "gauge", "Notes that wait for a batch.", work.waiting_notes);
   single("open_requests", "gauge", "Accepted requests without an answer yet.", open_requests);
   single("resident_bytes", "gauge", "Memory of the process.", resident_bytes());
   const std::lock_guard lock{mutex_};

@@ -7,9 +7,11 @@
 #include <mutex>
 #include <string>
 
-#include "inference/serve/note_queue.hpp"
-
 namespace hippocrypt::app {
+
+struct ServedWork {
+  std::uint64_t notes = 0, batches = 0, waiting_notes = 0;
+};
 
 class ServiceMetrics {
  public:
@@ -17,7 +19,7 @@ class ServiceMetrics {
   void count(const std::string& route, int status);
   /// Adds the time of a request that the model has answered.
   void observe(double seconds);
-  std::string page(const NoteQueue& queue, std::size_t open_requests) const;
+  std::string page(const ServedWork& work, std::size_t open_requests) const;
 
  private:
   static constexpr std::array bounds{0.005, 0.01, 0.025, 0.05, 0.1, 0.25,

@@ -17,6 +17,7 @@
 #include "model/files/head_adapter.hpp"
 #include "model/linear/packed_oracle.hpp"
 #include "model/tokenizer/chat.hpp"
+#include "model/transformer/decoder.hpp"
 #include "model/transformer/encoding_engine.hpp"
 #include "settings/network/hospital_servers.hpp"
 #include "settings/site_config.hpp"
@@ -154,7 +155,17 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelOptions& fla
                                                          const std::atomic<bool>& stop,
                                                          ModelUse use) {
   const OnNotice say = flags.on_notice ? flags.on_notice : [](const Notice&) {};
-  HIPPOCRYPT_TRY(const ModelOptions settled, with_base_model(flags));
+  HIPPOCRYPT_TRY(ModelOptions settled, with_base_model(flags));
+  if (std::exchange(settled.without_adapter, false)) {
+    if (settled.adapter.empty())
+      return Error{Errc::invalid_config,
+                   "--without-adapter needs an adapter; add --run or --adapter"};
+    HIPPOCRYPT_TRY(task::TaskConfig learned, recorded_task(settled));
+    settled.adapter.clear();
+    HIPPOCRYPT_TRY(auto base, open(settled, stop, ModelUse::text));
+    base->task_ = std::move(learned);
+    return base;
+  }
   HIPPOCRYPT_TRY_VOID(check_use(settled.model, settled, use));
   warn_of_missing_noise(settled, say);
   HIPPOCRYPT_TRY(const auto engine, engine_of(flags));

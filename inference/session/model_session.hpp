@@ -16,7 +16,6 @@
 #include "inference/session/oracle_session.hpp"
 #include "model/lora/lora_adapter.hpp"
 #include "model/source/open_model.hpp"
-#include "model/transformer/decoder.hpp"
 #include "model/transformer/transformer.hpp"
 #include "task/task_model.hpp"
 
@@ -60,6 +59,7 @@ class ModelSession final : public task::TaskModel, public NoteModel {
                                    std::span<const notes::Note> input) const override;
   Result<std::unique_ptr<task::Predictor>> predictor(const task::Request& request) override;
   double default_threshold() const override { return TaskModel::default_threshold(); }
+  std::string origin_mark() const override { return row_mark(); }
   Result<std::string> output_digest() override;
   Result<std::string> portable_digest() override;
   const OracleSession& oracle() const { return *oracle_; }
@@ -75,8 +75,6 @@ class ModelSession final : public task::TaskModel, public NoteModel {
   model::Transformer transformer();
   model::Decoder decoder(std::size_t positions) override;
   model::Decoder task_decoder(const task::TaskConfig& asked, std::size_t positions) override;
-  /// Applies Decoder::advance_by() to every task_decoder() from now on.
-  void advance_by(model::Decoder::Advance other) { joint_advance_ = std::move(other); }
   /// Returns the prefix for batches of a task's training sequences, or null if it has no examples.
   Result<std::shared_ptr<const model::PromptPrefix>> batch_prefix(const task::TaskConfig& asked);
   Result<model::LossReport> losses(const model::Batch& batch) override {
@@ -127,7 +125,6 @@ class ModelSession final : public task::TaskModel, public NoteModel {
   std::optional<model::LoraAdapter> adapter_;
   task::TaskConfig task_;
   std::shared_ptr<model::PrefixCache> prefix_;  ///< of the task that was asked last
-  model::Decoder::Advance joint_advance_;
   std::unique_ptr<OracleSession> oracle_;
   std::size_t two_trip_tokens_ = 0;
   bool pads_windows_ = false;  ///< in an engine; never for a run, whose scores are released

@@ -3,7 +3,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <string_view>
 
 #include "inference/pipeline/pipeline.hpp"
 
@@ -22,7 +21,7 @@ struct TableKind {
 
 inline TableKind table_kind(const Pipeline& pipeline) {
   if (pipeline.classifies()) return {RowContent::labels};
-  if (std::string_view{type_of(pipeline.task()).command} != "generate") return {};
+  if (pipeline.writer() == nullptr) return {};
   // The longest answers of a piece are finished nearly alone, so a piece has many batches.
   return {.rows = RowContent::answers,
           .layout_refusal = "written answers have no such format; use csv, tsv or jsonl",

@@ -3,14 +3,10 @@
 // computed.
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
-#include "hippocrypt/result.hpp"
-#include "inference/session/model_session.hpp"
-#include "model/inference/generation.hpp"
-#include "model/tokenizer/chat.hpp"
+#include "task/generation/text_writer.hpp"
 
 namespace hippocrypt::app {
 
@@ -21,46 +17,24 @@ Result<std::vector<ChatOptions::Message>> read_messages(std::string_view json,
 
 class Conversation {
  public:
-  struct Options {
-    std::string system;  ///< message before the first; empty: the model's own, if any
-    std::vector<model::ChatMessage> said = {};  ///< earlier, after it
-    std::size_t max_tokens = 0;  ///< room for all that is said; cut to what the model takes
-    std::uint64_t cache_limit_bytes = 0;
-  };
-
-  /// `session` must outlive the conversation. Errors: unsupported (the model has no chat template,
+  /// `writer` must outlive the conversation. Errors: unsupported (the model has no chat template,
   /// or one of a family that we do not know), limit_exceeded (the room).
-  static Result<Conversation> create(ModelSession& session, const Options& options);
+  static Result<Conversation> create(task::TextWriter& writer, const ChatOptions& options);
 
-  /// Says `message` and lets the model answer, up to the options' stop tokens.
-  /// One copy only. Errors: those of render_chat, encode_chat and generate; limit_exceeded (the
-  /// room is full).
-  Result<model::GenerationReport> answer(const std::string& message,
-                                         model::GenerationOptions options,
-                                         const model::TokenSink& sink,
-                                         std::optional<bool> thinking);
+  /// Says `message` and lets the model answer. Errors: those of Chat::send.
+  Result<Generation> answer(std::string_view message, const GenerateOptions& options);
 
   /// Removes the last message and its answer.
   void forget_last_turn();
 
-  /// Tokens of the last answer's prompt: all that was said before it.
-  std::size_t prompt_tokens() const { return prompt_tokens_; }
-
  private:
-  Conversation(ModelSession& session, task::TextCodec codec, model::KvCache cache,
-               std::uint64_t cache_limit_bytes);
+  Conversation(task::TextWriter& writer, model::KvCache cache)
+      : writer_{writer}, cache_{std::move(cache)} {}
 
-  Result<task::TokenIds> prompt_of(const std::vector<model::ChatMessage>& messages,
-                                   std::optional<bool> thinking) const;
-
-  ModelSession& session_;
-  task::TextCodec codec_;
+  task::TextWriter& writer_;
   model::KvCache cache_;
-  model::Decoder decoder_;
-  std::uint64_t cache_limit_bytes_;
-  std::vector<model::ChatMessage> messages_;
-  std::vector<std::uint32_t> cached_;  ///< the tokens that the cache holds
-  std::size_t prompt_tokens_ = 0;
+  task::Messages messages_;
+  task::TokenIds cached_;  ///< the tokens that the cache holds
 };
 
 }  // namespace hippocrypt::app

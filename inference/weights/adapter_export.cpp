@@ -5,6 +5,7 @@
 #include "federation/evaluation/evaluation_file.hpp"
 #include "inference/session/adapter_source.hpp"
 #include "inference/session/run_checkpoint.hpp"
+#include "inference/weights/generation_config.hpp"
 #include "inference/weights/ollama_modelfile.hpp"
 #include "model/files/adapter_fold.hpp"
 #include "model/files/adapter_gguf.hpp"
@@ -33,6 +34,9 @@ Result<MergedModel> merge_into_decoder(const ModelOptions& found, const std::str
     HIPPOCRYPT_TRY_VOID(
         write_file_atomically(std::filesystem::path{out} / "Modelfile", as_bytes(text)));
     text_files.emplace_back("Modelfile");
+    HIPPOCRYPT_TRY_VOID(write_generation_config(task, out));
+    if (std::ranges::count(text_files, generation_config_file) == 0)
+      text_files.emplace_back(generation_config_file);
   }
   const auto& only = adapter.config.only_blocks;
   return MergedModel{adapter.config.rank, only.empty() ? bundle.model.config->blocks : only.size(),

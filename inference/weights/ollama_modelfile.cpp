@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "task/config/exported_decoding.hpp"
 #include "task/generation/answer_prompt.hpp"
 
 namespace hippocrypt::app {
@@ -39,12 +40,12 @@ Result<std::string> ollama_modelfile(const task::TextCodec& codec) {
   const std::size_t at = prompt.text.find(input);
   std::string text = fmt::format(
       "FROM .\n"
-      "TEMPLATE \"\"\"{}{{{{ .Prompt }}}}{}\"\"\"\n"
-      "PARAMETER temperature 0\n"
-      "PARAMETER repeat_penalty 1\n"
-      "PARAMETER num_predict {}\n",
-      go_template_text(prompt.text.substr(0, at)), go_template_text(prompt.text.substr(at + 1)),
-      task.max_answer_tokens);
+      "TEMPLATE \"\"\"{}{{{{ .Prompt }}}}{}\"\"\"\n",
+      go_template_text(prompt.text.substr(0, at)), go_template_text(prompt.text.substr(at + 1)));
+  const auto exported = export_decoding(task.decoding, task::OtherSoftware::llama_cpp);
+  for (const auto& [key, value] : exported.settings)
+    text += fmt::format("PARAMETER {} {}\n", key, value);
+  text += fmt::format("PARAMETER num_predict {}\n", task.max_answer_tokens);
   if (task.format == task::PromptFormat::chat && codec.chat)
     text += fmt::format("PARAMETER stop {}\n", end_of_turn(codec.chat->format));
   return text;

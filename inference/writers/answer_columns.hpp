@@ -13,12 +13,16 @@ inline std::vector<std::string> new_numbers_of(const NoteResult& result,
 
 inline std::vector<LabelColumn> answer_columns(const task::TaskConfig& task) {
   constexpr const char* flag = R"({"type": "boolean"})";
-  return {
+  std::vector<LabelColumn> columns{
       {"answer", R"({"type": "string"})", [](const NoteResult& one) { return Cell(one.answer); }},
       {"input_cut", flag, [](const NoteResult& one) { return Cell(one.is_input_cut); }},
       {"answer_cut", flag, [](const NoteResult& one) { return Cell(one.is_cut_short); }},
       {"new_numbers", R"({"type": "array", "items": {"type": "string"}})",
        [task](const NoteResult& one) { return Cell(new_numbers_of(one, task)); }}};
+  if (task.decoding.loop_guard)
+    columns.push_back(
+        {"loop_cut", flag, [](const NoteResult& one) { return Cell(one.is_loop_cut); }});
+  return columns;
 }
 
 }  // namespace hippocrypt::app

@@ -13,7 +13,7 @@ ResultRows::ResultRows(const Pipeline& pipeline, RowOptions options)
       per_window_{options.per_window},
       triage_{pipeline.models().triage},
       mark_{options.mark.value_or(pipeline.models().row_mark())} {
-  if (task_.writes_answers()) {
+  if (pipeline.writer() != nullptr) {
     of_answers_ = answer_columns(task_);
     for (const LabelColumn& column : of_answers_) names_.push_back(column.name);
   } else if (pipeline.classifies()) {
@@ -65,7 +65,7 @@ Cells ResultRows::label_row(Cells cells, const NoteResult& result,
 
 std::vector<Cells> ResultRows::unmarked_rows(const NoteResult& result) const {
   std::vector<Cells> rows;
-  if (task_.writes_answers()) {
+  if (!of_answers_.empty()) {
     Cells& cells = rows.emplace_back();
     for (const LabelColumn& column : of_answers_) cells.push_back(column.cell(result));
   }

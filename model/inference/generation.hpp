@@ -1,64 +1,95 @@
 #pragma once
-// Text token by token: a prompt in one pass, then one token a sequence and pass.
+// What the generation engine is asked, and what it answers.
 
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <span>
 #include <vector>
 
+#include "base/decoding.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/inference/token_filter.hpp"
-#include "model/transformer/decoder.hpp"
-#include "model/transformer/sampling.hpp"
+#include "model/transformer/kv_cache.hpp"
 
 namespace hippocrypt::model {
 
 struct GenerationOptions {
-  SamplingConfig sampling;
-  std::uint64_t seed = 1;                ///< copy i draws from a sequence of its own
-  std::size_t max_tokens = 256;          ///< of every copy
-  std::size_t copies = 1;                ///< of the prompt, continued side by side
+  Decoding decoding = {};
+  std::uint64_t seed = 1;        ///< Each copy draws from a sequence of its own.
+  std::size_t max_tokens = 256;  ///< of every copy; it may be 0 if the prompt is scored
+  std::size_t copies = 1;        ///< are sampled side by side, or are the best of a beam search
   std::vector<std::uint32_t> stop = {};  ///< tokens that end a copy; they are kept
   std::size_t vocab = 0;  ///< only tokens below it are chosen; 0: the model's, padding included
-  TokenFilter* filter = nullptr;  ///< what the texts must be like; null: anything
+  TokenFilter* filter = nullptr;         ///< what the texts must be like; null: anything
+  const Tokenizer* tokenizer = nullptr;  ///< The loop guard needs it.
+  /// If it is set, each token is scored, beside so many of the likeliest ones.
+  std::optional<std::size_t> logprobs = {};
+  bool scores_prompt = false;  ///< The prompt's tokens are scored too.
 };
 
 enum class FinishReason : std::uint8_t {
-  stop,         ///< the model ended it, or the filter's text is complete
+  stop,         ///< the model or the sink ended it, or the filter's text is complete
   max_tokens,   ///< there are as many as asked for
   context,      ///< the cache is full
-  interrupted,  ///< somebody said so
-  length        ///< the text fits the filter, but was closed early to fit max_tokens or the cache
+  interrupted,  ///< the caller gave up
+  length,       ///< the text fits the filter, but was closed early to fit max_tokens or the cache
+  loop          ///< the loop guard ended it, and removed the repeats
 };
-/// "stop", "max_tokens", "context", "interrupted", "length"
-const char* to_string(FinishReason reason);
+
+inline const char* to_string(FinishReason reason) {
+  constexpr std::array names{"stop", "max_tokens", "context", "interrupted", "length", "loop"};
+  return names.at(static_cast<std::size_t>(reason));
+}
+
+struct TokenLogprob {
+  std::uint32_t token = 0;
+  float logprob = 0;
+};
+
+/// Holds the model's own log-probabilities at one position, without temperature or penalties.
+struct TokenScore {
+  TokenLogprob chosen;
+  std::vector<TokenLogprob> likeliest;
+};
 
 struct GeneratedSequence {
   std::vector<std::uint32_t> tokens;
   FinishReason reason = FinishReason::interrupted;
+  std::vector<TokenScore> scores = {};  ///< one for each token, if they were asked for
 };
 
 struct GenerationReport {
-  std::vector<GeneratedSequence> sequences;  ///< one a copy
+  std::vector<GeneratedSequence> sequences;    ///< one for each copy
+  std::vector<TokenScore> prompt_scores = {};  ///< from the prompt's second token on
+  std::size_t read_tokens = 0;                 ///< of the prompt, without those that were cached
   std::chrono::duration<double> prompt_time{};
   std::chrono::duration<double> step_time{};  ///< of all passes after the prompt's
   std::size_t steps = 0;                      ///< those passes
-  std::size_t stepped_tokens = 0;             ///< tokens in them, over all copies
+  std::size_t stepped_tokens = 0;             ///< this request's tokens in them
 };
 
-/// Told every token as it is chosen; false ends everything.
-using TokenSink = std::function<bool(std::size_t copy, std::uint32_t token)>;
+struct ChosenToken {
+  std::uint32_t token = 0;
+  bool is_last = false;  ///< the answer ends with it
+};
 
-/// Continues what `cache` holds by `prompt`, in one pass, and then by what the model says. The last
-/// token of each copy is not in any cache. With several copies the caches' forks take
-/// copies·(tokens + max_tokens)·bytes_per_token, at most `cache_limit_bytes`. Errors: those of
-/// Decoder::advance and sample; limit_exceeded (the forks; too few tokens for what the filter
-/// wants); out_of_range (no copies or no tokens asked for).
-Result<GenerationReport> generate(const Decoder& decoder, const ModelConfig& config, KvCache& cache,
-                                  std::span<const std::uint32_t> prompt,
-                                  const GenerationOptions& options, std::uint64_t cache_limit_bytes,
-                                  const TokenSink& sink);
+/// Its two functions run on the thread that computes, so they must not wait for anything.
+struct GenerationRequest {
+  std::vector<std::uint32_t> prompt;
+  GenerationOptions options = {};
+  /// Receives each token once it is sure to stay, which in a beam search is at the end. Returning
+  /// false ends that copy.
+  std::function<bool(std::size_t copy, std::uint32_t token)> sink = {};
+  /// Takes the place of the sampler, and gets the logits after the penalties. It is for one copy
+  /// without beams.
+  std::function<Result<ChosenToken>(std::span<const float> logits)> choose = {};
+  /// A conversation's own cache, which holds a beginning of the prompt without its last token.
+  /// Afterwards it holds a beginning of the prompt and the first copy.
+  KvCache* history = nullptr;
+};
 
 }  // namespace hippocrypt::model

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/file.hpp"
 #include "model/files/json.hpp"
 #include "model/inference/schema/value_check.hpp"
 
@@ -288,6 +289,12 @@ Result<ByteAutomaton> json_automaton(std::string_view schema, const std::string&
   Result<ByteAutomaton> automaton = schemas::compile(schemas::Value::parse(schema));
   if (!automaton) return automaton.error().with_detail(source + ": " + automaton.error().detail);
   return automaton;
+}
+
+Result<std::string> read_schema_file(const std::string& path) {
+  HIPPOCRYPT_TRY(std::string schema, read_text_file(path, max_schema_bytes));
+  HIPPOCRYPT_TRY_VOID(json_automaton(schema, path));
+  return schema;
 }
 
 }  // namespace hippocrypt::model

@@ -19,4 +19,7 @@ inline constexpr std::size_t max_schema_bytes = std::size_t{1} << 20;
 /// large).
 Result<ByteAutomaton> json_automaton(std::string_view schema, const std::string& source);
 
+/// Returns the text of a file with such a schema. Errors: the same, and those of read_text_file.
+Result<std::string> read_schema_file(const std::string& path);
+
 }  // namespace hippocrypt::model

@@ -4,84 +4,138 @@
 
 #include <algorithm>
 
+#include "model/inference/logits.hpp"
+#include "model/transformer/sampling.hpp"
+
 namespace hippocrypt::model {
+namespace {
 
-SequenceWriter::SequenceWriter(KvCache& cache, const GenerationOptions& options, std::size_t index)
-    : cache_{&cache},
-      options_{&options},
-      state_{options.filter == nullptr ? TokenFilter::State{} : options.filter->start()},
-      random_{options.seed, fmt::format("sampling {}", index)} {}
-
-Result<std::uint32_t> SequenceWriter::write(std::span<const float> logits) {
-  if (options_->vocab != 0) logits = logits.first(std::min(options_->vocab, logits.size()));
-  HIPPOCRYPT_TRY(const std::uint32_t token, choose(logits));
-  append(token, false);
-  return token;
+std::vector<float> logits_of_choices(std::span<const TokenFilter::Choice> choices,
+                                     std::span<const float> logits) {
+  std::vector<float> own(choices.size());
+  for (std::size_t i = 0; i < choices.size(); ++i) own[i] = logits[choices[i].token];
+  return own;
 }
 
-void SequenceWriter::append(std::uint32_t token, bool is_last) {
-  sequence_.tokens.push_back(token);
-  if (is_last) sequence_.reason = FinishReason::stop;
-  done_ = is_last || finished();
+}  // namespace
+
+SequenceWriter::SequenceWriter(const GenerationRequest& request, std::size_t capacity,
+                               std::size_t index)
+    : request_{&request},
+      // The last token needs no place in the cache.
+      limit_{std::min(options().max_tokens, capacity - request.prompt.size() + 1)},
+      state_{options().filter == nullptr ? TokenFilter::State{} : options().filter->start()},
+      random_{options().seed, fmt::format("sampling {}", index)} {}
+
+Status SequenceWriter::write(std::span<const float> logits) {
+  std::vector<float> penalised{logits.begin(), logits.end()};
+  apply_penalties(options().decoding, request_->prompt, sequence_.tokens, penalised);
+  HIPPOCRYPT_TRY(const ChosenToken chosen, choose(penalised));
+  if (const auto likeliest = options().logprobs) {
+    HIPPOCRYPT_TRY(const auto logprobs, log_softmax(logits));
+    sequence_.scores.push_back(score_token(logprobs, chosen.token, *likeliest));
+  }
+  append(chosen);
+  return {};
 }
 
-/// The first draw ignores the limit. So a text that was never shortened is the one that any higher
-/// limit gives.
-Result<std::uint32_t> SequenceWriter::choose(std::span<const float> logits) {
-  if (options_->filter == nullptr) return sample(logits, options_->sampling, random_);
-  TokenFilter& filter = *options_->filter;
-  const std::size_t uncached = cache_->capacity_tokens() - cache_->tokens() + 1;
-  const std::size_t room = std::min(options_->max_tokens - sequence_.tokens.size(), uncached);
-  std::vector<TokenFilter::Choice> choices = filter.choices(state_);
-  if (filter.is_full()) {
+Result<std::vector<SequenceWriter::Extension>> SequenceWriter::extensions(
+    std::span<const float> logits, std::size_t count) const {
+  HIPPOCRYPT_TRY(const auto logprobs, log_softmax(logits));
+  std::vector<float> penalised = logprobs;
+  apply_penalties(options().decoding, request_->prompt, sequence_.tokens, penalised);
+  std::vector<Extension> found;
+  if (options().filter == nullptr) {
+    for (const auto [token, logprob] : highest_logprobs(penalised, count))
+      found.push_back({{token, state_}, logprob, false, {}});
+  } else {
+    HIPPOCRYPT_TRY(Choices choices, allowed_choices(logits.size()));
+    const std::uint32_t best = likeliest(logits_of_choices(choices, penalised), 1).front();
+    const bool shortens = !options().filter->fits(choices[best], room());
+    HIPPOCRYPT_TRY_VOID(keep_fitting(choices));
+    for (const auto [at, logprob] : highest_logprobs(logits_of_choices(choices, penalised), count))
+      found.push_back({choices[at], logprob, shortens, {}});
+  }
+  if (const auto others = options().logprobs) {
+    for (Extension& one : found) one.score = score_token(logprobs, one.choice.token, *others);
+  }
+  return found;
+}
+
+void SequenceWriter::extend(const Extension& extension) {
+  state_ = extension.choice.after;
+  is_shortened_ |= extension.shortens;
+  if (options().logprobs) sequence_.scores.push_back(extension.score);
+  append({extension.choice.token});
+}
+
+Result<SequenceWriter::Choices> SequenceWriter::allowed_choices(std::size_t vocab) const {
+  Choices choices = options().filter->choices(state_);
+  if (options().filter->is_full()) {
     return Error{Errc::limit_exceeded,
                  "the schema has too many alternatives to follow; simplify it, or lower its counts "
                  "and lengths"};
   }
-  std::erase_if(choices, [&](const auto& choice) { return choice.token >= logits.size(); });
-  if (choices.empty()) {
-    return Error{Errc::unsupported,
-                 "the model has no token for a character that the schema requires; use another "
-                 "model or change the schema"};
+  std::erase_if(choices, [&](const auto& choice) { return choice.token >= vocab; });
+  if (!choices.empty()) return choices;
+  return Error{Errc::unsupported,
+               "the model has no token for a character that the schema requires; use another "
+               "model or change the schema"};
+}
+
+/// Keeps the choices after which the filter's text can still be finished.
+Status SequenceWriter::keep_fitting(Choices& choices) const {
+  std::erase_if(choices, [&](const auto& one) { return !options().filter->fits(one, room()); });
+  if (!choices.empty()) return {};
+  return no_room_for_schema(room());
+}
+
+/// The first draw ignores the limit. So a text that was never shortened is the one that any higher
+/// limit gives.
+Result<ChosenToken> SequenceWriter::choose(std::span<float> logits) {
+  if (request_->choose) return request_->choose(logits);
+  if (options().filter == nullptr) {
+    HIPPOCRYPT_TRY(const std::uint32_t token, draw(logits));
+    return ChosenToken{token};
   }
+  HIPPOCRYPT_TRY(Choices choices, allowed_choices(logits.size()));
   HIPPOCRYPT_TRY(TokenFilter::Choice choice, draw(choices, logits));
-  if (!filter.fits(choice, room)) {
+  if (!options().filter->fits(choice, room())) {
     is_shortened_ = true;
-    std::erase_if(choices, [&](const auto& other) { return !filter.fits(other, room); });
-    if (choices.empty()) {
-      return Error{Errc::limit_exceeded,
-                   fmt::format("there is room for {} tokens, too few for any text that fits the "
-                               "schema; allow more tokens or shorten the prompt",
-                               room)};
-    }
+    HIPPOCRYPT_TRY_VOID(keep_fitting(choices));
     HIPPOCRYPT_TRY(choice, draw(choices, logits));
   }
   state_ = choice.after;
-  return choice.token;
+  return ChosenToken{choice.token};
 }
 
-Result<TokenFilter::Choice> SequenceWriter::draw(std::span<const TokenFilter::Choice> choices,
+Result<std::uint32_t> SequenceWriter::draw(std::span<float> logits) {
+  const Decoding& decoding = options().decoding;
+  HIPPOCRYPT_TRY(const auto sampling,
+                 SamplingConfig::create({decoding.temperature, decoding.top_k, decoding.top_p}));
+  apply_min_p(decoding, logits);
+  return sample(logits, sampling, random_);
+}
+
+Result<TokenFilter::Choice> SequenceWriter::draw(const Choices& choices,
                                                  std::span<const float> logits) {
-  std::vector<float> allowed(choices.size());
-  for (std::size_t i = 0; i < choices.size(); ++i) allowed[i] = logits[choices[i].token];
-  HIPPOCRYPT_TRY(const std::uint32_t index, sample(allowed, options_->sampling, random_));
+  std::vector<float> allowed = logits_of_choices(choices, logits);
+  HIPPOCRYPT_TRY(const std::uint32_t index, draw(allowed));
   return choices[index];
 }
 
-bool SequenceWriter::finished() {
-  const auto& stop = options_->stop;
-  const bool is_filtered = options_->filter != nullptr;
-  const bool complete = is_filtered && options_->filter->is_complete(state_);
-  if (complete || std::find(stop.begin(), stop.end(), sequence_.tokens.back()) != stop.end()) {
+void SequenceWriter::append(ChosenToken chosen) {
+  sequence_.tokens.push_back(chosen.token);
+  const bool is_filtered = options().filter != nullptr;
+  if (chosen.is_last || (is_filtered && options().filter->is_complete(state_)) ||
+      std::ranges::count(options().stop, chosen.token) > 0) {
     sequence_.reason = is_shortened_ ? FinishReason::length : FinishReason::stop;
-  } else if (sequence_.tokens.size() == options_->max_tokens) {
-    sequence_.reason = is_filtered ? FinishReason::length : FinishReason::max_tokens;
-  } else if (cache_->tokens() == cache_->capacity_tokens()) {
-    sequence_.reason = is_filtered ? FinishReason::length : FinishReason::context;
-  } else {
-    return false;
+  } else if (room() == 0 && is_filtered) {
+    sequence_.reason = FinishReason::length;
+  } else if (room() == 0) {
+    sequence_.reason =
+        limit_ == options().max_tokens ? FinishReason::max_tokens : FinishReason::context;
   }
-  return true;
 }
 
 }  // namespace hippocrypt::model

@@ -1,5 +1,7 @@
 #include "model/inference/token_filter.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <limits>
 #include <utility>
@@ -13,6 +15,13 @@ constexpr std::size_t no_ending = std::numeric_limits<std::size_t>::max() / 2;
 constexpr std::size_t max_ending_token_bytes = 32;
 
 }  // namespace
+
+Error no_room_for_schema(std::size_t tokens) {
+  return {Errc::limit_exceeded,
+          fmt::format("there is room for {} tokens, too few for any text that fits the schema; "
+                      "allow more tokens or shorten the prompt",
+                      tokens)};
+}
 
 TokenFilter::TokenFilter(Tokenizer tokenizer, ByteAutomaton automaton, std::vector<TokenId> ends)
     : tokenizer_{std::move(tokenizer)},

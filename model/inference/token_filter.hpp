@@ -13,6 +13,8 @@
 
 namespace hippocrypt::model {
 
+Error no_room_for_schema(std::size_t tokens);
+
 /// For any number of texts side by side, each with a state of its own; one thread at a time.
 class TokenFilter {
  public:

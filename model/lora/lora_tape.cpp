@@ -14,8 +14,10 @@ namespace {
 
 template <class T>
 bool all_zero(const MatrixT<T>& matrix) {
-  return std::all_of(matrix.values().begin(), matrix.values().end(),
-                     [](const T& value) { return value == T{}; });
+  if (matrix.size() > 0 && matrix.values().front() != T{}) return false;
+  unsigned has_other = 0;  // A loop without an exit is vectorized.
+  for (const T& value : matrix.values()) has_other |= value == T{} ? 0U : 1U;
+  return has_other == 0;
 }
 
 template <class T>

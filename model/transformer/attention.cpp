@@ -190,6 +190,9 @@ void weigh_keys(const ModelConfig& config, const Tile& tile, const HeadTile<T>& 
   }
 }
 
+template <class T>
+using CachedRows = std::array<typename KvCacheT<T>::Rows, 2>;
+
 /// out (head_dim, tile.count); scores (tile.keys(), tile.count) is scratch.
 template <class T>
 void attend(const ModelConfig& config, const Tile& tile, const HeadTile<T>& head,
@@ -198,32 +201,42 @@ void attend(const ModelConfig& config, const Tile& tile, const HeadTile<T>& head
   gemm<T>(Transpose::no, head.value, Transpose::no, scores, out);
 }
 
-template <class T>
-void prefetch(ConstMatrixViewT<T> rows) {
-  constexpr std::size_t line = 64 / sizeof(T);
-  for (std::size_t i = 0; i < rows.rows() * rows.stride(); i += line)
-    __builtin_prefetch(rows.data() + i);
-}
-
 /// Does the same, bit for bit, for a single token and all heads that share these keys and values
 /// (tokens, head_dim), which are then read once. query and out are (heads·head_dim, 1).
 template <class T>
 void attend_with_one_token(const ModelConfig& config, ConstMatrixViewT<T> query,
-                           ConstMatrixViewT<T> keys, ConstMatrixViewT<T> values,
-                           MatrixViewT<T> out) {
+                           const CachedRows<T>& seen, MatrixViewT<T> out) {
+  const auto& [shared, own] = seen;
+  const std::size_t split = shared.keys.rows(), rest = own.keys.rows();
   const std::size_t dim = config->head_dim, group = out.rows() / dim;
-  MatrixT<T> queries = MatrixT<T>::for_overwrite(dim, group);
-  MatrixT<T> by_key = MatrixT<T>::for_overwrite(keys.rows(), group);
+  MatrixT<T> queries = MatrixT<T>::for_overwrite(group, dim);
+  MatrixT<T> scores = MatrixT<T>::for_overwrite(group, split + rest);
   MatrixT<T> taken = MatrixT<T>::for_overwrite(group, dim);
-  prefetch<T>(keys);
-  for (std::size_t h = 0; h < group; ++h) {
-    for (std::size_t r = 0; r < dim; ++r) queries(r, h) = query(h * dim + r, 0);
-  }
-  gemm<T>(Transpose::no, keys, Transpose::no, queries, by_key.view());
-  MatrixT<T> scores = transposed<T>(by_key);
+  for (std::size_t r = 0; r < query.rows(); ++r) queries.data()[r] = query(r, 0);
+  const MatrixViewT<T> of_shared = scores.view().columns(0, split),
+                       of_own = scores.view().columns(split, rest);
+  gemm<T>(Transpose::no, queries, Transpose::yes, shared.keys, of_shared);
+  gemm<T>(Transpose::no, queries, Transpose::yes, own.keys, of_own);
   for (std::size_t h = 0; h < group; ++h) softmax_of_one(score_scale<T>(config), scores.row(h));
-  gemm<T>(Transpose::no, scores, Transpose::no, values, taken.view());
+  if (split > 0) gemm<T>(Transpose::no, of_shared, Transpose::no, shared.values, taken.view());
+  gemm<T>(Transpose::no, of_own, Transpose::no, own.values, taken.view(), split > 0);
   for (std::size_t r = 0; r < out.rows(); ++r) out(r, 0) = taken.data()[r];
+}
+
+/// Does what attend() does with a softmax, bit for bit, but reads the keys and values of a cache
+/// (tokens, head_dim) where they are.
+template <class T>
+void attend_to_cache(const ModelConfig& config, const Tile& tile, ConstMatrixViewT<T> query,
+                     const CachedRows<T>& seen, MatrixViewT<T> scores, MatrixViewT<T> out) {
+  const auto& [shared, own] = seen;
+  const std::size_t split = shared.keys.rows();
+  const MatrixViewT<T> of_shared = scores.row_block(0, split),
+                       of_own = scores.row_block(split, own.keys.rows());
+  gemm<T>(Transpose::no, shared.keys, Transpose::no, query, of_shared);
+  gemm<T>(Transpose::no, own.keys, Transpose::no, query, of_own);
+  with_wide_vectors(tile.count, [&] { masked_softmax(tile, score_scale<T>(config), scores); });
+  if (split > 0) gemm<T>(Transpose::yes, shared.values, Transpose::no, of_shared, out);
+  gemm<T>(Transpose::yes, own.values, Transpose::no, of_own, out, split > 0);
 }
 
 /// Attends with all heads of one sequence that share `kv_head`. `whole` has the queries of the
@@ -240,6 +253,35 @@ void attend_by_tile(const ModelConfig& config, const SequenceSpan& span, std::si
                whole.key.columns(tile.hidden, tile.keys()),
                whole.value.columns(tile.hidden, tile.keys())},
               scratch.view(worker, 0, tile), window(out, head * dim, dim, column, tile.count));
+  });
+}
+
+/// Does the same with the keys and values of a cache, which already has the new tokens.
+template <class T>
+void extend_group(const ModelConfig& config, const SequenceSpan& span, std::size_t block,
+                  std::size_t kv_head, const KvCacheT<T>& cache, ConstMatrixViewT<T> qkv,
+                  ScoreScratch<T>& scratch, std::size_t worker, MatrixViewT<T> out) {
+  if (config->attention != Attention::softmax) {
+    const auto [shared, own] = cache.rows(block, kv_head, 0, span.past + span.count);
+    HIPPOCRYPT_CHECK(shared.keys.rows() == 0);
+    const MatrixT<T> keys = transposed<T>(own.keys), values = transposed<T>(own.values);
+    return attend_by_tile<T>(config, span, block, kv_head, {qkv, keys.view(), values.view()},
+                             scratch, worker, out);
+  }
+  const auto seen_by = [&](const Tile& tile) {
+    return cache.rows(block, kv_head, tile.hidden, tile.hidden + tile.keys());
+  };
+  if (span.count == 1) {
+    const std::size_t width = config.query_width() / config->kv_heads;
+    return attend_with_one_token<T>(config, window(qkv, kv_head * width, width, span.begin, 1),
+                                    seen_by(make_tile(config, block, span, 0)),
+                                    window(out, kv_head * width, width, span.begin, 1));
+  }
+  for_tiles_of_group(config, span, block, kv_head, [&](std::size_t head, const Tile& tile) {
+    const std::size_t dim = config->head_dim, column = span.begin + tile.column;
+    attend_to_cache<T>(config, tile, window(qkv, head * dim, dim, column, tile.count),
+                       seen_by(tile), scratch.view(worker, 0, tile),
+                       window(out, head * dim, dim, column, tile.count));
   });
 }
 
@@ -281,25 +323,13 @@ void attention_extend(const ModelConfig& config, std::span<const SequenceSpan> s
     caches[s]->write(block, past, new_keys.columns(begin, count), new_values.columns(begin, count));
   });
   ScoreScratch<T> scratch{sequences, threads, 1};
-  run_pieces(
-      sequences.size() * config->kv_heads, threads, [&](std::size_t piece, std::size_t worker) {
-        const SequenceSpan& span = sequences[piece / config->kv_heads];
-        const KvCacheT<T>& cache = *caches[piece / config->kv_heads];
-        const std::size_t kv_head = piece % config->kv_heads, width = queries / config->kv_heads;
-        const auto key_rows = cache.keys(block, kv_head, span.past + span.count);
-        const auto value_rows = cache.values(block, kv_head, span.past + span.count);
-        if (span.count == 1 && config->attention == Attention::softmax) {
-          const Tile tile = make_tile(config, block, span, 0);
-          return attend_with_one_token<T>(config,
-                                          window(qkv, kv_head * width, width, span.begin, 1),
-                                          key_rows.row_block(tile.hidden, tile.keys()),
-                                          value_rows.row_block(tile.hidden, tile.keys()),
-                                          window(out, kv_head * width, width, span.begin, 1));
-        }
-        const MatrixT<T> keys = transposed<T>(key_rows), values = transposed<T>(value_rows);
-        attend_by_tile<T>(config, span, block, kv_head, {qkv, keys.view(), values.view()}, scratch,
-                          worker, out);
-      });
+  const std::size_t pieces = sequences.size() * config->kv_heads;
+  run_pieces(pieces, threads, [&](std::size_t index, std::size_t worker) {
+    const std::size_t piece = pieces - 1 - index;  // Prompts come last, and take longest.
+    const std::size_t s = piece / config->kv_heads;
+    extend_group<T>(config, sequences[s], block, piece % config->kv_heads, *caches[s], qkv, scratch,
+                    worker, out);
+  });
 }
 
 template <class T>

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "model/core/column_kernels.hpp"
+#include "model/core/gather_columns.hpp"
 #include "model/core/numeric.hpp"
 #include "model/transformer/attention.hpp"
 #include "model/transformer/block_products.hpp"
@@ -197,6 +198,10 @@ Result<MatrixT<T>> block_forward(const BlockContextT<T>& context, std::size_t bl
   HIPPOCRYPT_TRY(MatrixT<T> qkv,
                  products.forward(LinearGroup::qkv, BlockVector::qkv_bias, first.enter(x, h), ax));
   MatrixT<T> attended = block_attention<T>(context, block, qkv, inner_caches);
+  if (!context.wanted_columns.empty() && block + 1 == context.config->blocks) {
+    attended = gather_columns<T>(attended, context.wanted_columns);
+    x = gather_columns<T>(x, context.wanted_columns);
+  }
   HIPPOCRYPT_TRY(MatrixT<T> x_mid,
                  products.forward(LinearGroup::attention_out, BlockVector::out_bias, attended, ax));
   inner.forward(BlockVector::post_attention_norm, x_mid.view(), inner_caches);

@@ -32,6 +32,8 @@ struct BlockContextT {
   std::span<KvCacheT<T>* const> kv_caches = {};
   /// Without caches, it has the `past` tokens of every sequence. It is null if there are none.
   const PromptPrefix* prefix = nullptr;
+  /// Unless it is empty, the last block computes its output only for these tokens.
+  std::span<const std::size_t> wanted_columns = {};
 
   const Matrix* prefix_at(std::size_t block) const {
     return prefix == nullptr ? nullptr : &prefix->layers.at(block);

@@ -5,13 +5,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/core/gather_columns.hpp"
 #include "model/core/numeric.hpp"
 #include "model/transformer/block.hpp"
 #include "model/transformer/external_engine.hpp"
 #include "model/transformer/head.hpp"
 
 namespace hippocrypt::model {
-namespace {
 
 Status check_tokens(std::span<const std::uint32_t> tokens, const ModelConfig& config) {
   if (tokens.empty()) return Error{Errc::out_of_range, "a sequence has no new tokens"};
@@ -23,8 +23,6 @@ Status check_tokens(std::span<const std::uint32_t> tokens, const ModelConfig& co
   }
   return {};
 }
-
-}  // namespace
 
 template <class T>
 DecoderT<T>::DecoderT(const ModelConfig& config, const ClientWeightsT<T>& weights,
@@ -79,17 +77,21 @@ Result<MatrixT<T>> DecoderT<T>::through_blocks(const BlockContextT<T>& context,
   return x;
 }
 
-/// The input of the head (hidden, tokens); the caches are written but do not count yet.
+/// The input of the head (hidden, tokens), for the `wanted` tokens or else all; the caches are
+/// written but do not count yet.
 template <class T>
-Result<MatrixT<T>> DecoderT<T>::pass(std::span<const ContinuationT<T>> next,
-                                     const Batch& batch) const {
+Result<MatrixT<T>> DecoderT<T>::pass(std::span<const ContinuationT<T>> next, const Batch& batch,
+                                     std::span<const std::size_t> wanted) const {
   std::vector<KvCacheT<T>*> caches;
   for (const ContinuationT<T>& part : next) caches.push_back(part.cache);
-  const BlockContextT<T> context{config_,         weights_, oracle_,  adapter_,
-                                 batch.sequences, ropes_,   options_, caches};
+  BlockContextT<T> context{config_,         weights_, oracle_,  adapter_,
+                           batch.sequences, ropes_,   options_, caches};
+  // A blind server must not learn from the last layer how many sequences a pass has.
+  if (oracle_.is_thread_safe()) context.wanted_columns = wanted;
   MatrixT<T> x = embed<T>(weights_.embedding_table(), batch.tokens);
   scale_embeddings<T>(config_, x);
   HIPPOCRYPT_TRY(x, through_blocks(context, std::move(x)));
+  if (!wanted.empty() && x.cols() > wanted.size()) x = gather_columns<T>(x, wanted);
   std::vector<T> inverse_rms(x.cols());
   MatrixT<T> h{x.rows(), x.cols()};
   rms_norm_forward<T>(x, weights_.final_norm, config_->rms_epsilon, h.view(), inverse_rms,
@@ -108,16 +110,17 @@ void DecoderT<T>::commit(std::span<const ContinuationT<T>> next, const Batch& ba
 template <class T>
 Result<MatrixT<T>> DecoderT<T>::advance(std::span<const ContinuationT<T>> next) const {
   HIPPOCRYPT_TRY(const Batch batch, batch_of(next));
-  if (other_advance_) return other_advance_(next);
   if constexpr (std::is_same_v<T, float>) {
     if (GradientEngine* engine = oracle_.engine()) return engine_logits(*engine, next, adapter_);
   }
-  HIPPOCRYPT_TRY(const MatrixT<T> h, pass(next, batch));
-  MatrixT<T> ends{h.rows(), next.size()};
+  std::vector<std::size_t> wanted;
   for (std::size_t s = 0; s < next.size(); ++s) {
-    const std::size_t last = batch.sequences[s].begin + batch.sequences[s].count - 1;
-    for (std::size_t r = 0; r < h.rows(); ++r) ends(r, s) = h(r, last);
+    HIPPOCRYPT_CHECK(next[s].logits <= next[s].tokens.size());
+    const std::size_t end = batch.sequences[s].begin + batch.sequences[s].count;
+    for (std::size_t column = end - next[s].logits; column < end; ++column)
+      wanted.push_back(column);
   }
+  HIPPOCRYPT_TRY(const MatrixT<T> ends, pass(next, batch, wanted));
   const PhaseTimer::Span span{options_.timer, "head"};
   MatrixT<T> logits;
   if (options_.head == HeadPlace::blind) {
@@ -161,22 +164,30 @@ bool continues_prefix(std::span<const std::uint32_t> tokens,
 }
 
 template <class T>
+Status DecoderT<T>::compute_prefix() const {
+  if (prefix_tokens() == 0 || prefix_->cache) return {};
+  HIPPOCRYPT_TRY(auto filled, KvCacheT<T>::create(config_, prefix_tokens(), UINT64_MAX));
+  const ContinuationT<T> all{&filled, prefix_->tokens};
+  HIPPOCRYPT_TRY_VOID(advance({&all, 1}));
+  prefix_->cache = std::make_shared<const KvCacheT<T>>(std::move(filled));
+  return {};
+}
+
+template <class T>
 Result<std::span<const std::uint32_t>> DecoderT<T>::skip_prefix(
     KvCacheT<T>& cache, std::span<const std::uint32_t> prompt) const {
-  if (!prefix_ || cache.tokens() > 0 || prompt.size() > cache.capacity_tokens() ||
-      !continues_prefix(prompt, prefix_->tokens))
+  if (!prefix_ || cache.tokens() > 0 || prompt.empty() || prompt.size() > cache.capacity_tokens())
     return prompt;
-  std::optional<KvCacheT<T>>& kept = prefix_->cache;
-  if (!kept) {
-    KvCacheT<T> filled = cache.fork(prefix_tokens());
-    const ContinuationT<T> first{&filled, prefix_->tokens};
-    DecoderT alone = *this;  // In a joint pass, every request would compute the prefix.
-    alone.advance_by({});
-    HIPPOCRYPT_TRY_VOID(alone.advance({&first, 1}));
-    kept = std::move(filled);
+  const auto end = std::ranges::mismatch(prompt.first(prompt.size() - 1), prefix_->tokens).in1;
+  const auto common = static_cast<std::size_t>(end - prompt.begin());
+  if (common == 0 || (common < prefix_tokens() && !prefix_->is_divisible)) return prompt;
+  HIPPOCRYPT_TRY_VOID(compute_prefix());
+  if (config_->attention == Attention::softmax) {
+    cache.share(prefix_->cache, common);
+  } else {
+    cache.continue_with(*prefix_->cache, common);
   }
-  cache.begin_with(*kept);
-  return prompt.subspan(prefix_tokens());
+  return prompt.subspan(common);
 }
 
 HIPPOCRYPT_INSTANTIATE_CLASS(DecoderT)

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include <memory>
-#include <optional>
 #include "base/matrix.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/core/batch.hpp"
@@ -18,6 +17,7 @@
 #include "model/core/ops.hpp"
 #include "model/core/weights.hpp"
 #include "model/lora/lora_adapter.hpp"
+#include "model/transformer/decoder_fwd.hpp"
 #include "model/transformer/kv_cache.hpp"
 #include "model/transformer/transformer_options.hpp"
 #include "model/transformer/two_trips.hpp"
@@ -29,8 +29,13 @@ template <class T>
 struct ContinuationT {
   KvCacheT<T>* cache;  ///< of the tokens before them; another for every sequence of a pass
   std::span<const std::uint32_t> tokens;
+  /// advance() returns the logits behind so many of the last tokens. An external engine gives one.
+  std::size_t logits = 1;
 };
 using Continuation = ContinuationT<float>;
+
+/// Errors: out_of_range (no tokens, or one outside the vocabulary).
+Status check_tokens(std::span<const std::uint32_t> tokens, const ModelConfig& config);
 
 /// Returns whether there is a prefix, and `tokens` begin with it and have more.
 bool continues_prefix(std::span<const std::uint32_t> tokens, std::span<const std::uint32_t> prefix);
@@ -39,9 +44,11 @@ bool continues_prefix(std::span<const std::uint32_t> tokens, std::span<const std
 template <class T>
 struct PrefixCacheT {
   std::vector<std::uint32_t> tokens;
-  std::optional<KvCacheT<T>> cache = {};
+  /// A prompt that agrees with only a part of the tokens takes that part. A blind server would see
+  /// how long it is.
+  bool is_divisible = false;
+  std::shared_ptr<const KvCacheT<T>> cache = {};
 };
-using PrefixCache = PrefixCacheT<float>;
 
 /// Not thread-safe with respect to the oracle.
 template <class T>
@@ -66,14 +73,13 @@ class DecoderT {
   /// all before it; one vector a sequence.
   Result<std::vector<std::vector<T>>> score(std::span<const ContinuationT<T>> next) const;
 
-  /// Leaves the pass of advance() to `other`, which may join it with those of decoders that have
-  /// the same weights and adapter. An empty function ends that.
-  using Advance = std::function<Result<MatrixT<T>>(std::span<const ContinuationT<T>>)>;
-  void advance_by(Advance other) { other_advance_ = std::move(other); }
+  const ModelConfig& config() const { return config_; }
 
   /// Only decoders with the same weights and adapter may share a prefix.
   void use_prefix(std::shared_ptr<PrefixCacheT<T>> prefix) { prefix_ = std::move(prefix); }
   std::size_t prefix_tokens() const { return prefix_ ? prefix_->tokens.size() : 0; }
+  /// Fills the cache of the prefix, unless there is none or that has been done.
+  Status compute_prefix() const;
   /// Puts the prefix into an empty cache if `prompt` continues it. Returns the tokens that are
   /// still to be read.
   Result<std::span<const std::uint32_t>> skip_prefix(KvCacheT<T>& cache,
@@ -90,7 +96,8 @@ class DecoderT {
   Result<MatrixT<T>> through_blocks(const BlockContextT<T>& context, MatrixT<T> x) const;
   Result<Batch> batch_of(std::span<const ContinuationT<T>> next) const;
   static void commit(std::span<const ContinuationT<T>> next, const Batch& batch);
-  Result<MatrixT<T>> pass(std::span<const ContinuationT<T>> next, const Batch& batch) const;
+  Result<MatrixT<T>> pass(std::span<const ContinuationT<T>> next, const Batch& batch,
+                          std::span<const std::size_t> wanted = {}) const;
 
   const ModelConfig& config_;
   const ClientWeightsT<T>& weights_;
@@ -102,9 +109,7 @@ class DecoderT {
   TripOracles trip_oracles_{};
   std::size_t two_trip_tokens_ = 0;
   std::shared_ptr<PrefixCacheT<T>> prefix_;
-  Advance other_advance_;
 };
-using Decoder = DecoderT<float>;
 
 extern template class DecoderT<float>;
 extern template class DecoderT<double>;

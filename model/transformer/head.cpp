@@ -12,6 +12,7 @@
 #include "base/gemm/gemm_int16.hpp"
 #include "base/parallel.hpp"
 #include "base/shared_bytes.hpp"
+#include "model/core/gather_columns.hpp"
 #include "model/core/norm.hpp"
 #include "model/core/numeric.hpp"
 #include "model/core/weights.hpp"
@@ -26,15 +27,6 @@ std::size_t block_tokens(std::size_t vocab, std::size_t tokens) {
   const std::size_t most = std::clamp<std::size_t>((std::size_t{1} << 24) / vocab, 16, 512);
   const std::size_t blocks = (tokens + most - 1) / most;
   return std::min(tokens, ((tokens + blocks - 1) / blocks + 15) / 16 * 16);
-}
-
-template <class T>
-MatrixT<T> gather_columns(ConstMatrixViewT<T> x, std::span<const std::size_t> columns) {
-  MatrixT<T> out{x.rows(), columns.size()};
-  for (std::size_t r = 0; r < x.rows(); ++r) {
-    for (std::size_t c = 0; c < columns.size(); ++c) out(r, c) = x(r, columns[c]);
-  }
-  return out;
 }
 
 /// A smaller head takes too little of a step to be worth rounding.

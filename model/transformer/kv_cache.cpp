@@ -62,6 +62,7 @@ template <class T>
 void KvCacheT<T>::truncate(std::size_t tokens) {
   HIPPOCRYPT_CHECK(tokens <= tokens_);
   tokens_ = tokens;
+  shared_tokens_ = std::min(shared_tokens_, tokens);
 }
 
 template <class T>
@@ -74,17 +75,49 @@ KvCacheT<T> KvCacheT<T>::fork(std::size_t capacity_tokens) const {
 
 template <class T>
 void KvCacheT<T>::begin_with(const KvCacheT& other) {
-  HIPPOCRYPT_CHECK(other.tokens_ <= capacity_ && other.kv_heads_ == kv_heads_);
+  truncate(0);
+  continue_with(other, other.tokens_);
+}
+
+template <class T>
+void KvCacheT<T>::continue_with(const KvCacheT& other, std::size_t tokens) {
+  HIPPOCRYPT_CHECK(tokens_ <= tokens && tokens <= std::min(other.tokens_, capacity_));
+  HIPPOCRYPT_CHECK(other.kv_heads_ == kv_heads_);
+  if (tokens_ < other.shared_tokens_) {
+    shared_ = other.shared_;
+    tokens_ = shared_tokens_ = std::min(tokens, other.shared_tokens_);
+  }
   external_ = other.external_;
   for (std::size_t b = 0; !external_ && b < keys_.size(); ++b) {
     const std::size_t dim = keys_[b].cols();
     for (std::size_t head = 0; head < kv_heads_; ++head) {
-      const std::size_t count = other.tokens_ * dim, at = head * capacity_ * dim;
-      std::copy_n(other.keys(b, head, other.tokens_).data(), count, keys_[b].data() + at);
-      std::copy_n(other.values(b, head, other.tokens_).data(), count, values_[b].data() + at);
+      const std::size_t known = tokens_ * dim, count = tokens * dim - known;
+      const std::size_t at = head * capacity_ * dim + known;
+      std::copy_n(other.keys(b, head, tokens).data() + known, count, keys_[b].data() + at);
+      std::copy_n(other.values(b, head, tokens).data() + known, count, values_[b].data() + at);
     }
   }
-  tokens_ = other.tokens_;
+  tokens_ = tokens;
+}
+
+template <class T>
+void KvCacheT<T>::share(std::shared_ptr<const KvCacheT> prefix, std::size_t tokens) {
+  HIPPOCRYPT_CHECK(tokens_ == 0 && tokens <= std::min(prefix->tokens_, capacity_));
+  HIPPOCRYPT_CHECK(prefix->shared_tokens_ == 0 && !prefix->external_);
+  shared_ = std::move(prefix);
+  tokens_ = shared_tokens_ = tokens;
+}
+
+template <class T>
+std::array<typename KvCacheT<T>::Rows, 2> KvCacheT<T>::rows(std::size_t block, std::size_t kv_head,
+                                                            std::size_t first,
+                                                            std::size_t end) const {
+  const auto of = [&](const KvCacheT& cache, std::size_t from, std::size_t to) {
+    return Rows{cache.keys(block, kv_head, to).row_block(from, to - from),
+                cache.values(block, kv_head, to).row_block(from, to - from)};
+  };
+  const std::size_t own = std::clamp(shared_tokens_, first, end);
+  return {of(own > first ? *shared_ : *this, first, own), of(*this, own, end)};
 }
 
 template <class T>

@@ -2,6 +2,7 @@
 // The keys and values that a sequence's tokens left behind, so that its next tokens need a pass of
 // their own only.
 
+#include <array>
 #include <complex>
 #include <cstddef>
 #include <cstdint>
@@ -41,10 +42,22 @@ class KvCacheT {
   KvCacheT fork(std::size_t capacity_tokens) const;
   /// Takes over the tokens of `other`, for which it must have room, in place of its own.
   void begin_with(const KvCacheT& other);
+  /// Copies tokens from `other`, which begins with this cache's own, until there are `tokens`.
+  void continue_with(const KvCacheT& other, std::size_t tokens);
+  /// Lets an empty cache begin with so many tokens of `prefix`, without copying them. Sequences
+  /// that share a prefix then also find it in the processor's cache.
+  void share(std::shared_ptr<const KvCacheT> prefix, std::size_t tokens);
+
+  struct Rows {
+    ConstMatrixViewT<T> keys, values;
+  };
+  /// Returns one head's tokens [first, end): the shared ones, and then the cache's own.
+  std::array<Rows, 2> rows(std::size_t block, std::size_t kv_head, std::size_t first,
+                           std::size_t end) const;
 
   /// Returns one head's keys of the first `tokens` tokens, after the rotary embedding (tokens,
   /// head_dim). A token has a row, so that a step appends to one run of memory and reads it in
-  /// order.
+  /// order. The rows of shared tokens are not filled.
   ConstMatrixViewT<T> keys(std::size_t block, std::size_t kv_head, std::size_t tokens) const;
   /// Returns their values (tokens, head_dim).
   ConstMatrixViewT<T> values(std::size_t block, std::size_t kv_head, std::size_t tokens) const;
@@ -69,6 +82,8 @@ class KvCacheT {
   std::size_t kv_heads_ = 0;
   std::size_t capacity_ = 0;
   std::size_t tokens_ = 0;
+  std::shared_ptr<const KvCacheT> shared_;  ///< holds the first shared_tokens_
+  std::size_t shared_tokens_ = 0;
   std::shared_ptr<const ExternalCache> external_;
 };
 using KvCache = KvCacheT<float>;

@@ -7,7 +7,6 @@
 #include <numeric>
 
 namespace hippocrypt::model {
-namespace {
 
 Status check_logits(std::span<const float> logits) {
   if (logits.empty()) return Error{Errc::out_of_range, "there are no logits to choose from"};
@@ -23,7 +22,6 @@ Status check_logits(std::span<const float> logits) {
   return {};
 }
 
-/// The `count` likeliest tokens, likeliest first.
 std::vector<std::uint32_t> likeliest(std::span<const float> logits, std::size_t count) {
   std::vector<std::uint32_t> order(logits.size());
   std::iota(order.begin(), order.end(), 0U);
@@ -34,6 +32,8 @@ std::vector<std::uint32_t> likeliest(std::span<const float> logits, std::size_t 
   order.resize(count);
   return order;
 }
+
+namespace {
 
 void normalise(std::vector<Candidate>& from) {
   double sum = 0.0;

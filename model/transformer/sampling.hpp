@@ -33,6 +33,12 @@ class SamplingConfig {
   SamplingLiteral literal_;
 };
 
+/// Errors: not_finite (a logit that is NaN or infinite); out_of_range (no logits).
+Status check_logits(std::span<const float> logits);
+
+/// Returns the `count` likeliest tokens, likeliest first. There must be as many.
+std::vector<std::uint32_t> likeliest(std::span<const float> logits, std::size_t count);
+
 /// A token that can be drawn, with its probability.
 struct Candidate {
   std::uint32_t token;

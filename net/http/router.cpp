@@ -61,6 +61,10 @@ void HttpRouter::handle(HttpExchange& exchange) const {
     HttpCall call{exchange, std::move(*names), std::move(target->query)};
     return route.handler(call);
   }
+  if (allowed.empty() && fallback_) {
+    HttpCall call{exchange, {}, std::move(target->query)};
+    return fallback_(call);
+  }
   if (allowed.empty()) return exchange.answer({.status = 404, .body = "there is no such page\n"});
   exchange.answer(
       {.status = 405, .body = "another method is due\n", .headers = {{"Allow", allowed}}});

@@ -24,6 +24,8 @@ class HttpRouter {
 
   /// In `pattern`, a star is one part of the path: /api/runs/*/stop. GET answers HEAD, too.
   void add(std::string method, const std::string& pattern, Handler handler);
+  /// Leaves the paths that no pattern matches to `handler`.
+  void add_fallback(Handler handler) { fallback_ = std::move(handler); }
   /// Answers 400, 404 and 405 itself.
   void handle(HttpExchange& exchange) const;
 
@@ -34,6 +36,7 @@ class HttpRouter {
     Handler handler;
   };
   std::vector<Route> routes_;
+  Handler fallback_;
 };
 
 }  // namespace hippocrypt::net

@@ -174,7 +174,8 @@ const Clauses& possible_reservations() {
        "the run stopped early, so what is proved is the model's epsilon, which counts all planned "
        "rounds, and not the smaller one that was charged"},
       {"unit_is_note",
-       "the privacy guarantee is for each note, so it is weaker for a patient with several notes"}};
+       "the privacy guarantee is for each note, so it is weaker for a patient with several notes; "
+       "where pairs have no patient IDs, an input with all its answers may count as one note"}};
   return all;
 }
 

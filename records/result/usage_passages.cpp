@@ -5,6 +5,7 @@
 #include "model/files/vision_family.hpp"
 #include "records/result/card_prompt.hpp"
 #include "task/config/answer_lengths.hpp"
+#include "task/config/exported_decoding.hpp"
 #include "task/config/head_traits.hpp"
 #include "task/config/task_type.hpp"
 #include "task/generation/answer_text.hpp"
@@ -197,8 +198,27 @@ constexpr const char* card_chat_lines = R"(ids = tokenizer.apply_chat_template(
 constexpr const char* card_writing_lines =
     R"(output = model.generate(
     torch.tensor([ids]), attention_mask=torch.ones(1, len(ids), dtype=torch.long),
-    do_sample=False, repetition_penalty=1.0, max_new_tokens={})
+    {}max_new_tokens={})
 answer = tokenizer.decode(output[0, len(ids):], skip_special_tokens=True).strip())";
+
+std::string generate_keywords(const Decoding& decoding) {
+  std::string words;
+  for (auto [key, value] : export_decoding(decoding, task::OtherSoftware::transformers).settings) {
+    if (value == "true") value = "True";
+    if (value == "false") value = "False";
+    words += fmt::format("{}={}, ", key, value);
+  }
+  return words;
+}
+
+std::string llama_decoding_flags(const Decoding& decoding) {
+  std::string flags;
+  for (auto [key, value] : export_decoding(decoding, task::OtherSoftware::llama_cpp).settings) {
+    std::ranges::replace(key, '_', '-');
+    flags += fmt::format("--{} {} ", key == "temperature" ? "temp" : key, value);
+  }
+  return flags;
+}
 
 std::string card_written_answer_lines(const task::TaskConfig& task) {
   return fmt::format(card_input_lines, task.window, task.window / 2,
@@ -206,7 +226,7 @@ std::string card_written_answer_lines(const task::TaskConfig& task) {
          (task.format == task::PromptFormat::chat
               ? fmt::format(card_chat_lines, messages_literal(task, "text"))
               : plain_prompt_lines(task, "text")) +
-         fmt::format(card_writing_lines, task.max_answer_tokens);
+         fmt::format(card_writing_lines, generate_keywords(task.decoding), task.max_answer_tokens);
 }
 
 /// Returns the sentence that says how an input is made of columns, if it is.
@@ -228,12 +248,14 @@ Passage transformers_lines(const task::TaskConfig& config, const std::string& ba
   const std::string asking = config.writes_answers()
                                  ? card_written_answer_lines(config)
                                  : plain_prompt_lines(config, prompt) + card_answer_lines(config);
-  return {.heading = "With transformers",
-          .paragraphs = {"NOTE is a text, and BASE must be in Hugging Face's format. If the run "
-                         "used a GGUF file or a hospital's part of Gemma 3, first export the "
-                         "adapter for BASE with hippocrypt adapter export." +
-                         composed_input_remark(config)},
-          .code = fmt::format(card_decoder_lines, loader) + asking};
+  return {
+      .heading = "With transformers",
+      .paragraphs = {"NOTE is a text, and BASE must be in Hugging Face's format. If the run "
+                     "used a GGUF file or a hospital's part of Gemma 3, first export the "
+                     "adapter for BASE with hippocrypt adapter export." +
+                     composed_input_remark(config) +
+                     missing_decoding_remark(config.decoding, task::OtherSoftware::transformers)},
+      .code = fmt::format(card_decoder_lines, loader) + asking};
 }
 
 Passage llama_cpp_lines() {
@@ -264,21 +286,26 @@ ollama run study "$(cat prompt.txt)")sh"};
 
 Passage llama_server_lines(const task::TaskConfig& task) {
   const bool is_chat = task.format == task::PromptFormat::chat;
-  return {.heading = "With llama.cpp",
-          .paragraphs = {fmt::format(
-              "base.gguf is the base model as GGUF. Send the prompt above to this server's {}.",
-              is_chat ? "/v1/chat/completions" : "/v1/completions")},
-          .code = fmt::format(
-              "hippocrypt adapter export --model base.gguf --adapter ADAPTER --gguf adapter.gguf\n"
-              "llama-server -m base.gguf --lora adapter.gguf --temp 0 -n {}{}",
-              task.max_answer_tokens, is_chat ? " --jinja --reasoning-budget 0" : "")};
+  return {
+      .heading = "With llama.cpp",
+      .paragraphs =
+          {fmt::format(
+               "base.gguf is the base model as GGUF. Send the prompt above to this server's {}.",
+               is_chat ? "/v1/chat/completions" : "/v1/completions") +
+           missing_decoding_remark(task.decoding, task::OtherSoftware::llama_cpp)},
+      .code = fmt::format(
+          "hippocrypt adapter export --model base.gguf --adapter ADAPTER --gguf adapter.gguf\n"
+          "llama-server -m base.gguf --lora adapter.gguf {}-n {}{}",
+          llama_decoding_flags(task.decoding), task.max_answer_tokens,
+          is_chat ? " --jinja --reasoning-budget 0" : "")};
 }
 
-Passage ollama_answer_lines() {
+Passage ollama_answer_lines(const task::TaskConfig& task) {
   return {
       .heading = "With Ollama",
       .paragraphs =
-          {"The merged folder has a Modelfile with the prompt, so note.txt holds only an input."},
+          {"The merged folder has a Modelfile with the prompt, so note.txt holds only an input." +
+           missing_decoding_remark(task.decoding, task::OtherSoftware::llama_cpp)},
       .code =
           "hippocrypt merge --model BASE --adapter ADAPTER -o merged --dtype f16\n"
           "ollama create study -f merged/Modelfile\n"
@@ -290,16 +317,18 @@ Passage ollama_answer_lines() {
 Passage answer_prompt_passage(const task::TaskConfig& task) {
   const bool is_chat = task.format == task::PromptFormat::chat;
   const std::string form{template_of(task)};
-  return {
-      .heading = "Prompt",
-      .paragraphs = {fmt::format("Other software must use exactly {}. Replace {} with an input of "
-                                 "at most {} tokens, and decode greedily. An answer can be fluent "
-                                 "and false, so it needs to be checked against its input.",
-                                 is_chat ? "these messages, in the base model's chat template"
-                                         : "this prompt, without a chat template",
-                                 task::text_placeholder, task.window) +
-                     composed_input_remark(task) + (is_chat ? "" : end_of_text_remark(task))},
-      .code = is_chat ? messages_literal(task, string_literal(form)) : plain_prompt_text(task)};
+  return {.heading = "Prompt",
+          .paragraphs = {fmt::format(
+                             "Other software must use exactly {}. Replace {} with an input of "
+                             "at most {} tokens, and decode {}. An answer can be fluent "
+                             "and false, so it needs to be checked against its input.",
+                             is_chat ? "these messages, in the base model's chat template"
+                                     : "this prompt, without a chat template",
+                             task::text_placeholder, task.window,
+                             task.decoding == Decoding{} ? "greedily"
+                                                         : "with " + decoding_text(task.decoding)) +
+                         composed_input_remark(task) + (is_chat ? "" : end_of_text_remark(task))},
+          .code = is_chat ? messages_literal(task, string_literal(form)) : plain_prompt_text(task)};
 }
 
 std::vector<Passage> usage_passages(const task::TaskConfig& task,
@@ -316,7 +345,7 @@ std::vector<Passage> usage_passages(const task::TaskConfig& task,
                            type.has_answers ? "notes.csv" : "--prompt 'The patient'")}};
   if (task.writes_answers()) {
     return {passages.front(), answer_prompt_passage(task), transformers_lines(task, base_model),
-            llama_server_lines(task), ollama_answer_lines()};
+            llama_server_lines(task), ollama_answer_lines(task)};
   }
   if (!type.has_answers) {
     passages.front().paragraphs.emplace_back(

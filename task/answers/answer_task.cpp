@@ -44,7 +44,7 @@ std::vector<Mistake> AnswerTask::mistakes(const Request& request, const Document
   };
   if (rouge_l(rouge_words(reference), rouge_words(prediction.answer)) < least_similar_score)
     add("different answer");
-  if (prediction.is_cut_short) add("cut answer");
+  if (prediction.is_cut_short || prediction.is_loop_cut) add("cut answer");
   exchange.asked.push_back({"assistant", reference});  // A number of the reference is no error.
   if (!new_numbers(prediction.answer, exchange.asked).empty()) add("new number");
   return found;

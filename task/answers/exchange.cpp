@@ -14,8 +14,10 @@ std::vector<notes::Turn> turns_of(const notes::Note& note, const TaskConfig& tas
     turns.push_back({notes::Role::user, std::string{document_of(note, task)}});
     if (!note.is_plain()) turns.push_back({notes::Role::assistant, completion_of(note)});
   }
-  for (notes::Turn& turn : turns)
+  for (notes::Turn& turn : turns) {
+    if (task.reading > 1) turn.text = std::string{after_byte_order_mark(turn.text)};
     turn.text = notes::with_line_feeds(without_outer_spaces(turn.text));
+  }
   return turns;
 }
 

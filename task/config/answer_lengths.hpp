@@ -19,16 +19,25 @@ inline std::size_t prompt_frame_tokens(const TaskConfig& task) {
   return (task.format == PromptFormat::chat ? 32 : 4) + bytes / 3;
 }
 
+/// Returns whether a prompt is cut by the task's settings alone, and so alike in training and in
+/// use. Under the first rules, training shortens an input until its answer fits.
+inline bool has_fixed_prompt_limit(const TaskConfig& task) { return task.reading > 1; }
+/// Such a prompt is cut further only if it would leave an answer fewer tokens than these.
+inline constexpr std::size_t least_answer_room = 4;
+
 /// Fills in the limits of the answer and the input that `task` leaves open. A prompt then fits into
 /// a training example, and together with the longest answer into the model's context.
 inline void derive_answer_lengths(TaskConfig& task, std::size_t example_tokens,
                                   std::size_t context) {
+  const std::size_t most_reserved = example_tokens / (task.max_answer_tokens > 0 ? 2 : 4);
   if (task.max_answer_tokens == 0) {
     const std::size_t wanted = std::max(usual_answer_tokens, example_tokens / 4);
     task.max_answer_tokens =
         static_cast<std::uint32_t>(std::clamp<std::size_t>(context / 4, 1, wanted));
   }
   if (task.window > 0) return;
+  if (has_fixed_prompt_limit(task))
+    example_tokens -= std::min<std::size_t>(task.max_answer_tokens, most_reserved);
   const std::size_t prompt =
       std::min(example_tokens, context - std::min<std::size_t>(context, task.max_answer_tokens));
   const std::size_t input = prompt - std::min(prompt, prompt_frame_tokens(task));

@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/decoding.hpp"
+
 namespace hippocrypt::task {
 
 /// How a model writes the facts that it extracts: as print_facts or as print_fact_lines does.
@@ -106,6 +108,7 @@ struct TaskConfig {
   std::string input = {};     ///< composes {text} of columns, as in "{indication} {findings}"
   std::vector<std::string> input_columns = {};  ///< as `init` has found them; empty: unknown
   std::string answer_column = {};
+  Decoding decoding = {};  ///< of the task generation
 
   /// Returns whether the head has name features, and so gives evidence for its answers.
   bool matches_names() const { return matching > 0; }

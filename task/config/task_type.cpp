@@ -35,6 +35,11 @@ std::string label_words(const TaskConfig& task, const char* last) {
   return "with " + std::to_string(task.labels.size()) + " labels, such as " + task.labels.front();
 }
 
+std::vector<const char*> with_decoding_keys(std::vector<const char*> keys) {
+  for (const DecodingSetting& setting : decoding_settings()) keys.push_back(setting.key);
+  return keys;
+}
+
 }  // namespace
 
 const TaskType& text_type() {
@@ -69,7 +74,8 @@ const TaskType& extraction_type() {
       .lengths = {.window = 96, .copies = 2, .answer = 20},
       .recipe = {.clip = 0.5,
                  .clip_reason = "wrong answers all weigh the same, and nearly right ones less",
-                 .gains_from_more_steps = true},
+                 .gains_from_more_steps = true,
+                 .has_answer_rules = true},
       .command = "extract",
       .no_answers = "extraction needs annotations, or completions that are facts in JSON",
       .missing_answer =
@@ -120,7 +126,9 @@ const TaskType& assertion_type() {
       .list = {"assertions", &TaskConfig::assertions, "Assertions to learn",
                R"(what a mention can be, for example ["absent", "past"])"},
       .lengths = extraction_type().lengths,
-      .recipe = extraction_type().recipe,
+      .recipe = {.clip = extraction_type().recipe.clip,
+                 .clip_reason = extraction_type().recipe.clip_reason,
+                 .gains_from_more_steps = true},
       .command = "extract",
       .no_answers = "assertion needs annotations, or a table of marked phrases",
       .missing_answer = extraction_type().missing_answer};
@@ -133,8 +141,10 @@ const TaskType& generation_type() {
       .purpose = [](auto&) { return std::string{"to write an answer for each input"}; },
       .description = [](auto&) { return std::string{"text generation from an input"}; },
       .counts = [](auto&) { return CountLayout{CountKind::rouge}; },
-      .keys = {"instruction", "format", "max_answer_tokens", "example_inputs", "example_answers",
-               "reading", "input", "input_columns", "answer_column"},
+      .keys = with_decoding_keys({"instruction", "format", "max_answer_tokens", "example_inputs",
+                                  "example_answers", "reading", "input", "input_columns",
+                                  "answer_column"}),
+      .recipe = {.has_answer_rules = true, .weighs_answers = true},
       .command = "generate",
       .no_answers =
           "no note has both an input and an answer; name their columns with --text and --answer, "

@@ -25,12 +25,15 @@ struct SequenceLengths {
   std::size_t answer = 0;  ///< besides quotations and the names of labels
 };
 
-/// Holds what version 1 of the recipe takes from the task. Released values never change.
+/// Holds what the recipe takes from the task. Released values never change.
 struct RecipeValues {
   double clip = 0.1;
   const char* clip_reason = "below most gradients' norms, so that patients weigh the same";
   double step_share = 1;
   bool gains_from_more_steps = false;  ///< where there are many patients
+  // From version 5 on:
+  bool has_answer_rules = false;  ///< A decoder may get a measured factor, and more steps.
+  bool weighs_answers = false;    ///< A frequent answer counts less once it is learned.
 };
 
 struct TaskType {

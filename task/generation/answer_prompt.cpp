@@ -117,6 +117,15 @@ std::size_t common_limit(std::span<const MeasuredMessage> messages, std::size_t 
   return SIZE_MAX;
 }
 
+/// Returns the most tokens of any prompt of the task. The markers of further turns count as input.
+Result<std::size_t> fixed_prompt_limit(const TextCodec& codec) {
+  const TaskConfig& task = codec.task;
+  if (!has_fixed_prompt_limit(task)) return SIZE_MAX;
+  HIPPOCRYPT_TRY(const TokenIds frame, whole_prompt(codec, {{"user", ""}}));
+  HIPPOCRYPT_TRY(const TokenIds mark, codec.encode(omission_mark));
+  return task.window + std::max(frame.size() + mark.size() + 2, prompt_frame_tokens(task));
+}
+
 }  // namespace
 
 bool has_chat_format(std::string_view chat_template) {
@@ -170,10 +179,22 @@ Result<TokenIds> prompt_prefix(const TextCodec& codec) {
   return common;
 }
 
-Result<FittedPrompt> fitted_prompt(const TextCodec& codec,
-                                   std::span<const model::ChatMessage> messages,
-                                   std::size_t most_tokens) {
+Result<TokenIds> single_text_prompt(const TextCodec& codec, const std::string& text) {
+  return codec.task.writes_answers() ? whole_prompt(codec, {{"user", text}}) : codec.prompt(text);
+}
+
+Result<TokenIds> public_beginning(const TextCodec& codec) {
+  HIPPOCRYPT_TRY(TokenIds common, single_text_prompt(codec, "a"));
+  HIPPOCRYPT_TRY(const TokenIds other, single_text_prompt(codec, "1"));
+  common.erase(std::ranges::mismatch(common, other).in1, common.end());
+  return common;
+}
+
+Result<Prompt> fitted_prompt(const TextCodec& codec, std::span<const model::ChatMessage> messages,
+                             std::size_t most_tokens, std::optional<bool> thinking) {
   HIPPOCRYPT_CHECK(!messages.empty());
+  HIPPOCRYPT_TRY(const std::size_t of_task, fixed_prompt_limit(codec));
+  most_tokens = std::min(most_tokens, of_task);
   for (std::size_t budget = codec.task.window;;) {
     HIPPOCRYPT_TRY(const auto kept, newest_messages(codec, messages, budget));
     const std::size_t limit = common_limit(kept, budget);
@@ -183,21 +204,22 @@ Result<FittedPrompt> fitted_prompt(const TextCodec& codec,
       shortened.push_back(one.shortened_to(limit));
       used += std::min(one.tokens.size(), limit);
     }
-    HIPPOCRYPT_TRY(TokenIds tokens, whole_prompt(codec, std::move(shortened)));
+    HIPPOCRYPT_TRY(TokenIds tokens, whole_prompt(codec, std::move(shortened), thinking));
     if (tokens.size() <= most_tokens || budget <= 2)
-      return FittedPrompt{std::move(tokens), limit != SIZE_MAX || kept.size() < messages.size()};
+      return Prompt{std::move(tokens), limit != SIZE_MAX || kept.size() < messages.size(), true};
     // A dropped turn also frees the tokens around it, so the budget is at most halved at once.
     budget = std::min(budget, used);
     budget -= std::min(tokens.size() - most_tokens, budget / 2);
   }
 }
 
-Result<FittedPrompt> prompt_before_answer(const TextCodec& codec,
-                                          std::span<const model::ChatMessage> messages,
-                                          std::size_t context) {
-  const std::size_t room =
-      context - std::min<std::size_t>(codec.task.max_answer_tokens, context / 2);
-  HIPPOCRYPT_TRY(FittedPrompt prompt, fitted_prompt(codec, messages, room));
+Result<Prompt> prompt_before_answer(const TextCodec& codec,
+                                    std::span<const model::ChatMessage> messages,
+                                    std::size_t context, std::optional<bool> thinking) {
+  const std::size_t reserved =
+      has_fixed_prompt_limit(codec.task) ? least_answer_room : codec.task.max_answer_tokens;
+  const std::size_t room = context - std::min(reserved, context / 2);
+  HIPPOCRYPT_TRY(Prompt prompt, fitted_prompt(codec, messages, room, thinking));
   if (prompt.tokens.size() <= room) return prompt;
   return Error{
       Errc::invalid_config,

@@ -26,22 +26,30 @@ Result<TokenIds> whole_prompt(const TextCodec& codec, Messages messages,
 /// nothing for other tasks. Training sequences leave them out. Errors: those of whole_prompt.
 Result<TokenIds> prompt_prefix(const TextCodec& codec);
 
-struct FittedPrompt {
-  TokenIds tokens;  ///< exceed the limit only if hardly any input is left
+/// Returns the whole prompt for one text, in a task of any type. Errors: the same.
+Result<TokenIds> single_text_prompt(const TextCodec& codec, const std::string& text);
+
+/// Returns the public tokens with which a task's prompts for single texts begin, which may be more
+/// than those. Errors: the same.
+Result<TokenIds> public_beginning(const TextCodec& codec);
+
+struct Prompt {
+  TokenIds tokens;
   bool is_cut = false;
+  bool wants_answer = false;  ///< What follows is an answer, which has no outer white space.
 };
 
 /// Returns the prompt with at most task.window tokens of input, and with `most_tokens` in all. The
-/// longest messages lose their middle, and a long conversation its oldest turns. Errors: the same.
-Result<FittedPrompt> fitted_prompt(const TextCodec& codec,
-                                   std::span<const model::ChatMessage> messages,
-                                   std::size_t most_tokens);
+/// longest messages lose their middle, and a long conversation its oldest turns. It exceeds the
+/// limit only if hardly any input is left. Errors: the same.
+Result<Prompt> fitted_prompt(const TextCodec& codec, std::span<const model::ChatMessage> messages,
+                             std::size_t most_tokens, std::optional<bool> thinking = {});
 
-/// Does the same, so that the model's context has room for task.max_answer_tokens behind the
+/// Does the same, so that the model's context has room for an answer behind the
 /// prompt. Errors: also invalid_config (it has none).
-Result<FittedPrompt> prompt_before_answer(const TextCodec& codec,
-                                          std::span<const model::ChatMessage> messages,
-                                          std::size_t context);
+Result<Prompt> prompt_before_answer(const TextCodec& codec,
+                                    std::span<const model::ChatMessage> messages,
+                                    std::size_t context, std::optional<bool> thinking = {});
 
 /// Returns what the model writes after a prompt, with the token that ends it.
 Result<TokenIds> answer_tokens(const TextCodec& codec, const std::string& answer);

@@ -10,12 +10,12 @@
 #include <utility>
 
 #include "base/utf8.hpp"
-#include "model/inference/many_prompts.hpp"
 #include "model/inference/quote_writer.hpp"
 #include "model/tokenizer/white_space.hpp"
 #include "notes/windows.hpp"
 #include "task/generation/mentions.hpp"
 #include "task/generation/tasks.hpp"
+#include "task/generation/text_writer.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -98,7 +98,7 @@ class FactFinder final : public Predictor {
         codec_{session.codec(request.task)},
         kinds_{std::move(kinds)},
         format_{request.task.has_examples() ? request.task.answer : session.task().answer},
-        decoder_{session.task_decoder(request.task, session.config()->max_context)},
+        engine_{engine_for(session, request.task)},
         tokens_{session.bundle().tokenizer, session.config()->vocab, session.stop_tokens()} {}
 
   Result<Predictions> predict(std::span<const Document> documents, ProgressListener& progress,
@@ -121,7 +121,7 @@ class FactFinder final : public Predictor {
                            const std::atomic<bool>& stop);
   Result<std::vector<notes::TextPlace>> windows_of(const Document& document) const;
   Status ask(std::vector<FactQuery>& queries, const std::atomic<bool>& stop,
-             const Answered& answered) const;
+             const Answered& answered);
   void add_tests(FactQuery& window, std::vector<FactQuery>& tests) const;
   void add_facts(const FactQuery& window, std::span<const FactQuery> tests,
                  std::string_view document, Prediction& answer) const;
@@ -131,7 +131,7 @@ class FactFinder final : public Predictor {
   TextCodec codec_;
   std::vector<std::string> kinds_;  ///< that the model may write, in the order of its answers
   AnswerFormat format_;
-  model::Decoder decoder_;
+  model::GenerationEngine engine_;
   model::TokenTrie tokens_;
 };
 
@@ -147,8 +147,12 @@ Result<std::vector<notes::TextPlace>> FactFinder::windows_of(const Document& doc
 }
 
 Status FactFinder::ask(std::vector<FactQuery>& queries, const std::atomic<bool>& stop,
-                       const Answered& answered) const {
-  std::vector<std::vector<std::uint32_t>> prompts;
+                       const Answered& answered) {
+  HIPPOCRYPT_TRY(const TokenIds examples, codec_.plain_examples());
+  model::GenerationCall call{.requests = {},
+                             .side_by_side = request_.batch,
+                             .shares_beginning = request_.remembers_windows};
+  std::map<std::size_t, model::QuoteWriter> writers;  // of the prompts under way
   std::vector<FactQuery*> asked;
   for (FactQuery& query : queries) {
     HIPPOCRYPT_TRY(auto prompt,
@@ -157,38 +161,29 @@ Status FactFinder::ask(std::vector<FactQuery>& queries, const std::atomic<bool>&
       answered(query, 0);
       continue;
     }
-    prompts.push_back(std::move(prompt));
     query.options.has_lines = format_ == AnswerFormat::lines;
+    const auto choose =
+        [&, i = asked.size()](std::span<const float> logits) -> Result<model::ChosenToken> {
+      if (stop.load()) return Error{Errc::cancelled, "stopped before the last note"};
+      model::QuoteWriter& writer =
+          writers.try_emplace(i, tokens_, kinds_, asked[i]->text, asked[i]->options).first->second;
+      HIPPOCRYPT_TRY(const model::TokenId token, writer.write(logits));
+      return model::ChosenToken{token, writer.is_done()};
+    };
+    // Facts are not much longer than what they stand in.
+    const std::size_t own = prompt.size() - std::min(prompt.size(), examples.size());
+    call.requests.push_back({.prompt = std::move(prompt),
+                             .options = {.max_tokens = own + own / 4 + 64},
+                             .choose = choose});
     asked.push_back(&query);
   }
-  std::map<std::size_t, model::QuoteWriter> writers;  // of the prompts under way
-  HIPPOCRYPT_TRY(const TokenIds examples, codec_.plain_examples());
-  const model::ManyPromptsOptions options{
-      .generation = {.sampling = model::SamplingConfig::create({}).value()},
-      .side_by_side = request_.batch,
-      .has_server = session_.has_server(),
-      // Facts are not much longer than what they stand in.
-      .answer_tokens =
-          [shared = examples.size()](std::size_t prompt) {
-            const std::size_t own = prompt - std::min(prompt, shared);
-            return own + own / 4 + 64;
-          },
-      .choose = [&](std::size_t i, std::span<const float> logits) -> Result<model::ChosenToken> {
-        if (stop.load()) return Error{Errc::cancelled, "stopped before the last note"};
-        model::QuoteWriter& writer =
-            writers.try_emplace(i, tokens_, kinds_, asked[i]->text, asked[i]->options)
-                .first->second;
-        HIPPOCRYPT_TRY(const model::TokenId token, writer.write(logits));
-        return model::ChosenToken{token, writer.is_done()};
-      }};
-  return model::answer_prompts(decoder_, session_.config(), prompts, options,
-                               [&](std::size_t i, const model::GeneratedSequence& answer) {
-                                 asked[i]->quotes = writers.at(i).quotes();
-                                 asked[i]->is_complete = writers.at(i).is_complete();
-                                 writers.erase(i);
-                                 answered(*asked[i], prompts[i].size() + answer.tokens.size());
-                                 return true;
-                               });
+  call.on_report = [&](std::size_t i, const model::GenerationReport& report) {
+    asked[i]->quotes = writers.at(i).quotes();
+    asked[i]->is_complete = writers.at(i).is_complete();
+    writers.erase(i);
+    answered(*asked[i], call.requests[i].prompt.size() + report.sequences.front().tokens.size());
+  };
+  return engine_.run(call);
 }
 
 /// Adds a query for each place of a value that has several.

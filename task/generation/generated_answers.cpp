@@ -4,21 +4,18 @@
 
 #include <algorithm>
 
-#include "base/trim.hpp"
-#include "model/inference/many_prompts.hpp"
-#include "model/inference/utf8_gate.hpp"
+#include "model/transformer/decoder.hpp"
 #include "task/answers/answer_task.hpp"
 #include "task/config/answer_lengths.hpp"
 #include "task/generation/answer_prompt.hpp"
 #include "task/generation/tasks.hpp"
+#include "task/generation/text_writer.hpp"
 
 namespace hippocrypt::task {
 namespace {
 
-constexpr std::size_t local_chunk_tokens = 256;
-
-/// Returns the sequence that teaches one answer; it is empty if not even the prompt fits. The input
-/// gives way to the answer, down to a sixteenth of the sequence.
+/// Returns the sequence that teaches one answer; it is empty if not even the prompt fits. Without
+/// a fixed limit, the input gives way to the answer, down to a sixteenth of the sequence.
 Result<TokenSequence> answer_sequence(const Messages& asked, const std::string& text,
                                       const SequenceBuilder& builder) {
   const TextCodec& codec = builder.codec;
@@ -26,9 +23,11 @@ Result<TokenSequence> answer_sequence(const Messages& asked, const std::string& 
   const std::size_t most = prefix.size() + builder.max_tokens;
   HIPPOCRYPT_TRY(TokenIds answer, answer_tokens(codec, text));
   HIPPOCRYPT_TRY(const TokenIds frame, whole_prompt(codec, {{"user", ""}}));
+  const std::size_t reserved =
+      has_fixed_prompt_limit(codec.task) ? least_answer_room : answer.size();
   const std::size_t room =
-      std::max(most - std::min(most, answer.size()), frame.size() + builder.max_tokens / 16);
-  HIPPOCRYPT_TRY(FittedPrompt prompt, fitted_prompt(codec, asked, room));
+      std::max(most - std::min(most, reserved), frame.size() + builder.max_tokens / 16);
+  HIPPOCRYPT_TRY(Prompt prompt, fitted_prompt(codec, asked, room));
   SequenceReport& report = builder.report;
   const bool has_own_tokens =
       prefix.empty() ? !prompt.tokens.empty() : model::continues_prefix(prompt.tokens, prefix);
@@ -63,76 +62,59 @@ void add_or_continue(TokenSequence next, Sequences& sequences) {
   sequences.push_back(std::move(next));
 }
 
+WritingOptions table_writing(const Request& request) {
+  WritingOptions options;
+  options.max_tokens = request.task.max_answer_tokens;
+  options.seed = request.seed;
+  options.json_schema = request.json_schema;
+  options.side_by_side = request.batch;
+  options.shares_beginning = request.remembers_windows;
+  options.seeds_by_prompt = true;
+  return options;
+}
+
 class AnswerWriter final : public Predictor {
  public:
   AnswerWriter(TaskModel& model, const Request& request)
-      : model_{model},
-        codec_{model.codec(request.task)},
-        batch_{request.batch},
-        decoder_{model.task_decoder(request.task, model.config()->max_context)} {}
+      : writer_{model, request.task}, options_{table_writing(request)} {}
+
+  TextWriter* writer() override { return &writer_; }
 
   Result<Predictions> predict(std::span<const Document> documents, ProgressListener& progress,
                               const std::atomic<bool>& stop) override {
+    const TextCodec& codec = writer_.codec();
+    const std::size_t context = writer_.task_model().config()->max_context;
     Predictions predictions(documents.size());
-    std::vector<TokenIds> prompts;
+    std::vector<Prompt> prompts;
     std::vector<Prediction*> open;  // one for each prompt
     for (std::size_t i = 0; i < documents.size(); ++i) {
-      const Messages asked = last_exchange(*documents[i].note, codec_.task).asked;
+      const Messages asked = last_exchange(*documents[i].note, codec.task).asked;
       if (asked.empty()) {
         progress.advance_tokens(1, 0);
         continue;
       }
-      HIPPOCRYPT_TRY(FittedPrompt prompt,
-                     prompt_before_answer(codec_, asked, model_.config()->max_context));
-      predictions[i] = {.windows = 1, .is_input_cut = prompt.is_cut};
-      prompts.push_back(std::move(prompt.tokens));
+      HIPPOCRYPT_TRY(prompts.emplace_back(), prompt_before_answer(codec, asked, context));
       open.push_back(&predictions[i]);
     }
-    const auto take = [&](std::size_t i, const model::GeneratedSequence& written) {
-      open[i]->answer = text_of(written.tokens);
-      open[i]->is_cut_short = written.reason != model::FinishReason::stop;
-      progress.advance_tokens(1, prompts[i].size() -
-                                     std::min(prompts[i].size(), decoder_.prefix_tokens()) +
-                                     written.tokens.size());
-      return true;
-    };
-    HIPPOCRYPT_TRY_VOID(
-        model::answer_prompts(decoder_, model_.config(), prompts, greedy_options(stop), take));
+    WritingOptions options = options_;
+    options.gives_up = [&stop] { return stop.load(); };
+    options.on_answered = [&progress](std::size_t tokens) { progress.advance_tokens(1, tokens); };
+    HIPPOCRYPT_TRY(const auto written, writer_.write(prompts, options));
+    for (std::size_t i = 0; i < written.size(); ++i) {
+      if (written[i].ended_by(model::FinishReason::interrupted))
+        return Error{Errc::cancelled, "stopped before the last note"};
+      *open[i] = {.windows = 1,
+                  .is_cut_short = written[i].is_cut(),
+                  .answer = written[i].generation.text(),
+                  .is_input_cut = prompts[i].is_cut,
+                  .is_loop_cut = written[i].ended_by(model::FinishReason::loop)};
+    }
     return predictions;
   }
 
  private:
-  model::ManyPromptsOptions greedy_options(const std::atomic<bool>& stop) const {
-    const auto greedy = model::SamplingConfig::create({}).value();
-    const std::size_t vocab =
-        std::min<std::size_t>(codec_.tokenizer.vocab_size(), model_.config()->vocab);
-    const auto choose = [&stop, greedy, vocab](
-                            std::size_t,
-                            std::span<const float> logits) -> Result<model::ChosenToken> {
-      if (stop) return Error{Errc::cancelled, "stopped before the last note"};
-      HIPPOCRYPT_TRY(const auto best, model::candidates(logits.first(vocab), greedy));
-      return model::ChosenToken{best.front().token};
-    };
-    return {.generation = {.sampling = greedy,
-                           .max_tokens = codec_.task.max_answer_tokens,
-                           .stop = model_.stop_tokens()},
-            .side_by_side = batch_,
-            .has_server = model_.has_server(),
-            .choose = choose,
-            .chunk_tokens = model_.bundle().engine ? 0 : local_chunk_tokens};
-  }
-
-  std::string text_of(const TokenIds& tokens) const {
-    model::Utf8Gate gate;
-    std::string text = gate.push(codec_.tokenizer.decode(tokens).value());
-    text += gate.finish();
-    return std::string{without_outer_spaces(text)};
-  }
-
-  TaskModel& model_;
-  TextCodec codec_;
-  std::size_t batch_;
-  model::Decoder decoder_;
+  TextWriter writer_;
+  WritingOptions options_;
 };
 
 /// Returns how a model that has learned `own` is asked. The flags give the prompt of a model that

@@ -9,6 +9,7 @@
 #include <span>
 #include <vector>
 
+#include "model/transformer/decoder.hpp"
 #include "task/config/task_config.hpp"
 #include "task/generation/label_tree.hpp"
 #include "task/task_model.hpp"

@@ -10,6 +10,7 @@ string(JOIN "|" everyday
   "^Guarantee\\." "^House\\."
   "^Released" "^Terminal\\.(adapter_record|help)$" "^Study\\.consent$"  # samples of released formats and commands
   "^Terminal\\.(main_job|trained_heads|extract|classify|model_at_work)$" "^Study\\.planned_count$"  # the main job
+  "^Terminal\\.(generation|entrances)$"  # training a decoder to write answers, and asking it
   "^Console\\.api$" "^Packaging\\.model$" "^Torch\\.checkpoints$" "^RealModel\\.GivesTheLogits")  # other folders
 
 # Ledgers and journals are synced at every step, so on a disk most tests would mainly wait. They work in memory if there

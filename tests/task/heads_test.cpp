@@ -11,6 +11,7 @@
 #include "federation/server/served_models.hpp"
 #include "inference/session/model_session.hpp"
 #include "model/linear/plain_oracle.hpp"
+#include "model/transformer/decoder.hpp"
 #include "task/heads/head_probabilities.hpp"
 #include "task/heads/tags.hpp"
 #include "task/heads/word_windows.hpp"

@@ -4,6 +4,7 @@
 #include <fstream>
 #include "hippocrypt/run.hpp"
 #include "inference/scoring/evaluation.hpp"
+#include "model/transformer/decoder.hpp"
 #include "task/task.hpp"
 #include "tests/app/config_fixture.hpp"
 #include "tests/support/paths.hpp"

@@ -93,6 +93,31 @@ class WrittenAnswers : public ::testing::Test {
   std::vector<notes::Note> notes_;
 };
 
+TEST_F(WrittenAnswers, TrainingSeesThePromptOfInferenceWhateverTheAnswer) {
+  codec_.task.reading = 2;
+  codec_.task.window = 60;
+  std::string long_text;
+  for (int day = 0; day < 60; ++day) long_text += "Seen on day " + std::to_string(day) + ". ";
+  for (const std::string& input : {std::string{"A cough."}, long_text}) {
+    for (const std::string& answer : {std::string{"Rest."}, long_text}) {
+      notes::Note chat;
+      chat.turns = {{notes::Role::system, "Be brief."},
+                    {notes::Role::user, input},
+                    {notes::Role::assistant, "Noted.", false},
+                    {notes::Role::user, "And now?"},
+                    {notes::Role::assistant, answer}};
+      for (const notes::Note& note : {pair(input, answer), chat}) {
+        TokenSequence seen =
+            task_of(codec_.task).sequences(note, {codec_, false, 128, report_}).value().at(0);
+        seen.tokens.resize(static_cast<std::size_t>(std::ranges::count(seen.learned, false)));
+        EXPECT_EQ(
+            seen.tokens,
+            prompt_before_answer(codec_, last_exchange(note, codec_.task).asked, 256)->tokens);
+      }
+    }
+  }
+}
+
 TEST_F(WrittenAnswers, OnlyTheAnswerIsLearnedAndTheTemplateIsNotRepeated) {
   codec_.task.instruction = "Name it.";
   for (const char* input : {"A\r\nrash ", "A\nrash\nAnswer: "})

@@ -118,8 +118,10 @@ class Writing(PairsTest):
     def check_other_commands(self) -> None:
         record = self.folder / "runs/study/adapter/adapter_record.json"
         sample = json.loads((SOURCE / "tests/terminal/adapter_record_5.json").read_text())
-        reading = {"reading": 2, "input": "", "input_columns": ["complaint"], "answer_column": "advice"}
-        self.assertEqual(json.loads(record.read_text())["task"], sample["task"] | reading)
+        newest = (SOURCE / "tests/terminal/adapter_record_9.json").read_text()
+        for key in ("version", "task"):
+            self.assertEqual(json.loads(record.read_text())[key], json.loads(newest)[key])
+        record.write_text(newest)
         shutil.copytree(record.parent, self.folder / "sample")
         (self.folder / "sample" / record.name).write_text(json.dumps(sample))
         self.succeed("merge", "--model=model", "--adapter=sample", "-o", "merged")
@@ -128,7 +130,7 @@ class Writing(PairsTest):
             self.assertEqual(self.succeed("generate", source, flag, "She has a rash"), ANSWERS["rash"] + "\n")
         for command in ("extract", "classify"):
             self.assertIn("hippocrypt generate", self.refusal(command, "new.csv", "--run=study"))
-        self.assertIn("--temperature", self.refusal("generate", "new.csv", "--run=study", "--temperature=1"))
+        self.assertIn("--raw-prompt", self.refusal("generate", "new.csv", "--run=study", "--raw-prompt"))
 
     def check_python(self) -> None:
         sys.path.insert(0, str(SOURCE / "python"))
@@ -186,8 +188,7 @@ class Writing(PairsTest):
     def check_refusals(self) -> None:
         for status, more, words in ((400, {"n": 2}, "'n'"), (400, {"tools": [{}]}, "'tools'"),
                                     (400, {"temperature": "1"}, "'temperature'"), (400, {"Zebulon": 1}, "unknown"),
-                                    (404, {"model": "Zebulon"}, "'study'"), (400, {"messages": [1]}, "'messages'"),
-                                    (400, {"messages": COUGH["messages"] * 99}, "context length")):
+                                    (404, {"model": "Zebulon"}, "'study'"), (400, {"messages": [1]}, "'messages'")):
             code, reply = self.ask(CHAT, COUGH | more)
             self.assertEqual(code, status)
             self.assertIn(words, reply["error"]["message"])
@@ -213,6 +214,9 @@ class Writing(PairsTest):
     def test_a_decoder_without_a_chat_template_chats_with_an_instruction(self) -> None:
         self.serve(f"--model={MODEL}", "--instruction=Name the drug.")
         self.assertEqual(self.ask(CHAT, COUGH | {"max_tokens": 2})[1]["object"], "chat.completion")
+        status, reply = self.ask(CHAT, {"messages": COUGH["messages"] * 99})
+        self.assertEqual(status, 400)
+        self.assertIn("context length", reply["error"]["message"])
 
     def test_a_client_that_leaves_stops_its_generation(self) -> None:
         shutil.copytree(MODEL, self.folder / "model")  # This copy never writes the token that ends a text.

@@ -168,7 +168,7 @@ class InitTest(TaskTest):
         self.write_answers("{}", lambda _: '{"summary":"an uneventful stay"}')
         self.assertEqual(self.init(notes="notes.jsonl"),
                          {"type": "generation", "format": "plain", "reading": 2, "input_columns": ["prompt"],
-                          "answer_column": "completion"})
+                          "answer_column": "completion", "loop_guard": True})
         self.assertIn("0 of its 60 values are quoted", self.output)
 
     def test_settings_that_allow_no_task_are_still_accepted(self) -> None:

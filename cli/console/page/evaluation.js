@@ -12,7 +12,7 @@ const score = (title, before, { value, low, high }, more) => element("div", { cl
   element("p", { class: "figure" }, before !== null && `${percent(before)} → `, percent(value)),
   paragraph(`The 95 % interval is ${percent(low)} to ${percent(high)}.`), more);
 
-function factScores({ models: [base, tuned], untrained_base: isUntrained }, filter) {
+function factScores({ models: [first, tuned], start: base = first, untrained_base: isUntrained }, filter) {
   const f1 = (title, match) => {
     const { f1: value, f1_low: low, f1_high: high, precision, recall } = tuned.all[match];
     return score(title, isUntrained ? null : base.all[match].f1, { value, low, high }, paragraph(`Precision is ${percent(precision)}, and recall ${percent(recall)}.`));
@@ -37,7 +37,7 @@ function confusionMatrix(labels, counts, filter) {
 
 const manyLabels = 50;
 
-function labelScores({ models: [base, tuned], labels, majority, multi_label: isMultiLabel, untrained_base: isUntrained }, filter) {
+function labelScores({ models: [first, tuned], start: base = first, labels, majority, multi_label: isMultiLabel, untrained_base: isUntrained }, filter) {
   const card = (title, key) => score(title, isUntrained ? null : base[key].value, tuned[key]);
   const areMany = labels.length > manyLabels;
   const listed = areMany ? [...labels].sort((a, b) => tuned.labels[b].support - tuned.labels[a].support).slice(0, 20) : labels;
@@ -53,7 +53,7 @@ function labelScores({ models: [base, tuned], labels, majority, multi_label: isM
     areMany ? hint(`These are the most frequent of ${whole(labels.length)} labels.`) : !isMultiLabel && confusionMatrix(labels, tuned.confusion, filter)];
 }
 
-function fieldScores({ fields, models: [base, tuned], untrained_base: isUntrained }, filter) {
+function fieldScores({ fields, models: [first, tuned], start: base = first, untrained_base: isUntrained }, filter) {
   const details = element("div");
   const show = (name) => {
     const within = (changes) => filter({ "is.kind": name, "is.expected": "", "is.predicted": "", ...changes });
@@ -80,10 +80,16 @@ function viewOf(scores) {
   return scores.labels ? labelScores : factScores;
 }
 
+function scoredModels({ start, untrained_base: isUntrained }) {
+  if (start) return "The starting adapter and the fine-tuned model were";
+  return isUntrained ? "The model was" : "The base model and the fine-tuned one were";
+}
+
 export const scoresView = (scores, filter) => [
-  paragraph(`${scores.untrained_base ? "The model was" : "The base model and the fine-tuned one were"} scored on ${scoredUnits(scores)} of ${whole(scores.patients)} ${scores.scored === "heldout" ? "held-out " : ""}patients.`),
+  paragraph(`${scoredModels(scores)} scored on ${scoredUnits(scores)} of ${whole(scores.patients)} ${scores.scored === "heldout" ? "held-out " : ""}patients.`),
   scores.scored === "all" && hint("Notes that the model was trained on flatter it."),
   Object.entries(leftOut).map(([key, what]) => scores[key] > 0 && warning(`${whole(scores[key])} ${what} are left out.`)),
-  viewOf(scores)(scores, filter), tradeView(scores.trade), element("h2", {}, "Errors of the trained model"),
+  scores.compared_with && paragraph(scores.verdict),
+  viewOf(scores)({ ...scores, untrained_base: scores.untrained_base && !scores.start }, filter), tradeView(scores.trade), element("h2", {}, "Errors of the trained model"),
   row(Object.entries(scores.errors ?? {}).sort(([, a], [, b]) => b - a)
     .map(([error, count]) => button(`${error}: ${whole(count)}`, () => filter({ "is.kind": "", "is.expected": "", "is.predicted": "", "is.error": error }))))];

@@ -1,22 +1,31 @@
 // A prompt or a conversation with the base model and the fine-tuned one, side by side.
 
-import { button, element, field, problem } from "./elements.js";
+import { button, element, field, problem, warning } from "./elements.js";
 import { get, stream } from "./server.js";
 import { showSentBytes } from "./sent_bytes.js";
 
 const example = "The patient presents with";
 
+const beforeNotices = "\x1e";
+
+/** Returns the warnings that follow a streamed answer, such as that it was cut. */
+function warningsIn(received) {
+  const parts = received.split(beforeNotices);
+  const notices = parts.length > 1 ? JSON.parse(parts.at(-1)) : [];
+  return notices.filter((one) => one.level === "warning").map((one) => warning(one.text));
+}
+
 /** One model's side: what was said, and its answers. */
 class Side {
-  constructor(title, model, adapter) {
-    this.who = { model, adapter };
+  constructor(title, model, adapter, base = false) {
+    this.who = { model, adapter, base };
     this.messages = [];
     this.said = element("div", { class: "answer", "aria-live": "polite" });
     this.view = element("section", {}, element("h2", { class: "user-text" }, title), this.said);
   }
   async ask(text, options, signal) {
     const answer = element("span");
-    const question = { ...this.who, ...options };
+    const question = { ...this.who, ...options, notices: true };
     if (options.isChat) {
       this.messages.push({ role: "user", content: text });
       question.messages = this.messages;
@@ -26,7 +35,12 @@ class Side {
       this.said.replaceChildren(element("p", {}, element("span", { class: "given" }, text), answer));
     }
     try {
-      await stream("/api/generate", question, (piece) => answer.append(piece), signal);
+      let received = "";
+      await stream("/api/generate", question, (piece) => {
+        received += piece;
+        answer.textContent = received.split(beforeNotices)[0];
+      }, signal);
+      this.said.append(...warningsIn(received));
       if (options.isChat) this.messages.push({ role: "assistant", content: answer.textContent.trim() });
     } catch (error) {
       this.messages.pop();
@@ -58,7 +72,7 @@ export async function showPlayground(content, run = "") {
   const begin = () => {
     stop();
     const { model, adapter } = choices[Number(chosen.value)];
-    sides = adapter ? [new Side("Base model", model, ""), new Side("Fine-tuned", model, adapter)] : [new Side("Answer", model, "")];
+    sides = adapter ? [new Side("Base model", model, adapter, true), new Side("Fine-tuned", model, adapter)] : [new Side("Answer", model, "")];
     answers.replaceChildren();
     go.textContent = isChat.checked ? "Send" : "Continue the text";
   };

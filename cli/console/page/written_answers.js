@@ -1,22 +1,23 @@
 // The parts of pages that belong to the task generation: its instruction, one answer, and the scores of many.
 
-import { element, field, hint, paragraph, percent, table, textBox, warning } from "./elements.js";
+import { element, field, hint, percent, table, textBox, warning } from "./elements.js";
 
 export const instructionField = (answers) => field("Instruction (optional)",
   textBox("instruction", { class: "wide", value: answers.instruction ?? "", oninput: (event) => (answers.instruction = event.target.value.trim()) }),
   "Say in one sentence what the model should write. It is public, so it must not mention a patient.");
 
-export const writtenAnswerView = ({ answer, input_cut: isInputCut, answer_cut: isAnswerCut, new_numbers: numbers }) => [
+export const writtenAnswerView = ({ answer, input_cut: isInputCut, answer_cut: isAnswerCut, loop_cut: isLoopCut, new_numbers: numbers }) => [
   answer ? element("p", { class: "marked user-text" }, answer) : hint("It has written nothing."),
   isInputCut && warning("The note is too long, so the model has not read its middle."),
   isAnswerCut && warning("The answer was cut at the token limit."),
+  isLoopCut && warning("The answer began to repeat itself, so it ends before the repeats."),
   numbers.length > 0 && warning(`These numbers are not in the note: ${numbers.join("; ")}.`)];
 
-export function rougeScores({ baselines, models, verdict, answers }) {
+export function rougeScores({ baselines, models: [base, ...tuned], start, answers }) {
   const estimate = ({ value, low, high }) => `${percent(value)} (${percent(low)} to ${percent(high)})`;
   const columns = [{ name: "Answers of" }, ...["ROUGE-1", "ROUGE-2", "ROUGE-L"].map((name) => ({ name, css: "number" }))];
-  const rows = [...baselines, ...models].map((one) => [one.model, ...[one.rouge1, one.rouge2, one.rougeL].map(estimate)]);
-  return [paragraph(verdict), table(columns, rows, { class: "rows", "aria-label": "ROUGE" }),
+  const rows = [...baselines, base, ...(start ? [start] : []), ...tuned].map((one) => [one.model, ...[one.rouge1, one.rouge2, one.rougeL].map(estimate)]);
+  return [table(columns, rows, { class: "rows", "aria-label": "ROUGE" }),
     hint("The brackets hold 95 % intervals. ROUGE counts the words that two texts share, and does not measure whether an answer is true."),
     element("h2", {}, "Answers side by side"),
     table(["Input", "Reference", "Before training", "After training"].map((name) => ({ name, css: "compared" })), answers,

@@ -6,10 +6,13 @@
 #include "cli/support/app_names.hpp"
 #include "common/interrupt.hpp"
 #include "inference/scoring/evaluation.hpp"
+#include "inference/scoring/seen_patients.hpp"
+#include "inference/scoring/starting_model.hpp"
 #include "records/runs/invocation.hpp"
 #include "records/runs/trade_tables.hpp"
 #include "records/runs/trained_notes.hpp"
 #include "settings/site_config.hpp"
+#include "task/config/input_template.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -26,7 +29,7 @@ Result<task::ScoredNotes> heldout_notes_of(const std::filesystem::path& adapter)
 }  // namespace
 
 Result<federation::FederationConfig> config_of_adapter(const std::filesystem::path& adapter) {
-  return config_with_notes_of(adapter.parent_path());
+  return app::config_for_scoring(adapter.parent_path());
 }
 
 Result<Json> evaluation_work(const Json& request, const Job& job, JobProgress& progress) {
@@ -43,6 +46,7 @@ Result<Json> evaluation_work(const Json& request, const Job& job, JobProgress& p
   if (source.is_null()) {
     HIPPOCRYPT_TRY(plan.scored, heldout_notes_of(options.model.adapter));
   }
+  if (reads_pairs(plan.task)) app::count_trained_inputs(options.model.adapter, plan.scored);
   for (const Notice& warning : plan.scored.warnings) progress.note(warning);
   plan.models.back().name = "fine-tuned";
   const auto open = [](const ModelOptions& model) {

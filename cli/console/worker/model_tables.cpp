@@ -10,6 +10,7 @@
 #include "inference/tables/note_table.hpp"
 #include "inference/tables/table_checks.hpp"
 #include "inference/writers/result_rows.hpp"
+#include "notes/reading/markup.hpp"
 #include "notes/report_warnings.hpp"
 #include "notes/verbatim.hpp"
 
@@ -56,11 +57,14 @@ Result<Json> answer_work(const Json& request) {
   HIPPOCRYPT_TRY(const Pipeline pipeline, is_set(request, "base")
                                               ? base_pipeline(model)
                                               : Pipeline::open(model, {}, interrupt_flag()));
+  // The page shows offsets in the pasted text, so that is converted only for a written answer.
+  if (notes::NoteFileReport unused; pipeline.writer() != nullptr)
+    HIPPOCRYPT_TRY_VOID(notes::convert_markup(note.text, unused));
   HIPPOCRYPT_TRY(const NoteResult result, pipeline.run(note));
   const ResultRows table{pipeline, {.has_all_probabilities = true}};
   answer["columns"] = table.columns();
   answer["rows"] = table.rows(result);
-  if (result.is_cut_short && !pipeline.task().writes_answers())
+  if (result.is_cut_short && pipeline.writer() == nullptr)
     answer["warnings"].push_back("the answer was cut short, so facts may be missing");
   const task::TaskConfig& task = pipeline.task();
   answer.update({{"kinds", task.kinds},

@@ -93,8 +93,8 @@ void add_answer_warnings(std::vector<Notice>& warnings, const FederationConfig& 
   }
   if (report.cut_answers > 0) {
     warnings.push_back(Notice::warning(
-        "answers_cut", fmt::format("{} of {} answers do not fit into {} tokens even with a "
-                                   "shortened input, so their ends are not learned; {}",
+        "answers_cut", fmt::format("{} of {} answers do not fit into {} tokens beside their "
+                                   "inputs, so their ends are not learned; {}",
                                    report.cut_answers, report.answers, most, remedy)));
   }
   if (20 * report.long_answers > report.answers) {

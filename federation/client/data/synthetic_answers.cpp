@@ -66,9 +66,7 @@ Result<task::Sequences> synthetic_answers(const task::TextCodec& codec, std::siz
   task::Sequences sequences(count);
   for (std::size_t i = 0; i < count; ++i) {
     const std::string input = random_passage(synthetic.at(i).text, passage_words, random);
-    HIPPOCRYPT_TRY(const task::TokenIds prompt, codec.task.writes_answers()
-                                                    ? whole_prompt(codec, {{"user", input}})
-                                                    : codec.prompt(input));
+    HIPPOCRYPT_TRY(const task::TokenIds prompt, single_text_prompt(codec, input));
     task::TokenSequence& sequence = sequences[i];
     sequence.tokens.assign(prompt.begin() + std::ssize(prefix), prompt.end());
     sequence.learned.resize(sequence.size(), false);

@@ -17,6 +17,8 @@ using SettingRows = std::vector<settings::Row>;
 SettingRows settings_of(RunConfig& config);
 SettingRows settings_of(ModelSource& config);
 SettingRows settings_of(task::TaskConfig& config);
+/// Returns the last rows of [task].
+SettingRows settings_of(Decoding& config);
 SettingRows settings_of(HeadConfig& config);
 SettingRows settings_of(AdapterConfig& config);
 SettingRows settings_of(TrainingConfig& config);

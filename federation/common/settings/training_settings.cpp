@@ -60,12 +60,31 @@ SettingRows settings_of(ModelSource& config) {
   };
 }
 
+SettingRows settings_of(Decoding& config) {
+  SettingRows rows;
+  for (const DecodingSetting& setting : decoding_settings()) {
+    Field field;
+    if (setting.is_flag()) {
+      field = flag(config.*std::get<bool Decoding::*>(setting.member));
+    } else if (setting.is_real()) {
+      field = real(config.*std::get<double Decoding::*>(setting.member),
+                   {setting.allowed, setting.low, setting.high, Includes::both});
+    } else {
+      field =
+          whole(config.*std::get<std::uint32_t Decoding::*>(setting.member),
+                {static_cast<std::int64_t>(setting.low), static_cast<std::int64_t>(setting.high)});
+    }
+    rows.push_back({setting.key, std::move(field), Use::result_if_set, setting.help});
+  }
+  return rows;
+}
+
 SettingRows settings_of(task::TaskConfig& config) {
   const std::vector<std::string> names = task::type_names();
   const Choice type{names,
                     static_cast<std::size_t>(std::ranges::find(names, config.type) - names.begin()),
                     [&config, names](std::size_t index) { config.type = names[index]; }};
-  return {
+  SettingRows rows{
       {"type", type, Use::result_if_set,
        "what the model learns: to write an answer for an input (`generation`), to continue `text`, "
        "to quote facts (`extraction`), to label "
@@ -174,6 +193,8 @@ SettingRows settings_of(task::TaskConfig& config) {
        "further public names of the labels, each as `LABEL: NAME` or `LABEL: /PATTERN/`",
        "none, or those of `adapter.start`"},
   };
+  std::ranges::move(settings_of(config.decoding), std::back_inserter(rows));
+  return rows;
 }
 
 SettingRows settings_of(HeadConfig& config) {

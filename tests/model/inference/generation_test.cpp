@@ -3,23 +3,25 @@
 #include <gtest/gtest.h>
 
 #include "model/transformer/transformer.hpp"
+#include "tests/model/inference/engine_support.hpp"
 #include "tests/model/math/math_support.hpp"
 
 namespace hippocrypt::model {
 namespace {
 
 constexpr std::uint64_t plenty = 1 << 20;
+using TokenSink = decltype(GenerationRequest::sink);
 const TokenSink no_sink = [](std::size_t, std::uint32_t) { return true; };
 
 class GenerationTest : public testing::Test {
  protected:
-  static GenerationOptions options(const SamplingLiteral& sampling = {}) {
-    return {.sampling = SamplingConfig::create(sampling).value(), .max_tokens = 6};
+  static GenerationOptions options(const Decoding& decoding = {}) {
+    return {.decoding = decoding, .max_tokens = 6};
   }
   Result<GenerationReport> run(const GenerationOptions& options, const TokenSink& sink = no_sink,
                                std::size_t capacity = 32, std::uint64_t limit = plenty) const {
     KvCache cache = KvCache::create(model_.config, capacity, plenty).value();
-    return generate(decoder_, model_.config, cache, prompt_, options, limit, sink);
+    return generate_alone(decoder_, {prompt_, options, sink, {}, &cache}, limit);
   }
 
   Model model_ = tiny_model(config_of(tiny_literal()));
@@ -128,7 +130,7 @@ TEST_F(GenerationTest, TellsEveryTokenAndStopsWhenTold) {
                       }).value();
   EXPECT_EQ(report.sequences[0].tokens, told);
   EXPECT_EQ(told.size(), 3U);
-  EXPECT_EQ(report.sequences[0].reason, FinishReason::interrupted);
+  EXPECT_EQ(report.sequences[0].reason, FinishReason::stop);
 }
 
 TEST_F(GenerationTest, RefusesWhatCannotBe) {

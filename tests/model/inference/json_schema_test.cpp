@@ -8,7 +8,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
-#include "model/inference/many_prompts.hpp"
+#include "tests/model/inference/engine_support.hpp"
 #include "tests/model/math/math_support.hpp"
 #include "tests/model/tokenizer/tokenizer_fixture.hpp"
 
@@ -102,9 +102,7 @@ class WritingAlongASchema : public testing::Test {
     return literal;
   }
   GenerationOptions options(TokenFilter& filter, std::size_t max_tokens) const {
-    return {.sampling = SamplingConfig::create({.temperature = 1.5}).value(),
-            .max_tokens = max_tokens,
-            .filter = &filter};
+    return {.decoding = {.temperature = 1.5}, .max_tokens = max_tokens, .filter = &filter};
   }
 
   std::vector<std::string> texts_ = sample_texts();
@@ -122,10 +120,7 @@ TEST_F(WritingAlongASchema, EveryAnswerIsWholeAndFitsHoweverFewTokensThereAre) {
   for (const std::size_t room : {25U, 30U, 60U, 150U}) {
     GenerationOptions sampled = options(filter, room);
     sampled.copies = 20;
-    KvCache cache = KvCache::create(model_.config, 180, 1 << 24).value();
-    const std::vector<std::uint32_t> prompt{1, 2, 3};
-    const auto report = generate(decoder_, model_.config, cache, prompt, sampled, 1 << 26,
-                                 [](std::size_t, std::uint32_t) { return true; });
+    const auto report = generate_alone(decoder_, {{1, 2, 3}, sampled});
     ASSERT_TRUE(report) << report.error().detail;
     for (const GeneratedSequence& sequence : report->sequences) {
       const std::string text = tokenizer_.decode(sequence.tokens).value();
@@ -134,10 +129,7 @@ TEST_F(WritingAlongASchema, EveryAnswerIsWholeAndFitsHoweverFewTokensThereAre) {
       EXPECT_THAT(sequence.reason, testing::AnyOf(FinishReason::stop, FinishReason::length));
     }
   }
-  KvCache cache = KvCache::create(model_.config, 180, 1 << 24).value();
-  const std::vector<std::uint32_t> prompt{1};
-  const auto none = generate(decoder_, model_.config, cache, prompt, options(filter, 5), 1 << 26,
-                             [](std::size_t, std::uint32_t) { return true; });
+  const auto none = generate_alone(decoder_, {{1}, options(filter, 5)});
   ASSERT_FALSE(none);
   EXPECT_THAT(none.error().detail, HasSubstr("room for 5 tokens"));
 }
@@ -145,22 +137,16 @@ TEST_F(WritingAlongASchema, EveryAnswerIsWholeAndFitsHoweverFewTokensThereAre) {
 TEST_F(WritingAlongASchema, OnlyAnAnswerThatTheLimitChangedSaysLength) {
   TokenFilter filter{
       tokenizer_, json_automaton(R"({"items":{"maxLength":6},"maxItems":4})", "").value(), {}};
-  const std::vector<std::vector<std::uint32_t>> prompts(30, {1, 2, 3});
   const auto answers = [&](std::size_t max_tokens) {
-    std::vector<GeneratedSequence> all(prompts.size());
-    EXPECT_TRUE(answer_prompts(decoder_, model_.config, prompts,
-                               {.generation = options(filter, max_tokens)},
-                               [&](std::size_t prompt, GeneratedSequence answer) {
-                                 all[prompt] = std::move(answer);
-                                 return true;
-                               }));
-    return all;
+    GenerationOptions sampled = options(filter, max_tokens);
+    sampled.copies = 30;
+    return generate_alone(decoder_, {{1, 2, 3}, sampled}).value().sequences;
   };
   const auto whole = answers(150);
   std::map<FinishReason, int> counts;
   for (const std::size_t limit : {4U, 9U, 16U, 30U}) {
     const auto limited = answers(limit);
-    for (std::size_t i = 0; i < prompts.size(); ++i) {
+    for (std::size_t i = 0; i < whole.size(); ++i) {
       ASSERT_EQ(whole[i].reason, FinishReason::stop);
       const bool is_whole = limited[i].tokens == whole[i].tokens;
       EXPECT_EQ(limited[i].reason, is_whole ? FinishReason::stop : FinishReason::length);
@@ -177,10 +163,7 @@ TEST_F(WritingAlongASchema, AnEndingIsCountedInTokensAndNotInBytes) {
   const std::size_t tokens = tokenizer_.encode(text)->size();
   ASSERT_LT(tokens, text.size());
   TokenFilter filter{tokenizer_, json_automaton("{\"const\":" + text + "}", "").value(), {}};
-  KvCache cache = KvCache::create(model_.config, 180, 1 << 24).value();
-  const std::vector<std::uint32_t> prompt{1};
-  const auto report = generate(decoder_, model_.config, cache, prompt, options(filter, tokens),
-                               1 << 26, [](std::size_t, std::uint32_t) { return true; });
+  const auto report = generate_alone(decoder_, {{1}, options(filter, tokens)});
   ASSERT_TRUE(report) << report.error().detail;
   EXPECT_EQ(tokenizer_.decode(report->sequences[0].tokens).value(), text);
 }
@@ -190,26 +173,20 @@ TEST_F(WritingAlongASchema, ManyPromptsAreAnsweredAsEachAlone) {
       R"({"type":"object","properties":{"a":{"type":"array","items":{"type":"string"}},)"
       R"("b":{"type":"array","items":{"type":"string"}}}})";
   TokenFilter filter{tokenizer_, json_automaton(schema, "").value(), {}};
-  ManyPromptsOptions many{.generation = options(filter, 40), .side_by_side = 3};
-  many.generation.sampling = SamplingConfig::create({}).value();
   std::vector<std::vector<std::uint32_t>> prompts;
   for (std::uint32_t i = 0; i < 8; ++i) prompts.emplace_back(1 + i % 3, 7 * i);
-  std::vector<std::vector<std::uint32_t>> answers(prompts.size());
-  ASSERT_TRUE(answer_prompts(decoder_, model_.config, prompts, many,
-                             [&](std::size_t prompt, const GeneratedSequence& answer) {
-                               answers[prompt] = answer.tokens;
-                               return true;
-                             }));
-  for (std::size_t i = 0; i < prompts.size(); ++i) {
-    KvCache cache = KvCache::create(model_.config, prompts[i].size() + 40, 1 << 24).value();
-    const auto alone = generate(decoder_, model_.config, cache, prompts[i], many.generation,
-                                1 << 26, [](std::size_t, std::uint32_t) { return true; });
-    ASSERT_TRUE(alone);
-    EXPECT_EQ(answers[i], alone->sequences[0].tokens) << i;
+  GenerationEngine engine{decoder_, ComputePlace::local};
+  for (const std::uint32_t beams : {1U, 3U}) {
+    GenerationCall call =
+        call_for(prompts, {.decoding = {.num_beams = beams}, .max_tokens = 40, .filter = &filter});
+    call.side_by_side = 3;
+    const auto reports = reports_of(engine, call).value();
+    for (std::size_t i = 0; i < prompts.size(); ++i) {
+      const auto& tokens = reports[i].sequences[0].tokens;
+      EXPECT_EQ(tokens, generate_alone(decoder_, call.requests[i])->sequences[0].tokens) << i;
+      EXPECT_TRUE(fits(schema, tokenizer_.decode(tokens).value())) << i;
+    }
   }
-  const auto stopped = answer_prompts(decoder_, model_.config, prompts, many,
-                                      [](std::size_t, const GeneratedSequence&) { return false; });
-  EXPECT_EQ(stopped.error().code, Errc::cancelled);
 }
 
 }  // namespace

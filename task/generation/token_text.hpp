@@ -1,14 +1,13 @@
 #pragma once
-// Tokens as text for people, one at a time or all at once.
+// Tokens as text for people, one at a time.
 
 #include <cstdint>
-#include <span>
 #include <string>
 
 #include "model/inference/utf8_gate.hpp"
 #include "model/tokenizer/stream_decoder.hpp"
 
-namespace hippocrypt::app {
+namespace hippocrypt::task {
 
 /// What comes of tokens that continue a text, one by one, in whole characters. Special tokens have
 /// no text. The tokens must be the tokenizer's.
@@ -24,7 +23,4 @@ class TokenText {
   model::Utf8Gate gate_;  ///< bytes that are no text may not reach a terminal either
 };
 
-/// All of them.
-std::string text_of(const model::Tokenizer& tokenizer, std::span<const std::uint32_t> tokens);
-
-}  // namespace hippocrypt::app
+}  // namespace hippocrypt::task

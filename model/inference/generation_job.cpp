@@ -1,0 +1,140 @@
+#include "model/inference/generation_job.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "model/inference/logits.hpp"
+
+namespace hippocrypt::model {
+namespace {
+
+std::size_t sequences_of(const GenerationRequest& request) {
+  return std::max<std::size_t>(request.options.copies, request.options.decoding.num_beams);
+}
+
+std::size_t capacity_of(const GenerationRequest& request, std::size_t context) {
+  if (request.history != nullptr) context = request.history->capacity_tokens();
+  return std::min(context, request.prompt.size() + std::min(context, request.options.max_tokens));
+}
+
+std::size_t own_cache_count(const GenerationRequest& request) {
+  return sequences_of(request) - (request.history != nullptr ? 1 : 0);
+}
+
+}  // namespace
+
+std::uint64_t cache_bytes_of(const ModelConfig& config, const GenerationRequest& request) {
+  return own_cache_count(request) * capacity_of(request, config->max_context) *
+         KvCache::bytes_per_token(config);
+}
+
+Status check_request(const ModelConfig& config, const GenerationRequest& request,
+                     std::uint64_t cache_limit_bytes) {
+  const GenerationOptions& options = request.options;
+  if (options.copies == 0) return Error{Errc::out_of_range, "there must be at least one sequence"};
+  if (options.max_tokens == 0 && !options.scores_prompt)
+    return Error{Errc::out_of_range, "at least one token must be asked for"};
+  if (options.decoding.num_beams > 1 && options.copies > options.decoding.num_beams)
+    return Error{Errc::invalid_config,
+                 "a beam search gives one sequence for each beam; ask for fewer, or sample"};
+  HIPPOCRYPT_TRY_VOID(check_tokens(request.prompt, config));
+  const std::size_t capacity = capacity_of(request, config->max_context);
+  if (request.prompt.size() > capacity) {
+    return Error{Errc::limit_exceeded,
+                 fmt::format("the prompt has {} tokens, but there is room for {}; shorten it",
+                             request.prompt.size(), capacity)};
+  }
+  const std::uint64_t bytes = capacity * KvCache::bytes_per_token(config);
+  if (own_cache_count(request) <= cache_limit_bytes / bytes) return {};
+  return Error{Errc::limit_exceeded,
+               fmt::format("{} sequences of {} tokens need {} MiB of KV cache, above the limit of "
+                           "{} MiB; ask for fewer sequences or tokens",
+                           sequences_of(request), capacity, sequences_of(request) * bytes >> 20,
+                           cache_limit_bytes >> 20)};
+}
+
+Status GenerationJob::begin(const Decoder& decoder, const KvCache* beginning) {
+  cache_ = request_.history;
+  if (cache_ == nullptr) {
+    const std::size_t capacity = capacity_of(request_, decoder.config()->max_context);
+    HIPPOCRYPT_TRY(KvCache own, KvCache::create(decoder.config(), capacity, UINT64_MAX));
+    cache_ = &own_caches_.emplace_back(std::move(own));
+  }
+  if (!request_.options.scores_prompt) {
+    if (beginning != nullptr) cache_->begin_with(*beginning);
+    HIPPOCRYPT_TRY_VOID(decoder.skip_prefix(*cache_, request_.prompt));
+  }
+  HIPPOCRYPT_CHECK(cache_->tokens() < request_.prompt.size());
+  unread_ = unread_.subspan(cache_->tokens());
+  report_.read_tokens = unread_.size();
+  return {};
+}
+
+std::vector<Continuation> GenerationJob::next(PassBudget& budget) const {
+  if (!is_reading()) {
+    std::vector<Continuation> last_tokens = search_->next();
+    budget.tokens -= std::min(budget.tokens, last_tokens.size());
+    return last_tokens;
+  }
+  const bool is_scored = request_.options.scores_prompt;
+  std::size_t count = unread_.size();
+  if (budget.divides_prompts) count = std::min(count, budget.tokens);
+  if (is_scored) {
+    count = std::min(count, budget.scored_tokens);
+    budget.scored_tokens -= count;
+  }
+  if (count == 0) return {};
+  budget.tokens -= std::min(budget.tokens, count);
+  return {{cache_, unread_.first(count), is_scored ? count : 1}};
+}
+
+Status GenerationJob::take(ConstMatrixView logits) {
+  if (const std::size_t vocab = request_.options.vocab; vocab != 0)
+    logits = logits.columns(0, std::min(vocab, logits.cols()));
+  if (is_reading()) return take_of_prompt(logits);
+  HIPPOCRYPT_TRY_VOID(search_->take(logits));
+  ++report_.steps;
+  report_.stepped_tokens += logits.rows();
+  report_.step_time = Clock::now() - began_ - report_.prompt_time;
+  return {};
+}
+
+Status GenerationJob::take_of_prompt(ConstMatrixView logits) {
+  const GenerationOptions& options = request_.options;
+  const std::size_t scored =
+      options.scores_prompt ? std::min(logits.rows(), unread_.size() - 1) : 0;
+  for (std::size_t row = 0; row < scored; ++row) {
+    HIPPOCRYPT_TRY(const auto logprobs, log_softmax(logits.row(row)));
+    report_.prompt_scores.push_back(
+        score_token(logprobs, unread_[row + 1], options.logprobs.value_or(0)));
+  }
+  unread_ = std::span{request_.prompt}.subspan(cache_->tokens());
+  if (!is_reading() && options.max_tokens > 0) {
+    begin_search();
+    HIPPOCRYPT_TRY_VOID(search_->take(logits.row_block(logits.rows() - 1, 1)));
+  }
+  report_.prompt_time = Clock::now() - began_;
+  return {};
+}
+
+void GenerationJob::begin_search() {
+  const std::size_t capacity = capacity_of(request_, cache_->capacity_tokens());
+  std::vector<KvCache*> caches{cache_};
+  while (caches.size() < sequences_of(request_))
+    caches.push_back(&own_caches_.emplace_back(cache_->fork(capacity)));
+  search_ = request_.options.decoding.num_beams > 1 ? beam_search(request_, caches)
+                                                    : sampling_search(request_, caches);
+}
+
+GenerationReport GenerationJob::finish() {
+  if (search_) {
+    report_.sequences = search_->finish();
+  } else {
+    const auto reason = is_reading() ? FinishReason::interrupted : FinishReason::max_tokens;
+    report_.sequences.assign(request_.options.copies, {{}, reason});
+  }
+  return std::move(report_);
+}
+
+}  // namespace hippocrypt::model

@@ -1,0 +1,100 @@
+#include "model/inference/loop_guard.hpp"
+
+#include <algorithm>
+#include <cctype>
+
+namespace hippocrypt::model {
+namespace {
+
+/// A loop has two repeats and so many repeated tokens. Lists of equal values are mostly shorter.
+constexpr std::size_t least_loop_tokens = 64;
+/// At the token limit, one repeat is enough. It needs the first number, and at most the second.
+constexpr std::size_t least_final_tokens = 8, enough_final_tokens = 32;
+
+struct Occurrences {
+  std::size_t all = 0, in_a_row = 0;
+};
+
+Occurrences occurrences_of(const std::string& passage, const std::string& text) {
+  Occurrences found;
+  if (passage.empty()) return found;
+  std::size_t end = 0, row = 0;
+  for (auto at = text.find(passage); at != std::string::npos; at = text.find(passage, end)) {
+    row = at == end ? row + 1 : 1;
+    found = {found.all + 1, std::max(found.in_a_row, row)};
+    end = at + passage.size();
+  }
+  return found;
+}
+
+}  // namespace
+
+std::optional<std::size_t> LoopGuard::push(TokenId token, bool is_at_limit) {
+  answer_.push_back(token);
+  repeated_.push_back(0);
+  const std::size_t last = answer_.size() - 1;
+  for (std::size_t period = 1; period <= last; ++period)
+    repeated_[period] = answer_[last - period] == token ? repeated_[period] + 1 : 0;
+  // The shortest period with the most repeated tokens describes the loop best.
+  const auto period =
+      static_cast<std::size_t>(std::ranges::max_element(repeated_) - repeated_.begin());
+  const std::size_t needed = is_at_limit
+                                 ? std::clamp(period, least_final_tokens, enough_final_tokens)
+                                 : std::max(2 * period, least_loop_tokens);
+  if (repeated_[period] < needed) return std::nullopt;
+  return tokens_before_loop(period);
+}
+
+std::size_t LoopGuard::settled_tokens() const {
+  return answer_.empty() ? 0 : answer_.size() - std::ranges::max(repeated_);
+}
+
+std::string_view LoopGuard::bytes_of(TokenId token) const {
+  const auto& all = tokenizer_->parts().tokens;
+  return token < all.size() ? std::string_view{all[token]} : std::string_view{};
+}
+
+/// Leaves out case, spaces and punctuation, in which an answer may differ from its input.
+std::string LoopGuard::letters_of(std::span<const TokenId> tokens) const {
+  std::string letters;
+  for (const TokenId token : tokens) {
+    for (const char c : bytes_of(token)) {
+      const auto byte = static_cast<unsigned char>(c);
+      if (byte >= 0x80) {
+        letters += c;
+      } else if (std::isalnum(byte) != 0) {
+        letters += static_cast<char>(std::tolower(byte));
+      }
+    }
+  }
+  return letters;
+}
+
+/// Ranks an end before token `at`: a line is best, then a sentence, a clause, a word and a
+/// character.
+int LoopGuard::boundary_rank(std::size_t at) const {
+  const std::string_view before = bytes_of(answer_[at - 1]), after = bytes_of(answer_[at]);
+  if (before.empty() || after.empty()) return 1;
+  if (before.ends_with('\n') || after.starts_with('\n')) return 5;
+  const bool has_stop = std::string_view{".!?"}.find(before.back()) != std::string_view::npos;
+  if ((has_stop && after.starts_with(' ')) || before.ends_with("。")) return 4;
+  if (after.starts_with(',') || after.starts_with(';')) return 3;
+  if (after.starts_with(' ')) return 2;
+  return (static_cast<unsigned char>(after.front()) & 0xC0) == 0x80 ? 0 : 1;
+}
+
+/// Returns nothing as long as the prompt has the passage as often as the answer.
+std::optional<std::size_t> LoopGuard::tokens_before_loop(std::size_t period) const {
+  const std::size_t first = answer_.size() - repeated_[period];
+  std::size_t end = first;
+  for (std::size_t at = first; at < std::min(first + period, answer_.size()); ++at) {
+    if (boundary_rank(at) > boundary_rank(end)) end = at;
+  }
+  const std::string passage = letters_of(std::span{answer_}.subspan(end - period, period));
+  const Occurrences given = occurrences_of(passage, letters_of(prompt_));
+  const std::size_t written = 1 + std::max<std::size_t>((answer_.size() - end) / period, 1);
+  if (written <= given.all) return std::nullopt;
+  return end + period * (std::max<std::size_t>(given.in_a_row, 1) - 1);
+}
+
+}  // namespace hippocrypt::model

@@ -1,0 +1,33 @@
+#pragma once
+// The ways to continue a prompt that has been read: sampling, of which greedy decoding is a case,
+// and beam search.
+
+#include <memory>
+
+#include "model/inference/generation.hpp"
+#include "model/transformer/decoder.hpp"
+
+namespace hippocrypt::model {
+
+class TokenSearch {
+ public:
+  virtual ~TokenSearch() = default;
+
+  /// Chooses tokens. The first call gets the prompt's last logits as one row, and each later call a
+  /// row for each entry of next(). Errors: those of SequenceWriter::write.
+  virtual Status take(ConstMatrixView logits) = 0;
+  /// Returns the tokens whose logits are needed, or none at the end.
+  virtual std::vector<Continuation> next() const = 0;
+  /// Returns one sequence for each copy, also before the end. Call it once.
+  virtual std::vector<GeneratedSequence> finish() = 0;
+};
+
+/// There is a cache for each copy, which holds the prompt. They and the request must outlive it.
+std::unique_ptr<TokenSearch> sampling_search(const GenerationRequest& request,
+                                             std::span<KvCache* const> caches);
+
+/// Searches as transformers does with early_stopping=False. There is a cache for each beam.
+std::unique_ptr<TokenSearch> beam_search(const GenerationRequest& request,
+                                         std::span<KvCache* const> caches);
+
+}  // namespace hippocrypt::model
