@@ -45,6 +45,12 @@ TEST(LoopGuardTest, ALoopEndsAfterItsFirstWholeSentenceOrClause) {
             "left ear clear, right ear clear");
 }
 
+TEST(LoopGuardTest, SentencesThatWereRepeatedJustBeforeALoopGoWithIt) {
+  EXPECT_EQ(streamed("Ask.", times(30, "He is well. ")), "He is well.");
+  EXPECT_EQ(streamed("Ask.", "No pain. No fever. No pain. No fever." + times(40, " No pain.")),
+            "No pain. No fever.");
+}
+
 TEST(LoopGuardTest, AnAnswerMayRepeatAsOftenAsItsInput) {
   const std::string answer = "Log:" + times(20, " One dose was given.");
   EXPECT_EQ(streamed(times(20, "one dose was given\n"), answer), answer);
