@@ -97,7 +97,7 @@ class Examples(ProgramTest):
         record = self.folder / "runs/study/adapter/adapter_record.json"
         sample = (SOURCE / "tests/terminal/adapter_record_6.json").read_text()
         reading = {"reading": 2, "input": "", "input_columns": ["complaint"], "answer_column": "advice",
-                   "decoding": {"loop_guard": True}}
+                   "decoding": {"loop_guard": True}, "window": 20}  # The answer keeps 4 of the sample's 24 tokens.
         self.assertEqual(json.loads(record.read_text())["task"], json.loads(sample)["task"] | reading)
         record.write_text(sample)
         self.succeed("merge", "--model", MODEL, "--adapter", record.parent, "-o", "merged")

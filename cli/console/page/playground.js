@@ -32,7 +32,7 @@ class Side {
       this.said.append(element("p", { class: "given" }, text), element("p", {}, answer));
     } else {
       question.prompt = text;
-      this.said.replaceChildren(element("p", {}, element("span", { class: "given" }, text), answer));
+      this.said.replaceChildren(element("p", {}, element("span", { class: "given" }, text), options.isAnswer && element("br"), answer));
     }
     try {
       let received = "";
@@ -52,7 +52,7 @@ class Side {
 }
 
 const modelChoices = ({ adapters, models }) => [
-  ...adapters.filter((one) => !one.has_head).map(({ run, model, adapter }) => ({ name: `trained in ${run}`, run, model, adapter })),
+  ...adapters.filter((one) => !one.has_head).map(({ run, task, model, adapter }) => ({ name: `trained in ${run}`, run, task, model, adapter })),
   ...models.map((model) => ({ name: model === "data/model" ? "the shipped model" : model, model, adapter: "" }))];
 
 export async function showPlayground(content, run = "") {
@@ -76,7 +76,8 @@ export async function showPlayground(content, run = "") {
     answers.replaceChildren();
     go.textContent = isChat.checked ? "Send" : "Continue the text";
   };
-  const options = () => ({ encrypted: isEncrypted.checked, max_tokens: Number(length.value), isChat: isChat.checked });
+  const options = () => ({ encrypted: isEncrypted.checked, max_tokens: Number(length.value), isChat: isChat.checked,
+    isAnswer: choices[Number(chosen.value)].task === "generation" });
   const ask = async () => {
     stop();
     running = new AbortController();
