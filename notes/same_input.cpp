@@ -30,25 +30,28 @@ void TrainedInputs::add(std::span<const Note> notes) {
   }
 }
 
-std::optional<Notice> TrainedInputs::warning(std::span<const Note> scored,
-                                             std::optional<Split> split) const {
-  std::size_t all = 0, trained = 0;
+SeenInputs TrainedInputs::count(std::span<const Note> scored, std::optional<Split> split) const {
+  SeenInputs seen;
   for (const Note& note : scored) {
     if (split && note.split != *split) continue;
-    ++all;
-    trained += ids_.count(id_of_input(note));
+    ++seen.scored;
+    seen.trained += ids_.count(id_of_input(note));
   }
+  return seen;
+}
+
+std::optional<Notice> SeenInputs::warning() const {
   if (trained == 0) return {};
   return Notice::warning("inputs_seen",
                          fmt::format("{} of {} held-out inputs are also among the training inputs, "
                                      "so the scores may be higher than on new inputs",
-                                     trained, all));
+                                     trained, scored));
 }
 
 std::optional<Notice> trained_inputs_warning(std::span<const Note> notes) {
   TrainedInputs trained;
   trained.add(notes);
-  return trained.warning(notes, Split::heldout);
+  return trained.count(notes, Split::heldout).warning();
 }
 
 }  // namespace hippocrypt::notes

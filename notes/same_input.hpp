@@ -14,14 +14,22 @@ namespace hippocrypt::notes {
 /// space do not count. Splits are drawn from it, so it must never change.
 std::string id_of_input(const Note& note);
 
+struct SeenInputs {
+  std::size_t scored = 0;
+  std::size_t trained = 0;  ///< those of them that are also training inputs
+
+  /// Returns nothing if none was trained on.
+  std::optional<Notice> warning() const;
+};
+
 /// Holds the inputs of training notes.
 class TrainedInputs {
  public:
   /// Adds those of the training split.
   void add(std::span<const Note> notes);
+  bool empty() const { return ids_.empty(); }
   /// Counts the `scored` notes that have one of them, in `split` or else in both splits.
-  std::optional<Notice> warning(std::span<const Note> scored,
-                                std::optional<Split> split = {}) const;
+  SeenInputs count(std::span<const Note> scored, std::optional<Split> split = {}) const;
 
  private:
   std::set<std::string> ids_;

@@ -12,6 +12,7 @@
 #include "privacy/accounting/overflow.hpp"
 #include "privacy/statement/spending.hpp"
 #include "settings/sections.hpp"
+#include "task/config/task_type.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -164,7 +165,7 @@ class Derivation {
       std::uint64_t usual = std::max(usual_tiles, for_unit) * tile;
       // A micro-batch that holds little more than one patient may have to stay nearly empty. The
       // other tasks keep such sizes, because their runs must resume.
-      if (config_.task.writes_answers()) usual = std::max(usual, 2 * for_unit * tile);
+      if (!type_of(config_.task).has_windows) usual = std::max(usual, 2 * for_unit * tile);
       const std::uint64_t passes = open_passes ? passes_for(needed, usual) : accumulate;
       tiles_for(std::max(unit, rounded_up(needed + (passes - 1) * (unit - 1), passes)), reason);
     }

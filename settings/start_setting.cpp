@@ -162,7 +162,7 @@ void continue_decoding_of_start(const Document& document, const Decoding& learne
 void continue_prompt_of_start(const Document& document, const task::TaskConfig& learned,
                               FederationConfig& config) {
   task::TaskConfig& task = config.task;
-  if (!reads_pairs(task) || !reads_pairs(learned)) return;
+  if (!task.writes_answers() || !learned.writes_answers()) return;
   const auto keep = [&](const char* key, auto member, const std::string& text) {
     if (document.find(key) != nullptr || task.*member == learned.*member) return;
     task.*member = learned.*member;

@@ -253,7 +253,7 @@ Result<task::TaskConfig> read_task(const Document& document) {
   if (const auto valid = with_changes(task.decoding, {}); !valid)
     reader.complain("num_beams", valid.error().detail);
   check_task_instruction(reader, task.instruction);
-  const bool has_columns = reads_pairs(task) && task::names_only_columns(task.prompt_template);
+  const bool has_columns = task.writes_answers() && task::names_only_columns(task.prompt_template);
   if (has_columns && reader.has("input"))
     reader.complain("template", "must hold {text} beside task.input, which names the columns");
   if (has_columns) split_template(task);

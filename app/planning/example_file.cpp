@@ -36,9 +36,11 @@ std::string example_answer_of(const notes::Note& note, const task::TaskConfig& t
 }
 
 /// In a prompt with examples, a record's own system message stands before its input.
-std::string example_input_of(const notes::Note& note, const task::TaskConfig& task) {
+std::string example_input_of(const notes::Note& note, const task::TaskConfig& task,
+                             const notes::ReadOptions& reading) {
   std::string input{without_outer_spaces(task::document_of(note, task))};
-  if (!reads_pairs(task) || note.turns.empty() || note.turns.front().role != notes::Role::system)
+  if (!reading.asked.reads_inputs || note.turns.empty() ||
+      note.turns.front().role != notes::Role::system)
     return input;
   const std::string system{without_outer_spaces(note.turns.front().text)};
   return system.empty() || system == task.instruction ? input : system + "\n\n" + input;
@@ -149,7 +151,7 @@ Result<std::vector<Notice>> read_example_file(const std::string& path,
     if (!column.empty() && notes::has_column(path, reading, column)) reading.*option = column;
   }
   read_for_task(task, reading);
-  reading.pairs.has_second_rules = reads_pairs(task);
+  reading.pairs.has_second_rules = reading.asked.reads_inputs;
   const auto is_column = [&](const std::string& column) {
     return notes::has_column(path, reading, column);
   };
@@ -162,7 +164,7 @@ Result<std::vector<Notice>> read_example_file(const std::string& path,
   for (const notes::Note& note : file.notes) {
     if (without_outer_spaces(whole_text(note)).empty()) continue;
     const std::string answer = example_answer_of(note, task);
-    task.example_inputs.emplace_back(notes::with_line_feeds(example_input_of(note, task)));
+    task.example_inputs.emplace_back(notes::with_line_feeds(example_input_of(note, task, reading)));
     const auto is_spoken = [](const notes::Turn& turn) { return turn.role != notes::Role::system; };
     if (std::ranges::count_if(note.turns, is_spoken) > 2) {
       warnings.push_back(Notice::warning(

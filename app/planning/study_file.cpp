@@ -98,7 +98,7 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
   if (!answers.task.is_declared()) return {};
   task::TaskConfig task = answers.task, unset;
   task.terms = task.names = {};
-  if (reads_pairs(task)) {
+  if (task.writes_answers()) {
     if (answers.start.empty()) {
       task.reading = task::newest_reading;
       task.decoding.loop_guard = true;
@@ -346,7 +346,7 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
   if (!answers.start.empty()) {
     add_setting(text, "adapter.start=" + toml_string(from_folder(answers.start, folder)));
   }
-  if (reads_pairs(answers.task) && !sources.empty() &&
+  if (answers.task.writes_answers() && !sources.empty() &&
       std::ranges::all_of(sources, lacks_patients) &&
       answers.setting("training.notes_per_patient").empty()) {
     add_setting(text, "training.notes_per_patient=1  # each note is a privacy unit of its own");

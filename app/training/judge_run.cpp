@@ -79,9 +79,7 @@ std::optional<Finding> compare_losses(const FinishedRun& run) {
       run.config.has_head() && run.start.adapter.empty() ? "untrained head" : run.start.name(task);
   const auto gain =
       task::ScoreGain::around(loss.before - loss.after, 2 * std::sqrt(variance) / count);
-  // A task with a prompt format shortens a long note, and the others divide it into windows.
-  std::string basis =
-      heldout_count(loss.notes, task.is_declared() && !type_of(task).has_key("format"));
+  std::string basis = heldout_count(loss.notes, task.is_declared() && type_of(task).has_windows);
   if (count > 1) basis += fmt::format(" of {:.0f} hospitals", count);
   task::Judgement judgement = judge_loss(run, loss, gain, basis);
   if (harmed > 0 && !gain.is_worse())

@@ -15,6 +15,7 @@
 #include "app/training/internal_run.hpp"
 #include "app/training/judge_run.hpp"
 #include "app/training/public_notes.hpp"
+#include "app/training/recorded_columns.hpp"
 #include "app/training/run_options.hpp"
 #include "app/training/train_checkpoints.hpp"
 #include "app/training/train_run.hpp"
@@ -108,6 +109,7 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(announce_run(announced, count.warnings, channel_));
     HIPPOCRYPT_TRY_VOID(config().encryption.engine.is_external() ? start_engine()
                                                                  : choose_backend());
+    recorded_task_ = task_with_columns(intended());
     channel_.monitor().show(preparing_activity);
     if (request_.kind == RunKind::simulate) return run_simulation();
     return request_.kind == RunKind::train ? run_training() : run_participation();
@@ -230,7 +232,9 @@ class RunStarter {
   }
 
   Status take_folder(const std::filesystem::path& folder) {
-    HIPPOCRYPT_TRY_VOID(federation::keep_adapter_record(config(), folder));
+    federation::FederationConfig recorded = config();
+    recorded.task = recorded_task_;
+    HIPPOCRYPT_TRY_VOID(federation::keep_adapter_record(recorded, folder));
     HIPPOCRYPT_TRY_VOID(federation::keep_used_models(folder, dependencies_.used));
     HIPPOCRYPT_TRY_VOID(federation::keep_start(config(), folder));
     if (!resumed_) HIPPOCRYPT_TRY_VOID(mark_reading_rules(folder));
@@ -355,6 +359,7 @@ class RunStarter {
   RunChannel channel_;
   RunDependencies dependencies_;
   PublicNotes public_notes_;
+  task::TaskConfig recorded_task_;
   Status may_begin_;
   federation::HospitalResources resources_{.tokens = request_.tokens};
   std::vector<std::size_t> hospitals_;  ///< that this process trains for

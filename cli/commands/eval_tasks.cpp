@@ -13,8 +13,6 @@
 #include "cli/support/notices.hpp"
 #include "cli/support/output.hpp"
 #include "inference/scoring/evaluation.hpp"
-#include "inference/scoring/seen_patients.hpp"
-#include "inference/session/adapter_source.hpp"
 #include "inference/session/trained_columns.hpp"
 #include "inference/writers/table_format.hpp"
 
@@ -33,10 +31,6 @@ Status evaluate_task(const TaskEvalFlags& flags) {
   EvaluationOptions options = flags.options;
   app::read_for_base_model(options.model, options.request.flags, options.reading);
   HIPPOCRYPT_TRY(EvaluationPlan plan, plan_evaluation(options));
-  if (options.reading.asked.reads_inputs) {
-    if (const auto found = app::with_base_model(options.model))
-      app::count_trained_inputs(found->adapter, plan.scored);
-  }
   print_notices(plan.scored.warnings);
   Progress progress{std::cerr, briefly_unless(flags.options.verbose, Progress::for_stderr())};
   const auto open = [&progress](const ModelOptions& model) {
@@ -48,7 +42,10 @@ Status evaluate_task(const TaskEvalFlags& flags) {
   if (!errors.empty() && options.errors.empty())
     errors += "--errors FILE lists every error in its passage\n";
   print_either(flags.json, result.json, result.text + (errors.empty() ? "" : '\n' + errors));
-  if (plan.results_file.empty()) return {};
+  // A report shows what the adapter writes with its own decoding.
+  const bool has_own_decoding =
+      options.request.decoding.empty() && options.request.schema_file.empty();
+  if (plan.results_file.empty() || !has_own_decoding) return {};
   // The stored answers would otherwise lose those from before training.
   const bool lacks_before = options.skips_base && !result.examples.answers.empty();
   if (options.model.adapter.empty() && !lacks_before)

@@ -84,7 +84,7 @@ Status check_generate_flags(const GenerateFlags& flags) {
   return {};
 }
 
-/// Prints streamed text, and ends its line before a warning about it.
+/// Prints streamed text, and begins a new line for each notice that interrupts it.
 class StreamedAnswer {
  public:
   explicit StreamedAnswer(bool is_shown) : is_shown_{is_shown} {}
@@ -92,28 +92,27 @@ class StreamedAnswer {
   /// Returns false if nobody reads any more.
   bool print(std::string_view text) {
     const std::lock_guard lock{mutex_};
-    has_begun_ = true;
+    is_line_open_ = true;
     if (is_shown_) std::cout << text << std::flush;
     return std::cout.good();
   }
 
   void note(const Notice& notice) {
     const std::lock_guard lock{mutex_};
-    if (!has_begun_) return print_notice(notice);
-    held_.push_back(notice);
+    if (is_shown_ && is_line_open_) std::cerr << '\n';
+    is_line_open_ = false;
+    print_notice(notice);
   }
 
   void end() {
     const std::lock_guard lock{mutex_};
-    has_begun_ = false;
+    is_line_open_ = false;
     if (is_shown_) std::cout << std::endl;
-    print_notices(std::exchange(held_, {}));
   }
 
  private:
   std::mutex mutex_;  // The threads of a site's connections send notices too.
-  bool is_shown_, has_begun_ = false;
-  std::vector<Notice> held_;
+  bool is_shown_, is_line_open_ = false;
 };
 
 /// Answers one message, or the lines of standard input until it ends. Returns all answers and the
@@ -149,11 +148,11 @@ void print_generation(const GenerateFlags& flags, const Generation& all, std::ui
   const double per_token = all.step_seconds / static_cast<double>(all.step_tokens);
   if (flags.json) {
     Json outputs = Json::array();
-    for (const auto& [text, tokens, finish] : all.sequences) {
-      outputs.push_back({{"text", text},
-                         {"tokens", tokens},
-                         {"finish", finish},
-                         {"answer_cut", finish != "stop" && finish != "loop"}});
+    for (const Generation::Sequence& one : all.sequences) {
+      outputs.push_back({{"text", one.text},
+                         {"tokens", one.tokens},
+                         {"finish", one.finish},
+                         {"answer_cut", one.is_cut()}});
     }
     Json result{{"outputs", std::move(outputs)},
                 {"input_cut", all.is_input_cut},

@@ -112,7 +112,7 @@ constexpr const char* way_to_annotations =
 Status check_annotations(const InitFlags& flags, task::TaskConfig given,
                          const task::TaskSurvey& survey) {
   given.type = task::implied_type(given);
-  if (reads_pairs(given) && !survey.has_pairs())
+  if (given.writes_answers() && !survey.has_pairs())
     return Error{Errc::invalid_config, task::generation_type().no_answers};
   const bool are_needed =
       given.is_declared() ? task::type_of(given).has_answers : model::is_encoder(flags.model);
@@ -150,7 +150,7 @@ Result<std::vector<NotesSource>> survey_for_task(InitFlags& flags, const task::T
   HIPPOCRYPT_TRY(auto sources, survey_notes(flags.notes, flags.fields, survey));
   if (!type.empty() || !survey.has_pairs() || learns_whole_texts(flags, of_start)) return sources;
   if (const auto found = survey.propose(given, flags.names_labels(), false);
-      found && reads_pairs(found->task))
+      found && found->task.writes_answers())
     HIPPOCRYPT_TRY_VOID(survey_as_pairs(flags, of_start, sources, given, survey));
   return sources;
 }
@@ -172,7 +172,7 @@ Result<task::TaskProposal> propose_task(const InitFlags& flags, const task::Task
         "labels, {}.",
         way_to_annotations);
   }
-  if (learns_whole_texts(flags, of_start) && reads_pairs(proposal.task) &&
+  if (learns_whole_texts(flags, of_start) && proposal.task.writes_answers() &&
       task::implied_type(given).empty())
     proposal.task = {.type = task::text_type().name, .prompt_template = given.prompt_template};
   if (flags.setting("task.multi_label") == "false") proposal.task.multi_label = given.multi_label;

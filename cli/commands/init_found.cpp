@@ -10,7 +10,6 @@
 #include "cli/commands/init_party.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/terminal_user.hpp"
-#include "task/config/input_template.hpp"
 
 namespace hippocrypt::cli {
 
@@ -52,18 +51,6 @@ Status confirm_found_settings(const task::TaskConfig& task, const task::TaskConf
   if (lower(answer) == "yes" || lower(answer) == "y") return {};
   return Error{Errc::invalid_config,
                "the settings were not confirmed, so no file was written; " + remedy};
-}
-
-void leave_shared_words_in_inputs(task::TaskConfig& task, const task::TaskConfig& given) {
-  if (!reads_pairs(task) || has_terminal_user()) return;
-  if (task.instruction == given.instruction && task.prompt_template == given.prompt_template)
-    return;
-  task.instruction = given.instruction;
-  task.prompt_template = given.prompt_template;
-  print_notice(Notice::warning(
-      "shared_words",
-      "all inputs share a system message or some lines, so new inputs must have them too; with "
-      "--accept-found they become public, and the adapter adds them itself"));
 }
 
 std::string list_advice(const task::TaskConfig& task, bool is_shared) {

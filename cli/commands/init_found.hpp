@@ -14,8 +14,4 @@ Status confirm_found_settings(const task::TaskConfig& task, const task::TaskConf
 /// Says who will see the task's kinds or labels, and how to change them.
 std::string list_advice(const task::TaskConfig& task, bool is_shared);
 
-/// Keeps what was found in the inputs of the task generation out of the task if nobody can confirm
-/// it. That task learns without it, so a script need not stop.
-void leave_shared_words_in_inputs(task::TaskConfig& task, const task::TaskConfig& given);
-
 }  // namespace hippocrypt::cli

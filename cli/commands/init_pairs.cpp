@@ -3,6 +3,8 @@
 #include <algorithm>
 #include "base/parse.hpp"
 #include "base/placeholders.hpp"
+#include "cli/support/output.hpp"
+#include "cli/support/terminal_user.hpp"
 #include "task/config/asked_labels.hpp"
 #include "task/config/task_type.hpp"
 
@@ -31,9 +33,10 @@ void read_as_pairs(app::StudyAnswers& answers, const task::TaskConfig& of_start,
                   [](const std::string& one) { return one.starts_with("task.template="); });
   }
   if (given.input.empty() && given.prompt_template.empty()) given.input = of_start.input;
-  task::TaskConfig task{.type = task::generation_type().name,
-                        .reading = reads_pairs(of_start) ? of_start.reading : task::newest_reading,
-                        .input = given.input};
+  task::TaskConfig task{
+      .type = task::generation_type().name,
+      .reading = of_start.writes_answers() ? of_start.reading : task::newest_reading,
+      .input = given.input};
   task.reading =
       parse_number<std::uint32_t>(answers.setting("task.reading")).value_or(task.reading);
   read_for_task(task, fields);
@@ -61,7 +64,7 @@ Status survey_as_pairs(app::StudyAnswers& answers, const task::TaskConfig& of_st
 
 void record_reading(const std::vector<NotesSource>& sources, const NotesSurvey& survey,
                     task::TaskConfig& task) {
-  if (!reads_pairs(task) || sources.empty() || survey.pairs.empty()) return;
+  if (!task.writes_answers() || sources.empty() || survey.pairs.empty()) return;
   if (sources.front().fields.pairs.has_second_rules) task.reading = task::newest_reading;
   task.input_columns = survey.pairs.front().usual_inputs;
   task.answer_column = survey.pairs.front().answer;
@@ -69,6 +72,18 @@ void record_reading(const std::vector<NotesSource>& sources, const NotesSurvey& 
     if (pairs.usual_inputs != task.input_columns) task.input_columns.clear();
     if (pairs.answer != task.answer_column) task.answer_column.clear();
   }
+}
+
+void leave_shared_words_in_inputs(task::TaskConfig& task, const task::TaskConfig& given) {
+  if (!task.writes_answers() || has_terminal_user()) return;
+  if (task.instruction == given.instruction && task.prompt_template == given.prompt_template)
+    return;
+  task.instruction = given.instruction;
+  task.prompt_template = given.prompt_template;
+  print_notice(Notice::warning(
+      "shared_words",
+      "all inputs share a system message or some lines, so new inputs must have them too; with "
+      "--accept-found they become public, and the adapter adds them itself"));
 }
 
 }  // namespace hippocrypt::cli

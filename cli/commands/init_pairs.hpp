@@ -24,4 +24,8 @@ Status survey_as_pairs(app::StudyAnswers& answers, const task::TaskConfig& of_st
 void record_reading(const std::vector<NotesSource>& sources, const NotesSurvey& survey,
                     task::TaskConfig& task);
 
+/// Keeps what was found in the inputs of the task generation out of the task if nobody can confirm
+/// it. That task learns without it, so a script need not stop.
+void leave_shared_words_in_inputs(task::TaskConfig& task, const task::TaskConfig& given);
+
 }  // namespace hippocrypt::cli

@@ -65,7 +65,7 @@ Result<PythonJson> roles_of_frame(const PythonJson& request, const task::TaskCon
       input.has_value() != instruction.has_value())
     fields["prompt"] = names[input.value_or(instruction.value_or(0))];
   std::ranges::for_each(notices_about_frame(names, choice, reading), tell);
-  if (reads_pairs(task) && !choice[FieldRole::text]) {
+  if (reading.asked.reads_inputs && !choice[FieldRole::text]) {
     for (const std::size_t place : choice.inputs()) fields["record"].push_back(names[place]);
   }
   return fields;

@@ -106,8 +106,9 @@ privacy::Statement planned_statement(const FederationConfig& config, AdapterStat
 Status write_adapter(const FederationConfig& config, const model::LoraAdapter& adapter,
                      const AdapterStatement& statement, const std::filesystem::path& folder) {
   const std::string base = config.model.path.string();
+  const task::TaskConfig task = with_kept_columns(config.task, folder.parent_path());
   // The record comes first, so that a crash leaves no adapter that has lost its task.
-  HIPPOCRYPT_TRY_VOID(write_adapter_record(make_adapter_record(config.task, base), folder));
+  HIPPOCRYPT_TRY_VOID(write_adapter_record(make_adapter_record(task, base), folder));
   HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(adapter, base, folder));
   HIPPOCRYPT_TRY(auto whole, read_model_statement(config.model.path));
   whole.append(statement);

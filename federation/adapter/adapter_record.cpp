@@ -116,7 +116,7 @@ void read_recorded_prompt(const nlohmann::json& value, task::TaskConfig& task) {
 
 void read_recorded_reading(const nlohmann::json& value, task::TaskConfig& task) {
   const nlohmann::json& version = value.at("reading");
-  require_json((version == 1 || version == task::newest_reading) && reads_pairs(task));
+  require_json((version == 1 || version == task::newest_reading) && task.writes_answers());
   version.get_to(task.reading);
   value.at("input").get_to(task.input);
   value.at("input_columns").get_to(task.input_columns);
@@ -264,6 +264,16 @@ Status keep_adapter_record(const FederationConfig& config,
 
 Result<std::optional<AdapterRecord>> read_adapter_record(const std::filesystem::path& folder) {
   return load_json(folder / adapter_record_file, adapter_record_format, adapter_record_in);
+}
+
+task::TaskConfig with_kept_columns(task::TaskConfig task, const std::filesystem::path& run_folder) {
+  const auto record = read_adapter_record(run_folder);
+  if (!record || !task.input_columns.empty()) return task;
+  const task::TaskConfig kept = record->value_or(AdapterRecord{}).task;
+  if (kept.type != task.type) return task;
+  task.input_columns = kept.input_columns;
+  task.answer_column = kept.answer_column;
+  return task;
 }
 
 Status copy_head_record(const std::string& spec, const std::filesystem::path& part) {

@@ -3,6 +3,7 @@
 #include "federation/common/run_settings.hpp"
 #include "privacy/statement/clauses.hpp"
 #include "task/config/input_template.hpp"
+#include "task/config/task_type.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -68,7 +69,7 @@ std::vector<Notice> setting_warnings(const FederationConfig& config) {
   const bool keeps_states =
       config.training.hidden_states == StateKeeping::keep && config.adapter.last_blocks() > 0;
   // For the task generation, each hospital counts the examples that this leaves out.
-  if (config.task.is_declared() && !config.task.writes_answers() &&
+  if (config.task.is_declared() && type_of(config.task).has_windows &&
       (config.dp_forward || keeps_states)) {
     warnings.push_back(Notice::warning(
         "fixed_windows",

@@ -9,6 +9,8 @@
 #include <stop_token>
 #include <string>
 #include <string_view>
+#include <tuple>
+#include <type_traits>
 #include <vector>
 
 namespace hippocrypt {
@@ -50,6 +52,9 @@ struct Generation {
     /// second and third: the text is valid, but was closed early, and on_message gets a warning.
     /// "loop" says that the loop guard has ended the text before its repeats.
     std::string finish;
+
+    /// Returns whether a limit or the caller stopped it before its end.
+    bool is_cut() const { return finish != "stop" && finish != "loop"; }
   };
 
   std::vector<Sequence> sequences;  ///< at least one
@@ -66,4 +71,22 @@ struct Generation {
   const std::string& text() const { return sequences.front().text; }
 };
 
+/// Lets a structured binding name the first six members, however many follow them.
+template <std::size_t index, class Generated>
+requires std::is_same_v<std::remove_cvref_t<Generated>, Generation>
+auto&& get(Generated&& generation) {
+  constexpr std::tuple members{&Generation::sequences,      &Generation::prompt_tokens,
+                               &Generation::prompt_seconds, &Generation::steps,
+                               &Generation::step_tokens,    &Generation::step_seconds};
+  return std::forward<Generated>(generation).*std::get<index>(members);
+}
+
 }  // namespace hippocrypt
+
+template <>
+struct std::tuple_size<hippocrypt::Generation> : std::integral_constant<std::size_t, 6> {};
+
+template <std::size_t index>
+struct std::tuple_element<index, hippocrypt::Generation>
+    : std::tuple_element<index, tuple<vector<hippocrypt::Generation::Sequence>, size_t, double,
+                                      size_t, size_t, double>> {};

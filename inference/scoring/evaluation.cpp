@@ -5,6 +5,7 @@
 #include "inference/scoring/answer_trade.hpp"
 #include "inference/scoring/answered_cases.hpp"
 #include "inference/scoring/error_list.hpp"
+#include "inference/scoring/seen_patients.hpp"
 #include "task/facts/link_scores.hpp"
 #include "task/labels/cases.hpp"
 
@@ -110,6 +111,18 @@ void add_verdict(const task::Task& task, const EvaluationPlan& plan, const task:
   out.text += verdict.sentence() + '\n';
 }
 
+/// Where the adapter's own training notes are unknown, those of the scored files stand in.
+void count_seen_inputs(const EvaluationPlan& plan, std::size_t judged, ProgressListener& progress,
+                       nlohmann::ordered_json& json) {
+  notes::TrainedInputs trained;
+  if (judged < plan.models.size()) trained = trained_inputs_of(plan.models[judged].options.adapter);
+  if (trained.empty()) trained = plan.scored.trained_inputs;
+  if (trained.empty()) return;
+  const notes::SeenInputs seen = trained.count(plan.scored.notes);
+  json["inputs_seen"] = seen.trained;
+  if (const auto warning = seen.warning()) progress.note(*warning);
+}
+
 }  // namespace
 
 Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPlan& plan,
@@ -183,6 +196,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
     add_verdict(task, plan, input.models[input.detailed],
                 is_new && has_untrained_head ? nullptr : &start, out);
   }
+  count_seen_inputs(plan, input.detailed, progress, out.json);
   out.json["scored"] = plan.scored.are_heldout ? "heldout" : "all";
   out.json["notes_passed_over"] = plan.scored.passed_over;
   if (has_untrained_head) out.json["untrained_base"] = true;

@@ -7,7 +7,6 @@
 #include "common/json_output.hpp"
 #include "notes/note_file.hpp"
 #include "notes/report_warnings.hpp"
-#include "notes/same_input.hpp"
 #include "privacy/registry/registry_file.hpp"
 #include "task/example.hpp"
 
@@ -66,10 +65,8 @@ Result<task::ScoredNotes> read_scored_notes(const std::vector<NoteFileSpec>& sou
     for (Notice& warning : notes::reading_warnings(file.report, path)) {
       scored.warnings.push_back(std::move(warning));
     }
-    if (fields.asked.reads_inputs && (part == ScoredPart::heldout || file.report.has_split)) {
-      if (const auto seen = notes::trained_inputs_warning(file.notes))
-        scored.warnings.push_back(*seen);
-    }
+    if (fields.asked.reads_inputs && (part == ScoredPart::heldout || file.report.has_split))
+      scored.trained_inputs.add(file.notes);
     scored.origins.insert(file.report.origins.begin(), file.report.origins.end());
     HIPPOCRYPT_TRY(const auto account, privacy::NotesMarker::read(path));
     if (account) scored.origins.insert(notes::account_mark(account->digest()));

@@ -6,11 +6,11 @@
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/state/first_adapter.hpp"
 #include "inference/scoring/scored_notes.hpp"
+#include "inference/scoring/starting_model.hpp"
 #include "notes/reading/cases/reviewed_labels.hpp"
 #include "notes/same_input.hpp"
 #include "records/runs/invocation.hpp"
 #include "records/runs/trained_notes.hpp"
-#include "task/config/input_template.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -89,24 +89,21 @@ SeenPatients find_seen_patients(const ModelOptions& model, const task::ScoredNot
   return seen;
 }
 
-void count_trained_inputs(std::filesystem::path adapter, task::ScoredNotes& scored) {
+notes::TrainedInputs trained_inputs_of(std::filesystem::path adapter) {
   notes::TrainedInputs trained;
-  bool is_known = false;
   for (std::set<std::filesystem::path> visited;
        !adapter.empty() && visited.insert(adapter).second;) {
     const std::filesystem::path run = run_of_adapter(adapter);
-    const auto config = config_with_notes_of(run);
-    if (run.empty() || !config || !reads_pairs(config->task)) break;
+    if (run.empty()) break;
+    const auto config = config_for_scoring(run);
+    if (!config) break;
     for (const auto& [path, reading] : note_sources(*config)) {
-      const auto file = notes::read_notes(path, reading);
-      if (file) trained.add(file->notes);
-      is_known |= file.has_value();
+      if (!reading.asked.reads_inputs) return trained;
+      if (const auto file = notes::read_notes(path, reading)) trained.add(file->notes);
     }
     adapter = config->adapter.start;
   }
-  if (!is_known) return;
-  std::erase_if(scored.warnings, [](const Notice& one) { return one.code == "inputs_seen"; });
-  if (const auto seen = trained.warning(scored.notes)) scored.warnings.push_back(*seen);
+  return trained;
 }
 
 }  // namespace hippocrypt::app

@@ -20,8 +20,7 @@ struct SeenPatients {
 SeenPatients find_seen_patients(const ModelOptions& model, const task::ScoredNotes& scored,
                                 bool only_starts, ProgressListener& progress);
 
-/// Warns of the scored inputs on which the adapter or its starts were trained. If their notes are
-/// not on this machine, the count within each scored file remains.
-void count_trained_inputs(std::filesystem::path adapter, task::ScoredNotes& scored);
+/// Returns the training inputs of the adapter's run and of its starts, as far as they can be read.
+notes::TrainedInputs trained_inputs_of(std::filesystem::path adapter);
 
 }  // namespace hippocrypt::app

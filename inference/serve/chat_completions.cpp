@@ -6,8 +6,9 @@
 #include <ctime>
 #include <random>
 
-#include "common/without_exceptions.hpp"
+#include "base/guarded_computation.hpp"
 #include "federation/common/run_name.hpp"
+#include "inference/serve/chat_parameters.hpp"
 #include "inference/serve/token_logprobs.hpp"
 #include "inference/text/typed_prompt.hpp"
 #include "notes/origin_marks.hpp"
@@ -112,8 +113,15 @@ Status ChatCompletions::check_name(const std::string& name) const {
                fmt::format("this service has only the model '{}'; name that one", names_.front())};
 }
 
-Result<std::vector<task::Prompt>> ChatCompletions::prompts_of(const ChatRequest& request) const {
+Result<std::vector<task::Prompt>> ChatCompletions::prepare(ChatRequest& request) const {
   HIPPOCRYPT_TRY_VOID(check_name(request.model));
+  const auto filter = writer_.filter_of(request.options);
+  if (!filter) {  // The cause would quote the schema, which no log may hold.
+    return wrong_parameter("response_format",
+                           "has a schema that is invalid, too large or not supported; `hippocrypt "
+                           "generate --schema FILE` names the cause");
+  }
+  request.options.filter = *filter;
   std::vector<task::Prompt> prompts;
   if (request.is_chat()) {
     HIPPOCRYPT_TRY(prompts.emplace_back(),
@@ -167,7 +175,8 @@ Result<std::vector<task::WrittenText>> ChatCompletions::write(std::span<const ta
                                                               task::WritingOptions options,
                                                               net::HttpExchange& exchange) {
   options.gives_up = [&exchange] { return exchange.has_client_left(); };
-  HIPPOCRYPT_TRY(auto written, without_exceptions([&] { return writer_.write(prompts, options); }));
+  HIPPOCRYPT_TRY(auto written,
+                 guarded_computation([&] { return writer_.write(prompts, options); }));
   if (exchange.has_client_left() || written.front().ended_by(model::FinishReason::interrupted))
     return Error{Errc::cancelled, "the client has left"};
   return written;

@@ -27,9 +27,10 @@ class ChatCompletions {
   /// Errors: not_found (that is another model).
   Status check_name(const std::string& name) const;
 
-  /// Finds all that is the client's fault. Errors: those of check_name and prompt_of_messages;
-  /// out_of_range (a limit, such as the model's context).
-  Result<std::vector<task::Prompt>> prompts_of(const ChatRequest& request) const;
+  /// Compiles the request's schema, returns its prompts, and finds all that is the client's fault.
+  /// Errors: those of check_name and prompt_of_messages; out_of_range (a limit, such as the model's
+  /// context).
+  Result<std::vector<task::Prompt>> prepare(ChatRequest& request) const;
 
   /// Returns the completion. A request for a stream is answered here instead, even if it fails.
   /// Errors: cancelled (the client has left); those of the model.

@@ -66,11 +66,8 @@ Status read_response_format(const nlohmann::json& value, const std::string& body
     return wrong_parameter("response_format",
                            "needs the type text, json_object, or json_schema with a schema");
   }
-  // The cause would quote the schema, which no log may hold.
-  if (schema.size() <= model::max_schema_bytes && model::json_automaton(schema, "")) return {};
-  return wrong_parameter("response_format",
-                         "has a schema that is invalid, too large or not supported; `hippocrypt "
-                         "generate --schema FILE` names the cause");
+  if (schema.size() <= model::max_schema_bytes) return {};
+  return wrong_parameter("response_format", "has a schema that is too large; simplify it");
 }
 
 /// The model never calls a tool, which it is free not to do as long as tools are only offered.

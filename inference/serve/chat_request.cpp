@@ -73,6 +73,11 @@ Status read_raw_prompts(const nlohmann::json& value, ChatRequest& request) {
     return wrong_parameter("prompt", fmt::format("may list at most {} prompts", most_served_notes));
   for (const nlohmann::json& one : given) {
     if (one.is_string()) {
+      if (count_characters(one.get_ref<const std::string&>()) > most_served_note_characters) {
+        return Error{Errc::limit_exceeded,
+                     fmt::format("a prompt has more than {} characters; shorten it",
+                                 most_served_note_characters)};
+      }
       request.prompts.emplace_back(one.get<std::string>());
     } else if (one.is_array() && !one.empty() && std::all_of(one.begin(), one.end(), is_token)) {
       request.prompts.emplace_back(one.get<task::TokenIds>());

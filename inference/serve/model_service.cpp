@@ -8,8 +8,6 @@
 #include <optional>
 #include <utility>
 
-#include <fmt/ranges.h>
-
 #include "base/sha256.hpp"
 #include "base/utf8.hpp"
 #include "inference/scoring/heldout_scores.hpp"
@@ -314,7 +312,8 @@ net::HttpAnswer RunningService::chat(net::HttpExchange& exchange, RequestGate::T
   if (!request) return refuse(request.error());
   if (!ticket.reserve(request->bytes())) return refuse_for_now();
   request->options.keeps_markup = options_.markup == "keep";
-  const auto prompts = chat_->prompts_of(*request);
+  if (!request->options.json_schema.empty()) ticket.wait_for_schema_slot();
+  const auto prompts = chat_->prepare(*request);
   if (!prompts) return refuse(prompts.error());
   const auto began = std::chrono::steady_clock::now();
   const auto reply = chat_->complete(*request, *prompts, exchange);

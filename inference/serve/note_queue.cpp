@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/guarded_computation.hpp"
 #include "base/parallel.hpp"
 
 namespace hippocrypt::app {
@@ -67,13 +68,7 @@ std::vector<NoteQueue::Item> NoteQueue::next_batch() {
 void NoteQueue::compute(const Worker& worker, std::span<const Item> batch) {
   NoteList input;
   for (const Item& item : batch) input.push_back(&item.job->input[item.index]);
-  auto results = [&]() -> Result<std::vector<NoteResult>> {
-    try {
-      return worker(input);
-    } catch (const std::exception&) {  // Its message could quote a note.
-      return Error{Errc::io, "the computation was aborted; check that there is enough memory"};
-    }
-  }();
+  auto results = guarded_computation([&] { return worker(input); });
   ++batches_;
   if (!results && batch.size() > 1) {
     // Only the notes that caused this may be affected, so each is asked again by itself.

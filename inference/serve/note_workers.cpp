@@ -1,7 +1,7 @@
 #include "inference/serve/note_workers.hpp"
 
+#include "base/guarded_computation.hpp"
 #include "base/parallel.hpp"
-#include "common/without_exceptions.hpp"
 #include "task/generation/text_writer.hpp"
 
 namespace hippocrypt::app {
@@ -42,7 +42,7 @@ Status NoteWorkers::start(Pipeline first, const task::Request& request,
 
 Result<std::vector<NoteResult>> NoteWorkers::answer(std::span<const notes::Note> input) {
   if (queue_) return queue_->answer(input);
-  return without_exceptions([&] { return run_silently(&pipeline(), list_of(input)); });
+  return guarded_computation([&] { return run_silently(&pipeline(), list_of(input)); });
 }
 
 ServedWork NoteWorkers::work() const {

@@ -1,5 +1,6 @@
 #pragma once
-// Limits the requests that are under way and the bytes of their notes. Any thread may use it.
+// Limits the requests that are under way, the bytes of their notes, and their schemas. Any thread
+// may use it.
 
 #include <atomic>
 #include <condition_variable>
@@ -19,7 +20,9 @@ class RequestGate {
     ~Ticket() {
       const std::lock_guard lock{gate_.mutex_};
       gate_.free_bytes_ += bytes_;
-      if (has_entered_ && --gate_.requests_ == 0) gate_.is_empty_.notify_all();
+      if (has_schema_slot_) ++gate_.free_schema_slots_;
+      if (has_entered_) --gate_.requests_;
+      gate_.has_left_.notify_all();
     }
 
     /// Returns false if the gate is full or closed. Call it once.
@@ -36,10 +39,17 @@ class RequestGate {
       bytes_ += bytes;
       return true;
     }
+    /// Even a short schema may compile to a large automaton, so only a few are followed at once.
+    void wait_for_schema_slot() {
+      std::unique_lock lock{gate_.mutex_};
+      gate_.has_left_.wait(lock, [this] { return gate_.free_schema_slots_ > 0; });
+      --gate_.free_schema_slots_;
+      has_schema_slot_ = true;
+    }
 
    private:
     RequestGate& gate_;
-    bool has_entered_ = false;
+    bool has_entered_ = false, has_schema_slot_ = false;
     std::size_t bytes_ = 0;
   };
 
@@ -51,13 +61,13 @@ class RequestGate {
   void close_and_wait() {
     std::unique_lock lock{mutex_};
     is_closed_ = true;
-    is_empty_.wait(lock, [this] { return requests_ == 0; });
+    has_left_.wait(lock, [this] { return requests_ == 0; });
   }
 
  private:
   std::mutex mutex_;  // guards all changes
-  std::condition_variable is_empty_;
-  std::size_t most_requests_, free_bytes_;
+  std::condition_variable has_left_;
+  std::size_t most_requests_, free_bytes_, free_schema_slots_ = 8;
   std::atomic<std::size_t> requests_{0};
   std::atomic<bool> is_closed_{false};
 };

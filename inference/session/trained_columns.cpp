@@ -19,7 +19,7 @@ void read_as_trained(const task::TaskConfig& task, notes::ReadOptions& reading) 
 void take_trained_columns(const ModelOptions& model, const std::string& file, TrainedColumns wanted,
                           notes::ReadOptions& reading) {
   const auto task = recorded_task(model);  // Opening the model reports an error.
-  if (!task || !reads_pairs(*task)) return;
+  if (!task || !task->writes_answers()) return;
   read_as_trained(*task, reading);
   const auto take = [&](const std::string& column, std::string& option) {
     if (option.empty() && !column.empty() && notes::has_column(file, reading, column))
@@ -41,7 +41,7 @@ void take_trained_columns(const ModelOptions& model, const std::string& file, Tr
 
 void read_for_base_model(const ModelOptions& model, const task::TaskConfig& asked,
                          notes::ReadOptions& reading) {
-  if (!reads_pairs(asked)) return;
+  if (!asked.writes_answers()) return;
   reading.asked.reads_inputs = true;
   if (!model.adapter.empty() || !model.run.empty()) return;
   const auto own = recorded_task(model);
@@ -49,7 +49,7 @@ void read_for_base_model(const ModelOptions& model, const task::TaskConfig& aske
 }
 
 std::vector<std::string> request_fields(const task::TaskConfig& task) {
-  if (!reads_pairs(task)) return {};
+  if (!task.writes_answers()) return {};
   std::vector<std::string> fields = columns_in_template(task.input);
   if (fields.empty()) fields = {"system", "history"};
   for (const std::string& column : task.input_columns) {
@@ -70,6 +70,7 @@ Result<notes::Note> read_asked_record(std::string_view json, const std::string& 
     return Error{Errc::malformed,
                  name + ": the model would not see the field '" + field.name + "'; leave it out"};
   }
+  if (file.notes.empty()) return Error{Errc::malformed, name + " has no input; give it one"};
   notes::Note note = std::move(file.notes.front());
   note.kept = nullptr;
   return note;

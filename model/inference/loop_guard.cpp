@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <cctype>
 
+#include "base/characters.hpp"
+#include "base/text.hpp"
+
 namespace hippocrypt::model {
 namespace {
 
@@ -80,7 +83,7 @@ std::string LoopGuard::letters_of(std::span<const TokenId> tokens) const {
       const auto byte = static_cast<unsigned char>(c);
       if (byte >= 0x80) {
         letters += c;
-      } else if (std::isalnum(byte) != 0) {
+      } else if (is_alnum(c)) {
         letters += static_cast<char>(std::tolower(byte));
       }
     }
@@ -98,7 +101,7 @@ int LoopGuard::boundary_rank(std::size_t at) const {
   if ((has_stop && after.starts_with(' ')) || before.ends_with("。")) return sentence_rank;
   if (after.starts_with(',') || after.starts_with(';')) return 3;
   if (after.starts_with(' ')) return 2;
-  return (static_cast<unsigned char>(after.front()) & 0xC0) == 0x80 ? 0 : 1;
+  return is_utf8_continuation(after.front()) ? 0 : 1;
 }
 
 /// Returns nothing as long as the prompt has the passage as often as the answer.

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "base/allocation.hpp"
+#include "base/guarded_computation.hpp"
 #include "model/core/transpose.hpp"
 
 namespace hippocrypt::model {
@@ -25,18 +25,6 @@ std::span<const std::uint32_t> common_beginning(std::span<const GenerationReques
     common = {common.begin(), std::ranges::mismatch(common, own).in1};
   }
   return common;
-}
-
-/// Turns an exception into an error, so that it ends only the requests that it concerns.
-template <class Work>
-auto without_throwing(const Work& work) -> decltype(work()) {
-  try {
-    return work();
-  } catch (const std::bad_alloc&) {
-    return Error{Errc::limit_exceeded, no_memory_text()};
-  } catch (const std::exception&) {  // Its message could quote a note.
-    return Error{Errc::io, "the computation was aborted; check that there is enough memory"};
-  }
 }
 
 }  // namespace
@@ -114,7 +102,7 @@ PassScheduler::Running* PassScheduler::begin_next() {
   cache_bytes_ += bytes;
   queues_.splice(queues_.end(), queues_, queue);
   Running& begun = running_.back();
-  begun.status = without_throwing([&] { return begin(*queue, *begun.job); });
+  begun.status = guarded_computation([&] { return begin(*queue, *begun.job); });
   return &begun;
 }
 
@@ -131,7 +119,7 @@ Status PassScheduler::begin(Queue& queue, GenerationJob& job) const {
 }
 
 void PassScheduler::compute(std::span<Running* const> pass) const {
-  const auto rows = without_throwing([&]() -> Result<Matrix> {
+  const auto rows = guarded_computation([&]() -> Result<Matrix> {
     std::vector<Continuation> all;
     for (const Running* one : pass) all.insert(all.end(), one->next.begin(), one->next.end());
     HIPPOCRYPT_TRY(const Matrix logits, decoder_.advance(all));
@@ -143,7 +131,7 @@ void PassScheduler::compute(std::span<Running* const> pass) const {
       std::size_t count = 0;
       for (const Continuation& part : one->next) count += part.logits;
       one->status =
-          without_throwing([&] { return one->job->take(rows->view().row_block(first, count)); });
+          guarded_computation([&] { return one->job->take(rows->view().row_block(first, count)); });
       first += count;
     } else if (pass.size() > 1 && rows.error().code == Errc::not_finite) {
       compute({&one, 1});  // A request must not fail because of another one's values.
@@ -156,7 +144,7 @@ void PassScheduler::compute(std::span<Running* const> pass) const {
 void PassScheduler::finish_jobs(const GenerationCall* cancelled) {
   for (Running& one : running_) {
     if (one.status && !one.job->is_done() && one.queue->call != cancelled) continue;
-    auto outcome = without_throwing([&]() -> Result<GenerationReport> {
+    auto outcome = guarded_computation([&]() -> Result<GenerationReport> {
       HIPPOCRYPT_TRY_VOID(one.status);
       return one.job->finish();
     });

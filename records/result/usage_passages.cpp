@@ -312,6 +312,12 @@ Passage ollama_answer_lines(const task::TaskConfig& task) {
           "ollama run study \"$(cat note.txt)\""};
 }
 
+std::string decoding_words(const Decoding& decoding) {
+  if (decoding == Decoding{}) return "greedily";
+  const bool is_greedy = !decoding.samples() && decoding.num_beams == 1;
+  return (is_greedy ? "greedily, with " : "with ") + decoding_text(decoding);
+}
+
 }  // namespace
 
 Passage answer_prompt_passage(const task::TaskConfig& task) {
@@ -324,9 +330,7 @@ Passage answer_prompt_passage(const task::TaskConfig& task) {
                              "and false, so it needs to be checked against its input.",
                              is_chat ? "these messages, in the base model's chat template"
                                      : "this prompt, without a chat template",
-                             task::text_placeholder, task.window,
-                             task.decoding == Decoding{} ? "greedily"
-                                                         : "with " + decoding_text(task.decoding)) +
+                             task::text_placeholder, task.window, decoding_words(task.decoding)) +
                          composed_input_remark(task) + (is_chat ? "" : end_of_text_remark(task))},
           .code = is_chat ? messages_literal(task, string_literal(form)) : plain_prompt_text(task)};
 }

@@ -14,9 +14,9 @@ inline void read_for_list(const TaskConfig& task, notes::ReadOptions& options) {
 
 inline void read_for_task(const TaskConfig& task, notes::ReadOptions& options) {
   read_for_list(task, options);
-  options.asked.reads_inputs = reads_pairs(task);
+  options.asked.reads_inputs = task.writes_answers();
   options.pairs = {.has_second_rules = task.reading > 1, .input = task.input};
-  if (reads_pairs(task) && task.reading > 1) return;
+  if (task.writes_answers() && task.reading > 1) return;
   if (task.labels.empty() && options.label_file.empty()) return;
   options.asked = {task.labels, task.fields, task.case_field, has_multi_label(task),
                    task.case_field.empty()};

@@ -8,8 +8,6 @@
 
 namespace hippocrypt::task {
 
-bool reads_pairs(const TaskConfig& task) { return type_of(task).has_key("reading"); }
-
 bool names_only_columns(std::string_view form) {
   return form.find(text_placeholder) == form.npos && !find_placeholders(form).empty();
 }
@@ -50,9 +48,10 @@ std::optional<Notice> placeholder_warning(const TaskConfig& task) {
         "unfilled_placeholder",
         fmt::format("nothing fills {{{}}} in task.{}, so every prompt has these very letters; {}",
                     shown(fmt::format("{}", fmt::join(names, "}, {")), 200), key,
-                    reads_pairs(task) ? "if columns are meant, check their spelling, and name all "
-                                        "of them in the template, in place of {text}"
-                                      : "only the task generation can name columns"));
+                    type_of(task).has_key("input")
+                        ? "if columns are meant, check their spelling, and name all "
+                          "of them in the template, in place of {text}"
+                        : "only the task generation can name columns"));
   }
   return {};
 }

@@ -9,9 +9,6 @@
 
 namespace hippocrypt::task {
 
-/// Returns whether the task's records are inputs with their answers.
-bool reads_pairs(const TaskConfig& task);
-
 /// Returns whether a template has columns in place of {text}.
 bool names_only_columns(std::string_view form);
 

@@ -141,6 +141,7 @@ const TaskType& generation_type() {
       .purpose = [](auto&) { return std::string{"to write an answer for each input"}; },
       .description = [](auto&) { return std::string{"text generation from an input"}; },
       .counts = [](auto&) { return CountLayout{CountKind::rouge}; },
+      .has_windows = false,
       .keys = with_decoding_keys({"instruction", "format", "max_answer_tokens", "example_inputs",
                                   "example_answers", "reading", "input", "input_columns",
                                   "answer_column"}),

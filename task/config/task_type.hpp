@@ -44,6 +44,8 @@ struct TaskType {
   std::string (*description)(const TaskConfig&) = nullptr;
   CountLayout (*counts)(const TaskConfig&) = nullptr;
   bool has_answers = true;  ///< false: the notes themselves are learned, and scored by their loss
+  /// A long note is divided into windows. Otherwise it is shortened, and stays one example.
+  bool has_windows = true;
   std::string_view default_template = text_placeholder;
   std::vector<const char*> keys = {};  ///< of [task], besides those that all types have
   ValueList list = {};

@@ -41,9 +41,9 @@ std::string example_fact_text(const TaskConfig& task, const std::string& answer)
 }  // namespace
 
 std::string example_answer_text(const TaskConfig& task, const std::string& answer) {
-  if (task.writes_answers()) return plain_answer(task, answer);
   if (!task.labels.empty()) return example_label_text(task, answer);
-  return example_fact_text(task, answer);
+  if (!task.kinds.empty()) return example_fact_text(task, answer);
+  return plain_answer(task, answer);
 }
 
 Messages example_turns(const TaskConfig& task) {

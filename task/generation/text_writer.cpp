@@ -115,8 +115,9 @@ Status TextWriter::share() {
 }
 
 /// A filter is faster along the texts that it has seen, so clients never share one.
-Result<std::shared_ptr<model::TokenFilter>> TextWriter::filter_of(const std::string& schema) {
-  if (schema.empty()) return std::shared_ptr<model::TokenFilter>{};
+Result<std::shared_ptr<model::TokenFilter>> TextWriter::filter_of(const WritingOptions& options) {
+  const std::string& schema = options.json_schema;
+  if (options.filter || schema.empty()) return options.filter;
   if (!is_shared_ && schema == schema_ && !filter_->is_full()) return filter_;
   HIPPOCRYPT_TRY(auto automaton, model::json_automaton(schema, "json_schema"));
   auto filter =
@@ -159,13 +160,15 @@ Result<model::GenerationCall> TextWriter::call_of(std::span<const Prompt> prompt
         {.prompt = prompt.tokens, .options = of_each, .history = options.history});
     if (options.seeds_by_prompt) call.requests.back().options.seed ^= seed_of_prompt(prompt.tokens);
   }
+  // The texts of all sequences are allocated before the engine runs, so their number is checked
+  // here.
   HIPPOCRYPT_TRY_VOID(engine_.check(call));
   return call;
 }
 
 Status TextWriter::check(std::span<const Prompt> prompts, const WritingOptions& options) {
   HIPPOCRYPT_TRY_VOID(call_of(prompts, options, nullptr));
-  HIPPOCRYPT_TRY(const auto filter, filter_of(options.json_schema));
+  HIPPOCRYPT_TRY(const auto filter, filter_of(options));
   if (!filter) return {};
   std::size_t room = options.max_tokens;
   for (const Prompt& prompt : prompts)
@@ -178,7 +181,7 @@ Status TextWriter::check(std::span<const Prompt> prompts, const WritingOptions& 
 
 Result<std::vector<WrittenText>> TextWriter::write(std::span<const Prompt> prompts,
                                                    const WritingOptions& options) {
-  HIPPOCRYPT_TRY(const auto filter, filter_of(options.json_schema));
+  HIPPOCRYPT_TRY(const auto filter, filter_of(options));
   HIPPOCRYPT_TRY(model::GenerationCall call, call_of(prompts, options, filter.get()));
   OpenTexts open{options};
   for (std::size_t i = 0; i < prompts.size(); ++i)

@@ -13,6 +13,7 @@ struct WritingOptions : GenerateOptions {
   std::vector<std::string> stop_texts = {};  ///< A text ends before the first of them.
   std::optional<std::size_t> logprobs = {};  ///< as in model::GenerationOptions
   bool scores_prompt = false;
+  std::shared_ptr<model::TokenFilter> filter = {};  ///< of json_schema, if it is compiled already
   std::size_t side_by_side = 32;
   bool shares_beginning = false;  ///< as in model::GenerationCall
   /// The seed is mixed with each prompt, so that a table's rows draw different numbers, which do
@@ -32,10 +33,7 @@ struct WrittenText {
   bool ended_by(model::FinishReason reason) const {
     return generation.sequences.front().finish == to_string(reason);
   }
-  /// Returns whether the first sequence was stopped before its end.
-  bool is_cut() const {
-    return !ended_by(model::FinishReason::stop) && !ended_by(model::FinishReason::loop);
-  }
+  bool is_cut() const { return generation.sequences.front().is_cut(); }
 };
 
 /// Returns MiB as bytes, and the largest number where that would overflow.
@@ -53,6 +51,9 @@ class TextWriter {
   const TaskModel& task_model() const { return model_; }
   const TextCodec& codec() const { return codec_; }
 
+  /// Returns the filter for the options' schema, or null without one. Errors: those of
+  /// json_automaton.
+  Result<std::shared_ptr<model::TokenFilter>> filter_of(const WritingOptions& options);
   /// Returns the error with which write() would refuse to begin. Errors: invalid_config (an option,
   /// or an empty prompt); limit_exceeded (the context or the cache); those of json_automaton.
   Status check(std::span<const Prompt> prompts, const WritingOptions& options);
@@ -66,7 +67,6 @@ class TextWriter {
   model::EngineCounts counts() const { return engine_.counts(); }
 
  private:
-  Result<std::shared_ptr<model::TokenFilter>> filter_of(const std::string& schema);
   Result<model::GenerationCall> call_of(std::span<const Prompt> prompts,
                                         const WritingOptions& options,
                                         model::TokenFilter* filter) const;

@@ -8,6 +8,7 @@
 #include "hippocrypt/notice.hpp"
 #include "notes/note.hpp"
 #include "notes/origin_marks.hpp"
+#include "notes/same_input.hpp"
 
 namespace hippocrypt::task {
 
@@ -24,7 +25,8 @@ struct ScoredNotes {
   std::string remarks;  ///< lines that say which part of each file is scored
   std::vector<Notice> warnings;
   notes::OriginMarks origins = {};  ///< name the files' accounts, and the models that touched them
-  std::vector<std::string> fields = {};  ///< as which the labels were read
+  std::vector<std::string> fields = {};      ///< as which the labels were read
+  notes::TrainedInputs trained_inputs = {};  ///< as far as they are known, if inputs are read
 };
 
 /// Sets the member `patient` of each item to the rank of its `note`'s patient among theirs, and

@@ -44,10 +44,18 @@ class Columns(ProgramTest):
         scores = json.loads(self.succeed("eval", "generation", "--adapter=copy", "--data=new.csv", "--json"))
         self.assertEqual(scores["models"][1]["rougeL"]["value"], 1)
         self.assertIn("3 of 3 held-out inputs", self.said("eval", "generation", "--run=study", "--data=new.csv"))
+        self.check_stored_scores()
         self.assertIn(columns, self.said(*INIT, "--internal", "--start=copy", "--answer=advice", "--output=next.toml"))
         self.check_service()
         if importlib.util.find_spec("pandas"):
             self.check_python()
+
+    def check_stored_scores(self) -> None:
+        stored = self.folder / "runs/study/generation.json"
+        self.succeed("eval", "generation", "--run=study", "--temperature=2")
+        self.assertFalse(stored.exists())
+        self.succeed("eval", "generation", "--run=study")
+        self.assertEqual(json.loads(stored.read_text())["inputs_seen"], 3)
 
     def check_service(self) -> None:
         service = self.start("serve", "--adapter=copy", "--port=0", "--token-file=token")
@@ -75,6 +83,17 @@ class Columns(ProgramTest):
         with self.assertWarnsRegex(Warning, "without noise"), hippocrypt.Model(adapter) as model:
             self.assertEqual(list(model.generate(frame)["answer"]), ADVICE)
             self.assertEqual([row["answer"] for row in hippocrypt.generate_table(frame, adapter=adapter)], ADVICE)
+
+    def test_a_run_records_the_columns_that_its_configuration_lacks(self) -> None:
+        self.write("pairs.csv", "patient_id,who,sign,advice", [(f"p{at}", *row) for at, row in enumerate(ROWS)])
+        self.succeed(*INIT, *BRIEF, "--internal", "--text=sign", "--answer=advice")
+        file = self.folder / "study.toml"
+        lines = file.read_text().splitlines(keepends=True)
+        file.write_text("".join(line for line in lines if not line.startswith(("input_columns", "answer_column"))))
+        self.succeed("train", "study.toml")
+        shutil.copytree(self.folder / "runs/study/adapter", self.folder / "copy")
+        self.write("new.csv", "notes,sign", [("seen", "cough")])
+        self.assertIn("read from sign; ignored: notes", self.said("generate", "new.csv", "--adapter=copy"))
 
     def test_only_columns_fill_a_template(self) -> None:
         self.write("pairs.csv", "patient_id,who,note,answer", [(f"p{at}", *row) for at, row in enumerate(ROWS)])

@@ -6,13 +6,11 @@
 #include "cli/support/app_names.hpp"
 #include "common/interrupt.hpp"
 #include "inference/scoring/evaluation.hpp"
-#include "inference/scoring/seen_patients.hpp"
 #include "inference/scoring/starting_model.hpp"
 #include "records/runs/invocation.hpp"
 #include "records/runs/trade_tables.hpp"
 #include "records/runs/trained_notes.hpp"
 #include "settings/site_config.hpp"
-#include "task/config/input_template.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -46,7 +44,6 @@ Result<Json> evaluation_work(const Json& request, const Job& job, JobProgress& p
   if (source.is_null()) {
     HIPPOCRYPT_TRY(plan.scored, heldout_notes_of(options.model.adapter));
   }
-  if (reads_pairs(plan.task)) app::count_trained_inputs(options.model.adapter, plan.scored);
   for (const Notice& warning : plan.scored.warnings) progress.note(warning);
   plan.models.back().name = "fine-tuned";
   const auto open = [](const ModelOptions& model) {

@@ -11,7 +11,6 @@
 #include "notes/same_input.hpp"
 #include "privacy/deidentify/driver.hpp"
 #include "task/config/head_outputs.hpp"
-#include "task/config/input_template.hpp"
 #include "task/generation/answer_prompt.hpp"
 #include "task/heads/head_sequences.hpp"
 #include "task/heads/head_tasks.hpp"
@@ -190,7 +189,7 @@ void report_reading(const notes::NoteFile& file, const task::TaskConfig& task, D
       report.warnings.push_back(notice);
     }
   }
-  if (!reads_pairs(task)) return;
+  if (!type_of(task).has_key("input_columns")) return;
   const std::vector<std::string>& read = file.report.pairs.usual_inputs;
   if (!task.input_columns.empty() && !read.empty() &&
       !std::ranges::is_permutation(read, task.input_columns)) {

@@ -10,6 +10,7 @@
 #include "federation/client/data/cohort_selection.hpp"
 #include "federation/client/data/note_tagging.hpp"
 #include "federation/client/training/capped_noise.hpp"
+#include "task/config/task_type.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -239,7 +240,7 @@ std::vector<Notice> training_warnings(const FederationConfig& config, const Data
             report.outside_values)));
   }
   add_quotation_warning(warnings, report);
-  if (config.task.writes_answers()) add_answer_warnings(warnings, config, report, max_context);
+  if (!type_of(config.task).has_windows) add_answer_warnings(warnings, config, report, max_context);
   if (report.without_template > 0) {
     warnings.push_back(Notice::warning(
         "template_unused", fmt::format("task.template is not applied to {} pairs or conversations, "

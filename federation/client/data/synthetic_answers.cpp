@@ -36,7 +36,7 @@ std::string random_phrase(std::string_view text, std::size_t most_words, SeededS
 Status add_random_answer(const task::TextCodec& codec, const std::string& input,
                          SeededSequence& random, task::TokenSequence& sequence) {
   const task::TaskConfig& task = codec.task;
-  if (task.writes_answers()) {
+  if (task.kinds.empty()) {
     HIPPOCRYPT_TRY(const auto answer,
                    answer_tokens(codec, random_phrase(input, most_answer_words, random)));
     sequence.tokens.insert(sequence.tokens.end(), answer.begin(), answer.end());

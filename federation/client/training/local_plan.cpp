@@ -18,6 +18,7 @@
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/common/shared_noise.hpp"
 #include "privacy/accounting/overflow.hpp"
+#include "task/config/task_type.hpp"
 #include "task/example.hpp"
 #include "task/heads/head_tasks.hpp"
 #include "task/survey.hpp"
@@ -178,7 +179,8 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
     for (DataUnit& unit : data.train) {
       const std::size_t before = unit.sequences.size();
       unit = draw_windows(unit, config.run.seed, 0);
-      if (config.task.writes_answers()) data.report.dropped_notes += before - unit.sequences.size();
+      if (!type_of(config.task).has_windows)
+        data.report.dropped_notes += before - unit.sequences.size();
     }
   }
   if (skipped_blocks(config, model_config) > 0 && config.token_bound() > 0)

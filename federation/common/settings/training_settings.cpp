@@ -136,7 +136,7 @@ SettingRows settings_of(task::TaskConfig& config) {
        "`init` chooses `plain` for a model without a chat template"},
       {"max_answer_tokens", whole(config.max_answer_tokens, {1, 1'000'000}), Use::result_if_set,
        "`generation` only: the most tokens that the trained model writes. Longer answers are still "
-       "learned whole",
+       "learned, as far as they fit into `max_note_tokens` beside their prompts",
        "a quarter of `max_note_tokens`, and at least 256 if the model's context allows"},
       {"reading", whole(config.reading, {1, task::newest_reading}), Use::result_if_set,
        "`generation` only: the version of the "
@@ -168,7 +168,7 @@ SettingRows settings_of(task::TaskConfig& config) {
        "tokens of a document that the model sees at once; longer documents are divided at the "
        "ends of sentences, but for generation they lose their middle",
        "96 for extraction, 224 for classification, `max_note_tokens` - 2 for text, and what the "
-       "prompt leaves of it for generation; 126 with an "
+       "prompt and, with `reading = 2`, the answer leave of it for generation; 126 with an "
        "encoder"},
       {"answer", choice(config.answer, task::answer_formats), Use::result_if_set,
        "`extraction` only: the model writes its facts as a `json` object, or as `lines` such as "
