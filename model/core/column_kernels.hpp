@@ -1,7 +1,7 @@
 #pragma once
-// An encoder's norms and activation, compiled once per instruction set. Each kernel keeps a strip
-// of columns in the cache for all of its passes, and gives the bits of the plain loops for any
-// type. The header has plain data only, as gemm_kernels.hpp explains.
+// Softmax, and an encoder's norms and activation, compiled once per instruction set. Each kernel
+// keeps a strip of columns in the cache for all of its passes, and gives the bits of the plain
+// loops for any type. The header has plain data only, as gemm_kernels.hpp explains.
 
 #include <cstddef>
 
@@ -29,6 +29,11 @@ struct LayerNormBackward {
 struct Kernels {
   /// Replaces each column by the softmax of `scale` times its values.
   void (*softmax)(Shape shape, float scale, float* scores);
+  /// Does the same under a causal mask: the last column sees all rows, and each one before it sees
+  /// one less. Hidden scores become 0.
+  void (*causal_softmax)(Shape shape, float scale, float* scores);
+  /// Does the same for one column whose values lie side by side.
+  void (*single_softmax)(std::size_t count, float scale, float* scores);
   /// Adds a value of `bias` to each row.
   void (*add_bias)(Shape shape, const float* bias, float* y);
   /// Writes the exact GELU of x. y may be x.

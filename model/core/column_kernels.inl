@@ -59,6 +59,46 @@ void softmax_of_columns(Shape shape, float scale, float* scores) {
   });
 }
 
+void causal_softmax_of_columns(Shape shape, float scale, float* scores) {
+  for_strips(shape, [=](const Strip at) {
+    const std::size_t common = shape.rows - shape.columns + at.first, seen = common + at.count;
+    Words last_row{};
+    for (std::size_t lane = 0; lane < lanes; ++lane)
+      last_row[lane] = static_cast<std::uint32_t>(common + lane);
+    const auto masked = [&](std::size_t r, Floats visible, Floats hidden) {
+      if (r <= common) return visible;
+      return last_row >= static_cast<std::uint32_t>(r) ? visible : hidden;
+    };
+    Floats largest = at.load(scores, 0), total{};
+    for (std::size_t r = 1; r < seen; ++r) {
+      const Floats score = masked(r, at.load(scores, r), largest);
+      largest = score > largest ? score : largest;
+    }
+    for (std::size_t r = 0; r < seen; ++r) {
+      const Floats exponent = scale * (at.load(scores, r) - largest);
+      const Floats value = masked(r, exponential_of<Floats, Words>(exponent), Floats{});
+      at.store(scores, r, value);
+      total += value;
+    }
+    const Floats share = 1.0F / total;
+    for (std::size_t r = 0; r < seen; ++r)
+      at.store(scores, r, masked(r, at.load(scores, r) * share, Floats{}));
+    for (std::size_t r = seen; r < at.rows; ++r) at.store(scores, r, Floats{});
+  });
+}
+
+void softmax_of_values(std::size_t count, float scale, float* scores) {
+  float largest = scores[0], total = 0;
+  for (std::size_t i = 1; i < count; ++i) largest = scores[i] > largest ? scores[i] : largest;
+  for_strips({1, count, count}, [&](const Strip at) {
+    const Floats values = exponential_of<Floats, Words>(scale * (at.load(scores, 0) - largest));
+    at.store(scores, 0, values);
+    for (std::size_t lane = 0; lane < at.count; ++lane) total += values[lane];
+  });
+  const float share = 1.0F / total;
+  for (std::size_t i = 0; i < count; ++i) scores[i] *= share;
+}
+
 void add_bias_to_columns(Shape shape, const float* bias, float* y) {
   for_strips(shape, [=](const Strip at) {
     for (std::size_t r = 0; r < at.rows; ++r) at.store(y, r, at.load(y, r) + bias[r]);
@@ -107,9 +147,9 @@ void norm_of_columns_backward(const LayerNormBackward& given) {
     const Floats mean = at.mean(task.x), inverse = at.load(task.inverse_rms, 0);
     const auto centred = [&](std::size_t r) { return at.load(task.x, r) - mean; };
     const auto rows = static_cast<float>(at.rows);
-    const Floats inner =
-        at.sum([&](std::size_t r) { return task.gain[r] * (at.load(task.dy, r) * centred(r)); }) *
-        (1.0F / rows * (inverse * (inverse * inverse)));
+    const Floats inner = at.sum([&](std::size_t r) {
+      return task.gain[r] * (at.load(task.dy, r) * centred(r));
+    }) * (1.0F / rows * (inverse * (inverse * inverse)));
     const auto gradient = [&](std::size_t r) {
       return task.gain[r] * (at.load(task.dy, r) * inverse) - centred(r) * inner;
     };
@@ -119,9 +159,9 @@ void norm_of_columns_backward(const LayerNormBackward& given) {
   });
 }
 
-constexpr Kernels own_column_kernels{softmax_of_columns, add_bias_to_columns,
-                                     gelu_of_columns,    gelu_of_columns_backward,
-                                     norm_of_columns,    norm_of_columns_backward};
+constexpr Kernels own_column_kernels{
+    softmax_of_columns, causal_softmax_of_columns, softmax_of_values, add_bias_to_columns,
+    gelu_of_columns,    gelu_of_columns_backward,  norm_of_columns,   norm_of_columns_backward};
 
 }  // namespace
 }  // namespace hippocrypt::model::column_kernels

@@ -13,7 +13,8 @@ namespace {
 /// fills one tile. A worker returns the logits of last tokens only.
 PassBudget budget_at(ComputePlace place) {
   if (place == ComputePlace::worker) return {2048, 1, false};
-  return {place == ComputePlace::server ? 2048U : 256U, 256, true};
+  // With a power of two, the rows of local activations would compete for the same cache sets.
+  return {place == ComputePlace::server ? 2048U : 480U, 256, true};
 }
 
 /// Each prompt keeps a last token of its own, behind which its logits are needed.

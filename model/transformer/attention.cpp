@@ -49,29 +49,9 @@ MatrixViewT<T> window(MatrixViewT<T> x, std::size_t row, std::size_t rows, std::
   return x.row_block(row, rows).columns(column, columns);
 }
 
-/// The same as masked_softmax, bit for bit, for a single query, which sees all keys: they lie side
-/// by side, so that the exponentials of many are taken at once.
-template <class T>
-void softmax_of_one(T scale, std::span<T> scores) {
-  T top = scores.back();
-  for (const T score : scores) top = real_part(score) > real_part(top) ? score : top;
-  std::array<T, tile_queries> largest{};
-  largest.fill(top);
-  T sum{};
-  for (std::size_t begin = 0; begin < scores.size(); begin += tile_queries) {
-    const auto part = scores.subspan(begin, std::min(tile_queries, scores.size() - begin));
-    std::array<T, tile_queries> unused{};
-    row_kernels::exponentials(part.data(), largest.data(), scale, unused.data(), part.size());
-    for (const T value : part) sum += value;
-  }
-  const T share = T{1} / sum;
-  for (T& score : scores) score *= share;
-}
-
 /// scores (keys, queries) → probabilities over the keys of every column, 0 where it sees none.
 template <class T>
-void masked_softmax(const Tile& tile, T scale, MatrixViewT<T> scores) {
-  if (tile.count == 1) return softmax_of_one(scale, std::span{scores.row(0).data(), tile.keys()});
+void softmax_by_rows(const Tile& tile, T scale, MatrixViewT<T> scores) {
   std::array<T, tile_queries> largest{};
   std::array<T, tile_queries> sum{};
   for (std::size_t c = 0; c < tile.count; ++c) largest[c] = scores(tile.first + c, c);  // itself
@@ -96,6 +76,22 @@ void masked_softmax(const Tile& tile, T scale, MatrixViewT<T> scores) {
     const std::size_t end = tile.end(key);
     for (std::size_t c = tile.begin(key); c < end; ++c) row[c] *= sum[c];
   }
+}
+
+/// Does the same, bit for bit, with a kernel for the usual masks.
+template <class T>
+void masked_softmax(const Tile& tile, T scale, MatrixViewT<T> scores) {
+  if constexpr (std::is_same_v<T, float>) {
+    const column_kernels::Kernels& kernels = column_kernels::chosen();
+    const column_kernels::Shape shape{tile.keys(), tile.count, scores.stride()};
+    if (tile.count == 1) return kernels.single_softmax(tile.keys(), scale, scores.data());
+    const bool all_see_first_key = tile.end(0) == tile.count;
+    if (all_see_first_key && tile.begin(tile.keys() - 1) == 0)
+      return kernels.softmax(shape, scale, scores.data());
+    if (all_see_first_key && tile.ahead == 0)
+      return kernels.causal_softmax(shape, scale, scores.data());
+  }
+  with_wide_vectors(tile.count, [&] { softmax_by_rows(tile, scale, scores); });
 }
 
 /// dp becomes scale·p∘(dp − Σ_key p·dp), the gradient with respect to the unscaled scores.
@@ -176,17 +172,10 @@ template <class T>
 void weigh_keys(const ModelConfig& config, const Tile& tile, const HeadTile<T>& head,
                 MatrixViewT<T> weights) {
   gemm<T>(Transpose::yes, head.key, Transpose::no, head.query, weights);
-  if constexpr (std::is_same_v<T, float>) {
-    const bool sees_all = tile.begin(tile.keys() - 1) == 0 && tile.end(0) == tile.count;
-    if (sees_all && tile.count > 1 && config->attention == Attention::softmax) {
-      return column_kernels::chosen().softmax({tile.keys(), tile.count, weights.stride()},
-                                              score_scale<T>(config), weights.data());
-    }
-  }
   if (config->attention == Attention::gaussian) {
     attention::gaussian_kernel(tile, score_scale<T>(config), head.query, head.key, weights);
   } else {
-    with_wide_vectors(tile.count, [&] { masked_softmax(tile, score_scale<T>(config), weights); });
+    masked_softmax(tile, score_scale<T>(config), weights);
   }
 }
 
@@ -204,7 +193,7 @@ void attend(const ModelConfig& config, const Tile& tile, const HeadTile<T>& head
 /// Does the same, bit for bit, for a single token and all heads that share these keys and values
 /// (tokens, head_dim), which are then read once. query and out are (heads·head_dim, 1).
 template <class T>
-void attend_with_one_token(const ModelConfig& config, ConstMatrixViewT<T> query,
+void attend_with_one_token(const ModelConfig& config, const Tile& tile, ConstMatrixViewT<T> query,
                            const CachedRows<T>& seen, MatrixViewT<T> out) {
   const auto& [shared, own] = seen;
   const std::size_t split = shared.keys.rows(), rest = own.keys.rows();
@@ -217,7 +206,8 @@ void attend_with_one_token(const ModelConfig& config, ConstMatrixViewT<T> query,
                        of_own = scores.view().columns(split, rest);
   gemm<T>(Transpose::no, queries, Transpose::yes, shared.keys, of_shared);
   gemm<T>(Transpose::no, queries, Transpose::yes, own.keys, of_own);
-  for (std::size_t h = 0; h < group; ++h) softmax_of_one(score_scale<T>(config), scores.row(h));
+  for (std::size_t h = 0; h < group; ++h)
+    masked_softmax<T>(tile, score_scale<T>(config), {scores.row(h).data(), tile.keys(), 1, 1});
   if (split > 0) gemm<T>(Transpose::no, of_shared, Transpose::no, shared.values, taken.view());
   gemm<T>(Transpose::no, of_own, Transpose::no, own.values, taken.view(), split > 0);
   for (std::size_t r = 0; r < out.rows(); ++r) out(r, 0) = taken.data()[r];
@@ -234,7 +224,7 @@ void attend_to_cache(const ModelConfig& config, const Tile& tile, ConstMatrixVie
                        of_own = scores.row_block(split, own.keys.rows());
   gemm<T>(Transpose::no, shared.keys, Transpose::no, query, of_shared);
   gemm<T>(Transpose::no, own.keys, Transpose::no, query, of_own);
-  with_wide_vectors(tile.count, [&] { masked_softmax(tile, score_scale<T>(config), scores); });
+  masked_softmax(tile, score_scale<T>(config), scores);
   if (split > 0) gemm<T>(Transpose::yes, shared.values, Transpose::no, of_shared, out);
   gemm<T>(Transpose::yes, own.values, Transpose::no, of_own, out, split > 0);
 }
@@ -273,9 +263,10 @@ void extend_group(const ModelConfig& config, const SequenceSpan& span, std::size
   };
   if (span.count == 1) {
     const std::size_t width = config.query_width() / config->kv_heads;
-    return attend_with_one_token<T>(config, window(qkv, kv_head * width, width, span.begin, 1),
-                                    seen_by(make_tile(config, block, span, 0)),
-                                    window(out, kv_head * width, width, span.begin, 1));
+    const Tile tile = make_tile(config, block, span, 0);
+    return attend_with_one_token<T>(
+        config, tile, window(qkv, kv_head * width, width, span.begin, 1), seen_by(tile),
+        window(out, kv_head * width, width, span.begin, 1));
   }
   for_tiles_of_group(config, span, block, kv_head, [&](std::size_t head, const Tile& tile) {
     const std::size_t dim = config->head_dim, column = span.begin + tile.column;

@@ -94,7 +94,7 @@ TEST_F(GenerationEngineTest, ACommonBeginningIsComputedOnceButNeverThroughAServe
 TEST_F(GenerationEngineTest, ChunksChangeNoAnswerAndComputeNoTokenTwice) {
   const GenerationCall call = call_for(Prompts{long_prompt(600), {1, 9}, long_prompt(257)}, brief_);
   const Prompts in_chunks = answers(call);
-  EXPECT_EQ(std::ranges::max(oracle_.passes), 256U);
+  EXPECT_EQ(std::ranges::max(oracle_.passes), 480U);
   EXPECT_EQ(oracle_.take_tokens(), 859U + 3 * 5);
   EXPECT_EQ(answers(call, ComputePlace::server), in_chunks);
 }

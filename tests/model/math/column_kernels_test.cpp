@@ -34,6 +34,29 @@ std::vector<float> chained_results(const Kernels& kernels, Shape shape) {
   return x;
 }
 
+TEST(ColumnKernelsTest, ACausalSoftmaxHasTheBitsOfEachColumnByItself) {
+  for (const Kernels* kernels : {&portable_columns, &chosen()}) {
+    for (const Shape shape : {Shape{2, 2, 16}, Shape{40, 19, 32}, Shape{48, 48, 48}}) {
+      std::vector<float> scores(shape.rows * shape.stride);
+      for (std::size_t i = 0; i < scores.size(); ++i)
+        scores[i] = 9 * std::sin(static_cast<float>(i));
+      std::vector<float> causal = scores;
+      kernels->causal_softmax(shape, 0.5F, causal.data());
+      for (std::size_t c = 0; c < shape.columns; ++c) {
+        const std::size_t seen = shape.rows - shape.columns + c + 1;
+        std::vector<float> alone(shape.rows);
+        for (std::size_t r = 0; r < seen; ++r) alone[r] = scores[r * shape.stride + c];
+        std::vector<float> single = alone;
+        kernels->softmax({seen, 1, 1}, 0.5F, alone.data());
+        kernels->single_softmax(seen, 0.5F, single.data());
+        EXPECT_EQ(single, alone);
+        for (std::size_t r = 0; r < shape.rows; ++r)
+          EXPECT_EQ(causal[r * shape.stride + c], alone[r]);
+      }
+    }
+  }
+}
+
 TEST(ColumnKernelsTest, EveryInstructionSetGivesTheSameBitsForAnyWidth) {
   std::vector<const Kernels*> others{&chosen()};
 #if defined(__x86_64__)
