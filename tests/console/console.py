@@ -30,6 +30,20 @@ except ImportError:
 SOURCE = Path(__file__).resolve().parents[2]
 PROGRAM = Path(sys.argv.pop(1)).resolve() / "cli/hippocrypt" if len(sys.argv) > 1 else Path("hippocrypt")
 Found = TypeVar("Found")
+# Clears aimedAt when that element is clicked, and keeps a stray click from reaching another one.
+WATCH_CLICK = """
+window.aimedAt = arguments[0];
+window.watchClick ??= (event) => {
+  if (!window.aimedAt) return;
+  if (window.aimedAt.contains(event.target)) {
+    window.aimedAt = null;
+  } else {
+    event.preventDefault();
+    event.stopPropagation();
+  }
+};
+addEventListener("click", window.watchClick, true);
+"""
 
 
 def need_a_browser() -> None:
@@ -157,12 +171,19 @@ class Browser:
             # A live page may redraw the element before the click, which is then tried again.
             found = self.driver.find_elements(By.XPATH, path)
             ready = next((one for one in found if one.is_displayed() and one.is_enabled()), None)
-            if ready:
-                ready.click()
-            return ready
+            return ready if ready and self._hits(ready) else None
 
         self.wait(clicked, f"'{words}' to click", seconds)
         self.clicks += 1
+
+    def _hits(self, target: WebElement) -> bool:
+        """Clicks, and returns False if the page moved or replaced the target while the mouse was on its way."""
+        self.driver.execute_script(WATCH_CLICK, target)
+        try:
+            target.click()
+        finally:
+            missed = self.driver.execute_script("const target = window.aimedAt; window.aimedAt = null; return !!target")
+        return not missed
 
     def find(self, selector: str) -> WebElement:
         return self.wait(lambda: next(iter(self.driver.find_elements(By.CSS_SELECTOR, selector)), None), selector)

@@ -52,8 +52,11 @@ class StudyTest(unittest.TestCase):
         browser = self.at("centre")
         self.screen("empty", "Coordinate a study")
         browser.click("Set up a new study")
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            address = f"localhost:{free.getsockname()[1]}"
+        # A socket that does not listen keeps the port from other tests while the aggregator is not running.
+        reserved = self.enterContext(socket.socket())
+        reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        reserved.bind(("127.0.0.1", 0))
+        address = f"localhost:{reserved.getsockname()[1]}"
         browser.choose("task", "classification")
         for name, value in {"study": "heart", "hospitals": ", ".join(HOSPITALS), "aggregator": address, "rounds": "2",
                             "values": ", ".join(FINDINGS), "epsilon": "3", "patients": "100"}.items():
