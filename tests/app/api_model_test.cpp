@@ -55,6 +55,8 @@ TEST_F(ApiModelTest, StreamsWhatItReturnsAndPrintsNothing) {
   EXPECT_EQ(testing::internal::GetCapturedStderr(), "");
   EXPECT_THAT(messages, testing::Contains(testing::StartsWith("warning: ")));
   const Generation answer = weak->generate(prompt, {.max_tokens = 4, .on_text = collect}).value();
+  const auto& [sequences, read, reading_time, steps, written, writing_time] = answer;
+  EXPECT_EQ(&writing_time, &answer.step_seconds);
   EXPECT_FALSE(streamed.empty());
   EXPECT_EQ(answer.text(), streamed);
   EXPECT_EQ(answer.sequences.at(0).finish, "max_tokens");
