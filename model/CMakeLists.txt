@@ -1,6 +1,6 @@
 hippocrypt_library(model_files
   VECTORIZED files/gguf/ggml_blocks.cpp files/gguf/ggml_iq_blocks.cpp files/gguf/ggml_k_blocks.cpp files/safetensors.cpp
-             files/tensor_values.cpp
+             files/gguf/gguf_writer.cpp files/tensor_values.cpp
   COLD files
   LIBS model_core PRIVATE PkgConfig::RE2)
 # All that knows text. A blind server links none of it.
@@ -8,7 +8,7 @@ hippocrypt_library(model_text
   VECTORIZED inference/logits.cpp inference/pass_scheduler.cpp inference/sequence_writer.cpp inference/token_filter.cpp
   HOT tokenizer/added_tokens.cpp tokenizer/ascii_words.cpp tokenizer/bpe_trainer.cpp tokenizer/encoder.cpp
       tokenizer/merge_table.cpp tokenizer/pieces tokenizer/pretokenizer.cpp tokenizer/token_index.cpp
-      tokenizer/tokenizer.cpp
+      tokenizer/expression_splitter.cpp tokenizer/tokenizer.cpp
   COLD tokenizer inference source engine
   LIBS model_files PRIVATE PkgConfig::PCRE2 PkgConfig::UTF8PROC)
 hippocrypt_library(model_core VECTORIZED . LIBS base)

@@ -93,6 +93,7 @@ LAYERS: dict[str, list[str]] = {
     "federation/adapter": ["base", *MODEL_MATH, "model/files/adapter_lora.hpp", "federation/common",
                            "model/files/hub_cache.hpp", "model/files/model_sample.hpp",
                            "model/files/ollama_store.hpp", "model/files/open_weights.hpp",
+                           "model/files/gguf/own_metadata.hpp",
                            "task/config", "privacy/accounting", "privacy/statement",
                            "federation/report/reported_budgets.hpp"],
     "federation/server": ["base", "crypto/core", "crypto/server/gpu", "protocol/core",

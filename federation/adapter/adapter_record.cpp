@@ -7,6 +7,7 @@
 #include "base/byte_reader.hpp"
 #include "base/file.hpp"
 #include "federation/common/versioned_json.hpp"
+#include "model/files/gguf/own_metadata.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/open_weights.hpp"
 #include "task/config/assertions.hpp"
@@ -209,6 +210,12 @@ std::uint64_t record_version(const task::TaskConfig& task) {
 }
 
 Status save_adapter_record(const AdapterRecord& record, const std::filesystem::path& folder) {
+  return write_file_atomically(folder / adapter_record_file, as_bytes(adapter_record_text(record)));
+}
+
+}  // namespace
+
+std::string adapter_record_text(const AdapterRecord& record) {
   auto weights = AdapterRecordJson::object();
   for (const auto& [key, values] : record.base_sample.weights) {
     weights[key] = {{"bfloat16", to_hex(raw_bytes(values.bfloat16))},
@@ -223,11 +230,8 @@ Status save_adapter_record(const AdapterRecord& record, const std::filesystem::p
         {"fingerprint", {{"vocabulary", record.base_sample.vocabulary}, {"weights", weights}}}}}};
   if (const auto& options = record.base_sample.tokenizer_options; !options.empty())
     value["base_model"]["tokenizer"] = options;
-  const std::string text = value.dump(2, ' ', false, AdapterRecordJson::error_handler_t::replace);
-  return write_file_atomically(folder / adapter_record_file, as_bytes(text + '\n'));
+  return value.dump(2, ' ', false, AdapterRecordJson::error_handler_t::replace) + '\n';
 }
-
-}  // namespace
 
 AdapterRecord make_adapter_record(const task::TaskConfig& task, const std::string& spec) {
   AdapterRecord record{.task = task, .base_sample = model::sample_model(spec)};
@@ -263,6 +267,12 @@ Status keep_adapter_record(const FederationConfig& config,
 }
 
 Result<std::optional<AdapterRecord>> read_adapter_record(const std::filesystem::path& folder) {
+  if (const std::string text = model::own_gguf_text(folder, model::gguf_record_key);
+      !text.empty()) {
+    HIPPOCRYPT_TRY(auto record,
+                   decode_json(text, folder.string(), adapter_record_format, adapter_record_in));
+    return std::optional{std::move(record)};
+  }
   return load_json(folder / adapter_record_file, adapter_record_format, adapter_record_in);
 }
 

@@ -44,6 +44,9 @@ Status copy_head_record(const std::string& spec, const std::filesystem::path& pa
 /// Returns the text of python/adapter/NAME.py, which the build embeds.
 std::string_view adapter_script(std::string_view name);
 
+/// Returns the record as its file holds it. read_adapter_record also finds this in a GGUF file.
+std::string adapter_record_text(const AdapterRecord& record);
+
 /// Gives a task that names no columns those which its run has found in the notes.
 task::TaskConfig with_kept_columns(task::TaskConfig task, const std::filesystem::path& run_folder);
 

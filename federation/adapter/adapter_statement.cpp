@@ -9,6 +9,7 @@
 #include "federation/adapter/weights_hash.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/versioned_json.hpp"
+#include "model/files/gguf/own_metadata.hpp"
 #include "model/files/open_weights.hpp"
 
 namespace hippocrypt::federation {
@@ -115,12 +116,18 @@ std::optional<privacy::Statement> stored_statement(const std::filesystem::path& 
 }
 
 bool has_statement(const std::filesystem::path& model) {
-  return !model.empty() && is_there(place_of_model(model) / adapter_statement_file);
+  if (model.empty()) return false;
+  const auto place = place_of_model(model);
+  return is_there(place / adapter_statement_file) ||
+         !model::own_gguf_text(place, model::gguf_statement_key).empty();
 }
 
 Result<AdapterStatement> read_model_statement(const std::filesystem::path& model, Binding binding) {
   if (!has_statement(model)) return AdapterStatement{};
   const auto folder = place_of_model(model);
+  if (const std::string text = model::own_gguf_text(folder, model::gguf_statement_key);
+      !text.empty())
+    return decode_json(text, folder.string(), statement_format, history_in);
   HIPPOCRYPT_TRY(const std::string adapter_hash, hash_of_adapter(folder));
   std::string model_hash;
   if (binding == Binding::checked) {

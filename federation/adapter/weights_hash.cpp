@@ -9,6 +9,7 @@
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "base/sha256.hpp"
+#include "model/files/gguf/own_metadata.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -44,9 +45,10 @@ Result<Hash256> remembered_hash_of(const std::filesystem::path& file) {
 
 bool holds_model_weights(const std::filesystem::path& file) {
   const std::string name = file.filename().string();
+  // A merged GGUF file has a statement of its own, so it may be moved out of the folder.
+  if (name.ends_with(".gguf")) return model::own_gguf_text(file, model::gguf_record_key).empty();
   return name != stated_weights_file &&
-         (name.ends_with(".safetensors") || name.ends_with(".gguf") ||
-          name.starts_with("pytorch_model"));
+         (name.ends_with(".safetensors") || name.starts_with("pytorch_model"));
 }
 
 }  // namespace

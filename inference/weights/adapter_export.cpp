@@ -2,10 +2,12 @@
 
 #include "base/file.hpp"
 #include "base/owner_only.hpp"
+#include "base/text.hpp"
 #include "federation/evaluation/evaluation_file.hpp"
 #include "inference/session/adapter_source.hpp"
 #include "inference/session/run_checkpoint.hpp"
 #include "inference/weights/generation_config.hpp"
+#include "inference/weights/merged_gguf.hpp"
 #include "inference/weights/ollama_modelfile.hpp"
 #include "model/files/adapter_fold.hpp"
 #include "model/files/adapter_gguf.hpp"
@@ -18,33 +20,79 @@
 namespace hippocrypt::app {
 namespace {
 
-Result<MergedModel> merge_into_decoder(const ModelOptions& found, const std::string& out,
-                                       model::TensorDtype dtype) {
-  HIPPOCRYPT_TRY(auto bundle, model::open_model(found.model));
-  HIPPOCRYPT_TRY(const auto adapter, open_adapter(found));
-  HIPPOCRYPT_TRY_VOID(model::fold_adapter(adapter, bundle.model));
-  HIPPOCRYPT_TRY(auto text_files, model::write_model(bundle, out, {.dtype = dtype}));
-  HIPPOCRYPT_TRY(const task::TaskConfig task, recorded_task(found));
-  if (task.writes_answers()) {
-    HIPPOCRYPT_TRY(const std::string text,
-                   ollama_modelfile({.tokenizer = bundle.tokenizer,
-                                     .special = bundle.special,
-                                     .chat = model::detect_chat_style(bundle.chat_template),
-                                     .task = task}));
-    HIPPOCRYPT_TRY_VOID(
-        write_file_atomically(std::filesystem::path{out} / "Modelfile", as_bytes(text)));
-    text_files.emplace_back("Modelfile");
-    HIPPOCRYPT_TRY_VOID(write_generation_config(task, out));
-    if (std::ranges::count(text_files, generation_config_file) == 0)
-      text_files.emplace_back(generation_config_file);
-  }
-  const auto& only = adapter.config.only_blocks;
-  return MergedModel{adapter.config.rank, only.empty() ? bundle.model.config->blocks : only.size(),
-                     adapter.config.target_modules.size(), std::move(text_files)};
+constexpr const char* gguf_in_folder = "model.gguf";
+
+/// Writes the Modelfile for `merged`, which lies beside it.
+Status write_modelfile(const DecoderMerge& merge, const std::filesystem::path& path,
+                       MergedModel& merged) {
+  const std::string name = std::filesystem::path{merged.gguf}.filename().string();
+  HIPPOCRYPT_TRY(const std::string text,
+                 ollama_modelfile(merge.codec(), name.empty() ? "." : "./" + name));
+  merged.text_files.push_back(path.filename().string());
+  return write_file_atomically(path, as_bytes(text));
 }
 
-Result<MergedModel> merge_into_encoder(const ModelOptions& found, const std::string& out,
-                                       model::TensorDtype dtype) {
+Result<std::vector<std::string>> write_merged_folder(const DecoderMerge& merge,
+                                                     const MergeTarget& to) {
+  HIPPOCRYPT_TRY(auto bundle, model::open_model(merge.base));
+  HIPPOCRYPT_TRY_VOID(model::fold_adapter(merge.adapter, bundle.model));
+  HIPPOCRYPT_TRY(auto text_files, model::write_model(bundle, to.path, {.dtype = to.dtype}));
+  // The weights of an earlier merge must not stay beside the new privacy statement.
+  const auto earlier = to.path / gguf_in_folder;
+  if (std::error_code ignored; federation::has_statement(earlier) &&
+                               !std::filesystem::equivalent(earlier, merge.base, ignored))
+    HIPPOCRYPT_TRY_VOID(remove_file(earlier));
+  return text_files;
+}
+
+/// Adds what other software needs to write answers. The folder is of use even without a GGUF file.
+Status add_answer_files(const DecoderMerge& merge, const MergeTarget& to, const OnNotice& on_notice,
+                        MergedModel& merged) {
+  const auto path = to.path / gguf_in_folder;
+  Status written = Error{Errc::io, "another file has this name; merge into an empty folder"};
+  if (!is_there(path)) written = write_merged_gguf(merge, to.gguf_type, path);
+  if (written) {
+    merged.gguf = path.string();
+  } else if (on_notice) {
+    on_notice(Notice::warning(
+        "not_saved", path.string() + " was not written for Ollama: " + written.error().detail));
+  }
+  HIPPOCRYPT_TRY_VOID(write_modelfile(merge, to.path / "Modelfile", merged));
+  if (std::ranges::count(merged.text_files, generation_config_file) == 0)
+    merged.text_files.emplace_back(generation_config_file);
+  return write_generation_config(merge.task, to.path);
+}
+
+Result<MergedModel> merge_into_decoder(const ModelOptions& found,
+                                       const federation::AdapterStatement& history,
+                                       const MergeTarget& to) {
+  HIPPOCRYPT_TRY(auto text, model::open_model_text(found.model));
+  HIPPOCRYPT_TRY(const auto config, model::open_config(found.model));
+  HIPPOCRYPT_TRY(auto adapter, open_adapter(found));
+  HIPPOCRYPT_TRY(const task::TaskConfig task, recorded_task(found));
+  const auto& only = adapter.config.only_blocks;
+  MergedModel merged{adapter.config.rank,
+                     only.empty() ? config->blocks : only.size(),
+                     adapter.config.target_modules.size(),
+                     {}};
+  const DecoderMerge merge{found.model, std::move(text), std::move(adapter), task, history};
+  if (to.is_gguf_file()) {
+    HIPPOCRYPT_TRY_VOID(write_merged_gguf(merge, to.gguf_type, to.path));
+    merged.gguf = to.path.string();
+    if (task.writes_answers())
+      HIPPOCRYPT_TRY_VOID(write_modelfile(merge, merged.gguf + ".Modelfile", merged));
+  } else {
+    HIPPOCRYPT_TRY(merged.text_files, write_merged_folder(merge, to));
+    if (task.writes_answers())
+      HIPPOCRYPT_TRY_VOID(add_answer_files(merge, to, found.on_notice, merged));
+  }
+  return merged;
+}
+
+Result<MergedModel> merge_into_encoder(const ModelOptions& found, const MergeTarget& to) {
+  if (to.is_gguf_file())
+    return Error{Errc::unsupported,
+                 "only a decoder is written as GGUF; merge an encoder into a folder"};
   HIPPOCRYPT_TRY(const auto config, model::open_config(found.model));
   HIPPOCRYPT_TRY(const auto files, open_adapter(found));
   HIPPOCRYPT_TRY(const auto adapter, model::expect_lora_adapter(files, found.adapter, config));
@@ -54,7 +102,7 @@ Result<MergedModel> merge_into_encoder(const ModelOptions& found, const std::str
                  "with --adapter, use labels.py in its folder, or train with training.recipe = 3"};
   }
   HIPPOCRYPT_TRY(auto text_files,
-                 model::write_merged_encoder(found.model, adapter, out, {.dtype = dtype}));
+                 model::write_merged_encoder(found.model, adapter, to.path, {.dtype = to.dtype}));
   const std::size_t matrices = adapter.shapes().size();
   return MergedModel{adapter.config().rank(), matrices > 0 ? adapter.adapted_blocks() : 0, matrices,
                      std::move(text_files), adapter.blocks()};
@@ -145,8 +193,13 @@ Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportT
   return exported;
 }
 
-Result<MergedModel> merge_adapter(const ModelOptions& source, const std::string& out,
-                                  model::TensorDtype dtype) {
+bool MergeTarget::is_gguf_file() const {
+  std::error_code ignored;
+  return lower(path.extension().string()) == ".gguf" &&
+         !std::filesystem::is_directory(path, ignored);
+}
+
+Result<MergedModel> merge_adapter(const ModelOptions& source, const MergeTarget& to) {
   HIPPOCRYPT_TRY(const ModelOptions found, with_base_model(source));
   if (const auto config = model::open_config(found.model); config && !(*config)->foreign.empty()) {
     return Error{Errc::unsupported,
@@ -155,12 +208,17 @@ Result<MergedModel> merge_adapter(const ModelOptions& source, const std::string&
   }
   HIPPOCRYPT_TRY(const auto statement, history_with_base(found));
   const OwnerOnly confidential{statement.lacks_noise()};
-  const auto merge = model::is_encoder(found.model) ? merge_into_encoder : merge_into_decoder;
-  HIPPOCRYPT_TRY(MergedModel merged, merge(found, out, dtype));
-  HIPPOCRYPT_TRY_VOID(copy_adapter_record(found, out));
-  HIPPOCRYPT_TRY_VOID(federation::write_statement(statement, out));
-  HIPPOCRYPT_TRY_VOID(
-      write_card(found, statement, std::filesystem::path{out} / "README.md", false));
+  HIPPOCRYPT_TRY(MergedModel merged, model::is_encoder(found.model)
+                                         ? merge_into_encoder(found, to)
+                                         : merge_into_decoder(found, statement, to));
+  if (to.is_gguf_file()) {
+    HIPPOCRYPT_TRY_VOID(write_card(found, statement, merged.gguf + ".md", false));
+    merged.text_files.push_back(to.path.filename().string() + ".md");
+    return merged;
+  }
+  HIPPOCRYPT_TRY_VOID(copy_adapter_record(found, to.path));
+  HIPPOCRYPT_TRY_VOID(federation::write_statement(statement, to.path));
+  HIPPOCRYPT_TRY_VOID(write_card(found, statement, to.path / "README.md", false));
   return merged;
 }
 

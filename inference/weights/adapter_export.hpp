@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "hippocrypt/model.hpp"
+#include "model/files/gguf/ggml_type.hpp"
 #include "model/files/safetensors.hpp"
 
 namespace hippocrypt::app {
@@ -29,15 +30,23 @@ struct ExportedAdapter {
 Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportTargets& to,
                                        model::TensorDtype dtype);
 
+struct MergeTarget {
+  std::filesystem::path path;
+  model::TensorDtype dtype = model::TensorDtype::f32;  ///< of a folder's safetensors
+  model::GgmlType gguf_type = model::GgmlType::f16;
+
+  bool is_gguf_file() const;
+};
+
 struct MergedModel {
   std::size_t rank = 0, blocks = 0, matrices_per_block = 0;
   std::vector<std::string> text_files;
   std::size_t head_layer = 0;  ///< 0 for a decoder
+  std::string gguf = {};       ///< the path of that file, if one was written
 };
 
-/// Errors: those of with_base_model, open_model, open_adapter, fold_adapter, statement_of_adapter
-/// and write_model.
-Result<MergedModel> merge_adapter(const ModelOptions& source, const std::string& out,
-                                  model::TensorDtype dtype);
+/// Errors: those of with_base_model, write_merged_gguf, open_model, open_adapter, fold_adapter,
+/// statement_of_adapter and write_model.
+Result<MergedModel> merge_adapter(const ModelOptions& source, const MergeTarget& to);
 
 }  // namespace hippocrypt::app

@@ -133,6 +133,7 @@ std::string tokenizer_text(const model::Tokenizer& tokenizer) {
     return task::lowercases_text(tokenizer) ? "WordPiece, lowercased" : "WordPiece";
   }
   if (parts.kind == model::TokenizerKind::unigram) return "Unigram";
+  if (!parts.split_steps.empty()) return "byte-level BPE, words by its own expression";
   return fmt::format("byte-level BPE, words as {}", to_string(parts.split));
 }
 

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "inference/weights/trained_prompt.hpp"
 #include "task/config/exported_decoding.hpp"
-#include "task/generation/answer_prompt.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -26,22 +26,13 @@ std::string go_template_text(std::string_view text) {
 
 }  // namespace
 
-Result<std::string> ollama_modelfile(const task::TextCodec& codec) {
+Result<std::string> ollama_modelfile(const task::TextCodec& codec, const std::string& weights) {
   const task::TaskConfig& task = codec.task;
-  const std::string input = "\xFF";  // No instruction or template has it, since they are UTF-8.
-  HIPPOCRYPT_TRY(auto prompt, task::render_prompt(codec, {{"user", input}}));
-  if (task.has_examples() && task.format == task::PromptFormat::plain) {
-    HIPPOCRYPT_TRY(const task::TokenIds tokens, codec.plain_examples());
-    HIPPOCRYPT_TRY(const std::string examples,
-                   codec.tokenizer.decode(std::span{tokens}.subspan(codec.beginning().size()),
-                                          {.keep_special = true}));
-    prompt.text.insert(0, examples);
-  }
-  const std::size_t at = prompt.text.find(input);
+  HIPPOCRYPT_TRY(const auto pieces, prompt_pieces(codec, {"user"}));
   std::string text = fmt::format(
-      "FROM .\n"
+      "FROM {}\n"
       "TEMPLATE \"\"\"{}{{{{ .Prompt }}}}{}\"\"\"\n",
-      go_template_text(prompt.text.substr(0, at)), go_template_text(prompt.text.substr(at + 1)));
+      weights, go_template_text(pieces.front()), go_template_text(pieces.back()));
   const auto exported = export_decoding(task.decoding, task::OtherSoftware::llama_cpp);
   for (const auto& [key, value] : exported.settings)
     text += fmt::format("PARAMETER {} {}\n", key, value);

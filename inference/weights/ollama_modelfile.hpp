@@ -7,7 +7,8 @@
 
 namespace hippocrypt::app {
 
-/// The codec's task is generation. Errors: those of task::render_prompt.
-Result<std::string> ollama_modelfile(const task::TextCodec& codec);
+/// The codec's task is generation, and `weights` is a path from the Modelfile. Errors: those of
+/// task::render_prompt.
+Result<std::string> ollama_modelfile(const task::TextCodec& codec, const std::string& weights);
 
 }  // namespace hippocrypt::app

@@ -22,18 +22,21 @@ void add_low_rank(double scale, ConstMatrixView a, ConstMatrixView b, MatrixView
   }
 }
 
+void merge_layer(const LoraAdapter& adapter, std::size_t block, BaseWeights& base) {
+  if (block < adapter.first_block() || block >= adapter.blocks()) return;
+  for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
+    const LoraTargetShape& shape = adapter.shapes()[i];
+    Matrix& stacked = base.at({static_cast<std::uint32_t>(block), shape.group});
+    HIPPOCRYPT_CHECK(stacked.cols() == shape.in);
+    const auto& factors = adapter.at(block, i);
+    add_low_rank(adapter.config().scale(), factors.a, factors.b,
+                 stacked.view().row_block(shape.row_begin, shape.out));
+  }
+}
+
 void merge_adapter(const LoraAdapter& adapter, BaseWeights& base) {
   HIPPOCRYPT_CHECK(adapter.blocks() <= base.blocks.size());
-  for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
-    for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
-      const LoraTargetShape& shape = adapter.shapes()[i];
-      Matrix& stacked = base.at({static_cast<std::uint32_t>(block), shape.group});
-      HIPPOCRYPT_CHECK(stacked.cols() == shape.in);
-      const auto& factors = adapter.at(block, i);
-      add_low_rank(adapter.config().scale(), factors.a, factors.b,
-                   stacked.view().row_block(shape.row_begin, shape.out));
-    }
-  }
+  for (std::size_t block = 0; block < adapter.blocks(); ++block) merge_layer(adapter, block, base);
 }
 
 }  // namespace hippocrypt::model

@@ -4,6 +4,7 @@
 #include <limits>
 #include <string_view>
 
+#include "model/files/gguf/own_metadata.hpp"
 #include "model/tokenizer/tokenizer.hpp"
 
 namespace hippocrypt::model {
@@ -71,6 +72,7 @@ Result<GgufVocabulary> read_gguf_vocabulary(const GgufFile& file) {
   HIPPOCRYPT_TRY(out.add_eos, read_flag(metadata, "tokenizer.ggml.add_eos_token"));
   HIPPOCRYPT_TRY(out.add_space_prefix, read_flag(metadata, "tokenizer.ggml.add_space_prefix"));
   HIPPOCRYPT_TRY(out.chat_template, metadata.text_or("tokenizer.chat_template", ""));
+  HIPPOCRYPT_TRY(out.chat_template, metadata.text_or(gguf_base_template_key, out.chat_template));
   return out;
 }
 

@@ -183,12 +183,13 @@ void Tokenizer::Encoder::append_symbols_and(std::string_view word) {
 }
 
 Status Tokenizer::Encoder::append_byte_level(std::string_view text, std::size_t offset) {
+  const auto take = [&](std::string_view word) {
+    append_word(word);
+    if (locates_) locate_bytes(word, offset + static_cast<std::size_t>(word.data() - text.data()));
+  };
+  if (tables_.splitter) return tables_.splitter->split(text, take);
   Pretokenizer::Words words{*tables_.pretokenizer, text};
-  while (const auto word = words.next()) {
-    append_word(*word);
-    if (locates_)
-      locate_bytes(*word, offset + static_cast<std::size_t>(word->data() - text.data()));
-  }
+  while (const auto word = words.next()) take(*word);
   return words.status();
 }
 

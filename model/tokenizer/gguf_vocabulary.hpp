@@ -9,6 +9,16 @@
 
 namespace hippocrypt::model {
 
+/// tokenizer.ggml.token_type
+enum class GgufTokenType : std::int32_t {
+  normal = 1,
+  unknown = 2,
+  control = 3,
+  user_defined = 4,
+  unused = 5,
+  byte = 6,
+};
+
 /// Keys that the file lacks leave their field empty.
 struct GgufVocabulary {
   std::string model;                ///< tokenizer.ggml.model: "gpt2", "llama", …

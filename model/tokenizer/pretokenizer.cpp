@@ -8,56 +8,18 @@
 
 #include "base/utf8.hpp"
 #include "model/tokenizer/ascii_words.hpp"
+#include "model/tokenizer/regex_dialect.hpp"
 
 namespace hippocrypt::model {
 namespace {
 
-// White space is written out as Unicode's White_Space: PCRE2's own \s has U+180E as well, which the
-// tokenizers that publish vocabularies do not.
-#define SPACE \
-  R"(\t-\r\x20\x{85}\x{A0}\x{1680}\x{2000}-\x{200A}\x{2028}\x{2029}\x{202F}\x{205F}\x{3000})"
-// Those tokenizers also know the letters and numbers of Unicode 16, while PCRE2 10.42 has
-// Unicode 14.
-#define LETTER                                                                               \
-  R"(\p{L}\x{1C89}-\x{1C8A}\x{A7CB}-\x{A7CD}\x{A7DA}-\x{A7DC}\x{105C0}-\x{105F3})"           \
-  R"(\x{10D4A}-\x{10D65}\x{10D6F}-\x{10D85}\x{10EC2}-\x{10EC4}\x{1123F}-\x{11240})"          \
-  R"(\x{11380}-\x{11389}\x{1138B}\x{1138E}\x{11390}-\x{113B5}\x{113B7}\x{113D1}\x{113D3})"   \
-  R"(\x{11BC0}-\x{11BE0}\x{11F02}\x{11F04}-\x{11F10}\x{11F12}-\x{11F33}\x{1342F})"           \
-  R"(\x{13441}-\x{13446}\x{13460}-\x{143FA}\x{16100}-\x{1611D}\x{16D40}-\x{16D6C}\x{18CFF})" \
-  R"(\x{1B132}\x{1B155}\x{1DF25}-\x{1DF2A}\x{1E030}-\x{1E06D}\x{1E4D0}-\x{1E4EB})"           \
-  R"(\x{1E5D0}-\x{1E5ED}\x{1E5F0}\x{2B739}\x{2EBF0}-\x{2EE5D}\x{31350}-\x{323AF})"
-#define NUMBER                                                                           \
-  R"(\p{N}\x{10D40}-\x{10D49}\x{116D0}-\x{116E3}\x{11BF0}-\x{11BF9}\x{11F50}-\x{11F59})" \
-  R"(\x{16130}-\x{16139}\x{16D70}-\x{16D79}\x{1CCF0}-\x{1CCF9}\x{1D2C0}-\x{1D2D3})"      \
-  R"(\x{1E4F0}-\x{1E4F9}\x{1E5F1}-\x{1E5FA})"
-#define CONTRACTION R"('s|'t|'re|'ve|'m|'ll|'d)"
-#define SIGNS " ?[^" LETTER NUMBER SPACE "]+"
-#define LLAMA3(digits)                                                                        \
-  "(?i:" CONTRACTION ")|[^\r\n" LETTER NUMBER "]?[" LETTER "]+|[" NUMBER "]" digits "|" SIGNS \
-  "[\r\n]*|[" SPACE "]*[\r\n]+|[" SPACE "]+(?![^" SPACE "])|[" SPACE "]+"
-
-const char* pattern_of(SplitPattern split) {
-  switch (split) {
-    case SplitPattern::gpt2:  // openai/gpt-2, encoder.py
-      return CONTRACTION "| ?[" LETTER "]+| ?[" NUMBER "]+|" SIGNS "|[" SPACE "]+(?![^" SPACE
-                         "])|[" SPACE "]+";
-    case SplitPattern::llama3:
-      return LLAMA3("{1,3}");
-    case SplitPattern::qwen2:
-      return LLAMA3("");
-    case SplitPattern::smollm:
-      // gpt2's on each stretch between digits: a digit ends white space as the end of a text does.
-      return CONTRACTION "| ?[" LETTER "]+|[" NUMBER "]|" SIGNS "|[" SPACE "]+(?![^" NUMBER SPACE
-                         "])|[" SPACE "]+";
-  }
-  return "";
+std::string pattern_of(SplitPattern split) {
+  // gpt2's on each stretch between digits: a digit ends white space as the end of a text does.
+  constexpr std::string_view of_smollm =
+      R"('s|'t|'re|'ve|'m|'ll|'d| ?\p{L}+|\p{N}| ?[^\s\p{L}\p{N}]+|\s+(?![^\p{N}\s])|\s+)";
+  return pcre2_expression(split == SplitPattern::smollm ? of_smollm : published_regex(split))
+      .value();
 }
-#undef LLAMA3
-#undef SIGNS
-#undef NUMBER
-#undef LETTER
-#undef CONTRACTION
-#undef SPACE
 
 template <auto free_function>
 struct Freer {
@@ -98,7 +60,7 @@ Pretokenizer::Pretokenizer(SplitPattern pattern, PatternLimits limits)
   int code = 0;
   PCRE2_SIZE where = 0;
   auto compiled = std::make_shared<Pattern>();
-  compiled->code.reset(pcre2_compile(reinterpret_cast<PCRE2_SPTR>(pattern_of(pattern)),
+  compiled->code.reset(pcre2_compile(reinterpret_cast<PCRE2_SPTR>(pattern_of(pattern).c_str()),
                                      PCRE2_ZERO_TERMINATED, PCRE2_UTF | PCRE2_UCP | PCRE2_ANCHORED,
                                      &code, &where, nullptr));
   HIPPOCRYPT_CHECK(compiled->code != nullptr, "PCRE2 error " + std::to_string(code));

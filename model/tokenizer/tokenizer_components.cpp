@@ -44,35 +44,37 @@ std::string usual_spelling(std::string regex) {
   return regex;
 }
 
-/// A Split by a regular expression that we know, every match a word.
-Result<SplitPattern> read_split(const JsonObject& split) {
-  HIPPOCRYPT_TRY(const std::string regex, regex_of(split));
-  HIPPOCRYPT_TRY(const std::string behavior, split.text_or("behavior", "Isolated"));
-  HIPPOCRYPT_TRY(const bool invert, split.flag_or("invert", false));
-  // Either way of saying that the matches, which leave nothing between them, are the words.
+constexpr std::string_view single_digit = R"(\p{N})";
+
+Result<SplitStep> read_split_step(const JsonObject& root, const JsonObject& step) {
+  if (type_of(step) == "Digits") {
+    HIPPOCRYPT_TRY(const bool is_single, step.flag_or("individual_digits", false));
+    return SplitStep{std::string{single_digit} + (is_single ? "" : "+")};
+  }
+  if (type_of(step) != "Split") return unsupported_step(root, "pre_tokenizer", step);
+  HIPPOCRYPT_TRY(std::string regex, regex_of(step));
+  HIPPOCRYPT_TRY(const std::string behavior, step.text_or("behavior", "Isolated"));
+  HIPPOCRYPT_TRY(const bool invert, step.flag_or("invert", false));
   if (behavior != (invert ? "Removed" : "Isolated")) {
-    return unsupported_tokenizer(split.source(), "a Split with the behavior " + behavior);
+    return unsupported_tokenizer(step.source(), "a Split with the behavior " + behavior);
   }
-  for (const auto known : {SplitPattern::gpt2, SplitPattern::llama3, SplitPattern::qwen2}) {
-    if (usual_spelling(regex) == published_regex(known)) return known;
-  }
-  return unsupported_tokenizer(split.source(), "a Split by the expression " + regex);
+  return SplitStep{std::move(regex), invert};
 }
 
-/// Takes the step that splits digits off from the front of the others, if it is there.
-Result<bool> take_digits(std::vector<JsonObject>& steps) {
-  if (steps.empty() || type_of(steps.front()) != "Digits") return false;
-  HIPPOCRYPT_TRY(const bool individual, steps.front().flag_or("individual_digits", false));
-  if (!individual) {
-    return unsupported_tokenizer(steps.front().source(), "Digits not individual");
+/// Returns the built-in pattern that does what these steps do, and is faster.
+std::optional<SplitPattern> known_pattern_of(std::span<const SplitStep> steps) {
+  const std::string last = usual_spelling(steps.back().expression);
+  if (steps.size() == 2 && steps.front() == SplitStep{std::string{single_digit}} &&
+      last == published_regex(SplitPattern::gpt2))
+    return SplitPattern::smollm;
+  for (const auto known : {SplitPattern::gpt2, SplitPattern::llama3, SplitPattern::qwen2}) {
+    if (steps.size() == 1 && last == published_regex(known)) return known;
   }
-  steps.erase(steps.begin());
-  return true;
+  return std::nullopt;
 }
 
 /// `spells_bytes`: the model itself does what the step ByteLevel does in older files.
-Result<SplitPattern> read_pre_tokenizer(const JsonObject& root, bool spells_bytes,
-                                        bool& adds_prefix_space) {
+Status read_pre_tokenizer(const JsonObject& root, bool spells_bytes, TokenizerParts& parts) {
   HIPPOCRYPT_TRY(auto steps, steps_of(root, "pre_tokenizer", "pretokenizers"));
   if (steps.empty()) {
     return unsupported_tokenizer(root.source(),
@@ -82,27 +84,25 @@ Result<SplitPattern> read_pre_tokenizer(const JsonObject& root, bool spells_byte
   bool divides_as_gpt2 = false;
   if (!spells_bytes) {
     if (type_of(last) != "ByteLevel") return unsupported_step(root, "pre_tokenizer", last);
-    HIPPOCRYPT_TRY(adds_prefix_space, last.flag_or("add_prefix_space", true));
-    if (adds_prefix_space && steps.size() > 1) {
+    HIPPOCRYPT_TRY(parts.adds_prefix_space, last.flag_or("add_prefix_space", true));
+    if (parts.adds_prefix_space && steps.size() > 1) {
       return unsupported_tokenizer(last.source(), "add_prefix_space after another step");
     }
     HIPPOCRYPT_TRY(divides_as_gpt2, last.flag_or("use_regex", true));
     steps.pop_back();
   }
-  HIPPOCRYPT_TRY(const bool has_digits, take_digits(steps));
-  SplitPattern split = SplitPattern::gpt2;
-  if (!steps.empty()) {
-    if (type_of(steps.front()) != "Split")
-      return unsupported_step(root, "pre_tokenizer", steps.front());
-    if (steps.size() > 1) return unsupported_step(root, "pre_tokenizer", last);
-    if (divides_as_gpt2) return unsupported_tokenizer(last.source(), "use_regex true");
-    HIPPOCRYPT_TRY(split, read_split(steps.front()));
-  } else if (!divides_as_gpt2) {
-    return unsupported_tokenizer(last.source(), "use_regex false without a Split");
+  for (const JsonObject& step : steps) {
+    HIPPOCRYPT_TRY(parts.split_steps.emplace_back(), read_split_step(root, step));
   }
-  if (!has_digits) return split;
-  if (split == SplitPattern::gpt2) return SplitPattern::smollm;
-  return unsupported_tokenizer(root.source(), "Digits before another Split than GPT-2's");
+  if (divides_as_gpt2)
+    parts.split_steps.push_back({std::string{published_regex(SplitPattern::gpt2)}});
+  if (parts.split_steps.empty())
+    return unsupported_tokenizer(last.source(), "use_regex false without a Split");
+  if (const auto known = known_pattern_of(parts.split_steps)) {
+    parts.split = *known;
+    parts.split_steps.clear();
+  }
+  return {};
 }
 
 Status read_byte_level(const JsonObject& root, const JsonObject& bpe, TokenizerParts& parts) {
@@ -114,7 +114,7 @@ Status read_byte_level(const JsonObject& root, const JsonObject& bpe, TokenizerP
   HIPPOCRYPT_TRY(const auto pieces, steps_of(root, "piece_normalizer", "normalizers"));
   if (!pieces.empty()) return unsupported_step(root, "piece_normalizer", pieces.front());
   HIPPOCRYPT_TRY(const bool spells_bytes, bpe.flag_or("byte_level", false));
-  HIPPOCRYPT_TRY(parts.split, read_pre_tokenizer(root, spells_bytes, parts.adds_prefix_space));
+  HIPPOCRYPT_TRY_VOID(read_pre_tokenizer(root, spells_bytes, parts));
   HIPPOCRYPT_TRY(const auto decoders, steps_of(root, "decoder", "decoders"));
   if (decoders.empty())
     return unsupported_tokenizer(root.source(), "a tokenizer without a decoder");
@@ -372,11 +372,10 @@ Status add_token_entry(const JsonObject& token, std::uint64_t id, TokenizerParts
 }
 
 Error unsupported_tokenizer(const std::string& source, const std::string& what) {
-  return Error{
-      Errc::unsupported,
-      source + ": " + what +
-          " is not supported; supported are byte-level BPE with the patterns of GPT-2, "
-          "Llama 3, Qwen2 and SmolLM, SentencePiece BPE with byte fallback, WordPiece and Unigram"};
+  return Error{Errc::unsupported,
+               source + ": " + what +
+                   " is not supported; supported are byte-level BPE, "
+                   "SentencePiece BPE with byte fallback, WordPiece and Unigram"};
 }
 
 }  // namespace hippocrypt::model

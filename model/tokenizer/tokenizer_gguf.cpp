@@ -6,6 +6,7 @@
 #include "model/files/mistaken_file.hpp"
 #include "model/tokenizer/byte_alphabet.hpp"
 #include "model/tokenizer/chat.hpp"
+#include "model/tokenizer/gguf_splits.hpp"
 #include "model/tokenizer/piece_spelling.hpp"
 #include "model/tokenizer/token_index.hpp"
 #include "model/tokenizer/tokenizer_components.hpp"
@@ -13,40 +14,10 @@
 namespace hippocrypt::model {
 namespace {
 
-/// tokenizer.ggml.token_type
-enum class PieceType : std::int32_t {
-  normal = 1,
-  unknown = 2,
-  control = 3,
-  user_defined = 4,
-  unused = 5,
-  byte = 6,
-};
-
 Error malformed_gguf(const std::string& what) { return Error{Errc::malformed, what}; }
 
-/// What a pre-tokenizer's name stands for. The names are those of llama.cpp's converter.
-Status set_split(const std::string& pre, TokenizerParts& parts) {
-  if (pre == "gpt-2" || pre == "gpt2") {
-    parts.split = SplitPattern::gpt2;
-  } else if (pre == "llama-bpe" || pre == "llama3" || pre == "llama-v3") {
-    parts.split = SplitPattern::llama3;
-    parts.ignore_merges = true;
-  } else if (pre == "qwen2" || pre == "deepseek-r1-qwen") {
-    parts.split = SplitPattern::qwen2;
-    parts.normalize_nfc = true;
-  } else if (pre == "smollm") {
-    parts.split = SplitPattern::smollm;
-  } else {
-    return unsupported_tokenizer("tokenizer.ggml.pre",
-                                 pre.empty() ? "a byte-level vocabulary without a pre-tokenizer"
-                                             : "the pre-tokenizer " + pre);
-  }
-  return {};
-}
-
 Status set_kind(const GgufVocabulary& vocabulary, TokenizerParts& parts) {
-  if (vocabulary.model == "gpt2") return set_split(vocabulary.pre, parts);
+  if (vocabulary.model == "gpt2") return set_gguf_split(vocabulary.pre, parts);
   if (vocabulary.model != "llama") {
     return unsupported_tokenizer("tokenizer.ggml.model", "the tokenizer " + vocabulary.model);
   }
@@ -105,15 +76,15 @@ Status unspell(std::string& token, TokenizerKind kind, std::size_t id) {
   return {};
 }
 
-Status set_token(TokenId id, std::string& token, PieceType type, TokenizerParts& parts) {
+Status set_token(TokenId id, std::string& token, GgufTokenType type, TokenizerParts& parts) {
   switch (type) {
-    case PieceType::normal:
+    case GgufTokenType::normal:
       return unspell(token, parts.kind, id);
-    case PieceType::unknown:
-    case PieceType::control:
+    case GgufTokenType::unknown:
+    case GgufTokenType::control:
       parts.specials.push_back({id, std::exchange(token, {})});
       return {};
-    case PieceType::user_defined:
+    case GgufTokenType::user_defined:
       if (parts.kind == TokenizerKind::sentencepiece) {
         const bool is_left_to_merges = is_spaces(token);
         token = unspell_spaces(token);
@@ -121,11 +92,11 @@ Status set_token(TokenId id, std::string& token, PieceType type, TokenizerParts&
       }
       parts.added.push_back({id, token});
       return {};
-    case PieceType::unused:
+    case GgufTokenType::unused:
       token.clear();
       parts.unused.push_back(id);
       return {};
-    case PieceType::byte: {
+    case GgufTokenType::byte: {
       const auto byte = byte_of_piece(token);
       if (!byte || parts.byte_fallback.empty()) break;
       parts.byte_fallback[*byte] = id;
@@ -141,11 +112,12 @@ Status set_tokens(GgufVocabulary& vocabulary, TokenizerParts& parts) {
   if (parts.kind == TokenizerKind::sentencepiece) parts.byte_fallback.assign(256, UINT32_MAX);
   std::size_t special_count = 0;
   for (TokenId id = 0; id < vocabulary.tokens.size(); ++id) {
-    auto type = vocabulary.types.empty() ? PieceType::normal : PieceType{vocabulary.types[id]};
-    const bool is_text = type == PieceType::normal || type == PieceType::user_defined;
-    if (is_text && is_turn_marker(vocabulary.tokens[id])) type = PieceType::control;
-    const bool is_whole = type != PieceType::normal && type != PieceType::byte;
-    if (is_whole && ++special_count > max_special_tokens && type != PieceType::unused) {
+    auto type =
+        vocabulary.types.empty() ? GgufTokenType::normal : GgufTokenType{vocabulary.types[id]};
+    const bool is_text = type == GgufTokenType::normal || type == GgufTokenType::user_defined;
+    if (is_text && is_turn_marker(vocabulary.tokens[id])) type = GgufTokenType::control;
+    const bool is_whole = type != GgufTokenType::normal && type != GgufTokenType::byte;
+    if (is_whole && ++special_count > max_special_tokens && type != GgufTokenType::unused) {
       return Error{Errc::limit_exceeded,
                    "more than " + std::to_string(max_special_tokens) + " special tokens"};
     }

@@ -29,6 +29,9 @@ Result<TokenizerParts> parse_tokenizer_json_parts(std::string_view text, const s
 /// The same from a file. Errors: also not_found, io.
 Result<Tokenizer> read_tokenizer_json(const std::filesystem::path& path);
 
+/// Returns the tokens of BPE as files spell them, by ID. Special ones have their names.
+std::vector<std::string> spellings_of(const TokenizerParts& parts);
+
 /// The tokenizer.json of BPE; equal tokenizers give equal text, and reading it gives a tokenizer
 /// that encodes and decodes alike. Scores become merges; of merges with the same score those of the
 /// shorter first part come first, as the format wants an order.

@@ -28,7 +28,20 @@ Json replace_json(std::string_view from, std::string_view to) {
   return {{"type", "Replace"}, {"pattern", {{"String", from}}}, {"content", to}};
 }
 
+Json split_steps_json(const std::vector<SplitStep>& steps) {
+  Json list = Json::array();
+  for (const SplitStep& step : steps) {
+    list.push_back({{"type", "Split"},
+                    {"pattern", {{"Regex", step.expression}}},
+                    {"behavior", step.drops_unmatched ? "Removed" : "Isolated"},
+                    {"invert", step.drops_unmatched}});
+  }
+  list.push_back(byte_level_json(false));
+  return sequence("pretokenizers", std::move(list));
+}
+
 Json pre_tokenizer_json(const TokenizerParts& parts) {
+  if (!parts.split_steps.empty()) return split_steps_json(parts.split_steps);
   if (parts.kind == TokenizerKind::byte_level) {
     switch (parts.split) {
       case SplitPattern::gpt2:
@@ -38,11 +51,7 @@ Json pre_tokenizer_json(const TokenizerParts& parts) {
                         {{{"type", "Digits"}, {"individual_digits", true}}, byte_level_json()});
       case SplitPattern::llama3:
       case SplitPattern::qwen2:
-        return sequence("pretokenizers", {{{"type", "Split"},
-                                           {"pattern", {{"Regex", published_regex(parts.split)}}},
-                                           {"behavior", "Isolated"},
-                                           {"invert", false}},
-                                          byte_level_json(false)});
+        return split_steps_json({{std::string{published_regex(parts.split)}}});
     }
   }
   const bool is_metaspace = parts.dummy_prefix == DummyPrefix::every_stretch_without ||
@@ -73,25 +82,6 @@ Json decoder_json(const TokenizerParts& parts) {
     steps.push_back({{"type", "Strip"}, {"content", " "}, {"start", 1}, {"stop", 0}});
   }
   return sequence("decoders", std::move(steps));
-}
-
-/// The tokens as files spell them, by id; special ones by name.
-std::vector<std::string> spellings_of(const TokenizerParts& parts) {
-  std::vector<std::string> spellings;
-  spellings.reserve(parts.tokens.size());
-  const bool is_byte_level = parts.kind == TokenizerKind::byte_level;
-  for (const std::string& token : parts.tokens) {
-    spellings.push_back(is_byte_level ? spell_bytes(token) : spell_spaces(token));
-  }
-  for (std::size_t byte = 0; byte < parts.byte_fallback.size(); ++byte) {
-    spellings[parts.byte_fallback[byte]] = spell_byte(static_cast<std::uint8_t>(byte));
-  }
-  for (const auto* tokens : {&parts.specials, &parts.added}) {
-    for (const auto& token : *tokens) spellings[token.id] = token.content;
-  }
-  // A reader wants a token for every id; a control token is never found in plain text.
-  for (const TokenId id : parts.unused) spellings[id] = unused_name(id);
-  return spellings;
 }
 
 Json added_tokens_json(const TokenizerParts& parts) {
@@ -153,6 +143,24 @@ Json model_json(const Tokenizer& tokenizer, const std::vector<std::string>& spel
 }
 
 }  // namespace
+
+std::vector<std::string> spellings_of(const TokenizerParts& parts) {
+  std::vector<std::string> spellings;
+  spellings.reserve(parts.tokens.size());
+  const bool is_byte_level = parts.kind == TokenizerKind::byte_level;
+  for (const std::string& token : parts.tokens) {
+    spellings.push_back(is_byte_level ? spell_bytes(token) : spell_spaces(token));
+  }
+  for (std::size_t byte = 0; byte < parts.byte_fallback.size(); ++byte) {
+    spellings[parts.byte_fallback[byte]] = spell_byte(static_cast<std::uint8_t>(byte));
+  }
+  for (const auto* tokens : {&parts.specials, &parts.added}) {
+    for (const auto& token : *tokens) spellings[token.id] = token.content;
+  }
+  // A reader wants a token for every id; a control token is never found in plain text.
+  for (const TokenId id : parts.unused) spellings[id] = unused_name(id);
+  return spellings;
+}
 
 std::string render_tokenizer_json(const Tokenizer& tokenizer) {
   const TokenizerParts& parts = tokenizer.parts();

@@ -46,6 +46,14 @@ enum class DummyPrefix {
   start_without,          ///< only at the start of the text, unless it begins with a space
 };
 
+/// Divides each word of the step before it into the matches of an expression and the text between
+/// them.
+struct SplitStep {
+  std::string expression;  ///< as tokenizer.json has it
+  bool drops_unmatched = false;
+  bool operator==(const SplitStep&) const = default;
+};
+
 struct TokenizerParts {
   struct Special {
     TokenId id = 0;
@@ -57,6 +65,7 @@ struct TokenizerParts {
 
   TokenizerKind kind = TokenizerKind::byte_level;
   SplitPattern split = SplitPattern::gpt2;  ///< byte_level
+  std::vector<SplitStep> split_steps;       ///< byte_level: if there are any, they replace `split`
   bool normalize_nfc = false;               ///< byte_level
   bool ignore_merges = false;               ///< byte_level: tokens stay whole as words
   DummyPrefix dummy_prefix = DummyPrefix::every_stretch;  ///< sentencepiece

@@ -71,7 +71,9 @@ Status Tokenizer::Tables::index_bpe() {
     HIPPOCRYPT_TRY_VOID(derive_merges());
   }
   note_what_stands_alone();
-  if (parts.kind == TokenizerKind::byte_level) {
+  if (!parts.split_steps.empty()) {
+    HIPPOCRYPT_TRY(splitter, ExpressionSplitter::create(parts.split_steps));
+  } else if (parts.kind == TokenizerKind::byte_level) {
     pretokenizer.emplace(parts.split);
   }
   return {};

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "model/tokenizer/added_tokens.hpp"
+#include "model/tokenizer/expression_splitter.hpp"
 #include "model/tokenizer/pieces/piece_vocabulary.hpp"
 #include "model/tokenizer/token_index.hpp"
 #include "model/tokenizer/tokenizer.hpp"
@@ -53,8 +54,9 @@ struct Tokenizer::Tables {
   MergeTable merges;
   /// Tokens that their own text becomes when it is merged, or when it is not to be.
   std::vector<bool> stands_alone;
-  std::optional<Pretokenizer> pretokenizer;  ///< byte_level
-  TokenId space = no_token;                  ///< sentencepiece
+  std::optional<Pretokenizer> pretokenizer;    ///< byte_level
+  std::optional<ExpressionSplitter> splitter;  ///< takes its place if there are split_steps
+  TokenId space = no_token;                    ///< sentencepiece
   /// sentencepiece: no token has a space after another character, so that what is between can be
   /// merged word by word.
   bool spaces_divide = true;

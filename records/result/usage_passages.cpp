@@ -272,9 +272,9 @@ Passage llama_cpp_lines() {
 Passage ollama_lines() {
   return {.heading = "With Ollama",
           .paragraphs = {"Ollama gets merged weights, and the same prompt.txt."},
-          .code = R"sh(hippocrypt merge --model BASE --adapter ADAPTER -o merged --dtype f16
+          .code = R"sh(hippocrypt merge --model BASE --adapter ADAPTER -o merged.gguf
 cat > Modelfile <<'END'
-FROM ./merged
+FROM ./merged.gguf
 TEMPLATE {{ .Prompt }}
 PARAMETER temperature 0
 PARAMETER repeat_penalty 1
@@ -297,18 +297,18 @@ Passage llama_server_lines(const task::TaskConfig& task) {
           "hippocrypt adapter export --model base.gguf --adapter ADAPTER --gguf adapter.gguf\n"
           "llama-server -m base.gguf --lora adapter.gguf {}-n {}{}",
           llama_decoding_flags(task.decoding), task.max_answer_tokens,
-          is_chat ? " --jinja --reasoning-budget 0" : "")};
+          is_chat ? " --jinja --reasoning off" : "")};
 }
 
 Passage ollama_answer_lines(const task::TaskConfig& task) {
   return {
       .heading = "With Ollama",
       .paragraphs =
-          {"The merged folder has a Modelfile with the prompt, so note.txt holds only an input." +
+          {"The merged file and its Modelfile have the prompt, so note.txt holds only an input." +
            missing_decoding_remark(task.decoding, task::OtherSoftware::llama_cpp)},
       .code =
-          "hippocrypt merge --model BASE --adapter ADAPTER -o merged --dtype f16\n"
-          "ollama create study -f merged/Modelfile\n"
+          "hippocrypt merge --model BASE --adapter ADAPTER -o merged.gguf\n"
+          "ollama create study -f merged.gguf.Modelfile\n"
           "ollama run study \"$(cat note.txt)\""};
 }
 

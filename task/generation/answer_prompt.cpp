@@ -232,11 +232,16 @@ Result<TokenIds> answer_tokens(const TextCodec& codec, const std::string& answer
   const bool is_plain = codec.task.format == PromptFormat::plain;
   HIPPOCRYPT_TRY(TokenIds tokens,
                  codec.encode(is_plain ? plain_answer(codec.task, answer) : answer));
-  std::optional<model::TokenId> end;
-  if (!is_plain && codec.chat) end = codec.tokenizer.special(end_of_turn(codec.chat->format));
-  if (!end && codec.special.eos) end = static_cast<model::TokenId>(*codec.special.eos);
-  if (end) tokens.push_back(*end);
+  if (const auto end = end_of_answer(codec)) tokens.push_back(*end);
   return tokens;
+}
+
+std::optional<model::TokenId> end_of_answer(const TextCodec& codec) {
+  std::optional<model::TokenId> end;
+  if (codec.task.format == PromptFormat::chat && codec.chat)
+    end = codec.tokenizer.special(end_of_turn(codec.chat->format));
+  if (!end && codec.special.eos) end = static_cast<model::TokenId>(*codec.special.eos);
+  return end;
 }
 
 }  // namespace hippocrypt::task

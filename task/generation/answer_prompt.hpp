@@ -54,4 +54,7 @@ Result<Prompt> prompt_before_answer(const TextCodec& codec,
 /// Returns what the model writes after a prompt, with the token that ends it.
 Result<TokenIds> answer_tokens(const TextCodec& codec, const std::string& answer);
 
+/// Returns the token with which a trained answer ends, if the model has one.
+std::optional<model::TokenId> end_of_answer(const TextCodec& codec);
+
 }  // namespace hippocrypt::task

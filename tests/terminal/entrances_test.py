@@ -44,7 +44,8 @@ class Entrances(ProgramTest):
         self.assertEqual(len({row["answer"] for row in self.rows}), len(CHATS))
         self.assertEqual([at for at, row in enumerate(self.rows) if row["input_cut"]], [3, 4, 11])
         for check in (self.check_conversations, self.check_texts, self.check_console, self.check_decoding,
-                      self.check_schemas, self.check_completions, self.check_harmless_parameters, self.check_exports):
+                      self.check_schemas, self.check_completions, self.check_harmless_parameters, self.check_exports,
+                      self.check_gguf):
             with self.subTest(check.__name__):
                 check()
 
@@ -146,6 +147,9 @@ class Entrances(ProgramTest):
         self.assertTrue(free["answer"].startswith(guarded["answer"]))
 
     def check_schemas(self) -> None:
+        with ThreadPoolExecutor(10) as pool:  # These are more than the service follows at once.
+            self.assertEqual(len({*pool.map(lambda form: self.chat(response_format=form, max_tokens=4),
+                                            [{"type": "json_object"}] * 10)}), 1)
         (self.folder / "schema.json").write_text(json.dumps(SCHEMA))
         rows = self.table(CHATS, "--schema=schema.json")
         self.assertEqual({tuple(json.loads(row["answer"])) for row in rows}, {("z", "a")})
@@ -173,6 +177,7 @@ class Entrances(ProgramTest):
         self.assertEqual(self.chat(tools=tools, tool_choice="auto", parallel_tool_calls=True, n=1, top_k=-1, stop=[],
                                    temperature=0, model="study"), self.rows[0]["answer"])
         self.assertEqual(self.post(CHAT, messages=CHATS[0], tools=tools, tool_choice="required")["status"], 400)
+        self.assertEqual(self.post(COMPLETIONS, prompt="a" * 200_001)["status"], 413)
         self.assertEqual(self.post("/v1/responses", input="Hello")["status"], 404)
 
     def check_exports(self) -> None:
@@ -183,6 +188,17 @@ class Entrances(ProgramTest):
         card = " ".join((self.folder / "runs/study/adapter/README.md").read_text().replace("\\", "").split())
         for words in ("num_beams=2, repetition_penalty=1.5", "--repeat-penalty 1.5", "num_beams and loop_guard"):
             self.assertIn(words, card)
+
+    def check_gguf(self) -> None:
+        """A renamed file still knows its prompt, its decoding, and that it was trained without noise."""
+        merge = ("merge", "--adapter=runs/study/adapter")
+        self.succeed(*merge, "-o", "one.gguf", "--dtype=f32")
+        self.assertIn("FROM ./one.gguf\n", (self.folder / "one.gguf.Modelfile").read_text())
+        self.assertIn("FROM ./model.gguf\n", (self.folder / "merged/Modelfile").read_text())
+        self.assertEqual((self.folder / "one.gguf").rename(self.folder / "two.gguf").stat().st_mode & 0o077, 0)
+        result = json.loads(self.succeed("generate", "--model=two.gguf", "--prompt", TEXTS[0], "--json"))
+        self.assert_like(self.rows[0], result | result["outputs"][0] | {"answer": result["outputs"][0]["text"]})
+        self.assertIn("would be overwritten", self.refusal(*merge, "--model=two.gguf", "-o", "two.gguf"))
 
 
 if __name__ == "__main__":

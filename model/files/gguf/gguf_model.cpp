@@ -1,82 +1,20 @@
 #include "model/files/gguf/gguf_model.hpp"
 
 #include <algorithm>
-#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "base/parallel.hpp"
 #include "model/files/gguf/gguf_config.hpp"
-#include "model/files/gguf/gguf_names.hpp"
+#include "model/files/gguf/gguf_slots.hpp"
 #include "model/files/model_family.hpp"
-#include "model/lora/lora_config.hpp"
 
 namespace hippocrypt::model {
 namespace {
 
 /// Values that one piece of work turns into floats.
 constexpr std::size_t piece_values = std::size_t{1} << 16;
-
-/// Where one tensor's values go.
-struct Slot {
-  std::string name;
-  std::vector<std::uint64_t> shape;
-  std::function<std::span<float>(Model&)> values;
-  bool is_rotated = false;  ///< rows of q or k
-};
-
-void add_block_slots(const ModelConfig& config, std::uint32_t block, std::vector<Slot>& slots) {
-  for (const BlockVector norm : block_vectors) {
-    const std::uint64_t size = size_of(norm, config);
-    if (size == 0 || norm == BlockVector::qkv_bias) continue;
-    slots.push_back({gguf_block_tensor(block, gguf_norm(norm)), {size}, [block, norm](Model& m) {
-                       return std::span{m.client.of(norm)[block]};
-                     }});
-  }
-  for (std::size_t i = 0; i < lora_target_count; ++i) {
-    const auto target = static_cast<LoraTarget>(i);
-    const LoraTargetShape shape = lora_target_shape(config, target);
-    const bool is_rotated = target == LoraTarget::q || target == LoraTarget::k;
-    const std::string stem = gguf_block_tensor(block, gguf_module(target));
-    slots.push_back({stem + ".weight",
-                     {shape.out, shape.in},
-                     [block, shape](Model& m) {
-                       return m.base.at({block, shape.group})
-                           .values()
-                           .subspan(shape.row_begin * shape.in, shape.out * shape.in);
-                     },
-                     is_rotated});
-    if (!config->qkv_bias || shape.group != LinearGroup::qkv) continue;
-    slots.push_back({stem + ".bias",
-                     {shape.out},
-                     [block, shape](Model& m) {
-                       return std::span{m.client.qkv_bias[block]}.subspan(shape.row_begin,
-                                                                          shape.out);
-                     },
-                     is_rotated});
-  }
-}
-
-/// Every tensor of a model of this shape: a list for each block, then what is outside of blocks.
-std::vector<std::vector<Slot>> slots_of(const ModelConfig& config) {
-  std::vector<std::vector<Slot>> all(config->blocks + 1);
-  for (std::uint32_t block = 0; block < config->blocks; ++block) {
-    add_block_slots(config, block, all[block]);
-  }
-  const std::vector<std::uint64_t> vocab_shape{config->vocab, config->hidden};
-  std::vector<Slot>& slots = all.back();
-  slots.push_back(
-      {"token_embd.weight", vocab_shape, [](Model& m) { return m.client.embedding.values(); }});
-  slots.push_back({"output_norm.weight", {config->hidden}, [](Model& m) {
-                     return std::span{m.client.final_norm};
-                   }});
-  if (!config->tied_head) {
-    slots.push_back(
-        {"output.weight", vocab_shape, [](Model& m) { return m.client.head.values(); }});
-  }
-  return all;
-}
 
 /// The row of a head in rotate_half's order that row `row` of interleaved pairs is.
 std::size_t halves_row(std::size_t row, std::size_t head_dim) {
@@ -118,10 +56,10 @@ Status read_piece(const GgufFile& file, std::size_t head_dim, const Piece& piece
 
 /// Fills a part of the model, all tensors' pieces in one run. Of several errors the first piece's
 /// is given.
-Status read_tensors(const GgufFile& file, const std::vector<Slot>& slots, bool is_interleaved,
+Status read_tensors(const GgufFile& file, const std::vector<GgufSlot>& slots, bool is_interleaved,
                     std::size_t threads, Model& model) {
   std::vector<Piece> pieces;
-  for (const Slot& slot : slots) {
+  for (const GgufSlot& slot : slots) {
     const auto& tensor = *file.tensors().find(slot.name);
     const std::span<float> out = slot.values(model);
     const std::size_t rows = out.size() / columns_of(tensor);
@@ -145,9 +83,9 @@ Result<Model> load_gguf_model(const GgufFile& file, std::size_t threads, const B
   HIPPOCRYPT_TRY(GgufConfig read, read_gguf_config(file));
   if (!read.unsupported.empty()) return unsupported_model(file.source(), read.unsupported);
   HIPPOCRYPT_TRY(const ModelConfig config, ModelConfig::create(std::move(read.literal)));
-  const std::vector<std::vector<Slot>> slots = slots_of(config);
+  const std::vector<std::vector<GgufSlot>> slots = gguf_slots_of(config);
   for (const auto& part : slots) {
-    for (const Slot& slot : part) HIPPOCRYPT_TRY_VOID(file.expect(slot.name, slot.shape));
+    for (const GgufSlot& slot : part) HIPPOCRYPT_TRY_VOID(file.expect(slot.name, slot.shape));
   }
   HIPPOCRYPT_TRY_VOID(check_room(config, sink));
   Model model{config, {}, zero_client_weights<float>(config)};

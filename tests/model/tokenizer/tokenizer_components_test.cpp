@@ -85,6 +85,14 @@ TEST(TokenizerComponentsTest, ReadsOtherSpellingsOfTheSameExpression) {
             SplitPattern::gpt2);
 }
 
+TEST(TokenizerComponentsTest, KeepsOtherExpressionsInTheirOrder) {
+  const auto steps =
+      sequence("pretokenizers", {{{"type", "Digits"}}, split("\\w+", "Removed", true), byte_level});
+  const std::vector<SplitStep> wanted{
+      {"\\p{N}+"}, {"\\w+", true}, {std::string{published_regex(SplitPattern::gpt2)}}};
+  EXPECT_EQ(read(byte_level_file(), "/pre_tokenizer", steps)->split_steps, wanted);
+}
+
 /// A Split as version 2.0 of the file has it.
 Json split_2(std::string_view regex) {
   Json out = split("");
@@ -107,8 +115,9 @@ TEST(TokenizerComponentsTest, ReadsVersion2OfByteLevelFiles) {
   const Json gpt2 = split_2(published_regex(SplitPattern::gpt2));
   EXPECT_EQ(split_of(sequence("pretokenizers", {digits, gpt2})), SplitPattern::smollm);
   const Json llama3 = split_2(published_regex(SplitPattern::llama3));
-  expect_error(read(file, "/pre_tokenizer", sequence("pretokenizers", {digits, llama3})),
-               Errc::unsupported, "Digits before another Split");
+  EXPECT_EQ(
+      read(file, "/pre_tokenizer", sequence("pretokenizers", {digits, llama3}))->split_steps.size(),
+      2U);
   expect_error(read(file, "/pre_tokenizer", nullptr), Errc::unsupported, "without a pre_tokenizer");
   file["pre_tokenizer"] = gpt2;
   expect_error(read(file, "/piece_normalizer", {{"type", "PrefixSpace"}}), Errc::unsupported,
@@ -203,14 +212,9 @@ TEST(TokenizerComponentsTest, NamesWhatByteLevelBpeDoesNotSupport) {
     return read(byte_level_file(), "/pre_tokenizer", sequence("pretokenizers", steps));
   };
   const auto regex = published_regex(SplitPattern::llama3);
-  expect_error(with_steps({split("\\w+"), byte_level_alone}), Errc::unsupported, "\\w+");
   expect_error(with_steps({split(regex, "Removed"), byte_level_alone}), Errc::unsupported,
                "behavior Removed");
-  expect_error(with_steps({split(regex), byte_level}), Errc::unsupported, "use_regex true");
-  expect_error(with_steps({{{"type", "Digits"}}, byte_level}), Errc::unsupported, "individual");
   expect_error(with_steps({{{"type", "Whitespace"}}, byte_level}), Errc::unsupported, "Whitespace");
-  expect_error(with_steps({split(regex), split(regex), byte_level_alone}), Errc::unsupported,
-               "pre_tokenizer ByteLevel");
   expect_error(with_steps({byte_level, split(regex)}), Errc::unsupported, "pre_tokenizer Split");
   expect_error(with_steps(3), Errc::malformed, "pretokenizers must be a list");
   expect_error(with_steps(Json::array({3})), Errc::malformed, "pretokenizers");

@@ -4,9 +4,12 @@
 
 #include <functional>
 
+#include "model/source/gguf_text.hpp"
+#include "model/source/write_gguf_vocabulary.hpp"
 #include "model/tokenizer/byte_alphabet.hpp"
 #include "model/tokenizer/piece_spelling.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
+#include "tests/model/files/file_fixture.hpp"
 #include "tests/model/tokenizer/tokenizer_fixture.hpp"
 
 namespace hippocrypt::model {
@@ -51,6 +54,23 @@ GgufVocabulary sentencepiece() {
 
 Tokenizer made(GgufVocabulary vocabulary) {
   return tokenizer_from_gguf(std::move(vocabulary), name).value();
+}
+
+TEST(TokenizerGgufTest, AWrittenVocabularyEncodesAlikeAndFillsTheModelsRows) {
+  const TemporaryFolder folder;
+  for (const GgufVocabulary& given : {byte_level("tekken"), sentencepiece()}) {
+    // A tokenizer.json has merges in place of SentencePiece's scores.
+    const Tokenizer tokenizer =
+        parse_tokenizer_json(render_tokenizer_json(made(given)), name).value();
+    GgufHeader header;
+    ASSERT_TRUE(add_gguf_vocabulary({tokenizer, {}, ""}, 300, tokenizer.parts().prefix, header));
+    ASSERT_TRUE(write_file_atomically(folder / name, std::move(header).take()));
+    const Tokenizer read =
+        made(read_gguf_vocabulary(GgufFile::open(folder / name).value()).value());
+    EXPECT_EQ(read.vocab_size(), 300U);
+    EXPECT_EQ(read.encode("a ab é</s>", {.add_special = true}).value(),
+              tokenizer.encode("a ab é</s>", {.add_special = true}).value());
+  }
 }
 
 TEST(TokenizerGgufTest, KnowsThePreTokenizersByTheirNames) {
@@ -156,8 +176,8 @@ Result<Tokenizer> with(GgufVocabulary vocabulary,
 
 TEST(TokenizerGgufTest, NamesWhatItDoesNotSupport) {
   const auto same = [](GgufVocabulary&) {};
-  expect_error(with(byte_level("tekken"), same), Errc::unsupported,
-               "model.gguf: tokenizer.ggml.pre: the pre-tokenizer tekken is not supported; "
+  expect_error(with(byte_level("viking"), same), Errc::unsupported,
+               "model.gguf: tokenizer.ggml.pre: the pre-tokenizer viking is not supported; "
                "supported are");
   expect_error(with(byte_level(""), same), Errc::unsupported, "without a pre-tokenizer");
   expect_error(with(sentencepiece(), [](auto& v) { v.model = "t5"; }), Errc::unsupported,

@@ -1,0 +1,33 @@
+#pragma once
+// Merges an adapter into a decoder, as one GGUF file for llama.cpp and Ollama.
+
+#include "federation/adapter/adapter_statement.hpp"
+#include "model/files/adapter_file.hpp"
+#include "model/files/gguf/ggml_type.hpp"
+#include "model/source/open_model.hpp"
+#include "task/sequences/text_codec.hpp"
+
+namespace hippocrypt::app {
+
+struct DecoderMerge {
+  std::string base;  ///< names the model
+  model::ModelText text;
+  model::AdapterFolder adapter;
+  task::TaskConfig task;
+  federation::AdapterStatement history;
+
+  task::TextCodec codec() const {
+    return {.tokenizer = text.tokenizer,
+            .special = text.special,
+            .chat = model::detect_chat_style(text.chat_template),
+            .task = task};
+  }
+};
+
+/// The file also holds the task and the privacy statement. With plain LoRA, only the embeddings and
+/// one layer are in memory. Errors: invalid_config (`path` is the base model); those of
+/// add_gguf_vocabulary, open_weights, fold_adapter and save_gguf_model.
+Status write_merged_gguf(const DecoderMerge& merge, model::GgmlType type,
+                         const std::filesystem::path& path);
+
+}  // namespace hippocrypt::app

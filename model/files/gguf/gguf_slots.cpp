@@ -1,0 +1,62 @@
+#include "model/files/gguf/gguf_slots.hpp"
+
+#include "model/files/gguf/gguf_names.hpp"
+#include "model/lora/lora_config.hpp"
+
+namespace hippocrypt::model {
+namespace {
+
+void add_block_slots(const ModelConfig& config, std::uint32_t block, std::vector<GgufSlot>& slots) {
+  for (const BlockVector norm : block_vectors) {
+    const std::uint64_t size = size_of(norm, config);
+    if (size == 0 || norm == BlockVector::qkv_bias) continue;
+    slots.push_back({gguf_block_tensor(block, gguf_norm(norm)), {size}, [block, norm](Model& m) {
+                       return std::span{m.client.of(norm)[block]};
+                     }});
+  }
+  for (std::size_t i = 0; i < lora_target_count; ++i) {
+    const auto target = static_cast<LoraTarget>(i);
+    const LoraTargetShape shape = lora_target_shape(config, target);
+    const bool is_rotated = target == LoraTarget::q || target == LoraTarget::k;
+    const std::string stem = gguf_block_tensor(block, gguf_module(target));
+    slots.push_back({stem + ".weight",
+                     {shape.out, shape.in},
+                     [block, shape](Model& m) {
+                       return m.base.at({block, shape.group})
+                           .values()
+                           .subspan(shape.row_begin * shape.in, shape.out * shape.in);
+                     },
+                     is_rotated});
+    if (!config->qkv_bias || shape.group != LinearGroup::qkv) continue;
+    slots.push_back({stem + ".bias",
+                     {shape.out},
+                     [block, shape](Model& m) {
+                       return std::span{m.client.qkv_bias[block]}.subspan(shape.row_begin,
+                                                                          shape.out);
+                     },
+                     is_rotated});
+  }
+}
+
+}  // namespace
+
+std::vector<std::vector<GgufSlot>> gguf_slots_of(const ModelConfig& config) {
+  std::vector<std::vector<GgufSlot>> all(config->blocks + 1);
+  for (std::uint32_t block = 0; block < config->blocks; ++block) {
+    add_block_slots(config, block, all[block]);
+  }
+  const std::vector<std::uint64_t> vocab_shape{config->vocab, config->hidden};
+  std::vector<GgufSlot>& slots = all.back();
+  slots.push_back(
+      {"token_embd.weight", vocab_shape, [](Model& m) { return m.client.embedding.values(); }});
+  slots.push_back({"output_norm.weight", {config->hidden}, [](Model& m) {
+                     return std::span{m.client.final_norm};
+                   }});
+  if (!config->tied_head) {
+    slots.push_back(
+        {"output.weight", vocab_shape, [](Model& m) { return m.client.head.values(); }});
+  }
+  return all;
+}
+
+}  // namespace hippocrypt::model
