@@ -11,7 +11,6 @@ import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Any
 
 import openai
 from local_parties import free_port
@@ -21,7 +20,7 @@ from written_answers_peers import ADAPTER, client_of, equal, our_answers
 
 
 @contextmanager
-def ollama_client(modelfile: str) -> Iterator[Any]:
+def ollama_client(modelfile: str) -> Iterator[openai.OpenAI]:
     address = f"127.0.0.1:{free_port()}"
     with tempfile.TemporaryDirectory() as home:
         environment = os.environ | {"HOME": home, "OLLAMA_MODELS": home, "OLLAMA_NO_CLOUD": "1", "OLLAMA_HOST": address}
@@ -37,7 +36,7 @@ def ollama_client(modelfile: str) -> Iterator[Any]:
                 server.terminate()
 
 
-def answers_of(client: Any, notes: list[str], **settings: float) -> list[str]:
+def answers_of(client: openai.OpenAI, notes: list[str], **settings: float) -> list[str]:
     replies = (client.chat.completions.create(model="meqsum", messages=[{"role": "user", "content": note}], **settings)
                for note in notes)
     return [reply.choices[0].message.content.strip() for reply in replies]

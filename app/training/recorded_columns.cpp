@@ -14,7 +14,9 @@ notes::PairReport table_columns_of(const IntendedRun& run, std::size_t hospital)
   const notes::NoteFileReport& report = (*own)->file.report;
   const bool has_header =
       report.format == notes::NoteFormat::table || report.format == notes::NoteFormat::workbook;
-  return has_header ? report.pairs : notes::PairReport{};
+  // In a folder or an archive, each patient may have a table with another header.
+  const bool is_one_file = report.container.empty() || report.container == "gzip";
+  return has_header && is_one_file ? report.pairs : notes::PairReport{};
 }
 
 }  // namespace
