@@ -79,7 +79,7 @@ class HelpTest(ProgramTest):
 
     def test_values_defaults_and_choices_are_named(self) -> None:
         for command, words in (("report", "Usage: hippocrypt report [OPTIONS] RUN\n"), ("simulate", "--resume RUN"),
-                               ("simulate", "--set KEY=VALUE..."), ("synth", "--out FILE"), ("merge", "--out DIR"),
+                               ("simulate", "--set KEY=VALUE..."), ("synth", "--out FILE"), ("merge", "--out PATH"),
                                ("synth", "Number of patients (default: 100)"), ("synth", "to write (required)"),
                                ("ledger export", "--format {csv,json}"), ("generate", "One of --prompt, "),
                                ("init", "--federation FILE"), ("provision init", "--federation NAME"),
