@@ -128,10 +128,13 @@ Status conclude(const SimulationOptions& options, const SharedStart& start, RunO
 }
 
 /// Besides the configuration: what must be as it was for a run to go on.
-std::vector<federation::Setting> settings_of(const FederationConfig& config,
+std::vector<federation::Setting> settings_of(const SimulationOptions& options,
                                              const SharedStart& start) {
+  const FederationConfig& config = options.config;
+  const auto began = options.resume ? federation::RunJournal::settings_in(*options.resume)
+                                    : std::vector<federation::Setting>{};
   auto settings = federation::federation_settings(config);
-  settings.push_back({"model.path (its weights)", to_hex(start.weights)});
+  settings.push_back(weights_setting(config, start.weights, began));
   return settings;
 }
 
@@ -158,8 +161,7 @@ Result<SimulationResult> simulate(const SimulationOptions& options) {
   if (!own.resources.notes)
     own.resources.notes = std::make_shared<federation::RunNotes>(own.config);
   HIPPOCRYPT_TRY(const auto start, make_start(own));
-  HIPPOCRYPT_TRY(OpenRun run,
-                 open_run(own.config, settings_of(own.config, start), own.runs, own.resume));
+  HIPPOCRYPT_TRY(OpenRun run, open_run(own.config, settings_of(own, start), own.runs, own.resume));
   HIPPOCRYPT_TRY_VOID(keep_origin_of(run, own.continues));
   SimulationResult& result = run.result;
   auto& record = result.record;

@@ -112,4 +112,10 @@ std::string shown(std::string_view text, std::size_t most_bytes) {
   return out + (text.size() > most_bytes ? "..." : "");
 }
 
+std::size_t invalid_utf8_prefix(std::string_view text) {
+  std::size_t size = 0;
+  while (size < text.size() && utf8_sequence_size(text.substr(size)) == 0) ++size;
+  return size;
+}
+
 }  // namespace hippocrypt

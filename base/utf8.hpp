@@ -18,6 +18,9 @@ std::size_t ill_formed_utf8_size(std::string_view text);
 /// Bytes of well-formed UTF-8 at the start of `text`.
 std::size_t valid_utf8_prefix(std::string_view text);
 
+/// Returns the number of bytes before the first valid character.
+std::size_t invalid_utf8_prefix(std::string_view text);
+
 /// Bytes at the end of `text`, at most 3, that begin a sequence and may still be completed.
 std::size_t unfinished_utf8_suffix(std::string_view text);
 

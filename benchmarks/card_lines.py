@@ -8,11 +8,11 @@ import argparse
 import json
 import os
 import re
-import socket
 import subprocess
 import tempfile
-import time
 from pathlib import Path
+
+from own_ollama import own_ollama
 
 
 def main() -> None:
@@ -31,28 +31,17 @@ def main() -> None:
     blocks = re.findall(r"^#+ With (llama\S+|Ollama)\n.*?^```text\n(.*?)^```",
                         (flags.adapter / "README.md").read_text(), re.M | re.S)
     assert len(blocks) == 2, "this card has no lines for llama.cpp and Ollama"
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory() as folder, own_ollama() as environment:
         Path(folder, "ADAPTER").symlink_to(flags.adapter.absolute())
         Path(folder, "base.gguf").symlink_to(flags.base.absolute())
         Path(folder, "BASE").symlink_to(flags.base.absolute())
         Path(folder, "prompt.txt").write_text(flags.prompt)
-        environment = os.environ | {"HOME": folder, "OLLAMA_MODELS": f"{folder}/models", "OLLAMA_NO_CLOUD": "1",
-                                    "OLLAMA_HOST": f"127.0.0.1:{port}",
-                                    "PATH": f"{flags.program.absolute().parent}:{os.environ['PATH']}"}
-        with subprocess.Popen(["ollama", "serve"], env=environment, stdout=subprocess.DEVNULL) as server:
-            try:
-                while subprocess.run(["ollama", "list"], env=environment, capture_output=True, check=False).returncode:
-                    assert server.poll() is None, "Ollama's server has ended"
-                    time.sleep(1)
-                for name, lines in blocks:
-                    theirs = subprocess.check_output(["sh", "-ec", lines], cwd=folder, env=environment, text=True,
-                                                     stdin=subprocess.DEVNULL)
-                    print(f"{name}: {theirs!r}")
-                    assert ours in theirs
-            finally:
-                server.terminate()
+        environment["PATH"] = f"{flags.program.absolute().parent}:{os.environ['PATH']}"
+        for name, lines in blocks:
+            theirs = subprocess.check_output(["sh", "-ec", lines], cwd=folder, env=environment, text=True,
+                                             stdin=subprocess.DEVNULL)
+            print(f"{name}: {theirs!r}")
+            assert ours in theirs
 
 
 if __name__ == "__main__":

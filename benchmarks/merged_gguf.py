@@ -7,33 +7,23 @@ Both programs must be on the PATH. Ollama gets a server and a home folder of its
 import argparse
 import os
 import subprocess
-import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
 import openai
-from local_parties import free_port
 from local_runs import ROOT, Program
+from own_ollama import own_ollama
 from written_answers import meqsum_rows, write_rows
 from written_answers_peers import ADAPTER, client_of, equal, our_answers
 
 
 @contextmanager
 def ollama_client(modelfile: str) -> Iterator[openai.OpenAI]:
-    address = f"127.0.0.1:{free_port()}"
-    with tempfile.TemporaryDirectory() as home:
-        environment = os.environ | {"HOME": home, "OLLAMA_MODELS": home, "OLLAMA_NO_CLOUD": "1", "OLLAMA_HOST": address}
-        with subprocess.Popen(["ollama", "serve"], env=environment, stdout=subprocess.DEVNULL,
-                              stderr=subprocess.DEVNULL) as server:
-            try:
-                client = openai.OpenAI(base_url=f"http://{address}/v1", api_key="none", max_retries=10)
-                client.models.list()
-                subprocess.run(["ollama", "create", "meqsum", "-f", modelfile], env=environment, check=True,
-                               capture_output=True)
-                yield client
-            finally:
-                server.terminate()
+    with own_ollama() as environment:
+        subprocess.run(["ollama", "create", "meqsum", "-f", modelfile], env=environment, check=True,
+                       capture_output=True)
+        yield openai.OpenAI(base_url=f"http://{environment['OLLAMA_HOST']}/v1", api_key="none")
 
 
 def answers_of(client: openai.OpenAI, notes: list[str], **settings: float) -> list[str]:

@@ -97,4 +97,10 @@ struct ReadOptions {
 /// These options name further files.
 inline constexpr std::array file_options{&ReadOptions::label_file, &ReadOptions::value_map};
 
+/// Returns options that read pairs as a new run will, unless they ask for the first rules.
+inline ReadOptions as_in_new_run(ReadOptions options) {
+  options.pairs.has_second_rules = !options.has_first_rules();
+  return options;
+}
+
 }  // namespace hippocrypt::notes

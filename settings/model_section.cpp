@@ -15,15 +15,13 @@
 namespace hippocrypt::app {
 namespace {
 
-/// Returns the targets that a model has. Those of our own families are named without "_proj".
+/// Returns the targets that a model has. Those of Llama and its close relatives are named without
+/// "_proj".
 std::vector<std::string> targets_of_model(const federation::ModelSource& source) {
   std::vector<std::string> names;
-  std::error_code ignored;
-  if (std::filesystem::is_directory(source.path, ignored)) {
-    const auto shape = model::open_config(source.path.string());
-    for (std::size_t i = 0; shape && i < (*shape)->modules().matrices.size(); ++i)
-      names.push_back((*shape)->modules().matrices[i].name);
-  }
+  const auto shape = model::open_config(source.path.string());
+  for (std::size_t i = 0; shape && i < (*shape)->modules().matrices.size(); ++i)
+    names.push_back((*shape)->modules().matrices[i].name);
   return names.empty() ? federation::AdapterConfig{}.targets : names;
 }
 
@@ -50,7 +48,9 @@ void resolve_targets(SectionReader& reader, const std::vector<std::string>& know
     const std::size_t before = targets.size();
     for (const std::string& module : known) {
       if (module != name && std::ranges::count(known, name) > 0) continue;
-      if (!('.' + module).ends_with('.' + name) && module + "_proj" != name) continue;
+      if (!('.' + module).ends_with('.' + name) &&
+          model::short_target_name(module) != model::short_target_name(name))
+        continue;
       if (std::ranges::count(targets, module) > 0)
         return reader.complain("targets", "'" + module + "' is named twice; name it once");
       targets.push_back(module);

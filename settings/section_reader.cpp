@@ -155,6 +155,7 @@ struct SectionReader::ValueReader {
 
   /// All other fields are written as one string.
   void operator()(const auto& field) const {
+    if (node.is_date()) return take(field, value_text(node));
     if (!node.is_string()) return wrong_type("must be a string in quotes");
     take(field, node.as_string()->get());
   }

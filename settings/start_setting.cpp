@@ -172,6 +172,7 @@ void continue_prompt_of_start(const Document& document, const task::TaskConfig& 
   continue_decoding_of_start(document, learned.decoding, config);
   keep("task.instruction", &task::TaskConfig::instruction, learned.instruction);
   keep("task.template", &task::TaskConfig::prompt_template, learned.prompt_template);
+  keep("task.chat_date", &task::TaskConfig::chat_date, learned.chat_date);
   keep("task.format", &task::TaskConfig::format, to_string(learned.format));
   if (document.find("task.template") == nullptr)
     keep("task.input", &task::TaskConfig::input, learned.input);

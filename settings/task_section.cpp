@@ -9,6 +9,7 @@
 #include "base/text.hpp"
 #include "base/text_table.hpp"
 #include "base/utf8.hpp"
+#include "federation/adapter/run_shape.hpp"
 #include "model/files/open_weights.hpp"
 #include "settings/head_recipe.hpp"
 #include "settings/sections.hpp"
@@ -118,7 +119,7 @@ SequenceLimit sequence_limit(const Document& document, const federation::Federat
   given("training.max_patient_tokens", config.training.max_patient_tokens);
   if (config.dp_forward) given("privacy.dp_forward.tokens", config.dp_forward->tokens);
   // Whoever opens the model says what is wrong with it.
-  if (const auto shape = model::open_config(config.model.path.string())) {
+  if (const auto shape = open_run_shape(config)) {
     lower_to((*shape)->max_context, "the model's context");
   }
   return limit;
@@ -168,7 +169,7 @@ Status derive_for_answers(const Document& document, const SequenceLimit& limit,
     derived("training.max_note_tokens", example,
             wanted > example ? "limited by " + limit.source : "fits an input with its answer");
   }
-  const auto shape = model::open_config(config.model.path.string());
+  const auto shape = open_run_shape(config);
   derive_answer_lengths(task, example, shape ? (*shape)->max_context : SIZE_MAX);
   derived("task.window", task.window, "a longer input loses its middle");
   derived("task.max_answer_tokens", task.max_answer_tokens, "the longest answer that is written");

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "federation/secagg/common/configured.hpp"
+#include "model/lora/lora_config.hpp"
 #include "settings/sections.hpp"
 
 namespace hippocrypt::app {
@@ -54,7 +55,8 @@ Status check_warmup(const Document& document, const federation::FederationConfig
 Status check_backprop(const Document& document, const federation::FederationConfig& config) {
   if (config.training.backprop == federation::Backprop::exact) return {};
   for (const std::string& target : config.adapter.targets) {
-    if (target == "o" || target == "down") continue;
+    const std::string_view name = model::short_target_name(target);
+    if (name == "o" || name == "down") continue;
     return document.problem_at_first(
         {"adapter.targets", "training.backprop"},
         "'" + target +

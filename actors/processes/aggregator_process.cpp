@@ -214,7 +214,8 @@ Result<OpenRun> open_own_run(const AggregatorProcessOptions& options) {
                                 options.runs, options.resume, true)
                      : open_named_run(options));
   HIPPOCRYPT_TRY_VOID(keep_origin_of(run, options.continues));
-  HIPPOCRYPT_TRY_VOID(federation::keep_adapter_record(options.config, run.result.run_folder));
+  HIPPOCRYPT_TRY_VOID(federation::keep_adapter_record(
+      options.config.task, options.config.model.path, run.result.run_folder));
   HIPPOCRYPT_TRY_VOID(federation::keep_start(options.config, run.result.run_folder));
   auto& record = run.result.record;
   for (auto& hospital : record.hospitals) hospital.ledger.clear();  // it stays there

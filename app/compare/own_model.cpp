@@ -72,6 +72,7 @@ Result<toml::table> internal_settings(const std::filesystem::path& study_run,
     own_task.insert_or_assign("template", std::string{template_of(study.task)});
     own_task.insert("input", study.task.input);
     own_task.insert("reading", std::int64_t{study.task.reading});
+    own_task.insert("chat_date", study.task.chat_date);
     own_task.insert("format", to_string(study.task.format));
   }
   if (study.task.has_examples()) {

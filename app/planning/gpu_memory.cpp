@@ -4,6 +4,7 @@
 #include <set>
 
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/adapter/run_shape.hpp"
 #include "model/files/open_weights.hpp"
 
 namespace hippocrypt::app {
@@ -64,7 +65,7 @@ double device_weight_bytes(const model::ModelConfig& shape, std::size_t bytes, b
 
 Result<GpuMemory> forecast_gpu_memory(const federation::FederationConfig& config,
                                       const federation::EngineConfig& engine) {
-  HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
+  HIPPOCRYPT_TRY(const auto shape, open_run_shape(config));
   HIPPOCRYPT_TRY(const auto targets, federation::adapter_targets(config.adapter, shape));
   const bool is_fp32 = engine.precision == federation::Precision::fp32;
   const bool is_nf4 = engine.precision == federation::Precision::nf4;

@@ -18,6 +18,7 @@
 #include "base/phase_timer.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_output.hpp"
+#include "federation/adapter/run_shape.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
 #include "federation/client/backend/layer_pass.hpp"
 #include "federation/client/backend/run_engine.hpp"
@@ -61,7 +62,7 @@ class Outlook {
     const auto models = find_dependencies(notes_, planned(options_));
     const std::string model_path = config.model.path.string();
     HIPPOCRYPT_TRY(const auto text, model::open_model_text(model_path));
-    HIPPOCRYPT_TRY(const auto shape, model::open_config(model_path));
+    HIPPOCRYPT_TRY(const auto shape, open_run_shape(config));
     federation::HintStorage hints;
     if (options_.site) hints = federation::HintStorage::of(options_.site->file.hospital);
     HIPPOCRYPT_TRY(out_.server, federation::server_traffic(config, shape, hints));

@@ -19,9 +19,9 @@
 #include "settings/factor_setting.hpp"
 #include "settings/model_scales.hpp"
 #include "settings/recipe.hpp"
+#include "settings/run_lookup.hpp"
 #include "task/config/input_template.hpp"
 #include "task/config/label_fields.hpp"
-#include "task/generation/answer_prompt.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -104,9 +104,6 @@ std::string task_section(const StudyAnswers& answers, const std::vector<NotesSou
       task.decoding.loop_guard = true;
     }
     if (task::names_only_columns(answers.setting("task.template"))) task.input.clear();
-    const auto model_text = model::open_model_text(answers.model);
-    if (model_text && !task::has_chat_format(model_text->chat_template))
-      task.format = task::PromptFormat::plain;
   }
   if (!task.labels.empty()) task.case_field = sources.empty() ? "note" : sources.front().case_field;
   const auto written = federation::settings_of(task), defaults = federation::settings_of(unset);
@@ -389,6 +386,15 @@ std::string plain_name_of(const std::string& text) {
   name.erase(0, std::min(name.find_first_not_of("-."), name.size()));
   name.resize(std::min(name.size(), max_plain_name_bytes / 2));
   return name.empty() ? "hospital" : name;
+}
+
+task::TaskConfig task_of_start(const StudyAnswers& answers) {
+  const std::string start =
+      answers.start.empty() ? answers.setting("adapter.start") : answers.start;
+  if (start.empty()) return {};
+  const auto run = find_run(start);
+  const auto record = federation::read_adapter_record(run ? *run : std::filesystem::path{start});
+  return record && *record ? (*record)->task : task::TaskConfig{};
 }
 
 }  // namespace hippocrypt::app

@@ -69,4 +69,7 @@ std::string notes_value(const NotesSource& notes);
 /// Returns a name that a folder can have, derived from any text.
 std::string plain_name_of(const std::string& text);
 
+/// Returns the task of the adapter that the run continues; undeclared if there is none.
+task::TaskConfig task_of_start(const StudyAnswers& answers);
+
 }  // namespace hippocrypt::app

@@ -7,6 +7,7 @@
 #include "actors/processes/members.hpp"
 #include "app/planning/model_advice.hpp"
 #include "app/planning/placement/server_probe.hpp"
+#include "app/planning/prompt_format.hpp"
 #include "app/planning/public_factor.hpp"
 #include "app/provision/site_request.hpp"
 #include "app/provision/site_text.hpp"
@@ -209,6 +210,7 @@ Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, Wa
   } else if (study.oracle == "auto") {
     study.oracle = "plain-int8";
   }
+  HIPPOCRYPT_TRY_VOID(choose_prompt_format(study, note));
   HIPPOCRYPT_TRY(Document document, first_settings(folder, study));
   HIPPOCRYPT_TRY(const auto drafted, read_federation(document, federation::PartyRole::hospital));
   if (wants_public_factor(drafted, study)) {

@@ -232,9 +232,8 @@ class RunStarter {
   }
 
   Status take_folder(const std::filesystem::path& folder) {
-    federation::FederationConfig recorded = config();
-    recorded.task = recorded_task_;
-    HIPPOCRYPT_TRY_VOID(federation::keep_adapter_record(recorded, folder));
+    HIPPOCRYPT_TRY_VOID(
+        federation::keep_adapter_record(recorded_task_, config().model.path, folder));
     HIPPOCRYPT_TRY_VOID(federation::keep_used_models(folder, dependencies_.used));
     HIPPOCRYPT_TRY_VOID(federation::keep_start(config(), folder));
     if (!resumed_) HIPPOCRYPT_TRY_VOID(mark_reading_rules(folder));

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/file.hpp"
+#include "federation/client/backend/run_model.hpp"
 #include "federation/client/data/task_windows.hpp"
 #include "federation/client/data/text_beginning.hpp"
 #include "records/runs/run_summary.hpp"
@@ -52,7 +53,7 @@ Result<TrainingStart> training_start(const TrainOptions& options,
   HIPPOCRYPT_TRY(auto plan, make_local_plan(config, options.hospital, codec, bundle.model.config,
                                             options.resources.notes.get()));
   auto settings = federation::run_settings(config, options.hospital);
-  settings.push_back({"model.path (its weights)", to_hex(model_identity(bundle))});
+  settings.push_back(weights_setting(config, model_identity(bundle), state.settings));
   settings.push_back({federation::notes_content_key, to_hex(plan.data.fingerprint)});
   if (config.task.is_declared()) settings.push_back(federation::windows_setting(plan.data.train));
   std::ranges::copy(federation::text_beginning(codec), std::back_inserter(settings));

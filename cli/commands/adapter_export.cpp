@@ -52,7 +52,7 @@ void add_adapter(CLI::App& app, int& exit_code) {
                 "Data type of the GGUF file's weights: f32 or f16");
   command.add_option(
       "--architecture", flags.to.architecture,
-      "general.architecture of the base's GGUF: llama, qwen2, qwen3 or gemma3 (default: detected)");
+      "general.architecture of the base's GGUF, such as llama or qwen3 (default: detected)");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer(
       "Example:\n"

@@ -294,8 +294,8 @@ void add_generate(CLI::App& app, int& exit_code) {
   command.add_option("--system", flags.start.system, "System prompt of a chat");
   command
       .add_option("--thinking", flags.thinking,
-                  "Thinking mode of a chat model such as Qwen3; default: the model's own, but off "
-                  "with --schema")
+                  "Thinking mode of a chat model; default: off, but Qwen3 and QwQ think unless "
+                  "they have a task or a schema")
       ->check(CLI::IsMember({"on", "off"}));
   add_defaulted(command, "--context", flags.start.context,
                 "Maximum length of a whole chat, in tokens")

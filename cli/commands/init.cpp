@@ -11,6 +11,7 @@
 #include "app/planning/evaluation_forecast.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "app/planning/model_advice.hpp"
+#include "app/planning/prompt_format.hpp"
 #include "app/planning/public_factor.hpp"
 #include "app/planning/token_bound.hpp"
 #include "base/file.hpp"
@@ -261,6 +262,7 @@ Status init(InitFlags flags) {
   flags.task = proposal.task;
   record_reading(hospitals, survey, flags.task);
   HIPPOCRYPT_TRY_VOID(check_model_for_task(flags.model, flags.task, survey.quoted_share()));
+  HIPPOCRYPT_TRY_VOID(choose_prompt_format(flags, print_notice));
   use_newest_matching(flags, flags.fields);
   HIPPOCRYPT_TRY_VOID(read_label_names(flags));
   HIPPOCRYPT_TRY(const auto names, name_hospitals(hospitals, flags.hospitals, charged_home(flags)));

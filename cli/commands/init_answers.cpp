@@ -134,14 +134,6 @@ Result<std::string> ask_for_model() {
   }
 }
 
-task::TaskConfig task_of_start(const StudyAnswers& flags) {
-  const std::string start = flags.start.empty() ? flags.setting("adapter.start") : flags.start;
-  if (start.empty()) return {};
-  const auto run = find_run(start);
-  const auto record = federation::read_adapter_record(run ? *run : std::filesystem::path{start});
-  return record && *record ? (*record)->task : task::TaskConfig{};
-}
-
 bool can_do_without_encoder(const StudyAnswers& flags) {
   const auto given = [&flags](const char* key, const std::string& otherwise) {
     const std::string value = flags.setting(key);

@@ -14,9 +14,6 @@ void add_run_answer_flags(CLI::App& command, StudyAnswers& flags);
 void add_task_answer_flags(CLI::App& command, StudyAnswers& flags, std::string& type,
                            bool has_notes);
 
-/// Returns the task of the adapter that the run continues; undeclared if there is none.
-task::TaskConfig task_of_start(const StudyAnswers& flags);
-
 /// Asks until there is a model where the answer says. Errors: those of ask.
 Result<std::string> ask_for_model();
 

@@ -7,6 +7,7 @@
 #include "cli/commands/dtype_flag.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/support/output.hpp"
+#include "common/interrupt.hpp"
 #include "inference/weights/adapter_export.hpp"
 
 namespace hippocrypt::cli {
@@ -37,7 +38,8 @@ Result<app::MergeTarget> merge_target_of(const MergeFlags& flags) {
 }
 
 Status merge(const MergeFlags& flags) {
-  HIPPOCRYPT_TRY(const app::MergeTarget to, merge_target_of(flags));
+  HIPPOCRYPT_TRY(app::MergeTarget to, merge_target_of(flags));
+  to.is_stopped = [&stop = install_interrupt_handler()] { return stop.load(); };
   HIPPOCRYPT_TRY(const auto merged, merge_adapter(flags.source, to));
   const auto& [rank, blocks, matrices, text_files, head_layer, gguf] = merged;
   std::string dtype = flags.dtype;

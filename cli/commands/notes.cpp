@@ -118,13 +118,6 @@ void print_notes_summary(const NotesFlags& flags, const notes::NoteFile& file) {
   }
 }
 
-/// Pairs are read as a new run will read them, unless the user asks for the first rules.
-notes::ReadOptions newest_reading_of(const NotesFlags& flags) {
-  notes::ReadOptions options = flags.fields;
-  options.pairs.has_second_rules = !options.has_first_rules();
-  return options;
-}
-
 /// The first notes, shortened.
 void print_examples(const notes::NoteFile& file) {
   constexpr std::size_t most_notes = 3, most_bytes = 300;
@@ -145,9 +138,9 @@ Status check_note_files(const NotesFlags& flags) {
         "and redirections"};
   }
   HIPPOCRYPT_TRY(const notes::NoteFile file,
-                 flags.examples ? notes::read_notes(flags.input, newest_reading_of(flags),
+                 flags.examples ? notes::read_notes(flags.input, as_in_new_run(flags.fields),
                                                     notes::FileNames::shown)
-                                : notes::survey_notes(flags.input, newest_reading_of(flags)));
+                                : notes::survey_notes(flags.input, as_in_new_run(flags.fields)));
   print_notes_summary(flags, file);
   if (flags.examples) print_examples(file);
   return {};
@@ -155,8 +148,8 @@ Status check_note_files(const NotesFlags& flags) {
 
 Status convert_notes(const NotesFlags& flags) {
   HIPPOCRYPT_TRY_VOID(check_json_lines_name(flags.out));
-  HIPPOCRYPT_TRY(notes::NoteFile file,
-                 notes::read_notes(flags.input, newest_reading_of(flags), notes::FileNames::shown));
+  HIPPOCRYPT_TRY(notes::NoteFile file, notes::read_notes(flags.input, as_in_new_run(flags.fields),
+                                                         notes::FileNames::shown));
   if (!file.report.has_patients) {
     // With the ids that stand in for them, the new file would seem to name its patients.
     for (notes::Note& note : file.notes) note.patient_id.clear();

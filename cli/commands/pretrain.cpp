@@ -11,6 +11,7 @@
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 #include "federation/adapter/adapter_statement.hpp"
+#include "model/core/decoder_family.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/linear/plain_oracle.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
@@ -121,7 +122,7 @@ Status pretrain(const PretrainFlags& flags) {
   model::ModelLiteral shape = flags.shape;
   shape.vocab = tokenizer.vocab_size();
   shape.tied_head = !flags.untied;
-  if (flags.attention == "gaussian") shape.attention = model::Attention::gaussian;
+  if (flags.attention == "gaussian") set_family_parts(model::ModelFamily::gaussian_llama, shape);
   auto config = model::ModelConfig::create(shape);
   if (!config) return Error{Errc::invalid_config, config.error().detail};
   HIPPOCRYPT_TRY(const Corpus corpus, read_corpus(flags, tokenizer, *bos, *eos));

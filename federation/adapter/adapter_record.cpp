@@ -24,12 +24,12 @@ using AdapterRecordJson = nlohmann::ordered_json;
 
 constexpr JsonFormat adapter_record_format{
     1,     32U << 20, 8, ": this record of the task and the base model is damaged; copy it again",
-    false, 9};
+    false, 10};
 constexpr std::uint64_t most_recorded_window = 1'000'000;
 
 bool has_recorded_reading(const task::TaskConfig& task) {
   return task.reading > 1 || !task.input.empty() || !task.input_columns.empty() ||
-         !task.answer_column.empty();
+         !task.answer_column.empty() || !task.chat_date.empty();
 }
 
 /// Spells the template out, so that a later default cannot change what this adapter is asked.
@@ -62,6 +62,7 @@ AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
                   {"input_columns", task.input_columns},
                   {"answer_column", task.answer_column}});
   }
+  if (!task.chat_date.empty()) value["chat_date"] = task.chat_date;
   for (const DecodingSetting& setting : decoding_settings()) {
     if (setting.value_in(task.decoding) != setting.value_in({}))
       value["decoding"][setting.key] = AdapterRecordJson::parse(setting.text_in(task.decoding));
@@ -122,6 +123,7 @@ void read_recorded_reading(const nlohmann::json& value, task::TaskConfig& task) 
   value.at("input").get_to(task.input);
   value.at("input_columns").get_to(task.input_columns);
   value.at("answer_column").get_to(task.answer_column);
+  task.chat_date = value.value("chat_date", task.chat_date);
   require_json(reading_fault(task).key == nullptr);
 }
 
@@ -197,6 +199,7 @@ AdapterRecord adapter_record_in(const nlohmann::json& value) {
 
 /// Earlier releases still read every record that has nothing new.
 std::uint64_t record_version(const task::TaskConfig& task) {
+  if (!task.chat_date.empty()) return 10;
   if (has_recorded_reading(task) || task.decoding != Decoding{}) return 9;
   if (task.structure > 2) return 8;
   if (task.reads_context()) return 7;
@@ -260,10 +263,9 @@ Status write_adapter_record(std::optional<AdapterRecord> record,
   return save_adapter_record(*record, folder);
 }
 
-Status keep_adapter_record(const FederationConfig& config,
+Status keep_adapter_record(const task::TaskConfig& task, const std::string& spec,
                            const std::filesystem::path& run_folder) {
-  return save_adapter_record(make_adapter_record(config.task, config.model.path.string()),
-                             run_folder);
+  return save_adapter_record(make_adapter_record(task, spec), run_folder);
 }
 
 Result<std::optional<AdapterRecord>> read_adapter_record(const std::filesystem::path& folder) {
@@ -277,8 +279,9 @@ Result<std::optional<AdapterRecord>> read_adapter_record(const std::filesystem::
 }
 
 task::TaskConfig with_kept_columns(task::TaskConfig task, const std::filesystem::path& run_folder) {
+  if (!type_of(task).has_key("input_columns") || !task.input_columns.empty()) return task;
   const auto record = read_adapter_record(run_folder);
-  if (!record || !task.input_columns.empty()) return task;
+  if (!record) return task;
   const task::TaskConfig kept = record->value_or(AdapterRecord{}).task;
   if (kept.type != task.type) return task;
   task.input_columns = kept.input_columns;

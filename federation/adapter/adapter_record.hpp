@@ -31,7 +31,8 @@ Status write_adapter_record(std::optional<AdapterRecord> record,
                             const std::filesystem::path& folder);
 
 /// Keeps the record in a run's own folder from its start on, for its checkpoints. Errors: io.
-Status keep_adapter_record(const FederationConfig& config, const std::filesystem::path& run_folder);
+Status keep_adapter_record(const task::TaskConfig& task, const std::string& spec,
+                           const std::filesystem::path& run_folder);
 
 /// Returns nothing if the folder has no record. Errors: io, malformed, limit_exceeded, unsupported
 /// (a newer version).

@@ -123,11 +123,12 @@ bool has_statement(const std::filesystem::path& model) {
 }
 
 Result<AdapterStatement> read_model_statement(const std::filesystem::path& model, Binding binding) {
-  if (!has_statement(model)) return AdapterStatement{};
+  if (model.empty()) return AdapterStatement{};
   const auto folder = place_of_model(model);
   if (const std::string text = model::own_gguf_text(folder, model::gguf_statement_key);
       !text.empty())
     return decode_json(text, folder.string(), statement_format, history_in);
+  if (!is_there(folder / adapter_statement_file)) return AdapterStatement{};
   HIPPOCRYPT_TRY(const std::string adapter_hash, hash_of_adapter(folder));
   std::string model_hash;
   if (binding == Binding::checked) {

@@ -6,6 +6,7 @@ namespace hippocrypt::federation {
 namespace {
 
 constexpr std::uint32_t kept_every = 10;
+constexpr const char* run_journal_file = "aggregator/journal.sqlite";
 
 constexpr const char* journal_schema =
     "CREATE TABLE state (only INTEGER PRIMARY KEY CHECK (only = 0), round INTEGER NOT NULL,"
@@ -56,9 +57,13 @@ Status load_attempt(SqliteDatabase& database, SavedRun& saved) {
 
 Result<RunJournal> RunJournal::open(const std::filesystem::path& run_folder,
                                     const std::vector<Setting>& settings) {
-  HIPPOCRYPT_TRY(auto database,
-                 open_journal(run_folder / "aggregator" / "journal.sqlite", format, settings));
+  HIPPOCRYPT_TRY(auto database, open_journal(run_folder / run_journal_file, format, settings));
   return RunJournal{std::move(database), RunStore{run_folder}};
+}
+
+std::vector<Setting> RunJournal::settings_in(const std::filesystem::path& run_folder) {
+  const auto settings = journal_settings(run_folder / run_journal_file);
+  return settings ? *settings : std::vector<Setting>{};
 }
 
 Result<std::optional<SavedRun>> RunJournal::load() {

@@ -37,16 +37,16 @@ std::uint64_t most_features(const model::ModelConfig& config) {
 }
 
 bool adapts(const AdapterConfig& adapter, LinearGroup group) {
-  const auto has = [&](const char* name) {
-    return std::find(adapter.targets.begin(), adapter.targets.end(), name) != adapter.targets.end();
+  const auto has = [&](std::string_view name) {
+    return std::ranges::count(adapter.targets, name, model::short_target_name) > 0;
   };
   switch (group) {
     case LinearGroup::qkv:
-      return has("q") || has("k") || has("v");
+      return has("q") || has("k") || has("v") || has("qkv");
     case LinearGroup::attention_out:
       return has("o");
     case LinearGroup::gate_up:
-      return has("gate") || has("up");
+      return has("gate") || has("up") || has("gate_up");
     case LinearGroup::down:
       return has("down");
     case LinearGroup::head:

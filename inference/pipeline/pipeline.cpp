@@ -84,6 +84,15 @@ void complete_links(std::vector<notes::Mention>& mentions) {
   }
 }
 
+/// A model that has learned no task gets plain prompts only if it has no usable chat template.
+std::optional<Notice> unused_template_warning(const Pipeline& pipeline) {
+  const PipelineModels& models = pipeline.models();
+  if (pipeline.task().format == models.task().format || !models.session()) return {};
+  const auto style = chat_style_of(models.session()->bundle());
+  if (!style || style->refusal.empty()) return {};
+  return Notice::warning("plain_prompts", "the prompts are plain text: " + style->refusal);
+}
+
 }  // namespace
 
 Pipeline::Pipeline(PipelineModels models, task::Request request, const std::atomic<bool>& stop)
@@ -135,6 +144,8 @@ Result<Pipeline> Pipeline::create(PipelineModels models, task::Request request,
                     "poorly; `hippocrypt init --task {0}` prepares a run for that",
                     pipeline.task().type)));
   }
+  if (auto unused = unused_template_warning(pipeline))
+    pipeline.warnings_.push_back(std::move(*unused));
   if (guesses_kinds) {
     pipeline.warnings_.push_back(Notice::warning(
         "unrecorded_kinds",

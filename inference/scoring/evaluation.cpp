@@ -115,7 +115,8 @@ void add_verdict(const task::Task& task, const EvaluationPlan& plan, const task:
 void count_seen_inputs(const EvaluationPlan& plan, std::size_t judged, ProgressListener& progress,
                        nlohmann::ordered_json& json) {
   notes::TrainedInputs trained;
-  if (judged < plan.models.size()) trained = trained_inputs_of(plan.models[judged].options.adapter);
+  if (judged < plan.models.size() && type_of(plan.task).has_free_answers)
+    trained = trained_inputs_of(plan.models[judged].options.adapter, plan.scored);
   if (trained.empty()) trained = plan.scored.trained_inputs;
   if (trained.empty()) return;
   const notes::SeenInputs seen = trained.count(plan.scored.notes);

@@ -34,6 +34,7 @@ Status add_notes_of_run(const std::filesystem::path& folder, federation::Federat
   }
   HIPPOCRYPT_TRY(const auto warnings, check_evaluated_notes(folder, config));
   HIPPOCRYPT_TRY(plan.scored, read_scored_notes(note_sources(config), ScoredPart::heldout));
+  plan.scored.run = folder;
   plan.scored.warnings.insert(plan.scored.warnings.begin(), warnings.begin(), warnings.end());
   return {};
 }

@@ -89,7 +89,8 @@ SeenPatients find_seen_patients(const ModelOptions& model, const task::ScoredNot
   return seen;
 }
 
-notes::TrainedInputs trained_inputs_of(std::filesystem::path adapter) {
+notes::TrainedInputs trained_inputs_of(std::filesystem::path adapter,
+                                       const task::ScoredNotes& scored) {
   notes::TrainedInputs trained;
   for (std::set<std::filesystem::path> visited;
        !adapter.empty() && visited.insert(adapter).second;) {
@@ -97,11 +98,16 @@ notes::TrainedInputs trained_inputs_of(std::filesystem::path adapter) {
     if (run.empty()) break;
     const auto config = config_for_scoring(run);
     if (!config) break;
+    adapter = config->adapter.start;
+    if (std::error_code ignored;
+        trained.empty() && std::filesystem::equivalent(run, scored.run, ignored)) {
+      trained = scored.trained_inputs;
+      continue;
+    }
     for (const auto& [path, reading] : note_sources(*config)) {
       if (!reading.asked.reads_inputs) return trained;
       if (const auto file = notes::read_notes(path, reading)) trained.add(file->notes);
     }
-    adapter = config->adapter.start;
   }
   return trained;
 }

@@ -21,6 +21,8 @@ SeenPatients find_seen_patients(const ModelOptions& model, const task::ScoredNot
                                 bool only_starts, ProgressListener& progress);
 
 /// Returns the training inputs of the adapter's run and of its starts, as far as they can be read.
-notes::TrainedInputs trained_inputs_of(std::filesystem::path adapter);
+/// Those that came with `scored` are not read again.
+notes::TrainedInputs trained_inputs_of(std::filesystem::path adapter,
+                                       const task::ScoredNotes& scored);
 
 }  // namespace hippocrypt::app

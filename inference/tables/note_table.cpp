@@ -102,7 +102,7 @@ struct NoteTableWriter {
     if (type_of(task).has_key("instruction"))
       text += fmt::format(" {} {} {}", to_string(task.format), task.max_answer_tokens,
                           task.instruction);
-    text += decoding_text(task.decoding) + pipeline.request().json_schema;
+    text += task.chat_date + decoding_text(task.decoding) + pipeline.request().json_schema;
     if (task.decoding.samples()) text += fmt::format(" {}", pipeline.request().seed);
     if (task.has_examples())
       text += fmt::format(" {} {}", task.example_inputs, task.example_answers);

@@ -6,6 +6,7 @@
 
 #include "base/text.hpp"
 #include "base/trim.hpp"
+#include "model/source/model_chat.hpp"
 #include "notes/reading/markup.hpp"
 #include "task/config/task_type.hpp"
 #include "task/example.hpp"
@@ -15,18 +16,14 @@ namespace hippocrypt::app {
 namespace {
 
 Result<model::ChatStyle> style_of(const model::ModelBundle& bundle) {
-  if (bundle.chat_template.empty()) {
+  const auto style = model::chat_style_of(bundle);
+  if (!style) {
     return Error{Errc::unsupported, bundle.name +
                                         ": the model has no chat template, so it was not made for "
                                         "conversations; use --prompt"};
   }
-  if (auto style = model::detect_chat_style(bundle.chat_template)) {
-    if (style->refusal.empty()) return *style;
-    return Error{Errc::unsupported, bundle.name + ": " + style->refusal};
-  }
-  return Error{Errc::unsupported, bundle.name +
-                                      ": its chat template is of an unknown family; use --prompt "
-                                      "with the text that the model expects"};
+  if (style->refusal.empty()) return *style;
+  return Error{Errc::unsupported, bundle.name + ": " + style->refusal};
 }
 
 Result<notes::Role> role_of_message(const model::ChatMessage& message) {

@@ -22,6 +22,35 @@ namespace {
 
 constexpr const char* gguf_in_folder = "model.gguf";
 
+/// Writes the model card of weights that are derived from an adapter.
+Status write_card(const ModelOptions& found, const federation::AdapterStatement& history,
+                  const std::filesystem::path& card, bool is_peft_folder) {
+  const bool is_checkpoint = is_run_checkpoint(found.adapter);
+  const auto source =
+      is_checkpoint ? run_of_checkpoint(found.adapter) : std::filesystem::path{found.adapter};
+  HIPPOCRYPT_TRY(auto record, federation::read_adapter_record(source));
+  SharedResult result{
+      history.runs.empty() ? "Model" : history.runs.back().run,
+      record ? std::move(*record) : federation::make_adapter_record({}, found.model), history,
+      state_model(history), std::nullopt};
+  result.is_peft_folder = is_peft_folder;
+  if (!is_checkpoint) {
+    HIPPOCRYPT_TRY(result.evaluation, federation::load_evaluation(source));
+  }
+  if (is_there(card.parent_path() / "head.json")) {
+    HIPPOCRYPT_TRY(result.head, model::read_head_description(card.parent_path()));
+  }
+  return write_file_atomically(card, as_bytes(model_card(result)));
+}
+
+/// Follows the weights at once, so that no later failure leaves them without their statement.
+Status write_folder_records(const ModelOptions& found, const federation::AdapterStatement& history,
+                            const std::filesystem::path& folder) {
+  HIPPOCRYPT_TRY_VOID(copy_adapter_record(found, folder));
+  HIPPOCRYPT_TRY_VOID(federation::write_statement(history, folder));
+  return write_card(found, history, folder / "README.md", false);
+}
+
 /// Writes the Modelfile for `merged`, which lies beside it.
 Status write_modelfile(const DecoderMerge& merge, const std::filesystem::path& path,
                        MergedModel& merged) {
@@ -32,29 +61,34 @@ Status write_modelfile(const DecoderMerge& merge, const std::filesystem::path& p
   return write_file_atomically(path, as_bytes(text));
 }
 
-Result<std::vector<std::string>> write_merged_folder(const DecoderMerge& merge,
-                                                     const MergeTarget& to) {
+/// Returns the merged weights.
+Result<model::Model> write_merged_folder(const DecoderMerge& merge, const MergeTarget& to,
+                                         MergedModel& merged) {
   HIPPOCRYPT_TRY(auto bundle, model::open_model(merge.base));
   HIPPOCRYPT_TRY_VOID(model::fold_adapter(merge.adapter, bundle.model));
-  HIPPOCRYPT_TRY(auto text_files, model::write_model(bundle, to.path, {.dtype = to.dtype}));
+  HIPPOCRYPT_TRY_VOID(merge.observer.check());
+  HIPPOCRYPT_TRY(merged.text_files, model::write_model(bundle, to.path, {.dtype = to.dtype}));
   // The weights of an earlier merge must not stay beside the new privacy statement.
   const auto earlier = to.path / gguf_in_folder;
   if (std::error_code ignored; federation::has_statement(earlier) &&
                                !std::filesystem::equivalent(earlier, merge.base, ignored))
     HIPPOCRYPT_TRY_VOID(remove_file(earlier));
-  return text_files;
+  return std::move(bundle.model);
 }
 
 /// Adds what other software needs to write answers. The folder is of use even without a GGUF file.
-Status add_answer_files(const DecoderMerge& merge, const MergeTarget& to, const OnNotice& on_notice,
+Status add_answer_files(const DecoderMerge& merge, const MergeTarget& to, model::Model whole,
                         MergedModel& merged) {
   const auto path = to.path / gguf_in_folder;
-  Status written = Error{Errc::io, "another file has this name; merge into an empty folder"};
-  if (!is_there(path)) written = write_merged_gguf(merge, to.gguf_type, path);
+  Status written =
+      Error{Errc::unsupported, "another file has this name; merge into an empty folder"};
+  if (!is_there(path)) written = write_folded_gguf(merge, std::move(whole), to.gguf_type, path);
   if (written) {
     merged.gguf = path.string();
-  } else if (on_notice) {
-    on_notice(Notice::warning(
+  } else if (written.error().code == Errc::io || written.error().code == Errc::cancelled) {
+    return written;
+  } else {
+    merge.observer.tell(Notice::warning(
         "not_saved", path.string() + " was not written for Ollama: " + written.error().detail));
   }
   HIPPOCRYPT_TRY_VOID(write_modelfile(merge, to.path / "Modelfile", merged));
@@ -75,21 +109,25 @@ Result<MergedModel> merge_into_decoder(const ModelOptions& found,
                      only.empty() ? config->blocks : only.size(),
                      adapter.config.target_modules.size(),
                      {}};
-  const DecoderMerge merge{found.model, std::move(text), std::move(adapter), task, history};
+  const DecoderMerge merge{found.model, std::move(text), std::move(adapter),
+                           task,        history,         {found.on_notice, to.is_stopped}};
   if (to.is_gguf_file()) {
     HIPPOCRYPT_TRY_VOID(write_merged_gguf(merge, to.gguf_type, to.path));
     merged.gguf = to.path.string();
     if (task.writes_answers())
       HIPPOCRYPT_TRY_VOID(write_modelfile(merge, merged.gguf + ".Modelfile", merged));
   } else {
-    HIPPOCRYPT_TRY(merged.text_files, write_merged_folder(merge, to));
+    HIPPOCRYPT_TRY(model::Model whole, write_merged_folder(merge, to, merged));
+    HIPPOCRYPT_TRY_VOID(write_folder_records(found, history, to.path));
     if (task.writes_answers())
-      HIPPOCRYPT_TRY_VOID(add_answer_files(merge, to, found.on_notice, merged));
+      HIPPOCRYPT_TRY_VOID(add_answer_files(merge, to, std::move(whole), merged));
   }
   return merged;
 }
 
-Result<MergedModel> merge_into_encoder(const ModelOptions& found, const MergeTarget& to) {
+Result<MergedModel> merge_into_encoder(const ModelOptions& found,
+                                       const federation::AdapterStatement& history,
+                                       const MergeTarget& to) {
   if (to.is_gguf_file())
     return Error{Errc::unsupported,
                  "only a decoder is written as GGUF; merge an encoder into a folder"};
@@ -103,30 +141,16 @@ Result<MergedModel> merge_into_encoder(const ModelOptions& found, const MergeTar
   }
   HIPPOCRYPT_TRY(auto text_files,
                  model::write_merged_encoder(found.model, adapter, to.path, {.dtype = to.dtype}));
+  HIPPOCRYPT_TRY_VOID(write_folder_records(found, history, to.path));
   const std::size_t matrices = adapter.shapes().size();
   return MergedModel{adapter.config().rank(), matrices > 0 ? adapter.adapted_blocks() : 0, matrices,
                      std::move(text_files), adapter.blocks()};
 }
 
-/// Writes the model card of weights that are derived from an adapter.
-Status write_card(const ModelOptions& found, const federation::AdapterStatement& history,
-                  const std::filesystem::path& card, bool is_peft_folder) {
-  const bool is_checkpoint = is_run_checkpoint(found.adapter);
-  const auto source =
-      is_checkpoint ? run_of_checkpoint(found.adapter) : std::filesystem::path{found.adapter};
-  HIPPOCRYPT_TRY(auto record, federation::read_adapter_record(source));
-  SharedResult result{
-      history.runs.empty() ? "Model" : history.runs.back().run,
-      record ? std::move(*record) : federation::make_adapter_record({}, found.model), history,
-      state_model(history), std::nullopt};
-  result.is_peft_folder = is_peft_folder;
-  if (!is_checkpoint) {
-    HIPPOCRYPT_TRY(result.evaluation, federation::load_evaluation(source));
-  }
-  if (is_there(card.parent_path() / "head.json")) {
-    HIPPOCRYPT_TRY(result.head, model::read_head_description(card.parent_path()));
-  }
-  return write_file_atomically(card, as_bytes(model_card(result)));
+std::string architecture_of(const model::ModelConfig& config) {
+  if (config->is_encoder()) return "encoder";
+  const model::DecoderFamily& family = family_of(config.literal());
+  return family.gguf.empty() ? family.name : std::string{family.gguf};
 }
 
 /// Returns the history of the adapter on this base, and warns if either had no noise.
@@ -162,9 +186,8 @@ Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportT
   HIPPOCRYPT_TRY(const auto adapter, model::expect_lora_adapter(files, found.adapter, config));
   HIPPOCRYPT_TRY(const auto statement, history_with_base(found));
   const OwnerOnly confidential{statement.lacks_noise()};
-  const std::string family = config->is_encoder() ? "encoder" : to_string(model::family_of(config));
   ExportedAdapter exported{{},
-                           to.architecture.empty() ? family : to.architecture,
+                           to.architecture.empty() ? architecture_of(config) : to.architecture,
                            adapter.config().rank(),
                            adapter.config().alpha(),
                            2 * adapter.adapted_blocks() * adapter.shapes().size(),
@@ -209,16 +232,12 @@ Result<MergedModel> merge_adapter(const ModelOptions& source, const MergeTarget&
   HIPPOCRYPT_TRY(const auto statement, history_with_base(found));
   const OwnerOnly confidential{statement.lacks_noise()};
   HIPPOCRYPT_TRY(MergedModel merged, model::is_encoder(found.model)
-                                         ? merge_into_encoder(found, to)
+                                         ? merge_into_encoder(found, statement, to)
                                          : merge_into_decoder(found, statement, to));
   if (to.is_gguf_file()) {
     HIPPOCRYPT_TRY_VOID(write_card(found, statement, merged.gguf + ".md", false));
     merged.text_files.push_back(to.path.filename().string() + ".md");
-    return merged;
   }
-  HIPPOCRYPT_TRY_VOID(copy_adapter_record(found, to.path));
-  HIPPOCRYPT_TRY_VOID(federation::write_statement(statement, to.path));
-  HIPPOCRYPT_TRY_VOID(write_card(found, statement, to.path / "README.md", false));
   return merged;
 }
 

@@ -4,6 +4,7 @@
 #include "federation/adapter/adapter_statement.hpp"
 #include "model/files/adapter_file.hpp"
 #include "model/files/gguf/ggml_type.hpp"
+#include "model/source/model_chat.hpp"
 #include "model/source/open_model.hpp"
 #include "task/sequences/text_codec.hpp"
 
@@ -15,11 +16,12 @@ struct DecoderMerge {
   model::AdapterFolder adapter;
   task::TaskConfig task;
   federation::AdapterStatement history;
+  WorkObserver observer;
 
   task::TextCodec codec() const {
     return {.tokenizer = text.tokenizer,
             .special = text.special,
-            .chat = model::detect_chat_style(text.chat_template),
+            .chat = model::chat_style_of(text),
             .task = task};
   }
 };
@@ -28,6 +30,10 @@ struct DecoderMerge {
 /// one layer are in memory. Errors: invalid_config (`path` is the base model); those of
 /// add_gguf_vocabulary, open_weights, fold_adapter and save_gguf_model.
 Status write_merged_gguf(const DecoderMerge& merge, model::GgmlType type,
+                         const std::filesystem::path& path);
+
+/// Writes the same file from a model that already holds the adapter.
+Status write_folded_gguf(const DecoderMerge& merge, model::Model whole, model::GgmlType type,
                          const std::filesystem::path& path);
 
 }  // namespace hippocrypt::app

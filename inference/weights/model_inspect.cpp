@@ -18,6 +18,7 @@
 #include "model/files/encoder_head.hpp"
 #include "model/files/home_blocks.hpp"
 #include "model/files/model_family.hpp"
+#include "model/source/model_chat.hpp"
 #include "model/tokenizer/chat.hpp"
 #include "protocol/core/limits.hpp"
 #include "protocol/core/setup_layout.hpp"
@@ -68,16 +69,13 @@ const char* family(const model::ModelConfig& config) {
   constexpr std::array encoders{"", "BERT (encoder)", "DistilBERT (encoder)",
                                 "RoBERTa, XLM-R or CamemBERT (encoder)", "ModernBERT (encoder)"};
   if (config->is_encoder()) return encoders.at(static_cast<std::size_t>(config->encoder));
-  constexpr std::array names{"Llama", "Qwen2 (biases on queries, keys and values)",
-                             "Qwen3 (norms of queries and keys)", "Gemma 3",
-                             "Llama with Gaussian kernel attention"};
-  return names.at(static_cast<std::size_t>(model::family_of(config)));
+  return family_of(config.literal()).title;
 }
 
 const char* family_key(const model::ModelConfig& config) {
   constexpr std::array encoders{"", "bert", "distilbert", "roberta", "modernbert"};
   return config->is_encoder() ? encoders.at(static_cast<std::size_t>(config->encoder))
-                              : to_string(model::family_of(config));
+                              : family_of(config.literal()).name;
 }
 
 /// Describes an encoder's own head; null if it has none.
@@ -102,7 +100,8 @@ std::string output_head_text(const model::ModelBundle& bundle) {
 }
 
 const char* kind_name(model::RopeScalingKind kind) {
-  return std::array{"none", "linear", "llama3", "factors"}.at(static_cast<std::size_t>(kind));
+  return std::array{"none", "linear", "llama3", "factors", "yarn", "longrope"}.at(
+      static_cast<std::size_t>(kind));
 }
 
 std::string rope_text(const model::ModelConfig& config) {
@@ -111,6 +110,7 @@ std::string rope_text(const model::ModelConfig& config) {
   std::string text =
       fmt::format("theta {:g}, scaling {}", config->rope_theta, kind_name(scaling.kind));
   if (scaling.kind == model::RopeScalingKind::linear ||
+      scaling.kind == model::RopeScalingKind::yarn ||
       scaling.kind == model::RopeScalingKind::llama3) {
     text += fmt::format(" by {:g}", scaling.factor);
   }
@@ -138,9 +138,10 @@ std::string tokenizer_text(const model::Tokenizer& tokenizer) {
 }
 
 std::string chat_text(const model::ModelBundle& bundle) {
-  if (bundle.chat_template.empty()) return "none";
-  const auto style = model::detect_chat_style(bundle.chat_template);
-  return style && style->refusal.empty() ? to_string(style->format) : "an unknown template";
+  const auto style = model::chat_style_of(bundle);
+  if (!style) return "none";
+  if (style->uses_own) return "its own template";
+  return style->refusal.empty() ? to_string(style->format) : "an unknown template";
 }
 
 std::string token_text(std::optional<std::uint64_t> id) {

@@ -4,6 +4,7 @@
 
 #include "inference/weights/trained_prompt.hpp"
 #include "task/config/exported_decoding.hpp"
+#include "task/generation/answer_prompt.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -37,8 +38,12 @@ Result<std::string> ollama_modelfile(const task::TextCodec& codec, const std::st
   for (const auto& [key, value] : exported.settings)
     text += fmt::format("PARAMETER {} {}\n", key, value);
   text += fmt::format("PARAMETER num_predict {}\n", task.max_answer_tokens);
-  if (task.format == task::PromptFormat::chat && codec.chat)
-    text += fmt::format("PARAMETER stop {}\n", end_of_turn(codec.chat->format));
+  const auto end = end_of_answer(codec);
+  if (task.format != task::PromptFormat::chat || !end) return text;
+  HIPPOCRYPT_TRY(const std::string name,
+                 codec.tokenizer.decode(std::array{*end}, {.keep_special = true}));
+  // A name that would break the line is left out, since the GGUF file also ends at this token.
+  if (name.find_first_of("\"\r\n") == name.npos) text += fmt::format("PARAMETER stop {}\n", name);
   return text;
 }
 

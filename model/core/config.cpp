@@ -10,6 +10,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/core/decoder_family.hpp"
 #include "model/core/encoder_family.hpp"
 
 namespace hippocrypt::model {
@@ -33,8 +34,10 @@ Status check_range(const char* field, std::size_t value, std::size_t limit) {
 /// `scaling` with what its kind does not use set to the defaults, so that equal models compare
 /// equal.
 RopeScaling used_parts(RopeScaling scaling) {
+  if (scaling.kind == RopeScalingKind::longrope) return scaling;
   if (scaling.kind != RopeScalingKind::factors) scaling.divisors.clear();
-  if (scaling.kind == RopeScalingKind::llama3) return scaling;
+  if (scaling.kind == RopeScalingKind::llama3 || scaling.kind == RopeScalingKind::yarn)
+    return scaling;
   RopeScaling out{.kind = scaling.kind, .divisors = std::move(scaling.divisors)};
   if (out.kind == RopeScalingKind::linear) out.factor = scaling.factor;
   return out;
@@ -84,9 +87,16 @@ Status check_rope(const ModelLiteral& literal) {
     }
   }
   HIPPOCRYPT_TRY_VOID(check_positive("rope_theta", literal.rope_theta));
-  if (scaling.kind == RopeScalingKind::factors) {
-    return check_divisors(scaling.divisors, literal.head_dim / 2);
+  HIPPOCRYPT_TRY_VOID(check_positive("rope_scaling.attention_factor", scaling.attention_factor));
+  if (scaling.kind == RopeScalingKind::longrope) {
+    HIPPOCRYPT_TRY_VOID(check_range("max_context", scaling.long_context, max_tokens));
+    HIPPOCRYPT_TRY_VOID(check_divisors(scaling.long_divisors, literal.rotated_pairs()));
   }
+  if (scaling.kind == RopeScalingKind::factors || scaling.kind == RopeScalingKind::longrope) {
+    return check_divisors(scaling.divisors, literal.rotated_pairs());
+  }
+  if (scaling.kind == RopeScalingKind::yarn && literal.rope_theta <= 1.0)
+    return Error{Errc::out_of_range, "YaRN needs a rope_theta above 1"};
   if (scaling.factor < 1.0) {
     return Error{Errc::out_of_range,
                  fmt::format("rope_scaling.factor is {}; it must be 1 or more", scaling.factor)};
@@ -99,10 +109,37 @@ Status check_rope(const ModelLiteral& literal) {
   return {};
 }
 
+Status check_family_settings(const ModelLiteral& literal) {
+  if (literal.unrotated_dim >= literal.head_dim || literal.unrotated_dim % 2 != 0)
+    return Error{Errc::out_of_range, "the rotated part of a head must be one or more whole pairs"};
+  if (!literal.rope_blocks.empty() && literal.rope_blocks.size() != literal.blocks) {
+    return Error{Errc::mismatch, fmt::format("no_rope_layers describes {} layers; the model has {}",
+                                             literal.rope_blocks.size(), literal.blocks)};
+  }
+  if (literal.query_growth.beta != 0.0)
+    HIPPOCRYPT_TRY_VOID(check_positive("llama_4_scaling_beta", literal.query_growth.beta));
+  HIPPOCRYPT_TRY_VOID(
+      check_range("original_max_position_embeddings", literal.query_growth.positions, max_tokens));
+  HIPPOCRYPT_TRY_VOID(check_positive("residual_multiplier", literal.residual_scale));
+  return check_positive("logits_scaling", literal.logit_divisor);
+}
+
+/// Only the families with has_path_targets have these fields, so no released fingerprint changes.
+void add_family_settings(const ModelLiteral& literal, Sha256& hash) {
+  hash.add_field(family_of(literal).model_type).add_u64(literal.unrotated_dim);
+  for (const bool rotates : literal.rope_blocks) hash.add_u64(rotates ? 1 : 0);
+  hash.add_u64(literal.query_growth.positions);
+  for (const double value : {literal.query_growth.beta, literal.rope_scaling.attention_factor,
+                             literal.residual_scale, literal.logit_divisor}) {
+    hash.add_u64(std::bit_cast<std::uint64_t>(value));
+  }
+}
+
 /// Whether every field after qkv_bias has its default.
 bool has_only_llama_parts(const ModelLiteral& literal) {
-  return !literal.is_encoder() && !literal.qk_norm && !literal.post_norms &&
-         literal.activation == Activation::silu && literal.embedding_scale == 1.0 &&
+  return !literal.is_encoder() && !family_of(literal).has_path_targets && !literal.qk_norm &&
+         !literal.post_norms && literal.activation == Activation::silu &&
+         literal.embedding_scale == 1.0 &&
          literal.query_scalar == static_cast<double>(literal.head_dim) &&
          literal.sliding_window == SlidingWindow{} && literal.attention == Attention::softmax;
 }
@@ -125,6 +162,7 @@ void add_other_parts(const ModelLiteral& literal, Sha256& hash) {
   hash.add_u64(window.tokens);
   for (const bool is_windowed : window.blocks) hash.add_u64(is_windowed ? 1 : 0);
   if (literal.attention == Attention::gaussian) hash.add_field("gaussian attention");
+  if (family_of(literal).has_path_targets) add_family_settings(literal, hash);
   if (!literal.is_encoder()) return;
   hash.add_field("encoder").add_u64(static_cast<std::uint64_t>(literal.encoder));
   for (const bool has : encoder_properties(literal)) hash.add_u64(has ? 1 : 0);
@@ -186,6 +224,7 @@ Result<ModelConfig> ModelConfig::create(ModelLiteral literal) {
         fmt::format("head_dim is {}; rotary positions need an even one", literal.head_dim)};
   }
   HIPPOCRYPT_TRY_VOID(check_range("heads * head_dim", literal.heads * literal.head_dim, max_width));
+  HIPPOCRYPT_TRY_VOID(check_family_settings(literal));
   literal.rope_scaling = used_parts(std::move(literal.rope_scaling));
   HIPPOCRYPT_TRY_VOID(check_rope(literal));
   HIPPOCRYPT_TRY_VOID(check_window(literal));
@@ -206,8 +245,15 @@ Result<ModelConfig> ModelConfig::create(ModelLiteral literal) {
                              literal.rms_epsilon)};
   }
   HIPPOCRYPT_CHECK(literal.is_encoder() || encoder_properties(literal) == encoder_properties({}));
-  if (literal.is_encoder()) literal.encoder_modules.matrices = encoder_matrices(literal);
+  if (literal.is_encoder()) literal.named_modules.matrices = encoder_matrices(literal);
+  if (family_of(literal).has_path_targets) literal.named_modules = path_targets_of(literal);
   return ModelConfig{std::move(literal)};
+}
+
+ModelConfig ModelConfig::with_long_context() const {
+  ModelConfig longer = *this;
+  longer.literal_.max_context = std::max(literal_.max_context, literal_.rope_scaling.long_context);
+  return longer;
 }
 
 std::size_t ModelConfig::out_features(LinearGroup group) const {

@@ -23,6 +23,11 @@ enum class RopeScalingKind : std::uint8_t {
   /// modeling_rope_utils, "llama3").
   llama3,
   factors,  ///< the frequency of pair i is divided by divisors[i] (GGUF's rope_freqs.weight)
+  /// Is like llama3, but interpolates by the index of the pair (YaRN, Peng et al. 2023).
+  yarn,
+  /// Is like factors for sequences of up to original_context tokens (LongRoPE, Ding et al. 2024).
+  /// In longer ones, all positions take long_divisors, which only PyTorch computes.
+  longrope,
 };
 
 /// What `kind` does not use is ignored, and set to these values in a ModelConfig.
@@ -32,7 +37,31 @@ struct RopeScaling {
   double low_frequency = 1.0;
   double high_frequency = 4.0;
   double original_context = 8192.0;
-  std::vector<float> divisors = {};  ///< head_dim / 2
+  std::vector<float> divisors = {};  ///< one for each rotated pair
+  std::vector<float> long_divisors = {};
+  double attention_factor = 1.0;  ///< of yarn and longrope; multiplies the cosines and sines
+  std::size_t long_context = 0;   ///< of longrope: the model's context with long_divisors
+};
+
+/// Multiplies the queries at position p by 1 + beta·ln(1 + floor(p / positions)).
+struct QueryGrowth {
+  double beta = 0.0;
+  std::size_t positions = 1;
+};
+
+/// Each has a row in the table of decoder_family.cpp, in this order.
+enum class ModelFamily : std::uint8_t {
+  llama,
+  mistral,
+  qwen2,
+  qwen3,
+  gemma3,
+  gaussian_llama,
+  smollm3,
+  granite,
+  phi3,
+  ministral,
+  ministral3
 };
 
 /// Some blocks in which a token sees only the last ones, and in an encoder as many next ones.
@@ -40,6 +69,7 @@ struct SlidingWindow {
   std::size_t tokens = 0;         ///< that it sees, itself included; 0: there are no such blocks
   std::vector<bool> blocks = {};  ///< which they are
   double rope_theta = 10000.0;    ///< theirs; rope_scaling is not for them
+  bool has_own_rope = true;       ///< Otherwise they rotate as the other blocks do.
   friend bool operator==(const SlidingWindow&, const SlidingWindow&) = default;
 };
 
@@ -60,13 +90,12 @@ enum class EncoderFamily : std::uint8_t {
   longformer
 };
 
-/// Lists the matrices that each layer has, for an encoder or for a model whose architecture our
-/// transformer lacks.
+/// Lists the matrices that each layer has, for a model whose LoRA targets are named by their paths.
 struct ForeignLayout {
   struct Module {
     std::string name;  ///< within its layer, such as "attn.c_attn"
     std::size_t out = 0, in = 0;
-    /// An encoder's matrix lies in the stacked matrix of this group, from this row on.
+    /// In the built-in engine, it lies in the stacked matrix of this group, from this row on.
     LinearGroup group = {};
     std::size_t row_begin = 0;
   };
@@ -100,6 +129,12 @@ struct ModelLiteral {
   double query_scalar = 0.0;     ///< scores are divided by its root; 0 means head_dim
   SlidingWindow sliding_window = {};
   Attention attention = Attention::softmax;
+  ModelFamily family = ModelFamily::llama;  ///< of a decoder, as its files name it
+  std::size_t unrotated_dim = 0;            ///< so many last values of each head are not rotated
+  std::vector<bool> rope_blocks = {};       ///< the blocks that rotate at all; empty: every block
+  QueryGrowth query_growth = {};
+  double residual_scale = 1.0;  ///< of what attention and feed-forward add to the residual stream
+  double logit_divisor = 1.0;
   /// Unless it is empty, only vocab, hidden, blocks and max_context are exact.
   ForeignLayout foreign = {};
 
@@ -113,14 +148,17 @@ struct ModelLiteral {
   bool gated_ffn = true;           ///< Without a gate, the group gate_up is one matrix of ffn rows.
   bool has_final_norm = true;
   bool out_bias = false, ffn_bias = false, norm_bias = false;
-  /// ModelConfig::create() lists the matrices. The paths are not part of the fingerprint.
-  ForeignLayout encoder_modules = {};
+
+  /// ModelConfig::create() lists the matrices of encoders and of DecoderFamily::has_path_targets.
+  /// The paths are not part of the fingerprint.
+  ForeignLayout named_modules = {};
 
   bool is_encoder() const { return encoder != EncoderFamily::none; }
   /// Returns whether the built-in engine lacks this architecture.
   bool is_foreign() const { return !foreign.empty() || encoder > EncoderFamily::modernbert; }
-  /// Returns the layout that names LoRA targets. It is empty for our decoders.
-  const ForeignLayout& modules() const { return is_encoder() ? encoder_modules : foreign; }
+  /// Returns the layout that names LoRA targets. It is empty if they are q, k, v and so on.
+  const ForeignLayout& modules() const { return foreign.empty() ? named_modules : foreign; }
+  std::size_t rotated_pairs() const { return (head_dim - unrotated_dim) / 2; }
 };
 
 /// Checked and immutable.
@@ -144,6 +182,16 @@ class ModelConfig {
     const SlidingWindow& window = literal_.sliding_window;
     return window.tokens != 0 && window.blocks.at(block) ? window.tokens : 0;
   }
+  // The residual stream is kept divided by residual_scale. Norms cancel that factor except in their
+  // epsilon, so no branch has to be scaled.
+  double input_scale() const { return literal_.embedding_scale / literal_.residual_scale; }
+  double stream_epsilon() const {
+    return literal_.rms_epsilon / (literal_.residual_scale * literal_.residual_scale);
+  }
+
+  /// Returns the shape for an external engine, which also has the long context of LongRoPE.
+  ModelConfig with_long_context() const;
+
   /// Over every field, for stamping on weights, hints and ciphertexts.
   Hash256 fingerprint() const;
 

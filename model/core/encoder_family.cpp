@@ -20,7 +20,7 @@ void make_encoder(EncoderFamily family, ModelLiteral& literal) {
                              "longformer.encoder.layer"};
   const bool is_modern = family == EncoderFamily::modernbert;
   literal.encoder = family;
-  literal.encoder_modules.layers = paths.at(static_cast<std::size_t>(family));
+  literal.named_modules.layers = paths.at(static_cast<std::size_t>(family));
   literal.tied_head = true;
   literal.activation = Activation::exact_gelu;
   literal.gated_ffn = is_modern;

@@ -91,7 +91,8 @@ MatrixT<T> StreamNormT<T>::forward(const MatrixT<T>& x, std::vector<T>& inverse_
     }
   }
   MatrixT<T> y = centres ? centred(x, threads) : MatrixT<T>::for_overwrite(x.rows(), x.cols());
-  rms_norm_forward<T>(centres ? y : x, gain, config->rms_epsilon, y.view(), inverse_rms, threads);
+  rms_norm_forward<T>(centres ? y : x, gain, config.stream_epsilon(), y.view(), inverse_rms,
+                      threads);
   add_bias<T>(bias, y.view(), threads);
   return y;
 }

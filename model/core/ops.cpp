@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cmath>
 #include <complex>
-#include <numbers>
 #include <vector>
 
 #include "base/parallel.hpp"
@@ -142,109 +141,6 @@ void rms_norm_backward(ConstMatrixViewT<T> x, std::span<const T> gain,
              });
 }
 
-namespace {
-
-double llama3_frequency(const RopeScaling& scaling, double frequency) {
-  const double turns = scaling.original_context * frequency / (2.0 * std::numbers::pi);
-  if (turns > scaling.high_frequency) return frequency;
-  if (turns < scaling.low_frequency) return frequency / scaling.factor;
-  const double kept =
-      (turns - scaling.low_frequency) / (scaling.high_frequency - scaling.low_frequency);
-  return (1.0 - kept) * frequency / scaling.factor + kept * frequency;
-}
-
-}  // namespace
-
-double rope_frequency(const ModelLiteral& config, std::size_t pair) {
-  const double exponent = -2.0 * static_cast<double>(pair) / static_cast<double>(config.head_dim);
-  const double frequency = std::pow(config.rope_theta, exponent);
-  const RopeScaling& scaling = config.rope_scaling;
-  switch (scaling.kind) {
-    case RopeScalingKind::none:
-      return frequency;
-    case RopeScalingKind::linear:
-      return frequency / scaling.factor;
-    case RopeScalingKind::llama3:
-      return llama3_frequency(scaling, frequency);
-    case RopeScalingKind::factors:
-      return frequency / static_cast<double>(scaling.divisors.at(pair));
-  }
-  check_failed(__FILE__, __LINE__, "rope scaling kind");
-}
-
-namespace {
-
-/// `literal` with the frequencies of blocks that have a sliding window.
-ModelLiteral windowed_rope(ModelLiteral literal) {
-  literal.rope_theta = literal.sliding_window.rope_theta;
-  literal.rope_scaling = {};
-  return literal;
-}
-
-enum class Direction : bool { forward, backward };
-
-template <class T>
-void rotate(const RopeTableT<T>& table, std::span<const SequenceSpan> sequences, MatrixViewT<T> x,
-            Direction direction, std::size_t threads) {
-  const std::size_t half = table.half();
-  HIPPOCRYPT_CHECK(x.rows() % (2 * half) == 0);
-  const T sign = direction == Direction::forward ? T{1} : T{-1};
-  if (x.rows() < rows_a_piece(x.cols())) threads = 1;
-  run_ranges(x.rows(), 2 * half, threads, [&](std::size_t head, std::size_t) {
-    for (std::size_t i = 0; i < half; ++i) {
-      const T* const cosine = table.cosine(i).data();
-      const T* const sine = table.sine(i).data();
-      for (const SequenceSpan& span : sequences) {
-        T* const first = x.row(head + i).data() + span.begin;
-        T* const second = x.row(head + half + i).data() + span.begin;
-        const T* const c = cosine + span.past;
-        const T* const s = sine + span.past;
-        for (std::size_t p = 0; p < span.count; ++p) {
-          const T a = first[p];
-          const T b = second[p];
-          const T signed_sine = sign * s[p];
-          first[p] = a * c[p] - b * signed_sine;
-          second[p] = b * c[p] + a * signed_sine;
-        }
-      }
-    }
-  });
-}
-
-}  // namespace
-
-template <class T>
-RopeTableT<T>::RopeTableT(const ModelLiteral& literal, std::size_t positions)
-    : cosine_{literal.head_dim / 2, positions}, sine_{literal.head_dim / 2, positions} {
-  for (std::size_t i = 0; i < half(); ++i) {
-    const double frequency = rope_frequency(literal, i);
-    for (std::size_t p = 0; p < positions; ++p) {
-      const double angle = static_cast<double>(p) * frequency;
-      cosine_(i, p) = from_double<T>(std::cos(angle));
-      sine_(i, p) = from_double<T>(std::sin(angle));
-    }
-  }
-}
-
-template <class T>
-BlockRopesT<T>::BlockRopesT(const ModelConfig& config, std::size_t positions)
-    : config_{config},
-      whole_{config.literal(), config->learned_positions ? 0 : positions},
-      windowed_{windowed_rope(config.literal()),
-                config->sliding_window.tokens == 0 ? 0 : positions} {}
-
-template <class T>
-void rope_forward(const RopeTableT<T>& table, std::span<const SequenceSpan> sequences,
-                  MatrixViewT<T> x, std::size_t threads) {
-  rotate(table, sequences, x, Direction::forward, threads);
-}
-
-template <class T>
-void rope_backward(const RopeTableT<T>& table, std::span<const SequenceSpan> sequences,
-                   MatrixViewT<T> dx, std::size_t threads) {
-  rotate(table, sequences, dx, Direction::backward, threads);
-}
-
 template <class T>
 void gated_forward(Activation activation, ConstMatrixViewT<T> gate, ConstMatrixViewT<T> up,
                    MatrixViewT<T> out, std::size_t threads) {
@@ -297,12 +193,6 @@ void gated_backward(Activation activation, ConstMatrixViewT<T> gate, ConstMatrix
   template void rms_norm_backward<T>(ConstMatrixViewT<T>, std::span<const T>, std::span<const T>, \
                                      ConstMatrixViewT<T>, MatrixViewT<T>, std::span<T>,           \
                                      std::size_t);                                                \
-  template class RopeTableT<T>;                                                                   \
-  template void rope_forward<T>(const RopeTableT<T>&, std::span<const SequenceSpan>,              \
-                                MatrixViewT<T>, std::size_t);                                     \
-  template void rope_backward<T>(const RopeTableT<T>&, std::span<const SequenceSpan>,             \
-                                 MatrixViewT<T>, std::size_t);                                    \
-  template class BlockRopesT<T>;                                                                  \
   template void gated_forward<T>(Activation, ConstMatrixViewT<T>, ConstMatrixViewT<T>,            \
                                  MatrixViewT<T>, std::size_t);                                    \
   template void gated_backward<T>(Activation, ConstMatrixViewT<T>, ConstMatrixViewT<T>,           \

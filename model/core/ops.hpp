@@ -41,50 +41,6 @@ void rms_norm_backward(ConstMatrixViewT<T> x, std::span<const T> gain,
                        std::span<const T> inverse_rms, ConstMatrixViewT<T> dy, MatrixViewT<T> dx,
                        std::span<T> dgain, std::size_t threads = 1);
 
-/// Radians by which pair `pair` of a head turns a position, stretched by rope_scaling.
-double rope_frequency(const ModelLiteral& config, std::size_t pair);
-
-/// Cosines and sines of the rotary embedding (Su et al. 2021), angle(i, p) =
-/// p·theta^(-2i/head_dim), stretched by the literal's rope_scaling.
-template <class T>
-class RopeTableT {
- public:
-  /// For positions [0, positions).
-  RopeTableT(const ModelLiteral& literal, std::size_t positions);
-  std::size_t half() const { return cosine_.rows(); }
-  std::span<const T> cosine(std::size_t pair) const { return cosine_.row(pair); }
-  std::span<const T> sine(std::size_t pair) const { return sine_.row(pair); }
-
- private:
-  MatrixT<T> cosine_, sine_;  ///< (head_dim / 2, positions)
-};
-
-/// The tables of all blocks: those with a sliding window have frequencies of their own.
-template <class T>
-class BlockRopesT {
- public:
-  /// `config` must outlive it.
-  BlockRopesT(const ModelConfig& config, std::size_t positions);
-  const RopeTableT<T>& at(std::size_t block) const {
-    return config_.window_of(block) == 0 ? whole_ : windowed_;
-  }
-
- private:
-  const ModelConfig& config_;
-  RopeTableT<T> whole_, windowed_;
-};
-
-/// Rotates in place every pair (i, i + head_dim/2) of every head (the rotate_half convention of
-/// Hugging Face). x (heads·head_dim, tokens); a sequence's positions start at its `past`,
-/// dummies keep their values.
-template <class T>
-void rope_forward(const RopeTableT<T>& table, std::span<const SequenceSpan> sequences,
-                  MatrixViewT<T> x, std::size_t threads = 1);
-/// The transposed rotation, in place on a gradient.
-template <class T>
-void rope_backward(const RopeTableT<T>& table, std::span<const SequenceSpan> sequences,
-                   MatrixViewT<T> dx, std::size_t threads = 1);
-
 /// out = f(gate)·up, f being `activation`; all (ffn, tokens). An `up` without rows stands for ones.
 /// `out` may be `gate`.
 template <class T>

@@ -17,8 +17,8 @@ Error unfit_lora_values() {
 
 Result<LoraAdapter> adapter_of_values(const LoraValues& values, const ModelConfig& config) {
   LoraLiteral literal{values.rank, values.scale * static_cast<double>(values.rank), {}};
-  for (const LoraTarget target : all_lora_targets(config->foreign)) {
-    const std::string last = lora_module_path(config->foreign, config->blocks - 1, target);
+  for (const LoraTarget target : all_lora_targets(config->modules())) {
+    const std::string last = lora_module_path(config->modules(), config->blocks - 1, target);
     if (std::ranges::count(values.matrices, last, &LoraMatrix::module) > 0)
       literal.targets.push_back(target);
   }
@@ -32,7 +32,7 @@ Result<LoraAdapter> adapter_of_values(const LoraValues& values, const ModelConfi
     const LoraMatrix& matrix = values.matrices[i];
     const std::size_t block = literal.first_block + i / width;
     auto& factors = adapter.at(block, i % width);
-    if (matrix.module != lora_module_path(config->foreign, block, literal.targets[i % width]) ||
+    if (matrix.module != lora_module_path(config->modules(), block, literal.targets[i % width]) ||
         matrix.a.size() != factors.a.size() || matrix.b.size() != factors.b.size())
       return unfit_lora_values();
     std::ranges::copy(matrix.a, factors.a.data());

@@ -67,7 +67,8 @@ Status check_adapter_fits(const AdapterFolder& adapter, const ModelConfig& confi
   for (const AdapterTensor& tensor : adapter.tensors) {
     HIPPOCRYPT_TRY(const LoraTarget target, lora_target_named(config->modules(), tensor.module));
     const LoraTargetShape shape = lora_target_shape(config, target);
-    const std::string stem = tensor_stem(adapter.config, tensor);
+    const std::string stem =
+        "base_model.model." + lora_module_path(config->modules(), tensor.block, target);
     if (tensor.block >= config->blocks) {
       return Error{Errc::mismatch,
                    stem + ": the model has only " + std::to_string(config->blocks) + " layers"};

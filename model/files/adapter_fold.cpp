@@ -77,7 +77,8 @@ Status fold_projections(const AdapterFolder& adapter, Model& model) {
   merge_adapter(lora, model.base);
   for (const AdapterTensor& tensor : adapter.tensors) {
     if (tensor.magnitude.empty()) continue;
-    HIPPOCRYPT_TRY(const LoraTarget target, lora_target_from_string(tensor.module));
+    HIPPOCRYPT_TRY(const LoraTarget target,
+                   lora_target_named(model.config->modules(), tensor.module));
     const LoraTargetShape shape = lora_target_shape(model.config, target);
     Matrix& stacked = model.base.at({static_cast<std::uint32_t>(tensor.block), shape.group});
     set_lengths(tensor.magnitude, stacked.view().row_block(shape.row_begin, shape.out));

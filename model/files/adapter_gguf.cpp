@@ -6,14 +6,13 @@
 #include <string_view>
 #include <vector>
 
+#include "model/core/decoder_family.hpp"
 #include "model/files/gguf/gguf_names.hpp"
 #include "model/files/gguf/gguf_writer.hpp"
 #include "model/files/gguf/own_metadata.hpp"
 
 namespace hippocrypt::model {
 namespace {
-
-bool rotates(LoraTarget target) { return target == LoraTarget::q || target == LoraTarget::k; }
 
 /// One matrix of the file, which must outlive this.
 struct NamedMatrix {
@@ -46,29 +45,26 @@ Status write_gguf(const AdapterGgufOptions& options, float alpha,
 
 Status write_adapter_gguf(const LoraAdapter& adapter, const ModelConfig& model,
                           const AdapterGgufOptions& options, const std::filesystem::path& path) {
-  constexpr std::array<std::string_view, 4> architectures{"llama", "qwen2", "qwen3", "gemma3"};
-  if (std::find(architectures.begin(), architectures.end(), options.architecture) ==
-      architectures.end()) {
-    return Error{Errc::unsupported,
-                 path.string() + ": adapters for llama.cpp's architecture '" +
-                     options.architecture +
-                     "' cannot be written; only llama, qwen2, qwen3 and gemma3 can"};
+  const DecoderFamily* const family = find_family(&DecoderFamily::gguf, options.architecture);
+  if (family == nullptr) {
+    return Error{Errc::unsupported, path.string() + ": adapters for llama.cpp's architecture '" +
+                                        options.architecture + "' cannot be written; only " +
+                                        family_list(&DecoderFamily::gguf) + " can"};
   }
   if (options.dtype != TensorDtype::f32 && options.dtype != TensorDtype::f16) {
     return Error{Errc::unsupported, path.string() + ": a GGUF adapter is written as f32 or f16"};
   }
-  const bool interleaved = options.architecture == "llama";
   std::vector<NamedMatrix> tensors;
   std::deque<Matrix> permuted;  // keeps its elements' places
   for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
     for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
-      const LoraTarget target = adapter.shapes()[i].target;
+      const std::string_view module = gguf_module(model, adapter.shapes()[i].target);
       const auto& factors = adapter.at(block, i);
       const Matrix* b = &factors.b;
-      if (interleaved && rotates(target)) {
+      if (family->interleaves_gguf && is_rotated_module(module)) {
         b = &permuted.emplace_back(interleave_halves(factors.b, model->head_dim));
       }
-      const std::string stem = gguf_block_tensor(block, gguf_module(target));
+      const std::string stem = gguf_block_tensor(block, module);
       tensors.push_back({stem + ".weight.lora_a", &factors.a});
       tensors.push_back({stem + ".weight.lora_b", b});
     }

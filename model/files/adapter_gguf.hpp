@@ -14,15 +14,15 @@
 namespace hippocrypt::model {
 
 struct AdapterGgufOptions {
-  /// general.architecture of the base's GGUF: "llama" (Llama, Mistral), "qwen2", "qwen3" or
-  /// "gemma3". It must be the same, and says whether rotary pairs are interleaved in it.
+  /// general.architecture of the base's GGUF, such as "llama". It must be the same, and says
+  /// whether rotary pairs are interleaved in it.
   std::string architecture;
   std::string name = {};  ///< general.name; left out when empty
   TensorDtype dtype = TensorDtype::f32;
   std::string privacy_statement = {};  ///< hippocrypt.privacy_statement; left out when empty
 };
 
-/// Writes the adapter of a model of this shape. For "llama" the rows of q's and k's B are permuted
+/// Writes the adapter of a model of this shape. The rows of q's and k's B are permuted
 /// as those of the base are in its GGUF; otherwise llama.cpp would rotate the wrong pairs. Errors:
 /// unsupported (another architecture, or a dtype that is not f32 or f16), not_finite and
 /// out_of_range (names the tensor), io.

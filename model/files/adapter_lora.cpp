@@ -16,8 +16,10 @@ std::string_view layers_to_pin(const ModelLiteral& model, const std::string& spe
   const VisionFamily family = vision_family_of(spec);
   if (family == VisionFamily::causal_text) return plain_layers;
   if (family != VisionFamily::none) return nested_layers;
-  // A Gemma 3 from GGUF or in a hospital's part does not say whether it had a vision part.
-  return model.post_norms ? plain_layers : std::string_view{};
+  // A GGUF file or a hospital's part does not say whether the model had a vision part.
+  const bool may_have_vision =
+      model.family == ModelFamily::gemma3 || model.family == ModelFamily::ministral3;
+  return may_have_vision ? plain_layers : std::string_view{};
 }
 
 }  // namespace
@@ -72,9 +74,8 @@ Result<LoraAdapter> to_lora_adapter(const AdapterFolder& folder, const ModelConf
                                        std::to_string(tensor.block) + " twice"};
     }
     const auto& shapes = out.shapes();
-    const auto shape = std::find_if(shapes.begin(), shapes.end(), [&](const auto& s) {
-      return tensor.module == config.name_of(s.target);
-    });
+    HIPPOCRYPT_TRY(const LoraTarget target, lora_target_named(model->modules(), tensor.module));
+    const auto shape = std::ranges::find(shapes, target, &LoraTargetShape::target);
     if (shape == shapes.end()) {
       return Error{Errc::mismatch, "the adapter has matrices for " + tensor.module +
                                        ", which its config does not target"};

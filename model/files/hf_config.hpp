@@ -24,11 +24,10 @@ struct HfConfig {
 };
 
 /// Reads the text of a config.json; `source` names it in errors. Absent keys take the values that
-/// transformers gives them in that family (llama, mistral, qwen2, qwen3, gemma3_text). Except in
-/// Gemma 3, a sliding window shortens max_context to where it changes nothing. Errors: malformed,
+/// transformers gives them in that family. Errors: malformed,
 /// limit_exceeded (JSON too deep). What is well formed but unsupported is listed in the result, so
 /// that a caller can report everything at once; only quantised weights of an otherwise supported
-/// model are an error (unsupported). Of a gemma3 with images, the text part is read.
+/// model are an error (unsupported). Of a model with images, the text part is read.
 Result<HfConfig> parse_hf_config(std::string_view text, const std::string& source);
 
 /// All of eos_token_id in the text of a config.json or generation_config.json. Errors: malformed,
@@ -36,9 +35,8 @@ Result<HfConfig> parse_hf_config(std::string_view text, const std::string& sourc
 Result<std::vector<std::uint64_t>> parse_end_tokens(std::string_view text,
                                                     const std::string& source);
 
-/// The config.json of the family that has the parts of this model, LlamaForCausalLM,
-/// Qwen2ForCausalLM and so on, with weights of type `dtype`. There must be no rope divisors
-/// (rope_without_divisors).
+/// The config.json of the model's family, with weights of type `dtype`. There must be no rope
+/// divisors (rope_without_divisors).
 std::string render_hf_config(const ModelConfig& config, const SpecialTokenIds& tokens,
                              TensorDtype dtype);
 

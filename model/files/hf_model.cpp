@@ -25,7 +25,7 @@ Result<HfConfig> read_config(const std::filesystem::path& folder) {
 
 /// What files leave out of the gains of norms, which are the only vectors of such a model.
 float gain_offset(const ModelConfig& config) {
-  return family_of(config) == ModelFamily::gemma3 ? 1.0F : 0.0F;
+  return config->family == ModelFamily::gemma3 ? 1.0F : 0.0F;
 }
 
 using Shape = std::vector<std::uint64_t>;
@@ -34,9 +34,9 @@ using Shape = std::vector<std::uint64_t>;
 /// finds its values in a model; an error ends the walk.
 template <class Visit>
 Status for_each_block_tensor(const ModelConfig& config, std::uint32_t block, const Visit& visit) {
-  for (std::size_t i = 0; i < lora_target_count; ++i) {
-    const LoraTargetShape part = lora_target_shape(config, static_cast<LoraTarget>(i));
-    const std::string path = module_path(block, to_string(part.target));
+  for (const LoraTarget target : all_lora_targets(config->modules())) {
+    const LoraTargetShape part = lora_target_shape(config, target);
+    const std::string path = lora_module_path(config->modules(), block, target);
     const auto rows = [&](auto& model) {
       auto& stacked = model.base.at(LinearSite{block, part.group});
       HIPPOCRYPT_CHECK(stacked.rows() == config.out_features(part.group));

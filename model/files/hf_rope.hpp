@@ -1,5 +1,5 @@
 #pragma once
-// The rotary settings of a config.json. Used by hf_config.cpp and hf_model.cpp alone.
+// The rotary settings of a config.json.
 
 #include <string>
 #include <vector>
@@ -20,8 +20,12 @@ inline constexpr const char* windowed_layer = "sliding_attention";
 Status read_hf_rope(const JsonObject& config, ModelLiteral& literal,
                     std::vector<std::string>& unsupported);
 
-/// The value of rope_scaling: null, or an object. The kind must not be `factors`.
-Json render_hf_rope(const RopeScaling& scaling);
+/// Completes those settings that depend on the sizes of `literal`: YaRN, LongRoPE, the rotated part
+/// of a head and the growth of queries. Errors: malformed.
+Status read_hf_rope_sizes(const JsonObject& config, ModelLiteral& literal);
+
+/// Adds all rotary settings to a config.json. The kind of scaling must not be `factors`.
+void render_hf_rope(const ModelLiteral& literal, Json& out);
 
 /// The same rotation without divisors, of which config.json knows nothing: the parameters of
 /// Llama 3's scaling (low_frequency 1 and high_frequency 4, as in every published model), or a

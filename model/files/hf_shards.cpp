@@ -52,6 +52,8 @@ bool is_known_tensor(std::string_view name, const ModelLiteral& literal) {
   if (end == std::string_view::npos) return false;
   const std::string_view name_of_module = module.substr(0, end);
   if (parent_of_module(name_of_module) != rest.substr(0, dot)) return false;
+  const bool is_fused = name_of_module == "qkv_proj" || name_of_module == "gate_up_proj";
+  if (is_fused && !family_of(literal).is_fused) return false;
   const bool may_have_bias =
       literal.qkv_bias && rest.substr(0, dot) == "self_attn" && name_of_module != "o_proj";
   return module.substr(end) == ".weight" || (may_have_bias && module.substr(end) == ".bias");

@@ -32,8 +32,10 @@ double rms_of_rows(const std::vector<std::uint64_t>& shape, const ReadRow& read)
   return std::sqrt(squares / static_cast<double>(measured_rows * row.size()));
 }
 
-double matrix_rms(const GgufFile& file, const ModelConfig&, std::size_t block, LoraTarget target) {
-  const auto found = file.tensors().find(gguf_block_tensor(block, gguf_module(target)) + ".weight");
+double matrix_rms(const GgufFile& file, const ModelConfig& config, std::size_t block,
+                  LoraTarget target) {
+  const auto found =
+      file.tensors().find(gguf_block_tensor(block, gguf_module(config, target)) + ".weight");
   if (found == file.tensors().end() || found->second.type == nullptr) return 0;
   return rms_of_rows(found->second.shape, [&](std::uint64_t row, std::span<float> values) {
     return file.read_rows(*found, row, values);
@@ -47,7 +49,7 @@ double matrix_rms(const HfShards& shards, const ModelConfig& config, std::size_t
   const std::string ending =
       config->modules().empty()
           ? module_path(block, module) + ".weight"
-          : fmt::format("{}.{}.{}.weight", config->foreign.stored_layers, block, module);
+          : fmt::format("{}.{}.{}.weight", config->modules().stored_layers, block, module);
   for (const SafetensorsFile& file : shards.files()) {
     for (const auto& entry : file.tensors()) {
       const TensorInfo& tensor = entry.second;

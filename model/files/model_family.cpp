@@ -10,30 +10,31 @@
 
 namespace hippocrypt::model {
 
-const char* to_string(ModelFamily family) {
-  constexpr std::array names{"llama", "qwen2", "qwen3", "gemma3", "gaussian_llama"};
-  return names.at(static_cast<std::size_t>(family));
-}
-
-ModelFamily family_of(const ModelConfig& config) {
-  if (config->attention == Attention::gaussian) return ModelFamily::gaussian_llama;
-  if (config->post_norms) return ModelFamily::gemma3;
-  if (config->qk_norm) return ModelFamily::qwen3;
-  return config->qkv_bias ? ModelFamily::qwen2 : ModelFamily::llama;
-}
-
-void set_family_parts(ModelFamily family, ModelLiteral& literal) {
-  literal.qk_norm = family == ModelFamily::qwen3 || family == ModelFamily::gemma3;
-  literal.post_norms = family == ModelFamily::gemma3;
-  literal.activation = family == ModelFamily::gemma3 ? Activation::gelu : Activation::silu;
-  if (family == ModelFamily::gaussian_llama) literal.attention = Attention::gaussian;
-}
-
 double embedding_scale_of(ModelFamily family, std::size_t hidden) {
   if (family != ModelFamily::gemma3) return 1.0;
   // These models were trained in bfloat16, where the scale is rounded like everything else.
   const auto scale = static_cast<float>(std::sqrt(static_cast<double>(hidden)));
   return static_cast<double>(bfloat16_to_float(float_to_bfloat16(scale)));
+}
+
+void set_score_multiplier(double multiplier, ModelLiteral& literal) {
+  // Rounding to float makes the way back through score_multiplier_of() exact.
+  const auto rounded = static_cast<double>(static_cast<float>(std::clamp(multiplier, 0.0, 1e30)));
+  literal.query_scalar = 1.0 / (rounded * rounded);
+}
+
+double score_multiplier_of(const ModelLiteral& literal) {
+  return 1.0 / std::sqrt(literal.query_scalar);
+}
+
+double yarn_attention_factor(double factor, double weight) {
+  return 1.0 + 0.1 * weight * std::log(std::max(factor, 1.0));
+}
+
+void limit_to_short_context(std::size_t tokens, ModelLiteral& literal) {
+  literal.rope_scaling.original_context = static_cast<double>(tokens);
+  literal.rope_scaling.long_context = literal.max_context;
+  literal.max_context = std::min(literal.max_context, tokens);
 }
 
 bool has_norm(const ModelLiteral& literal, BlockVector norm) {
@@ -50,10 +51,9 @@ std::vector<bool> all_but_every(std::size_t period, std::size_t blocks) {
 Error unsupported_model(const std::string& source, const std::vector<std::string>& reasons) {
   return Error{
       Errc::unsupported,
-      fmt::format(
-          "{}: this model is not supported: {}. Use a Llama, "
-          "Mistral, Qwen2, Qwen3 or Gemma 3 model, or a BERT, DistilBERT, RoBERTa or ModernBERT",
-          source, fmt::join(reasons, "; "))};
+      fmt::format("{}: this model is not supported: {}. The built-in engine has the decoders {}, "
+                  "and the encoders BERT, DistilBERT, RoBERTa and ModernBERT; use one of them",
+                  source, fmt::join(reasons, "; "), family_list(&DecoderFamily::model_class))};
 }
 
 }  // namespace hippocrypt::model

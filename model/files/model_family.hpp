@@ -1,29 +1,28 @@
 #pragma once
-// The architectures that files name, and what a model of each has that its file does not say.
+// What the readers of config.json and of GGUF files derive alike from a family's settings.
 
 #include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
 
-#include "model/core/config.hpp"
+#include "model/core/decoder_family.hpp"
 #include "model/core/weights.hpp"
 
 namespace hippocrypt::model {
 
-enum class ModelFamily : std::uint8_t { llama, qwen2, qwen3, gemma3, gaussian_llama };
-
-/// llama.cpp's name: "llama", "qwen2", "qwen3", "gemma3". Only this program knows "gaussian_llama".
-const char* to_string(ModelFamily family);
-
-/// The family that has the parts of this model. Mistral's models are llama.
-ModelFamily family_of(const ModelConfig& config);
-
-/// Sets the norms and the activation, which follow from the family alone. Biases do not.
-void set_family_parts(ModelFamily family, ModelLiteral& literal);
-
 /// What a model of this width multiplies its embeddings with.
 double embedding_scale_of(ModelFamily family, std::size_t hidden);
+
+/// Files give the factor of the attention scores, and a literal has query_scalar.
+void set_score_multiplier(double multiplier, ModelLiteral& literal);
+double score_multiplier_of(const ModelLiteral& literal);
+
+/// Returns YaRN's attention factor for a context that is stretched by `factor`.
+double yarn_attention_factor(double factor, double weight = 1.0);
+
+/// Cuts the context of a model with LongRoPE to the `tokens` for which its first divisors hold.
+void limit_to_short_context(std::size_t tokens, ModelLiteral& literal);
 
 /// Whether the blocks of such a model have this norm. Biases are none.
 bool has_norm(const ModelLiteral& literal, BlockVector norm);

@@ -51,9 +51,10 @@ std::vector<SampledTensor> sampled_tensors(const ModelConfig& config) {
   for (const auto& matrix : config->foreign.matrices)
     tensors.push_back({matrix.name, stem + matrix.name + ".weight", "", ""});
   if (!config->foreign.empty()) return tensors;
-  for (const LoraTarget target : all_lora_targets({})) {
-    tensors.push_back({to_string(target), module_path(last, to_string(target)) + ".weight", "",
-                       gguf_block_tensor(last, gguf_module(target)) + ".weight"});
+  for (const LoraTarget target : all_lora_targets(config->modules())) {
+    tensors.push_back({lora_target_name(config->modules(), target),
+                       lora_module_path(config->modules(), last, target) + ".weight", "",
+                       gguf_block_tensor(last, gguf_module(config, target)) + ".weight"});
   }
   return tensors;
 }
@@ -86,7 +87,7 @@ void sample_safetensors(const SafetensorsFile& file, const ModelConfig& config, 
     if (!has_sampled_row(found->second.shape, wanted.row)) continue;
     // Only Gemma's own folders store the gains of norms minus 1.
     const bool is_offset =
-        !is_part && wanted.key == "norm" && family_of(config) == ModelFamily::gemma3;
+        !is_part && wanted.key == "norm" && config->family == ModelFamily::gemma3;
     auto values = sample_row(file, found->second, wanted.row, is_offset ? 1.0F : 0.0F);
     if (values) sample.weights[wanted.key] = std::move(values).value();
   }

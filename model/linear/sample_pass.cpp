@@ -77,6 +77,7 @@ Result<Matrix> SamplePass::head_input(const Model& model) const {
                                 threads_};
   std::vector<float> unused;
   Matrix h = norm.forward(stream_, unused);
+  divide_as_logits(model.config, h.values());
   if (all_finite(std::as_const(h).view())) return h;
   return Error{Errc::not_finite, "the model's activations overflow; its weights may be damaged"};
 }

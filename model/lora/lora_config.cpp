@@ -80,9 +80,23 @@ Result<LoraTarget> lora_target_from_string(std::string_view name) {
   return find_lora_target({}, name);
 }
 
+std::string_view short_target_name(std::string_view name) {
+  constexpr std::string_view ending = "_proj";
+  if (!name.ends_with(ending)) return name;
+  name.remove_suffix(ending.size());
+  if (name.starts_with("self_attn.") || name.starts_with("mlp."))
+    name.remove_prefix(name.find('.') + 1);
+  return name;
+}
+
 Result<LoraTarget> lora_target_named(const ForeignLayout& layout, const std::string& name) {
-  const auto completed = lora_target_from_string(name + "_proj");
-  return layout.empty() && completed ? completed : find_lora_target(layout, name);
+  auto exact = find_lora_target(layout, name);
+  if (exact) return exact;
+  for (const LoraTarget target : all_lora_targets(layout)) {
+    if (short_target_name(lora_target_name(layout, target)) == short_target_name(name))
+      return target;
+  }
+  return exact;
 }
 
 std::string lora_module_path(const ForeignLayout& layout, std::size_t block, LoraTarget target) {

@@ -14,7 +14,7 @@
 
 namespace hippocrypt::model {
 
-/// In an encoder or a foreign model, a target is an index into ModelLiteral::modules().
+/// Unless ModelLiteral::modules() is empty, a target is an index into it.
 enum class LoraTarget : std::uint8_t { q = 0, k, v, o, gate, up, down };
 inline constexpr std::size_t lora_target_count = 7;
 
@@ -23,10 +23,12 @@ const char* to_string(LoraTarget target);
 /// Errors: out_of_range, naming the seven that exist.
 Result<LoraTarget> lora_target_from_string(std::string_view name);
 
-// These take ModelLiteral::modules(); an empty layout stands for our own decoders.
+// These take ModelLiteral::modules(); an empty layout stands for the seven above.
 std::vector<LoraTarget> all_lora_targets(const ForeignLayout& layout);
 std::string lora_target_name(const ForeignLayout& layout, LoraTarget target);
-/// Takes a lora_target_name(), whose "_proj" may be left out. Errors: out_of_range.
+/// Returns "q" for "self_attn.q_proj", "q_proj" and "q". Other kinds of names stay as they are.
+std::string_view short_target_name(std::string_view name);
+/// Takes a lora_target_name(), or a name with the same short form. Errors: out_of_range.
 Result<LoraTarget> lora_target_named(const ForeignLayout& layout, const std::string& name);
 /// Returns the module's path in transformers, such as "model.layers.3.self_attn.q_proj".
 std::string lora_module_path(const ForeignLayout& layout, std::size_t block, LoraTarget target);

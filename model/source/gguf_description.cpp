@@ -45,13 +45,6 @@ constexpr std::array<ChoiceSetting, 5> choice_settings{
      {"general.sampling.min_p", "min_p", "min_p"},
      {"general.sampling.penalty_repeat", "repeat_penalty", "repetition_penalty"}}};
 
-/// The template in Jinja, which other software runs; Ollama's are in the language of Go.
-std::string in_jinja(const std::string& chat_template) {
-  if (chat_template.find("{%") != std::string::npos) return chat_template;
-  const auto style = detect_chat_style(chat_template);
-  return style ? jinja_template(style->format) : chat_template;
-}
-
 }  // namespace
 
 Result<Json> with_gguf_facts(Json config, const GgufMetadata& metadata) {

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "base/trim.hpp"
+#include "model/tokenizer/chat_template.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -201,7 +202,8 @@ const char* to_string(ChatFormat format) { return row_of(format).name; }
 Result<RenderedChat> render_chat(const ChatStyle& style, std::span<const ChatMessage> messages,
                                  bool add_generation_prompt, std::optional<bool> thinking) {
   if (!style.refusal.empty()) return Error{Errc::unsupported, style.refusal};
-  if (thinking.value_or(false) && !has_thinking(style.format)) {
+  const bool can_think = style.uses_own ? style.own->can_think() : has_thinking(style.format);
+  if (thinking.value_or(false) && !can_think) {
     return Error{Errc::unsupported,
                  "chat: this model's template has no thinking mode; do not switch thinking on"};
   }
@@ -212,6 +214,9 @@ Result<RenderedChat> render_chat(const ChatStyle& style, std::span<const ChatMes
                                           " is not supported; use system, user or assistant"};
     }
   }
+  if (style.uses_own)
+    return style.own->render(messages,
+                             {add_generation_prompt, thinking.value_or(false), style.date});
   std::vector<ChatMessage> all{messages.begin(), messages.end()};
   const bool is_dated = style.format == ChatFormat::llama3_dated;
   if ((is_dated || !style.default_system.empty()) && all.front().role != "system") {
@@ -228,6 +233,11 @@ Result<RenderedChat> render_chat(const ChatStyle& style, std::span<const ChatMes
 }
 
 Result<std::vector<TokenId>> encode_chat(const Tokenizer& tokenizer, const RenderedChat& chat) {
+  if (chat.source) {
+    return tokenizer.encode(chat.text, {.parse_special = true,
+                                        .plain_ranges = chat.contents,
+                                        .plain_added = chat.source->markers()});
+  }
   const auto is_eos = [](const auto& token) { return token.content == "</s>"; };
   const auto& added = tokenizer.parts().added;
   if (chat.needs_eos && !tokenizer.special("</s>") &&
@@ -241,6 +251,10 @@ Result<std::vector<TokenId>> encode_chat(const Tokenizer& tokenizer, const Rende
 }
 
 std::string_view end_of_turn(ChatFormat format) { return row_of(format).end_of_turn; }
+
+std::optional<TokenId> end_of_turn(const ChatStyle& style, const Tokenizer& tokenizer) {
+  return style.uses_own ? style.own->end_token() : tokenizer.special(end_of_turn(style.format));
+}
 
 bool is_turn_marker(std::string_view name) {
   return std::find(turn_markers.begin(), turn_markers.end(), name) != turn_markers.end();

@@ -1,7 +1,9 @@
 #pragma once
-// Conversations as the text that instruction-tuned models were trained on: the chat templates of
-// the supported families as code.
+// Conversations as the text that instruction-tuned models were trained on: a model's own
+// template, or the built-in format that renders as it does. Released adapters and Ollama's
+// templates need the formats.
 
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -39,6 +41,11 @@ const char* to_string(ChatFormat format);
 inline constexpr std::size_t chat_format_count = static_cast<std::size_t>(ChatFormat::qwen3) + 1;
 inline constexpr std::string_view empty_thinking = "<think>\n\n</think>\n\n";
 
+/// Templates write this date unless a task records another. Llama 3.1 has it as its default.
+inline constexpr const char* default_template_date = "2024-07-26";
+
+class ChatTemplate;
+
 struct ChatStyle {
   /// What follows the start of the assistant's message in a prompt, in the formats that think.
   struct ThinkingPrompts {
@@ -56,10 +63,14 @@ struct ChatStyle {
   /// Whether the system message goes into the user's last message instead of the first.
   bool system_in_last_turn = false;
   ThinkingPrompts thinking{"", "", std::string{empty_thinking}};
-  /// Why no conversation is rendered, if the template only resembles the format.
+  /// Why no conversation is rendered, if neither the format nor `own` can.
   std::string refusal{};
   /// How earlier releases read the template, if differently. Runs that they began keep it.
   std::optional<ByMarkers> earlier{};
+
+  std::shared_ptr<const ChatTemplate> own{};  ///< It is null if the template cannot be rendered.
+  bool uses_own = false;                      ///< `own` takes the place of the format.
+  std::string date = default_template_date;   ///< for `own`
 };
 
 /// Returns the style that renders sample conversations as a Jinja template does. A template that
@@ -77,26 +88,34 @@ constexpr bool has_thinking(ChatFormat format) {
 /// templates; detect_chat_style recognises it.
 std::string jinja_template(ChatFormat format);
 
+/// Returns a template in Jinja, if it is one of Ollama's whose format is known, and else unchanged.
+std::string in_jinja(const std::string& chat_template);
+
+/// Returns whether the template is in the language of Go, as Ollama's are.
+bool is_go_template(std::string_view chat_template);
+
 struct ChatMessage {
   std::string role;  ///< "system", "user" or "assistant"
   std::string content;
 };
 
 struct RenderedChat {
-  std::string text;  ///< without the BOS at the start that the tokenizer may add
+  std::string text;  ///< A format leaves out the BOS that the tokenizer may add.
   /// Where the messages' contents lie. No special token may be found there: a note must not be able
   /// to end its own message.
   std::vector<ByteRange> contents;
   /// What the model writes in each of the assistant's messages, with the token that ends it.
   std::vector<ByteRange> answers = {};
   bool needs_eos = false;  ///< whether "</s>" must be a token of the model
+  /// Is set if this template has written the text, to which the tokenizer then adds nothing.
+  std::shared_ptr<const ChatTemplate> source = {};
 };
 
 /// `add_generation_prompt`: with the start of the assistant's next message. Errors: malformed (no
 /// messages; in the formats with [INST] and in Gemma's, users and assistants that do not take
 /// turns, a user first), unsupported (another role; in the same formats, a system message later
 /// on; a style with a refusal; thinking in a format that has none). Without `thinking`, the
-/// template's default applies.
+/// format's default applies. With `uses_own`, see ChatTemplate::render.
 Result<RenderedChat> render_chat(const ChatStyle& style, std::span<const ChatMessage> messages,
                                  bool add_generation_prompt, std::optional<bool> thinking = {});
 
@@ -106,6 +125,8 @@ Result<std::vector<TokenId>> encode_chat(const Tokenizer& tokenizer, const Rende
 
 /// The special token that ends a message: generation stops there.
 std::string_view end_of_turn(ChatFormat format);
+/// Returns nothing if the model has no such token.
+std::optional<TokenId> end_of_turn(const ChatStyle& style, const Tokenizer& tokenizer);
 
 /// Whether a token of that name begins or ends messages in one of the formats. It is a special
 /// token, whatever a model's files call it: a message must not be able to contain one.

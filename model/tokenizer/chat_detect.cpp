@@ -29,18 +29,9 @@ std::size_t literal_end(std::string_view text, std::size_t at) {
   return std::min(at, text.size());
 }
 
-/// Whether the template is in the language of Go, as Ollama's are: text as it is, and in braces
-/// names that begin with a dot.
-bool is_go(std::string_view chat_template) {
-  const auto names = {".System", ".Prompt", ".Messages", ".Content", ".Response"};
-  return std::any_of(names.begin(), names.end(),
-                     [&](const char* name) { return contains(chat_template, name); }) &&
-         !contains(chat_template, "{%");
-}
-
 /// The system message that a ChatML template writes out itself.
 std::string default_system_of(std::string_view chat_template) {
-  if (is_go(chat_template)) return {};
+  if (is_go_template(chat_template)) return {};
   constexpr std::string_view opening = "<|im_start|>system", closing = "<|im_end|>";
   for (std::size_t at = chat_template.find(opening); at != chat_template.npos;
        at = chat_template.find(opening, at + 1)) {
@@ -99,7 +90,7 @@ ChatStyle go_style(std::string_view chat_template, ChatStyle marked) {
 std::optional<ChatStyle> detect_chat_style(std::string_view chat_template) {
   const std::optional<ChatStyle> marked = style_by_markers(chat_template);
   const Result<ChatStyle> found =
-      marked && is_go(chat_template)
+      marked && is_go_template(chat_template)
           ? Result<ChatStyle>{go_style(chat_template, *marked)}
           : probe_chat_template(chat_template, marked ? marked->format : ChatFormat::chatml);
   if (!marked) return found ? std::optional{*found} : std::nullopt;
@@ -114,6 +105,19 @@ std::optional<ChatStyle> detect_chat_style(std::string_view chat_template) {
     style.earlier = ChatStyle::ByMarkers{marked->format, marked->default_system};
   }
   return style;
+}
+
+bool is_go_template(std::string_view chat_template) {
+  const auto names = {".System", ".Prompt", ".Messages", ".Content", ".Response"};
+  return std::any_of(names.begin(), names.end(),
+                     [&](const char* name) { return contains(chat_template, name); }) &&
+         !contains(chat_template, "{%");
+}
+
+std::string in_jinja(const std::string& chat_template) {
+  if (chat_template.find("{%") != std::string::npos) return chat_template;
+  const auto style = detect_chat_style(chat_template);
+  return style ? jinja_template(style->format) : chat_template;
 }
 
 }  // namespace hippocrypt::model

@@ -131,8 +131,7 @@ Status ExpressionSplitter::split(std::string_view text, const WordSink& take) co
   while (!text.empty()) {
     const std::size_t valid = valid_utf8_prefix(text);
     HIPPOCRYPT_TRY_VOID(matcher.divide(text.substr(0, valid), 0));
-    std::size_t end = valid;
-    while (end < text.size() && utf8_sequence_size(text.substr(end)) == 0) ++end;
+    const std::size_t end = valid + invalid_utf8_prefix(text.substr(valid));
     if (end > valid) take(text.substr(valid, end - valid));
     text.remove_prefix(end);
   }

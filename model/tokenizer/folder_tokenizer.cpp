@@ -133,12 +133,22 @@ void find_markers_in_text(const fs::path& folder, const JsonObject& config, Toke
   });
 }
 
+void read_token_roles(const JsonObject& config, TokenizerParts& parts) {
+  for (const char* role : {"bos_token", "eos_token", "pad_token", "unk_token", "sep_token"}) {
+    if (!config.json().contains(role)) continue;
+    const Json& token = config.json().at(role);
+    const Json name = token.is_object() ? token.value("content", Json{}) : token;
+    parts.token_roles[role] = name.is_string() ? name.get<std::string>() : "";
+  }
+}
+
 }  // namespace
 
 Result<Tokenizer> read_folder_tokenizer(const fs::path& folder) {
   HIPPOCRYPT_TRY(const JsonObject config, read_tokenizer_config(folder));
   HIPPOCRYPT_TRY(TokenizerParts parts, read_parts(folder, config));
   set_prefix(config, parts);
+  read_token_roles(config, parts);
   find_markers_in_text(folder, config, parts);
   HIPPOCRYPT_TRY_VOID(apply_encoder_options(config, parts));
   return with_source(folder.string(), Tokenizer::create(std::move(parts)));

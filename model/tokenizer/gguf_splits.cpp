@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "model/tokenizer/tokenizer_components.hpp"
+#include "base/text_table.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -46,7 +46,10 @@ constexpr GgufSplit gguf_splits[] = {
     {.name = "qwen2", .pattern = SplitPattern::qwen2, .normalize_nfc = true},
     {.name = "deepseek-r1-qwen", .pattern = SplitPattern::qwen2, .normalize_nfc = true},
     {.name = "smollm", .pattern = SplitPattern::smollm},
+    {.name = "refact", .pattern = SplitPattern::smollm},
+    {.name = "starcoder", .pattern = SplitPattern::smollm},
     {.name = "tekken", .expression = tekken_expression, .ignore_merges = true},
+    {.name = "pixtral", .expression = tekken_expression, .ignore_merges = true},
     {.name = "gpt-4o", .expression = o200k_expression},
     {.name = "qwen35", .expression = qwen35_expression, .normalize_nfc = true}};
 
@@ -55,9 +58,13 @@ constexpr GgufSplit gguf_splits[] = {
 Status set_gguf_split(const std::string& name, TokenizerParts& parts) {
   const GgufSplit* const row = std::ranges::find(gguf_splits, name, &GgufSplit::name);
   if (row == std::end(gguf_splits)) {
-    return unsupported_tokenizer("tokenizer.ggml.pre",
-                                 name.empty() ? "a byte-level vocabulary without a pre-tokenizer"
-                                              : "the pre-tokenizer " + name);
+    std::vector<std::string> known;
+    for (const GgufSplit& split : gguf_splits) known.emplace_back(split.name);
+    const std::string what = name.empty() ? "a byte-level vocabulary without a pre-tokenizer"
+                                          : "the pre-tokenizer " + name;
+    return Error{Errc::unsupported, "tokenizer.ggml.pre: " + what + " is not supported (" +
+                                        word_list(known, "and") +
+                                        " are); use the model as a folder"};
   }
   parts.split = row->pattern;
   if (!row->expression.empty()) parts.split_steps = {{std::string{row->expression}}};

@@ -14,7 +14,8 @@ namespace hippocrypt::model {
 namespace {
 
 std::string pattern_of(SplitPattern split) {
-  // gpt2's on each stretch between digits: a digit ends white space as the end of a text does.
+  // This is GPT-2's expression (openai/gpt-2, encoder.py) on each stretch between digits: a digit
+  // ends white space as the end of a text does.
   constexpr std::string_view of_smollm =
       R"('s|'t|'re|'ve|'m|'ll|'d| ?\p{L}+|\p{N}| ?[^\s\p{L}\p{N}]+|\s+(?![^\p{N}\s])|\s+)";
   return pcre2_expression(split == SplitPattern::smollm ? of_smollm : published_regex(split))
@@ -110,8 +111,7 @@ std::optional<std::string_view> Pretokenizer::Words::match_pattern() {
 std::optional<std::string_view> Pretokenizer::Words::next() {
   if (at_ == text_.size() || !status_.has_value()) return {};
   if (at_ == valid_end_) {
-    std::size_t end = at_;
-    while (end < text_.size() && utf8_sequence_size(text_.substr(end)) == 0) ++end;
+    const std::size_t end = at_ + invalid_utf8_prefix(text_.substr(at_));
     const std::string_view invalid = text_.substr(at_, end - at_);
     at_ = end;
     valid_end_ = end + valid_utf8_prefix(text_.substr(end));

@@ -1,5 +1,7 @@
 #include "model/tokenizer/tokenizer.hpp"
 
+#include <algorithm>
+
 #include "hippocrypt/check.hpp"
 #include "model/tokenizer/encoder.hpp"
 #include "model/tokenizer/tokenizer_tables.hpp"
@@ -23,6 +25,7 @@ class Tokenizer::Stretches {
         tokens_{options.parse_special ? tables.added_or_special : tables.added},
         text_{text},
         plain_{options.plain_ranges},
+        plain_added_{options.plain_added},
         is_framed_{options.add_special} {}
 
   Status feed(Encoder& encoder) {
@@ -41,10 +44,14 @@ class Tokenizer::Stretches {
   /// From `start` on, which never goes back; with the white space that belongs to it.
   AddedTokens::Found next_token(std::size_t start) {
     AddedTokens::Found found = tokens_.find(text_, start);
-    while (found.size > 0 && tables_.is_special[found.id] && is_plain(found)) {
+    while (found.size > 0 && is_control(found.id) && is_plain(found)) {
       found = tokens_.find(text_, found.at + 1);
     }
     return found.with_white_space(text_, start);
+  }
+
+  bool is_control(TokenId id) const {
+    return tables_.is_special[id] || std::ranges::binary_search(plain_added_, id);
   }
 
   bool is_plain(const AddedTokens::Found& found) {
@@ -56,6 +63,7 @@ class Tokenizer::Stretches {
   const AddedTokens& tokens_;
   std::string_view text_;
   std::span<const ByteRange> plain_;  ///< those that are not behind us
+  std::span<const TokenId> plain_added_;
   bool is_framed_;
 };
 

@@ -42,6 +42,8 @@ struct EncodeOptions {
   bool add_special = false;    ///< round the ids, what the file's template says: BOS, EOS
   /// In order: where the names of special tokens are plain text all the same.
   std::span<const ByteRange> plain_ranges{};
+  /// These added tokens are plain text there too. They are sorted.
+  std::span<const TokenId> plain_added{};
 };
 
 struct DecodeOptions {

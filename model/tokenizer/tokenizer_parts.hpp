@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -92,6 +93,8 @@ struct TokenizerParts {
   std::vector<TokenId> prefix, suffix;  ///< what the file's template puts round a text
   std::optional<TokenId> bos, eos, unknown, padding;
   std::string chat_template;  ///< the Jinja text of the file, for chat.hpp to recognise
+  /// Has the names that tokenizer_config.json gives to bos_token, eos_token and so on.
+  std::map<std::string, std::string> token_roles;
 };
 
 }  // namespace hippocrypt::model

@@ -168,9 +168,7 @@ MatrixT<T> block_attention(const BlockContextT<T>& context, std::size_t block, M
   inner.forward(BlockVector::q_norm, turned.row_block(0, config.query_width()), inner_caches);
   inner.forward(BlockVector::k_norm, turned.row_block(config.query_width(), config.kv_width()),
                 inner_caches);
-  if (!config->learned_positions) {
-    rope_forward<T>(context.ropes.at(block), context.sequences, turned, threads);
-  }
+  context.ropes.apply(RopeDirection::forward, block, context.sequences, turned, threads);
   if (context.kv_caches.empty()) {
     attention_forward<T>(config, context.sequences, block, qkv, attended.view(), threads,
                          context.prefix_at(block));
@@ -258,9 +256,7 @@ Result<MatrixT<T>> block_backward(const BlockContextT<T>& context, std::size_t b
     attention_backward<T>(config, context.sequences, block, cache.qkv, dattended, dqkv.view(),
                           threads, context.prefix_at(block));
     const MatrixViewT<T> dturned = queries_and_keys(config, dqkv);
-    if (!config->learned_positions) {
-      rope_backward<T>(context.ropes.at(block), context.sequences, dturned, threads);
-    }
+    context.ropes.apply(RopeDirection::backward, block, context.sequences, dturned, threads);
     inner.backward_in_place(BlockVector::q_norm, cache.inner_norms,
                             dturned.row_block(0, config.query_width()), sinks.gradient);
     inner.backward_in_place(BlockVector::k_norm, cache.inner_norms,

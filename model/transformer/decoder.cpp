@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "model/core/gather_columns.hpp"
+#include "model/core/norm.hpp"
 #include "model/core/numeric.hpp"
 #include "model/transformer/block.hpp"
 #include "model/transformer/external_engine.hpp"
@@ -94,8 +95,9 @@ Result<MatrixT<T>> DecoderT<T>::pass(std::span<const ContinuationT<T>> next, con
   if (!wanted.empty() && x.cols() > wanted.size()) x = gather_columns<T>(x, wanted);
   std::vector<T> inverse_rms(x.cols());
   MatrixT<T> h{x.rows(), x.cols()};
-  rms_norm_forward<T>(x, weights_.final_norm, config_->rms_epsilon, h.view(), inverse_rms,
+  rms_norm_forward<T>(x, weights_.final_norm, config_.stream_epsilon(), h.view(), inverse_rms,
                       options_.threads);
+  divide_as_logits(config_, h.values());
   return h;
 }
 

@@ -15,6 +15,7 @@
 #include "model/core/config.hpp"
 #include "model/core/linear_oracle.hpp"
 #include "model/core/ops.hpp"
+#include "model/core/rope.hpp"
 #include "model/core/weights.hpp"
 #include "model/lora/lora_adapter.hpp"
 #include "model/transformer/decoder_fwd.hpp"

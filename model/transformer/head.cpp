@@ -96,8 +96,8 @@ MatrixT<T> embed(ConstMatrixViewT<T> embedding, std::span<const std::uint32_t> t
 
 template <class T>
 void scale_embeddings(const ModelConfig& config, MatrixT<T>& x) {
-  if (config->embedding_scale == 1.0) return;
-  const T scale = from_double<T>(config->embedding_scale);
+  if (config.input_scale() == 1.0) return;
+  const T scale = from_double<T>(config.input_scale());
   for (T& value : x.values()) value *= scale;
 }
 

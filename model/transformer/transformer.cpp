@@ -90,6 +90,7 @@ struct TransformerT<T>::Pass {
     }
     HIPPOCRYPT_TRY(MatrixT<T> x, residual_stream(blocks));
     MatrixT<T> h = final_norm().forward(x, inverse_rms);
+    divide_as_logits(context.config, h.values());
     if (keep == Keep::caches) last = std::move(x);
     return h;
   }
@@ -123,6 +124,9 @@ struct TransformerT<T>::Pass {
     final_norm().backward(
         last, inverse_rms, dh, d,
         gradient == nullptr ? std::span<T>{} : std::span<T>{gradient->final_norm});
+    HIPPOCRYPT_CHECK(gradient == nullptr || context.config->logit_divisor == 1.0,
+                     "such a model is not pretrained");
+    divide_as_logits(context.config, d.values());
     return d;
   }
 

@@ -75,7 +75,8 @@ class TwoTripPass {
 
  private:
   void normalise(const std::vector<float>& gain) {
-    rms_norm_forward<float>(x_, gain, context_.config->rms_epsilon, normed_.view(), inverse_rms_);
+    rms_norm_forward<float>(x_, gain, context_.config.stream_epsilon(), normed_.view(),
+                            inverse_rms_);
   }
 
   Matrix gated(const Matrix& gate_up) const {

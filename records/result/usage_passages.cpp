@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include "model/files/vision_family.hpp"
+#include "model/tokenizer/chat.hpp"
 #include "records/result/card_prompt.hpp"
+#include "records/result/gguf_passages.hpp"
 #include "task/config/answer_lengths.hpp"
 #include "task/config/exported_decoding.hpp"
 #include "task/config/head_traits.hpp"
@@ -189,10 +191,11 @@ if len(places) > {0}:
 text = {3}.replace("{{text}}", text)
 )";
 
-constexpr const char* card_chat_lines = R"(ids = tokenizer.apply_chat_template(
+constexpr const char* card_chat_lines = R"(from datetime import date
+ids = tokenizer.apply_chat_template(
     {},
-    add_generation_prompt=True, return_dict=False,
-    enable_thinking=False, date_string="26 Jul 2024")  # as in training, if the template has these
+    add_generation_prompt=True, return_dict=False, enable_thinking=False,
+    strftime_now=date.fromisoformat("{}").strftime)  # as in training, if the template has a date
 )";
 
 constexpr const char* card_writing_lines =
@@ -211,20 +214,12 @@ std::string generate_keywords(const Decoding& decoding) {
   return words;
 }
 
-std::string llama_decoding_flags(const Decoding& decoding) {
-  std::string flags;
-  for (auto [key, value] : export_decoding(decoding, task::OtherSoftware::llama_cpp).settings) {
-    std::ranges::replace(key, '_', '-');
-    flags += fmt::format("--{} {} ", key == "temperature" ? "temp" : key, value);
-  }
-  return flags;
-}
-
 std::string card_written_answer_lines(const task::TaskConfig& task) {
   return fmt::format(card_input_lines, task.window, task.window / 2,
                      string_literal(task::omission_mark), string_literal(template_of(task))) +
          (task.format == task::PromptFormat::chat
-              ? fmt::format(card_chat_lines, messages_literal(task, "text"))
+              ? fmt::format(card_chat_lines, messages_literal(task, "text"),
+                            task.chat_date.empty() ? model::default_template_date : task.chat_date)
               : plain_prompt_lines(task, "text")) +
          fmt::format(card_writing_lines, generate_keywords(task.decoding), task.max_answer_tokens);
 }
@@ -248,68 +243,14 @@ Passage transformers_lines(const task::TaskConfig& config, const std::string& ba
   const std::string asking = config.writes_answers()
                                  ? card_written_answer_lines(config)
                                  : plain_prompt_lines(config, prompt) + card_answer_lines(config);
-  return {
-      .heading = "With transformers",
-      .paragraphs = {"NOTE is a text, and BASE must be in Hugging Face's format. If the run "
-                     "used a GGUF file or a hospital's part of Gemma 3, first export the "
-                     "adapter for BASE with hippocrypt adapter export." +
-                     composed_input_remark(config) +
-                     missing_decoding_remark(config.decoding, task::OtherSoftware::transformers)},
-      .code = fmt::format(card_decoder_lines, loader) + asking};
-}
-
-Passage llama_cpp_lines() {
-  return {.heading = "With llama.cpp",
-          .paragraphs = {"base.gguf is the base model as GGUF, and prompt.txt holds the whole "
-                         "prompt. Only the export needs Hippocrypt. Nothing limits the answer to "
-                         "the labels or the words of a note."},
-          .code =
-              "hippocrypt adapter export --model base.gguf --adapter ADAPTER --gguf adapter.gguf\n"
-              "llama-completion -m base.gguf --lora adapter.gguf -f prompt.txt \\\n"
-              "    -no-cnv --no-escape --no-display-prompt --temp 0 -n 128"};
-}
-
-Passage ollama_lines() {
-  return {.heading = "With Ollama",
-          .paragraphs = {"Ollama gets merged weights, and the same prompt.txt."},
-          .code = R"sh(hippocrypt merge --model BASE --adapter ADAPTER -o merged.gguf
-cat > Modelfile <<'END'
-FROM ./merged.gguf
-TEMPLATE {{ .Prompt }}
-PARAMETER temperature 0
-PARAMETER repeat_penalty 1
-PARAMETER num_predict 128
-END
-ollama create study
-ollama run study "$(cat prompt.txt)")sh"};
-}
-
-Passage llama_server_lines(const task::TaskConfig& task) {
-  const bool is_chat = task.format == task::PromptFormat::chat;
-  return {
-      .heading = "With llama.cpp",
-      .paragraphs =
-          {fmt::format(
-               "base.gguf is the base model as GGUF. Send the prompt above to this server's {}.",
-               is_chat ? "/v1/chat/completions" : "/v1/completions") +
-           missing_decoding_remark(task.decoding, task::OtherSoftware::llama_cpp)},
-      .code = fmt::format(
-          "hippocrypt adapter export --model base.gguf --adapter ADAPTER --gguf adapter.gguf\n"
-          "llama-server -m base.gguf --lora adapter.gguf {}-n {}{}",
-          llama_decoding_flags(task.decoding), task.max_answer_tokens,
-          is_chat ? " --jinja --reasoning off" : "")};
-}
-
-Passage ollama_answer_lines(const task::TaskConfig& task) {
-  return {
-      .heading = "With Ollama",
-      .paragraphs =
-          {"The merged file and its Modelfile have the prompt, so note.txt holds only an input." +
-           missing_decoding_remark(task.decoding, task::OtherSoftware::llama_cpp)},
-      .code =
-          "hippocrypt merge --model BASE --adapter ADAPTER -o merged.gguf\n"
-          "ollama create study -f merged.gguf.Modelfile\n"
-          "ollama run study \"$(cat note.txt)\""};
+  return {.heading = "With transformers",
+          .paragraphs =
+              {"NOTE is a text, and BASE must be in Hugging Face's format. If the run "
+               "used a GGUF file or a hospital's part of Gemma 3 or Ministral 3, first export the "
+               "adapter for BASE with hippocrypt adapter export." +
+               composed_input_remark(config) +
+               missing_decoding_remark(config.decoding, task::OtherSoftware::transformers)},
+          .code = fmt::format(card_decoder_lines, loader) + asking};
 }
 
 std::string decoding_words(const Decoding& decoding) {

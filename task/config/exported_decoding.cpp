@@ -36,8 +36,8 @@ ExportedDecoding export_decoding(const Decoding& decoding, OtherSoftware softwar
   }
   const bool has_penalty = decoding.repetition_penalty != 1 || decoding.presence_penalty != 0 ||
                            decoding.frequency_penalty != 0;
-  // By default, llama.cpp penalises only the last 64 tokens.
-  if (is_llama && has_penalty) exported.settings.emplace_back("repeat_last_n", "4096");
+  if (is_llama && has_penalty)
+    exported.settings.emplace_back("repeat_last_n", std::to_string(llama_penalty_window));
   return exported;
 }
 

@@ -9,6 +9,9 @@
 
 namespace hippocrypt::task {
 
+/// By default, llama.cpp penalises only the last 64 tokens.
+inline constexpr std::size_t llama_penalty_window = 4096;
+
 enum class OtherSoftware : std::uint8_t { transformers, llama_cpp };
 
 struct ExportedDecoding {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include "base/iso_date.hpp"
 #include "base/placeholders.hpp"
 #include "base/utf8.hpp"
 #include "task/config/task_type.hpp"
@@ -36,6 +37,8 @@ PublicTextFault reading_fault(const TaskConfig& task) {
     return {"input_columns", fmt::format("must list at most {} names of columns", most_columns)};
   if (!task.answer_column.empty() && !is_task_value(task.answer_column))
     return {"answer_column", "must be the name of a column"};
+  if (!task.chat_date.empty() && !parse_iso_date(task.chat_date))
+    return {"chat_date", "must be a date such as 2027-01-31"};
   return {};
 }
 

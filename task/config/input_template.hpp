@@ -15,7 +15,8 @@ bool names_only_columns(std::string_view form);
 /// Moves the lines of the template that name columns into task.input, and leaves {text} for them.
 void split_template(TaskConfig& task);
 
-/// Returns what is wrong with the settings for reading; the key is null if nothing is.
+/// Returns what is wrong with the settings that turn a record into a prompt; the key is null if
+/// nothing is.
 PublicTextFault reading_fault(const TaskConfig& task);
 
 /// Warns of names in braces that nothing fills in.

@@ -20,7 +20,7 @@ std::string fault_of_example(const TaskConfig& task, std::string_view input,
   }
   if (without_outer_spaces(input).empty()) return "has no input; write one";
   const std::vector<std::string> lines = example_lines(answer);
-  if (type_of(task).list.key == nullptr) return lines.empty() ? "has no answer; write one" : "";
+  if (type_of(task).has_free_answers) return lines.empty() ? "has no answer; write one" : "";
   if (!task.labels.empty()) {
     if (std::ranges::count(example_labels(task, answer), task.labels.size()) > 0)
       return "has a label that the task does not list; spell it as the notes do";

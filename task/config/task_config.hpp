@@ -97,9 +97,10 @@ struct TaskConfig {
   SharedList names = {};
   bool selected_words = false;  ///< such a head also has weights for words that a run selects
   bool uses_encoder = true;     ///< It is false for such a head on the model "none".
-  // The next three belong to the task generation.
+  // The next four belong to the task generation.
   std::string instruction = {};  ///< is the system message, or the first paragraph of plain text
   PromptFormat format = PromptFormat::chat;
+  std::string chat_date = {};  ///< is written by a chat template as today; empty: a fixed default
   std::uint32_t max_answer_tokens = 0;  ///< limits the answers that are written, not those learned
   /// A decoder sees these invented examples before every note (task/config/prompt_examples.hpp).
   std::vector<std::string> example_inputs = {}, example_answers = {};

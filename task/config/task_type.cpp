@@ -142,9 +142,10 @@ const TaskType& generation_type() {
       .description = [](auto&) { return std::string{"text generation from an input"}; },
       .counts = [](auto&) { return CountLayout{CountKind::rouge}; },
       .has_windows = false,
-      .keys = with_decoding_keys({"instruction", "format", "max_answer_tokens", "example_inputs",
-                                  "example_answers", "reading", "input", "input_columns",
-                                  "answer_column"}),
+      .has_free_answers = true,
+      .keys = with_decoding_keys({"instruction", "format", "chat_date", "max_answer_tokens",
+                                  "example_inputs", "example_answers", "reading", "input",
+                                  "input_columns", "answer_column"}),
       .recipe = {.has_answer_rules = true, .weighs_answers = true},
       .command = "generate",
       .no_answers =

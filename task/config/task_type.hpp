@@ -46,6 +46,7 @@ struct TaskType {
   bool has_answers = true;  ///< false: the notes themselves are learned, and scored by their loss
   /// A long note is divided into windows. Otherwise it is shortened, and stays one example.
   bool has_windows = true;
+  bool has_free_answers = false;  ///< An answer is any text, and no labels or facts.
   std::string_view default_template = text_placeholder;
   std::vector<const char*> keys = {};  ///< of [task], besides those that all types have
   ValueList list = {};

@@ -6,6 +6,7 @@
 
 #include "base/characters.hpp"
 #include "base/trim.hpp"
+#include "model/tokenizer/chat_template.hpp"
 #include "task/config/answer_lengths.hpp"
 #include "task/generation/answer_text.hpp"
 #include "task/generation/example_texts.hpp"
@@ -15,6 +16,8 @@ namespace {
 
 /// Old turns are dropped rather than leaving each message fewer tokens than this.
 constexpr std::size_t least_message_tokens = 48;
+/// Rendering a template has limits, which no conversation of so many messages reaches.
+constexpr std::size_t most_template_messages = 100;
 
 std::string plain_prompt(const TaskConfig& task, const Messages& messages) {
   std::string text;
@@ -87,11 +90,12 @@ Result<std::vector<MeasuredMessage>> newest_messages(const TextCodec& codec,
                                                      std::span<const model::ChatMessage> messages,
                                                      std::size_t budget) {
   const std::size_t first = messages.front().role == "system" ? 1 : 0;
+  const std::size_t most = uses_own_template(codec) ? most_template_messages : SIZE_MAX;
   std::vector<MeasuredMessage> kept;
   for (std::size_t needed = 0, at = messages.size(); at-- > first;) {
     HIPPOCRYPT_TRY(MeasuredMessage one, measure_message(codec, messages[at]));
     needed += std::clamp<std::size_t>(one.tokens.size(), 1, least_message_tokens);
-    if (needed > budget && !kept.empty()) {
+    if ((needed > budget && !kept.empty()) || kept.size() == most) {
       while (kept.size() > 1 && kept.back().message.role != "user") kept.pop_back();
       break;
     }
@@ -126,11 +130,19 @@ Result<std::size_t> fixed_prompt_limit(const TextCodec& codec) {
   return task.window + std::max(frame.size() + mark.size() + 2, prompt_frame_tokens(task));
 }
 
+model::ChatStyle style_for_task(const TextCodec& codec) {
+  HIPPOCRYPT_CHECK(codec.chat.has_value());
+  model::ChatStyle style = *codec.chat;
+  style.uses_own = uses_own_template(codec);
+  if (!codec.task.chat_date.empty()) style.date = codec.task.chat_date;
+  return style;
+}
+
 }  // namespace
 
-bool has_chat_format(std::string_view chat_template) {
-  const auto style = model::detect_chat_style(chat_template);
-  return style && style->refusal.empty();
+bool uses_own_template(const TextCodec& codec) {
+  if (codec.task.format != PromptFormat::chat || !codec.chat || !codec.chat->own) return false;
+  return codec.chat->uses_own || codec.task.reading > 1 || !codec.task.chat_date.empty();
 }
 
 Result<model::RenderedChat> render_prompt(const TextCodec& codec, Messages messages,
@@ -147,12 +159,12 @@ Result<model::RenderedChat> render_prompt(const TextCodec& codec, Messages messa
   }
   if (task.format == PromptFormat::plain)
     return model::RenderedChat{plain_prompt(task, messages), {}};
-  if (!codec.chat || !codec.chat->refusal.empty()) {
+  if (!codec.chat) {
     return Error{Errc::unsupported,
-                 "the task's format is chat, but the model has no known chat template; use an "
+                 "the task's format is chat, but the model has no chat template; use an "
                  "instruction-tuned model, or train with task.format = \"plain\""};
   }
-  return render_chat(*codec.chat, messages, true, thinking.value_or(false));
+  return render_chat(style_for_task(codec), messages, true, thinking.value_or(false));
 }
 
 Result<TokenIds> whole_prompt(const TextCodec& codec, Messages messages,
@@ -230,8 +242,14 @@ Result<Prompt> prompt_before_answer(const TextCodec& codec,
 
 Result<TokenIds> answer_tokens(const TextCodec& codec, const std::string& answer) {
   const bool is_plain = codec.task.format == PromptFormat::plain;
-  HIPPOCRYPT_TRY(TokenIds tokens,
-                 codec.encode(is_plain ? plain_answer(codec.task, answer) : answer));
+  TokenIds tokens;
+  if (codec.chat && uses_own_template(codec)) {
+    HIPPOCRYPT_TRY(tokens, encode_chat(codec.tokenizer, {.text = answer,
+                                                         .contents = {{0, answer.size()}},
+                                                         .source = codec.chat->own}));
+  } else {
+    HIPPOCRYPT_TRY(tokens, codec.encode(is_plain ? plain_answer(codec.task, answer) : answer));
+  }
   if (const auto end = end_of_answer(codec)) tokens.push_back(*end);
   return tokens;
 }
@@ -239,7 +257,7 @@ Result<TokenIds> answer_tokens(const TextCodec& codec, const std::string& answer
 std::optional<model::TokenId> end_of_answer(const TextCodec& codec) {
   std::optional<model::TokenId> end;
   if (codec.task.format == PromptFormat::chat && codec.chat)
-    end = codec.tokenizer.special(end_of_turn(codec.chat->format));
+    end = end_of_turn(style_for_task(codec), codec.tokenizer);
   if (!end && codec.special.eos) end = static_cast<model::TokenId>(*codec.special.eos);
   return end;
 }

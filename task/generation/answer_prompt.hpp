@@ -8,8 +8,9 @@
 
 namespace hippocrypt::task {
 
-/// Returns whether conversations can be written in a model's chat template.
-bool has_chat_format(std::string_view chat_template);
+/// Returns whether the task's prompts are rendered by the model's template itself. A task with the
+/// settings of release 0.4.0 keeps the built-in format, if there is one.
+bool uses_own_template(const TextCodec& codec);
 
 /// Returns the text before the answer: the instruction, the examples, and the messages with the
 /// user's in the template. A plain text leaves out TextCodec::plain_examples(). A model that can

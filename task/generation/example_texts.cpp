@@ -6,6 +6,7 @@
 
 #include "base/trim.hpp"
 #include "task/config/prompt_examples.hpp"
+#include "task/config/task_type.hpp"
 #include "task/generation/answer_text.hpp"
 
 namespace hippocrypt::task {
@@ -41,9 +42,8 @@ std::string example_fact_text(const TaskConfig& task, const std::string& answer)
 }  // namespace
 
 std::string example_answer_text(const TaskConfig& task, const std::string& answer) {
-  if (!task.labels.empty()) return example_label_text(task, answer);
-  if (!task.kinds.empty()) return example_fact_text(task, answer);
-  return plain_answer(task, answer);
+  if (type_of(task).has_free_answers) return plain_answer(task, answer);
+  return task.labels.empty() ? example_fact_text(task, answer) : example_label_text(task, answer);
 }
 
 Messages example_turns(const TaskConfig& task) {

@@ -134,7 +134,7 @@ Result<TaskConfig> settle_answer_task(const TaskModel& model, TaskConfig own,
             own.type, type_of(own).command)};
   } else {
     own = {.type = generation_type().name, .instruction = flags.instruction};
-    if (!has_chat_format(model.bundle().chat_template)) own.format = PromptFormat::plain;
+    if (!can_chat(model.bundle())) own.format = PromptFormat::plain;
   }
   if (flags.window > 0) own.window = flags.window;
   if (flags.max_answer_tokens > 0) own.max_answer_tokens = flags.max_answer_tokens;

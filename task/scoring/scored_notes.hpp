@@ -1,6 +1,7 @@
 #pragma once
 // The notes on which a model is scored.
 
+#include <filesystem>
 #include <map>
 #include <set>
 #include <span>
@@ -27,6 +28,7 @@ struct ScoredNotes {
   notes::OriginMarks origins = {};  ///< name the files' accounts, and the models that touched them
   std::vector<std::string> fields = {};      ///< as which the labels were read
   notes::TrainedInputs trained_inputs = {};  ///< as far as they are known, if inputs are read
+  std::filesystem::path run = {};            ///< It is set if these are the notes of that run.
 };
 
 /// Sets the member `patient` of each item to the rank of its `note`'s patient among theirs, and

@@ -13,6 +13,7 @@ Result<std::size_t> tokens_within(const model::Tokenizer& tokenizer,
                                   const model::RenderedChat& chat, const Ids& all,
                                   std::size_t bytes) {
   model::RenderedChat start{chat.text.substr(0, bytes), {}};
+  start.source = chat.source;
   for (const auto& content : chat.contents) {
     if (content.end <= bytes) start.contents.push_back(content);
   }

@@ -26,8 +26,8 @@ Result<TokenSequence> conversation_sequence(const notes::Note& note,
   const TextCodec& codec = builder.codec;
   if (!codec.chat) {
     return Error{Errc::unsupported, place +
-                                        " is a conversation, but this model has no known chat "
-                                        "format; use prompts with completions, or texts"};
+                                        " is a conversation, but this model has no chat template; "
+                                        "use prompts with completions, or texts"};
   }
   auto sequence = chat_sequence(codec.tokenizer, *codec.chat, note.turns, builder.learns_prompts,
                                 builder.max_tokens);

@@ -1,4 +1,4 @@
-// A chat template of any bytes is unknown, is refused, or gives a format that keeps the question.
+// A chat template of any bytes is unknown, is refused, or gives a style that keeps the question.
 
 #include <cstddef>
 #include <cstdint>
@@ -6,11 +6,17 @@
 #include <vector>
 
 #include "hippocrypt/check.hpp"
-#include "model/tokenizer/chat.hpp"
+#include "model/source/model_chat.hpp"
+#include "model/tokenizer/bpe_trainer.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace hippocrypt;
-  const auto style = model::detect_chat_style({reinterpret_cast<const char*>(data), size});
+  static const model::Tokenizer tokenizer =
+      model::train_bpe(std::vector<std::string_view>{"fever and cough"}, 260,
+                       std::vector<std::string>{"</s>"})
+          .value();
+  const auto style =
+      chat_style_of(model::ModelText{tokenizer, {}, {reinterpret_cast<const char*>(data), size}});
   if (!style) return 0;
   const std::vector<model::ChatMessage> messages{{"user", "Which dose?"}};
   const auto chat = model::render_chat(*style, messages, true);

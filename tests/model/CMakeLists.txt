@@ -1,6 +1,6 @@
 # The model's templates for double and complex<double>, which only gradient checks need. Five of these files also define
 # ordinary functions, and the linker takes those from model_core, which comes first.
-set(templates core/norm core/ops core/weights linear/plain_oracle linear/trainable_oracle lora/lora_adapter lora/lora_tape
+set(templates core/norm core/ops core/rope core/weights linear/plain_oracle linear/trainable_oracle lora/lora_adapter lora/lora_tape
   lora/unit_gradient transformer/attention transformer/block transformer/chunked_softmax transformer/decoder
   transformer/head transformer/inner_norms transformer/kv_cache transformer/transformer)
 list(TRANSFORM templates REPLACE ".+" "${PROJECT_SOURCE_DIR}/model/\\0.cpp")

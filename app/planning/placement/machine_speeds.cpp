@@ -30,6 +30,7 @@ Result<model::ModelConfig> sample_shape(const model::ModelConfig& shape) {
   model::ModelLiteral small = shape.literal();
   small.blocks = 1;
   small.sliding_window = {};
+  small.rope_blocks.clear();
   small.vocab = std::min(small.vocab, 4 * sample_width);
   small.hidden = std::min(small.hidden, sample_width);
   small.ffn = std::min(small.ffn, 2 * sample_width);

@@ -142,9 +142,8 @@ Result<Json> preview_work(const Json& request) {
   Json preview{
       {"columns", columns}, {"needs_text", needs_text}, {"header", columns}, {"rows", nullptr}};
   if (!is_set(request, "with_rows")) return preview;
-  notes::ReadOptions chosen = reading_in(request);
+  notes::ReadOptions chosen = as_in_new_run(reading_in(request));
   chosen.needs_patients = false;
-  chosen.pairs.has_second_rules = !chosen.has_first_rules();
   const auto file = notes::read_notes(path, chosen);  // The summary says why this fails.
   if (file) preview["annotated"] = first_annotated(*file);
   if (!columns.empty()) {
@@ -159,10 +158,9 @@ Result<Json> preview_work(const Json& request) {
 }
 
 Result<Json> summary_work(const Json& request) {
-  notes::ReadOptions options = reading_in(request);
+  notes::ReadOptions options = as_in_new_run(reading_in(request));
   options.is_verbatim = is_set(request, "inference");
   options.needs_patients = !options.is_verbatim;
-  options.pairs.has_second_rules = !options.has_first_rules();  // as in `notes check`
   const auto file = notes::read_notes(text_in(request, "path"), options, notes::FileNames::shown);
   if (!file && file.error().code == Errc::not_found) return file.error();
   std::vector<std::string> columns;

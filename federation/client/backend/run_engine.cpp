@@ -68,7 +68,7 @@ Result<model::ModelBundle> open_model_in_engine(const EngineConfig& engine, cons
   HIPPOCRYPT_TRY(model::ModelText text, model::open_model_text(spec));
   HIPPOCRYPT_TRY(const auto config, model::open_config(spec));
   model::ModelBundle bundle{spec,
-                            {config, {}, {}},
+                            {config.with_long_context(), {}, {}},
                             std::move(text.tokenizer),
                             text.special,
                             std::move(text.chat_template)};

@@ -1,6 +1,7 @@
 #include "federation/client/backend/run_model.hpp"
 
 #include "federation/client/backend/run_engine.hpp"
+#include "model/files/foreign_model.hpp"
 
 namespace hippocrypt::federation {
 
@@ -10,7 +11,9 @@ Result<model::ModelBundle> open_unhashed_model_for(const EncryptionConfig& encry
                                                    std::size_t layers) {
   if (encryption.engine.is_external()) {
     HIPPOCRYPT_TRY(auto bundle, open_model_in_engine(encryption.engine, spec, watcher, running));
-    HIPPOCRYPT_TRY(bundle.model.config, model::open_first_config(spec, layers));
+    if (layers > 0) {
+      HIPPOCRYPT_TRY(bundle.model.config, model::open_first_config(spec, layers));
+    }
     return bundle;
   }
   if (encryption.uses_server() && !model::is_hospital_part(spec))
@@ -41,6 +44,17 @@ Result<model::ModelBundle> open_run_model(const FederationConfig& config, const 
     HIPPOCRYPT_TRY(bundle.engine_weights, model::hash_weights(spec, layers));
   }
   return bundle;
+}
+
+Setting weights_setting(const FederationConfig& config, const Hash256& weights,
+                        const std::vector<Setting>& began) {
+  constexpr const char* key = "model.path (its weights)";
+  Setting own{key, to_hex(weights)};
+  if (began.empty() || std::ranges::count(began, own) > 0) return own;
+  const auto files = model::hash_model_files(config.model.path);
+  if (!files) return own;
+  const Setting earlier{key, to_hex(*files)};
+  return std::ranges::count(began, earlier) > 0 ? earlier : own;
 }
 
 }  // namespace hippocrypt::federation

@@ -6,6 +6,7 @@
 
 #include "federation/client/training/work_report.hpp"
 #include "federation/common/federation_config.hpp"
+#include "federation/common/run_settings.hpp"
 #include "hippocrypt/notice.hpp"
 #include "model/source/open_model.hpp"
 
@@ -54,5 +55,10 @@ inline std::size_t opened_layers(const FederationConfig& config) {
 Result<model::ModelBundle> open_run_model(const FederationConfig& config,
                                           const Watcher& watcher = {},
                                           const std::shared_ptr<GradientEngine>& running = {});
+
+/// Returns the setting by which a run recognises its weights. If it `began` with the hash of the
+/// same files, as release 0.4.0 identified families that are now built in, it keeps that.
+Setting weights_setting(const FederationConfig& config, const Hash256& weights,
+                        const std::vector<Setting>& began);
 
 }  // namespace hippocrypt::federation

@@ -9,6 +9,7 @@
 #include "base/trim.hpp"
 #include "notes/synth/synthesize.hpp"
 #include "task/config/prompt_examples.hpp"
+#include "task/config/task_type.hpp"
 #include "task/generation/answer_prompt.hpp"
 #include "task/generation/example_texts.hpp"
 
@@ -36,7 +37,7 @@ std::string random_phrase(std::string_view text, std::size_t most_words, SeededS
 Status add_random_answer(const task::TextCodec& codec, const std::string& input,
                          SeededSequence& random, task::TokenSequence& sequence) {
   const task::TaskConfig& task = codec.task;
-  if (task.kinds.empty()) {
+  if (type_of(task).has_free_answers) {
     HIPPOCRYPT_TRY(const auto answer,
                    answer_tokens(codec, random_phrase(input, most_answer_words, random)));
     sequence.tokens.insert(sequence.tokens.end(), answer.begin(), answer.end());

@@ -17,6 +17,7 @@
 #include "federation/client/training/capped_noise.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/common/shared_noise.hpp"
+#include "model/source/model_chat.hpp"
 #include "privacy/accounting/overflow.hpp"
 #include "task/config/task_type.hpp"
 #include "task/example.hpp"
@@ -139,13 +140,13 @@ void keep_earlier_noise(const FederationConfig& config, privacy::DpSgdParams& pa
 }
 
 TextCodec text_codec(const model::ModelBundle& bundle) {
-  TextCodec codec{bundle.tokenizer, bundle.special, model::detect_chat_style(bundle.chat_template)};
+  TextCodec codec{bundle.tokenizer, bundle.special, model::chat_style_of(bundle)};
   codec.is_encoder = bundle.model.config->is_encoder();
   return codec;
 }
 
 TextCodec text_codec(const model::ModelText& text) {
-  return {text.tokenizer, text.special, model::detect_chat_style(text.chat_template)};
+  return {text.tokenizer, text.special, model::chat_style_of(text)};
 }
 
 std::size_t eval_capacity(const EncryptionConfig& encryption) {

@@ -133,7 +133,11 @@ SettingRows settings_of(task::TaskConfig& config) {
        "none"},
       {"format", choice(config.format, task::prompt_formats), Use::result_if_set,
        "`generation` only: the prompt is in the model's `chat` template, or is `plain` text. "
-       "`init` chooses `plain` for a model without a chat template"},
+       "`init` chooses `plain` for a model without a chat template, or one that cannot end a turn"},
+      {"chat_date", text(config.chat_date), Use::result_if_set,
+       "`generation` only: the date that a [chat template](how-to/models.md#chat-templates) writes "
+       "as today's. `init` records the current one if the template has a date",
+       "2024-07-26"},
       {"max_answer_tokens", whole(config.max_answer_tokens, {1, 1'000'000}), Use::result_if_set,
        "`generation` only: the most tokens that the trained model writes. Longer answers are still "
        "learned, as far as they fit into `max_note_tokens` beside their prompts",

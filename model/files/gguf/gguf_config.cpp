@@ -4,6 +4,7 @@
 #include <array>
 #include <set>
 
+#include "model/files/gguf/gguf_family_keys.hpp"
 #include "model/files/gguf/gguf_names.hpp"
 #include "model/files/model_family.hpp"
 
@@ -12,25 +13,10 @@ namespace {
 
 constexpr std::string_view gguf_embedding_name = "token_embd.weight";
 constexpr std::string_view gguf_head_name = "output.weight";
-constexpr std::string_view rope_divisors_name = "rope_freqs.weight";
 /// A list of what each block has may be this long.
 constexpr std::size_t max_window_blocks = 4096;
 /// Of what is not supported, so many phrases are listed.
 constexpr std::size_t max_phrases = 16;
-
-struct Architecture {
-  std::string_view name;
-  ModelFamily family;
-  bool is_interleaved;
-  bool may_have_biases;
-};
-constexpr std::array<Architecture, 5> architectures{{
-    {"llama", ModelFamily::llama, true, true},
-    {"mistral3", ModelFamily::llama, true, true},
-    {"qwen2", ModelFamily::qwen2, false, true},
-    {"qwen3", ModelFamily::qwen3, false, false},
-    {"gemma3", ModelFamily::gemma3, false, false},
-}};
 
 /// Settings of other models that share these architectures; each changes what is computed.
 constexpr std::array<std::string_view, 10> foreign_settings{"logit_scale",
@@ -47,6 +33,8 @@ constexpr std::array<std::string_view, 10> foreign_settings{"logit_scale",
 constexpr std::array<std::string_view, 7> block_weights{
     "attn_q.weight",   "attn_k.weight", "attn_v.weight",  "attn_output.weight",
     "ffn_gate.weight", "ffn_up.weight", "ffn_down.weight"};
+constexpr std::array<std::string_view, 4> fused_block_weights{
+    "attn_qkv.weight", "attn_output.weight", "ffn_up.weight", "ffn_down.weight"};
 constexpr std::array<std::string_view, 3> block_biases{"attn_q.bias", "attn_k.bias", "attn_v.bias"};
 /// Tables of older files that hold nothing of their own.
 constexpr std::string_view rotary_table = "attn_rot_embd.weight";
@@ -78,7 +66,7 @@ class ConfigReader {
       HIPPOCRYPT_TRY_VOID(read_shape());
       HIPPOCRYPT_TRY_VOID(read_attention());
       HIPPOCRYPT_TRY_VOID(read_rope());
-      list_foreign_settings();
+      HIPPOCRYPT_TRY_VOID(read_scales());
     }
     if (is_known_) list_tensors();
     if (out_.unsupported.empty()) {
@@ -106,19 +94,29 @@ class ConfigReader {
            literal.sliding_window.tokens < literal.max_context;
   }
 
+  /// An architecture of llama.cpp covers several families of transformers.
+  Result<ModelFamily> family_within(const DecoderFamily& named) const {
+    HIPPOCRYPT_TRY(const std::string scaling, metadata_.text_or(key("rope.scaling.type"), ""));
+    const bool is_earlier_mistral = named.id == ModelFamily::ministral3 && scaling != "yarn" &&
+                                    !metadata_.has(key("attention.temperature_scale"));
+    if (named.id != ModelFamily::llama && named.id != ModelFamily::qwen2 && !is_earlier_mistral)
+      return named.id;
+    const bool has_biases = std::ranges::any_of(file_.tensors(), [](const auto& tensor) {
+      return contains(block_biases, block_part(tensor.first));
+    });
+    return has_biases ? ModelFamily::qwen2 : ModelFamily::llama;
+  }
+
   Status read_kind() {
     HIPPOCRYPT_TRY(architecture_, metadata_.text("general.architecture"));
-    const auto* const known =
-        std::find_if(architectures.begin(), architectures.end(),
-                     [&](const Architecture& each) { return each.name == architecture_; });
-    if (known == architectures.end()) {
-      refuse("architecture " + printable(architecture_) +
-             " (llama, mistral3, qwen2, qwen3 and gemma3 are)");
+    const DecoderFamily* const known = find_family(&DecoderFamily::gguf, architecture_);
+    if (known == nullptr) {
+      refuse("architecture " + printable(architecture_) + " (" + family_list(&DecoderFamily::gguf) +
+             " are)");
     } else {
       is_known_ = true;
-      family_ = known->family;
-      may_have_biases_ = known->may_have_biases;
-      out_.interleaved = known->is_interleaved;
+      HIPPOCRYPT_TRY(family_, family_within(*known));
+      out_.interleaved = known->interleaves_gguf;
       set_family_parts(family_, out_.literal);
     }
     HIPPOCRYPT_TRY(const std::string type, metadata_.text_or("general.type", "model"));
@@ -169,7 +167,10 @@ class ConfigReader {
     if (value_length != literal.head_dim) refuse("values with a different length than keys");
     HIPPOCRYPT_TRY(const auto turned,
                    metadata_.unsigned_or(key("rope.dimension_count"), literal.head_dim));
-    if (turned != literal.head_dim) refuse("rotary embedding of only a part of each head");
+    literal.unrotated_dim = literal.head_dim - turned;
+    literal.query_scalar = gguf_query_scalar(literal);
+    if (turned != literal.head_dim && !family_of(literal).has_partial_rope)
+      refuse("rotary embedding of only a part of each head");
     HIPPOCRYPT_TRY(const bool is_causal, metadata_.flag_or(key("attention.causal"), true));
     if (!is_causal) refuse("attention without a causal mask");
     return family_ == ModelFamily::gemma3 ? read_windowed_blocks() : read_window();
@@ -178,11 +179,6 @@ class ConfigReader {
   /// Of Gemma 3: most blocks have a window, with rotary frequencies of their own.
   Status read_windowed_blocks() {
     ModelLiteral& literal = out_.literal;
-    // The largest of these models, of 62 blocks, divides the scores by another length than its
-    // heads have; files do not say so.
-    if (literal.blocks == 62 && literal.heads != 0) {
-      literal.query_scalar = static_cast<double>(literal.hidden / literal.heads);
-    }
     HIPPOCRYPT_TRY(literal.sliding_window.tokens,
                    metadata_.unsigned_or(key("attention.sliding_window"), 0));
     HIPPOCRYPT_TRY(const double of_ollama, metadata_.number_or(key("rope.local.freq_base"), 1e4));
@@ -225,7 +221,13 @@ class ConfigReader {
     HIPPOCRYPT_TRY(const std::string kind,
                    metadata_.text_or(key("rope.scaling.type"), factor == 1.0 ? "none" : "linear"));
     const bool has_divisors = file_.tensors().contains(rope_divisors_name);
-    if (kind == "linear" && has_divisors) {
+    const RopeScalingKind long_rope = family_of(literal).long_rope;
+    const bool is_yarn = long_rope == RopeScalingKind::yarn && kind == "yarn";
+    const bool is_longrope =
+        long_rope == RopeScalingKind::longrope && file_.tensors().contains(short_divisors_name);
+    if ((is_yarn || is_longrope) && !has_divisors) {
+      literal.rope_scaling.kind = long_rope;
+    } else if (kind == "linear" && has_divisors) {
       refuse("linear rope scaling together with " + std::string{rope_divisors_name});
     } else if (kind == "linear") {
       literal.rope_scaling.kind = RopeScalingKind::linear;
@@ -238,12 +240,19 @@ class ConfigReader {
     return {};
   }
 
-  void list_foreign_settings() {
+  Status read_scales() {
+    HIPPOCRYPT_TRY(const auto taken, read_gguf_family_keys(metadata_, out_.literal));
+    if (family_ == ModelFamily::granite) {
+      HIPPOCRYPT_TRY(const bool rotates, metadata_.flag_or(key("rope.scaling.finetuned"), true));
+      if (!rotates) refuse("attention without positions");
+    }
     for (const std::string_view setting : foreign_settings) {
       // Ollama's gemma3:1b has a cap that the model never had, and Ollama ignores it.
       if (setting == "final_logit_softcapping" && is_ollama_gemma(26)) continue;
-      if (metadata_.has(key(setting))) refuse("the setting " + key(setting));
+      if (metadata_.has(key(setting)) && !contains(taken, setting))
+        refuse("the setting " + key(setting));
     }
+    return {};
   }
 
   /// Tensors that this model does not have (leaving them out would silently give another model),
@@ -254,11 +263,10 @@ class ConfigReader {
     for (const auto& [name, tensor] : file_.tensors()) {
       if (has_vision() && (name.starts_with("v.") || name.starts_with("mm."))) continue;
       const std::string_view part = block_part(name);
-      const bool is_bias = may_have_biases_ && contains(block_biases, part);
+      const bool is_bias = out_.literal.qkv_bias && contains(block_biases, part);
       const bool is_known = name == gguf_embedding_name || name == gguf_head_name ||
-                            name == rope_divisors_name || name == "output_norm.weight" ||
-                            contains(block_weights, part) || is_known_norm(part) || is_bias;
-      if (is_bias) out_.literal.qkv_bias = true;
+                            is_known_rope(name) || name == "output_norm.weight" ||
+                            is_known_matrix(part) || is_known_norm(part) || is_bias;
       if (!is_known && part != rotary_table) {
         unknown.insert(printable(part.empty() ? std::string_view{name} : part));
       }
@@ -270,6 +278,17 @@ class ConfigReader {
     }
     for (const auto& name : unknown) add_phrase("tensor " + name);
   }
+  bool is_known_rope(std::string_view name) const {
+    if (out_.literal.rope_scaling.kind != RopeScalingKind::longrope)
+      return name == rope_divisors_name;
+    return name == short_divisors_name || name == long_divisors_name;
+  }
+
+  bool is_known_matrix(std::string_view part) const {
+    return family_of(out_.literal).is_fused ? contains(fused_block_weights, part)
+                                            : contains(block_weights, part);
+  }
+
   bool is_known_norm(std::string_view part) const {
     return std::any_of(block_vectors.begin(), block_vectors.end(), [&](BlockVector norm) {
       return has_norm(out_.literal, norm) && part == gguf_norm(norm);
@@ -287,13 +306,20 @@ class ConfigReader {
     literal.vocab = embedding == file_.tensors().end() ? 0 : embedding->second.shape.front();
     const std::array<std::uint64_t, 2> wanted{literal.vocab, literal.hidden};
     HIPPOCRYPT_TRY_VOID(file_.expect(gguf_embedding_name, wanted));
-    if (literal.rope_scaling.kind != RopeScalingKind::factors) return {};
-    const std::array<std::uint64_t, 1> pairs{literal.head_dim / 2};
-    HIPPOCRYPT_TRY_VOID(file_.expect(rope_divisors_name, pairs));
+    RopeScaling& scaling = literal.rope_scaling;
+    if (scaling.kind == RopeScalingKind::factors)
+      return read_divisors(rope_divisors_name, scaling.divisors);
+    if (scaling.kind != RopeScalingKind::longrope) return {};
+    HIPPOCRYPT_TRY_VOID(read_divisors(short_divisors_name, scaling.divisors));
+    return read_divisors(long_divisors_name, scaling.long_divisors);
+  }
+
+  Status read_divisors(std::string_view name, std::vector<float>& divisors) const {
+    const std::array<std::uint64_t, 1> pairs{out_.literal.rotated_pairs()};
+    HIPPOCRYPT_TRY_VOID(file_.expect(name, pairs));
     // The shape is that of the file now, so this is no larger than the file.
-    literal.rope_scaling.divisors.resize(static_cast<std::size_t>(pairs[0]));
-    return file_.read_rows(*file_.tensors().find(rope_divisors_name), 0,
-                           literal.rope_scaling.divisors);
+    divisors.resize(static_cast<std::size_t>(pairs[0]));
+    return file_.read_rows(*file_.tensors().find(name), 0, divisors);
   }
 
   const GgufFile& file_;
@@ -301,7 +327,6 @@ class ConfigReader {
   std::string architecture_;
   ModelFamily family_ = ModelFamily::llama;
   bool is_known_ = false;  ///< the architecture
-  bool may_have_biases_ = true;
   GgufConfig out_;
 };
 

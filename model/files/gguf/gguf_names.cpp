@@ -1,13 +1,25 @@
 #include "model/files/gguf/gguf_names.hpp"
 
 #include <array>
+#include <map>
 
 namespace hippocrypt::model {
 
-const char* gguf_module(LoraTarget target) {
-  constexpr std::array<const char*, lora_target_count> by_target{
-      "attn_q", "attn_k", "attn_v", "attn_output", "ffn_gate", "ffn_up", "ffn_down"};
-  return by_target.at(static_cast<std::size_t>(target));
+std::string_view gguf_module(const ModelConfig& config, LoraTarget target) {
+  static const std::map<std::string_view, std::string_view> names{
+      {"q", "attn_q"},     {"k", "attn_k"},       {"v", "attn_v"},
+      {"qkv", "attn_qkv"}, {"o", "attn_output"},  {"gate", "ffn_gate"},
+      {"up", "ffn_up"},    {"gate_up", "ffn_up"}, {"down", "ffn_down"}};
+  return names.at(short_target_name(lora_target_name(config->modules(), target)));
+}
+
+bool is_rotated_module(std::string_view module) { return module == "attn_q" || module == "attn_k"; }
+
+double gguf_query_scalar(const ModelLiteral& model) {
+  const bool is_largest_gemma =
+      model.family == ModelFamily::gemma3 && model.blocks == 62 && model.heads != 0;
+  const std::size_t scalar = is_largest_gemma ? model.hidden / model.heads : model.head_dim;
+  return static_cast<double>(scalar);
 }
 
 std::string_view gguf_norm(BlockVector norm) {

@@ -14,11 +14,11 @@ void add_block_slots(const ModelConfig& config, std::uint32_t block, std::vector
                        return std::span{m.client.of(norm)[block]};
                      }});
   }
-  for (std::size_t i = 0; i < lora_target_count; ++i) {
-    const auto target = static_cast<LoraTarget>(i);
+  for (const LoraTarget target : all_lora_targets(config->modules())) {
     const LoraTargetShape shape = lora_target_shape(config, target);
-    const bool is_rotated = target == LoraTarget::q || target == LoraTarget::k;
-    const std::string stem = gguf_block_tensor(block, gguf_module(target));
+    const std::string_view module = gguf_module(config, target);
+    const bool is_rotated = is_rotated_module(module);
+    const std::string stem = gguf_block_tensor(block, module);
     slots.push_back({stem + ".weight",
                      {shape.out, shape.in},
                      [block, shape](Model& m) {

@@ -1,8 +1,12 @@
 #include "model/tokenizer/jinja/render.hpp"
 
+#include <array>
+#include <clocale>
+#include <ctime>
 #include <map>
 #include <utility>
 
+#include "base/iso_date.hpp"
 #include "base/parse.hpp"
 #include "model/tokenizer/jinja/lexer.hpp"
 #include "model/tokenizer/jinja/values.hpp"
@@ -12,6 +16,9 @@ namespace {
 
 /// The values of one rendering may have this many bytes in all, which also limits its time.
 constexpr std::size_t max_work_bytes = std::size_t{4} << 20;
+/// Each byte of the variables allows so many more, since a template may visit all messages for each
+/// one.
+constexpr std::size_t work_per_variable_byte = 2048;
 
 struct Raised : Failure {
   using Failure::Failure;
@@ -42,9 +49,24 @@ Json whole_number(const std::string& digits) {
   throw Failure{"a number cannot be read"};
 }
 
+/// Formats the midnight of `date`, with English names on every machine.
+std::string formatted_date(const std::string& date, const std::string& format) {
+  static locale_t english = ::newlocale(LC_TIME_MASK, "C", nullptr);
+  const auto day = parse_iso_date(date);
+  if (!day) throw Failure{"it has no date"};
+  const std::time_t seconds = std::chrono::seconds{day->time_since_epoch()}.count();
+  std::tm fields{};
+  ::gmtime_r(&seconds, &fields);
+  std::array<char, 256> text{};
+  return {text.data(), ::strftime_l(text.data(), text.size(), format.c_str(), &fields, english)};
+}
+
 class Interpreter {
  public:
-  explicit Interpreter(const Json& variables) : scopes_(1, variables) {
+  explicit Interpreter(const Json& variables)
+      : scopes_(1, variables),
+        most_work_bytes_{max_work_bytes +
+                         work_per_variable_byte * std::min(weight_of(variables), max_value_bytes)} {
     scopes_[0].update(Json{{"true", true},
                            {"false", false},
                            {"none", nullptr},
@@ -67,7 +89,7 @@ class Interpreter {
  private:
   void charge(std::size_t bytes) {
     work_bytes_ += bytes;
-    if (work_bytes_ > max_work_bytes) throw Failure{"it computes too much"};
+    if (work_bytes_ > most_work_bytes_) throw Failure{"it computes too much"};
   }
 
   Json dispatch(const Node& node) {
@@ -218,6 +240,8 @@ class Interpreter {
       throw Raised{"it raises " +
                    json_text(shortened(printed(list(node).at(0))), JsonLayout::compact)};
     }
+    if (node.text == "strftime_now")
+      return formatted_date(printed(variable(node.text)), printed(list(node).at(0)));
     if (node.text == "namespace") {
       namespaces_.push_back(arguments(node, {}));
       return Json::binary({}, namespaces_.size() - 1);
@@ -238,6 +262,7 @@ class Interpreter {
   std::string jump_;             ///< "break" or "continue" until its loop is reached
   std::size_t macro_scope_ = 0;  ///< the scopes below it are hidden, except the first
   std::size_t depth_ = 0, work_bytes_ = 0;
+  std::size_t most_work_bytes_;
 };
 
 }  // namespace

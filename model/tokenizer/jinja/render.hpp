@@ -9,7 +9,8 @@
 
 namespace hippocrypt::model::jinja {
 
-/// `variables` is an object. Errors, with a clause as the detail: mismatch (the template called
+/// `variables` is an object. Its member strftime_now, such as "2024-03-31", is the date that the
+/// function of this name writes. Errors, with a clause as the detail: mismatch (the template called
 /// raise_exception), unsupported (any other failure).
 Result<std::string> render(const Node& parsed, const Json& variables);
 

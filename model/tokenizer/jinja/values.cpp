@@ -110,6 +110,16 @@ Json stripped(Operands all) {
   return text;
 }
 
+template <bool every_word>
+Json capitalized(Operands all) {
+  std::string text = lower(printed(all[0]));
+  const std::string capitals = upper(text);
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (i == 0 || (every_word && is_space(text[i - 1]))) text[i] = capitals.at(i);
+  }
+  return text;
+}
+
 /// Splits the first operand at the second, at most as often as the operand `limit` says.
 Json split_of(Operands all, std::size_t limit) {
   std::string_view rest = string_at(all, 0);
@@ -186,10 +196,13 @@ constexpr Operation operations[] = {
     {"not", [](Operands a) -> Json { return !is_true(a[0]); }},
     {"[]", [](Operands a) { return member(a[0], a.at(1)); }},
     {"[:]", slice_of},
+    {"capitalize", capitalized<false>},
+    {"count", [](Operands a) -> Json { return elements(a[0]).size(); }},
     {"default", or_default},
     {"endswith", [](Operands a) -> Json { return string_at(a, 0).ends_with(string_at(a, 1)); }},
     {"first", [](Operands a) { return member(elements(a[0]), 0); }},
     {"get", member_or_default},
+    {"int", [](Operands a) -> Json { return number_at(a, 0); }},
     {"items", pairs_of},
     {"join", [](Operands a) { return joined(elements(a[0]), printed(optional_at(a, 1, ""))); }},
     {"last", [](Operands a) { return member(elements(a[0]), -1); }},
@@ -205,11 +218,13 @@ constexpr Operation operations[] = {
        return slice_of(Json::array({a[0], nullptr, nullptr, -1}));
      }},
     {"rstrip", stripped<false, true>},
+    {"safe", [](Operands a) { return a[0]; }},
     {"selectattr", by_attribute<true>},
     {"split", [](Operands a) { return split_of(a, 2); }},
     {"startswith", [](Operands a) -> Json { return string_at(a, 0).starts_with(string_at(a, 1)); }},
     {"string", [](Operands a) -> Json { return printed(a[0]); }},
     {"strip", stripped<true, true>},
+    {"title", capitalized<true>},
     {"trim", stripped<true, true>},
     {"upper", [](Operands a) -> Json { return upper(printed(a[0])); }},
     {"is ==", [](Operands a) -> Json { return are_equal(a); }},

@@ -36,7 +36,7 @@ TEST(HfFamily, ReadsBackBiasesAndRopeScaling) {
     for (const bool is_biased : {false, true}) {
       ModelLiteral literal = small_literal();
       literal.rope_scaling = scaling;
-      literal.qkv_bias = is_biased;
+      if (is_biased) set_family_parts(ModelFamily::qwen2, literal);
       literal.tied_head = is_biased;
       const Model model = small_model(literal);
       ASSERT_TRUE(save_model_folder(model, folder.path()).has_value());
@@ -50,7 +50,7 @@ TEST(HfFamily, ReadsBackBiasesAndRopeScaling) {
 TEST(HfFamily, ReadsBackAQwen3) {
   const TemporaryFolder folder;
   ModelLiteral literal = small_literal();
-  literal.qk_norm = true;
+  set_family_parts(ModelFamily::qwen3, literal);
   const Model model = small_model(literal);
   ASSERT_TRUE(save_model_folder(model, folder.path()).has_value());
   expect_loaded(load_model_folder(folder.path()), model);
@@ -113,12 +113,13 @@ TEST(HfFamily, ReadsTheLayersOfGemma3) {
 TEST(HfFamily, NamesAnotherArchitectureAlone) {
   const TemporaryFolder folder;
   ModelLiteral literal = small_literal();
-  literal.qk_norm = true;
+  set_family_parts(ModelFamily::qwen3, literal);
   ASSERT_TRUE(save_model_folder(small_model(literal), folder.path()).has_value());
   update_json(folder / "config.json", {{"model_type", "qwen3_moe"}});
   const auto loaded = load_model_folder(folder.path());
   expect_error(loaded, Errc::unsupported,
-               "model_type qwen3_moe (llama, mistral, qwen2, qwen3 and gemma3_text are)");
+               "model_type qwen3_moe (llama, mistral, qwen2, qwen3, gemma3_text, smollm3, granite, "
+               "phi3, ministral and ministral3 are)");
   EXPECT_EQ(loaded.error().detail.find("q_norm"), std::string::npos);
   update_json(folder / "config.json", {{"model_type", "qwen3"},
                                        {"rope_scaling", {{"rope_type", "yarn"}, {"factor", 4.0}}}});
@@ -134,7 +135,7 @@ TEST(HfFamily, SaysTheBiasThatIsMissingOrForeign) {
   expect_error(load_model_folder(folder.path()), Errc::not_found,
                "model.layers.0.self_attn.q_proj.bias");
   ModelLiteral biased = small_literal();
-  biased.qkv_bias = true;
+  set_family_parts(ModelFamily::qwen2, biased);
   ASSERT_TRUE(save_model_folder(small_model(biased), folder.path()).has_value());
   update_json(folder / "config.json", {{"model_type", "llama"}});
   expect_error(load_model_folder(folder.path()), Errc::unsupported,

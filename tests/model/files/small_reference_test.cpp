@@ -6,9 +6,13 @@
 #include <algorithm>
 #include <cmath>
 
+#include "model/core/decoder_family.hpp"
 #include "model/files/adapter_lora.hpp"
+#include "model/files/foreign_model.hpp"
+#include "model/files/gguf/save_gguf_model.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/files/json.hpp"
+#include "model/files/open_weights.hpp"
 #include "model/linear/plain_oracle.hpp"
 #include "model/lora/unit_gradient.hpp"
 #include "model/transformer/transformer.hpp"
@@ -54,7 +58,9 @@ float logit_difference(const Reference& reference, const Model& model) {
 
 class SmallReference : public testing::TestWithParam<const char*> {};
 
-INSTANTIATE_TEST_SUITE_P(Families, SmallReference, testing::Values("qwen3", "gemma3"));
+INSTANTIATE_TEST_SUITE_P(Families, SmallReference,
+                         testing::Values("llama", "mistral", "qwen2", "qwen3", "gemma3", "smollm3",
+                                         "granite", "phi3", "ministral", "ministral3"));
 
 TEST_P(SmallReference, LogitsAreThoseOfTransformers) {
   const Reference reference{GetParam()};
@@ -64,7 +70,63 @@ TEST_P(SmallReference, LogitsAreThoseOfTransformers) {
   // Written by this program and read again, it is the same model.
   const TemporaryFolder saved;
   ASSERT_TRUE(save_model_folder(reference.model, saved.path()).has_value());
-  EXPECT_LE(logit_difference(reference, load_model_folder(saved.path()).value()), 5e-5F);
+  const Model read = load_model_folder(saved.path()).value();
+  EXPECT_LE(logit_difference(reference, read), 5e-5F);
+  EXPECT_EQ(read.config.fingerprint(), reference.model.config.fingerprint());
+}
+
+Model through_gguf(const Reference& reference) {
+  const TemporaryFolder saved;
+  const auto source = [&](const BlockSink& sink) { return open_weights(reference.folder, sink); };
+  EXPECT_TRUE(save_gguf_model(reference.model.config, source, {}, GgmlType::f32, saved / "a.gguf")
+                  .has_value());
+  return open_weights(saved / "a.gguf").value();
+}
+
+TEST(FamilyFiles, GgufKeepsTheSettingsOfAFamily) {
+  for (const char* family : {"smollm3", "granite", "phi3", "ministral3"}) {
+    const Reference reference{family};
+    const Model read = through_gguf(reference);
+    EXPECT_EQ(read.config->family, reference.model.config->family) << family;
+    EXPECT_LE(logit_difference(reference, read), 5e-5F) << family;
+  }
+  EXPECT_EQ(through_gguf(Reference{"ministral"}).config->max_context, 6U);
+}
+
+TEST(FamilyFiles, OnlyAnExternalEngineHasTheLongContextOfLongRope) {
+  const ModelConfig config = Reference{"phi3"}.model.config;
+  EXPECT_EQ(config->max_context, 32U);
+  EXPECT_EQ(config.with_long_context()->max_context, 64U);
+}
+
+TEST(FamilyFiles, TargetsKeepTheNamesAndTheOrderThatTheyHadInAForeignModel) {
+  for (const DecoderFamily& family : decoder_families()) {
+    if (!family.has_path_targets) continue;
+    const Reference reference{family.name};
+    const ForeignLayout before = load_foreign_config(reference.folder).value()->foreign;
+    const auto name = &ForeignLayout::Module::name;
+    EXPECT_TRUE(std::ranges::equal(before.matrices, reference.model.config->modules().matrices, {},
+                                   name, name))
+        << family.name;
+  }
+}
+
+TEST(FamilyFiles, WrongSettingsAreNamed) {
+  const std::vector<std::tuple<const char*, const char*, Json>> cases{
+      {"smollm3", "no_rope_layers", Json::array({1})},
+      {"granite", "residual_multiplier", 0},
+      {"granite", "logits_scaling", -1},
+      {"granite", "attention_multiplier", 0},
+      {"phi3", "original_max_position_embeddings", 0},
+      {"ministral", "layer_types", "all"}};
+  for (const auto& [family, key, value] : cases) {
+    const TemporaryFolder folder;
+    std::filesystem::copy(Reference{family}.folder / "config.json", folder.path());
+    update_json(folder / "config.json", {{key, value}});
+    const auto config = load_folder_config(folder.path());
+    ASSERT_FALSE(config.has_value()) << key;
+    EXPECT_NE(config.error().detail.find(key), std::string::npos) << config.error().detail;
+  }
 }
 
 /// The largest difference between factors, relative to the largest value of the wanted ones.

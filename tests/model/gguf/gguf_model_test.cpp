@@ -295,8 +295,9 @@ TEST(GgufModel, NamesEverythingUnsupportedAtOnce) {
                Errc::unsupported, "linear rope scaling together with");
   expect_error(loaded_with([](auto& file) { file.list("llama.attention.sliding_window", 7, 0); }),
                Errc::unsupported, "sliding-window attention");
-  expect_error(loaded_with([](auto&) {}, "gemma2"), Errc::unsupported,
-               "architecture gemma2 (llama, mistral3, qwen2, qwen3 and gemma3 are)");
+  expect_error(
+      loaded_with([](auto&) {}, "gemma2"), Errc::unsupported,
+      "architecture gemma2 (llama, qwen2, qwen3, gemma3, smollm3, granite, phi3 and mistral3 are)");
   expect_error(loaded_with([](auto& file) { file.text("general.type", "adapter"); }),
                Errc::unsupported, "a file of type adapter");
 }

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "model/core/ops.hpp"
+#include "model/core/rope.hpp"
 #include "model/files/model_family.hpp"
 #include "model/files/open_weights.hpp"
 #include "tests/model/files/file_fixture.hpp"

@@ -8,6 +8,7 @@
 #include "base/cpu.hpp"
 #include "math_support.hpp"
 #include "model/core/numeric.hpp"
+#include "model/core/rope.hpp"
 #include "model/core/row_kernels.hpp"
 
 namespace hippocrypt::model {
@@ -215,10 +216,16 @@ TEST(Rope, BlocksWithAWindowHaveTheirOwnFrequencies) {
   literal.sliding_window = {5, {true, false}, 50.0};
   const ModelConfig config = config_of(literal);
   const BlockRopesT<double> ropes{config, 2};
-  EXPECT_NEAR(std::asin(ropes.at(0).sine(1)[1]), std::pow(50.0, -0.25), 1e-12);
+  const auto sine_in = [&](std::size_t block) {  // of pair 1 at position 1
+    MatrixT<double> x{config->head_dim, 2};
+    x(1, 1) = 1;
+    ropes.apply(RopeDirection::forward, block, std::array{SequenceSpan{0, 2}}, x.view(), 1);
+    return x(config->rotated_pairs() + 1, 1);
+  };
+  EXPECT_NEAR(std::asin(sine_in(0)), std::pow(50.0, -0.25), 1e-12);
   literal.sliding_window = {};
   const RopeTableT<double> alone{literal, 2};
-  EXPECT_EQ(ropes.at(1).sine(1)[1], alone.sine(1)[1]);
+  EXPECT_EQ(sine_in(1), alone.sine(1)[1]);
 }
 
 class Gated : public testing::TestWithParam<Activation> {};

@@ -51,7 +51,8 @@ class PackedCacheTest : public testing::Test {
                                                   .ffn = 70,
                                                   .max_context = 40,
                                                   .tied_head = false,
-                                                  .qkv_bias = true})
+                                                  .qkv_bias = true,
+                                                  .family = ModelFamily::qwen2})
                                  .value();
   std::filesystem::path place = folder.path() / "model";
   std::vector<std::string> notes;

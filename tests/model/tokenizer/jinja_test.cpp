@@ -38,6 +38,12 @@ TEST(Jinja, RendersWhatChatTemplatesUse) {
   expect_error(rendered("{{ raise_exception('no') }}"), Errc::mismatch, "raises \"no\"");
 }
 
+TEST(Jinja, ChangesTheCaseOfRoles) {
+  EXPECT_EQ(*rendered("{{ 'the USER'.title() }}, {{ 'the USER' | capitalize | safe }}, {{ 'ab' | "
+                      "count | int }}"),
+            "The User, The user, 2");
+}
+
 TEST(Jinja, LimitsDepthTimeAndMemory) {
   const std::vector<std::pair<std::string, const char*>> cases{
       {"{{" + times(20000, "(") + "}}", "too deeply"},

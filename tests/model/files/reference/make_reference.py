@@ -8,15 +8,16 @@ of the packages give equal files. Needs torch, transformers and safetensors.
 
 import json
 from pathlib import Path
+from typing import Any
 
 import torch
 from safetensors.torch import save_file
 from torch import Tensor, nn
-from transformers import Gemma3ForCausalLM, Gemma3TextConfig, PreTrainedModel, Qwen3Config, Qwen3ForCausalLM
+from transformers import AutoConfig, AutoModelForCausalLM, Gemma3ForCausalLM, Gemma3TextConfig, PreTrainedModel
 
 RANK = 2
 ALPHA = 3.0
-TARGETS = ["q_proj", "k_proj", "v_proj", "o_proj", "gate_proj", "up_proj", "down_proj"]
+TARGETS = ["q_proj", "k_proj", "v_proj", "o_proj", "gate_proj", "up_proj", "down_proj", "qkv_proj", "gate_up_proj"]
 TOKENS = [(7 * i * i + 3 * i + 1) % 29 for i in range(20)]
 # The width is no square, so that the rounded root of it matters.
 SHAPE = {
@@ -29,10 +30,30 @@ SHAPE = {
     "head_dim": 8,
     "max_position_embeddings": 64,
 }
+YARN = {"rope_type": "yarn", "rope_theta": 20.0, "factor": 4.0, "original_max_position_embeddings": 16,
+        "mscale": 1.0, "mscale_all_dim": 0.5, "llama_4_scaling_beta": 0.3}
+LONGROPE = {"rope_type": "longrope", "partial_rotary_factor": 0.5, "short_factor": [1.0, 1.5, 2.0],
+            "long_factor": [3.0, 4.0, 5.0]}
+#: Each family's own settings take effect within TOKENS.
+FAMILIES: dict[str, dict[str, Any]] = {
+    "llama": {},
+    "mistral": {"sliding_window": 32},
+    "qwen2": {},
+    "qwen3": {"tie_word_embeddings": False},
+    "smollm3": {"num_hidden_layers": 4},
+    "granite": {"embedding_multiplier": 3.0, "residual_multiplier": 0.22, "attention_multiplier": 0.15,
+                "logits_scaling": 2.5, "rms_norm_eps": 0.05},
+    "phi3": {"head_dim": 12, "original_max_position_embeddings": 32, "rope_parameters": LONGROPE},
+    "ministral": {"sliding_window": 6, "layer_types": ["sliding_attention", "full_attention"], "rope_theta": 50.0},
+    "ministral3": {"rope_parameters": YARN},
+}
 
 
-def qwen3() -> PreTrainedModel:
-    return Qwen3ForCausalLM(Qwen3Config(**SHAPE, tie_word_embeddings=False))
+def of_family(family: str) -> PreTrainedModel:
+    tokens = dict.fromkeys(["pad_token_id", "bos_token_id", "eos_token_id"])
+    model: PreTrainedModel = AutoModelForCausalLM.from_config(
+        AutoConfig.for_model(family, **SHAPE | tokens | FAMILIES[family]))
+    return model
 
 
 def gemma3() -> PreTrainedModel:
@@ -82,7 +103,8 @@ def save_adapter(tensors: dict[str, Tensor], folder: Path) -> None:
     save_file(
         {name: tensor.detach().contiguous() for name, tensor in tensors.items()}, folder / "adapter_model.safetensors"
     )
-    config = {"peft_type": "LORA", "r": RANK, "lora_alpha": ALPHA, "target_modules": TARGETS, "bias": "none"}
+    targets = [target for target in TARGETS if any(f".{target}." in name for name in tensors)]
+    config = {"peft_type": "LORA", "r": RANK, "lora_alpha": ALPHA, "target_modules": targets, "bias": "none"}
     (folder / "adapter_config.json").write_text(json.dumps(config, indent=2) + "\n")
 
 
@@ -112,7 +134,8 @@ def write_reference(model: PreTrainedModel, folder: Path) -> None:
 
 def main() -> None:
     here = Path(__file__).parent
-    write_reference(qwen3(), here / "qwen3")
+    for family in FAMILIES:
+        write_reference(of_family(family), here / family)
     write_reference(gemma3(), here / "gemma3")
 
 

@@ -1,0 +1,54 @@
+#include "app/planning/prompt_format.hpp"
+
+#include "base/utc_time.hpp"
+#include "model/files/token_rows.hpp"
+#include "model/source/model_chat.hpp"
+#include "model/tokenizer/chat_template.hpp"
+#include "task/config/task_type.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// Plain text is a remedy only if it ends with another token than a turn does.
+bool cannot_end_turn(const std::string& spec, const model::ModelText& text,
+                     const model::ChatStyle& style) {
+  const auto end = style.own ? style.own->end_token() : end_of_turn(style, text.tokenizer);
+  if (!end || !text.special.eos || *end == *text.special.eos) return false;
+  const model::TokenizerParts& parts = text.tokenizer.parts();
+  std::vector<model::TokenId> others = parts.unused;
+  for (const auto* tokens : {&parts.specials, &parts.added}) {
+    for (const auto& token : *tokens) others.push_back(token.id);
+  }
+  // It does no harm if the model confuses two tokens that both end a text.
+  std::erase(others, *text.special.eos);
+  return model::is_untrained_token(spec, *end, others);
+}
+
+}  // namespace
+
+Status choose_prompt_format(StudyAnswers& answers, const OnNotice& note) {
+  task::TaskConfig& task = answers.task;
+  const std::string chosen = answers.setting("task.format");
+  if (!type_of(task).has_key("format") || chosen == "plain") return {};
+  const auto text = model::open_model_text(answers.model);
+  if (!text) return {};  // Whoever opens the model says what is wrong with it.
+  const auto style = model::chat_style_of(*text);
+  if (!style) task.format = task::PromptFormat::plain;
+  if (!style || task_of_start(answers).type == task.type) return {};
+  if (!style->refusal.empty()) return Error{Errc::invalid_config, style->refusal};
+  if (cannot_end_turn(answers.model, *text, *style)) {
+    const std::string effect = chosen.empty()
+                                   ? "the task uses plain prompts (task.format = \"plain\")"
+                                   : "its answers may never end; use task.format = \"plain\"";
+    if (note)
+      note(Notice::warning(
+          "untrained_end",
+          "the end-of-turn token of this model's chat template is untrained, so " + effect));
+    if (chosen.empty()) task.format = task::PromptFormat::plain;
+  }
+  if (task.format == task::PromptFormat::chat && style->own && style->own->writes_date())
+    task.chat_date = iso_time_now().substr(0, 10);
+  return {};
+}
+
+}  // namespace hippocrypt::app
