@@ -21,7 +21,10 @@ bool cannot_end_turn(const std::string& spec, const model::ModelText& text,
   }
   // It does no harm if the model confuses two tokens that both end a text.
   std::erase(others, *text.special.eos);
-  return model::is_untrained_token(spec, *end, others);
+  // The distance is 0.014 in the base model SmolLM2-135M, and about 0.15 in its chat model and in
+  // SmolLM3. A model that names the token as an end is believed unless the rows are nearly equal.
+  const bool is_named_end = std::ranges::count(text.special.ends, *end) > 0;
+  return model::is_untrained_token(spec, *end, others, is_named_end ? 0.002 : 0.05);
 }
 
 }  // namespace

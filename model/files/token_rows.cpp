@@ -11,8 +11,9 @@ namespace {
 
 class RowComparison {
  public:
-  RowComparison(std::size_t width, std::uint32_t token, std::span<const std::uint32_t> others)
-      : width_{width}, token_{token}, others_{others} {}
+  RowComparison(std::size_t width, std::uint32_t token, std::span<const std::uint32_t> others,
+                double tolerance)
+      : width_{width}, token_{token}, others_{others}, tolerance_{tolerance} {}
 
   bool in_gguf(const GgufFile& file) const {
     for (const char* name : {"output.weight", "token_embd.weight"}) {
@@ -43,15 +44,15 @@ class RowComparison {
   }
 
  private:
-  static bool is_near(std::span<const float> own, std::span<const float> other) {
-    constexpr double most_relative_distance = 0.1, least_square = 1e-16;
+  bool is_near(std::span<const float> own, std::span<const float> other) const {
+    constexpr double least_square = 1e-16;
     double distance = 0, length = 0;
     for (std::size_t i = 0; i < own.size(); ++i) {
       const double value = own[i], difference = value - double{other[i]};
       distance += difference * difference;
       length += value * value;
     }
-    return distance <= most_relative_distance * most_relative_distance * length + least_square;
+    return distance <= tolerance_ * tolerance_ * length + least_square;
   }
 
   template <class ReadRow>
@@ -69,16 +70,17 @@ class RowComparison {
   std::size_t width_;
   std::uint32_t token_;
   std::span<const std::uint32_t> others_;
+  double tolerance_;
 };
 
 }  // namespace
 
 bool is_untrained_token(const std::string& spec, std::uint32_t token,
-                        std::span<const std::uint32_t> others) {
+                        std::span<const std::uint32_t> others, double tolerance) {
   const auto path = locate_model(spec);
   const auto config = open_config(spec);
   if (!path || !config) return false;
-  const RowComparison rows{(*config)->hidden, token, others};
+  const RowComparison rows{(*config)->hidden, token, others, tolerance};
   if (is_gguf_file(*path)) {
     const auto file = GgufFile::open(*path);
     return file && rows.in_gguf(*file);

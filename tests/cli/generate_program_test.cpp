@@ -161,7 +161,7 @@ TEST_F(GenerateProgramTest, ARecordedRequestIsWhatTheServerGotAndNeverTheSame) {
 TEST_F(GenerateProgramTest, AConversationNeedsATemplateThatWeKnow) {
   expect_refused(generate({"--message", "a"}), 1, {"no chat template"});
   write_template("{{ messages }} of a family of its own");
-  expect_refused(generate({"--message", "a"}), 1, {"of an unknown family"});
+  expect_refused(generate({"--message", "a"}), 1, {"chat template cannot be used"});
   write_template(chatml);
   expect_refused(generate({"--message", "a", "--context", "5"}), 1, {"room for 5"});
   expect_refused(generate({"--message", "a", "--batch", "2"}), 2, {"--batch"});

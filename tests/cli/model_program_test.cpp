@@ -99,7 +99,7 @@ TEST_F(ModelProgramTest, ExportsAnAdapterForLlamaCpp) {
   expect_refused(export_adapter({}), 2, {"--gguf FILE, --peft DIR"});
   EXPECT_EQ(nlohmann::json::parse(named.out).at("architecture"), "qwen2");
   expect_refused(export_adapter({"--gguf", "adapter.gguf", "--architecture", "gpt2"}), 1,
-                 {"gpt2", "only llama, qwen2, qwen3 and gemma3"});
+                 {"gpt2", "only llama, qwen2, qwen3, gemma3, smollm3, granite, phi3 and mistral3"});
 }
 
 TEST_F(ModelProgramTest, InspectsShapeCostsAndErrors) {

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "model/core/decoder_family.hpp"
+#include "model/core/norm.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/linear/composed_weights.hpp"
@@ -95,8 +96,12 @@ struct Passes {
     stream.on_tile = [](std::size_t) { return Status{}; };
     for (; stream.layer < model.config->blocks; ++stream.layer) {
       ASSERT_TRUE(stream_through_layer(model.config, model.client, oracle, stream, 1).has_value());
-      expect_columns(states, transformer.hidden(batch, nullptr, stream.layer + 1).value(), 0);
     }
+    std::vector<float> unused;
+    states =
+        StreamNormT<float>{model.config, model.client.final_norm, {}, 1}.forward(states, unused);
+    divide_as_logits(model.config, states.values());
+    expect_columns(states, transformer.hidden(batch, nullptr, model.config->blocks).value(), 0);
   }
 
   Model model;

@@ -177,8 +177,7 @@ Result<Tokenizer> with(GgufVocabulary vocabulary,
 TEST(TokenizerGgufTest, NamesWhatItDoesNotSupport) {
   const auto same = [](GgufVocabulary&) {};
   expect_error(with(byte_level("viking"), same), Errc::unsupported,
-               "model.gguf: tokenizer.ggml.pre: the pre-tokenizer viking is not supported; "
-               "supported are");
+               "model.gguf: tokenizer.ggml.pre: the pre-tokenizer viking is not supported (gpt-2,");
   expect_error(with(byte_level(""), same), Errc::unsupported, "without a pre-tokenizer");
   expect_error(with(sentencepiece(), [](auto& v) { v.model = "t5"; }), Errc::unsupported,
                "the tokenizer t5");
