@@ -30,9 +30,14 @@ class ThinkingTest(ProgramTest):
         self.assertEqual(self.prompt_tokens("--schema=schema.json", "--thinking=on"), on)
         self.assertIn("--thinking needs", self.refusal(*GENERATE, "--prompt=Dose?", "--thinking=off"))
 
-    def test_a_template_that_only_resembles_a_format_leaves_prompts(self) -> None:
+    def test_a_template_that_only_resembles_a_format_is_rendered_with_thinking_off(self) -> None:
         self.write_model(TEMPLATE.replace("assistant", "bot"))
-        self.assertIn('but it writes "bot', self.refusal(*GENERATE, "--message=Dose?"))
+        self.assertEqual(self.prompt_tokens(), self.prompt_tokens("--thinking=off"))
+        self.assertGreater(self.prompt_tokens(), self.prompt_tokens("--thinking=on"))
+
+    def test_an_unusable_template_leaves_prompts(self) -> None:
+        self.write_model(TEMPLATE.replace("m.role", "m.role | wordwrap"))
+        self.assertIn('"wordwrap" is not supported', self.refusal(*GENERATE, "--message=Dose?"))
         self.succeed(*GENERATE, "--prompt=Dose?")
 
 
