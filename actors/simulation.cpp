@@ -21,6 +21,7 @@
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/client/training/simulation_workers.hpp"
 #include "federation/common/run_settings.hpp"
+#include "federation/journal/journal_file.hpp"
 #include "federation/report/run_start.hpp"
 
 namespace hippocrypt::actors {
@@ -131,8 +132,12 @@ Status conclude(const SimulationOptions& options, const SharedStart& start, RunO
 std::vector<federation::Setting> settings_of(const SimulationOptions& options,
                                              const SharedStart& start) {
   const FederationConfig& config = options.config;
-  const auto began = options.resume ? federation::RunJournal::settings_in(*options.resume)
-                                    : std::vector<federation::Setting>{};
+  std::vector<federation::Setting> began;
+  if (options.resume) {
+    const auto kept =
+        federation::journal_settings(federation::RunJournal::file_in(*options.resume));
+    if (kept) began = *kept;
+  }
   auto settings = federation::federation_settings(config);
   settings.push_back(weights_setting(config, start.weights, began));
   return settings;

@@ -3,7 +3,6 @@
 
 #include "model/core/batch.hpp"
 #include "model/core/classifier_head.hpp"
-#include "model/source/model_chat.hpp"
 #include "model/source/open_model.hpp"
 #include "model/transformer/decoder_fwd.hpp"
 #include "task/sequences/text_codec.hpp"
@@ -61,7 +60,7 @@ class TaskModel {
   TextCodec codec(const TaskConfig& asked) const {
     return {.tokenizer = bundle().tokenizer,
             .special = bundle().special,
-            .chat = asked.writes_answers() ? model::chat_style_of(bundle()) : std::nullopt,
+            .chat = asked.writes_answers() ? bundle().chat : std::nullopt,
             .task = asked,
             .is_encoder = config()->is_encoder()};
   }

@@ -2,7 +2,6 @@
 
 #include "base/utc_time.hpp"
 #include "model/files/token_rows.hpp"
-#include "model/source/model_chat.hpp"
 #include "model/tokenizer/chat_template.hpp"
 #include "task/config/task_type.hpp"
 
@@ -35,7 +34,7 @@ Status choose_prompt_format(StudyAnswers& answers, const OnNotice& note) {
   if (!type_of(task).has_key("format") || chosen == "plain") return {};
   const auto text = model::open_model_text(answers.model);
   if (!text) return {};  // Whoever opens the model says what is wrong with it.
-  const auto style = model::chat_style_of(*text);
+  const auto& style = text->chat;
   if (!style) task.format = task::PromptFormat::plain;
   if (!style || task_of_start(answers).type == task.type) return {};
   if (!style->refusal.empty()) return Error{Errc::invalid_config, style->refusal};

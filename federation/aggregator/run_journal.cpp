@@ -6,7 +6,6 @@ namespace hippocrypt::federation {
 namespace {
 
 constexpr std::uint32_t kept_every = 10;
-constexpr const char* run_journal_file = "aggregator/journal.sqlite";
 
 constexpr const char* journal_schema =
     "CREATE TABLE state (only INTEGER PRIMARY KEY CHECK (only = 0), round INTEGER NOT NULL,"
@@ -57,13 +56,12 @@ Status load_attempt(SqliteDatabase& database, SavedRun& saved) {
 
 Result<RunJournal> RunJournal::open(const std::filesystem::path& run_folder,
                                     const std::vector<Setting>& settings) {
-  HIPPOCRYPT_TRY(auto database, open_journal(run_folder / run_journal_file, format, settings));
+  HIPPOCRYPT_TRY(auto database, open_journal(file_in(run_folder), format, settings));
   return RunJournal{std::move(database), RunStore{run_folder}};
 }
 
-std::vector<Setting> RunJournal::settings_in(const std::filesystem::path& run_folder) {
-  const auto settings = journal_settings(run_folder / run_journal_file);
-  return settings ? *settings : std::vector<Setting>{};
+std::filesystem::path RunJournal::file_in(const std::filesystem::path& run_folder) {
+  return run_folder / "aggregator" / "journal.sqlite";
 }
 
 Result<std::optional<SavedRun>> RunJournal::load() {

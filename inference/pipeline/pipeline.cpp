@@ -88,7 +88,7 @@ void complete_links(std::vector<notes::Mention>& mentions) {
 std::optional<Notice> unused_template_warning(const Pipeline& pipeline) {
   const PipelineModels& models = pipeline.models();
   if (pipeline.task().format == models.task().format || !models.session()) return {};
-  const auto style = chat_style_of(models.session()->bundle());
+  const auto& style = models.session()->bundle().chat;
   if (!style || style->refusal.empty()) return {};
   return Notice::warning("plain_prompts", "the prompts are plain text: " + style->refusal);
 }
@@ -144,8 +144,6 @@ Result<Pipeline> Pipeline::create(PipelineModels models, task::Request request,
                     "poorly; `hippocrypt init --task {0}` prepares a run for that",
                     pipeline.task().type)));
   }
-  if (auto unused = unused_template_warning(pipeline))
-    pipeline.warnings_.push_back(std::move(*unused));
   if (guesses_kinds) {
     pipeline.warnings_.push_back(Notice::warning(
         "unrecorded_kinds",
@@ -172,6 +170,8 @@ Result<Pipeline> Pipeline::for_task(PipelineModels models, task::Request request
   HIPPOCRYPT_TRY_VOID(settle_writing(request));
   Pipeline pipeline{std::move(models), std::move(request), stop};
   HIPPOCRYPT_TRY(pipeline.predictor_, pipeline.models_.first->predictor(pipeline.request_));
+  if (auto unused = unused_template_warning(pipeline))
+    pipeline.warnings_.push_back(std::move(*unused));
   return pipeline;
 }
 

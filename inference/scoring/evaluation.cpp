@@ -15,6 +15,7 @@ namespace {
 Status answer_question(const PipelineModels& models, task::ScoredModel& question,
                        ProgressListener& progress, const std::atomic<bool>& stop) {
   HIPPOCRYPT_TRY(const Pipeline pipeline, Pipeline::for_task(models, question.request, stop));
+  for (const Notice& warning : pipeline.warnings()) progress.note(warning);
   HIPPOCRYPT_TRY(question.predictions, pipeline.predict(question.documents, progress));
   if (models.rule_links.empty()) return {};
   question.request.task.links = pipeline.task().links;

@@ -32,7 +32,7 @@ namespace {
 task::Request served_request(task::Request request, const PipelineModels& models) {
   if (!request.flags.instruction.empty()) request.flags.type = task::generation_type().name;
   if (!type_of(models.task()).has_answers && implied_type(request.flags).empty() &&
-      can_chat(models.session()->bundle()))
+      models.session()->bundle().can_chat())
     request.flags.type = task::generation_type().name;
   return request;
 }

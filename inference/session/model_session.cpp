@@ -16,7 +16,6 @@
 #include "model/files/encoder_head.hpp"
 #include "model/files/head_adapter.hpp"
 #include "model/linear/packed_oracle.hpp"
-#include "model/source/model_chat.hpp"
 #include "model/tokenizer/chat.hpp"
 #include "model/tokenizer/chat_template.hpp"
 #include "model/transformer/decoder.hpp"
@@ -367,7 +366,7 @@ std::vector<std::uint32_t> ModelSession::stop_tokens() const {
   for (const std::uint64_t id : bundle_.special.ends) {
     tokens.push_back(static_cast<std::uint32_t>(id));
   }
-  const auto style = model::chat_style_of(bundle_);
+  const auto& style = bundle_.chat;
   if (!style) return tokens;
   const auto of_template = style->own ? style->own->end_token() : std::nullopt;
   for (const auto& end : {end_of_turn(*style, bundle_.tokenizer), of_template}) {

@@ -13,6 +13,7 @@
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/start_adapter.hpp"
+#include "federation/aggregator/run_journal.hpp"
 #include "federation/aggregator/run_store.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
@@ -44,7 +45,7 @@ Result<federation::Checkpoint> load_stored_state(const std::filesystem::path& fi
     return federation::decode_checkpoint(bytes, file.string());
   }
   const auto run = run_of_checkpoint(file);
-  const auto journal = run / "aggregator" / "journal.sqlite";
+  const auto journal = federation::RunJournal::file_in(run);
   if (!is_there(journal)) {
     return Error{Errc::not_found,
                  file.string() + " can only be read in its run's folder; name it there"};

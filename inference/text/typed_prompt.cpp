@@ -6,7 +6,6 @@
 
 #include "base/text.hpp"
 #include "base/trim.hpp"
-#include "model/source/model_chat.hpp"
 #include "notes/reading/markup.hpp"
 #include "task/config/task_type.hpp"
 #include "task/example.hpp"
@@ -16,7 +15,7 @@ namespace hippocrypt::app {
 namespace {
 
 Result<model::ChatStyle> style_of(const model::ModelBundle& bundle) {
-  const auto style = model::chat_style_of(bundle);
+  const auto& style = bundle.chat;
   if (!style) {
     return Error{Errc::unsupported, bundle.name +
                                         ": the model has no chat template, so it was not made for "

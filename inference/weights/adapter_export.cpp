@@ -45,10 +45,10 @@ Status write_card(const ModelOptions& found, const federation::AdapterStatement&
 
 /// Follows the weights at once, so that no later failure leaves them without their statement.
 Status write_folder_records(const ModelOptions& found, const federation::AdapterStatement& history,
-                            const std::filesystem::path& folder) {
+                            const std::filesystem::path& folder, bool is_peft_folder = false) {
   HIPPOCRYPT_TRY_VOID(copy_adapter_record(found, folder));
   HIPPOCRYPT_TRY_VOID(federation::write_statement(history, folder));
-  return write_card(found, history, folder / "README.md", false);
+  return write_card(found, history, folder / "README.md", is_peft_folder);
 }
 
 /// Writes the Modelfile for `merged`, which lies beside it.
@@ -207,10 +207,7 @@ Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportT
   }
   if (!to.peft.empty()) {
     HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(adapter, found.model, to.peft));
-    HIPPOCRYPT_TRY_VOID(copy_adapter_record(found, to.peft));
-    HIPPOCRYPT_TRY_VOID(federation::write_statement(statement, to.peft));
-    HIPPOCRYPT_TRY_VOID(
-        write_card(found, statement, std::filesystem::path{to.peft} / "README.md", true));
+    HIPPOCRYPT_TRY_VOID(write_folder_records(found, statement, to.peft, true));
     exported.paths.push_back(to.peft);
   }
   return exported;

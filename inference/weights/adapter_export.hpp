@@ -34,8 +34,8 @@ struct MergeTarget {
   std::filesystem::path path;
   model::TensorDtype dtype = model::TensorDtype::f32;  ///< of a folder's safetensors
   model::GgmlType gguf_type = model::GgmlType::f16;
-  std::function<bool()> is_stopped =
-      {};  ///< is asked between layers, so that no partial file stays
+  /// It is asked between layers, so that no partial file stays.
+  std::function<bool()> is_stopped = {};
 
   bool is_gguf_file() const;
 };

@@ -4,7 +4,6 @@
 #include "federation/adapter/adapter_statement.hpp"
 #include "model/files/adapter_file.hpp"
 #include "model/files/gguf/ggml_type.hpp"
-#include "model/source/model_chat.hpp"
 #include "model/source/open_model.hpp"
 #include "task/sequences/text_codec.hpp"
 
@@ -19,10 +18,7 @@ struct DecoderMerge {
   WorkObserver observer;
 
   task::TextCodec codec() const {
-    return {.tokenizer = text.tokenizer,
-            .special = text.special,
-            .chat = model::chat_style_of(text),
-            .task = task};
+    return {.tokenizer = text.tokenizer, .special = text.special, .chat = text.chat, .task = task};
   }
 };
 

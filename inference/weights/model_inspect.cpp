@@ -18,7 +18,6 @@
 #include "model/files/encoder_head.hpp"
 #include "model/files/home_blocks.hpp"
 #include "model/files/model_family.hpp"
-#include "model/source/model_chat.hpp"
 #include "model/tokenizer/chat.hpp"
 #include "protocol/core/limits.hpp"
 #include "protocol/core/setup_layout.hpp"
@@ -138,7 +137,7 @@ std::string tokenizer_text(const model::Tokenizer& tokenizer) {
 }
 
 std::string chat_text(const model::ModelBundle& bundle) {
-  const auto style = model::chat_style_of(bundle);
+  const auto& style = bundle.chat;
   if (!style) return "none";
   if (style->uses_own) return "its own template";
   return style->refusal.empty() ? to_string(style->format) : "an unknown template";

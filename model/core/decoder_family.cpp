@@ -157,25 +157,31 @@ void set_family_parts(ModelFamily family, ModelLiteral& literal) {
   literal.attention = row.attention;
 }
 
-ForeignLayout path_targets_of(const ModelLiteral& model) {
+std::vector<ForeignLayout::Module> separate_projections(const ModelLiteral& model) {
   using enum LinearGroup;
   const std::size_t query = model.heads * model.head_dim, kv = model.kv_heads * model.head_dim;
   const std::size_t hidden = model.hidden, ffn = model.ffn;
+  return {{"self_attn.q_proj", query, hidden, qkv},
+          {"self_attn.k_proj", kv, hidden, qkv, query},
+          {"self_attn.v_proj", kv, hidden, qkv, query + kv},
+          {"self_attn.o_proj", hidden, query, attention_out},
+          {"mlp.gate_proj", ffn, hidden, gate_up},
+          {"mlp.up_proj", ffn, hidden, gate_up, ffn},
+          {"mlp.down_proj", hidden, ffn, down}};
+}
+
+ForeignLayout path_targets_of(const ModelLiteral& model) {
   ForeignLayout layout{"model.layers", "model.layers"};
-  if (family_of(model).is_fused) {
-    layout.matrices = {{"mlp.down_proj", hidden, ffn, down},
-                       {"mlp.gate_up_proj", 2 * ffn, hidden, gate_up},
-                       {"self_attn.o_proj", hidden, query, attention_out},
-                       {"self_attn.qkv_proj", query + 2 * kv, hidden, qkv}};
-  } else {
-    layout.matrices = {{"mlp.down_proj", hidden, ffn, down},
-                       {"mlp.gate_proj", ffn, hidden, gate_up},
-                       {"mlp.up_proj", ffn, hidden, gate_up, ffn},
-                       {"self_attn.k_proj", kv, hidden, qkv, query},
-                       {"self_attn.o_proj", hidden, query, attention_out},
-                       {"self_attn.q_proj", query, hidden, qkv},
-                       {"self_attn.v_proj", kv, hidden, qkv, query + kv}};
+  for (const ForeignLayout::Module& matrix : separate_projections(model)) {
+    if (!family_of(model).is_fused || matrix.row_begin == 0) {
+      layout.matrices.push_back(matrix);
+      continue;
+    }
+    ForeignLayout::Module& fused = layout.matrices.back();
+    fused.name = matrix.group == LinearGroup::qkv ? "self_attn.qkv_proj" : "mlp.gate_up_proj";
+    fused.out += matrix.out;
   }
+  std::ranges::sort(layout.matrices, {}, &ForeignLayout::Module::name);
   return layout;
 }
 

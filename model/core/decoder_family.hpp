@@ -65,6 +65,9 @@ std::string family_list(FamilyKey key);
 /// Stores the family in the literal, with the parts that all its models have.
 void set_family_parts(ModelFamily family, ModelLiteral& literal);
 
+/// Returns the matrices q, k, v, o, gate, up and down of a layer, as if none were fused.
+std::vector<ForeignLayout::Module> separate_projections(const ModelLiteral& model);
+
 /// Returns the matrices of a layer, sorted by their paths.
 ForeignLayout path_targets_of(const ModelLiteral& model);
 

@@ -7,7 +7,6 @@
 
 #include "base/matrix.hpp"
 #include "model/core/config.hpp"
-#include "model/core/numeric.hpp"
 
 namespace hippocrypt::model {
 
@@ -27,14 +26,6 @@ struct StreamNormT {
   void backward(const MatrixT<T>& x, const std::vector<T>& inverse_rms, const MatrixT<T>& dy,
                 MatrixT<T>& dx, std::span<T> dgain = {}) const;
 };
-
-/// Applies logit_divisor to the input of the head, or to the gradient that passes the final norm.
-template <class T>
-void divide_as_logits(const ModelConfig& config, std::span<T> values) {
-  if (config->logit_divisor == 1.0) return;
-  const T divisor = from_double<T>(config->logit_divisor);
-  for (T& value : values) value /= divisor;
-}
 
 /// Adds bias[r] to row r of y. An empty bias changes nothing.
 template <class T>

@@ -138,36 +138,15 @@ void BlockRopesT<T>::apply(RopeDirection direction, std::size_t block,
   const std::vector<bool>& rotating = config_->rope_blocks;
   if (config_->learned_positions || (!rotating.empty() && !rotating.at(block))) return;
   const bool is_windowed = has_windowed_rope(config_) && config_.window_of(block) > 0;
-  const RopeTableT<T>& table = is_windowed ? windowed_ : whole_;
-  if (direction == RopeDirection::forward) {
-    rope_forward(table, sequences, x, threads);
-  } else {
-    rope_backward(table, sequences, x, threads);
-  }
+  rotate(is_windowed ? windowed_ : whole_, sequences, x, direction, threads);
   if (config_->query_growth.beta == 0.0) return;
   for (const SequenceSpan& span : sequences)
     grow_queries(config_->query_growth, span, x.row_block(0, config_.query_width()));
 }
 
-template <class T>
-void rope_forward(const RopeTableT<T>& table, std::span<const SequenceSpan> sequences,
-                  MatrixViewT<T> x, std::size_t threads) {
-  rotate(table, sequences, x, RopeDirection::forward, threads);
-}
-
-template <class T>
-void rope_backward(const RopeTableT<T>& table, std::span<const SequenceSpan> sequences,
-                   MatrixViewT<T> dx, std::size_t threads) {
-  rotate(table, sequences, dx, RopeDirection::backward, threads);
-}
-
-#define HIPPOCRYPT_INSTANTIATE(T)                                                     \
-  template class RopeTableT<T>;                                                       \
-  template class BlockRopesT<T>;                                                      \
-  template void rope_forward<T>(const RopeTableT<T>&, std::span<const SequenceSpan>,  \
-                                MatrixViewT<T>, std::size_t);                         \
-  template void rope_backward<T>(const RopeTableT<T>&, std::span<const SequenceSpan>, \
-                                 MatrixViewT<T>, std::size_t);
+#define HIPPOCRYPT_INSTANTIATE(T) \
+  template class RopeTableT<T>;   \
+  template class BlockRopesT<T>;
 HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE
 

@@ -39,7 +39,9 @@ class BlockRopesT {
   BlockRopesT(const ModelConfig& config, std::size_t positions);
 
   /// Applies to x, which holds the queries and below them the keys, all that depends on positions
-  /// in this block. The backward direction is the transpose, for their gradients.
+  /// in this block. It rotates the pairs (i, i + pairs) of every head, as transformers does. A
+  /// sequence's positions start at its `past`, and dummies keep their values. The backward
+  /// direction is the transpose, for the gradients.
   void apply(RopeDirection direction, std::size_t block, std::span<const SequenceSpan> sequences,
              MatrixViewT<T> x, std::size_t threads) const;
 
@@ -47,16 +49,5 @@ class BlockRopesT {
   const ModelConfig& config_;
   RopeTableT<T> whole_, windowed_;
 };
-
-/// Rotates in place every pair (i, i + pairs) of every head (the rotate_half convention of
-/// Hugging Face). x (heads·head_dim, tokens); a sequence's positions start at its `past`,
-/// dummies keep their values.
-template <class T>
-void rope_forward(const RopeTableT<T>& table, std::span<const SequenceSpan> sequences,
-                  MatrixViewT<T> x, std::size_t threads = 1);
-/// The transposed rotation, in place on a gradient.
-template <class T>
-void rope_backward(const RopeTableT<T>& table, std::span<const SequenceSpan> sequences,
-                   MatrixViewT<T> dx, std::size_t threads = 1);
 
 }  // namespace hippocrypt::model

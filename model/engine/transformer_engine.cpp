@@ -4,15 +4,20 @@
 #include <optional>
 
 #include "base/flush_denormals.hpp"
+#include "base/text_table.hpp"
 #include "model/lora/unit_gradient.hpp"
 
 namespace hippocrypt::model {
 namespace {
 
-Error unfit_lora_values() {
+Error unfit_lora_values(const ModelConfig& config) {
+  std::vector<std::string> names;
+  for (const LoraTarget target : all_lora_targets(config->modules()))
+    names.push_back(lora_target_name(config->modules(), target));
   return {Errc::mismatch,
           "the adapter does not fit the model; train the same projections of each of its last "
-          "layers, in the order q, k, v, o, gate, up, down"};
+          "layers, in the order " +
+              word_list(names, "and")};
 }
 
 Result<LoraAdapter> adapter_of_values(const LoraValues& values, const ModelConfig& config) {
@@ -24,7 +29,7 @@ Result<LoraAdapter> adapter_of_values(const LoraValues& values, const ModelConfi
   }
   const std::size_t width = literal.targets.size(), count = values.matrices.size();
   if (width == 0 || count % width != 0 || count / width > config->blocks)
-    return unfit_lora_values();
+    return unfit_lora_values(config);
   literal.first_block = config->blocks - count / width;
   HIPPOCRYPT_TRY(const auto lora, LoraConfig::create(literal, config));
   LoraAdapter adapter{config, lora};
@@ -34,7 +39,7 @@ Result<LoraAdapter> adapter_of_values(const LoraValues& values, const ModelConfi
     auto& factors = adapter.at(block, i % width);
     if (matrix.module != lora_module_path(config->modules(), block, literal.targets[i % width]) ||
         matrix.a.size() != factors.a.size() || matrix.b.size() != factors.b.size())
-      return unfit_lora_values();
+      return unfit_lora_values(config);
     std::ranges::copy(matrix.a, factors.a.data());
     std::ranges::copy(matrix.b, factors.b.data());
   }
@@ -55,7 +60,7 @@ Batch batch_of_sequences(std::span<const WeightedTokens> sequences) {
 
 Status TransformerEngine::gradients(const LoraValues& adapter,
                                     std::span<const PatientTokens> patients, const Sink& sink) {
-  if (adapter.gradient_size() == 0) return unfit_lora_values();
+  if (adapter.gradient_size() == 0) return unfit_lora_values(config_);
   HIPPOCRYPT_TRY(const LoraAdapter own, adapter_of_values(adapter, config_));
   Trainable trainable = adapter.trains_a ? Trainable::a_only : Trainable::b_only;
   if (adapter.trains_a && adapter.trains_b) trainable = Trainable::both;

@@ -8,6 +8,7 @@
 #include "model/files/gguf/gguf_names.hpp"
 #include "model/files/hf_shards.hpp"
 #include "model/files/open_weights.hpp"
+#include "model/files/stored_rows.hpp"
 #include "model/files/tensor_names.hpp"
 #include "model/lora/lora_config.hpp"
 
@@ -16,30 +17,23 @@ namespace {
 
 /// The count is prime, so that the rows do not lie at the same place of every attention head.
 constexpr std::uint64_t measured_rows = 13;
-constexpr std::uint64_t longest_measured_row = 1 << 20;
 
 /// Returns 0 for a tensor that is no matrix or cannot be read.
-template <class ReadRow>
-double rms_of_rows(const std::vector<std::uint64_t>& shape, const ReadRow& read) {
-  if (shape.size() != 2 || shape[0] == 0 || shape[1] == 0 || shape[1] > longest_measured_row)
-    return 0;
-  std::vector<float> row(shape[1]);
+double rms_of_rows(const std::optional<StoredRows>& matrix) {
+  if (!matrix || !matrix->is_matrix()) return 0;
   double squares = 0;
   for (std::uint64_t i = 0; i < measured_rows; ++i) {
-    if (!read(i * shape[0] / measured_rows, row)) return 0;
-    for (const double value : row) squares += value * value;
+    const auto row = matrix->row(i * matrix->rows() / measured_rows);
+    if (!row) return 0;
+    for (const double value : *row) squares += value * value;
   }
-  return std::sqrt(squares / static_cast<double>(measured_rows * row.size()));
+  return std::sqrt(squares / static_cast<double>(measured_rows * matrix->columns()));
 }
 
 double matrix_rms(const GgufFile& file, const ModelConfig& config, std::size_t block,
                   LoraTarget target) {
-  const auto found =
-      file.tensors().find(gguf_block_tensor(block, gguf_module(config, target)) + ".weight");
-  if (found == file.tensors().end() || found->second.type == nullptr) return 0;
-  return rms_of_rows(found->second.shape, [&](std::uint64_t row, std::span<float> values) {
-    return file.read_rows(*found, row, values);
-  });
+  return rms_of_rows(
+      StoredRows::find(file, gguf_block_tensor(block, gguf_module(config, target)) + ".weight"));
 }
 
 double matrix_rms(const HfShards& shards, const ModelConfig& config, std::size_t block,
@@ -50,17 +44,9 @@ double matrix_rms(const HfShards& shards, const ModelConfig& config, std::size_t
       config->modules().empty()
           ? module_path(block, module) + ".weight"
           : fmt::format("{}.{}.{}.weight", config->modules().stored_layers, block, module);
-  for (const SafetensorsFile& file : shards.files()) {
-    for (const auto& entry : file.tensors()) {
-      const TensorInfo& tensor = entry.second;
-      if (tensor.dtype == TensorDtype::other) continue;
-      if (!language_tensor_name(entry.first).ends_with(ending)) continue;
-      return rms_of_rows(tensor.shape, [&](std::uint64_t row, std::span<float> values) {
-        return file.read_part(tensor, row * values.size(), values);
-      });
-    }
-  }
-  return 0;
+  return rms_of_rows(StoredRows::find(shards.files(), [&](const std::string& name) {
+    return language_tensor_name(name).ends_with(ending);
+  }));
 }
 
 template <class Files>

@@ -12,6 +12,7 @@
 #include "model/files/hospital_part.hpp"
 #include "model/files/model_family.hpp"
 #include "model/files/open_weights.hpp"
+#include "model/files/stored_rows.hpp"
 #include "model/files/tensor_names.hpp"
 #include "model/files/tokenizer_sample.hpp"
 
@@ -59,37 +60,29 @@ std::vector<SampledTensor> sampled_tensors(const ModelConfig& config) {
   return tensors;
 }
 
-bool has_sampled_row(const std::vector<std::uint64_t>& shape, std::uint64_t row) {
-  if (shape.empty() || shape.size() > 2 || shape.back() == 0) return false;
-  return row < (shape.size() == 2 ? shape.front() : 1);
-}
-
-/// Reads the start of a row without the rest of its tensor, which may have gigabytes.
-Result<ModelSample::Values> sample_row(const SafetensorsFile& file, const TensorInfo& tensor,
-                                       std::uint64_t row, float offset) {
-  std::vector<float> start(std::min<std::size_t>(sampled_values, tensor.shape.back()));
-  HIPPOCRYPT_TRY_VOID(file.read_part(tensor, row * tensor.shape.back(), start));
+void add_sampled_row(const std::optional<StoredRows>& tensor, const SampledTensor& wanted,
+                     float offset, ModelSample& sample) {
+  if (!tensor) return;
+  auto row = tensor->row(wanted.row);
+  if (!row) return;
+  row->resize(std::min(sampled_values, row->size()));
   ModelSample::Values values;
-  for (const float value : start) values.bfloat16.push_back(float_to_bfloat16(value + offset));
-  return values;
+  values.is_quantised = tensor->is_quantised();
+  for (const float value : *row) values.bfloat16.push_back(float_to_bfloat16(value + offset));
+  sample.weights[wanted.key] = std::move(values);
 }
 
 void sample_safetensors(const SafetensorsFile& file, const ModelConfig& config, bool is_part,
                         ModelSample& sample) {
   for (const SampledTensor& wanted : sampled_tensors(config)) {
-    const auto found =
-        std::find_if(file.tensors().begin(), file.tensors().end(), [&](const auto& tensor) {
-          if (config->is_encoder() && !is_part) return tensor.first.ends_with(wanted.in_folder);
-          return language_tensor_name(tensor.first) ==
-                 (is_part ? wanted.in_part : wanted.in_folder);
-        });
-    if (found == file.tensors().end() || found->second.dtype == TensorDtype::other) continue;
-    if (!has_sampled_row(found->second.shape, wanted.row)) continue;
+    const auto tensor = StoredRows::find({&file, 1}, [&](const std::string& name) {
+      if (config->is_encoder() && !is_part) return name.ends_with(wanted.in_folder);
+      return language_tensor_name(name) == (is_part ? wanted.in_part : wanted.in_folder);
+    });
     // Only Gemma's own folders store the gains of norms minus 1.
     const bool is_offset =
         !is_part && wanted.key == "norm" && config->family == ModelFamily::gemma3;
-    auto values = sample_row(file, found->second, wanted.row, is_offset ? 1.0F : 0.0F);
-    if (values) sample.weights[wanted.key] = std::move(values).value();
+    add_sampled_row(tensor, wanted, is_offset ? 1.0F : 0.0F, sample);
   }
 }
 
@@ -108,21 +101,9 @@ ModelSample sample_folder(const std::filesystem::path& folder, const ModelConfig
 
 ModelSample sample_gguf(const GgufFile& file, const ModelConfig& config, Sampled what) {
   ModelSample sample;
-  for (const SampledTensor& wanted : sampled_tensors(config)) {
-    const auto found = file.tensors().find(wanted.in_gguf);
-    if (found == file.tensors().end() || found->second.type == nullptr) continue;
-    const GgufTensor& tensor = found->second;
-    if (!has_sampled_row(tensor.shape, wanted.row)) continue;
-    if (tensor.shape.back() > std::max({config->hidden, config->ffn, config.query_width()})) {
-      continue;
-    }
-    std::vector<float> row(tensor.shape.back());
-    if (!file.read_rows(*found, wanted.row, row)) continue;
-    row.resize(std::min(sampled_values, row.size()));
-    ModelSample::Values& values = sample.weights[wanted.key];
-    values.is_quantised = tensor.type->block_values > 1;
-    for (const float value : row) values.bfloat16.push_back(float_to_bfloat16(value));
-  }
+  // Adding a negative zero changes no value, not even the sign of a zero.
+  for (const SampledTensor& wanted : sampled_tensors(config))
+    add_sampled_row(StoredRows::find(file, wanted.in_gguf), wanted, -0.0F, sample);
   if (what == Sampled::weights) return sample;
   if (const auto texts = file.metadata().texts("tokenizer.ggml.tokens", most_sampled_tokens))
     sample.vocabulary = vocabulary_hash(*texts);

@@ -1,77 +1,43 @@
 #include "model/files/token_rows.hpp"
 
+#include <algorithm>
+
 #include "model/files/gguf/gguf_file.hpp"
 #include "model/files/hf_shards.hpp"
 #include "model/files/hospital_part.hpp"
 #include "model/files/open_weights.hpp"
+#include "model/files/stored_rows.hpp"
 #include "model/files/tensor_names.hpp"
 
 namespace hippocrypt::model {
 namespace {
 
-class RowComparison {
- public:
-  RowComparison(std::size_t width, std::uint32_t token, std::span<const std::uint32_t> others,
-                double tolerance)
-      : width_{width}, token_{token}, others_{others}, tolerance_{tolerance} {}
-
-  bool in_gguf(const GgufFile& file) const {
-    for (const char* name : {"output.weight", "token_embd.weight"}) {
-      const auto found = file.tensors().find(name);
-      if (found == file.tensors().end() || found->second.type == nullptr) continue;
-      return has_twin(found->second.shape, [&](std::uint64_t row, std::span<float> values) {
-        return file.read_rows(*found, row, values);
-      });
-    }
-    return false;
+bool is_near_row(std::span<const float> own, std::span<const float> other, double tolerance) {
+  constexpr double least_square = 1e-16;
+  double distance = 0, length = 0;
+  for (std::size_t i = 0; i < own.size(); ++i) {
+    const double value = own[i], difference = value - double{other[i]};
+    distance += difference * difference;
+    length += value * value;
   }
+  return distance <= tolerance * tolerance * length + least_square;
+}
 
-  bool in_safetensors(std::span<const SafetensorsFile> files,
-                      std::initializer_list<std::string_view> names) const {
-    for (const std::string_view name : names) {
-      for (const SafetensorsFile& file : files) {
-        for (const auto& entry : file.tensors()) {
-          const TensorInfo& tensor = entry.second;
-          if (language_tensor_name(entry.first) != name || tensor.dtype == TensorDtype::other)
-            continue;
-          return has_twin(tensor.shape, [&](std::uint64_t row, std::span<float> values) {
-            return file.read_part(tensor, row * width_, values);
-          });
-        }
-      }
-    }
-    return false;
+/// Returns the output head, which may be the embedding.
+std::optional<StoredRows> find_head_rows(const GgufFile& file) {
+  auto head = StoredRows::find(file, "output.weight");
+  return head ? head : StoredRows::find(file, "token_embd.weight");
+}
+
+std::optional<StoredRows> find_head_rows(std::span<const SafetensorsFile> files,
+                                         std::initializer_list<std::string_view> names) {
+  for (const std::string_view wanted : names) {
+    auto head = StoredRows::find(
+        files, [&](const std::string& name) { return language_tensor_name(name) == wanted; });
+    if (head) return head;
   }
-
- private:
-  bool is_near(std::span<const float> own, std::span<const float> other) const {
-    constexpr double least_square = 1e-16;
-    double distance = 0, length = 0;
-    for (std::size_t i = 0; i < own.size(); ++i) {
-      const double value = own[i], difference = value - double{other[i]};
-      distance += difference * difference;
-      length += value * value;
-    }
-    return distance <= tolerance_ * tolerance_ * length + least_square;
-  }
-
-  template <class ReadRow>
-  bool has_twin(const std::vector<std::uint64_t>& shape, const ReadRow& read) const {
-    if (shape.size() != 2 || shape[1] != width_ || token_ >= shape[0]) return false;
-    std::vector<float> own(width_), other(width_);
-    if (!read(token_, own)) return false;
-    if (is_near(own, other)) return true;  // The row is zero.
-    for (const std::uint32_t row : others_) {
-      if (row != token_ && row < shape[0] && read(row, other) && is_near(own, other)) return true;
-    }
-    return false;
-  }
-
-  std::size_t width_;
-  std::uint32_t token_;
-  std::span<const std::uint32_t> others_;
-  double tolerance_;
-};
+  return {};
+}
 
 }  // namespace
 
@@ -80,17 +46,26 @@ bool is_untrained_token(const std::string& spec, std::uint32_t token,
   const auto path = locate_model(spec);
   const auto config = open_config(spec);
   if (!path || !config) return false;
-  const RowComparison rows{(*config)->hidden, token, others, tolerance};
+  const auto has_twin = [&](const std::optional<StoredRows>& head) {
+    if (!head || !head->is_matrix() || head->columns() != (*config)->hidden) return false;
+    const auto own = head->row(token);
+    if (!own) return false;
+    if (is_near_row(*own, std::vector<float>(own->size()), tolerance)) return true;
+    return std::ranges::any_of(others, [&](std::uint32_t other) {
+      const auto row = head->row(other);
+      return other != token && row && is_near_row(*own, *row, tolerance);
+    });
+  };
   if (is_gguf_file(*path)) {
     const auto file = GgufFile::open(*path);
-    return file && rows.in_gguf(*file);
+    return file && has_twin(find_head_rows(*file));
   }
   if (is_hospital_part(*path)) {
     const auto file = SafetensorsFile::open(*path / "hospital_part.safetensors");
-    return file && rows.in_safetensors({&*file, 1}, {"head", "embedding"});
+    return file && has_twin(find_head_rows({&*file, 1}, {"head", "embedding"}));
   }
   const auto shards = HfShards::open(*path, default_safetensors_limit_bytes);
-  return shards && rows.in_safetensors(shards->files(), {head_name, embedding_name});
+  return shards && has_twin(find_head_rows(shards->files(), {head_name, embedding_name}));
 }
 
 }  // namespace hippocrypt::model

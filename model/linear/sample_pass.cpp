@@ -5,6 +5,7 @@
 
 #include "base/matrix_copy.hpp"
 #include "base/random.hpp"
+#include "model/core/final_norm.hpp"
 #include "model/core/norm.hpp"
 #include "model/core/numeric.hpp"
 #include "model/linear/plain_oracle.hpp"
@@ -73,11 +74,7 @@ Result<BlockInputs> SamplePass::next_block(LinearOracle& oracle) {
 }
 
 Result<Matrix> SamplePass::head_input(const Model& model) const {
-  const StreamNormT<float> norm{model.config, model.client.final_norm, model.client.final_norm_bias,
-                                threads_};
-  std::vector<float> unused;
-  Matrix h = norm.forward(stream_, unused);
-  divide_as_logits(model.config, h.values());
+  Matrix h = FinalNormT<float>{model.config, model.client, threads_}.forward(stream_);
   if (all_finite(std::as_const(h).view())) return h;
   return Error{Errc::not_finite, "the model's activations overflow; its weights may be damaged"};
 }

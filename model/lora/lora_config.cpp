@@ -9,6 +9,8 @@
 #include <string>
 #include <utility>
 
+#include "model/core/decoder_family.hpp"
+
 namespace hippocrypt::model {
 
 const char* to_string(LoraTarget target) {
@@ -82,11 +84,14 @@ Result<LoraTarget> lora_target_from_string(std::string_view name) {
 
 std::string_view short_target_name(std::string_view name) {
   constexpr std::string_view ending = "_proj";
+  constexpr std::array<std::string_view, 9> paths{"self_attn.q",   "self_attn.k", "self_attn.v",
+                                                  "self_attn.qkv", "self_attn.o", "mlp.gate",
+                                                  "mlp.up",        "mlp.gate_up", "mlp.down"};
   if (!name.ends_with(ending)) return name;
-  name.remove_suffix(ending.size());
-  if (name.starts_with("self_attn.") || name.starts_with("mlp."))
-    name.remove_prefix(name.find('.') + 1);
-  return name;
+  const std::string_view stem = name.substr(0, name.size() - ending.size());
+  const std::size_t dot = stem.find('.');
+  if (dot == stem.npos) return stem;
+  return std::ranges::count(paths, stem) > 0 ? stem.substr(dot + 1) : name;
 }
 
 Result<LoraTarget> lora_target_named(const ForeignLayout& layout, const std::string& name) {
@@ -107,31 +112,11 @@ std::string lora_module_path(const ForeignLayout& layout, std::size_t block, Lor
 }
 
 LoraTargetShape lora_target_shape(const ModelConfig& config, LoraTarget target) {
-  if (!config->modules().empty()) {
-    const auto& matrix = config->modules().matrices.at(static_cast<std::size_t>(target));
-    return {target, matrix.group, matrix.row_begin, matrix.out, matrix.in};
-  }
-  const std::size_t query = config.query_width();
-  const std::size_t kv = config.kv_width();
-  const std::size_t hidden = config->hidden;
-  const std::size_t ffn = config->ffn;
-  switch (target) {
-    case LoraTarget::q:
-      return {target, LinearGroup::qkv, 0, query, hidden};
-    case LoraTarget::k:
-      return {target, LinearGroup::qkv, query, kv, hidden};
-    case LoraTarget::v:
-      return {target, LinearGroup::qkv, query + kv, kv, hidden};
-    case LoraTarget::o:
-      return {target, LinearGroup::attention_out, 0, hidden, query};
-    case LoraTarget::gate:
-      return {target, LinearGroup::gate_up, 0, ffn, hidden};
-    case LoraTarget::up:
-      return {target, LinearGroup::gate_up, ffn, ffn, hidden};
-    case LoraTarget::down:
-      return {target, LinearGroup::down, 0, hidden, ffn};
-  }
-  check_failed(__FILE__, __LINE__, "LoRA target");
+  const auto index = static_cast<std::size_t>(target);
+  const ForeignLayout::Module matrix = config->modules().empty()
+                                           ? separate_projections(config.literal()).at(index)
+                                           : config->modules().matrices.at(index);
+  return {target, matrix.group, matrix.row_begin, matrix.out, matrix.in};
 }
 
 Result<LoraConfig> LoraConfig::create(LoraLiteral literal, const ModelConfig& model) {

@@ -39,13 +39,4 @@ std::optional<ChatStyle> chat_style_of(const ModelText& text) {
   return style;
 }
 
-std::optional<ChatStyle> chat_style_of(const ModelBundle& bundle) {
-  return chat_style_of(ModelText{bundle.tokenizer, bundle.special, bundle.chat_template});
-}
-
-bool can_chat(const ModelBundle& bundle) {
-  const auto style = chat_style_of(bundle);
-  return style && style->refusal.empty();
-}
-
 }  // namespace hippocrypt::model

@@ -7,11 +7,8 @@
 namespace hippocrypt::model {
 
 /// Returns nothing for a model without a chat template. The style uses the template itself unless a
-/// built-in format renders alike, and has a refusal if neither can be used.
+/// built-in format renders alike, and has a refusal if neither can be used. It parses and tries the
+/// template, so use the result that an opened model has.
 std::optional<ChatStyle> chat_style_of(const ModelText& text);
-std::optional<ChatStyle> chat_style_of(const ModelBundle& bundle);
-
-/// Returns whether conversations can be rendered for the model.
-bool can_chat(const ModelBundle& bundle);
 
 }  // namespace hippocrypt::model

@@ -13,6 +13,7 @@
 #include "model/files/open_weights.hpp"
 #include "model/files/tensor_names.hpp"
 #include "model/source/gguf_text.hpp"
+#include "model/source/model_chat.hpp"
 #include "model/tokenizer/chat.hpp"
 #include "model/tokenizer/folder_tokenizer.hpp"
 #include "model/tokenizer/tokenizer_gguf.hpp"
@@ -49,11 +50,16 @@ Result<std::string> chat_template_of(const std::string& spec, const std::string&
   return is_new || of_file.empty() ? std::move(own) : of_file;
 }
 
+ModelText with_chat_style(ModelText text) {
+  text.chat = chat_style_of(text);
+  return text;
+}
+
 Result<ModelText> folder_text(const std::filesystem::path& folder) {
   HIPPOCRYPT_TRY(auto tokenizer, read_folder_tokenizer(folder));
   HIPPOCRYPT_TRY(const auto special, load_special_token_ids(folder));
   HIPPOCRYPT_TRY(auto chat_template, read_chat_template(folder));
-  return ModelText{std::move(tokenizer), special, std::move(chat_template)};
+  return with_chat_style({std::move(tokenizer), special, std::move(chat_template)});
 }
 
 Result<ModelText> gguf_text(const std::string& spec, const GgufFile& file) {
@@ -61,7 +67,7 @@ Result<ModelText> gguf_text(const std::string& spec, const GgufFile& file) {
   HIPPOCRYPT_TRY(std::string chat_template, chat_template_of(spec, vocabulary.chat_template));
   const SpecialTokenIds special = special_tokens_of(vocabulary);
   HIPPOCRYPT_TRY(auto tokenizer, tokenizer_from_gguf(std::move(vocabulary), file.source()));
-  return ModelText{std::move(tokenizer), special, std::move(chat_template)};
+  return with_chat_style({std::move(tokenizer), special, std::move(chat_template)});
 }
 
 /// What is small comes first, so that its errors do not wait for the weights.
@@ -70,8 +76,7 @@ Result<ModelBundle> open_bundle(const std::string& spec, Result<ModelText> text,
   if (!text) return std::move(text).error();
   HIPPOCRYPT_TRY(auto model, load());
   HIPPOCRYPT_TRY_VOID(check_vocabulary(spec, text->tokenizer, model.config->vocab));
-  return ModelBundle{spec, std::move(model), std::move(text->tokenizer), text->special,
-                     std::move(text->chat_template)};
+  return bundle_of(spec, std::move(model), std::move(text).value());
 }
 
 Result<ModelBundle> open_converted_bundle(const std::string& spec,
@@ -80,11 +85,7 @@ Result<ModelBundle> open_converted_bundle(const std::string& spec,
   const auto config = open_config(spec);
   if (!config || (*config)->is_foreign()) return open_model(spec);
   HIPPOCRYPT_TRY(ModelText text, open_model_text(spec));
-  ModelBundle bundle{spec,
-                     {*config, {}, {}},
-                     std::move(text.tokenizer),
-                     text.special,
-                     std::move(text.chat_template)};
+  ModelBundle bundle = bundle_of(spec, {*config, {}, {}}, std::move(text));
   HIPPOCRYPT_TRY(bundle.converted,
                  open_converted_model(spec, *config, options, frame_of(bundle.tokenizer),
                                       bundle.model.client));
@@ -92,6 +93,15 @@ Result<ModelBundle> open_converted_bundle(const std::string& spec,
 }
 
 }  // namespace
+
+ModelBundle bundle_of(std::string name, Model model, ModelText text) {
+  return {std::move(name),
+          std::move(model),
+          std::move(text.tokenizer),
+          text.special,
+          std::move(text.chat_template),
+          std::move(text.chat)};
+}
 
 Result<ModelBundle> open_model(const std::string& spec, std::size_t layers) {
   if (layers > 0)
@@ -130,13 +140,9 @@ Result<ModelBundle> open_model_packed(const std::string& spec, const PackingOpti
   HIPPOCRYPT_TRY(ModelText text, open_model_text(spec));
   HIPPOCRYPT_TRY(PackedModel packed,
                  open_packed_weights(path, *config, options, frame_of(text.tokenizer)));
-  return ModelBundle{spec,
-                     {*config, {}, std::move(packed.client)},
-                     std::move(text.tokenizer),
-                     text.special,
-                     std::move(text.chat_template),
-                     {},
-                     std::make_shared<const PackedWeights>(std::move(packed.weights))};
+  ModelBundle bundle = bundle_of(spec, {*config, {}, std::move(packed.client)}, std::move(text));
+  bundle.packed = std::make_shared<const PackedWeights>(std::move(packed.weights));
+  return bundle;
 }
 
 Hash256 model_fingerprint(const ModelBundle& bundle) {

@@ -11,6 +11,7 @@
 #include "model/files/hospital_part.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/source/packed_cache.hpp"
+#include "model/tokenizer/chat.hpp"
 #include "model/tokenizer/tokenizer.hpp"
 
 namespace hippocrypt::model {
@@ -20,6 +21,7 @@ struct ModelText {
   Tokenizer tokenizer;
   SpecialTokenIds special;
   std::string chat_template;  ///< in Jinja, or of Ollama in the language of Go; empty without one
+  std::optional<ChatStyle> chat = {};  ///< is what chat_style_of() makes of the template
 };
 
 inline SequenceFrame frame_of(const Tokenizer& tokenizer) {
@@ -33,12 +35,18 @@ struct ModelBundle {
   Tokenizer tokenizer;
   SpecialTokenIds special;
   std::string chat_template;  ///< in Jinja, or of Ollama in the language of Go; empty without one
+  std::optional<ChatStyle> chat = {};     ///< as in ModelText
   std::optional<HospitalPart> part = {};  ///< where the model's base weights are not there
   std::shared_ptr<const PackedWeights> packed = {};  ///< stands in for the base weights
   std::shared_ptr<GradientEngine> engine = {};       ///< stands in for all weights
   WeightHashes engine_weights = {};
   std::optional<ConvertedModel> converted = {};  ///< stands in for the base weights
+
+  /// Returns whether conversations can be rendered for the model.
+  bool can_chat() const { return chat && chat->refusal.empty(); }
 };
+
+ModelBundle bundle_of(std::string name, Model model, ModelText text);
 
 /// `spec` is a Hugging Face folder with config.json, safetensors and a tokenizer, a GGUF file, or
 /// "ollama:NAME[:TAG]". Errors: those of open_weights, read_folder_tokenizer, read_gguf_vocabulary,

@@ -89,17 +89,12 @@ ChatStyle go_style(std::string_view chat_template, ChatStyle marked) {
 
 std::optional<ChatStyle> detect_chat_style(std::string_view chat_template) {
   const std::optional<ChatStyle> marked = style_by_markers(chat_template);
-  const Result<ChatStyle> found =
-      marked && is_go_template(chat_template)
-          ? Result<ChatStyle>{go_style(chat_template, *marked)}
-          : probe_chat_template(chat_template, marked ? marked->format : ChatFormat::chatml);
-  if (!marked) return found ? std::optional{*found} : std::nullopt;
-  ChatStyle style = found ? *found : *marked;
-  if (!found) {
-    style.refusal = std::string{"the model's chat template resembles the format "} +
-                    to_string(marked->format) + ", but " + found.error().detail +
-                    "; use prompts that hold the text the model expects, not conversations";
-  }
+  std::optional<ChatStyle> found = marked && is_go_template(chat_template)
+                                       ? go_style(chat_template, *marked)
+                                       : probe_chat_template(chat_template);
+  if (!marked) return found;
+  ChatStyle style = found.value_or(*marked);
+  if (!found) style.refusal = "no built-in format renders as the model's chat template does";
   if (!found || style.format != marked->format || style.system_in_last_turn ||
       style.default_system != marked->default_system) {
     style.earlier = ChatStyle::ByMarkers{marked->format, marked->default_system};

@@ -102,12 +102,7 @@ ChatStyle fitted_style(ChatFormat format, const std::vector<ChatSample>& samples
   return style;
 }
 
-std::string quoted_sample_text(std::string_view text) {
-  return text.empty() ? "nothing" : json_text(shortened(text, 40), JsonLayout::compact);
-}
-
-/// Returns a clause about the first difference, or an empty one.
-std::string sample_mismatch(const ChatStyle& style, const std::vector<ChatSample>& samples) {
+bool renders_samples(const ChatStyle& style, const std::vector<ChatSample>& samples) {
   for (const ChatSample& sample : samples) {
     if (sample.thinking && !has_thinking(style.format)) continue;
     const auto render = [&](bool is_prompt) {
@@ -119,32 +114,28 @@ std::string sample_mismatch(const ChatStyle& style, const std::vector<ChatSample
     // After the last answer, Phi's templates add EOS, and the first of Llama 3 another prompt.
     if (!sample.is_prompt() && (sample.text == ours + sample_eos || theirs == render(true)))
       continue;
-    const auto [our, their] = std::mismatch(ours.begin(), ours.end(), theirs.begin(), theirs.end());
-    return "it writes " + quoted_sample_text({their, theirs.end()}) + " where that format has " +
-           quoted_sample_text({our, ours.end()});
+    return false;
   }
-  return {};
+  return true;
 }
 
 }  // namespace
 
-Result<ChatStyle> probe_chat_template(std::string_view chat_template, ChatFormat likely) {
+std::optional<ChatStyle> probe_chat_template(std::string_view chat_template) {
   const auto samples = rendered_samples(chat_template);
-  if (!samples) {
-    return Error{Errc::unsupported, "it could not be checked (" + samples.error().detail + ")"};
-  }
+  if (!samples) return {};
   for (std::size_t i = 0; i < chat_format_count; ++i) {
     ChatStyle style = fitted_style(static_cast<ChatFormat>(i), *samples);
     for (const bool in_last_turn : {false, true}) {
       style.system_in_last_turn = in_last_turn;
-      if (!sample_mismatch(style, *samples).empty()) continue;
+      if (!renders_samples(style, *samples)) continue;
       // A template that always opens a thinking block is switched off by closing it.
       std::string& off = style.thinking.off;
       if (!off.empty() && off.find("</think>") == off.npos) off = empty_thinking;
       return style;
     }
   }
-  return Error{Errc::unsupported, sample_mismatch(fitted_style(likely, *samples), *samples)};
+  return {};
 }
 
 }  // namespace hippocrypt::model

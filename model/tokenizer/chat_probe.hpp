@@ -8,8 +8,7 @@
 
 namespace hippocrypt::model {
 
-/// Returns the style that gives the template's text for every sample. Errors: unsupported, with a
-/// clause that says where the template differs from the format `likely`, or why it cannot be run.
-Result<ChatStyle> probe_chat_template(std::string_view chat_template, ChatFormat likely);
+/// Returns the style that gives the template's text for every sample, if there is one.
+std::optional<ChatStyle> probe_chat_template(std::string_view chat_template);
 
 }  // namespace hippocrypt::model

@@ -87,7 +87,7 @@ Result<TokenizerParts> read_parts(const fs::path& folder, const JsonObject& conf
 std::optional<TokenId> bos_of(const JsonObject& config, const TokenizerParts& parts) {
   const Json* token = config.find("bos_token");
   if (token == nullptr) return parts.bos;
-  const Json content = token->is_object() ? token->value("content", Json{}) : *token;
+  const std::string content = content_of_token(*token);
   for (const auto& special : parts.specials) {
     if (content == special.content) return special.id;
   }
@@ -115,19 +115,18 @@ void set_prefix(const JsonObject& config, TokenizerParts& parts) {
 void find_markers_in_text(const fs::path& folder, const JsonObject& config, TokenizerParts& parts) {
   if (parts.suffix.empty() || parts.kind == TokenizerKind::sentencepiece) return;
   const auto map = JsonObject::read(folder / "special_tokens_map.json", max_tokenizer_config_bytes);
-  std::set<Json> markers;
+  std::set<std::string> markers;
   for (const JsonObject* file : {&config, map ? &*map : &config}) {
     for (const char* key : {"additional_special_tokens", "extra_special_tokens"}) {
       const Json* list = file->find(key);
       if (list == nullptr || !list->is_array()) continue;
-      for (const Json& token : *list)
-        markers.insert(token.is_object() ? token.value("content", Json{}) : token);
+      for (const Json& token : *list) markers.insert(content_of_token(token));
     }
   }
   std::erase_if(parts.specials, [&](const TokenizerParts::Special& token) {
     const bool frames =
         std::ranges::count(parts.prefix, token.id) + std::ranges::count(parts.suffix, token.id) > 0;
-    if (frames || token.id == parts.unknown || !markers.contains(Json(token.content))) return false;
+    if (frames || token.id == parts.unknown || !markers.contains(token.content)) return false;
     parts.tokens.at(token.id) = parts.added.emplace_back(token).content;
     return true;
   });
@@ -135,10 +134,8 @@ void find_markers_in_text(const fs::path& folder, const JsonObject& config, Toke
 
 void read_token_roles(const JsonObject& config, TokenizerParts& parts) {
   for (const char* role : {"bos_token", "eos_token", "pad_token", "unk_token", "sep_token"}) {
-    if (!config.json().contains(role)) continue;
-    const Json& token = config.json().at(role);
-    const Json name = token.is_object() ? token.value("content", Json{}) : token;
-    parts.token_roles[role] = name.is_string() ? name.get<std::string>() : "";
+    if (config.json().contains(role))
+      parts.token_roles[role] = content_of_token(config.json().at(role));
   }
 }
 

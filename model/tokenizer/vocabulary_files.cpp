@@ -114,12 +114,6 @@ Result<Json> roberta_description(const fs::path& path) {
   return file;
 }
 
-/// Returns a token's text, which files give plainly or in an object.
-std::string content_of_token(const Json& token) {
-  const Json content = token.is_object() ? token.value("content", Json{}) : token;
-  return content.is_string() ? content.get<std::string>() : "";
-}
-
 /// Collects the added_tokens of a tokenizer.json.
 struct AddedTokenList {
   std::map<std::string, Json> by_content;
@@ -225,6 +219,11 @@ Result<TokenizerParts> read_deberta_pieces(const fs::path& path, const JsonObjec
 }
 
 }  // namespace
+
+std::string content_of_token(const Json& token) {
+  const Json content = token.is_object() ? token.value("content", Json{}) : token;
+  return content.is_string() ? content.get<std::string>() : "";
+}
 
 bool has_vocabulary_files(const fs::path& folder, const JsonObject& config) {
   if (has_vocab_txt(folder, config)) return true;

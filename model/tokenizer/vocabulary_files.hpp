@@ -9,6 +9,9 @@
 
 namespace hippocrypt::model {
 
+/// Returns a token's text, which files give plainly or in an object. It is empty for other values.
+std::string content_of_token(const Json& token);
+
 /// Returns whether `folder` has BERT's vocab.txt, DeBERTa's spm.model, or the vocab.json and
 /// merges.txt of RoBERTa, Longformer or DeBERTa. These files do not say how text is divided, so
 /// those of other tokenizers do not count. `config` is tokenizer_config.json, here and below.

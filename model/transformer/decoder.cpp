@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/core/final_norm.hpp"
 #include "model/core/gather_columns.hpp"
-#include "model/core/norm.hpp"
 #include "model/core/numeric.hpp"
 #include "model/transformer/block.hpp"
 #include "model/transformer/external_engine.hpp"
@@ -93,12 +93,7 @@ Result<MatrixT<T>> DecoderT<T>::pass(std::span<const ContinuationT<T>> next, con
   scale_embeddings<T>(config_, x);
   HIPPOCRYPT_TRY(x, through_blocks(context, std::move(x)));
   if (!wanted.empty() && x.cols() > wanted.size()) x = gather_columns<T>(x, wanted);
-  std::vector<T> inverse_rms(x.cols());
-  MatrixT<T> h{x.rows(), x.cols()};
-  rms_norm_forward<T>(x, weights_.final_norm, config_.stream_epsilon(), h.view(), inverse_rms,
-                      options_.threads);
-  divide_as_logits(config_, h.values());
-  return h;
+  return FinalNormT<T>{config_, weights_, options_.threads}.forward(x);
 }
 
 /// What the caches hold beyond counts from now on.

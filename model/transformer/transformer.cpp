@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "model/core/norm.hpp"
+#include "model/core/final_norm.hpp"
 #include "model/core/numeric.hpp"
 #include "model/core/ops.hpp"
 #include "model/transformer/block.hpp"
@@ -90,7 +90,6 @@ struct TransformerT<T>::Pass {
     }
     HIPPOCRYPT_TRY(MatrixT<T> x, residual_stream(blocks));
     MatrixT<T> h = final_norm().forward(x, inverse_rms);
-    divide_as_logits(context.config, h.values());
     if (keep == Keep::caches) last = std::move(x);
     return h;
   }
@@ -120,19 +119,13 @@ struct TransformerT<T>::Pass {
 
   /// dh (hidden, tokens) → the gradient of the last block's output.
   MatrixT<T> top_gradient(const MatrixT<T>& dh, ClientWeightsT<T>* gradient) const {
-    MatrixT<T> d{dh.rows(), dh.cols()};
-    final_norm().backward(
-        last, inverse_rms, dh, d,
+    return final_norm().backward(
+        last, inverse_rms, dh,
         gradient == nullptr ? std::span<T>{} : std::span<T>{gradient->final_norm});
-    HIPPOCRYPT_CHECK(gradient == nullptr || context.config->logit_divisor == 1.0,
-                     "such a model is not pretrained");
-    divide_as_logits(context.config, d.values());
-    return d;
   }
 
-  StreamNormT<T> final_norm() const {
-    const ClientWeightsT<T>& weights = context.weights;
-    return {context.config, weights.final_norm, weights.final_norm_bias, context.options.threads};
+  FinalNormT<T> final_norm() const {
+    return {context.config, context.weights, context.options.threads};
   }
 
   /// Returns the number of blocks below the final norm.

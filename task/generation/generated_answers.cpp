@@ -14,19 +14,27 @@
 namespace hippocrypt::task {
 namespace {
 
+/// Returns what all prompts of the task have in common, which only the first call renders.
+Result<const SequenceBuilder::PromptFrame*> prompt_frame(const SequenceBuilder& builder) {
+  if (builder.frame) return &*builder.frame;
+  HIPPOCRYPT_TRY(TokenIds prefix, prompt_prefix(builder.codec));
+  HIPPOCRYPT_TRY(const TokenIds empty, whole_prompt(builder.codec, {{"user", ""}}));
+  return &builder.frame.emplace(SequenceBuilder::PromptFrame{std::move(prefix), empty.size()});
+}
+
 /// Returns the sequence that teaches one answer; it is empty if not even the prompt fits. Without
 /// a fixed limit, the input gives way to the answer, down to a sixteenth of the sequence.
 Result<TokenSequence> answer_sequence(const Messages& asked, const std::string& text,
                                       const SequenceBuilder& builder) {
   const TextCodec& codec = builder.codec;
-  HIPPOCRYPT_TRY(const TokenIds prefix, prompt_prefix(codec));
+  HIPPOCRYPT_TRY(const auto* const frame, prompt_frame(builder));
+  const TokenIds& prefix = frame->prefix;
   const std::size_t most = prefix.size() + builder.max_tokens;
   HIPPOCRYPT_TRY(TokenIds answer, answer_tokens(codec, text));
-  HIPPOCRYPT_TRY(const TokenIds frame, whole_prompt(codec, {{"user", ""}}));
   const std::size_t reserved =
       has_fixed_prompt_limit(codec.task) ? least_answer_room : answer.size();
   const std::size_t room =
-      std::max(most - std::min(most, reserved), frame.size() + builder.max_tokens / 16);
+      std::max(most - std::min(most, reserved), frame->tokens + builder.max_tokens / 16);
   HIPPOCRYPT_TRY(Prompt prompt, fitted_prompt(codec, asked, room));
   SequenceReport& report = builder.report;
   const bool has_own_tokens =
@@ -134,7 +142,7 @@ Result<TaskConfig> settle_answer_task(const TaskModel& model, TaskConfig own,
             own.type, type_of(own).command)};
   } else {
     own = {.type = generation_type().name, .instruction = flags.instruction};
-    if (!can_chat(model.bundle())) own.format = PromptFormat::plain;
+    if (!model.bundle().can_chat()) own.format = PromptFormat::plain;
   }
   if (flags.window > 0) own.window = flags.window;
   if (flags.max_answer_tokens > 0) own.max_answer_tokens = flags.max_answer_tokens;

@@ -50,14 +50,19 @@ Hash256 sequence_identity(const notes::Note& note, std::optional<std::size_t> pl
 struct SequenceBuilder {
   /// Appends the answer for a window to the sequence that holds its prompt.
   using WriteAnswer = std::function<Status(notes::TextPlace window, TokenSequence& sequence)>;
+  struct PromptFrame {
+    TokenIds prefix;     ///< is what prompt_prefix() returns
+    std::size_t tokens;  ///< of the whole prompt for an empty input
+  };
 
   const TextCodec& codec;
   bool learns_prompts = false;
   std::size_t max_tokens = 0;
   SequenceReport& report;
-  mutable std::shared_ptr<const NameMatcher> matcher =
-      {};                                              ///< The first note that needs it makes it.
-  mutable std::shared_ptr<const TermList> terms = {};  ///< The same holds for this.
+  // The first note that needs one of these makes it.
+  mutable std::shared_ptr<const NameMatcher> matcher = {};
+  mutable std::shared_ptr<const TermList> terms = {};
+  mutable std::optional<PromptFrame> frame = {};
 
   /// Returns the note as one sequence, cut to max_tokens. Errors: the tokenizer's, those of
   /// render_chat, unsupported (a conversation without a chat format).

@@ -64,6 +64,9 @@ class ChatTemplate(ProgramTest):
         _, warnings = self.start("generate", "pairs.csv", "--model=model", "--text=complaint",
                                  "--max-tokens=1").communicate()
         self.assertIn("the prompts are plain text", warnings)
+        _, warnings = self.start("eval", "generation", "--data=pairs.csv", "--model=model", "--text=complaint",
+                                 "--answer=advice", "--max-tokens=1").communicate()
+        self.assertEqual(warnings.count("the prompts are plain text"), 1)
 
     def test_a_model_that_cannot_end_a_turn_gets_plain_prompts(self) -> None:
         self.use_template(CHATML.replace("<|im_end|>", "<|im_start|>"))  # That is token 0, which ends no text.

@@ -67,11 +67,7 @@ Result<model::ModelBundle> open_model_in_engine(const EngineConfig& engine, cons
                                                 const std::shared_ptr<GradientEngine>& running) {
   HIPPOCRYPT_TRY(model::ModelText text, model::open_model_text(spec));
   HIPPOCRYPT_TRY(const auto config, model::open_config(spec));
-  model::ModelBundle bundle{spec,
-                            {config.with_long_context(), {}, {}},
-                            std::move(text.tokenizer),
-                            text.special,
-                            std::move(text.chat_template)};
+  auto bundle = model::bundle_of(spec, {config.with_long_context(), {}, {}}, std::move(text));
   bundle.engine = running;
   if (running) return bundle;
   HIPPOCRYPT_TRY(bundle.engine, start_engine(engine, spec, watcher));

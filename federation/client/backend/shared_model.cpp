@@ -6,7 +6,6 @@
 #include "base/parallel.hpp"
 #include "model/core/model_fingerprint.hpp"
 #include "model/files/home_blocks.hpp"
-#include "model/source/model_chat.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -91,10 +90,10 @@ Result<std::shared_ptr<const SharedModel>> SharedModel::create(const EncryptionC
                                                                model::ModelBundle bundle,
                                                                const ServerAccess& server) {
   HIPPOCRYPT_TRY(auto oracle, take_oracle_parts(encryption, bundle, server));
-  return std::make_shared<const SharedModel>(SharedModel{
-      bundle.model.config, bundle.tokenizer, bundle.special, model::chat_style_of(bundle),
-      std::make_shared<const model::ClientWeights>(std::move(bundle.model.client)),
-      std::move(oracle)});
+  return std::make_shared<const SharedModel>(
+      SharedModel{bundle.model.config, bundle.tokenizer, bundle.special, bundle.chat,
+                  std::make_shared<const model::ClientWeights>(std::move(bundle.model.client)),
+                  std::move(oracle)});
 }
 
 }  // namespace hippocrypt::federation

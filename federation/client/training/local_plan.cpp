@@ -17,7 +17,6 @@
 #include "federation/client/training/capped_noise.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/common/shared_noise.hpp"
-#include "model/source/model_chat.hpp"
 #include "privacy/accounting/overflow.hpp"
 #include "task/config/task_type.hpp"
 #include "task/example.hpp"
@@ -140,13 +139,13 @@ void keep_earlier_noise(const FederationConfig& config, privacy::DpSgdParams& pa
 }
 
 TextCodec text_codec(const model::ModelBundle& bundle) {
-  TextCodec codec{bundle.tokenizer, bundle.special, model::chat_style_of(bundle)};
+  TextCodec codec{bundle.tokenizer, bundle.special, bundle.chat};
   codec.is_encoder = bundle.model.config->is_encoder();
   return codec;
 }
 
 TextCodec text_codec(const model::ModelText& text) {
-  return {text.tokenizer, text.special, model::chat_style_of(text)};
+  return {text.tokenizer, text.special, text.chat};
 }
 
 std::size_t eval_capacity(const EncryptionConfig& encryption) {

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "model/core/decoder_family.hpp"
-#include "model/core/norm.hpp"
+#include "model/core/final_norm.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/linear/composed_weights.hpp"
@@ -97,10 +97,7 @@ struct Passes {
     for (; stream.layer < model.config->blocks; ++stream.layer) {
       ASSERT_TRUE(stream_through_layer(model.config, model.client, oracle, stream, 1).has_value());
     }
-    std::vector<float> unused;
-    states =
-        StreamNormT<float>{model.config, model.client.final_norm, {}, 1}.forward(states, unused);
-    divide_as_logits(model.config, states.values());
+    states = FinalNormT<float>{model.config, model.client, 1}.forward(states);
     expect_columns(states, transformer.hidden(batch, nullptr, model.config->blocks).value(), 0);
   }
 

@@ -27,6 +27,14 @@ TEST(LoraTarget, NamesAreThoseOfPeft) {
   EXPECT_NE(unknown.error().detail.find("q_proj"), std::string::npos);
 }
 
+TEST(LoraTarget, APathMustHaveTheRightParent) {
+  for (const char* name : {"q", "q_proj", "self_attn.q_proj"})
+    EXPECT_EQ(lora_target_named({}, name).value(), LoraTarget::q);
+  EXPECT_EQ(lora_target_named({}, "mlp.down_proj").value(), LoraTarget::down);
+  for (const char* name : {"mlp.q_proj", "self_attn.down_proj"})
+    EXPECT_FALSE(lora_target_named({}, name).has_value());
+}
+
 Errc refusal(const LoraLiteral& literal) {
   const auto result = LoraConfig::create(literal, config());
   return result.has_value() ? Errc::cancelled : result.error().code;

@@ -145,11 +145,11 @@ ModelConfig rope_config(double factor) {
 
 TEST(Rope, RotatesPairsHalfAHeadApartByTheirFrequency) {
   const ModelConfig config = rope_config(1.0);
-  const RopeTableT<double> table{config.literal(), 6};
+  const BlockRopesT<double> ropes{config, 6};
   MatrixT<double> x = random_matrix(16, 9, "x");
   const MatrixT<double> before = x;
   const std::vector<SequenceSpan> sequences{{0, 3}, {4, 5}};  // token 3 is a dummy
-  rope_forward<double>(table, sequences, x.view());
+  ropes.apply(RopeDirection::forward, 0, sequences, x.view(), 1);
   for (std::size_t t = 0; t < 9; ++t) {
     const double position = t < 3 ? static_cast<double>(t) : static_cast<double>(t) - 4.0;
     for (std::size_t head = 0; head < 2; ++head) {
@@ -165,14 +165,15 @@ TEST(Rope, RotatesPairsHalfAHeadApartByTheirFrequency) {
 }
 
 TEST(Rope, BackwardIsTheTransposedRotation) {
-  const RopeTableT<double> table{rope_config(1.0).literal(), 8};
+  const ModelConfig config = rope_config(1.0);
+  const BlockRopesT<double> ropes{config, 8};
   const std::vector<SequenceSpan> sequences{{0, 3}, {3, 5}};
   MatrixT<double> x = random_matrix(8, 8, "x");
   MatrixT<double> c = random_matrix(8, 8, "c");
   const MatrixT<double> x0 = x;
   const MatrixT<double> c0 = c;
-  rope_forward<double>(table, sequences, x.view());
-  rope_backward<double>(table, sequences, c.view());
+  ropes.apply(RopeDirection::forward, 0, sequences, x.view(), 1);
+  ropes.apply(RopeDirection::backward, 0, sequences, c.view(), 1);
   double left = 0.0;
   double right = 0.0;
   for (std::size_t i = 0; i < x.size(); ++i) {

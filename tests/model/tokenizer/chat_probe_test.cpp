@@ -38,16 +38,14 @@ TEST(ChatProbe, EveryFormatGivesWhatTransformersRendersWithAPublishedTemplate) {
 }
 
 TEST(ChatProbe, RefusesATemplateThatOnlyResemblesAFormat) {
-  const auto rendered = [](ChatFormat format, const char* from, const char* to) {
-    return render_chat(style_with(format, from, to), dose, true);
+  const auto expect_refusal = [](ChatFormat format, const char* from, const char* to) {
+    expect_error(render_chat(style_with(format, from, to), dose, true), Errc::unsupported,
+                 "no built-in format");
   };
-  expect_error(rendered(ChatFormat::chatml, "assistant", "bot"), Errc::unsupported,
-               R"(format chatml, but it writes "bot\n" where that format has "assistant\n")");
-  expect_error(rendered(ChatFormat::llama2, "bos_token + ", ""), Errc::unsupported, "<s>[INST]");
-  expect_error(rendered(ChatFormat::gemma, "system + ", "'# ' + system + "), Errc::unsupported,
-               "it writes \"# ");
-  expect_error(rendered(ChatFormat::llama3, "trim", "wordwrap"), Errc::unsupported,
-               "could not be checked (\"wordwrap\" is not supported)");
+  expect_refusal(ChatFormat::chatml, "assistant", "bot");
+  expect_refusal(ChatFormat::llama2, "bos_token + ", "");
+  expect_refusal(ChatFormat::gemma, "system + ", "'# ' + system + ");
+  expect_refusal(ChatFormat::llama3, "trim", "wordwrap");
 }
 
 TEST(ChatProbe, RefusesAFormatWhoseEndTheModelLacks) {
