@@ -79,4 +79,9 @@ Status check_disk_for(std::string_view what, std::uint64_t bytes,
                   static_cast<double>(free) / 1e9, remedy)};
 }
 
+bool has_spare_disk(std::uint64_t bytes, const std::filesystem::path& folder) {
+  constexpr std::uint64_t reserve = std::uint64_t{1} << 30;
+  return check_disk_for("", bytes + reserve, folder, "").has_value();
+}
+
 }  // namespace hippocrypt

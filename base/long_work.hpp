@@ -55,4 +55,8 @@ Result<FileLock> wait_for_lock(const std::filesystem::path& path, const WorkObse
 Status check_disk_for(std::string_view what, std::uint64_t bytes,
                       const std::filesystem::path& folder, std::string_view remedy);
 
+/// Returns whether a cache of so many more bytes leaves enough of the disk for journals and
+/// results.
+bool has_spare_disk(std::uint64_t bytes, const std::filesystem::path& folder);
+
 }  // namespace hippocrypt

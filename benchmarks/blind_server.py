@@ -58,6 +58,7 @@ def layers(program: Program, arguments: argparse.Namespace) -> None:
     examples = ["--examples", arguments.examples.resolve()] if arguments.examples else []
     for name in arguments.adapted:
         settings = ("--set", "adapter.blocks=all") if name == "all" else ()
+        settings += ("--activated",) if arguments.activated else ()
         config = program.folder / f"{name}.toml"
         program.run("init", "--output", config, "--model", model, "--epsilon", arguments.epsilon, "--patients", 1000,
                     "--practice", "--effort", "quick", "--backend", "encrypted", *settings, *examples,
@@ -81,6 +82,7 @@ def main() -> None:
     parser.add_argument("--epsilon", default="8", help="for `layers`; inf trains without noise")
     parser.add_argument("--adapted", nargs="+", choices=("last", "all"), default=("last", "all"),
                         help="layers that `layers` gives an adapter, with one run for each")
+    parser.add_argument("--activated", action="store_true", help="`layers` trains an activated LoRA")
     parser.add_argument("--every", type=int, default=1, help="score only every so many held-out sentences")
     parser.add_argument("--build", type=Path, default=ROOT / "build/release", help="folder with the programs")
     parser.add_argument("--keep", type=Path, help="new folder that keeps all files")

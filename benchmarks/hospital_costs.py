@@ -15,7 +15,7 @@ from local_parties import Parties, run
 from local_runs import ROOT, write_notes
 from written_answers import meqsum_rows, write_rows
 
-TRAINING_NOTES, HELDOUT_NOTES = 58, 8
+HELDOUT_NOTES = 8
 INSTRUCTION = "Summarize the patient's message as one short question."
 
 
@@ -37,17 +37,17 @@ def size_of(*folders: Path) -> int:
 
 
 def configure(parties: Parties, flags: argparse.Namespace, model: Path, backend: str) -> None:
-    rows = meqsum_rows(flags.corpora, "train")[:TRAINING_NOTES + HELDOUT_NOTES]
+    rows = meqsum_rows(flags.corpora, "train")[:flags.notes + HELDOUT_NOTES]
     write_notes(parties.site.parent / "notes.jsonl",
                 ({"patient_id": row["patient_id"], "prompt": row["message"], "completion": row["summary"],
-                  "split": "train" if at < TRAINING_NOTES else "heldout"} for at, row in enumerate(rows)))
+                  "split": "train" if at < flags.notes else "heldout"} for at, row in enumerate(rows)))
     settings = f"""
         model.path = "{model}"
-        run = {{rounds = 2, steps_per_round = 1}}
+        run = {{rounds = {flags.steps}, steps_per_round = 1}}
         task = {{type = "generation", instruction = "{INSTRUCTION}", max_answer_tokens = 32}}
-        adapter = {{blocks = "last:{flags.layers}", mode = "ffa"}}
-        training = {{hidden_states = "keep", max_hospital_tokens = 8000}}
-        privacy = {{epsilon = 8, patients = {TRAINING_NOTES}, sampling_rate = 0.1, ledger = "run"}}
+        adapter = {{blocks = "last:{flags.layers}", mode = "ffa", invocation_tokens = {flags.invocation_tokens}}}
+        training = {{hidden_states = "keep", max_hospital_tokens = {flags.tokens}}}
+        privacy = {{epsilon = 8, patients = {flags.notes}, sampling_rate = {flags.sampling_rate}, ledger = "run"}}
         encryption = {{oracle = "{backend}", local_layers = {flags.layers}, eval_tiles = 1}}
         secagg.enabled = false
         hospital = [{{name = "st-anna"}}]
@@ -76,6 +76,9 @@ def train(parties: Parties, *model_folders: Path) -> None:
                                       line.bytes - line.bytes_down, line.bytes_down))
         hospital.look()
     first, last = changes[0], changes[-1]
+    events = map(json.loads, next(state.glob("*/metrics.jsonl")).read_text().splitlines())
+    rates = [event["tokens_per_second"] for event in events if event["event"] == "steps"]
+    print(f"tokens a second in each step: {', '.join(f'{rate:.1f}' for rate in rates)}")
     seconds = last.seconds - first.seconds
     busier = max(last.bytes_up - first.bytes_up, last.bytes_down - first.bytes_down)
     planned = sum(plan["server"]["run"].values()) + sum(plan["server"]["setup"].values())
@@ -116,6 +119,11 @@ def main() -> None:
     parser.add_argument("model", type=Path, help="folder of the whole model")
     parser.add_argument("work", type=Path, help="folder for the runs of this model")
     parser.add_argument("--layers", type=int, default=6, help="that have an adapter")
+    parser.add_argument("--notes", type=int, default=58, help="to train on")
+    parser.add_argument("--tokens", type=int, default=8000, help="public bound on their tokens")
+    parser.add_argument("--steps", type=int, default=2)
+    parser.add_argument("--sampling-rate", type=float, default=0.1)
+    parser.add_argument("--invocation-tokens", type=int, nargs="+", default=[], help="of an activated LoRA")
     parser.add_argument("--mbit", type=float, default=float("inf"), help="bandwidth of each direction")
     parser.add_argument("--latency", type=float, default=0, help="round-trip time in milliseconds")
     parser.add_argument("--build", type=Path, default=ROOT / "build/release", help="folder with the programs")

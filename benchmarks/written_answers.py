@@ -137,12 +137,16 @@ def main() -> None:
     parser.add_argument("--repeats", type=int, default=3, help="timed runs of each peer")
     parser.add_argument("--examples", type=Path, help="table of few-shot examples")
     parser.add_argument("--all-layers", action="store_true", help="instead of the last 7")
+    parser.add_argument("--activated", action="store_true", help="train an activated LoRA")
+    parser.add_argument("--seed", help="of the run; the noise is always fresh")
     parser.add_argument("--model", default=MODEL)
     parser.add_argument("--epsilon", default="8")
     parser.add_argument("--effort", default="quick")
     parser.add_argument("--encrypted", action="store_true", help="train one hospital through a blind server")
     flags = parser.parse_args()
-    examples = [f"--examples={flags.examples.resolve()}"] if flags.examples else []
+    choices = [f"--examples={flags.examples.resolve()}"] if flags.examples else []
+    choices += ["--activated"] if flags.activated else []
+    choices += [f"--set=run.seed={flags.seed}"] if flags.seed else []
     program, corpora = Program(flags.program.resolve(), flags.work.resolve()), flags.corpora.resolve()
     program.folder.mkdir(parents=True, exist_ok=True)
     os.chdir(program.folder)
@@ -152,7 +156,7 @@ def main() -> None:
     else:
         is_blind = flags.encrypted or flags.command == "mission"
         layers = ("--set=adapter.blocks=all",) if flags.all_layers else () if is_blind else LAST_LAYERS
-        commands[flags.command](program, corpora, *examples, *layers, f"--model={flags.model}",
+        commands[flags.command](program, corpora, *choices, *layers, f"--model={flags.model}",
                                 f"--epsilon={flags.epsilon}", f"--effort={flags.effort}",
                                 f"--backend={'encrypted' if is_blind else 'plain-int8'}")
 

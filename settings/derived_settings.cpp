@@ -35,6 +35,7 @@ class Derivation {
 
   Status run() {
     patient_tokens();
+    HIPPOCRYPT_TRY_VOID(derive_answer_bound(document_, config_));
     const bool is_by_note = config_.privacy.unit == federation::PrivacyUnit::note;
     const auto lacks_patients = [](const federation::HospitalConfig& hospital) {
       return lower(hospital.note_fields.patient) == "none";
@@ -55,6 +56,10 @@ class Derivation {
 
  private:
   bool is_open(const char* key) const { return document_.find(key) == nullptr; }
+
+  /// Returns the tokens that a micro-batch must hold. Even with an activated adapter, whole
+  /// sequences pass the layers below it in such micro-batches.
+  std::uint64_t least_pass() const { return config_.training.max_patient_tokens; }
 
   template <class Value>
   void set(const char* key, Value& setting, double value, std::string reason) {
@@ -128,13 +133,12 @@ class Derivation {
   Status tiles() {
     auto& encryption = config_.encryption;
     const std::uint64_t tile = encryption.tile_tokens;
-    const std::uint64_t unit = config_.training.max_patient_tokens;
     const std::uint64_t for_note = rounded_up(config_.training.max_note_tokens, tile);
     if (is_open("encryption.eval_tiles") && encryption.eval_tiles < for_note) {
       set("encryption.eval_tiles", encryption.eval_tiles, static_cast<double>(for_note),
           "fits a note of max_note_tokens");
     }
-    const std::uint64_t for_unit = rounded_up(unit, tile);
+    const std::uint64_t for_unit = rounded_up(least_pass(), tile);
     // A head trains on stored features, so its batch needs no tiles.
     if (config_.privacy.patients == 0 || !config_.trains_lora()) {
       if (!is_open("encryption.train_tiles") || encryption.train_tiles >= for_unit) return {};
@@ -154,12 +158,11 @@ class Derivation {
     auto& encryption = config_.encryption;
     auto& accumulate = config_.training.accumulate;
     const std::uint64_t tile = encryption.tile_tokens;
-    const std::uint64_t unit = config_.training.max_patient_tokens;
+    const std::uint64_t unit = config_.training.patient_step_tokens();
     const std::uint64_t needed = (patients + 2) * unit;
     const std::string reason = fmt::format(
-        "a step holds {} patients of max_patient_tokens; a larger batch is less likely than 1 % of "
-        "delta",
-        patients);
+        "a step holds {} patients of {}; a larger batch is less likely than 1 % of delta", patients,
+        config_.adapter.is_activated() ? "max_patient_answer_tokens" : "max_patient_tokens");
     const bool open_passes = is_open("training.accumulate");
     if (is_open("encryption.train_tiles")) {
       std::uint64_t usual = std::max(usual_tiles, for_unit) * tile;
@@ -167,7 +170,8 @@ class Derivation {
       // other tasks keep such sizes, because their runs must resume.
       if (!type_of(config_.task).has_windows) usual = std::max(usual, 2 * for_unit * tile);
       const std::uint64_t passes = open_passes ? passes_for(needed, usual) : accumulate;
-      tiles_for(std::max(unit, rounded_up(needed + (passes - 1) * (unit - 1), passes)), reason);
+      tiles_for(std::max(least_pass(), rounded_up(needed + (passes - 1) * (unit - 1), passes)),
+                reason);
     }
     const std::uint64_t pass = std::uint64_t{encryption.train_tiles} * encryption.tile_tokens;
     if (!open_passes || pass < unit || pass >= needed) return {};  // the rest is checked later
@@ -186,7 +190,7 @@ class Derivation {
   /// A patient stays in one pass, so every pass but the last may have to leave room unused.
   std::uint64_t passes_for(std::uint64_t tokens, std::uint64_t pass) const {
     if (tokens <= pass) return 1;
-    return 1 + rounded_up(tokens - pass, pass - config_.training.max_patient_tokens + 1);
+    return 1 + rounded_up(tokens - pass, pass - config_.training.patient_step_tokens() + 1);
   }
 
   /// As few tiles as hold a pass of so many tokens, and no wider than they must be.

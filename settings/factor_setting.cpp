@@ -20,9 +20,9 @@ bool has_answer_rules(const task::TaskConfig& task) {
 }
 
 bool trains_on_kept_states(const federation::FederationConfig& config) {
-  return config.adapter.last_blocks() > 0 && !config.dp_forward &&
-         config.training.hidden_states == federation::StateKeeping::keep &&
-         follows_answer_recipe(config);
+  const bool keeps_states = config.adapter.last_blocks() > 0 && !config.dp_forward &&
+                            config.training.hidden_states == federation::StateKeeping::keep;
+  return (keeps_states || config.adapter.is_activated()) && follows_answer_recipe(config);
 }
 
 bool takes_frozen_factor(const federation::FederationConfig& config) {

@@ -41,6 +41,12 @@ Result<federation::EngineConfig> read_engine(const Document& document);
 void continue_task_of_start(const Document& document, federation::FederationConfig& config);
 /// Finds and reads adapter.start, and fits the rank and the answer format to it.
 Status derive_from_start(const Document& document, federation::FederationConfig& config);
+/// Activates the adapter as adapter.start is, unless the file says otherwise.
+void continue_activation_of_start(const Document& document,
+                                  const std::vector<std::uint32_t>& of_start,
+                                  federation::FederationConfig& config);
+/// Checks what an activated adapter needs, and derives training.max_patient_answer_tokens.
+Status derive_answer_bound(const Document& document, federation::FederationConfig& config);
 Result<federation::TrainingConfig> read_training(const Document& document);
 Result<federation::PrivacyConfig> read_privacy(const Document& document);
 /// Takes the noise, the budgets and the privacy account out of a public or internal run.

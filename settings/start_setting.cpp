@@ -203,7 +203,9 @@ void continue_examples_of_start(const Document& document, const task::TaskConfig
 void continue_task_of_start(const Document& document, FederationConfig& config) {
   if (config.adapter.start.empty()) return;
   // derive_from_start says what is wrong with the start.
-  const auto record = federation::read_adapter_record(start_folder_of(config.adapter.start));
+  const std::filesystem::path folder = start_folder_of(config.adapter.start);
+  continue_activation_of_start(document, model::invocation_of_adapter(folder), config);
+  const auto record = federation::read_adapter_record(folder);
   if (!record || !*record) return;
   const task::TaskConfig& learned = (*record)->task;
   keep_start_of_internal_run(learned, config);
@@ -253,6 +255,12 @@ Status derive_from_start(const Document& document, FederationConfig& config) {
   if (!shape) return document.problem("model.path", shape.error().detail);
   const auto start = model::load_lora_adapter(adapter.start, *shape);
   if (!start) return document.problem("adapter.start", start.error().detail);
+  if (start->config().invocation() != adapter.invocation()) {
+    return document.problem(
+        "adapter.invocation_tokens",
+        "differs from adapter.start, and a run continues a plain adapter as a plain one and an "
+        "activated adapter with the same tokens; leave it out, and init's --activated too");
+  }
   adapter.start_hash = federation::start_hash_of(*start);
   const auto record = federation::read_adapter_record(adapter.start);
   if (!record) return document.problem("adapter.start", record.error().detail);

@@ -28,6 +28,8 @@ class TaskModel {
   /// Does the same for the prompts of a task, whose public beginning the model may compute only
   /// once.
   virtual model::Decoder task_decoder(const TaskConfig& asked, std::size_t positions);
+  /// Returns how many tokens activate the adapter, or 0 if it is plain.
+  virtual std::size_t invocation_tokens() const { return 0; }
   /// Returns the mark that its outputs must carry if it is not private; else nothing.
   virtual std::string origin_mark() const { return {}; }
   /// Returns the tokens that end a text or a message of a conversation.
@@ -62,7 +64,8 @@ class TaskModel {
             .special = bundle().special,
             .chat = asked.writes_answers() ? bundle().chat : std::nullopt,
             .task = asked,
-            .is_encoder = config()->is_encoder()};
+            .is_encoder = config()->is_encoder(),
+            .invocation_tokens = invocation_tokens()};
   }
 };
 

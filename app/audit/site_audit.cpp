@@ -125,6 +125,7 @@ Result<MembershipScores> membership_scores(const SiteAuditOptions& options,
   auto codec = federation::text_codec(opened.bundle);
   codec.deidentify = config.privacy.deidentify;
   codec.task = config.task;
+  codec.invocation_tokens = config.adapter.invocation_tokens.size();
   HIPPOCRYPT_TRY(const auto* own, notes.of(options.hospital));
   HIPPOCRYPT_TRY(auto others,
                  federation::heldout_units(own->file, codec, config.training, config.privacy.unit,

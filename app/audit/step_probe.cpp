@@ -81,7 +81,7 @@ Result<StepSum> StepProbe::sum(const ProbeAdapter& adapter,
                                std::vector<federation::DataUnit> units) {
   HIPPOCRYPT_TRY_VOID(stopped(options_));
   HIPPOCRYPT_TRY(const auto site, site_of(std::move(units)));
-  if (adapter.step < config_->head_steps()) {
+  if (adapter.step < config_->head_steps() || config_->adapter.is_activated()) {
     HIPPOCRYPT_TRY_VOID(
         site->prepare(*oracle_, {.is_stopped = [&] { return !stopped(options_); }}));
   }

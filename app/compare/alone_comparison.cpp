@@ -76,7 +76,9 @@ Result<AloneComparison> evaluate_adapters(const federation::FederationConfig& co
   if (base.engine == "builtin") base.backend = "plain-int8";
   HIPPOCRYPT_TRY(const auto session, config.has_head() ? ModelSession::of_run(config, "", stop)
                                                        : ModelSession::open(base, stop));
-  HIPPOCRYPT_TRY(const auto batches, heldout_batches(config, session->bundle(), read));
+  HIPPOCRYPT_TRY(
+      const auto batches,
+      heldout_batches(config, session->bundle(), config.adapter.invocation_tokens.size(), read));
   HIPPOCRYPT_TRY(const PooledLoss start, pooled_loss(*session, batches, config.task));
   const auto loss_with = [&](const std::filesystem::path& folder) -> Result<double> {
     if (stop) return alone_stopped();

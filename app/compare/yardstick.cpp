@@ -53,8 +53,10 @@ task::TaskConfig with_prompt_of(const task::TaskConfig& trained, task::TaskConfi
 
 Result<std::vector<task::Sequences>> heldout_batches(const federation::FederationConfig& config,
                                                      const model::ModelBundle& bundle,
+                                                     std::size_t invocation_tokens,
                                                      const federation::ExportReader& read) {
   federation::TextCodec codec = federation::text_codec(bundle);
+  codec.invocation_tokens = invocation_tokens;
   codec.deidentify = config.privacy.deidentify;
   codec.task = config.task;
   codec.is_encoder = bundle.model.config->is_encoder();
@@ -181,9 +183,11 @@ Result<double> Yardstick::loss(ModelSession& session, const std::string& model) 
   federation::FederationConfig asked = base_;
   asked.task = with_prompt_of(session.task(), base_.task);
   std::vector<task::Sequences> with_own_prompt;
-  auto& batches = asked.task == base_.task ? heldout_[model] : with_own_prompt;
+  const bool is_usual = asked.task == base_.task && session.invocation_tokens() == 0;
+  auto& batches = is_usual ? heldout_[model] : with_own_prompt;
   if (batches.empty()) {
-    HIPPOCRYPT_TRY(batches, heldout_batches(asked, session.bundle(), read_));
+    HIPPOCRYPT_TRY(batches,
+                   heldout_batches(asked, session.bundle(), session.invocation_tokens(), read_));
   }
   HIPPOCRYPT_TRY(const PooledLoss pooled, pooled_loss(session, batches, asked.task));
   return pooled.loss;

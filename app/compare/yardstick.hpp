@@ -15,9 +15,11 @@
 
 namespace hippocrypt::app::compare {
 
-/// Returns one batch of held-out notes for each hospital. Errors: those of reading the notes.
+/// Returns one batch of held-out notes for each hospital, for an adapter with that many invocation
+/// tokens. Errors: those of reading the notes.
 Result<std::vector<task::Sequences>> heldout_batches(const federation::FederationConfig& config,
                                                      const model::ModelBundle& bundle,
+                                                     std::size_t invocation_tokens,
                                                      const federation::ExportReader& read);
 
 struct PooledLoss {

@@ -79,7 +79,7 @@ Result<Erasure> erase_stored_notes(const Withdrawal& withdrawal, const std::vect
   }
   Erasure erased;
   for (const auto& file : files) {
-    if (std::filesystem::remove(file, failure)) erased.files.push_back(file);
+    if (std::filesystem::remove_all(file, failure) > 0 && !failure) erased.files.push_back(file);
     if (!failure) continue;
     return Error{Errc::io, fmt::format("{} cannot be deleted ({}); check its permissions, and run "
                                        "this command again",

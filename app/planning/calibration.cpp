@@ -69,6 +69,10 @@ FederationConfig with_small_steps(FederationConfig config) {
   return config;
 }
 
+bool keeps_inputs(const FederationConfig& config) {
+  return config.adapter.is_activated() && !config.encryption.engine.is_external();
+}
+
 class Bench {
  public:
   explicit Bench(const CalibrationOptions& options) : options_{options} {}
@@ -238,7 +242,7 @@ class Bench {
     FederationConfig apart = config;
     if (config.trains_lora()) apart.head.rounds = 0;  // Its first step is then one of LoRA.
     apart.training.hidden_states = federation::StateKeeping::recompute;
-    if (skipped_blocks(options_.config, local_.model->config) > 0) {
+    if (skipped_blocks(options_.config, local_.model->config) > 0 || keeps_inputs(config)) {
       keep_states_of_one_lot(apart, plan);
     } else if (fixed_units_ != SIZE_MAX) {
       keep_one_lot(plan);
@@ -258,6 +262,7 @@ class Bench {
     site.run = "plan";
     site.lots = federation::LotSource::secret;
     site.threads = options_.threads;
+    site.computes_all_inputs = true;
     return federation::LocalSite::create(std::move(site), local_.model->config,
                                          local_.model->weights, std::move(plan), oracle_->get());
   }

@@ -8,6 +8,7 @@
 #include "federation/client/backend/layer_pass.hpp"
 #include "federation/client/backend/run_model.hpp"
 #include "federation/client/features/feature_bounds.hpp"
+#include "federation/client/inputs/input_files.hpp"
 #include "federation/plan/memory_forecast.hpp"
 #include "model/files/open_weights.hpp"
 
@@ -30,8 +31,9 @@ std::uint64_t model_disk_bytes(const federation::FederationConfig& config,
     return bytes + (federation::packs_model(encryption) ? model::packed_model_bytes(shape) : 0);
   bytes += counts.total() + counts.client() * sizeof(float);
   const auto verdict = forecast_verdict(config);
-  const bool packs =
+  const bool has_verdict =
       verdict ? verdict->obstacle.empty() : !config.task.labels.empty() || config.has_head();
+  const bool packs = has_verdict || encryption.blocks_at_server(shape->blocks) < shape->blocks;
   return bytes + (packs ? model::packed_model_bytes(shape) : 0);
 }
 
@@ -45,8 +47,15 @@ DiskForecast forecast_disk(const federation::FederationConfig& config,
                    .run = adapter_copies * stored.trained_values * sizeof(float)};
   if (config.has_head()) {
     out.states = federation::feature_file_bytes(stored.feature_rows, shape);
-  } else if (skipped_blocks(config, shape) > 0) {
+    return out;
+  }
+  const std::size_t skipped = skipped_blocks(config, shape);
+  const bool has_inputs = config.adapter.is_activated() && !config.encryption.engine.is_external();
+  if (skipped > 0 && (!has_inputs || config.encryption.uses_server()))
     out.states = state_file_bytes(config.encryption, stored.tokens, shape->hidden);
+  if (has_inputs) {
+    out.states += federation::InputShape::of(shape, skipped)
+                      .bytes(stored.tokens - stored.adapted_tokens, stored.adapted_tokens);
   }
   return out;
 }

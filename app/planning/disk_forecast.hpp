@@ -23,6 +23,7 @@ struct StoredAmounts {
   std::uint64_t feature_rows = 0;
   std::uint64_t trained_values = 0;
   std::uint64_t hint_bytes = 0;
+  std::uint64_t adapted_tokens = 0;  ///< those of `tokens` that the adapter acts on
 };
 
 DiskForecast forecast_disk(const federation::FederationConfig& config,

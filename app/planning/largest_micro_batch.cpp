@@ -18,7 +18,7 @@ std::size_t pass_tokens(const federation::FederationConfig& config,
   // A lot that is half as large again as the mean one hardly ever comes.
   const double lot =
       1.5 * config.privacy.sampling_rate * static_cast<double>(plan.data.training_tokens()) +
-      config.training.max_patient_tokens;
+      config.training.patient_step_tokens();
   return std::min(room, static_cast<std::size_t>(lot));
 }
 
@@ -28,13 +28,12 @@ std::size_t largest_micro_batch(const federation::FederationConfig& config,
                                 const model::ModelConfig& shape,
                                 const federation::LocalPlan& plan) {
   const std::size_t bound = pass_tokens(config, plan);
-  if (skipped_blocks(config, shape) == 0 || steps_ask_server(config, shape) ||
-      config.privacy.constant_time)
-    return bound;
+  const bool is_kept = skipped_blocks(config, shape) > 0 || config.adapter.is_activated();
+  if (!is_kept || steps_ask_server(config, shape) || config.privacy.constant_time) return bound;
   // Local steps on kept hidden states take one fixed draw of each patient, without padding.
   std::size_t most = micro_batch_tokens(config, shape, machine_threads());
   for (const federation::DataUnit& unit : plan.data.train)
-    most = std::max(most, unit.token_count());
+    most = std::max(most, unit.most_step_tokens());
   return std::min(most, bound);
 }
 

@@ -337,7 +337,8 @@ std::string plan_text(const RunPlan& plan) {
           wrap_text(without_controls(planned_headline(plan.statement))) + "nothing was charged\n\n";
   if (plan.evaluation) text += plan.evaluation->text() + '\n';
   if (plan.placement) text += placement_text(*plan.placement, plan.calibration.has_value()) + '\n';
-  return text + rounds_text(plan) + network_text(plan) + machine_text(plan) + gpu_text(plan);
+  return text + rounds_text(plan) + network_text(plan) + machine_text(plan) +
+         adapter_kinds_text(plan) + gpu_text(plan);
 }
 
 ordered_json plan_json(const RunPlan& plan) {
@@ -365,6 +366,7 @@ ordered_json plan_json(const RunPlan& plan) {
           {"head", head_plan_json(plan)},
           {"derived", derived_json(plan)},
           {"efforts", efforts_json(plan)},
+          {"adapter_kinds", adapter_kinds_json(plan)},
           {"advice", advice_json(plan)},
           {"server",
            {{"setup", to_json(plan.server.setup)},

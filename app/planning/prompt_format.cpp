@@ -1,9 +1,13 @@
 #include "app/planning/prompt_format.hpp"
 
+#include <fmt/ranges.h>
+
 #include "base/utc_time.hpp"
 #include "model/files/token_rows.hpp"
+#include "model/source/open_model.hpp"
 #include "model/tokenizer/chat_template.hpp"
 #include "task/config/task_type.hpp"
+#include "task/generation/invocation.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -50,6 +54,22 @@ Status choose_prompt_format(StudyAnswers& answers, const OnNotice& note) {
   }
   if (task.format == task::PromptFormat::chat && style->own && style->own->writes_date())
     task.chat_date = iso_time_now().substr(0, 10);
+  return {};
+}
+
+bool lacks_invocation(const federation::FederationConfig& draft, const StudyAnswers& answers) {
+  return answers.is_activated && !draft.adapter.is_activated();
+}
+
+Status add_invocation(const federation::FederationConfig& draft, StudyAnswers& answers) {
+  HIPPOCRYPT_TRY(const auto text, model::open_model_text(draft.model.path.string()));
+  const task::TextCodec codec{.tokenizer = text.tokenizer,
+                              .special = text.special,
+                              .chat = text.chat,
+                              .task = draft.task,
+                              .is_encoder = draft.has_head()};
+  HIPPOCRYPT_TRY(const task::TokenIds tokens, task::find_invocation(codec));
+  answers.settings.push_back(fmt::format("adapter.invocation_tokens={}", tokens));
   return {};
 }
 

@@ -27,7 +27,8 @@
 namespace hippocrypt::app {
 namespace {
 
-constexpr std::size_t public_factor_rank = 16, public_examples = 96, public_batch = 8;
+constexpr std::size_t public_factor_rank = 16, least_factor_rank = 4;
+constexpr std::size_t public_examples = 96, public_batch = 8;
 /// In base64, so many fit into the settings that an aggregator offers.
 constexpr std::size_t most_factor_values = std::size_t{2} << 20;
 constexpr std::chrono::days factor_lifetime{30};
@@ -39,7 +40,9 @@ Result<Matrix> sketch_public_gradients(ModelSession& session, const task::TaskCo
                                        const model::LoraConfig& lora, std::size_t count,
                                        const OnNotice& note) {
   constexpr auto trained = model::Trainable::a_only;
-  HIPPOCRYPT_TRY(const auto sequences, federation::synthetic_answers(session.codec(task), count));
+  task::TextCodec codec = session.codec(task);
+  codec.invocation_tokens = lora.invocation().size();
+  HIPPOCRYPT_TRY(const auto sequences, federation::synthetic_answers(codec, count));
   const FloatMode mode = flush_denormals();
   HIPPOCRYPT_TRY(const auto prefix, session.batch_prefix(task));
   model::LoraAdapter probe{session.config(), lora};
@@ -95,8 +98,17 @@ Result<std::vector<std::string>> measure_public_factor(federation::FederationCon
   if (is_rank_open)
     config.adapter.rank = static_cast<std::uint32_t>(std::min(public_factor_rank, shape->hidden));
   HIPPOCRYPT_TRY(auto adapter, federation::make_initial_adapter(config, shape));
-  if (model::trainable_count(shape, adapter.config(), model::Trainable::a_only) >
-      most_factor_values) {
+  const auto is_too_large = [&] {
+    return model::trainable_count(shape, adapter.config(), model::Trainable::a_only) >
+           most_factor_values;
+  };
+  // An activated adapter usually has all layers, and so needs a lower rank.
+  while (is_rank_open && config.adapter.is_activated() && is_too_large() &&
+         config.adapter.rank > least_factor_rank) {
+    config.adapter.rank /= 2;
+    HIPPOCRYPT_TRY(adapter, federation::make_initial_adapter(config, shape));
+  }
+  if (is_too_large()) {
     return Error{
         Errc::limit_exceeded,
         "it would be too large for a study's settings; a lower adapter.rank makes it smaller"};

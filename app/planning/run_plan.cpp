@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <optional>
 #include <tuple>
@@ -19,7 +18,6 @@
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/adapter/run_shape.hpp"
-#include "federation/aggregator/strategies/strategy_table.hpp"
 #include "federation/client/backend/layer_pass.hpp"
 #include "federation/client/backend/run_engine.hpp"
 #include "federation/client/data/window_draw.hpp"
@@ -27,8 +25,6 @@
 #include "federation/client/features/feature_store.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/lot_packing.hpp"
-#include "federation/client/training/simulation_workers.hpp"
-#include "federation/common/quorum.hpp"
 #include "federation/secagg/common/configured.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/source/open_model.hpp"
@@ -37,8 +33,6 @@
 
 namespace hippocrypt::app {
 namespace {
-
-using federation::Traffic;
 
 PlannedFor command_of(const PlanInputs& options) {
   if (options.site) return PlannedFor::join;
@@ -73,6 +67,10 @@ class Outlook {
     out_.work.weights = static_cast<double>(model::parameter_counts(shape).total());
     out_.work.layers = static_cast<double>(shape->blocks);
     out_.work.tokens = batch_tokens();
+    if (options_.other_kind) {
+      out_.run_work = work_of_run(config, shape, epoch_);
+      out_.other_kind_work = work_of_run(*options_.other_kind, shape, epoch_);
+    }
     if (config.head.rounds > 0 && config.encryption.uses_server())
       out_.features.tokens = static_cast<double>(sent_feature_tokens(config, shape));
     out_.features.disk_bytes = federation::feature_file_bytes(out_.features.most_rows, shape);
@@ -83,7 +81,8 @@ class Outlook {
                       {.tokens = static_cast<std::uint64_t>(stored_tokens_) / out_.hospitals.size(),
                        .feature_rows = out_.features.most_rows,
                        .trained_values = out_.values,
-                       .hint_bytes = out_.server.kept_hint_bytes});
+                       .hint_bytes = out_.server.kept_hint_bytes,
+                       .adapted_tokens = adapted_tokens_ / out_.hospitals.size()});
     HIPPOCRYPT_TRY(const auto accounts, federation::inspect_accounts(notes_, planned(options_)));
     for (std::size_t i = 0; i < accounts.size(); ++i) out_.hospitals[i].account = accounts[i];
     out_.statement = forecast_statement(
@@ -150,6 +149,8 @@ class Outlook {
                  static_cast<double>(room.lot_capacity()));
     stored_tokens_ += static_cast<double>(federation::stored_tokens(plan.data.train) +
                                           federation::DataUnit{plan.data.heldout}.token_count());
+    for (const federation::DataUnit& unit : plan.data.train)
+      adapted_tokens_ += unit.adapted_tokens();
     count_sequences(plan);
     count_features(config, plan.data, planned(options_).size(), out_.features);
     HospitalPlan found{config.hospitals[hospital].name, plan.data.report.warnings, {}, {}};
@@ -174,7 +175,15 @@ class Outlook {
     for (const federation::DataUnit& unit : plan.data.train) {
       out_.work.units += share;
       out_.has_one_note_each &= unit.sequences.size() <= 1;
-      out_.work.sequences += share * static_cast<double>(draw_windows(unit, 0, 0).sequences.size());
+      const federation::DataUnit drawn = draw_windows(unit, 0, 0);
+      for (const federation::TokenSequence& sequence : drawn.sequences) {
+        constexpr std::size_t usual_invocation = 4;
+        const std::size_t answer =
+            std::min(sequence.size(), sequence.predicted() + usual_invocation);
+        out_.work.sequences += share;
+        epoch_.all += static_cast<double>(sequence.size()) / static_cast<double>(hospitals);
+        epoch_.of_answers += static_cast<double>(answer) / static_cast<double>(hospitals);
+      }
     }
   }
 
@@ -200,6 +209,8 @@ class Outlook {
   double first_plan_seconds_ = 0;
   std::size_t largest_pass_ = 0;
   double batch_tokens_ = 0, stored_tokens_ = 0;
+  std::uint64_t adapted_tokens_ = 0;
+  EpochTokens epoch_;
   std::map<std::tuple<double, double, double, privacy::NeighbouringRelation>,
            federation::BudgetForecast>
       alike_;
@@ -243,100 +254,6 @@ void add_second_epsilon_to_reason(federation::FederationConfig& config) {
 
 }  // namespace
 
-const char* to_string(PlannedFor command) {
-  return std::array{"train", "simulate", "join"}.at(static_cast<std::size_t>(command));
-}
-
-std::uint32_t RunPlan::computed_evaluations() const {
-  const std::uint32_t on_features = std::min(config.run.rounds, config.head.rounds + 1);
-  return config.simulation.evaluations(config.run.rounds) -
-         config.simulation.evaluations(on_features);
-}
-
-Traffic RunPlan::server_round() const { return server.step * config.run.steps_per_round; }
-
-Traffic RunPlan::server_products(const HospitalPlan& hospital) const {
-  return server.products(hospital.budget.steps) + server.evaluation * computed_evaluations();
-}
-
-Traffic RunPlan::aggregator_total(const HospitalPlan& hospital) const {
-  return hospital.aggregator.total(config.training_rounds() + (evaluation ? 1 : 0));
-}
-
-Traffic RunPlan::network_round(const HospitalPlan& hospital) const {
-  const auto& aggregator = hospital.aggregator;
-  return federation::products_on_link(server, config.run.steps_per_round) +
-         federation::on_link(aggregator.round, aggregator.round_frames);
-}
-
-std::size_t RunPlan::at_work() const {
-  return std::min(hospitals.size(), simulation_workers(config, processors));
-}
-
-std::uint64_t RunPlan::peak_bytes() const {
-  if (command == PlannedFor::join) return memory.hospital_process();
-  if (!calibration)
-    return memory.peak(at_work()) + (hospitals.size() - at_work()) * memory.features;
-  return calibration->base_bytes + at_work() * calibration->hospital_bytes +
-         (hospitals.size() - at_work()) * calibration->idle_bytes +
-         hospitals.size() * memory.features;
-}
-
-std::size_t RunPlan::hospital_threads() const {
-  if (config.encryption.uses_server() && !is_alone()) return 1;
-  return std::max<std::size_t>(1, processors / at_work());
-}
-
-double RunPlan::seconds_for_all(double seconds, double processor_seconds) const {
-  // Hospitals take turns at one engine.
-  if (config.encryption.engine.is_external())
-    return static_cast<double>(hospitals.size()) * seconds;
-  const double sites_per_core =
-      static_cast<double>(hospitals.size()) / static_cast<double>(processors);
-  if (config.encryption.uses_server()) return std::max(seconds, sites_per_core * processor_seconds);
-  // Local work keeps all cores busy, as those that a hospital leaves go to the others.
-  return sites_per_core * static_cast<double>(hospital_threads()) * seconds;
-}
-
-double RunPlan::round_seconds() const {
-  return config.run.steps_per_round *
-         seconds_for_all(calibration->step_seconds, calibration->step_processor_seconds);
-}
-
-double RunPlan::seconds_beside_rounds() const {
-  const double cores = static_cast<double>(processors);
-  const double sites = static_cast<double>(hospitals.size());
-  const double evaluation =
-      seconds_for_all(calibration->evaluation_seconds, calibration->evaluation_processor_seconds);
-  return calibration->set_up_seconds + calibration->site_seconds * std::max(1.0, sites / cores) +
-         ((config.has_head() ? 1 : 2) + computed_evaluations()) * evaluation;
-}
-
-double RunPlan::run_seconds() const {
-  std::uint32_t rounds = 0;
-  for (const auto& hospital : hospitals) rounds = std::max(rounds, hospital.budget.rounds);
-  if (config.has_head()) {
-    federation::FederationConfig allowed = config;
-    allowed.run.rounds = rounds;
-    allowed.head.rounds = std::min(rounds, config.head.rounds);
-    return seconds_beside_rounds() + phase_seconds(*this, allowed).sum();
-  }
-  return seconds_beside_rounds() + rounds * round_seconds();
-}
-
-std::uint32_t RunPlan::quorum() const {
-  const auto sites = static_cast<std::uint32_t>(config.hospitals.size());
-  const std::uint32_t least = std::max(secagg ? secagg->smallest_sum() : 1,
-                                       federation::fewest_contributors(config.aggregation));
-  return std::min(sites, federation::quorum_of(config.rounds.quorum, sites, least));
-}
-
-bool RunPlan::budgets_suffice() const {
-  return std::all_of(hospitals.begin(), hospitals.end(), [](const HospitalPlan& hospital) {
-    return hospital.budget.covers_run() && hospital.budget.covers_evaluations();
-  });
-}
-
 std::vector<Notice> hospital_warnings(const RunPlan& plan, std::vector<Notice> warnings) {
   for (const auto& hospital : plan.hospitals) {
     for (const Notice& warning : hospital.warnings) {
@@ -354,6 +271,8 @@ Result<RunPlan> plan_run(PlanInputs options) {
   RunPlan out;
   HIPPOCRYPT_TRY_VOID(federation::check_engine(config));
   HIPPOCRYPT_TRY(out.placement, plan_placement(options));
+  if (options.other_kind)
+    options.other_kind->encryption.server_blocks = config.encryption.server_blocks;
   out.config = config;
   out.verdict = forecast_verdict(config, out.placement ? &out.placement->speeds : nullptr);
   add_second_epsilon_to_reason(out.config);

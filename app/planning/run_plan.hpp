@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "app/planning/adapter_kinds.hpp"
 #include "app/planning/calibration.hpp"
 #include "app/planning/disk_forecast.hpp"
 #include "app/planning/evaluation_forecast.hpp"
@@ -70,6 +71,8 @@ struct RunPlan {
   bool has_one_note_each = true;  ///< No patient has more than one sequence.
   StepWork work;
   FeatureWork features;
+  RunWork run_work;
+  std::optional<RunWork> other_kind_work;            ///< if the adapter could be of either kind
   std::optional<federation::secagg::Params> secagg;  ///< where it is on
   std::optional<Calibration> calibration;
   std::string calibration_missing;      ///< why there is none
@@ -121,6 +124,8 @@ struct PlanInputs {
   federation::NoteSupply notes;
   /// The same file with each training.effort that it allows; none without a recipe.
   std::vector<federation::FederationConfig> efforts;
+  /// The same file with the other kind of adapter, plain or activated, if it allows both.
+  std::optional<federation::FederationConfig> other_kind;
   std::optional<PlannedSite> site;  ///< that joins over the network; none: all run in one process
   bool calibrate = true;            ///< of a site only with an external engine
   std::filesystem::path scratch;

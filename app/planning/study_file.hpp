@@ -34,6 +34,7 @@ struct StudyAnswers {
   std::vector<std::string> cohorts = {};
   std::string oracle = "auto";
   bool is_practice = false, is_internal = false;
+  bool is_activated = false;             ///< The adapter acts only on answers.
   std::vector<std::string> settings;     ///< KEY=VALUE
   std::vector<std::string> name_tables;  ///< files with the names of labels
   task::TaskConfig task;

@@ -37,8 +37,8 @@ Result<std::size_t> trained_values(const FederationConfig& config,
 std::size_t pass_tokens(const FederationConfig& config) {
   const std::size_t room = federation::step_room(config.training, config.encryption).pass_tokens;
   if (config.encryption.uses_server()) return room;
-  const double lot =
-      1.5 * config.privacy.expected_lot * static_cast<double>(config.training.max_patient_tokens);
+  const double lot = 1.5 * config.privacy.expected_lot *
+                     static_cast<double>(config.training.patient_step_tokens());
   return std::min(room, static_cast<std::size_t>(lot));
 }
 

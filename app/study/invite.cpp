@@ -212,7 +212,12 @@ Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, Wa
   }
   HIPPOCRYPT_TRY_VOID(choose_prompt_format(study, note));
   HIPPOCRYPT_TRY(Document document, first_settings(folder, study));
-  HIPPOCRYPT_TRY(const auto drafted, read_federation(document, federation::PartyRole::hospital));
+  HIPPOCRYPT_TRY(auto drafted, read_federation(document, federation::PartyRole::hospital));
+  if (lacks_invocation(drafted, study)) {
+    HIPPOCRYPT_TRY_VOID(add_invocation(drafted, study));
+    HIPPOCRYPT_TRY(document, first_settings(folder, study));
+    HIPPOCRYPT_TRY(drafted, read_federation(document, federation::PartyRole::hospital));
+  }
   if (wants_public_factor(drafted, study)) {
     add_public_factor(drafted, study, note);
     HIPPOCRYPT_TRY(document, first_settings(folder, study));

@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "app/planning/adapter_kinds.hpp"
 #include "app/planning/run_dependencies.hpp"
 #include "app/training/consent.hpp"
 #include "base/file.hpp"
@@ -223,6 +224,8 @@ void add_study_terms(Proposal& proposal) {
                           "model's weights. It gets no notes, keys or adapters.")});
     return;
   }
+  if (const std::string kind = adapter_kind_words(config); !kind.empty())
+    terms.push_back({term("Adapter:", "It is " + kind)});
   if (!config.task.instruction.empty())
     terms.push_back({term("Instruction:", without_controls(config.task.instruction))});
   if (!config.task.input.empty())

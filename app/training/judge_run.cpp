@@ -15,6 +15,7 @@
 #include "inference/scoring/error_list.hpp"
 #include "inference/scoring/evaluation.hpp"
 #include "model/files/hospital_part.hpp"
+#include "model/transformer/prompt_store.hpp"
 #include "records/runs/verdict.hpp"
 
 namespace hippocrypt::app {
@@ -88,17 +89,32 @@ std::optional<Finding> compare_losses(const FinishedRun& run) {
   return Finding{std::move(judgement), std::move(loss)};
 }
 
-/// Draws `sample` if it is empty. The backend is local: requests would show a blind server how
+/// Holds what the measurements before and after training have in common.
+struct SharedScoring {
+  HeldoutSample sample;
+  ModelExamples examples;
+  std::shared_ptr<model::PromptStore> prompts;
+};
+
+std::filesystem::path prompt_folder(const FinishedRun& run) {
+  const std::filesystem::path& cache = run.config.training.cache;
+  return cache.empty() ? run.result.run_folder : cache;
+}
+
+/// Draws the sample if it is empty. The backend is local: requests would show a blind server how
 /// long the notes and the answers are.
 Result<task::TaskMeasure> measure_locally(const FinishedRun& run,
                                           const std::filesystem::path& adapter, const char* title,
-                                          HeldoutSample& sample, ModelExamples& examples,
-                                          RunChannel& channel) {
+                                          SharedScoring& shared, RunChannel& channel) {
   const federation::FederationConfig& config = run.config;
+  auto& [sample, examples, prompts] = shared;
   if (channel.stop()) return Error{Errc::cancelled, "stopped by the user"};
   channel.monitor().show("opening the model");
   HIPPOCRYPT_TRY(const std::shared_ptr<ModelSession> session,
                  ModelSession::of_run(config, adapter, channel.stop(), run.resources.engine));
+  if (config.adapter.is_activated() && !prompts)
+    prompts = std::make_shared<model::PromptStore>(session->config(), prompt_folder(run));
+  session->use_prompt_store(prompts);
   if (sample.notes.empty()) {
     HIPPOCRYPT_TRY(sample, sample_heldout_notes(*run.resources.notes, run.hospitals, *session));
   }
@@ -135,18 +151,17 @@ void add_field_scores(const task::TaskMeasure& score, Finding& finding) {
 }
 
 Result<task::JudgedScores> measure_start_and_result(const FinishedRun& run, RunChannel& channel) {
-  HeldoutSample sample;
-  ModelExamples examples;
+  SharedScoring shared;
+  const HeldoutSample& sample = shared.sample;
   task::JudgedScores scores{.model = {}, .is_start_lost = run.start.is_lost};
   // Beating an untrained head proves nothing, so a new head only gets its score.
   if (!began_with_new_head(run)) {
     task::TaskMeasure& start = scores.start.emplace();
-    HIPPOCRYPT_TRY(start,
-                   measure_locally(run, run.start.adapter, "before", sample, examples, channel));
+    HIPPOCRYPT_TRY(start, measure_locally(run, run.start.adapter, "before", shared, channel));
     start.model = run.start.name(run.config.task);
   }
-  HIPPOCRYPT_TRY(scores.model, measure_locally(run, run.result.run_folder / "adapter", "after",
-                                               sample, examples, channel));
+  HIPPOCRYPT_TRY(scores.model,
+                 measure_locally(run, run.result.run_folder / "adapter", "after", shared, channel));
   if (!run.config.task.labels.empty() && sample.cases < sample.available_cases)
     scores.sampled_from = sample.available_cases;
   return scores;

@@ -8,6 +8,7 @@
 #include <optional>
 #include <tuple>
 
+#include "app/planning/adapter_kinds.hpp"
 #include "app/planning/evaluation_forecast.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "app/planning/model_advice.hpp"
@@ -280,7 +281,14 @@ Status init(InitFlags flags) {
     flags.task = {};
     config = write_study(flags, hospitals, names);
   }
-  if (config && wants_token_bound && (config->head.rounds > 0 || sends_once) &&
+  if (config && lacks_invocation(*config, flags)) {
+    std::error_code ignored;
+    std::filesystem::remove(flags.output, ignored);
+    HIPPOCRYPT_TRY_VOID(add_invocation(*config, flags));
+    config = write_study(flags, hospitals, names);
+  }
+  if (config && wants_token_bound &&
+      (config->head.rounds > 0 || sends_once || config->adapter.is_activated()) &&
       config->token_bound() == 0 && flags.oracle != "auto" && config->encryption.uses_server()) {
     std::error_code ignored;
     std::filesystem::remove(flags.output, ignored);
@@ -299,6 +307,7 @@ Status init(InitFlags flags) {
   std::cout << "wrote " << flags.output << '\n';
   if (const auto advice = learning_advice(*config)) std::cout << advice->text << '\n';
   print_task_summary(model_advice(*config, survey.quoted_share()));
+  std::cout << adapter_kind_offer(*config);
   std::cout << fmt::format("next: hippocrypt plan {0}, then hippocrypt {1} {0}\n", flags.output,
                            command);
   return {};

@@ -51,6 +51,9 @@ void add_run_answer_flags(CLI::App& command, StudyAnswers& flags) {
       ->check(CLI::IsMember({"quick", "standard", "thorough"}));
   command.add_option("--start", flags.start, "Adapter or finished run that training starts from")
       ->type_name("DIR");
+  command.add_flag("--activated", flags.is_activated,
+                   "Train an activated LoRA, which acts only on the answer: steps are several "
+                   "times as fast, but the adapter cannot be merged, so Ollama cannot run it");
   add_cohort_flag(command, flags);
   command.add_option("--rounds", flags.rounds, "Number of training rounds; default: by --effort");
   add_defaulted(command, "--backend,--oracle", flags.oracle,

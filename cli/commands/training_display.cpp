@@ -16,7 +16,7 @@ LoraPhase LoraPhase::of(const federation::FederationConfig& config) {
   const double adapted = last == 0 ? 1 : std::min(1.0, last / config.head.layer);
   return {config.head.rounds + 1, static_cast<double>(config.lora_steps()),
           config.privacy.sampling_rate,
-          config.privacy.expected_lot * config.training.max_patient_tokens, 1 + 1.7 * adapted};
+          config.privacy.expected_lot * config.training.patient_step_tokens(), 1 + 1.7 * adapted};
 }
 
 TrainingDisplay::TrainingDisplay(Progress& progress, std::size_t hospitals, std::uint32_t rounds,

@@ -150,6 +150,7 @@ Result<std::vector<std::string>> init_flags_of(const Json& body, const AllowedPa
   }
   if (const std::string noise = text_in(body, "noise"); !noise.empty())
     add_flag(flags, "--set", "privacy.noise=" + noise);
+  if (is_set(body, "activated")) flags.emplace_back("--activated");
   if (is_set(body, "practice")) flags.emplace_back("--practice");
   const auto has_lines = [](const std::string& flag) { return flag.find('\n') != flag.npos; };
   if (std::none_of(flags.begin(), flags.end(), has_lines)) return flags;

@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "actors/processes/roster_consent.hpp"
+#include "app/planning/adapter_kinds.hpp"
 #include "app/planning/evaluation_forecast.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "app/planning/model_advice.hpp"
@@ -104,7 +105,7 @@ Status ask_for_study(NewStudy& study, const std::string& task_type) {
   HIPPOCRYPT_TRY_VOID(settle_examples(study, {}, is_interview));
   if (study.server.empty() || study.oracle.starts_with("plain")) return {};
   const bool is_encoder = model::is_encoder(study.model);
-  const bool pads = (is_encoder || choose_last_layers(study)) &&
+  const bool pads = (is_encoder || choose_last_layers(study) || study.is_activated) &&
                     study.setting(federation::token_bound_key(is_encoder)).empty();
   return pads ? ask_for_token_bound(study) : Status{};
 }
@@ -175,6 +176,8 @@ Status run_study_create(const CoordinatorFlags& flags) {
                  create_study(flags.folder, study, WallTime::clock::now(), print_notice));
   if (const std::string advice = model_advice(invited.config); !advice.empty())
     print_advice(advice);
+  if (const std::string offer = adapter_kind_offer(invited.config); !offer.empty())
+    print_advice(offer);
   report_invitation(invited);
   std::cout << fmt::format(
       "Whoever has the folder {} decides who takes part; keep it from the aggregator's operator.\n"

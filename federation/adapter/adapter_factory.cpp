@@ -67,8 +67,9 @@ Result<model::LoraLiteral> configured_lora(const FederationConfig& config,
                      (config.has_head() ? " below its head" : "") + "; lower the number"};
   }
   HIPPOCRYPT_TRY(auto targets, adapter_targets(adapter, model_config));
-  return model::LoraLiteral{adapter.rank, adapter.alpha, std::move(targets),
-                            adapter.first_block(layers)};
+  return model::LoraLiteral{
+      adapter.rank, adapter.alpha,       std::move(targets), adapter.first_block(layers),
+      {},           adapter.invocation()};
 }
 
 }  // namespace
@@ -164,6 +165,11 @@ Result<std::vector<float>> values_of_file(const model::LoraAdapter& loaded,
     return Error{Errc::mismatch,
                  "the adapter does not have the shapes of this run; keep its run's rank, layers, "
                  "targets and effort, or begin a new run from it with adapter.start"};
+  }
+  if (loaded.config().invocation() != start.config().invocation()) {
+    return Error{Errc::mismatch,
+                 "the adapter is not activated as this run's is; keep its run's "
+                 "adapter.invocation_tokens"};
   }
   if (mode != AdapterMode::fed_sb) {
     return gather_values(loaded, trainable_of(mode), model_config);

@@ -57,7 +57,8 @@ bool only_gains_outputs(const model::LoraAdapter& own, const model::LoraAdapter&
 
 Status keep_scaled_start(const FederationConfig& config, const std::filesystem::path& folder) {
   const bool is_drawn = config.model.matrix_scales.empty() && config.adapter.frozen_factor->empty();
-  if (is_drawn || is_there(folder / "adapter_config.json")) return {};
+  if ((is_drawn && !config.adapter.is_activated()) || is_there(folder / "adapter_config.json"))
+    return {};
   HIPPOCRYPT_TRY(const auto model_config, model::open_config(config.model.path.string()));
   HIPPOCRYPT_TRY(const auto adapter, make_initial_adapter(config, model_config));
   return model::save_lora_adapter(adapter, "", folder);
@@ -86,6 +87,7 @@ Status begin_with_start(const FederationConfig& run, const model::ModelConfig& m
   const model::LoraConfig &own = start.config(), &wanted = adapter.config();
   const bool fits = config.mode != AdapterMode::fed_sb && own.rank() <= wanted.rank() &&
                     own.head().layer == wanted.head().layer &&
+                    own.invocation() == wanted.invocation() &&
                     (own.targets().empty() || own.first_block() >= wanted.first_block()) &&
                     std::ranges::includes(wanted.targets(), own.targets());
   if (!fits || (!config.start_hash.empty() && config.start_hash != start_hash_of(start))) {

@@ -45,6 +45,8 @@ struct LocalSiteOptions {
   std::shared_ptr<privacy::PldWorkspace> workspace;
   bool fill_passes = true;  ///< where there is a server; false is a bug, planted by audits
   Hash256 roster{};         ///< It identifies the hospitals that share the noise, if any do.
+  /// An activated adapter's inputs are all computed before the first step, for whoever times steps.
+  bool computes_all_inputs = false;
 };
 
 class LocalSite {
@@ -59,9 +61,10 @@ class LocalSite {
   LocalSite(const LocalSite&) = delete;
   LocalSite& operator=(const LocalSite&) = delete;
 
-  /// Calibrates the checked scale and finds or computes the hidden states or features, where the
-  /// configuration asks for them. `oracle` is the site's own, and its capacity changes. Afterwards
-  /// the model evaluates only this site's notes. Errors: cancelled, io, those of the oracle.
+  /// Calibrates the checked scale and finds or computes the hidden states, inputs or features,
+  /// where the configuration asks for them. `oracle` is the site's own, and its capacity changes.
+  /// Afterwards the model evaluates only this site's notes. Errors: cancelled, io, those of the
+  /// oracle.
   Status prepare(HospitalOracle& oracle, const Watcher& watcher = {});
   /// Finds or computes a head's features under the LoRA part of `first`, unless the model has
   /// them. Errors: those of prepare().
@@ -69,7 +72,7 @@ class LocalSite {
                           const Watcher& watcher);
   /// Returns the values that the run begins with: those of a continued adapter, or start_values().
   Result<std::vector<float>> first_values() const;
-  /// Deletes the stored features or hidden states, once the run needs no further step.
+  /// Deletes the stored features, hidden states and inputs, once the run needs no further step.
   void delete_cached_inputs();
   /// These are the two halves of prepare(), for whoever times them.
   Status prepare_scale(HospitalOracle& oracle);
@@ -107,6 +110,8 @@ class LocalSite {
             privacy::Ledger ledger);
   privacy::UniformSource& sampler();
   std::filesystem::path cache_folder() const;
+  Status prepare_hidden_states(HospitalOracle& oracle, const Watcher& watcher);
+  Status prepare_inputs(HospitalOracle& oracle, const Watcher& watcher);
   Result<HiddenStates> compute_states(const HiddenStates::Source& source, HospitalOracle& oracle,
                                       const Watcher& watcher);
   Result<HiddenStates> compute_by_micro_batch(const HiddenStates::Source& source,

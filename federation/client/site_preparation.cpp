@@ -26,14 +26,32 @@ Hash256 with_client_weights(Sha256& hash, const model::ClientWeights& weights) {
   return hash.finish();
 }
 
+bool is_all_packed(const LocalSite& site, const model::ClientWeights& weights) {
+  return !weights.packed_head.empty() && !site.config().encryption.uses_server();
+}
+
 /// Names what the hidden states before `block` are computed with.
-Hash256 state_origin(const HospitalOracle& oracle, const model::ModelConfig& shape,
-                     const model::ClientWeights& weights, std::size_t block) {
+Hash256 state_origin(const LocalSite& site, const HospitalOracle& oracle,
+                     const model::ModelConfig& shape, const model::ClientWeights& weights,
+                     std::size_t block) {
   Sha256 hash;
   hash.add_field(shape.fingerprint()).add_u64(block);
   oracle.identify(hash);
   // The identity of a packed model covers all of its weights.
-  return weights.packed_head.empty() ? with_client_weights(hash, weights) : hash.finish();
+  return is_all_packed(site, weights) ? hash.finish() : with_client_weights(hash, weights);
+}
+
+Hash256 with_prefix(const Hash256& origin, const model::PromptPrefix& prefix) {
+  if (prefix.tokens.empty()) return origin;
+  return Sha256{}.add_field(origin).add_field(raw_bytes(prefix.tokens)).finish();
+}
+
+HiddenStates::Sequences training_sequences(const LocalTrainer& trainer) {
+  HiddenStates::Sequences sequences;
+  for (const DataUnit& unit : trainer.units()) {
+    for (const TokenSequence& sequence : unit.sequences) sequences.push_back(&sequence);
+  }
+  return sequences;
 }
 
 std::filesystem::path states_file(const std::filesystem::path& folder, const LocalSite& site,
@@ -53,7 +71,7 @@ bool has_any_states(const std::filesystem::path& folder, const LocalSite& site) 
 Status adopt_unpacked_states(const LocalSite& site, const model::ModelConfig& shape,
                              const model::ClientWeights& weights, HiddenStates::Source& source) {
   const std::filesystem::path folder = source.file.parent_path();
-  if (weights.packed_head.empty() || is_there(source.file) || !has_any_states(folder, site))
+  if (!is_all_packed(site, weights) || is_there(source.file) || !has_any_states(folder, site))
     return {};
   Sha256 hash;
   hash.add_field(shape.fingerprint()).add_u64(source.block);
@@ -115,8 +133,9 @@ Status LocalSite::prepare_features(HospitalOracle& oracle, const model::LoraAdap
 void LocalSite::delete_cached_inputs() {
   if (config().has_head() && !features_folder().empty()) remove_features(features_folder());
   std::error_code ignored;  // A file that stays is encrypted, and only takes space.
-  if (states_ && !config().training.reuse_hidden_states)
-    std::filesystem::remove(states_file_, ignored);
+  if (config().training.reuse_hidden_states) return;
+  if (states_) std::filesystem::remove(states_file_, ignored);
+  if (model_->input_cache) model_->input_cache->delete_files();
 }
 
 Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher) {
@@ -124,21 +143,50 @@ Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher)
     HIPPOCRYPT_TRY(const auto first, first_values());
     return prepare_features(oracle, trainer_->adapter_of(first), watcher);
   }
+  if (!config().adapter.is_activated()) return prepare_hidden_states(oracle, watcher);
+  if (oracle.get().engine() != nullptr) return {};
+  if (config().encryption.uses_server())
+    HIPPOCRYPT_TRY_VOID(prepare_hidden_states(oracle, watcher));
+  return prepare_inputs(oracle, watcher);
+}
+
+Status LocalSite::prepare_inputs(HospitalOracle& oracle, const Watcher& watcher) {
+  const std::size_t block = model_->adapter.first_block();
+  const Hash256 origin = with_prefix(state_origin(*this, oracle, model_config_, *weights_, block),
+                                     model_->frozen_prefix);
+  InputFiles::Source source{states_file(cache_folder(), *this, origin).concat(".inputs"), origin,
+                            InputShape::of(model_config_, block), training_sequences(*trainer_)};
+  const bool needs_all =
+      model_->asks_server || config().privacy.constant_time || options_.computes_all_inputs;
+  const bool keeps = config().encryption.uses_server() ||
+                     config().training.hidden_states != StateKeeping::recompute;
+  std::unique_ptr<InputFiles> files;
+  if (keeps) {
+    auto opened = InputFiles::open(source);
+    if (!opened && needs_all) return opened.error();
+    if (!opened) watcher.note(inputs_not_stored(opened.error().detail));
+    if (opened) files = std::move(opened).value();
+  }
+  HIPPOCRYPT_TRY_VOID(model_->update_prefix());
+  model_->input_cache = std::make_unique<InputCache>(*model_, std::move(files));
+  if (!keeps || !needs_all) return {};
+  return model_->input_cache->compute_all(
+      source.sequences, oracle, watcher.observer(),
+      [this](std::size_t pass) { random_->seek("inputs", 0, pass, 0); });
+}
+
+Status LocalSite::prepare_hidden_states(HospitalOracle& oracle, const Watcher& watcher) {
   const std::size_t block = skipped_blocks(config(), model_config_);
   if (block == 0) return {};
   model::PromptPrefix& prefix = model_->frozen_prefix;
-  Hash256 origin = state_origin(oracle, model_config_, *weights_, block);
-  if (!prefix.tokens.empty())
-    origin = Sha256{}.add_field(origin).add_field(raw_bytes(prefix.tokens)).finish();
+  const Hash256 origin =
+      with_prefix(state_origin(*this, oracle, model_config_, *weights_, block), prefix);
   HiddenStates::Source source{states_file(cache_folder(), *this, origin),
                               origin,
                               block,
                               model_config_->hidden,
-                              {},
+                              training_sequences(*trainer_),
                               prefix.tokens.size()};
-  for (const DataUnit& unit : trainer_->units()) {
-    for (const TokenSequence& sequence : unit.sequences) source.sequences.push_back(&sequence);
-  }
   for (const TokenSequence& sequence : heldout_) source.sequences.push_back(&sequence);
   HIPPOCRYPT_TRY_VOID(adopt_unpacked_states(*this, model_config_, *weights_, source));
 

@@ -66,14 +66,18 @@ std::vector<Notice> setting_warnings(const FederationConfig& config) {
                         "write the file again with these settings"));
   }
   if (const auto unfilled = placeholder_warning(config.task)) warnings.push_back(*unfilled);
+  const bool is_kept = config.training.hidden_states == StateKeeping::keep;
+  const bool is_activated = config.adapter.is_activated();
+  const bool sends_inputs = is_activated && config.encryption.uses_server();
   const bool keeps_states =
-      config.training.hidden_states == StateKeeping::keep && config.adapter.last_blocks() > 0;
+      sends_inputs || (is_kept && (config.adapter.last_blocks() > 0 || is_activated));
   // For the task generation, each hospital counts the examples that this leaves out.
   if (config.task.is_declared() && type_of(config.task).has_windows &&
       (config.dp_forward || keeps_states)) {
     warnings.push_back(Notice::warning(
         "fixed_windows",
         std::string{config.dp_forward ? "with [privacy.dp_forward]"
+                    : sends_inputs    ? "with an activated adapter and a blind server"
                                       : "with training.hidden_states = \"keep\""} +
             ", a patient's windows are drawn once and not afresh in every step, so text beyond "
             "training.max_patient_tokens is never learned; raise that setting to use more of it"));

@@ -45,6 +45,14 @@ const char* to_string(StateKeeping keeping) {
   return keeping == StateKeeping::keep ? "keep" : "recompute";
 }
 
+std::vector<std::uint32_t> AdapterConfig::invocation() const {
+  std::vector<std::uint32_t> tokens;
+  for (const std::string& text : invocation_tokens) {
+    if (const auto token = parse_number<std::uint32_t>(text)) tokens.push_back(*token);
+  }
+  return tokens;
+}
+
 std::size_t AdapterConfig::last_blocks() const {
   constexpr std::string_view prefix = "last:";
   if (!blocks.starts_with(prefix)) return 0;

@@ -106,7 +106,12 @@ struct AdapterConfig {
   std::filesystem::path start = {};  ///< folder of the adapter that training goes on from, if any
   std::string start_hash = {};       ///< of its weights; set when the configuration is loaded
   task::SharedList frozen_factor = {};  ///< See federation/adapter/frozen_factor.hpp.
+  /// With these token IDs, the adapter is activated at the answer (task/generation/invocation.hpp).
+  std::vector<std::string> invocation_tokens = {};
 
+  bool is_activated() const { return !invocation_tokens.empty(); }
+  /// Returns invocation_tokens as numbers, without those that are none.
+  std::vector<std::uint32_t> invocation() const;
   /// The N of `blocks`; 0 for any other text.
   std::size_t last_blocks() const;
   /// The first block that has an adapter, in a model of so many.
@@ -146,6 +151,13 @@ struct TrainingConfig {
   double full_weight_loss = 0;
   std::uint32_t notes_per_patient = 0;  ///< It sizes max_patient_tokens; 0: not given.
   bool reuse_hidden_states = false;     ///< They stay on disk after the run.
+  /// Of max_patient_tokens, an activated adapter acts on at most so many. It is 0 for a plain one.
+  std::uint32_t max_patient_answer_tokens = 0;
+
+  /// Returns the most tokens that a patient takes of a step's capacity.
+  std::uint32_t patient_step_tokens() const {
+    return max_patient_answer_tokens > 0 ? max_patient_answer_tokens : max_patient_tokens;
+  }
 };
 
 struct EncryptionConfig {

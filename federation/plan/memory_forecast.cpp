@@ -14,6 +14,7 @@
 #include "model/core/encoder_family.hpp"
 #include "model/core/weights.hpp"
 #include "model/files/hospital_part.hpp"
+#include "model/linear/packed_oracle.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -113,6 +114,7 @@ std::uint64_t check_key_bytes(const model::ModelConfig& shape, bool with_backwar
 std::uint64_t local_layer_bytes(const EncryptionConfig& encryption,
                                 const model::ModelConfig& shape) {
   const std::size_t local = shape->blocks - encryption.blocks_at_server(shape->blocks);
+  if (local > 0 && model::packs_local_layers(shape)) return model::last_layers_bytes(shape, local);
   return model::parameter_counts(shape).frozen / shape->blocks * local;
 }
 
@@ -198,7 +200,7 @@ MemoryForecast forecast_memory(const FederationConfig& config, const model::Mode
   if (!steps_ask_server(config, model_config)) {
     const std::size_t micro = micro_batch_tokens(config, model_config, machine_threads());
     pass_tokens =
-        std::min(pass_tokens, std::max<std::size_t>(micro, config.training.max_patient_tokens));
+        std::min(pass_tokens, std::max<std::size_t>(micro, config.training.patient_step_tokens()));
   }
   const auto params = params_of(encryption);
   const bool by_layer =

@@ -10,6 +10,7 @@
 #include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/plan/server_traffic.hpp"
+#include "model/linear/packed_oracle.hpp"
 #include "protocol/core/tile_size.hpp"
 
 namespace hippocrypt::federation {
@@ -72,7 +73,7 @@ class SimulatedClock {
                             (server_blocks > skipped ? 1 : fill_);
     const double evaluations = config_.has_head() ? (config_.trains_lora() ? 1 : 0) : 2;
     double once = evaluations * forward(skipped, layers(), held_out) +
-                  held_out * given_.speeds.head + preparation(skipped);
+                  held_out * given_.speeds.head + preparation(skipped) + inputs(skipped);
     const auto traffic = server_traffic(config_, shape_, given_.hints);
     if (!traffic) return {server_blocks, HUGE_VAL, HUGE_VAL};  // no server can hold the model
     if (given_.line) {
@@ -89,7 +90,7 @@ class SimulatedClock {
 
   double mean_batch_bound(const StepRoom& room) const {
     const double bound =
-        std::min(config_.privacy.expected_lot * config_.training.max_patient_tokens,
+        std::min(config_.privacy.expected_lot * config_.training.patient_step_tokens(),
                  static_cast<double>(room.lot_capacity()));
     if (config_.head.tokens == 0) return bound;
     return std::min(bound,
@@ -108,6 +109,17 @@ class SimulatedClock {
     }
     return whitening +
            forward(0, layers(), fill_ * static_cast<double>(assumed_feature_tokens(config_)));
+  }
+
+  /// An activated adapter takes its inputs through the adapted layers once.
+  double inputs(std::size_t skipped) const {
+    if (!config_.adapter.is_activated()) return 0;
+    if (config_.encryption.server_blocks <= skipped)
+      return forward(skipped, layers(),
+                     fill_ * static_cast<double>(assumed_feature_tokens(config_)));
+    if (feature_token_bound(config_) == 0) return HUGE_VAL;
+    return static_cast<double>(feature_passes(config_)) *
+           forward(skipped, layers(), static_cast<double>(feature_pass_tokens(config_)));
   }
 
   double preparation(std::size_t skipped) const {
@@ -145,11 +157,12 @@ class SimulatedClock {
     const EncryptionConfig& encryption = config_.encryption;
     auto in = static_cast<double>(shape_.in_features(site.group));
     auto out = static_cast<double>(shape_.out_features(site.group));
-    if (encryption.server_blocks == 0 && given_.speeds.packed_weight > 0) {
-      return in * out * tokens * given_.speeds.packed_weight;
+    if (site.block >= encryption.server_blocks) {
+      const Speeds& speeds = given_.speeds;
+      const bool may_pack = encryption.server_blocks == 0 || model::packs_local_layers(shape_);
+      const bool is_packed = may_pack && speeds.packed_weight > 0;
+      return in * out * tokens * (is_packed ? speeds.packed_weight : speeds.home_weight);
     }
-    if (site.block >= encryption.server_blocks)
-      return in * out * tokens * given_.speeds.home_weight;
     if (is_backward) std::swap(in, out);
     const crypto::WireFormat wire = is_backward ? encryption.backward_wire() : encryption.wire();
     const double main = at_server(in, out, wire, tokens);

@@ -18,7 +18,7 @@ struct Speeds {
   double cipher_value = 0;   ///< to encrypt or decrypt one value, with its checks
   double block_rest = 0;     ///< attention, norms and adapter of a block, forward and backward
   double head = 0;           ///< forward and backward
-  double packed_weight = 0;  ///< replaces home_weight if all layers are local; 0: it does not
+  double packed_weight = 0;  ///< replaces home_weight for packed layers; 0: there are none
 };
 
 struct ServerLine {

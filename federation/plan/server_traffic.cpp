@@ -127,6 +127,7 @@ struct Route {
   bool with_backward = false;
   bool is_padded = true;  ///< or else it sends only its tokens: no full tiles and no head
   bool has_retries = true;
+  bool has_head = true;
 };
 
 /// Tiles and, where they are streamed, hints.
@@ -160,7 +161,7 @@ class PassCounter {
         add_call(i, Direction::backward, route, out);
       }
     }
-    if (sites_.back().is_head() && route.end == blocks_ && route.is_padded) {
+    if (sites_.back().is_head() && route.end == blocks_ && route.is_padded && route.has_head) {
       add_call(sites_.size() - 1, Direction::forward, route, out);
     }
     return out;
@@ -266,6 +267,11 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
     out.preparation =
         counter.count({0, skipped, room.pass_tokens}).both() * hidden_state_passes(config);
   }
+  if (config.adapter.is_activated()) {
+    const Route inputs{
+        .first = skipped, .end = blocks, .tokens = feature_pass_tokens(config), .has_head = false};
+    out.preparation += counter.count(inputs).both() * feature_passes(config);
+  }
   if (config.head.rounds > 0) {
     out.preparation =
         counter.count({0, blocks, whitening_tokens(model_config)}).both() *
@@ -296,6 +302,10 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
   out.preparation += by_layer ? frozen.products : frozen.both();
   const Pass examples =
       counter.count({.first = skipped, .end = blocks, .tokens = prefix, .is_padded = false});
+  if (config.adapter.is_activated()) {
+    out.preparation += examples.both();
+    return out;
+  }
   out.step += examples.both();
   out.step_hints += examples.hints;
   out.step_frames += examples.frames;

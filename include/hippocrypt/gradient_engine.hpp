@@ -30,6 +30,7 @@ struct LoraValues {
   bool trains_a = false;                  ///< whether a gradient has values for A
   bool trains_b = true;                   ///< whether it has values for B
   std::vector<LoraMatrix> matrices = {};  ///< layer by layer
+  bool is_activated = false;  ///< whether it acts only after WeightedTokens::input_tokens
 
   /// Returns the length of a gradient. For each matrix it holds A and then B, if they are trained.
   std::size_t gradient_size() const {
@@ -44,6 +45,8 @@ struct LoraValues {
 struct WeightedTokens {
   std::vector<std::uint32_t> tokens;  ///< IDs of the model's tokenizer
   std::vector<float> weights;         ///< weights[t] is for predicting tokens[t + 1]; the last is 0
+  /// An activated adapter must leave so many first tokens unchanged. It is 0 for a plain adapter.
+  std::size_t input_tokens = 0;
 };
 
 /// All sequences that one patient, or another privacy unit, adds to a batch.

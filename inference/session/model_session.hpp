@@ -58,6 +58,9 @@ class ModelSession final : public task::TaskModel, public NoteModel {
   Result<task::TaskConfig> settled(const task::TaskConfig& flags,
                                    std::span<const notes::Note> input) const override;
   Result<std::unique_ptr<task::Predictor>> predictor(const task::Request& request) override;
+  std::size_t invocation_tokens() const override {
+    return adapter_ ? adapter_->config().invocation().size() : 0;
+  }
   double default_threshold() const override { return TaskModel::default_threshold(); }
   std::string origin_mark() const override { return row_mark(); }
   Result<std::string> output_digest() override;
@@ -70,6 +73,9 @@ class ModelSession final : public task::TaskModel, public NoteModel {
     task_ = std::move(task);
     prefix_.reset();
   }
+
+  /// Lets the task's prompts be shared with other sessions (Decoder::use_prompt_store).
+  void use_prompt_store(std::shared_ptr<model::PromptStore> store) { prompts_ = std::move(store); }
 
   /// The views below must not outlive the session.
   model::Transformer transformer();
@@ -125,6 +131,7 @@ class ModelSession final : public task::TaskModel, public NoteModel {
   std::optional<model::LoraAdapter> adapter_;
   task::TaskConfig task_;
   std::shared_ptr<model::PrefixCache> prefix_;  ///< of the task that was asked last
+  std::shared_ptr<model::PromptStore> prompts_;
   std::unique_ptr<OracleSession> oracle_;
   std::size_t two_trip_tokens_ = 0;
   bool pads_windows_ = false;  ///< in an engine; never for a run, whose scores are released

@@ -98,7 +98,8 @@ Result<model::LoraAdapter> first_adapter_of(const std::filesystem::path& run,
   }
   if (stored.contains(federation::start_weights_key))
     return model::load_lora_adapter(run / federation::start_folder, shape);
-  if (stored.contains("model.matrix_scales") || stored.contains(federation::frozen_factor_key))
+  if (stored.contains("model.matrix_scales") || stored.contains(federation::frozen_factor_key) ||
+      stored.contains("adapter.invocation_tokens"))
     return model::load_lora_adapter(run / federation::scaled_start_folder, shape);
   if (settings.has_head()) {
     HIPPOCRYPT_TRY(const auto record, federation::read_adapter_record(run));

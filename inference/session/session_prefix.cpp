@@ -12,6 +12,7 @@ model::Decoder ModelSession::task_decoder(const task::TaskConfig& asked, std::si
   // In a worker, continuations of one cache share a pool, so one patient could change the rounding
   // of another. A private evaluation releases its scores, and so cannot allow that.
   if (bundle_.engine) return view;
+  view.use_prompt_store(prompts_);
   // A server must not see how much of the prefix a note has used, so it is what all prompts share.
   const auto tokens =
       has_server() ? task::prompt_prefix(codec(asked)) : task::public_beginning(codec(asked));

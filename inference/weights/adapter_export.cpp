@@ -34,6 +34,8 @@ Status write_card(const ModelOptions& found, const federation::AdapterStatement&
       record ? std::move(*record) : federation::make_adapter_record({}, found.model), history,
       state_model(history), std::nullopt};
   result.is_peft_folder = is_peft_folder;
+  result.is_activated =
+      !model::invocation_of_adapter(is_checkpoint ? source / "adapter" : source).empty();
   if (!is_checkpoint) {
     HIPPOCRYPT_TRY(result.evaluation, federation::load_evaluation(source));
   }
@@ -103,6 +105,7 @@ Result<MergedModel> merge_into_decoder(const ModelOptions& found,
   HIPPOCRYPT_TRY(auto text, model::open_model_text(found.model));
   HIPPOCRYPT_TRY(const auto config, model::open_config(found.model));
   HIPPOCRYPT_TRY(auto adapter, open_adapter(found));
+  HIPPOCRYPT_TRY_VOID(model::check_mergeable(adapter));
   HIPPOCRYPT_TRY(const task::TaskConfig task, recorded_task(found));
   const auto& only = adapter.config.only_blocks;
   MergedModel merged{adapter.config.rank,

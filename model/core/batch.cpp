@@ -54,7 +54,8 @@ Status check_batch(const Batch& batch, const ModelConfig& config) {
     }
   }
   std::size_t end = 0;
-  for (const SequenceSpan& span : batch.sequences) {
+  for (std::size_t s = 0; s < batch.sequences.size(); ++s) {
+    const SequenceSpan& span = batch.sequences[s];
     if (span.begin < end || span.begin > batch.tokens.size() || span.count == 0 ||
         span.count > batch.tokens.size() - span.begin) {
       return Error{Errc::out_of_range,
@@ -62,7 +63,7 @@ Status check_batch(const Batch& batch, const ModelConfig& config) {
                                "the {} tokens of the batch",
                                span.count, span.begin, batch.tokens.size())};
     }
-    if (const std::size_t length = batch.prefix_tokens() + span.count;
+    if (const std::size_t length = batch.past_tokens(s) + span.count;
         length > config->max_context) {
       return Error{Errc::limit_exceeded,
                    fmt::format("a sequence has {} tokens; the model takes at most {}", length,
@@ -72,6 +73,11 @@ Status check_batch(const Batch& batch, const ModelConfig& config) {
     end = span.begin + span.count;
   }
   return check_weights_of(batch);
+}
+
+void mark_input(Batch& batch, std::size_t begin, std::size_t count) {
+  batch.is_input.resize(begin, 0);
+  batch.is_input.resize(begin + count, 1);
 }
 
 void align_tokens(Batch& batch) {

@@ -6,10 +6,12 @@
 #include <vector>
 
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include "base/matrix.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/core/config.hpp"
+#include "model/core/int16_rows.hpp"
 #include "model/core/numeric.hpp"
 
 namespace hippocrypt::model {
@@ -32,6 +34,17 @@ struct PromptPrefix {
   Matrix stream = {};  ///< is the output of those layers (hidden, tokens)
 };
 
+/// Stands for the tokens of one sequence that lie between the prefix and those in the batch. No
+/// gradient passes through them.
+struct PastInput {
+  using Layer = std::shared_ptr<const Int16Rows>;
+
+  std::size_t tokens = 0;
+  /// Returns their [keys; values] in one layer, as PromptPrefix has them. Several threads may call
+  /// it. Errors: io.
+  std::function<Result<Layer>(std::size_t block)> layer = {};
+};
+
 /// Tokens outside every sequence are dummies: they cost a column in every product and touch
 /// nothing else.
 struct Batch {
@@ -52,8 +65,17 @@ struct Batch {
   std::vector<std::uint32_t> targets = {};
   /// Unless it is null, every sequence continues it. It must have the layers that the batch passes.
   std::shared_ptr<const PromptPrefix> prefix = {};
+  /// Unless it is empty, each sequence has one, which must have the layers that the batch passes.
+  std::vector<PastInput> past_inputs = {};
+  /// Marks the first tokens of sequences, which an activated adapter leaves unchanged. It may end
+  /// before the tokens do.
+  std::vector<std::uint8_t> is_input = {};
 
   std::size_t prefix_tokens() const { return prefix ? prefix->tokens.size() : 0; }
+  /// Returns the position of the first token that a sequence has in this batch.
+  std::size_t past_tokens(std::size_t sequence) const {
+    return prefix_tokens() + (past_inputs.empty() ? 0 : past_inputs.at(sequence).tokens);
+  }
   std::uint32_t target(std::size_t t) const {
     return t < targets.size() ? targets[t] : tokens[std::min(t + 1, tokens.size() - 1)];
   }
@@ -72,6 +94,9 @@ void append_sequence(Batch& batch, const std::vector<std::uint32_t>& tokens, flo
 /// its first entry does not matter, as nothing predicts the first token.
 void append_sequence(Batch& batch, const std::vector<std::uint32_t>& tokens,
                      const std::vector<bool>& learned, float weight);
+
+/// Marks `count` tokens from `begin` on in Batch::is_input, which must not reach them yet.
+void mark_input(Batch& batch, std::size_t begin, std::size_t count);
 
 /// Appends a few dummies, so that the rows of activations begin at cache lines. A batch with
 /// inputs, or of a few tokens, stays as it is.

@@ -20,11 +20,12 @@
 namespace hippocrypt::model {
 namespace {
 
-constexpr int worker_protocol = 2;
+constexpr int worker_protocol = 3;
 constexpr std::size_t greeting_bytes = 8192, most_notice_bytes = 500;
 
 Json sequence_json(const WeightedTokens& sequence) {
-  return {{"tokens", sequence.tokens}, {"weights", sequence.weights}};
+  return {
+      {"tokens", sequence.tokens}, {"weights", sequence.weights}, {"input", sequence.input_tokens}};
 }
 
 class TorchEngine final : public DecodingEngine {
@@ -78,10 +79,13 @@ class TorchEngine final : public DecodingEngine {
     for (const Continuation& part : next) {
       const ExternalCache* const parent = part.cache->external();
       const ExternalCache& cache = *longer.emplace_back(continued(part));
-      request["sequences"].push_back({{"id", cache.id},
-                                      {"parent", parent != nullptr ? parent->id : 0},
-                                      {"past", part.cache->tokens()},
-                                      {"tokens", cache.tokens}});
+      request["sequences"].push_back(
+          {{"id", cache.id},
+           {"parent", parent != nullptr ? parent->id : 0},
+           {"past", part.cache->tokens()},
+           {"input",
+            adapter.is_activated ? std::min(part.cache->activation(), cache.tokens.size()) : 0},
+           {"tokens", cache.tokens}});
       answers.emplace_back(scores ? part.tokens.size() - 1 : vocab_);
     }
     HIPPOCRYPT_TRY_VOID(ask(adapter, request));

@@ -31,6 +31,8 @@ Result<LoraAdapter> adapter_of_values(const LoraValues& values, const ModelConfi
   if (width == 0 || count % width != 0 || count / width > config->blocks)
     return unfit_lora_values(config);
   literal.first_block = config->blocks - count / width;
+  // The sequences say where their inputs end, so any token will do.
+  if (values.is_activated) literal.invocation = {0};
   HIPPOCRYPT_TRY(const auto lora, LoraConfig::create(literal, config));
   LoraAdapter adapter{config, lora};
   for (std::size_t i = 0; i < count; ++i) {
@@ -48,7 +50,8 @@ Result<LoraAdapter> adapter_of_values(const LoraValues& values, const ModelConfi
 
 Batch batch_of_sequences(std::span<const WeightedTokens> sequences) {
   Batch batch;
-  for (const auto& [tokens, weights] : sequences) {
+  for (const auto& [tokens, weights, input_tokens] : sequences) {
+    if (input_tokens > 0) mark_input(batch, batch.tokens.size(), input_tokens);
     batch.sequences.push_back({batch.tokens.size(), tokens.size()});
     batch.tokens.insert(batch.tokens.end(), tokens.begin(), tokens.end());
     batch.loss_weight.insert(batch.loss_weight.end(), weights.begin(), weights.end());

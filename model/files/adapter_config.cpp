@@ -32,8 +32,7 @@ Result<std::vector<std::string>> unsupported_features(const JsonObject& config) 
   }
   HIPPOCRYPT_TRY(const bool has_bias, config.flag_or("lora_bias", false));
   if (has_bias) reasons.emplace_back("lora_bias");
-  for (const char* key : {"target_parameters", "trainable_token_indices", "layer_replication",
-                          "alora_invocation_tokens"}) {
+  for (const char* key : {"target_parameters", "trainable_token_indices", "layer_replication"}) {
     const Json* value = config.find(key);
     if (value != nullptr && !value->empty()) reasons.emplace_back(key);
   }
@@ -125,6 +124,17 @@ Result<std::vector<std::string>> read_copied_modules(const JsonObject& config) {
   return out;
 }
 
+Status read_invocation(const JsonObject& config, AdapterFileConfig& out) {
+  constexpr const char* key = "alora_invocation_tokens";
+  const Json* const list = config.find(key);
+  if (list == nullptr) return {};
+  const auto is_token = [](const Json& id) { return id.is_number_unsigned() && id <= UINT32_MAX; };
+  if (!list->is_array() || !std::all_of(list->begin(), list->end(), is_token))
+    return config.wrong(key, "a list of token IDs");
+  list->get_to(out.invocation);
+  return {};
+}
+
 }  // namespace
 
 Result<AdapterFileConfig> parse_adapter_config(std::string_view text, const std::string& source) {
@@ -146,12 +156,13 @@ Result<AdapterFileConfig> parse_adapter_config(std::string_view text, const std:
   HIPPOCRYPT_TRY(config.copied_modules, read_copied_modules(object));
   HIPPOCRYPT_TRY_VOID(read_targets(object, config));
   HIPPOCRYPT_TRY_VOID(read_blocks(object, config));
+  HIPPOCRYPT_TRY_VOID(read_invocation(object, config));
   HIPPOCRYPT_TRY(config.base_model, object.text_or("base_model_name_or_path", ""));
   return config;
 }
 
 std::string render_adapter_config(const AdapterFileConfig& config) {
-  return json_text({
+  Json object{
       {"alpha_pattern", Json::object()},
       {"auto_mapping", nullptr},
       {"base_model_name_or_path", config.base_model},
@@ -173,7 +184,9 @@ std::string render_adapter_config(const AdapterFileConfig& config) {
       {"task_type", "CAUSAL_LM"},
       {"use_dora", false},
       {"use_rslora", false},
-  });
+  };
+  if (!config.invocation.empty()) object["alora_invocation_tokens"] = config.invocation;
+  return json_text(object);
 }
 
 }  // namespace hippocrypt::model

@@ -41,7 +41,8 @@ struct AdapterFileConfig {
   std::map<std::string, double> rank_pattern = {}, alpha_pattern = {};
   /// modules_to_save: copies of these were trained, so that a tied head does not follow them.
   std::vector<std::string> copied_modules = {};
-  ForeignLayout foreign = {};  ///< of the model, which then names the modules
+  ForeignLayout foreign = {};                  ///< of the model, which then names the modules
+  std::vector<std::uint32_t> invocation = {};  ///< alora_invocation_tokens of an activated LoRA
   // These two are only written.
   std::string base_revision = {};  ///< the commit on the Hub; empty: the main branch
   /// If set, the layers have this path in transformers, and the targets are written as whole paths.

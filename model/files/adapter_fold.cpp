@@ -88,7 +88,17 @@ Status fold_projections(const AdapterFolder& adapter, Model& model) {
 
 }  // namespace
 
+Status check_mergeable(const AdapterFolder& adapter) {
+  if (adapter.config.invocation.empty()) return {};
+  return Error{
+      Errc::unsupported,
+      "this adapter is an activated LoRA, which must not act on the input, so it cannot be "
+      "merged into the weights; use it as an adapter in Hippocrypt or PEFT, or export it "
+      "for llama-server with `hippocrypt adapter export --gguf`"};
+}
+
 Status fold_adapter(const AdapterFolder& adapter, Model& model) {
+  HIPPOCRYPT_TRY_VOID(check_mergeable(adapter));
   if (model.config->tied_head && changes_head_alone(adapter)) {
     HIPPOCRYPT_TRY_VOID(untie_head(model));
   }

@@ -7,6 +7,9 @@
 
 namespace hippocrypt::model {
 
+/// Errors: unsupported (an activated LoRA).
+Status check_mergeable(const AdapterFolder& adapter);
+
 /// Changes the weights of `model` to what they are with the adapter: whole weights take the place
 /// of the model's, then W += (alpha/rank)·B·A, and DoRA gives each row of the sum its length. The
 /// output head is no longer tied to the embedding where the adapter changes one of them alone.

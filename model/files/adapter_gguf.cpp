@@ -21,7 +21,7 @@ struct NamedMatrix {
 };
 
 /// Writes the file atomically, in pieces.
-Status write_gguf(const AdapterGgufOptions& options, float alpha,
+Status write_gguf(const AdapterGgufOptions& options, const LoraConfig& lora,
                   const std::vector<NamedMatrix>& tensors, const std::filesystem::path& path) {
   GgufHeader header;
   header.add_text("general.architecture", options.architecture);
@@ -30,7 +30,8 @@ Status write_gguf(const AdapterGgufOptions& options, float alpha,
   if (!options.name.empty()) header.add_text("general.name", options.name);
   if (!options.privacy_statement.empty())
     header.add_text(gguf_statement_key, options.privacy_statement);
-  header.add_number("adapter.lora.alpha", double{alpha});
+  header.add_number("adapter.lora.alpha", lora.alpha());
+  if (lora.is_activated()) header.add_list("adapter.alora.invocation_tokens", lora.invocation());
   const GgmlType type = options.dtype == TensorDtype::f32 ? GgmlType::f32 : GgmlType::f16;
   for (const auto& [name, values] : tensors)
     header.add_tensor(name, std::array<std::uint64_t, 2>{values->rows(), values->cols()}, type);
@@ -69,7 +70,7 @@ Status write_adapter_gguf(const LoraAdapter& adapter, const ModelConfig& model,
       tensors.push_back({stem + ".weight.lora_b", b});
     }
   }
-  return write_gguf(options, static_cast<float>(adapter.config().alpha()), tensors, path);
+  return write_gguf(options, adapter.config(), tensors, path);
 }
 
 }  // namespace hippocrypt::model

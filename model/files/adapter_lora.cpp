@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/file.hpp"
+#include "model/files/adapter_config.hpp"
 #include "model/files/foreign_model.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/vision_family.hpp"
@@ -30,6 +32,7 @@ AdapterFolder to_adapter_folder(const LoraAdapter& adapter, std::string base_mod
   out.config.alpha = adapter.config().alpha();
   out.config.base_model = std::move(base_model);
   out.config.foreign = adapter.config().foreign();
+  out.config.invocation = adapter.config().invocation();
   for (const LoraTargetShape& shape : adapter.shapes()) {
     out.config.target_modules.push_back(adapter.config().name_of(shape.target));
   }
@@ -51,6 +54,7 @@ AdapterFolder to_adapter_folder(const LoraAdapter& adapter, std::string base_mod
 
 Result<LoraAdapter> to_lora_adapter(const AdapterFolder& folder, const ModelConfig& model) {
   LoraLiteral literal{folder.config.rank, folder.config.alpha, {}};
+  literal.invocation = folder.config.invocation;
   if (folder.classifier) literal.head = folder.classifier->shape;
   for (const std::string& module : folder.config.target_modules) {
     HIPPOCRYPT_TRY(const LoraTarget target, lora_target_named(model->modules(), module));
@@ -121,6 +125,13 @@ Result<LoraAdapter> load_lora_adapter(const std::filesystem::path& folder,
                                       const ModelConfig& model) {
   HIPPOCRYPT_TRY(const AdapterFolder adapter, read_adapter_for(model, folder));
   return expect_lora_adapter(adapter, folder, model);
+}
+
+std::vector<std::uint32_t> invocation_of_adapter(const std::filesystem::path& folder) {
+  const auto text = read_text_file(folder / "adapter_config.json", max_adapter_config_bytes);
+  if (!text) return {};
+  const auto config = parse_adapter_config(*text, folder.string());
+  return config ? config->invocation : std::vector<std::uint32_t>{};
 }
 
 }  // namespace hippocrypt::model

@@ -38,4 +38,8 @@ Result<LoraAdapter> expect_lora_adapter(const AdapterFolder& adapter,
 Result<LoraAdapter> load_lora_adapter(const std::filesystem::path& folder,
                                       const ModelConfig& model);
 
+/// Returns the tokens that activate the adapter in a folder. A plain adapter has none, and neither
+/// has one that cannot be read.
+std::vector<std::uint32_t> invocation_of_adapter(const std::filesystem::path& folder);
+
 }  // namespace hippocrypt::model

@@ -7,6 +7,7 @@
 #include "base/format_version.hpp"
 #include "base/machine_limits.hpp"
 #include "base/shared_bytes.hpp"
+#include "model/files/packed_blocks.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -51,6 +52,13 @@ Result<Int8Block> read_int8_block(const FrozenWeights& frozen, std::size_t index
   return block;
 }
 
+std::size_t count_int8_blocks(const std::filesystem::path& part, const ModelConfig& config) {
+  std::error_code missing;
+  const std::uint64_t bytes = std::filesystem::file_size(part / home_blocks_name, missing);
+  if (missing) return 0;
+  return bytes / (int8_block_bytes(config) + sizeof(Hash256));
+}
+
 }  // namespace
 
 std::uint64_t int8_block_bytes(const ModelConfig& config) {
@@ -93,10 +101,8 @@ Result<std::shared_ptr<const Int8Weights>> read_home_blocks(const ModelConfig& c
 }
 
 std::size_t count_home_blocks(const std::filesystem::path& part, const ModelConfig& config) {
-  std::error_code missing;
-  const std::uint64_t bytes = std::filesystem::file_size(part / home_blocks_name, missing);
-  if (missing) return 0;
-  return std::min(config->blocks, bytes / (int8_block_bytes(config) + sizeof(Hash256)));
+  return std::min(config->blocks,
+                  std::max(count_int8_blocks(part, config), count_packed_blocks(part)));
 }
 
 Result<std::shared_ptr<const Int8Weights>> load_home_blocks(const std::filesystem::path& part,
@@ -107,7 +113,7 @@ Result<std::shared_ptr<const Int8Weights>> load_home_blocks(const std::filesyste
   const std::string way_out =
       "; make the part again (hippocrypt model client-part --local-layers " +
       std::to_string(count) + ")";
-  if (count_home_blocks(part, config) < count) {
+  if (count_int8_blocks(part, config) < count) {
     return Error{Errc::not_found,
                  part.string() + " lacks the layers that are to be computed locally" + way_out};
   }

@@ -24,7 +24,7 @@ Result<std::shared_ptr<const Int8Weights>> read_home_blocks(const ModelConfig& c
                                                             const FrozenWeights& frozen,
                                                             std::size_t count);
 
-/// How many blocks the part has.
+/// Returns how many blocks the part has, in this form or that of packed_blocks.hpp.
 std::size_t count_home_blocks(const std::filesystem::path& part, const ModelConfig& config);
 
 /// Reads the last `count` blocks and leaves the others empty. Errors: not_found (the part has

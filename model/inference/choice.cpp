@@ -182,6 +182,7 @@ Result<std::vector<ScoredQuestion>> score_questions(
     const Decoder& decoder, const ModelConfig& config, std::span<const Question> questions,
     const Encoder& encode, const ChoiceOptions& options, const QuestionProgress& progress) {
   if (questions.empty()) return Error{Errc::out_of_range, "there are no questions"};
+  if (decoder.is_activated()) return adapter_not_invoked();
   std::vector<ScoredQuestion> scored;
   std::optional<Encoded> waiting;
   for (std::size_t next = 0; next < questions.size() || waiting;) {

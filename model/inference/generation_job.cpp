@@ -65,6 +65,9 @@ Status GenerationJob::begin(const Decoder& decoder, const KvCache* beginning) {
     if (beginning != nullptr) cache_->begin_with(*beginning);
     HIPPOCRYPT_TRY_VOID(decoder.skip_prefix(*cache_, request_.prompt));
   }
+  HIPPOCRYPT_TRY_VOID(decoder.activate(*cache_, request_.prompt));
+  if (!request_.options.scores_prompt) decoder.restore_prompt(*cache_, request_.prompt);
+  decoder_ = &decoder;
   HIPPOCRYPT_CHECK(cache_->tokens() < request_.prompt.size());
   unread_ = unread_.subspan(cache_->tokens());
   report_.read_tokens = unread_.size();
@@ -110,6 +113,7 @@ Status GenerationJob::take_of_prompt(ConstMatrixView logits) {
         score_token(logprobs, unread_[row + 1], options.logprobs.value_or(0)));
   }
   unread_ = std::span{request_.prompt}.subspan(cache_->tokens());
+  if (!is_reading()) decoder_->store_prompt(*cache_, request_.prompt);
   if (!is_reading() && options.max_tokens > 0) {
     begin_search();
     HIPPOCRYPT_TRY_VOID(search_->take(logits.row_block(logits.rows() - 1, 1)));

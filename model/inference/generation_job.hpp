@@ -27,8 +27,8 @@ class GenerationJob {
   /// The request has been checked, and must outlive the job.
   explicit GenerationJob(const GenerationRequest& request) : request_{request} {}
 
-  /// Makes the cache, and fills it from `beginning` or else from the decoder's prefix. Errors:
-  /// those of Decoder::advance.
+  /// Makes the cache, and fills it from `beginning` or else from the decoder's prefix. The decoder
+  /// must outlive the job. Errors: those of Decoder::advance and Decoder::activate.
   Status begin(const Decoder& decoder, const KvCache* beginning);
 
   bool is_reading() const { return !unread_.empty(); }
@@ -48,6 +48,7 @@ class GenerationJob {
   void begin_search();
 
   const GenerationRequest& request_;
+  const Decoder* decoder_ = nullptr;
   std::deque<KvCache> own_caches_;
   KvCache* cache_ = nullptr;  ///< receives the prompt
   std::span<const std::uint32_t> unread_{request_.prompt};

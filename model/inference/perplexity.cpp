@@ -58,6 +58,7 @@ Result<PerplexityReport> perplexity(const Transformer& transformer, const LoraAd
                                     std::span<const Tokens> windows, std::size_t batch_tokens,
                                     const WindowProgress& progress) {
   if (windows.empty()) return Error{Errc::out_of_range, "there is no text to predict"};
+  if (adapter != nullptr && adapter->config().is_activated()) return adapter_not_invoked();
   PerplexityReport report;
   double total = 0.0;
   for (std::size_t next = 0; next < windows.size();) {

@@ -36,6 +36,20 @@ Result<ConstMatrixView> take_table(ByteReader& reader, const ModelConfig& config
                          config->vocab, config->hidden};
 }
 
+/// Reads the matrices from the layer model.weights.first_block on, and the head.
+Status view_packed_matrices(ByteReader& reader, const ModelConfig& config, PackedModel& model) {
+  const bool is_coarse = model.weights.coarse_error <= most_coarse_error;
+  const std::vector<PackedLayout> layouts = packed_layouts(config);
+  for (std::size_t i = model.weights.first_block * linear_group_count; i < layouts.size(); ++i) {
+    HIPPOCRYPT_TRY(const ByteView own, reader.take(layouts[i].size));
+    HIPPOCRYPT_TRY(const PackedMatrix matrix, is_coarse ? view_coarsely(own, layouts[i])
+                                                        : PackedMatrix::view(own, layouts[i]));
+    const bool is_head = i >= config->blocks * linear_group_count;
+    (is_head ? model.client.packed_head : model.weights.matrices).push_back(matrix);
+  }
+  return {};
+}
+
 }  // namespace
 
 Status view_client_weights(ByteReader& reader, const ModelConfig& config, const SharedBytes& bytes,
@@ -103,20 +117,36 @@ Result<PackedModel> view_packed_model(const ModelConfig& config, const SharedByt
   }
   PackedModel model{{}, {bytes, {}}};
   HIPPOCRYPT_TRY(model.weights.coarse_error, ByteReader{bytes->last(sizeof(float))}.read<float>());
-  const bool is_coarse = model.weights.coarse_error <= most_coarse_error;
   ByteReader reader{*bytes};
-  for (const PackedLayout& layout : packed_layouts(config)) {
-    HIPPOCRYPT_TRY(const ByteView own, reader.take(layout.size));
-    HIPPOCRYPT_TRY(const PackedMatrix matrix,
-                   is_coarse ? view_coarsely(own, layout) : PackedMatrix::view(own, layout));
-    const bool is_head = model.weights.matrices.size() == config->blocks * linear_group_count;
-    (is_head ? model.client.packed_head : model.weights.matrices).push_back(matrix);
-  }
+  HIPPOCRYPT_TRY_VOID(view_packed_matrices(reader, config, model));
   HIPPOCRYPT_TRY_VOID(view_client_weights(reader, config, bytes, model.client));
   for (Hash256* hash : {&model.weights.fingerprint, &model.weights.identity}) {
     HIPPOCRYPT_TRY(const ByteView own, reader.take(hash->size()));
     std::ranges::copy(own, hash->begin());
   }
+  return model;
+}
+
+std::uint64_t last_layers_bytes(const ModelConfig& config, std::size_t count) {
+  const std::vector<PackedLayout> layouts = packed_layouts(config);
+  std::uint64_t bytes = 0;
+  for (std::size_t i = (config->blocks - count) * linear_group_count; i < layouts.size(); ++i)
+    bytes += layouts[i].size;
+  return bytes;
+}
+
+ByteView last_layers_of(const ModelConfig& config, const PackedWeights& whole, std::size_t count) {
+  return whole.bytes->first(last_layers_bytes(config, config->blocks))
+      .last(last_layers_bytes(config, count));
+}
+
+Result<PackedModel> view_last_layers(const ModelConfig& config, const SharedBytes& bytes,
+                                     std::size_t count, float coarse_error) {
+  PackedModel model{{}, {bytes, {}}};
+  model.weights.coarse_error = coarse_error;
+  model.weights.first_block = config->blocks - count;
+  ByteReader reader{*bytes};
+  HIPPOCRYPT_TRY_VOID(view_packed_matrices(reader, config, model));
   return model;
 }
 

@@ -37,6 +37,7 @@ struct PackedWeights {
   /// How far logits, or an encoder's hidden states, are off when all layers have Precision::bytes.
   /// If that is too far, `matrices` have the precision of their layouts.
   float coarse_error = 0;
+  std::size_t first_block = 0;  ///< is the layer that `matrices` begin with
 };
 
 struct PackedModel {
@@ -46,6 +47,14 @@ struct PackedModel {
 
 /// Reads the packed form of this shape; `bytes` are aligned to 64. Errors: malformed.
 Result<PackedModel> view_packed_model(const ModelConfig& config, const SharedBytes& bytes);
+
+/// Returns the size of the last `count` layers and the head, which lie together.
+std::uint64_t last_layers_bytes(const ModelConfig& config, std::size_t count);
+/// Returns those bytes of a whole packed model.
+ByteView last_layers_of(const ModelConfig& config, const PackedWeights& whole, std::size_t count);
+/// Views them. The result has only the matrices and the packed head. Errors: malformed.
+Result<PackedModel> view_last_layers(const ModelConfig& config, const SharedBytes& bytes,
+                                     std::size_t count, float coarse_error);
 
 /// Returns the same weights at the precision of their layouts, which takes about two and a half
 /// times as long. Returns null if they have it already.

@@ -10,8 +10,9 @@ Result<Matrix> PackedOracle::multiply_in_parts(bool is_backward, LinearSite site
   if (!is_of_block(site.group)) {
     return Error{Errc::unsupported, "packed weights offer only the matrices of the layers"};
   }
+  const std::size_t layer = site.block - weights_->first_block;
   const PackedMatrix& w =
-      weights_->matrices.at(site.block * linear_group_count + static_cast<std::size_t>(site.group));
+      weights_->matrices.at(layer * linear_group_count + static_cast<std::size_t>(site.group));
   Matrix y = Matrix::for_overwrite(is_backward ? w.cols() : w.rows(), x.cols());
   const bool is_finite = w.multiply(transpose, x, y.view(), threads_, int8_kernel(), finish);
   if (!is_finite && !tolerates_non_finite()) return not_finite_input(site, transpose);

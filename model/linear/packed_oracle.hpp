@@ -9,6 +9,11 @@
 
 namespace hippocrypt::model {
 
+/// Returns whether a hospital with a blind server computes its own layers with packed weights.
+inline bool packs_local_layers(const ModelConfig& config) {
+  return !config->is_encoder() && gains_by_packing(config);
+}
+
 /// A token's result depends neither on the other tokens nor on the number of threads. Errors:
 /// not_finite, unsupported (the head and composed matrices, which it does not offer).
 class PackedOracle final : public LinearOracle {

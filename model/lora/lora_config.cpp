@@ -119,6 +119,12 @@ LoraTargetShape lora_target_shape(const ModelConfig& config, LoraTarget target) 
   return {target, matrix.group, matrix.row_begin, matrix.out, matrix.in};
 }
 
+Error adapter_not_invoked() {
+  return {Errc::unsupported,
+          "this adapter is activated only at an answer, and the text lacks the tokens that open "
+          "one; ask in the prompt format of its task, or leave out the adapter"};
+}
+
 Result<LoraConfig> LoraConfig::create(LoraLiteral literal, const ModelConfig& model) {
   const bool has_head = literal.head.layer > 0;
   if (has_head) HIPPOCRYPT_TRY_VOID(check_head_shape(literal.head, model));
@@ -146,6 +152,13 @@ Result<LoraConfig> LoraConfig::create(LoraLiteral literal, const ModelConfig& mo
                                lora_target_name(model->modules(), target), in)};
     }
   }
+  for (const std::uint32_t token : literal.invocation) {
+    if (token < model->vocab && !model->is_encoder()) continue;
+    return Error{Errc::out_of_range,
+                 fmt::format("the adapter is activated by token {}, which this model cannot write; "
+                             "use the decoder that it was made for",
+                             token)};
+  }
   if (!std::isfinite(literal.alpha)) {
     return Error{Errc::not_finite, "LoRA alpha must be a number"};
   }
@@ -162,6 +175,8 @@ Hash256 LoraConfig::fingerprint() const {
   hash.add_u64(literal_.rank).add_u64(std::bit_cast<std::uint64_t>(literal_.alpha));
   for (const LoraTarget target : literal_.targets) hash.add_field(name_of(target));
   if (literal_.first_block > 0) hash.add_u64(literal_.first_block);
+  if (is_activated()) hash.add_field("activated");
+  for (const std::uint32_t token : invocation()) hash.add_u64(token);
   if (has_head()) {
     hash.add_field("head").add_u64(head().layer).add_u64(static_cast<std::uint64_t>(head().kind));
     for (const std::string& output : head().outputs) hash.add_field(output);

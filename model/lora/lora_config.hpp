@@ -69,6 +69,9 @@ std::size_t deepest_head_layer(const ModelConfig& encoder, HeadShape::Kind kind)
 /// Returns how many outputs fit through the layers that transformers puts before the classifier.
 std::size_t most_head_outputs(const ModelLiteral& encoder, HeadShape::Kind kind);
 
+/// Returns the error for using an activated adapter on text without its invocation tokens.
+Error adapter_not_invoked();
+
 /// Unchecked values.
 struct LoraLiteral {
   std::size_t rank = 8;
@@ -76,13 +79,17 @@ struct LoraLiteral {
   std::vector<LoraTarget> targets = {LoraTarget::q, LoraTarget::v};
   std::size_t first_block = 0;  ///< the blocks below it have no adapter
   HeadShape head = {};          ///< With a head, `targets` may be empty.
+  /// With these tokens, the adapter is an activated LoRA (Greenewald et al. 2025): it acts only
+  /// from their last occurrence in a prompt on.
+  std::vector<std::uint32_t> invocation = {};
 };
 
 /// Checked and immutable; targets are in enum order.
 class LoraConfig {
  public:
   /// Errors: out_of_range (a rank of 0 or above the inputs of a target, an alpha that is not
-  /// positive, no target, a target twice, no block, a head that the model cannot carry);
+  /// positive, no target, a target twice, no block, a head that the model cannot carry, invocation
+  /// tokens that it lacks);
   /// not_finite (alpha). An encoder may be whole, or cut after the head's layer.
   static Result<LoraConfig> create(LoraLiteral literal, const ModelConfig& model);
 
@@ -92,6 +99,8 @@ class LoraConfig {
   /// alpha / rank, the factor of B·A·x.
   double scale() const { return literal_.alpha / static_cast<double>(literal_.rank); }
   const std::vector<LoraTarget>& targets() const { return literal_.targets; }
+  bool is_activated() const { return !literal_.invocation.empty(); }
+  const std::vector<std::uint32_t>& invocation() const { return literal_.invocation; }
   bool has_head() const { return literal_.head.layer > 0; }
   const HeadShape& head() const { return literal_.head; }
   /// Returns how many layers of `model` run under this adapter.

@@ -23,6 +23,7 @@ void add_low_rank(double scale, ConstMatrixView a, ConstMatrixView b, MatrixView
 }
 
 void merge_layer(const LoraAdapter& adapter, std::size_t block, BaseWeights& base) {
+  HIPPOCRYPT_CHECK(!adapter.config().is_activated());
   if (block < adapter.first_block() || block >= adapter.blocks()) return;
   for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
     const LoraTargetShape& shape = adapter.shapes()[i];

@@ -33,6 +33,17 @@ std::size_t adapter_columns(std::size_t columns, std::size_t threads) {
   return columns_a_piece(columns, std::is_same_v<T, float> ? threads : 1);
 }
 
+template <class T>
+void clear_columns(MatrixT<T>& product, InputMask is_input) {
+  if (is_input.empty()) return;
+  HIPPOCRYPT_CHECK(is_input.size() == product.cols());
+  for (std::size_t r = 0; r < product.rows(); ++r) {
+    for (std::size_t t = 0; t < product.cols(); ++t) {
+      if (is_input[t] != 0) product(r, t) = T{};
+    }
+  }
+}
+
 }  // namespace
 
 template <class T>
@@ -53,7 +64,8 @@ void LoraTermsT<T>::add_to(std::size_t row, std::size_t column, MatrixViewT<T> p
 template <class T>
 LoraTermsT<T> lora_forward_terms(const LoraAdapterT<T>& adapter, std::size_t block,
                                  LinearGroup group, ConstMatrixViewT<T> x,
-                                 std::vector<MatrixT<T>>* ax, std::size_t threads) {
+                                 std::vector<MatrixT<T>>* ax, std::size_t threads,
+                                 InputMask is_input) {
   LoraTermsT<T> added;
   for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
     const LoraTargetShape& shape = adapter.shapes()[i];
@@ -68,6 +80,7 @@ LoraTermsT<T> lora_forward_terms(const LoraAdapterT<T>& adapter, std::size_t blo
                  gemm<T>(Transpose::no, factors.a, Transpose::no, x.columns(begin, count), part);
                  scale_values(part, adapter.scale());
                });
+    clear_columns(product, is_input);
     if (ax != nullptr) ax->at(i) = product;
     if (!silent) added.terms.push_back({factors.b.view(), shape.row_begin, std::move(product)});
   }
@@ -77,7 +90,8 @@ LoraTermsT<T> lora_forward_terms(const LoraAdapterT<T>& adapter, std::size_t blo
 template <class T>
 LoraTermsT<T> lora_backward_terms(const LoraAdapterT<T>& adapter, std::size_t block,
                                   LinearGroup group, ConstMatrixViewT<T> dy,
-                                  std::vector<MatrixT<T>>* bdy, std::size_t threads) {
+                                  std::vector<MatrixT<T>>* bdy, std::size_t threads,
+                                  InputMask is_input) {
   LoraTermsT<T> added{true};
   for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
     const LoraTargetShape& shape = adapter.shapes()[i];
@@ -100,6 +114,8 @@ LoraTermsT<T> lora_backward_terms(const LoraAdapterT<T>& adapter, std::size_t bl
       scale_values(part, adapter.scale());
     };
     run_ranges(dy.cols(), adapter_columns<T>(dy.cols(), threads), threads, project);
+    clear_columns(product, is_input);
+    clear_columns(projected, is_input);
     if (bdy != nullptr) bdy->at(i) = has_core ? projected : product;
     added.terms.push_back({factors.a.view(), 0, std::move(product)});
   }
@@ -109,16 +125,17 @@ LoraTermsT<T> lora_backward_terms(const LoraAdapterT<T>& adapter, std::size_t bl
 template <class T>
 void lora_forward(const LoraAdapterT<T>& adapter, std::size_t block, LinearGroup group,
                   ConstMatrixViewT<T> x, MatrixViewT<T> y, std::vector<MatrixT<T>>* ax,
-                  std::size_t threads) {
-  lora_forward_terms(adapter, block, group, x, ax, threads).add_to(0, 0, y);
+                  std::size_t threads, InputMask is_input) {
+  lora_forward_terms(adapter, block, group, x, ax, threads, is_input).add_to(0, 0, y);
 }
 
 template <class T>
 void lora_backward(const LoraAdapterT<T>& adapter, std::size_t block, LinearGroup group,
                    ConstMatrixViewT<T> dy, MatrixViewT<T>* dx, std::vector<MatrixT<T>>* bdy,
-                   std::size_t threads) {
+                   std::size_t threads, InputMask is_input) {
   if (dx == nullptr && bdy == nullptr) return;
-  const LoraTermsT<T> terms = lora_backward_terms(adapter, block, group, dy, bdy, threads);
+  const LoraTermsT<T> terms =
+      lora_backward_terms(adapter, block, group, dy, bdy, threads, is_input);
   if (dx != nullptr) terms.add_to(0, 0, *dx);
 }
 
@@ -133,16 +150,16 @@ bool adapts(const LoraAdapterT<T>& adapter, LinearGroup group) {
   template struct LoraTermsT<T>;                                                                  \
   template LoraTermsT<T> lora_forward_terms<T>(const LoraAdapterT<T>&, std::size_t, LinearGroup,  \
                                                ConstMatrixViewT<T>, std::vector<MatrixT<T>>*,     \
-                                               std::size_t);                                      \
+                                               std::size_t, InputMask);                           \
   template LoraTermsT<T> lora_backward_terms<T>(const LoraAdapterT<T>&, std::size_t, LinearGroup, \
                                                 ConstMatrixViewT<T>, std::vector<MatrixT<T>>*,    \
-                                                std::size_t);                                     \
+                                                std::size_t, InputMask);                          \
   template void lora_forward<T>(const LoraAdapterT<T>&, std::size_t, LinearGroup,                 \
                                 ConstMatrixViewT<T>, MatrixViewT<T>, std::vector<MatrixT<T>>*,    \
-                                std::size_t);                                                     \
+                                std::size_t, InputMask);                                          \
   template void lora_backward<T>(const LoraAdapterT<T>&, std::size_t, LinearGroup,                \
                                  ConstMatrixViewT<T>, MatrixViewT<T>*, std::vector<MatrixT<T>>*,  \
-                                 std::size_t);                                                    \
+                                 std::size_t, InputMask);                                         \
   template bool adapts<T>(const LoraAdapterT<T>&, LinearGroup);
 // NOLINTEND(bugprone-macro-parentheses)
 HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)

@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <span>
 #include <vector>
 
@@ -15,6 +16,10 @@
 #include "model/lora/lora_adapter.hpp"
 
 namespace hippocrypt::model {
+
+/// Marks the tokens that an activated adapter leaves unchanged. It is empty, or has one entry for
+/// each column.
+using InputMask = std::span<const std::uint8_t>;
 
 /// What one block leaves behind; columns are the tokens of the batch. Indexed by group, or by the
 /// adapter's target index. Groups without an adapted matrix stay empty.
@@ -55,11 +60,13 @@ struct LoraTermsT {
 template <class T>
 LoraTermsT<T> lora_forward_terms(const LoraAdapterT<T>& adapter, std::size_t block,
                                  LinearGroup group, ConstMatrixViewT<T> x,
-                                 std::vector<MatrixT<T>>* ax, std::size_t threads);
+                                 std::vector<MatrixT<T>>* ax, std::size_t threads,
+                                 InputMask is_input = {});
 template <class T>
 LoraTermsT<T> lora_backward_terms(const LoraAdapterT<T>& adapter, std::size_t block,
                                   LinearGroup group, ConstMatrixViewT<T> dy,
-                                  std::vector<MatrixT<T>>* bdy, std::size_t threads);
+                                  std::vector<MatrixT<T>>* bdy, std::size_t threads,
+                                  InputMask is_input = {});
 
 /// y += s·B·A·x for every adapted matrix of `group`. y (out of the group, tokens), x (in, tokens).
 /// Stores s·A·x of each in ax unless that is null. A matrix whose B is all zero leaves y bit for
@@ -67,14 +74,14 @@ LoraTermsT<T> lora_backward_terms(const LoraAdapterT<T>& adapter, std::size_t bl
 template <class T>
 void lora_forward(const LoraAdapterT<T>& adapter, std::size_t block, LinearGroup group,
                   ConstMatrixViewT<T> x, MatrixViewT<T> y, std::vector<MatrixT<T>>* ax,
-                  std::size_t threads = 1);
+                  std::size_t threads = 1, InputMask is_input = {});
 
 /// dx += s·Aᵀ·Bᵀ·dy for every adapted matrix of `group`, unless dx is null. Stores s·Bᵀ·dy in bdy,
 /// or Pᵀ·dy of an adapter with a core, unless that is null.
 template <class T>
 void lora_backward(const LoraAdapterT<T>& adapter, std::size_t block, LinearGroup group,
                    ConstMatrixViewT<T> dy, MatrixViewT<T>* dx, std::vector<MatrixT<T>>* bdy,
-                   std::size_t threads = 1);
+                   std::size_t threads = 1, InputMask is_input = {});
 
 /// Whether any matrix of `group` is adapted.
 template <class T>

@@ -21,7 +21,6 @@
 namespace hippocrypt::model {
 namespace {
 
-using attention::SeenGradient;
 using attention::SeenTokens;
 using attention::Tile;
 using attention::tile_queries;
@@ -281,17 +280,17 @@ void extend_group(const ModelConfig& config, const SequenceSpan& span, std::size
 template <class T>
 void attention_forward(const ModelConfig& config, std::span<const SequenceSpan> sequences,
                        std::size_t block, ConstMatrixViewT<T> qkv, MatrixViewT<T> out,
-                       std::size_t threads, const Matrix* prefix) {
+                       std::size_t threads, const EarlierTokens& earlier) {
   HIPPOCRYPT_CHECK(qkv.rows() == config.out_features(LinearGroup::qkv));
   HIPPOCRYPT_CHECK(out.rows() == config.query_width() && out.cols() == qkv.cols());
   fill_zero(out);
   const std::size_t dim = config->head_dim;
   ScoreScratch<T> scratch{sequences, threads, 1};
   const auto attend_group = [&](std::size_t piece, std::size_t worker) {
-    const SequenceSpan& span = sequences[piece / config->kv_heads];
-    const std::size_t kv_head = piece % config->kv_heads;
-    const SeenTokens<T> keys{config, qkv, prefix, span, kv_head * dim};
-    const SeenTokens<T> values{config, qkv, prefix, span, config.kv_width() + kv_head * dim};
+    const std::size_t s = piece / config->kv_heads, kv_head = piece % config->kv_heads;
+    const SequenceSpan& span = sequences[s];
+    const SeenTokens<T> keys{config, qkv, earlier, s, span, kv_head * dim};
+    const SeenTokens<T> values{config, qkv, earlier, s, span, config.kv_width() + kv_head * dim};
     attend_by_tile<T>(config, span, block, kv_head, {qkv, keys.view(), values.view()}, scratch,
                       worker, out);
   };
@@ -326,7 +325,7 @@ void attention_extend(const ModelConfig& config, std::span<const SequenceSpan> s
 template <class T>
 void attention_backward(const ModelConfig& config, std::span<const SequenceSpan> sequences,
                         std::size_t block, ConstMatrixViewT<T> qkv, ConstMatrixViewT<T> dout,
-                        MatrixViewT<T> dqkv, std::size_t threads, const Matrix* prefix) {
+                        MatrixViewT<T> dqkv, std::size_t threads, const EarlierTokens& earlier) {
   HIPPOCRYPT_CHECK(qkv.rows() == config.out_features(LinearGroup::qkv));
   HIPPOCRYPT_CHECK(dout.rows() == config.query_width() && dout.cols() == qkv.cols());
   HIPPOCRYPT_CHECK(dqkv.rows() == qkv.rows() && dqkv.cols() == qkv.cols());
@@ -335,12 +334,11 @@ void attention_backward(const ModelConfig& config, std::span<const SequenceSpan>
   ScoreScratch<T> scratch{sequences, threads, 2};
   // The heads of a sequence that share keys are one piece of work, as they add to one gradient.
   const auto backward_group = [&](std::size_t piece, std::size_t worker) {
-    const SequenceSpan& span = sequences[piece / config->kv_heads];
-    const std::size_t kv_head = piece % config->kv_heads;
+    const std::size_t s = piece / config->kv_heads, kv_head = piece % config->kv_heads;
+    const SequenceSpan& span = sequences[s];
     const std::size_t key_row = kv_head * dim, value_row = config.kv_width() + key_row;
-    const SeenTokens<T> keys{config, qkv, prefix, span, key_row};
-    const SeenTokens<T> values{config, qkv, prefix, span, value_row};
-    SeenGradient<T> dkeys{config, dqkv, span, key_row}, dvalues{config, dqkv, span, value_row};
+    const SeenTokens<T> keys{config, qkv, earlier, s, span, key_row};
+    const SeenTokens<T> values{config, qkv, earlier, s, span, value_row};
     for_tiles_of_group(config, span, block, kv_head, [&](std::size_t head, const Tile& tile) {
       const std::size_t column = span.begin + tile.column;
       const auto query = window(qkv, head * dim, dim, column, tile.count);
@@ -350,11 +348,18 @@ void attention_backward(const ModelConfig& config, std::span<const SequenceSpan>
       const MatrixViewT<T> p = scratch.view(worker, 0, tile);
       const MatrixViewT<T> dp = scratch.view(worker, 1, tile);
       weigh_keys<T>(config, tile, {query, key, value}, p);
-      gemm<T>(Transpose::no, d, Transpose::yes, p, dvalues.view().columns(tile.hidden, tile.keys()),
+      // Only the last keys are those of this pass, and the others need no gradient.
+      const std::size_t past = span.past - std::min(span.past, tile.hidden);
+      const std::size_t own = tile.keys() - past;
+      const auto gradient_at = [&](std::size_t row) {
+        return window(dqkv, config.query_width() + row, dim,
+                      span.begin + tile.hidden + past - span.past, own);
+      };
+      gemm<T>(Transpose::no, d, Transpose::yes, p.row_block(past, own), gradient_at(value_row),
               true);
       gemm<T>(Transpose::yes, value, Transpose::no, d, dp);
       const auto dquery = window(dqkv, head * dim, dim, column, tile.count);
-      const auto dkey = dkeys.view().columns(tile.hidden, tile.keys());
+      const auto dkey = gradient_at(key_row);
       const bool is_gaussian = config->attention == Attention::gaussian;
       if (is_gaussian) {
         attention::gaussian_backward<T>(score_scale<T>(config), p, dp);
@@ -362,11 +367,9 @@ void attention_backward(const ModelConfig& config, std::span<const SequenceSpan>
         softmax_backward<T>(tile, score_scale<T>(config), p, dp);
       }
       gemm<T>(Transpose::no, key, Transpose::no, dp, dquery);
-      gemm<T>(Transpose::no, query, Transpose::yes, dp, dkey, true);
+      gemm<T>(Transpose::no, query, Transpose::yes, dp.row_block(past, own), dkey, true);
       if (is_gaussian) attention::add_length_gradients<T>(dp, query, key, dquery, dkey);
     });
-    dkeys.finish();
-    dvalues.finish();
   };
   run_pieces(sequences.size() * config->kv_heads, threads, backward_group);
 }
@@ -374,13 +377,13 @@ void attention_backward(const ModelConfig& config, std::span<const SequenceSpan>
 #define HIPPOCRYPT_INSTANTIATE(T)                                                            \
   template void attention_forward<T>(const ModelConfig&, std::span<const SequenceSpan>,      \
                                      std::size_t, ConstMatrixViewT<T>, MatrixViewT<T>,       \
-                                     std::size_t, const Matrix*);                            \
+                                     std::size_t, const EarlierTokens&);                     \
   template void attention_extend<T>(const ModelConfig&, std::span<const SequenceSpan>,       \
                                     std::size_t, std::span<KvCacheT<T>* const>,              \
                                     ConstMatrixViewT<T>, MatrixViewT<T>, std::size_t);       \
   template void attention_backward<T>(const ModelConfig&, std::span<const SequenceSpan>,     \
                                       std::size_t, ConstMatrixViewT<T>, ConstMatrixViewT<T>, \
-                                      MatrixViewT<T>, std::size_t, const Matrix*);
+                                      MatrixViewT<T>, std::size_t, const EarlierTokens&);
 HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE
 

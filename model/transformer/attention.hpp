@@ -13,6 +13,12 @@
 
 namespace hippocrypt::model {
 
+/// Holds one layer's keys and values of the span.past tokens before the sequences of a pass.
+struct EarlierTokens {
+  const Matrix* prefix = nullptr;                 ///< All sequences see these first.
+  std::span<const PastInput::Layer> inputs = {};  ///< Unless it is empty, each has one.
+};
+
 /// out[:,t] of head h = Σ_u softmax_u(q_h[:,t]·k_g[:,u]/sqrt(query_scalar)) v_g[:,u], g = h /
 /// (heads / kv_heads) (Vaswani et al. 2017; Ainslie et al. 2023), over the tokens u ≤ t of the same
 /// sequence that the window of `block` reaches. qkv ((heads + 2·kv_heads)·head_dim, tokens) = [q;
@@ -20,11 +26,10 @@ namespace hippocrypt::model {
 /// and below, share heads and sequences; the result does not depend on their number.
 /// Attention::gaussian has the weights of gaussian_kernel.hpp in place of the softmax.
 /// In an encoder, a token also sees the tokens u > t, as far as it sees back.
-/// With `prefix`, a layer of a PromptPrefix, every sequence also sees its span.past tokens.
 template <class T>
 void attention_forward(const ModelConfig& config, std::span<const SequenceSpan> sequences,
                        std::size_t block, ConstMatrixViewT<T> qkv, MatrixViewT<T> out,
-                       std::size_t threads = 1, const Matrix* prefix = nullptr);
+                       std::size_t threads = 1, const EarlierTokens& earlier = {});
 
 /// The same out where sequence i's earlier tokens, span.past of them, left their keys and values in
 /// block `block` of caches[i]; what the new tokens leave is added there, uncommitted. qkv and out
@@ -39,6 +44,6 @@ template <class T>
 void attention_backward(const ModelConfig& config, std::span<const SequenceSpan> sequences,
                         std::size_t block, ConstMatrixViewT<T> qkv, ConstMatrixViewT<T> dout,
                         MatrixViewT<T> dqkv, std::size_t threads = 1,
-                        const Matrix* prefix = nullptr);
+                        const EarlierTokens& earlier = {});
 
 }  // namespace hippocrypt::model

@@ -115,6 +115,13 @@ Result<MatrixT<T>> ffn_hidden_backward(const BlockContextT<T>& context, std::siz
   return activate_backward(context, gate_up, dact);
 }
 
+std::vector<std::uint8_t> gather_mask(InputMask is_input, std::span<const std::size_t> columns) {
+  std::vector<std::uint8_t> gathered;
+  if (is_input.empty()) return gathered;
+  for (const std::size_t column : columns) gathered.push_back(is_input[column]);
+  return gathered;
+}
+
 /// Queries and keys are neighbours, so one call turns both.
 template <class T>
 MatrixViewT<T> queries_and_keys(const ModelConfig& config, MatrixT<T>& qkv) {
@@ -171,7 +178,7 @@ MatrixT<T> block_attention(const BlockContextT<T>& context, std::size_t block, M
   context.ropes.apply(RopeDirection::forward, block, context.sequences, turned, threads);
   if (context.kv_caches.empty()) {
     attention_forward<T>(config, context.sequences, block, qkv, attended.view(), threads,
-                         context.prefix_at(block));
+                         context.earlier_at(block));
   } else {
     attention_extend<T>(config, context.sequences, block, context.kv_caches, qkv, attended.view(),
                         threads);
@@ -196,20 +203,24 @@ Result<MatrixT<T>> block_forward(const BlockContextT<T>& context, std::size_t bl
   HIPPOCRYPT_TRY(MatrixT<T> qkv,
                  products.forward(LinearGroup::qkv, BlockVector::qkv_bias, first.enter(x, h), ax));
   MatrixT<T> attended = block_attention<T>(context, block, qkv, inner_caches);
+  BlockContextT<T> of_wanted = context;
+  std::vector<std::uint8_t> wanted_inputs;
   if (!context.wanted_columns.empty() && block + 1 == context.config->blocks) {
     attended = gather_columns<T>(attended, context.wanted_columns);
     x = gather_columns<T>(x, context.wanted_columns);
+    wanted_inputs = gather_mask(context.is_input, context.wanted_columns);
+    of_wanted.is_input = wanted_inputs;
   }
+  const BlockProductsT<T> later{of_wanted, block};
   HIPPOCRYPT_TRY(MatrixT<T> x_mid,
-                 products.forward(LinearGroup::attention_out, BlockVector::out_bias, attended, ax));
+                 later.forward(LinearGroup::attention_out, BlockVector::out_bias, attended, ax));
   inner.forward(BlockVector::post_attention_norm, x_mid.view(), inner_caches);
   first.leave(x, x_mid);
 
   const BranchNormT<T> second{context, block, BlockVector::ffn_norm, cache};
-  HIPPOCRYPT_TRY(const MatrixT<T> act, ffn_hidden(context, block, second.enter(x_mid, h), ax,
+  HIPPOCRYPT_TRY(const MatrixT<T> act, ffn_hidden(of_wanted, block, second.enter(x_mid, h), ax,
                                                   cache == nullptr ? nullptr : &cache->gate_up));
-  HIPPOCRYPT_TRY(MatrixT<T> y,
-                 products.forward(LinearGroup::down, BlockVector::down_bias, act, ax));
+  HIPPOCRYPT_TRY(MatrixT<T> y, later.forward(LinearGroup::down, BlockVector::down_bias, act, ax));
   inner.forward(BlockVector::post_ffn_norm, y.view(), inner_caches);
   second.leave(x_mid, y);
   if (cache != nullptr) {
@@ -254,7 +265,7 @@ Result<MatrixT<T>> block_backward(const BlockContextT<T>& context, std::size_t b
   {
     const PhaseTimer::Span span{context.options.timer, "attention"};
     attention_backward<T>(config, context.sequences, block, cache.qkv, dattended, dqkv.view(),
-                          threads, context.prefix_at(block));
+                          threads, context.earlier_at(block));
     const MatrixViewT<T> dturned = queries_and_keys(config, dqkv);
     context.ropes.apply(RopeDirection::backward, block, context.sequences, dturned, threads);
     inner.backward_in_place(BlockVector::q_norm, cache.inner_norms,

@@ -13,6 +13,7 @@
 #include "model/core/weights.hpp"
 #include "model/lora/lora_adapter.hpp"
 #include "model/lora/lora_tape.hpp"
+#include "model/transformer/attention.hpp"
 #include "model/transformer/inner_norms.hpp"
 #include "model/transformer/kv_cache.hpp"
 #include "model/transformer/transformer_options.hpp"
@@ -35,9 +36,12 @@ struct BlockContextT {
   const PromptPrefix* prefix = nullptr;
   /// Unless it is empty, the last block computes its output only for these tokens.
   std::span<const std::size_t> wanted_columns = {};
+  /// Holds the current block's layer of Batch::past_inputs.
+  std::span<const PastInput::Layer> past_inputs = {};
+  InputMask is_input = {};
 
-  const Matrix* prefix_at(std::size_t block) const {
-    return prefix == nullptr ? nullptr : &prefix->layers.at(block);
+  EarlierTokens earlier_at(std::size_t block) const {
+    return {prefix == nullptr ? nullptr : &prefix->layers.at(block), past_inputs};
   }
 };
 

@@ -27,7 +27,8 @@ class BlockProductsT {
     LoraTermsT<T> terms;
     if (context_.adapter != nullptr) {
       const PhaseTimer::Span span{context_.options.timer, "adapter"};
-      terms = lora_forward_terms<T>(*context_.adapter, block_, group, x, ax, threads());
+      terms = lora_forward_terms<T>(*context_.adapter, block_, group, x, ax, threads(),
+                                    context_.is_input);
     }
     const std::span<const T> biases = context_.weights.of(bias, block_);
     return multiply(false, group, x, [&](std::size_t row, std::size_t column, MatrixViewT<T> part) {
@@ -42,7 +43,8 @@ class BlockProductsT {
     LoraTermsT<T> terms;
     if (context_.adapter != nullptr) {
       const PhaseTimer::Span span{context_.options.timer, "adapter"};
-      terms = lora_backward_terms<T>(*context_.adapter, block_, group, dy, bdy(sinks), threads());
+      terms = lora_backward_terms<T>(*context_.adapter, block_, group, dy, bdy(sinks), threads(),
+                                     context_.is_input);
     }
     return multiply(true, group, dy, [&](std::size_t row, std::size_t column, MatrixViewT<T> part) {
       terms.add_to(row, column, part);
@@ -54,7 +56,8 @@ class BlockProductsT {
   void tape_products(LinearGroup group, ConstMatrixViewT<T> dy, const BlockSinksT<T>& sinks) const {
     if (context_.adapter == nullptr) return;
     const PhaseTimer::Span span{context_.options.timer, "adapter"};
-    lora_backward<T>(*context_.adapter, block_, group, dy, nullptr, bdy(sinks), threads());
+    lora_backward<T>(*context_.adapter, block_, group, dy, nullptr, bdy(sinks), threads(),
+                     context_.is_input);
   }
 
   /// Whether the tape wants this group's dy, and (inputs) its x.

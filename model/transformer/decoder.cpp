@@ -11,6 +11,7 @@
 #include "model/transformer/block.hpp"
 #include "model/transformer/external_engine.hpp"
 #include "model/transformer/head.hpp"
+#include "model/transformer/prompt_store.hpp"
 
 namespace hippocrypt::model {
 
@@ -60,6 +61,8 @@ Result<Batch> DecoderT<T>::batch_of(std::span<const ContinuationT<T>> next) cons
     batch.tokens.insert(batch.tokens.end(), part.tokens.begin(), part.tokens.end());
     batch.loss_weight.resize(batch.tokens.size(), 1.0F);
     batch.loss_weight.back() = 0.0F;
+    for (std::size_t t = 0; is_activated() && t < part.tokens.size(); ++t)
+      batch.is_input.push_back(past + t < part.cache->activation() ? 1 : 0);
   }
   if (batch.tokens.empty()) return Error{Errc::out_of_range, "there is no sequence to continue"};
   return batch;
@@ -87,6 +90,7 @@ Result<MatrixT<T>> DecoderT<T>::pass(std::span<const ContinuationT<T>> next, con
   for (const ContinuationT<T>& part : next) caches.push_back(part.cache);
   BlockContextT<T> context{config_,         weights_, oracle_,  adapter_,
                            batch.sequences, ropes_,   options_, caches};
+  context.is_input = batch.is_input;
   // A blind server must not learn from the last layer how many sequences a pass has.
   if (oracle_.is_thread_safe()) context.wanted_columns = wanted;
   MatrixT<T> x = embed<T>(weights_.embedding_table(), batch.tokens);
@@ -185,6 +189,32 @@ Result<std::span<const std::uint32_t>> DecoderT<T>::skip_prefix(
     cache.continue_with(*prefix_->cache, common);
   }
   return prompt.subspan(common);
+}
+
+template <class T>
+Status DecoderT<T>::activate(KvCacheT<T>& cache, std::span<const std::uint32_t> prompt) const {
+  if (!is_activated()) return {};
+  const auto found = std::ranges::find_end(prompt, adapter_->config().invocation());
+  if (found.empty()) return adapter_not_invoked();
+  cache.activate_at(static_cast<std::size_t>(found.begin() - prompt.begin()));
+  return {};
+}
+
+template <class T>
+void DecoderT<T>::store_prompt([[maybe_unused]] const KvCacheT<T>& cache,
+                               [[maybe_unused]] std::span<const std::uint32_t> prompt) const {
+  if constexpr (std::is_same_v<T, float>) {
+    if (store_)
+      store_->keep(prompt, cache, prefix_tokens(), std::min(prompt.size(), cache.activation()));
+  }
+}
+
+template <class T>
+void DecoderT<T>::restore_prompt([[maybe_unused]] KvCacheT<T>& cache,
+                                 [[maybe_unused]] std::span<const std::uint32_t> prompt) const {
+  if constexpr (std::is_same_v<T, float>) {
+    if (store_) store_->restore(prompt, cache, std::min(prompt.size() - 1, cache.activation()));
+  }
 }
 
 HIPPOCRYPT_INSTANTIATE_CLASS(DecoderT)

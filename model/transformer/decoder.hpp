@@ -86,6 +86,19 @@ class DecoderT {
   Result<std::span<const std::uint32_t>> skip_prefix(KvCacheT<T>& cache,
                                                      std::span<const std::uint32_t> prompt) const;
 
+  bool is_activated() const { return adapter_ != nullptr && adapter_->config().is_activated(); }
+  /// Tells a cache that holds a beginning of `prompt` where an activated adapter begins to act,
+  /// which may shorten it. Nothing that follows the prompt moves that place. Errors:
+  /// adapter_not_invoked().
+  Status activate(KvCacheT<T>& cache, std::span<const std::uint32_t> prompt) const;
+
+  /// Only decoders with the same weights, and no other adapter than an activated one, may share it.
+  void use_prompt_store(std::shared_ptr<PromptStore> store) { store_ = std::move(store); }
+  /// These do nothing without a store. The first is called once the cache holds the prompt, and
+  /// the second after activate().
+  void store_prompt(const KvCacheT<T>& cache, std::span<const std::uint32_t> prompt) const;
+  void restore_prompt(KvCacheT<T>& cache, std::span<const std::uint32_t> prompt) const;
+
   /// Passes of up to `most_tokens` take two trips a block from now on. The oracles must outlive the
   /// decoder.
   void use_two_trips(const TripOracles& oracles, std::size_t most_tokens) {
@@ -110,6 +123,7 @@ class DecoderT {
   TripOracles trip_oracles_{};
   std::size_t two_trip_tokens_ = 0;
   std::shared_ptr<PrefixCacheT<T>> prefix_;
+  std::shared_ptr<PromptStore> store_;
 };
 
 extern template class DecoderT<float>;

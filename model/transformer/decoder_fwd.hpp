@@ -11,4 +11,6 @@ template <class T>
 struct PrefixCacheT;
 using PrefixCache = PrefixCacheT<float>;
 
+class PromptStore;
+
 }  // namespace hippocrypt::model

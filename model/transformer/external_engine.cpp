@@ -18,6 +18,7 @@ LoraValues lora_values(const LoraAdapter* adapter, Trainable trainable) {
   const LoraConfig& config = adapter->config();
   LoraValues values{config.rank(), config.scale(), trains_a(trainable),
                     trains_b(trainable) || trains_core(trainable)};
+  values.is_activated = config.is_activated();
   for (std::size_t block = adapter->first_block(); block < adapter->blocks(); ++block) {
     for (std::size_t i = 0; i < config.targets().size(); ++i) {
       const auto& factors = adapter->at(block, i);
@@ -36,6 +37,9 @@ WeightedTokens weighted_tokens(const Batch& batch, const SequenceSpan& span) {
   if (batch.prefix) sequence = {batch.prefix->tokens, std::vector<float>(batch.prefix_tokens())};
   sequence.tokens.insert(sequence.tokens.end(), tokens.begin(), tokens.end());
   sequence.weights.insert(sequence.weights.end(), weights.begin(), weights.end());
+  for (std::size_t t = 0; t < span.count && span.begin + t < batch.is_input.size(); ++t) {
+    if (batch.is_input[span.begin + t] != 0) sequence.input_tokens = batch.prefix_tokens() + t + 1;
+  }
   return sequence;
 }
 
@@ -45,7 +49,9 @@ Result<LossReport> engine_losses(GradientEngine& engine, const Batch& batch,
   LossReport report;
   report.nll.resize(batch.tokens.size());
   for (const SequenceSpan& span : batch.sequences) {
-    HIPPOCRYPT_TRY(const auto all, engine.losses(values, weighted_tokens(batch, span)));
+    WeightedTokens sequence = weighted_tokens(batch, span);
+    if (!values.is_activated) sequence.input_tokens = 0;
+    HIPPOCRYPT_TRY(const auto all, engine.losses(values, sequence));
     if (all.size() != batch.prefix_tokens() + span.count) {
       return Error{Errc::mismatch,
                    fmt::format("the gradient engine returned {} losses for {} tokens; it must "

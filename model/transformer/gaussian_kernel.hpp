@@ -51,6 +51,7 @@ void gaussian_backward(T scale, ConstMatrixViewT<T> weights, MatrixViewT<T> grad
 }
 
 /// Adds what reaches queries and keys through their lengths, given the gradient of their products.
+/// `dkey` may have only the last keys.
 template <class T>
 void add_length_gradients(ConstMatrixViewT<T> gradient, ConstMatrixViewT<T> query,
                           ConstMatrixViewT<T> key, MatrixViewT<T> dquery, MatrixViewT<T> dkey) {
@@ -62,9 +63,10 @@ void add_length_gradients(ConstMatrixViewT<T> gradient, ConstMatrixViewT<T> quer
     for (std::size_t c = 0; c < query.cols(); ++c) sum += row[c];
     of_key[k] = sum;
   }
+  const std::size_t past = key.cols() - dkey.cols();
   for (std::size_t r = 0; r < query.rows(); ++r) {
     for (std::size_t c = 0; c < query.cols(); ++c) dquery(r, c) -= of_query[c] * query(r, c);
-    for (std::size_t k = 0; k < key.cols(); ++k) dkey(r, k) -= of_key[k] * key(r, k);
+    for (std::size_t k = past; k < key.cols(); ++k) dkey(r, k - past) -= of_key[k] * key(r, k);
   }
 }
 

@@ -66,6 +66,12 @@ void KvCacheT<T>::truncate(std::size_t tokens) {
 }
 
 template <class T>
+void KvCacheT<T>::activate_at(std::size_t position) {
+  if (position != activation_) truncate(std::min({tokens_, position, activation_}));
+  activation_ = position;
+}
+
+template <class T>
 KvCacheT<T> KvCacheT<T>::fork(std::size_t capacity_tokens) const {
   HIPPOCRYPT_CHECK(capacity_tokens >= tokens_);
   KvCacheT copy{keys_.size(), kv_heads_, keys_.empty() ? 0 : keys_.front().cols(), capacity_tokens};
@@ -76,6 +82,7 @@ KvCacheT<T> KvCacheT<T>::fork(std::size_t capacity_tokens) const {
 template <class T>
 void KvCacheT<T>::begin_with(const KvCacheT& other) {
   truncate(0);
+  activation_ = other.activation_;
   continue_with(other, other.tokens_);
 }
 

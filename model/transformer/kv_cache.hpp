@@ -36,6 +36,11 @@ class KvCacheT {
 
   std::size_t tokens() const { return tokens_; }
   std::size_t capacity_tokens() const { return capacity_; }
+  /// Returns the position from which on an activated adapter acts, which is SIZE_MAX until
+  /// Decoder::activate() sets it. A fork has the same.
+  std::size_t activation() const { return activation_; }
+  /// Also forgets the tokens that were computed for another position.
+  void activate_at(std::size_t position);
   /// Forgets all but the first `tokens` tokens, of which there must be as many.
   void truncate(std::size_t tokens);
   /// A fork with room for `capacity_tokens`, at least tokens(). The caller minds the memory.
@@ -82,6 +87,7 @@ class KvCacheT {
   std::size_t kv_heads_ = 0;
   std::size_t capacity_ = 0;
   std::size_t tokens_ = 0;
+  std::size_t activation_ = SIZE_MAX;
   std::shared_ptr<const KvCacheT> shared_;  ///< holds the first shared_tokens_
   std::size_t shared_tokens_ = 0;
   std::shared_ptr<const ExternalCache> external_;

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/parallel.hpp"
 #include "model/core/final_norm.hpp"
 #include "model/core/numeric.hpp"
 #include "model/core/ops.hpp"
@@ -17,16 +18,24 @@
 namespace hippocrypt::model {
 namespace {
 
-std::size_t longest(const Batch& batch) {
+std::size_t positions_of(std::span<const SequenceSpan> sequences) {
   std::size_t result = 0;
-  for (const SequenceSpan& span : batch.sequences) result = std::max(result, span.count);
+  for (const SequenceSpan& span : sequences) result = std::max(result, span.past + span.count);
   return result;
 }
 
-std::vector<SequenceSpan> after_prefix(const Batch& batch) {
+std::vector<SequenceSpan> after_earlier_tokens(const Batch& batch) {
   std::vector<SequenceSpan> sequences = batch.sequences;
-  for (SequenceSpan& span : sequences) span.past = batch.prefix_tokens();
+  for (std::size_t s = 0; s < sequences.size(); ++s) sequences[s].past = batch.past_tokens(s);
   return sequences;
+}
+
+template <class T>
+std::vector<std::uint8_t> input_mask_of(const Batch& batch, const LoraAdapterT<T>* adapter) {
+  if (adapter == nullptr || !adapter->config().is_activated() || batch.is_input.empty()) return {};
+  std::vector<std::uint8_t> mask = batch.is_input;
+  mask.resize(batch.tokens.size());
+  return mask;
 }
 
 template <class T>
@@ -53,8 +62,10 @@ template <class T>
 struct TransformerT<T>::Pass {
   Pass(const TransformerT& model, const Batch& batch_in, const LoraAdapterT<T>* adapter)
       : batch{batch_in},
-        sequences{after_prefix(batch_in)},
-        ropes{model.config_, batch_in.prefix_tokens() + longest(batch_in)},
+        sequences{after_earlier_tokens(batch_in)},
+        is_input{input_mask_of(batch_in, adapter)},
+        past_inputs(batch_in.past_inputs.size()),
+        ropes{model.config_, positions_of(sequences)},
         context{model.config_,
                 model.weights_,
                 model.oracle_,
@@ -63,11 +74,29 @@ struct TransformerT<T>::Pass {
                 ropes,
                 model.options_,
                 {},
-                batch_in.prefix.get()} {}
+                batch_in.prefix.get(),
+                {},
+                past_inputs,
+                is_input} {}
   Pass(const Pass&) = delete;
   Pass& operator=(const Pass&) = delete;
 
   enum class Keep : bool { nothing, caches };
+
+  /// Only one layer of the past inputs is in memory at a time.
+  Status load_past_inputs(std::size_t block) {
+    if (past_inputs.empty()) return {};
+    const PhaseTimer::Span span{context.options.timer, "attention"};
+    std::vector<Status> outcomes(past_inputs.size());
+    run_pieces(outcomes.size(), context.options.threads, [&](std::size_t s, std::size_t) {
+      past_inputs[s].reset();
+      auto layer = batch.past_inputs[s].layer(block);
+      if (layer) past_inputs[s] = std::move(*layer);
+      if (!layer) outcomes[s] = layer.error();
+    });
+    for (const Status& outcome : outcomes) HIPPOCRYPT_TRY_VOID(outcome);
+    return {};
+  }
 
   /// The embedded tokens after the first `blocks` blocks.
   Result<MatrixT<T>> residual_stream(std::size_t blocks) {
@@ -75,6 +104,7 @@ struct TransformerT<T>::Pass {
     MatrixT<T> x = first_stream<T>(context.config, context.weights, batch, context.options.threads);
     for (std::size_t b = batch.first_block; b < blocks; ++b) {
       const bool keeps = !caches.empty() && b >= first_adapted();
+      HIPPOCRYPT_TRY_VOID(load_past_inputs(b));
       HIPPOCRYPT_TRY(x, block_forward<T>(context, b, std::move(x), keeps ? &caches[b] : nullptr));
       if (keeps && has_file()) HIPPOCRYPT_TRY_VOID(spilled[b].put_away(caches[b], *spill->file));
     }
@@ -107,6 +137,7 @@ struct TransformerT<T>::Pass {
       if (backprop == Backprop::top_gradient) {
         block_top_gradient<T>(context, b, d, std::move(caches[b]), sinks);
       } else {
+        HIPPOCRYPT_TRY_VOID(load_past_inputs(b));
         HIPPOCRYPT_TRY(d, block_backward<T>(context, b, std::move(d), std::move(caches[b]), sinks,
                                             b > first || gradient != nullptr));
       }
@@ -148,6 +179,8 @@ struct TransformerT<T>::Pass {
 
   const Batch& batch;
   const std::vector<SequenceSpan> sequences;
+  const std::vector<std::uint8_t> is_input;
+  std::vector<PastInput::Layer> past_inputs;
   const SpillT<T>* spill = nullptr;
   const BlockRopesT<T> ropes;
   const BlockContextT<T> context;
@@ -313,29 +346,42 @@ Result<MatrixT<T>> TransformerT<T>::hidden(const Batch& batch, const LoraAdapter
 }
 
 template <class T>
+Result<MatrixT<T>> TransformerT<T>::keys_and_values(const Batch& batch,
+                                                    const LoraAdapterT<T>* adapter,
+                                                    std::size_t blocks,
+                                                    const LayerSink& sink) const {
+  HIPPOCRYPT_CHECK(batch.past_inputs.empty() && !config_->is_encoder());
+  HIPPOCRYPT_TRY_VOID(check_batch(batch, config_));
+  const Pass pass{*this, batch, adapter};
+  MatrixT<T> x = first_stream<T>(config_, weights_, batch, options_.threads);
+  for (std::size_t b = batch.first_block; b < blocks; ++b) {
+    BlockCacheT<T> cache;
+    HIPPOCRYPT_TRY(x, block_forward<T>(pass.context, b, std::move(x), &cache));
+    sink(b, cache.x, cache.qkv.view().row_block(config_.query_width(), 2 * config_.kv_width()));
+  }
+  return x;
+}
+
+template <class T>
 Result<PromptPrefix> TransformerT<T>::extend_prefix(PromptPrefix prefix,
                                                     const LoraAdapterT<T>* adapter,
                                                     std::size_t blocks) const {
-  HIPPOCRYPT_CHECK(!prefix.tokens.empty() && !config_->is_encoder());
+  HIPPOCRYPT_CHECK(!prefix.tokens.empty());
   if (oracle_.engine() != nullptr) return prefix;
+  if (adapter != nullptr && adapter->config().is_activated()) adapter = nullptr;
   Batch batch;
   append_sequence(batch, prefix.tokens, 0);
   batch.inputs = std::move(prefix.stream);
   batch.first_block = prefix.layers.size();
-  HIPPOCRYPT_TRY_VOID(check_batch(batch, config_));
-  const Pass pass{*this, batch, adapter};
-  MatrixT<T> x = first_stream<T>(config_, weights_, batch, options_.threads);
+  const auto keep = [&prefix](std::size_t, ConstMatrixViewT<T>, ConstMatrixViewT<T> layer) {
+    prefix.layers.push_back(float_copy<T>(layer));
+  };
   const auto forward = [&]() -> Status {
-    for (std::size_t b = batch.first_block; b < blocks; ++b) {
-      BlockCacheT<T> cache;
-      HIPPOCRYPT_TRY(x, block_forward<T>(pass.context, b, std::move(x), &cache));
-      prefix.layers.push_back(
-          float_copy<T>(cache.qkv.view().row_block(config_.query_width(), 2 * config_.kv_width())));
-    }
+    HIPPOCRYPT_TRY(const MatrixT<T> x, keys_and_values(batch, adapter, blocks, keep));
+    prefix.stream = float_copy<T>(x);
     return {};
   };
   HIPPOCRYPT_TRY_VOID(oracle_.run_unpadded([&] { return oracle_.run_whole(forward); }));
-  prefix.stream = float_copy<T>(x);
   return prefix;
 }
 

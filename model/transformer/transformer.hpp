@@ -84,8 +84,16 @@ class TransformerT {
   Result<MatrixT<T>> hidden(const Batch& batch, const LoraAdapterT<T>* adapter,
                             std::size_t blocks) const;
 
-  /// Takes the prefix through the layers below `blocks` that it lacks, without padding. With an
-  /// engine, which gets the prefix as tokens, nothing is computed.
+  /// Takes a layer's input (hidden, tokens), and its [keys; values] as PromptPrefix has them.
+  using LayerSink =
+      std::function<void(std::size_t block, ConstMatrixViewT<T> input, ConstMatrixViewT<T> layer)>;
+  /// Takes the batch through a decoder's layers below `blocks`, and returns the residual stream.
+  Result<MatrixT<T>> keys_and_values(const Batch& batch, const LoraAdapterT<T>* adapter,
+                                     std::size_t blocks, const LayerSink& sink) const;
+
+  /// Takes the prefix through the layers below `blocks` that it lacks, without padding. An
+  /// activated adapter leaves it unchanged. With an engine, which gets the prefix as tokens,
+  /// nothing is computed.
   Result<PromptPrefix> extend_prefix(PromptPrefix prefix, const LoraAdapterT<T>* adapter,
                                      std::size_t blocks) const;
 

@@ -89,7 +89,8 @@ class TwoTripPass {
 
   void add_adapter(LinearSite site, const Matrix& input, Matrix& output) const {
     if (context_.adapter == nullptr) return;
-    lora_forward<float>(*context_.adapter, site.block, site.group, input, output.view(), nullptr);
+    lora_forward<float>(*context_.adapter, site.block, site.group, input, output.view(), nullptr, 1,
+                        context_.is_input);
   }
 
   Result<Matrix> single(LinearSite site, const Matrix& input) const {

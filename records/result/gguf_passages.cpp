@@ -31,6 +31,17 @@ Passage llama_cpp_lines() {
               "    -no-cnv --no-escape --no-display-prompt --temp 0 -n 128"};
 }
 
+Passage llama_server_prompt_lines() {
+  return {
+      .heading = "With llama.cpp",
+      .paragraphs = {"base.gguf is the base model as GGUF. Send the whole prompt to this "
+                     "server's /v1/completions, since llama.cpp's other programs do not activate "
+                     "an adapter. Nothing limits the answer to the labels or the words of a note."},
+      .code =
+          "hippocrypt adapter export --model base.gguf --adapter ADAPTER --gguf adapter.gguf\n"
+          "llama-server -m base.gguf --lora adapter.gguf --temp 0 -n 128"};
+}
+
 Passage ollama_lines() {
   return {.heading = "With Ollama",
           .paragraphs = {"Ollama gets merged weights, and the same prompt.txt."},

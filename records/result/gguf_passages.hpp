@@ -6,8 +6,9 @@
 
 namespace hippocrypt::app {
 
-// These two continue a whole prompt.
+// These three continue a whole prompt.
 Passage llama_cpp_lines();
+Passage llama_server_prompt_lines();
 Passage ollama_lines();
 
 // These two are for written answers.

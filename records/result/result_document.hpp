@@ -22,6 +22,7 @@ struct SharedResult {
   model::HeadDescription head = {};
   std::string release = {};    ///< empty: unknown
   bool is_peft_folder = true;  ///< A merged model and a GGUF file need no lines for PEFT.
+  bool is_activated = false;   ///< The adapter is an activated LoRA.
 };
 
 std::vector<Passage> result_sections(const SharedResult& result);

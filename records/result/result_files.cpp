@@ -6,6 +6,7 @@
 #include "common/json_output.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/evaluation/evaluation_file.hpp"
+#include "model/files/adapter_lora.hpp"
 #include "model/files/hub_cache.hpp"
 #include "privacy/statement/spending.hpp"
 #include "records/page/html_page.hpp"
@@ -31,7 +32,9 @@ Result<SharedResult> read_shared_result(const std::filesystem::path& run_folder)
                       state_model(history),
                       std::move(evaluation),
                       std::move(head),
-                      run.release};
+                      run.release,
+                      true,
+                      !model::invocation_of_adapter(adapter).empty()};
 }
 
 std::string opening_sentence(const SharedResult& result) {

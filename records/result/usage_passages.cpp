@@ -278,7 +278,7 @@ Passage answer_prompt_passage(const task::TaskConfig& task) {
 
 std::vector<Passage> usage_passages(const task::TaskConfig& task,
                                     const model::HeadDescription& head,
-                                    const std::string& base_model) {
+                                    const std::string& base_model, bool is_activated) {
   if (!head_traits(task).loads_in_peft) return name_head_passages();
   const task::TaskType& type = type_of(task);
   std::vector<Passage> passages{
@@ -288,9 +288,13 @@ std::vector<Passage> usage_passages(const task::TaskConfig& task,
        .code = fmt::format("hippocrypt {} --model BASE --adapter ADAPTER {}",
                            type.has_answers ? type.command : "generate",
                            type.has_answers ? "notes.csv" : "--prompt 'The patient'")}};
+  if (is_activated) passages.front().paragraphs.emplace_back(activated_adapter_remark);
   if (task.writes_answers()) {
-    return {passages.front(), answer_prompt_passage(task), transformers_lines(task, base_model),
-            llama_server_lines(task), ollama_answer_lines(task)};
+    passages.insert(passages.end(),
+                    {answer_prompt_passage(task), transformers_lines(task, base_model),
+                     llama_server_lines(task)});
+    if (!is_activated) passages.push_back(ollama_answer_lines(task));
+    return passages;
   }
   if (!type.has_answers) {
     passages.front().paragraphs.emplace_back(
@@ -318,8 +322,9 @@ std::vector<Passage> usage_passages(const task::TaskConfig& task,
   }
   if (type.has_answers && head.shape.layer > 0)
     return {passages.front(), peft_lines(head), pipeline_lines(task, head.shape)};
-  passages.insert(passages.end(),
-                  {transformers_lines(task, base_model), llama_cpp_lines(), ollama_lines()});
+  passages.push_back(transformers_lines(task, base_model));
+  passages.push_back(is_activated ? llama_server_prompt_lines() : llama_cpp_lines());
+  if (!is_activated) passages.push_back(ollama_lines());
   if (!type.has_answers) return passages;
   passages.push_back(
       {.heading = "Prompt",

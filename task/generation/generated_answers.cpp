@@ -46,20 +46,24 @@ Result<TokenSequence> answer_sequence(const Messages& asked, const std::string& 
   ++report.answers;
   if (prompt.is_cut) ++report.cut_inputs;
   if (answer.size() > codec.task.max_answer_tokens) ++report.long_answers;
-  if (prompt.tokens.size() + answer.size() > most) {
+  const std::size_t answer_room =
+      std::min(most - prompt.tokens.size(), builder.max_adapted_tokens - codec.invocation_tokens);
+  if (answer.size() > answer_room) {
     ++report.cut_answers;
-    answer.resize(most - prompt.tokens.size());
+    answer.resize(answer_room);
   }
   prompt.tokens.erase(prompt.tokens.begin(), prompt.tokens.begin() + std::ssize(prefix));
   TokenSequence sequence{prompt.tokens, std::vector<bool>(prompt.tokens.size())};
+  sequence.input_tokens = codec.input_tokens(sequence.size());
   sequence.tokens.insert(sequence.tokens.end(), answer.begin(), answer.end());
   sequence.learned.resize(sequence.size(), true);
   return sequence;
 }
 
-/// Appends `next`, or lets it replace the last sequence if it only continues that conversation.
+/// Appends `next`, or lets it replace the last sequence if it only continues that conversation. For
+/// an activated adapter, earlier answers belong to the input, so each answer keeps its sequence.
 void add_or_continue(TokenSequence next, Sequences& sequences) {
-  if (!sequences.empty()) {
+  if (!sequences.empty() && next.input_tokens == 0) {
     const TokenSequence& last = sequences.back();
     if (last.size() < next.size() &&
         std::equal(last.tokens.begin(), last.tokens.end(), next.tokens.begin())) {

@@ -52,7 +52,7 @@ class GeneratedFacts final : public FactTask {
       for (const auto& [place, index] : placed) facts.push_back(stated[index]);
       HIPPOCRYPT_TRY_VOID(builder.add_text(sequence, print_answer(facts, config.answer), true));
       builder.add_end(sequence);
-      if (sequence.size() > builder.max_tokens) return {};
+      if (!builder.fits(sequence)) return {};
       for (const auto& [place, index] : placed) taught.insert(index);
       return {};
     };

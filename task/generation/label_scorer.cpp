@@ -55,6 +55,10 @@ class LabelScorer::Sequences {
   /// Forgets all but the first `tokens` of them.
   void keep(std::size_t i, std::size_t tokens) { caches_[i].truncate(prompts_[i].size() + tokens); }
 
+  void store_prompts() const {
+    for (std::size_t i = 0; i < caches_.size(); ++i) decoder_.store_prompt(caches_[i], prompts_[i]);
+  }
+
   /// Reads what was appended, and returns how likely each of `allowed` is to follow.
   Result<Probabilities> read(const TokenIds& allowed) {
     Probabilities shares;
@@ -165,12 +169,15 @@ Result<LabelScorer::Probabilities> LabelScorer::score(const model::Decoder& deco
     HIPPOCRYPT_TRY(auto cache, model::KvCache::create(*config_, prompt.size() + answer_tokens_,
                                                       std::uint64_t{4} << 30));
     HIPPOCRYPT_TRY_VOID(decoder.skip_prefix(cache, prompt));
+    HIPPOCRYPT_TRY_VOID(decoder.activate(cache, prompt));
+    decoder.restore_prompt(cache, prompt);
     caches.push_back(std::move(cache));
   }
   Sequences sequences{decoder, prompts, std::move(caches), stop};
   Probabilities labels(prompts.size(), std::vector<double>(labels_, 1.0));
   HIPPOCRYPT_TRY_VOID(questions_.empty() ? choose_one(sequences, labels)
                                          : ask_each(sequences, labels));
+  sequences.store_prompts();
   return labels;
 }
 

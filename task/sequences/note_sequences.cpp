@@ -97,9 +97,10 @@ Result<Sequences> SequenceBuilder::windows(const notes::Note& note,
     HIPPOCRYPT_TRY(TokenIds prompt, codec.prompt(text_at(document, window)));
     prompt.erase(prompt.begin(), prompt.begin() + std::ssize(prefix));
     TokenSequence sequence = prompted_sequence(codec, std::move(prompt), is_learned);
+    sequence.input_tokens = codec.input_tokens(sequence.size());
     HIPPOCRYPT_TRY_VOID(answer(window, sequence));
     if (!sequence.learned.empty()) sequence.learned.front() = false;
-    if (sequence.size() > max_tokens) {
+    if (!fits(sequence)) {
       if (limit / 2 >= shortest_window) HIPPOCRYPT_TRY_VOID(add_parts(window, limit / 2));
       report.unfit_windows += limit / 2 >= shortest_window ? 0U : 1U;
     } else if (sequence.predicted() > 0) {

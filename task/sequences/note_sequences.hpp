@@ -59,6 +59,7 @@ struct SequenceBuilder {
   bool learns_prompts = false;
   std::size_t max_tokens = 0;
   SequenceReport& report;
+  std::size_t max_adapted_tokens = SIZE_MAX;
   // The first note that needs one of these makes it.
   mutable std::shared_ptr<const NameMatcher> matcher = {};
   mutable std::shared_ptr<const TermList> terms = {};
@@ -71,6 +72,10 @@ struct SequenceBuilder {
   /// Returns a sequence for each window of the note's document. A window that does not fit with its
   /// answer is cut again, at half the limit. Errors: the tokenizer's, and those of `answer`.
   Result<Sequences> windows(const notes::Note& note, const WriteAnswer& answer) const;
+
+  bool fits(const TokenSequence& sequence) const {
+    return sequence.size() <= max_tokens && sequence.adapted_tokens() <= max_adapted_tokens;
+  }
 
   /// Counts a note that lacks the task's annotations, and returns no sequence.
   Sequences unannotated() const;

@@ -1,6 +1,7 @@
 #pragma once
 // Turns texts and prompts into tokens, alike for training and inference.
 
+#include <algorithm>
 #include <optional>
 #include "model/files/hf_model.hpp"
 #include "model/tokenizer/chat.hpp"
@@ -24,6 +25,13 @@ struct TextCodec {
   /// If it is declared, documents become windows with their answers, and a unit keeps them all.
   TaskConfig task = {};
   bool is_encoder = false;  ///< the task is answered by a head
+  /// An activated adapter acts on so many last tokens of a prompt. It is 0 for a plain adapter.
+  std::size_t invocation_tokens = 0;
+
+  /// Returns TokenSequence::input_tokens for a prompt of this length.
+  std::size_t input_tokens(std::size_t prompt) const {
+    return invocation_tokens == 0 ? 0 : prompt - std::min(prompt, invocation_tokens);
+  }
 
   /// The tokens before every text.
   TokenIds beginning() const;

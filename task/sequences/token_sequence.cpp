@@ -8,11 +8,18 @@ std::size_t TokenSequence::predicted() const {
   return rows.size() + static_cast<std::size_t>(std::count(learned.begin(), learned.end(), true));
 }
 
+TokenSequence TokenSequence::adapted_part() const {
+  HIPPOCRYPT_CHECK(targets.empty());
+  const auto input = static_cast<std::ptrdiff_t>(input_tokens);
+  return {{tokens.begin() + input, tokens.end()}, {learned.begin() + input, learned.end()}};
+}
+
 std::vector<model::SequenceSpan> append_sequences(model::Batch& batch,
                                                   const std::vector<TokenSequence>& sequences,
                                                   float weight) {
   const std::size_t first = batch.sequences.size();
   for (const auto& sequence : sequences) {
+    if (sequence.input_tokens > 0) mark_input(batch, batch.tokens.size(), sequence.input_tokens);
     model::append_sequence(batch, sequence.tokens, sequence.learned, weight);
     if (sequence.targets.empty()) continue;
     HIPPOCRYPT_CHECK(sequence.targets.size() == sequence.size());

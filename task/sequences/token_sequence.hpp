@@ -33,7 +33,13 @@ struct TokenSequence {
   /// With name features, all windows of a case share what its text has.
   std::shared_ptr<const NameMatches> matches = {};
 
+  /// An activated adapter leaves so many first tokens unchanged. It is 0 for a plain adapter.
+  std::size_t input_tokens = 0;
+
   std::size_t size() const { return tokens.size(); }
+  std::size_t adapted_tokens() const { return size() - input_tokens; }
+  /// Returns the sequence without its input_tokens.
+  TokenSequence adapted_part() const;
   /// Returns the tokens that are learned, or the rows of a head.
   std::size_t predicted() const;
 };

@@ -44,6 +44,8 @@ export function creationForm(created) {
     field("Tokens per hospital", textBox("head-tokens", { inputmode: "numeric", oninput: (event) => (settings["head.tokens"] = event.target.value.trim()) }),
       "For an encoder with a blind server: a public upper bound on a hospital's training tokens, about twice its words. The traffic is padded to it.")),
   instruction, hint(modelAdvice), modelChoice(answers, (isUsable) => (create.disabled = !isUsable)), promptExamples(answers),
+  choice(checkbox({ name: "activated", onchange: (event) => (answers.activated = event.target.checked) }),
+    "Train a decoder's adapter as an activated LoRA: steps are faster, but it cannot be merged or run in Ollama"),
   privacyFields(answers), noiseChoice(answers, () => {}),
   settingsForm(settings, () => {}, ["privacy.noise", "head.tokens"]), failures, row(create));
 }

@@ -88,6 +88,7 @@ function modelStep(answers, allow) {
   const hasFields = answers.hasFields && hasLabels;
   const takesExamples = !hasFields && ["generation", "extraction", "classification"].includes(answers.task || answers.recognised);
   if (!takesExamples) answers.examples = "";
+  answers.activated = false; // The last step offers it again, if the task and the model allow it.
   if (!hasLabels) Object.assign(answers, { names: "", model: answers.model === "none" ? "" : answers.model });
   if (!answers.model && (writesText || answers.notes.every(isInvented))) answers.model = "data/model";
   return [element("h2", {}, "Which base model?"), !writesText && paragraph(modelAdvice),

@@ -23,6 +23,17 @@ function backendChoice(answers, changed) {
     hint("With the local backend, the duration of a round depends on the number of patients in its batches, unless privacy.constant_time is set. Keep times inside the hospital."));
 }
 
+/** `kinds` is the plan's forecast for a plain and an activated adapter. */
+function adapterChoice(kinds, answers, changed) {
+  const option = (kind, title) => choice(element("input", { type: "radio", name: "adapter", value: kind, checked: kinds[kind].is_chosen, onchange: () => {
+    answers.activated = kind === "activated";
+    redraft(answers);
+    changed();
+  } }), `${title}: ${kinds[kind].run_seconds === null ? "" : `takes about ${duration(kinds[kind].run_seconds)}, and `}runs in ${kinds[kind].software}`);
+  return element("fieldset", {}, element("legend", {}, "Which kind of adapter?"),
+    option("plain", "Plain LoRA, which can be merged"), option("activated", "Activated LoRA, which acts only on the answer"));
+}
+
 export function costStep(answers, _allow, { back, isUnseen }) {
   const [result, failures, toml] = [element("div", { "aria-live": "polite" }), element("div"), element("pre", { tabindex: "0" })];
   const spending = { allowsOverlap: false };
@@ -36,14 +47,14 @@ export function costStep(answers, _allow, { back, isUnseen }) {
     location.hash = pageOf("runs", run);
   }, failures, { class: "main", disabled: true });
   const measure = async () => {
-    const { oracle } = answers;
+    const { oracle, activated } = answers;
     fill(result, busy("Measuring a few steps ..."));
     try {
       toml.textContent = (await answers.drafting).toml.replace(/^(.{80}).{2000,}$/gm, "$1 ..."); // The frozen factor has very long lines.
-      const { time, memory, server } = await post("/api/plan", { config: answers.draft.file });
-      if (oracle !== answers.oracle) return;
+      const { time, memory, server, adapter_kinds: kinds } = await post("/api/plan", { config: answers.draft.file });
+      if (oracle !== answers.oracle || activated !== answers.activated) return;
       fill(result, facts([["Time", duration(time.run_seconds)], ["Memory", bytes(memory.peak_bytes)], ["Base model", answers.model],
-        ["Blind server traffic", oracle === "encrypted" ? bytes(server.run.up + server.run.down) : null]]));
+        ["Blind server traffic", oracle === "encrypted" ? bytes(server.run.up + server.run.down) : null]]), kinds && adapterChoice(kinds, answers, measure));
     } catch (error) {
       fill(result, problem(error));
     }

@@ -22,7 +22,7 @@ const request = (answers) => ({
   ...answers.reading, ...termRequest(answers), name: answers.name || "training", replaces: answers.draft?.file ?? "", model: answers.model, start: answers.start, names: answers.names ?? "",
   notes: answers.notes.map((source) => source.path), hospitals: answers.notes.map((source) => source.hospital), task: answers.task,
   instruction: (answers.task || answers.recognised) === "generation" ? answers.instruction : "", examples: answers.examples ?? "",
-  internal: isInternal(answers), epsilon: isInternal(answers) ? "" : answers.epsilon, patients: answers.patients, effort: answers.effort, rounds: answers.rounds, oracle: answers.oracle,
+  internal: isInternal(answers), epsilon: isInternal(answers) ? "" : answers.epsilon, patients: answers.patients, effort: answers.effort, rounds: answers.rounds, oracle: answers.oracle, activated: Boolean(answers.activated),
   noise: mayShareNoise(answers) ? answers.noise : "", practice: answers.notes.every(isInvented), accept_found: answers.accepted === foundFrom(answers),
   settings: Object.entries({ ...answers.settings, "privacy.budget": answers.budget }).filter(([, value]) => value !== "").map(([key, value]) => `${key}=${value}`)
     // Confirming the labels is no consent to take a bound on the tokens from the notes.

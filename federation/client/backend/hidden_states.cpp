@@ -16,14 +16,13 @@ SecretBytes secret_of(const HiddenStates::Source& source) {
   return secret_of_sequences(hash, source.sequences);
 }
 
-/// Gives every column the same public state. Its values have the size of real ones.
-void write_padding(MatrixView to) {
+}  // namespace
+
+void write_padding_states(MatrixView to) {
   for (std::size_t r = 0; r < to.rows(); ++r) {
     std::ranges::fill(to.row(r), r % 2 == 0 ? 1.0F : -1.0F);
   }
 }
-
-}  // namespace
 
 SecretBytes secret_of_sequences(Sha256& hash, const HiddenStates::Sequences& sequences) {
   for (const TokenSequence* sequence : sequences) {
@@ -65,6 +64,7 @@ std::size_t hidden_state_passes(const FederationConfig& config) {
 
 std::size_t skipped_blocks(const FederationConfig& config, const model::ModelConfig& shape) {
   if (config.encryption.engine.is_external() || config.has_head()) return 0;
+  if (config.adapter.is_activated()) return config.adapter.first_block(shape->blocks);
   const StateKeeping keeping = config.training.hidden_states;
   const bool is_watched = config.encryption.uses_server();
   if (keeping == StateKeeping::recompute || config.dp_forward) return 0;
@@ -164,7 +164,7 @@ Status HiddenStates::fill(model::Batch& batch, const Sequences& sequences) {
     HIPPOCRYPT_TRY_VOID(read(record, batch.inputs.view().columns(at, record.tokens)));
     at += record.tokens;
   }
-  write_padding(batch.inputs.view().columns(at, batch.tokens.size() - at));
+  write_padding_states(batch.inputs.view().columns(at, batch.tokens.size() - at));
   // Records are read and thrown away, so that padding takes as long as notes do.
   while (at < batch.tokens.size()) {
     const Record& record = records_[next_dummy_++ % records_.size()];

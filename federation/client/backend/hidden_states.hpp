@@ -81,6 +81,9 @@ class HiddenStates {
   std::size_t next_dummy_ = 0;
 };
 
+/// Gives every column the same public state. Its values have the size of real ones.
+void write_padding_states(MatrixView to);
+
 /// Adds the sequences to `hash`, and returns the key of a file that cannot be read without them.
 SecretBytes secret_of_sequences(Sha256& hash, const HiddenStates::Sequences& sequences);
 

@@ -152,14 +152,14 @@ class Wrapping : public HospitalOracle {
 class SplitByBlocks final : public Wrapping {
  public:
   SplitByBlocks(std::unique_ptr<HospitalOracle> server, std::size_t server_blocks,
-                const OracleParts& parts, std::size_t threads)
+                std::unique_ptr<model::LinearOracle> home)
       : Wrapping{std::move(server)},
-        home_{parts.int8, threads},
-        oracle_{inner(), server_blocks, home_} {}
+        home_{std::move(home)},
+        oracle_{inner(), server_blocks, *home_} {}
   model::LinearOracle& get() override { return oracle_; }
 
  private:
-  model::PlainInt8Oracle home_;
+  std::unique_ptr<model::LinearOracle> home_;
   model::SplitOracle oracle_;
 };
 
@@ -215,7 +215,8 @@ std::unique_ptr<HospitalOracle> make_rounded(const EncryptionConfig& encryption,
   auto remote = std::make_unique<Encrypted>(parts, *server, encryption, threads, std::move(random));
   if (!parts.int8) return remote;
   return std::make_unique<SplitByBlocks>(
-      std::move(remote), encryption.blocks_at_server(parts.int8->blocks.size()), parts, threads);
+      std::move(remote), encryption.blocks_at_server(parts.int8->blocks.size()),
+      std::make_unique<model::PlainInt8Oracle>(parts.int8, threads));
 }
 
 }  // namespace
@@ -282,8 +283,15 @@ std::unique_ptr<HospitalOracle> HospitalOracle::create(const EncryptionConfig& e
                                                        std::size_t threads,
                                                        std::shared_ptr<StepRandom> random) {
   auto oracle = make_rounded(encryption, parts, server, threads, std::move(random));
-  if (parts.residuals == nullptr) return oracle;
-  return std::make_unique<Corrected>(std::move(oracle), parts.residuals, threads);
+  if (parts.residuals)
+    oracle = std::make_unique<Corrected>(std::move(oracle), parts.residuals, threads);
+  if (!parts.packed_layers) return oracle;
+  // Packed weights have exact channels of their own.
+  const model::PackedWeights& local = *parts.packed_layers;
+  const std::size_t blocks = local.first_block + local.matrices.size() / model::linear_group_count;
+  return std::make_unique<SplitByBlocks>(
+      std::move(oracle), encryption.blocks_at_server(blocks),
+      std::make_unique<model::PackedOracle>(parts.packed_layers, threads));
 }
 
 Status identify_unpacked(const EncryptionConfig& encryption, const std::string& spec,

@@ -43,6 +43,8 @@ struct OracleParts {
   std::shared_ptr<const model::ChannelResiduals> residuals = {};
   SharedCheckKey check_key = {};
   std::shared_ptr<GradientEngine> engine = {};  ///< stands in for all of the above
+  /// Beside `setup`, a large decoder has its local layers here instead of in `int8`.
+  std::shared_ptr<const model::PackedWeights> packed_layers = {};
 
   /// Only a local backend needs `base`. `residuals` make up for what int8 takes from some channels.
   /// With a keeper the setup comes without hints, and those from it. `weights` as of

@@ -6,6 +6,8 @@
 #include "base/parallel.hpp"
 #include "model/core/model_fingerprint.hpp"
 #include "model/files/home_blocks.hpp"
+#include "model/files/packed_blocks.hpp"
+#include "model/linear/packed_oracle.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -38,6 +40,46 @@ Status check_weights(const model::ModelBundle& bundle, const WeightNames& names,
           "again from the server's model (hippocrypt model client-part)"};
 }
 
+struct LocalLayers {
+  std::shared_ptr<const model::Int8Weights> int8 = {};
+  std::shared_ptr<const model::PackedWeights> packed = {};
+};
+
+/// Also lets the hospital's loss use the packed head, as a local run does.
+LocalLayers adopt_packed_layers(model::PackedModel layers, model::ClientWeights& client) {
+  SharedBytes& file = client.mapped->file;
+  file = {std::make_shared<std::array<SharedBytes, 2>>(std::array{file, layers.weights.bytes}),
+          *file};
+  client.packed_head = std::move(layers.client.packed_head);
+  return {.packed = std::make_shared<const model::PackedWeights>(std::move(layers.weights))};
+}
+
+Result<LocalLayers> local_layers_of_part(model::ModelBundle& bundle, std::size_t count) {
+  const model::ModelConfig& shape = bundle.model.config;
+  const Hash256& weights = bundle.part->weights;
+  if (model::count_packed_blocks(bundle.name) < count) {
+    HIPPOCRYPT_TRY(auto int8, model::load_home_blocks(bundle.name, shape, weights, count));
+    return LocalLayers{.int8 = std::move(int8)};
+  }
+  HIPPOCRYPT_TRY(auto layers, model::load_packed_blocks(bundle.name, shape, weights));
+  return adopt_packed_layers(std::move(layers), bundle.model.client);
+}
+
+Result<LocalLayers> local_layers_of_whole(model::ModelBundle& bundle, std::size_t count,
+                                          const WorkObserver& observer) {
+  const model::ModelConfig& shape = bundle.model.config;
+  // A model that was converted in memory has no files to pack.
+  if (!model::packs_local_layers(shape) || !bundle.model.client.mapped) {
+    HIPPOCRYPT_TRY(auto int8, model::read_home_blocks(shape, bundle.converted->frozen, count));
+    return LocalLayers{.int8 = std::move(int8)};
+  }
+  HIPPOCRYPT_TRY(const std::filesystem::path place, model::locate_model(bundle.name));
+  HIPPOCRYPT_TRY(auto whole,
+                 model::open_packed_weights(
+                     place, shape, {.note = observer.note, .is_stopped = observer.is_stopped}));
+  return adopt_packed_layers(std::move(whole), bundle.model.client);
+}
+
 }  // namespace
 
 Status convert_for_server(const EncryptionConfig& encryption, model::ModelBundle& bundle) {
@@ -67,12 +109,11 @@ Result<OracleParts> take_oracle_parts(const EncryptionConfig& encryption,
   if (bundle.converted) bundle.converted->part.residuals.clear();
   if (bundle.part) bundle.part->residuals.clear();
   const WeightNames names = weight_names(bundle);
-  std::shared_ptr<const model::Int8Weights> local;
+  LocalLayers local;
   const std::size_t at_home = shape->blocks - encryption.blocks_at_server(shape->blocks);
   if (at_home > 0 && (bundle.part || bundle.converted)) {
-    HIPPOCRYPT_TRY(local, bundle.part
-                              ? model::load_home_blocks(bundle.name, shape, names[0], at_home)
-                              : model::read_home_blocks(shape, bundle.converted->frozen, at_home));
+    HIPPOCRYPT_TRY(local, bundle.part ? local_layers_of_part(bundle, at_home)
+                                      : local_layers_of_whole(bundle, at_home, server.observer));
   }
   HIPPOCRYPT_TRY(auto key,
                  check_key_for(encryption, bundle, server.with_backward, server.observer));
@@ -82,7 +123,8 @@ Result<OracleParts> take_oracle_parts(const EncryptionConfig& encryption,
                           std::move(residuals), server.hints, names.at(encryption.blind_head)));
   HIPPOCRYPT_TRY_VOID(check_weights(bundle, names, oracle));
   HIPPOCRYPT_TRY_VOID(oracle.check_with(std::move(key), server.transport));
-  if (local) oracle.int8 = std::move(local);
+  if (local.int8) oracle.int8 = std::move(local.int8);
+  oracle.packed_layers = std::move(local.packed);
   return oracle;
 }
 

@@ -146,7 +146,8 @@ Result<std::vector<DataUnit>> units_of(std::vector<notes::Note>& notes, const Po
   const bool draws = cut.codec.task.is_declared();
   std::vector<Fitting> fittings(groups.size(),
                                 Fitting{draws ? SIZE_MAX : limit_tokens, report.dropped_notes});
-  std::vector<DataUnit> units(groups.size(), DataUnit{{}, draws ? limit_tokens : SIZE_MAX});
+  std::vector<DataUnit> units(
+      groups.size(), DataUnit{{}, draws ? limit_tokens : SIZE_MAX, cut.max_adapted_tokens});
   for (std::size_t at = 0; at < notes.size(); ++at) {
     const std::optional<std::uint32_t> unit = unit_at[at];
     if (!unit) continue;
@@ -158,6 +159,11 @@ Result<std::vector<DataUnit>> units_of(std::vector<notes::Note>& notes, const Po
   std::erase_if(units, [](const DataUnit& unit) { return unit.sequences.empty(); });
   for (DataUnit& unit : units) gather_cases(cut.codec.task, unit.sequences);
   return units;
+}
+
+std::size_t adapted_limit(const TextCodec& codec, const TrainingConfig& training) {
+  const bool is_limited = codec.invocation_tokens > 0 && training.max_patient_answer_tokens > 0;
+  return is_limited ? training.max_patient_answer_tokens : SIZE_MAX;
 }
 
 /// Returns the error for notes that have nothing to learn from.
@@ -210,6 +216,12 @@ std::size_t DataUnit::token_count() const {
   return count;
 }
 
+std::size_t DataUnit::adapted_tokens() const {
+  std::size_t count = 0;
+  for (const auto& sequence : sequences) count += sequence.adapted_tokens();
+  return count;
+}
+
 std::string describe(const DataReport& report, std::size_t training_units) {
   std::string text = std::to_string(training_units) + " training units, " +
                      std::to_string(report.notes) + " notes";
@@ -244,7 +256,7 @@ std::vector<std::uint32_t> token_counts(const std::vector<DataUnit>& units) {
   std::vector<std::uint32_t> counts;
   counts.reserve(units.size());
   for (const auto& unit : units) {
-    counts.push_back(static_cast<std::uint32_t>(std::min(unit.token_count(), unit.step_tokens)));
+    counts.push_back(static_cast<std::uint32_t>(unit.most_step_tokens()));
   }
   return counts;
 }
@@ -293,7 +305,7 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
   const task::SequenceBuilder cut{
       codec, training.loss == LossTokens::all,
       std::min<std::size_t>(training.max_note_tokens, max_context - data.prefix.size()),
-      data.report};
+      data.report, adapted_limit(codec, training)};
   const Positions train = positions_by_unit(file.notes, notes::Split::train, unit);
   const Positions heldout = notes::positions_by_patient(file.notes, notes::Split::heldout);
   HIPPOCRYPT_TRY(data.train,
@@ -335,7 +347,7 @@ Result<std::vector<DataUnit>> heldout_units(notes::NoteFile file, TextCodec code
   max_context -= std::min(max_context, prefix.size());
   const task::SequenceBuilder cut{codec, training.loss == LossTokens::all,
                                   std::min<std::size_t>(training.max_note_tokens, max_context),
-                                  report};
+                                  report, adapted_limit(codec, training)};
   return units_of(file.notes, positions_by_unit(file.notes, notes::Split::heldout, unit), cut,
                   training.max_patient_tokens, report);
 }

@@ -26,7 +26,15 @@ struct DataUnit {
   std::vector<TokenSequence> sequences;
   /// A step takes no more tokens of the unit: it draws among the sequences (window_draw.hpp).
   std::size_t step_tokens = SIZE_MAX;
+  /// Nor does it take more tokens that the adapter acts on.
+  std::size_t step_adapted_tokens = SIZE_MAX;
+
   std::size_t token_count() const;
+  std::size_t adapted_tokens() const;
+  /// Returns the most tokens that the unit takes of a step's capacity.
+  std::size_t most_step_tokens() const {
+    return std::min({adapted_tokens(), step_tokens, step_adapted_tokens});
+  }
 };
 
 /// Returns the most tokens that each unit adds to a batch.
@@ -57,7 +65,7 @@ struct HospitalData {
   /// Returns the most tokens of a batch that holds every unit.
   std::size_t training_tokens() const {
     std::size_t sum = 0;
-    for (const DataUnit& unit : train) sum += std::min(unit.token_count(), unit.step_tokens);
+    for (const DataUnit& unit : train) sum += unit.most_step_tokens();
     return sum;
   }
   /// Every sequence continues these public tokens of the task's examples.

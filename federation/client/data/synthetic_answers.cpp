@@ -71,6 +71,7 @@ Result<task::Sequences> synthetic_answers(const task::TextCodec& codec, std::siz
     task::TokenSequence& sequence = sequences[i];
     sequence.tokens.assign(prompt.begin() + std::ssize(prefix), prompt.end());
     sequence.learned.resize(sequence.size(), false);
+    sequence.input_tokens = codec.input_tokens(sequence.size());
     HIPPOCRYPT_TRY_VOID(add_random_answer(codec, input, random, sequence));
   }
   return sequences;

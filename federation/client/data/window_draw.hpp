@@ -10,9 +10,9 @@
 
 namespace hippocrypt::federation {
 
-/// Returns all of a unit that fits its step_tokens. Of a larger one, it returns sequences in random
-/// order, without repetition, up to the first that does not fit. Those for a head are then put
-/// back into their order, so that the windows of a document stay together.
+/// Returns all of a unit that fits its limits for a step. Of a larger one, it returns sequences in
+/// random order, without repetition, up to the first that does not fit. Those for a head are then
+/// put back into their order, so that the windows of a document stay together.
 DataUnit draw_windows(const DataUnit& unit, std::uint64_t seed, std::uint64_t step);
 
 }  // namespace hippocrypt::federation

@@ -11,10 +11,8 @@ constexpr std::size_t shortest_unit = 2;
 /// Returns a unit of `tokens` learned tokens in notes of the greatest length.
 DataUnit dummy_unit(std::size_t tokens, const LocalModel& local) {
   DataUnit unit;
-  for (std::size_t done = 0; done < tokens; done += local.longest_sequence()) {
-    const std::size_t size = std::min(local.longest_sequence(), tokens - done);
-    unit.sequences.push_back(dummy_sequence(size, local.head.get()));
-  }
+  for (std::size_t done = 0; done < tokens; done += unit.sequences.back().adapted_tokens())
+    unit.sequences.push_back(local.step_dummy(tokens - done));
   return unit;
 }
 

@@ -81,8 +81,18 @@ std::size_t LocalModel::longest_sequence() const {
                                shape->max_context - frozen_prefix.tokens.size());
 }
 
+TokenSequence LocalModel::step_dummy(std::size_t tokens) const {
+  const std::size_t longest = longest_sequence();
+  if (!adapter.config().is_activated())
+    return dummy_sequence(std::min(longest, tokens), head.get());
+  TokenSequence dummy = dummy_sequence(longest, nullptr);
+  dummy.input_tokens = longest - std::min({tokens, room.max_unit_tokens, longest / 4 + 1});
+  std::fill_n(dummy.learned.begin(), dummy.input_tokens + 1, false);
+  return dummy;
+}
+
 Status LocalModel::update_prefix() {
-  if (frozen_prefix.tokens.empty()) return {};
+  if (frozen_prefix.tokens.empty() || (prefix && adapter.config().is_activated())) return {};
   std::vector<float> values = phases.whole().values(adapter);
   // What a blind server sees must not depend on the values.
   if (prefix && !asks_server && values == prefix_values) return {};
@@ -99,6 +109,7 @@ Status LocalModel::update_prefix() {
 MicroBatch LocalModel::pack(std::span<const DataUnit> units,
                             const std::vector<std::size_t>& group) const {
   MicroBatch batch;
+  batch.skips_inputs = input_cache != nullptr;
   batch.packed.head_takes_all = is_padded;
   batch.packed.prefix = prefix;
   batch.units = group.size();
@@ -108,6 +119,7 @@ MicroBatch LocalModel::pack(std::span<const DataUnit> units,
   }
   if (is_padded) add_dummies(batch);
   // An empty micro-batch takes the same steps: one token, nothing predicted.
+  if (batch.tokens() == 0 && batch.skips_inputs) batch.append({dummy_sequence(1, nullptr)}, 0);
   if (batch.tokens() == 0) model::append_sequence(batch.packed, {0}, 0);
   return batch;
 }
@@ -123,7 +135,10 @@ double LocalModel::gradient_weight(const std::vector<TokenSequence>& sequences, 
 void LocalModel::add_dummies(MicroBatch& batch) const {
   while (batch.tokens() < room.pass_tokens) {
     const std::size_t tokens = std::min(longest_sequence(), room.pass_tokens - batch.tokens());
-    batch.append({dummy_sequence(tokens, head.get())}, 1.0F / static_cast<float>(tokens));
+    TokenSequence dummy =
+        batch.skips_inputs ? step_dummy(tokens) : dummy_sequence(tokens, head.get());
+    const float weight = 1.0F / static_cast<float>(dummy.adapted_tokens());
+    batch.append({std::move(dummy)}, weight);
   }
 }
 

@@ -8,6 +8,7 @@
 
 #include "federation/client/backend/hidden_states.hpp"
 #include "federation/client/features/feature_store.hpp"
+#include "federation/client/inputs/input_cache.hpp"
 #include "federation/client/training/head_gradients.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/client/training/micro_batch_size.hpp"
@@ -53,6 +54,9 @@ struct LocalModel {
   /// DP-Forward's noisy ones, or by stored hidden states. It is not thread-safe.
   std::function<Status(model::Batch&, const HiddenStates::Sequences&)> inputs = {};
   std::unique_ptr<FeatureStore> features = {};  ///< Steps that train the head alone need them.
+  /// With it, the steps of an activated adapter compute only answers. Without it, as in an external
+  /// engine, they compute whole sequences.
+  std::unique_ptr<InputCache> input_cache = {};
   /// A decoder has none.
   std::unique_ptr<const task::Head> head =
       config.has_head() ? task::make_head(config.task) : nullptr;
@@ -82,6 +86,9 @@ struct LocalModel {
 
   /// Returns the tokens of the longest sequence that the settings allow.
   std::size_t longest_sequence() const;
+  /// Returns a sequence of no patient that takes `tokens` of a step's capacity, or fewer if it
+  /// cannot be that long. For an activated adapter, it has the longest input that fits.
+  TokenSequence step_dummy(std::size_t tokens) const;
   /// Computes `prefix` under the loaded adapter. It depends on no patient of the next batch.
   /// Errors: the backend's.
   Status update_prefix();

@@ -20,6 +20,7 @@
 #include "privacy/accounting/overflow.hpp"
 #include "task/config/task_type.hpp"
 #include "task/example.hpp"
+#include "task/generation/invocation.hpp"
 #include "task/heads/head_tasks.hpp"
 #include "task/survey.hpp"
 
@@ -64,7 +65,7 @@ Result<privacy::DpSgdParams> dp_params(const FederationConfig& config, std::size
   }
   const auto tokens = token_counts(units);
   const privacy::LotLimits limits{step_room(config.training, config.encryption).lot_capacity(),
-                                  config.training.max_patient_tokens};
+                                  config.training.patient_step_tokens()};
   HIPPOCRYPT_TRY(const auto bound,
                  privacy::overflow_probability(tokens, params.sampling_rate, limits));
   HIPPOCRYPT_TRY(params.overflow_probability, overflow_of(params, bound.probability, steps));
@@ -162,6 +163,9 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
   codec.deidentify = config.privacy.deidentify;
   codec.task = config.task;
   codec.is_encoder = model_config->is_encoder();
+  codec.invocation_tokens = config.adapter.invocation_tokens.size();
+  if (config.adapter.is_activated())
+    HIPPOCRYPT_TRY_VOID(task::check_invocation(codec, config.adapter.invocation()));
   const privacy::PatientSplit split = patient_split_of(notes.file.report);
   Participants& chosen = notes.participants;
   std::vector<Notice> of_annotations = annotation_notices(config, notes);
@@ -170,12 +174,14 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
                                 config.training, config.privacy.unit, model_config->max_context,
                                 eval_capacity(config.encryption), may_lack_patients(config)));
   std::vector<TokenSequence> public_text, synthetic;
+  const bool sends_inputs = config.adapter.is_activated() && config.encryption.uses_server();
   if (config.has_head()) {
     HIPPOCRYPT_TRY_VOID(bound_feature_units(config, data.train));
     HIPPOCRYPT_TRY(public_text, whitening_text(config, codec, model_config));
     HIPPOCRYPT_TRY(synthetic, synthetic_units(config, codec, model_config));
-  } else if (config.dp_forward || config.training.hidden_states == StateKeeping::keep) {
-    // Both prepare every sequence in advance, within a public bound for each patient.
+  } else if (config.dp_forward || config.training.hidden_states == StateKeeping::keep ||
+             sends_inputs) {
+    // These prepare every sequence in advance, within a public bound for each patient.
     for (DataUnit& unit : data.train) {
       const std::size_t before = unit.sequences.size();
       unit = draw_windows(unit, config.run.seed, 0);
@@ -183,7 +189,7 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
         data.report.dropped_notes += before - unit.sequences.size();
     }
   }
-  if (skipped_blocks(config, model_config) > 0 && config.token_bound() > 0)
+  if (sends_inputs || (skipped_blocks(config, model_config) > 0 && config.token_bound() > 0))
     HIPPOCRYPT_TRY_VOID(check_token_bound(config, stored_tokens(data.train)));
   data.report.patients_beyond = chosen.beyond_cap;
   data.report.outside_share = chosen.outside_share;

@@ -49,7 +49,7 @@ Result<ClippedSum> LocalTrainer::sum_batch(privacy::PrivateRound& round, std::ui
   const auto began = std::chrono::steady_clock::now();
   for (const std::size_t i : batch.indices) {
     if (!is_stored) batch.units.push_back(draw_windows(units_[i], local_.config.run.seed, index));
-    report.tokens += (is_stored ? units_[i] : batch.units.back()).token_count();
+    report.tokens += (is_stored ? units_[i] : batch.units.back()).adapted_tokens();
   }
   HIPPOCRYPT_TRY(const UnitLosses losses, source->add(batch, sum));
   report.loss = mean_finite_loss(losses);
@@ -163,6 +163,8 @@ std::vector<Notice> LocalTrainer::take_warnings() {
                                       "epsilon allows for, so it continues without {} of its steps",
                                       spare_steps, std::exchange(forfeited_, 0))));
   }
+  if (auto full = local_.input_cache ? local_.input_cache->take_warning() : std::nullopt)
+    warnings.push_back(std::move(*full));
   std::string late = constant_time_ ? constant_time_->take_warning() : "";
   if (late.empty() && stored_time_) late = stored_time_->take_warning();
   if (!late.empty()) warnings.push_back(Notice::warning("time_exceeded", std::move(late)));

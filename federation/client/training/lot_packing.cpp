@@ -6,7 +6,7 @@ namespace hippocrypt::federation {
 
 StepRoom step_room(const TrainingConfig& training, const EncryptionConfig& encryption) {
   return {training.accumulate, std::size_t{encryption.train_tiles} * encryption.tile_tokens,
-          training.max_patient_tokens};
+          training.patient_step_tokens()};
 }
 
 std::vector<std::vector<std::size_t>> micro_batches(const std::vector<std::size_t>& members,

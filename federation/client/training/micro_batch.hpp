@@ -17,11 +17,15 @@ struct MicroBatch {
   std::vector<std::vector<model::SequenceSpan>> spans;  ///< They say where each member lies.
   std::vector<std::size_t> begins, lengths;             ///< They count each member's tokens.
   std::size_t units = 0;
+  bool skips_inputs = false;  ///< Only the adapted part of each sequence is packed.
 
   /// Appends a member with `weight` on each learned token.
   void append(std::vector<TokenSequence> sequences, float weight) {
     begins.push_back(tokens());
-    spans.push_back(append_sequences(packed, sequences, weight));
+    std::vector<TokenSequence> answers;
+    for (std::size_t i = 0; skips_inputs && i < sequences.size(); ++i)
+      answers.push_back(sequences[i].adapted_part());
+    spans.push_back(append_sequences(packed, skips_inputs ? answers : sequences, weight));
     lengths.push_back(tokens() - begins.back());
     members.push_back(std::move(sequences));
   }

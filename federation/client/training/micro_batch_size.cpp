@@ -55,7 +55,7 @@ std::size_t micro_batch_tokens(const FederationConfig& config, const model::Mode
 std::size_t parallel_micro_batches(const FederationConfig& config, const model::ModelConfig& shape,
                                    std::size_t threads) {
   const std::size_t largest = std::max<std::size_t>(micro_batch_tokens(config, shape, threads),
-                                                    config.training.max_patient_tokens);
+                                                    config.training.patient_step_tokens());
   return threads * largest <= tokens_at_once(config, shape, threads) ? threads : 1;
 }
 

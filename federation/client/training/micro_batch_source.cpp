@@ -15,7 +15,11 @@ std::vector<std::vector<std::size_t>> group_units(const LocalModel& local,
                                                   bool are_dummies) {
   std::vector<std::size_t> all(units.size());
   std::iota(all.begin(), all.end(), std::size_t{0});
-  const std::vector<std::uint32_t> tokens = token_counts(units);
+  std::vector<std::uint32_t> tokens = token_counts(units);
+  for (std::size_t i = 0; local.input_cache && !local.asks_server && i < units.size(); ++i) {
+    tokens[i] = static_cast<std::uint32_t>(
+        local.input_cache->weight_in_micro_batch(units[i], local.local_tokens));
+  }
   if (!local.asks_server) return micro_batches(all, tokens, local.local_tokens);
   if (!are_dummies) return split_lot(all, tokens, local.room);
   auto groups = micro_batches(all, tokens, local.room.pass_tokens);
@@ -72,7 +76,8 @@ Result<Seconds> MicroBatchSource::time(const SampledBatch& dummies, ClippedSum& 
   // The first micro-batch of a process also loads the weights.
   HIPPOCRYPT_TRY_VOID(for_each_micro_batch(local(), 1, [&](std::size_t) { return work({}); }));
   const auto began = std::chrono::steady_clock::now();
-  local().prefix.reset();  // A real step has new values, so it computes the prefix too.
+  // A real step has new values, so a plain adapter computes the prefix too.
+  if (!local().adapter.config().is_activated()) local().prefix.reset();
   HIPPOCRYPT_TRY_VOID(local().update_prefix());
   HIPPOCRYPT_TRY_VOID(
       for_each_micro_batch(local(), groups.size(), [&](std::size_t i) { return work(groups[i]); }));

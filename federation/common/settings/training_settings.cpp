@@ -236,6 +236,10 @@ SettingRows settings_of(AdapterConfig& config) {
        "layers that get an adapter: `all`, or `last:N` for [the last "
        "N](how-to/compute-backend.md#adapters-on-the-last-layers), which in an encoder end at "
        "`head.layer`"},
+      {"invocation_tokens", Values{&config.invocation_tokens}, Use::result_if_set,
+       "IDs of the tokens that open an answer, which make the adapter an [activated "
+       "LoRA](how-to/activated-lora.md); `init --activated` finds them",
+       "a plain adapter"},
       {"start", path(config.start), Use::other,
        "an adapter or a finished run that training [starts from](how-to/start-adapter.md). Every "
        "hospital and the aggregator need a copy",
@@ -294,6 +298,11 @@ SettingRows settings_of(TrainingConfig& config) {
       {"max_patient_tokens", whole(config.max_patient_tokens, {8, 1'000'000}), Use::result,
        "maximum tokens per privacy unit and step, at least `max_note_tokens`. Without `[task]`, a "
        "patient's further notes are left out; with it, each step draws windows from all of them"},
+      {"max_patient_answer_tokens", whole(config.max_patient_answer_tokens, {8, 1'000'000}),
+       Use::result_if_set,
+       "with an activated adapter: how many of `max_patient_tokens` may belong to answers. A step "
+       "sends a blind server so many for each patient",
+       "the answers' share of `max_patient_tokens`"},
       {"notes_per_patient", whole(config.notes_per_patient, {1, 1000}), Use::result_if_set,
        "public number of sequences that a step reserves for a patient, from which "
        "`max_patient_tokens` is derived; 1 halves the padding for a blind server",
@@ -307,7 +316,9 @@ SettingRows settings_of(TrainingConfig& config) {
        "with `adapter.blocks`: `keep` the output of the frozen layers below the adapter on disk, "
        "or `recompute` it in every step. `auto` keeps it if that saves time within one run and "
        "there is no `[task]`. "
-       "Keeping needs `privacy.patients` with a blind server, and is off with DP-Forward"},
+       "Keeping needs `privacy.patients` with a blind server, and is off with DP-Forward. An "
+       "activated adapter keeps its inputs unless this is `recompute`, and always with a blind "
+       "server"},
       {"reuse_hidden_states", flag(config.reuse_hidden_states), Use::other,
        "leave the hidden states on disk when the run finishes, for later runs on the same notes; a "
        "blind server can then tell whether the notes have changed"},

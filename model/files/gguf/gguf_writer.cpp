@@ -105,6 +105,11 @@ void GgufHeader::add_list(std::string_view key, std::span<const std::int32_t> nu
   pairs_.append(raw_bytes(numbers));
 }
 
+void GgufHeader::add_list(std::string_view key, std::span<const std::uint32_t> numbers) {
+  add_list_key(key, GgufType::u32, numbers.size());
+  pairs_.append(raw_bytes(numbers));
+}
+
 void GgufHeader::add_tensor(std::string_view name, std::span<const std::uint64_t> shape,
                             GgmlType type) {
   ++tensor_count_;

@@ -22,6 +22,7 @@ class GgufHeader {
   void add_list(std::string_view key, std::span<const std::string> texts);
   void add_list(std::string_view key, std::span<const float> numbers);
   void add_list(std::string_view key, std::span<const std::int32_t> numbers);
+  void add_list(std::string_view key, std::span<const std::uint32_t> numbers);
   /// `shape` has the rows first, and each row must be whole blocks of the type.
   void add_tensor(std::string_view name, std::span<const std::uint64_t> shape, GgmlType type);
 

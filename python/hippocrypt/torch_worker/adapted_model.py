@@ -17,6 +17,11 @@ from hippocrypt.torch_worker.backward import flat_gradient
 from hippocrypt.torch_worker.kernels import token_losses
 
 
+def input_mask(sequence: dict[str, Any], first: int = 0) -> list[bool]:
+    """Returns for the tokens from `first` on whether they come before an activated adapter begins to act."""
+    return [position < sequence.get("input", 0) for position in range(first, len(sequence["tokens"]))]
+
+
 class AdaptedModel:
     def __init__(self, model: torch.nn.Module, device: torch.device) -> None:
         self._model, self._device = model, device
@@ -27,6 +32,7 @@ class AdaptedModel:
         self._layout: object = None
         self._trained: list[torch.Tensor] = []
         self._prefix_tokens = 0
+        self._is_input: torch.Tensor | None = None
 
     def set_adapter(self, adapter: dict[str, Any], values: torch.Tensor) -> None:
         rank, matrices = adapter["rank"], adapter["matrices"]
@@ -68,12 +74,17 @@ class AdaptedModel:
         learned = torch.tensor([t for t, weight in enumerate(sequence["weights"]) if weight], device=self._device)
         if len(learned) == 0:
             return losses
-        logits, _ = self.forward(tokens, learned, use_cache=False)
+        logits, _ = self.forward(tokens, learned, input_mask(sequence), use_cache=False)
         return losses.index_put((learned,), token_losses(logits, tokens[learned + 1]))
 
-    def forward(self, tokens: torch.Tensor, places: torch.Tensor,
+    def forward(self, tokens: torch.Tensor, places: torch.Tensor, is_input: list[bool] | None = None,
                 **options: object) -> tuple[torch.Tensor, dict[str, Any]]:
-        """Returns the logits at these places of the tokens, and the model's whole output."""
+        """Returns the logits at these places of the tokens, and the model's whole output.
+
+        The adapter leaves the tokens that `is_input` marks unchanged.
+        """
+        # The mask outlives the call, because gradient checkpointing repeats layers in the backward pass.
+        self._is_input = torch.tensor(is_input, device=self._device) if is_input and any(is_input) else None
         if self._selects_logits:
             options["logits_to_keep"] = places
         output = self._model(input_ids=tokens[None], **options)
@@ -95,7 +106,12 @@ class AdaptedModel:
             config = peft.LoraConfig(r=rank, lora_alpha=scale * rank, target_modules=targets)
             self._lora = peft.LoraModel(self._model, config, "default").eval()
             for target in targets:
-                self._model.get_submodule(target).lora_B["default"].register_forward_hook(self._detach_prefix)
+                factor = self._model.get_submodule(target).lora_B["default"]
+                factor.register_forward_hook(self._detach_prefix)
+                factor.register_forward_hook(self._skip_input)
+
+    def _skip_input(self, _module: object, _inputs: object, output: torch.Tensor) -> torch.Tensor:
+        return output if self._is_input is None else output.masked_fill(self._is_input[:, None], 0)
 
     def _detach_prefix(self, _module: object, _inputs: object, output: torch.Tensor) -> torch.Tensor:
         """Passes no gradient to the adapter from the tokens of the few-shot examples, as in the built-in engine."""

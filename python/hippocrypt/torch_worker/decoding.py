@@ -10,7 +10,7 @@ from typing import Any
 import torch
 
 from hippocrypt.torch_worker import reasons
-from hippocrypt.torch_worker.adapted_model import AdaptedModel
+from hippocrypt.torch_worker.adapted_model import AdaptedModel, input_mask
 from hippocrypt.torch_worker.kernels import token_losses
 from hippocrypt.torch_worker.kv_pool import Cached, length_class, place
 from hippocrypt.torch_worker.shared_pass import NewTokens, SharedPass
@@ -71,19 +71,20 @@ class BatchDecoder(Decoder):
     def _pass(self, sequences: list[dict[str, Any]], scores: bool) -> dict[int, torch.Tensor]:
         pasts = [self._past_of(sequence) for sequence in sequences]
         rows = place(pasts, [len(sequence["tokens"]) for sequence in sequences], list(self._caches.values()))
-        texts, wanted, end = [], {}, 0
+        texts, wanted, is_input, end = [], {}, [], 0
         for cached, past, sequence in sorted(zip(rows, pasts, sequences), key=lambda text: text[0].row):
             self._caches[sequence["id"]] = cached
             known = 0 if past is None else past.tokens
             texts.append(NewTokens(cached.row, known, sequence["tokens"][known:]))
+            is_input += input_mask(sequence, known)
             end += cached.tokens - known
             wanted[sequence["id"]] = torch.arange(end - wanted_logits(sequence, scores), end)
         shared = SharedPass(rows[0].pool, texts, self._device)
         with shared.as_attention_of(self._config):
             # Without a padding mask, transformers would add a rule of its own for packed sequences.
             logits, _ = self._model.forward(
-                shared.tokens, torch.cat(list(wanted.values())).to(self._device), position_ids=shared.positions[None],
-                attention_mask=torch.ones_like(shared.tokens)[None], use_cache=False)
+                shared.tokens, torch.cat(list(wanted.values())).to(self._device), is_input,
+                position_ids=shared.positions[None], attention_mask=torch.ones_like(shared.tokens)[None], use_cache=False)
         return dict(zip(wanted, logits.split([len(places) for places in wanted.values()])))
 
 
@@ -95,9 +96,10 @@ class SerialDecoder(Decoder):
         for sequence in sequences:
             heirs[sequence["parent"]] -= 1
             cache = self._take_cache(sequence, is_last_heir=heirs[sequence["parent"]] == 0)
-            tokens = torch.tensor(sequence["tokens"][sequence["past"] if cache else 0:], device=self._device)
+            known = sequence["past"] if cache else 0
+            tokens = torch.tensor(sequence["tokens"][known:], device=self._device)
             places = torch.arange(len(tokens) - wanted_logits(sequence, scores), len(tokens), device=self._device)
-            logits, output = self._model.forward(tokens, places, use_cache=True, **cache)
+            logits, output = self._model.forward(tokens, places, input_mask(sequence, known), use_cache=True, **cache)
             self._caches[sequence["id"]] = (len(sequence["tokens"]),
                                             {name: value for name, value in output.items() if name in CACHE_NAMES})
             found.append(logits)

@@ -19,7 +19,7 @@ from hippocrypt.torch_worker.encoder import AdaptedEncoder, receive_encoder, sen
 from hippocrypt.torch_worker.kernels import choose_kernels
 from hippocrypt.torch_worker.loading import load_model
 
-PROTOCOL = 2
+PROTOCOL = 3
 GREETING_BYTES = 8192
 
 

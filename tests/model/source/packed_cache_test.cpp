@@ -1,8 +1,11 @@
 #include "model/source/packed_cache.hpp"
+#include "model/files/packed_blocks.hpp"
+#include "model/linear/packed_oracle.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <numeric>
 #include <thread>
 
 #include "base/file.hpp"
@@ -123,6 +126,33 @@ TEST_F(PackedCacheTest, AStopOrABrokenModelLeavesNoFile) {
   std::filesystem::resize_file(place / "model.safetensors", 5000);
   expect_error(open(), Errc::malformed, "model.safetensors");
   EXPECT_TRUE(files().empty());
+}
+
+TEST_F(PackedCacheTest, APartsLastLayersGiveTheProductsOfTheWholeModel) {
+  const PackedModel whole = open().value();
+  const Hash256& weights = whole.weights.fingerprint;
+  ASSERT_TRUE(save_packed_blocks(place, config, whole.weights, 1));
+  EXPECT_EQ(count_packed_blocks(place), 1U);
+  const PackedModel last = load_packed_blocks(place, config, weights).value();
+  Matrix x{config->hidden, 3};
+  std::iota(x.values().begin(), x.values().end(), -50.0F);
+  const auto products = [&](const PackedModel& model) {
+    PackedOracle oracle{std::make_shared<const PackedWeights>(model.weights), 1};
+    Matrix logits{config->vocab, x.cols()};
+    model.client.packed_head.at(0).multiply(Transpose::no, x, logits.view());
+    return std::pair{oracle.forward({1, LinearGroup::gate_up}, x).value(), logits};
+  };
+  EXPECT_TRUE(products(last) == products(whole));
+
+  EXPECT_EQ(load_packed_blocks(place, config, {1}).error().code, Errc::malformed);
+  const auto file = place / "home_blocks.packed";
+  Bytes bytes = read_file(file, SIZE_MAX).value();
+  EXPECT_THAT(to_hex(std::span{bytes}.first(12)), "485050420100000001000000");
+  bytes.back() ^= 1;
+  for (const std::size_t size : {bytes.size(), bytes.size() - 64, std::size_t{10}}) {
+    ASSERT_TRUE(write_file_atomically(file, std::span{bytes}.first(size)));
+    EXPECT_EQ(load_packed_blocks(place, config, weights).error().code, Errc::malformed);
+  }
 }
 
 }  // namespace packed_cache_test
