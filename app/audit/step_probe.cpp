@@ -18,10 +18,22 @@ federation::FederationConfig probe_config(federation::FederationConfig config, d
   config.adapter.rank = std::max<decltype(config.adapter.rank)>(config.adapter.rank, 2);
   config.adapter.alpha = scale * config.adapter.rank;
   config.encryption.train_tiles *= most_probe_units;
+  if (config.adapter.is_activated())
+    config.training.max_patient_answer_tokens = config.training.max_patient_tokens;
   config.privacy.sampling_rate = 1;
   config.privacy.expected_lot = 1;
   config.training.learning_rate = config.head.learning_rate = 0;
   return config;
+}
+
+/// The audit's own sequences have no answers, so an activated adapter gets their second halves.
+void mark_first_halves_as_input(std::vector<federation::DataUnit>& units) {
+  for (federation::DataUnit& unit : units) {
+    for (federation::TokenSequence& sequence : unit.sequences) {
+      sequence.input_tokens = (sequence.size() - 1) / 2;
+      std::fill_n(sequence.learned.begin(), sequence.input_tokens + 1, false);
+    }
+  }
 }
 
 double norm_of_difference(const StepSum& a, const StepSum& b, const StepSum* c = nullptr) {
@@ -80,6 +92,7 @@ std::vector<ProbeAdapter> StepProbe::phases() const {
 Result<StepSum> StepProbe::sum(const ProbeAdapter& adapter,
                                std::vector<federation::DataUnit> units) {
   HIPPOCRYPT_TRY_VOID(stopped(options_));
+  if (config_->adapter.is_activated()) mark_first_halves_as_input(units);
   HIPPOCRYPT_TRY(const auto site, site_of(std::move(units)));
   if (adapter.step < config_->head_steps() || config_->adapter.is_activated()) {
     HIPPOCRYPT_TRY_VOID(

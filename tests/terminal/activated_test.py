@@ -89,6 +89,13 @@ class ActivatedTest(ProgramTest):
                     run = self.record(f"{name}-{at}")
                     self.assertEqual({"up": run["bytes_up"], "down": run["bytes_down"]}, plan["run"])
 
+    def test_the_audit_finds_no_patient_in_another_gradient(self) -> None:
+        self.seed_entropy()
+        self.init(*PAIRS, "--practice", "--epsilon=8", "--patients=4", "--rounds=1", "--backend=plain-int8", *SHORT)
+        self.succeed("train", "study.toml")
+        report = " ".join(self.start("audit", "study", "--quick").communicate()[0].split())
+        self.assertRegex(report, r"step sensitivity PASS .* patient sensitivity PASS")
+
     def test_wrong_settings_are_named(self) -> None:
         self.init(*PAIRS, "--internal", *SHORT)
         for setting, words in (("adapter.invocation_tokens=[5]", "do not end with those tokens"),

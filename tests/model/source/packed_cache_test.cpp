@@ -140,9 +140,10 @@ TEST_F(PackedCacheTest, APartsLastLayersGiveTheProductsOfTheWholeModel) {
     PackedOracle oracle{std::make_shared<const PackedWeights>(model.weights), 1};
     Matrix logits{config->vocab, x.cols()};
     model.client.packed_head.at(0).multiply(Transpose::no, x, logits.view());
-    return std::pair{oracle.forward({1, LinearGroup::gate_up}, x).value(), logits};
+    const Matrix y = oracle.forward({1, LinearGroup::gate_up}, x).value();
+    return Sha256{}.add_field(raw_bytes(y.values())).add_field(raw_bytes(logits.values())).finish();
   };
-  EXPECT_TRUE(products(last) == products(whole));
+  EXPECT_EQ(products(last), products(whole));
 
   EXPECT_EQ(load_packed_blocks(place, config, {1}).error().code, Errc::malformed);
   const auto file = place / "home_blocks.packed";
