@@ -84,7 +84,8 @@ class BatchDecoder(Decoder):
             # Without a padding mask, transformers would add a rule of its own for packed sequences.
             logits, _ = self._model.forward(
                 shared.tokens, torch.cat(list(wanted.values())).to(self._device), is_input,
-                position_ids=shared.positions[None], attention_mask=torch.ones_like(shared.tokens)[None], use_cache=False)
+                position_ids=shared.positions[None], attention_mask=torch.ones_like(shared.tokens)[None],
+                use_cache=False)
         return dict(zip(wanted, logits.split([len(places) for places in wanted.values()])))
 
 
