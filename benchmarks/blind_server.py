@@ -57,8 +57,8 @@ def layers(program: Program, arguments: argparse.Namespace) -> None:
     test = write_notes(program.folder / "test.jsonl", heldout[::arguments.every])
     examples = ["--examples", arguments.examples.resolve()] if arguments.examples else []
     for name in arguments.adapted:
-        settings = ("--set", "adapter.blocks=all") if name == "all" else ()
-        settings += ("--activated",) if arguments.activated else ()
+        settings = ["--set", "adapter.blocks=all"] if name == "all" else []
+        settings += ["--activated"] if arguments.activated else []
         config = program.folder / f"{name}.toml"
         program.run("init", "--output", config, "--model", model, "--epsilon", arguments.epsilon, "--patients", 1000,
                     "--practice", "--effort", "quick", "--backend", "encrypted", *settings, *examples,
