@@ -45,7 +45,7 @@ RunWork work_of_run(const federation::FederationConfig& config, const model::Mod
                     const EpochTokens& tokens) {
   const auto counts = model::parameter_counts(shape);
   const auto layers = [&](std::size_t count) {
-    return static_cast<double>(counts.frozen / shape->blocks * count);
+    return static_cast<double>(counts.frozen * count) / static_cast<double>(shape->blocks);
   };
   const std::size_t first = config.adapter.first_block(shape->blocks);
   const std::size_t skipped = skipped_blocks(config, shape);

@@ -194,9 +194,10 @@ Result<std::span<const std::uint32_t>> DecoderT<T>::skip_prefix(
 template <class T>
 Status DecoderT<T>::activate(KvCacheT<T>& cache, std::span<const std::uint32_t> prompt) const {
   if (!is_activated()) return {};
-  const auto found = std::ranges::find_end(prompt, adapter_->config().invocation());
-  if (found.empty()) return adapter_not_invoked();
-  cache.activate_at(static_cast<std::size_t>(found.begin() - prompt.begin()));
+  const std::vector<std::uint32_t>& tokens = adapter_->config().invocation();
+  const auto found = std::find_end(prompt.begin(), prompt.end(), tokens.begin(), tokens.end());
+  if (found == prompt.end()) return adapter_not_invoked();
+  cache.activate_at(static_cast<std::size_t>(found - prompt.begin()));
   return {};
 }
 
