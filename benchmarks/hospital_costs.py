@@ -4,10 +4,12 @@
 import argparse
 import contextlib
 import dataclasses
+import itertools
 import json
 import os
 import shutil
 import time
+from datetime import datetime
 from pathlib import Path
 
 from blind_mission import Party
@@ -77,8 +79,8 @@ def train(parties: Parties, *model_folders: Path) -> None:
         hospital.look()
     first, last = changes[0], changes[-1]
     events = map(json.loads, next(state.glob("*/metrics.jsonl")).read_text().splitlines())
-    rates = [event["tokens_per_second"] for event in events if event["event"] == "steps"]
-    print(f"tokens a second in each step: {', '.join(f'{rate:.1f}' for rate in rates)}")
+    ends = [datetime.fromisoformat(event["time"]).timestamp() for event in events if event["event"] == "step"]
+    print(f"seconds of each round after the first: {[round(b - a, 1) for a, b in itertools.pairwise(ends)]}")
     seconds = last.seconds - first.seconds
     busier = max(last.bytes_up - first.bytes_up, last.bytes_down - first.bytes_down)
     planned = sum(plan["server"]["run"].values()) + sum(plan["server"]["setup"].values())
