@@ -8,10 +8,11 @@ import statistics
 import time
 from pathlib import Path
 
+import gguf
 import peft
 import torch
 import transformers
-from gguf_files import write_q8_0
+from gguf_files import write_weights
 from local_runs import ALPHA, RANK, ROOT, Note, Program
 from local_step import OpacusTrainer
 from measured_run import keep_freed_memory
@@ -115,12 +116,14 @@ def answers(program: Program, corpora: Path) -> None:
     ours = our_answers(program, "twenty.csv", "--backend=plain-fp32", "--markup=keep")
     print(f"{len(set(ours))} of our answers differ from each other")
     print(f"PEFT: {equal(ours, list(map(card.answer, notes)))}", flush=True)
-    write_q8_0(Path("base.gguf"), files)
-    program.run("adapter", "export", "--model=base.gguf", "--adapter", ADAPTER, "--gguf=adapter.gguf")
-    with client_of("llama-server", "-m", "base.gguf", "--lora", "adapter.gguf") as llama:
-        replies = [llama.completions.create(model="base", prompt=card.prompt(note), temperature=0,
-                                            max_tokens=ANSWER_TOKENS) for note in notes]
-    print(f"llama-server in Q8_0: {equal(ours, [reply.choices[0].text.strip() for reply in replies])}")
+    for kind in (gguf.GGMLQuantizationType.F16, gguf.GGMLQuantizationType.Q8_0):
+        write_weights(Path("base.gguf"), files, kind)
+        program.run("adapter", "export", "--model=base.gguf", "--adapter", ADAPTER, "--gguf=adapter.gguf")
+        with client_of("llama-server", "-m", "base.gguf", "--lora", "adapter.gguf") as llama:
+            replies = [llama.completions.create(model="base", prompt=card.prompt(note), temperature=0,
+                                                max_tokens=ANSWER_TOKENS) for note in notes]
+        theirs = [reply.choices[0].text.strip() for reply in replies]
+        print(f"llama-server in {kind.name}: {equal(ours, theirs)}", flush=True)
 
 
 def main() -> None:

@@ -1,4 +1,4 @@
-"""Writes GGUF files of the Llama family: a model's weights in Q8_0, or random ones in Q4_1."""
+"""Writes GGUF files of the Llama family: a model's weights, or random ones in Q4_1."""
 
 import json
 import math
@@ -43,6 +43,10 @@ def describe(file: Path, config: dict[str, Any], tokenizer: Path) -> gguf.GGUFWr
 
 
 def write_q8_0(file: Path, files: ModelFiles) -> None:
+    write_weights(file, files, Q8_0)
+
+
+def write_weights(file: Path, files: ModelFiles, kind: gguf.GGMLQuantizationType) -> None:
     from safetensors.torch import load_file  # noqa: PLC0415 (only this needs PyTorch, for bf16)
 
     config = files.config | {"eos_token_id": files.end}
@@ -60,7 +64,7 @@ def write_q8_0(file: Path, files: ModelFiles) -> None:
             if values.ndim == 1:
                 writer.add_tensor(renamed, values)
             else:
-                writer.add_tensor(renamed, gguf.quantize(values, Q8_0), raw_dtype=Q8_0)
+                writer.add_tensor(renamed, gguf.quantize(values, kind), raw_dtype=kind)
     writer.write_header_to_file()
     writer.write_kv_data_to_file()
     writer.write_tensors_to_file()
