@@ -21,7 +21,6 @@
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/client/training/simulation_workers.hpp"
 #include "federation/common/run_settings.hpp"
-#include "federation/journal/journal_file.hpp"
 #include "federation/report/run_start.hpp"
 
 namespace hippocrypt::actors {
@@ -134,9 +133,7 @@ std::vector<federation::Setting> settings_of(const SimulationOptions& options,
   const FederationConfig& config = options.config;
   std::vector<federation::Setting> began;
   if (options.resume) {
-    const auto kept =
-        federation::journal_settings(federation::RunJournal::file_in(*options.resume));
-    if (kept) began = *kept;
+    if (const auto kept = federation::RunJournal::settings_in(*options.resume)) began = *kept;
   }
   auto settings = federation::federation_settings(config);
   settings.push_back(weights_setting(config, start.weights, began));

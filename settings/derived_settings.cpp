@@ -57,10 +57,6 @@ class Derivation {
  private:
   bool is_open(const char* key) const { return document_.find(key) == nullptr; }
 
-  /// Returns the tokens that a micro-batch must hold. Even with an activated adapter, whole
-  /// sequences pass the layers below it in such micro-batches.
-  std::uint64_t least_pass() const { return config_.training.max_patient_tokens; }
-
   template <class Value>
   void set(const char* key, Value& setting, double value, std::string reason) {
     setting = static_cast<Value>(value);
@@ -138,7 +134,8 @@ class Derivation {
       set("encryption.eval_tiles", encryption.eval_tiles, static_cast<double>(for_note),
           "fits a note of max_note_tokens");
     }
-    const std::uint64_t for_unit = rounded_up(least_pass(), tile);
+    // Even with an activated adapter, whole sequences pass the layers below it in a micro-batch.
+    const std::uint64_t for_unit = rounded_up(config_.training.max_patient_tokens, tile);
     // A head trains on stored features, so its batch needs no tiles.
     if (config_.privacy.patients == 0 || !config_.trains_lora()) {
       if (!is_open("encryption.train_tiles") || encryption.train_tiles >= for_unit) return {};
@@ -170,8 +167,8 @@ class Derivation {
       // other tasks keep such sizes, because their runs must resume.
       if (!type_of(config_.task).has_windows) usual = std::max(usual, 2 * for_unit * tile);
       const std::uint64_t passes = open_passes ? passes_for(needed, usual) : accumulate;
-      tiles_for(std::max(least_pass(), rounded_up(needed + (passes - 1) * (unit - 1), passes)),
-                reason);
+      const std::uint64_t share = rounded_up(needed + (passes - 1) * (unit - 1), passes);
+      tiles_for(std::max<std::uint64_t>(config_.training.max_patient_tokens, share), reason);
     }
     const std::uint64_t pass = std::uint64_t{encryption.train_tiles} * encryption.tile_tokens;
     if (!open_passes || pass < unit || pass >= needed) return {};  // the rest is checked later

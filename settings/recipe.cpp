@@ -247,7 +247,7 @@ double random_factor_step(const FederationConfig& config, const model::ModelConf
                            std::sqrt(reference_factors / size.factors / (1 + noise * noise));
   if (!trains_on_kept_states(config)) return step_size;
   // Further steps must not add more noise in all than the effort's usual steps do.
-  const double usual = effort_rules.at(static_cast<std::size_t>(config.training.effort)).rounds;
+  const double usual = usual_rounds(config.training.effort);
   return step_size / std::sqrt(std::max(1.0, static_cast<double>(config.lora_steps()) / usual));
 }
 
@@ -294,6 +294,10 @@ double step_noise(const FederationConfig& config, std::size_t hospitals) {
   const federation::PrivacyConfig& privacy = config.privacy;
   return config.noise_sharing().share_multiplier(privacy.noise_multiplier) / privacy.expected_lot /
          std::sqrt(static_cast<double>(hospitals));
+}
+
+std::uint32_t usual_rounds(federation::Effort effort) {
+  return effort_rules.at(static_cast<std::size_t>(effort)).rounds;
 }
 
 void fit_learning_rate(FederationConfig& config, std::size_t hospitals) {

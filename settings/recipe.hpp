@@ -18,6 +18,9 @@ inline constexpr std::uint32_t name_feature_recipe = 4;
 /// missing).
 Status apply_recipe(const Document& document, federation::FederationConfig& config);
 
+/// Returns the rounds of an effort before the recipe adds any for cheap steps.
+std::uint32_t usual_rounds(federation::Effort effort);
+
 /// Sets the learning rate where the recipe derives it, for a run in which so many hospitals take
 /// part. Call it again whenever their number or the batch size changes.
 void fit_learning_rate(federation::FederationConfig& config, std::size_t hospitals);

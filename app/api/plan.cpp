@@ -1,4 +1,5 @@
 #include "hippocrypt/plan.hpp"
+#include "app/planning/adapter_kinds.hpp"
 
 #include <atomic>
 #include <sstream>
@@ -32,17 +33,6 @@ Result<std::vector<federation::FederationConfig>> each_effort(
   return configs;
 }
 
-std::optional<federation::FederationConfig> other_adapter_kind(
-    const federation::FederationConfig& own, const std::filesystem::path& file,
-    std::span<const std::string> overrides) {
-  if (!app::has_both_kinds(own)) return {};
-  auto document = app::Document::load(file, overrides);
-  if (!document || !document->apply(app::other_kind_setting(own))) return {};
-  auto config = app::read_config(*document, {.all_notes = true, .strategy = true});
-  if (!config) return {};
-  return std::move(config).value();
-}
-
 Result<app::PlanInputs> plan_inputs(const Config& config, const PlanOptions& options) {
   if (!(options.bandwidth_mbit >= 0) || !(options.server_speed > 0)) {
     return Error{Errc::invalid_config,
@@ -59,9 +49,9 @@ Result<app::PlanInputs> plan_inputs(const Config& config, const PlanOptions& opt
     HIPPOCRYPT_TRY(inputs.efforts, is_site ? each_effort(inputs.site->file.federation, {})
                                            : each_effort(config.file(), config.overrides()));
   }
-  inputs.other_kind = is_site
-                          ? other_adapter_kind(inputs.config, inputs.site->file.federation, {})
-                          : other_adapter_kind(inputs.config, config.file(), config.overrides());
+  inputs.other_kind =
+      is_site ? app::other_adapter_kind(inputs.config, inputs.site->file.federation, {})
+              : app::other_adapter_kind(inputs.config, config.file(), config.overrides());
   // With name features, the effort only tells init whether to choose an encoder.
   std::erase_if(inputs.efforts, [&inputs](const federation::FederationConfig& other) {
     return !head_traits(other.task).follows_effort &&

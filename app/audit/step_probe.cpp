@@ -5,6 +5,7 @@
 
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/client/inputs/computed_input.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -29,10 +30,8 @@ federation::FederationConfig probe_config(federation::FederationConfig config, d
 /// The audit's own sequences have no answers, so an activated adapter gets their second halves.
 void mark_first_halves_as_input(std::vector<federation::DataUnit>& units) {
   for (federation::DataUnit& unit : units) {
-    for (federation::TokenSequence& sequence : unit.sequences) {
-      sequence.input_tokens = (sequence.size() - 1) / 2;
-      std::fill_n(sequence.learned.begin(), sequence.input_tokens + 1, false);
-    }
+    for (federation::TokenSequence& sequence : unit.sequences)
+      federation::take_as_input(sequence, (sequence.size() - 1) / 2);
   }
 }
 

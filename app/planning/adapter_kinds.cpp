@@ -1,6 +1,6 @@
 #include "app/planning/adapter_kinds.hpp"
 
-#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -8,7 +8,7 @@
 #include "common/json_output.hpp"
 #include "common/quantities.hpp"
 #include "common/text_wrap.hpp"
-#include "federation/client/backend/hidden_states.hpp"
+#include "settings/load_config.hpp"
 #include "task/config/task_type.hpp"
 
 namespace hippocrypt::app {
@@ -22,9 +22,10 @@ std::optional<double> seconds_of_kind(const RunPlan& plan, bool is_activated) {
   if (!plan.calibration) return std::nullopt;
   if (is_activated == plan.config.adapter.is_activated()) return plan.run_seconds();
   const RunWork &own = plan.run_work, &other = *plan.other_kind_work;
-  const double steps = plan.config.run.rounds * plan.round_seconds(), rate = steps / own.steps;
-  const double beside = plan.seconds_beside_rounds() + rate * (other.preparation - own.preparation);
-  return std::max(beside, plan.calibration->set_up_seconds) + rate * other.steps;
+  const double rate = plan.config.run.rounds * plan.round_seconds() / own.steps.both();
+  const double beside =
+      plan.seconds_beside_rounds() + rate * (other.preparation.both() - own.preparation.both());
+  return std::max(beside, plan.calibration->set_up_seconds) + rate * other.steps.both();
 }
 
 }  // namespace
@@ -36,31 +37,26 @@ bool has_both_kinds(const federation::FederationConfig& config) {
          !config.encryption.engine.is_external();
 }
 
-std::string other_kind_setting(const federation::FederationConfig& config) {
-  return fmt::format("adapter.invocation_tokens=[{}]",
-                     config.adapter.is_activated() ? "" : "0,0,0,0");
+std::optional<federation::FederationConfig> other_adapter_kind(
+    const federation::FederationConfig& own, Document settings,
+    const std::function<Result<federation::FederationConfig>(const Document&)>& read) {
+  const std::vector<int> tokens(own.adapter.is_activated() ? 0 : usual_invocation_tokens);
+  if (!has_both_kinds(own) || !settings.apply(fmt::format("adapter.invocation_tokens={}", tokens)))
+    return {};
+  auto config = read(settings);
+  if (!config) return {};
+  return std::move(config).value();
 }
 
-RunWork work_of_run(const federation::FederationConfig& config, const model::ModelConfig& shape,
-                    const EpochTokens& tokens) {
-  const auto counts = model::parameter_counts(shape);
-  const auto layers = [&](std::size_t count) {
-    return static_cast<double>(counts.frozen * count) / static_cast<double>(shape->blocks);
-  };
-  const std::size_t first = config.adapter.first_block(shape->blocks);
-  const std::size_t skipped = skipped_blocks(config, shape);
-  const double a_token = 2 * layers(shape->blocks - first) + layers(first - skipped);
-  const auto steps = static_cast<double>(config.lora_steps());
-  const double rate = config.privacy.sampling_rate;
-  const bool is_activated = config.adapter.is_activated();
-  RunWork work{.preparation = tokens.all * layers(is_activated ? shape->blocks : skipped)};
-  if (steps_ask_server(config, shape)) {
-    work.steps = steps * static_cast<double>(step_tokens(config)) * a_token;
-    return work;
-  }
-  const double head = 2 * static_cast<double>(shape->vocab * shape->hidden) * tokens.of_answers;
-  work.steps = steps * rate * ((is_activated ? tokens.of_answers : tokens.all) * a_token + head);
-  return work;
+std::optional<federation::FederationConfig> other_adapter_kind(
+    const federation::FederationConfig& own, const std::filesystem::path& file,
+    std::span<const std::string> overrides) {
+  if (!has_both_kinds(own)) return {};
+  auto settings = Document::load(file, overrides);
+  if (!settings) return {};
+  return other_adapter_kind(own, std::move(settings).value(), [](const Document& changed) {
+    return read_config(changed, {.all_notes = true, .strategy = true});
+  });
 }
 
 std::string adapter_kind_words(const federation::FederationConfig& config) {
@@ -77,12 +73,13 @@ std::string adapter_kind_words(const federation::FederationConfig& config) {
       plain_software, activated_software);
 }
 
-std::string adapter_kind_offer(const federation::FederationConfig& config) {
+std::string adapter_kind_offer(const federation::FederationConfig& config,
+                               const std::string& times) {
   if (!has_both_kinds(config)) return {};
-  return wrap_text(fmt::format(
-      "The adapter is {} {} --activated for that kind; `hippocrypt plan` forecasts the time of "
-      "both.",
-      adapter_kind_words(config), config.adapter.is_activated() ? "Leave out" : "Give"));
+  return wrap_text(
+      fmt::format("The adapter is {} {} --activated for that kind. {}", adapter_kind_words(config),
+                  config.adapter.is_activated() ? "Leave out" : "Give",
+                  times.empty() ? "`hippocrypt plan` forecasts the time of both." : times));
 }
 
 std::string adapter_kinds_text(const RunPlan& plan) {

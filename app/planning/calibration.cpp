@@ -21,6 +21,7 @@
 #include "federation/client/local_site.hpp"
 #include "federation/client/training/heldout_loss.hpp"
 #include "federation/client/training/lot_packing.hpp"
+#include "federation/common/activated_run.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/source/open_model.hpp"
 
@@ -67,10 +68,6 @@ FederationConfig with_small_steps(FederationConfig config) {
   config.encryption.train_tiles = std::min(config.encryption.train_tiles,
                                            (config.training.max_patient_tokens + tile - 1) / tile);
   return config;
-}
-
-bool keeps_inputs(const FederationConfig& config) {
-  return config.adapter.is_activated() && !config.encryption.engine.is_external();
 }
 
 class Bench {
@@ -242,7 +239,7 @@ class Bench {
     FederationConfig apart = config;
     if (config.trains_lora()) apart.head.rounds = 0;  // Its first step is then one of LoRA.
     apart.training.hidden_states = federation::StateKeeping::recompute;
-    if (skipped_blocks(options_.config, local_.model->config) > 0 || keeps_inputs(config)) {
+    if (skipped_blocks(options_.config, local_.model->config) > 0 || caches_inputs(config)) {
       keep_states_of_one_lot(apart, plan);
     } else if (fixed_units_ != SIZE_MAX) {
       keep_one_lot(plan);

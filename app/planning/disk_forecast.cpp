@@ -9,6 +9,7 @@
 #include "federation/client/backend/run_model.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/inputs/input_files.hpp"
+#include "federation/common/activated_run.hpp"
 #include "federation/plan/memory_forecast.hpp"
 #include "model/files/open_weights.hpp"
 
@@ -50,7 +51,7 @@ DiskForecast forecast_disk(const federation::FederationConfig& config,
     return out;
   }
   const std::size_t skipped = skipped_blocks(config, shape);
-  const bool has_inputs = config.adapter.is_activated() && !config.encryption.engine.is_external();
+  const bool has_inputs = caches_inputs(config);
   if (skipped > 0 && (!has_inputs || config.encryption.uses_server()))
     out.states = state_file_bytes(config.encryption, stored.tokens, shape->hidden);
   if (has_inputs) {

@@ -4,6 +4,7 @@
 
 #include <cmath>
 
+#include "app/planning/adapter_kinds.hpp"
 #include "app/planning/effort_table.hpp"
 #include "app/planning/gpu_forecast.hpp"
 #include "app/planning/head_plan.hpp"

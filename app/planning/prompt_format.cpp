@@ -6,6 +6,8 @@
 #include "model/files/token_rows.hpp"
 #include "model/source/open_model.hpp"
 #include "model/tokenizer/chat_template.hpp"
+#include "settings/factor_setting.hpp"
+#include "settings/recipe.hpp"
 #include "task/config/task_type.hpp"
 #include "task/generation/invocation.hpp"
 
@@ -28,6 +30,16 @@ bool cannot_end_turn(const std::string& spec, const model::ModelText& text,
   // SmolLM3. A model that names the token as an end is believed unless the rows are nearly equal.
   const bool is_named_end = std::ranges::count(text.special.ends, *end) > 0;
   return model::is_untrained_token(spec, *end, others, is_named_end ? 0.002 : 0.05);
+}
+
+/// The recipe gives an activated adapter more rounds, which are cheap unless they cross a server.
+void keep_rounds_of_sent_steps(federation::FederationConfig draft, StudyAnswers& answers) {
+  draft.adapter.invocation_tokens = {"0"};
+  const bool steps_are_sent = !draft.encryption.is_automatic() && draft.encryption.uses_server() &&
+                              draft.adapter.last_blocks() == 0;
+  const bool is_open = answers.rounds.empty() && answers.setting("run.rounds").empty();
+  if (steps_are_sent && is_open && trains_on_kept_states(draft))
+    answers.rounds = std::to_string(usual_rounds(draft.training.effort));
 }
 
 }  // namespace
@@ -70,6 +82,7 @@ Status add_invocation(const federation::FederationConfig& draft, StudyAnswers& a
                               .is_encoder = draft.has_head()};
   HIPPOCRYPT_TRY(const task::TokenIds tokens, task::find_invocation(codec));
   answers.settings.push_back(fmt::format("adapter.invocation_tokens={}", tokens));
+  keep_rounds_of_sent_steps(draft, answers);
   return {};
 }
 

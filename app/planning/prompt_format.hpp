@@ -14,8 +14,9 @@ Status choose_prompt_format(StudyAnswers& answers, const OnNotice& note);
 /// Returns whether the answers ask for an activated adapter that `draft` does not have yet.
 bool lacks_invocation(const federation::FederationConfig& draft, const StudyAnswers& answers);
 
-/// Adds the tokens that open an answer in the prompts of `draft`. Errors: those of open_model_text
-/// and find_invocation.
+/// Adds the tokens that open an answer in the prompts of `draft`. If the steps will ask a blind
+/// server, it also keeps the effort's usual rounds. Errors: those of open_model_text and
+/// find_invocation.
 Status add_invocation(const federation::FederationConfig& draft, StudyAnswers& answers);
 
 }  // namespace hippocrypt::app

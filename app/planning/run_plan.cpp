@@ -175,16 +175,9 @@ class Outlook {
     for (const federation::DataUnit& unit : plan.data.train) {
       out_.work.units += share;
       out_.has_one_note_each &= unit.sequences.size() <= 1;
-      const federation::DataUnit drawn = draw_windows(unit, 0, 0);
-      for (const federation::TokenSequence& sequence : drawn.sequences) {
-        constexpr std::size_t usual_invocation = 4;
-        const std::size_t answer =
-            std::min(sequence.size(), sequence.predicted() + usual_invocation);
-        out_.work.sequences += share;
-        epoch_.all += static_cast<double>(sequence.size()) / static_cast<double>(hospitals);
-        epoch_.of_answers += static_cast<double>(answer) / static_cast<double>(hospitals);
-      }
+      out_.work.sequences += share * static_cast<double>(draw_windows(unit, 0, 0).sequences.size());
     }
+    epoch_.add(plan.data.train, 1 / static_cast<double>(hospitals));
   }
 
   /// Hospitals that nothing was charged to yet differ in their budget and relation at most.

@@ -9,12 +9,12 @@
 #include <string>
 #include <vector>
 
-#include "app/planning/adapter_kinds.hpp"
 #include "app/planning/calibration.hpp"
 #include "app/planning/disk_forecast.hpp"
 #include "app/planning/evaluation_forecast.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "app/planning/placement/placement_table.hpp"
+#include "app/planning/run_work.hpp"
 #include "app/planning/verdict_forecast.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/federation_config.hpp"

@@ -42,6 +42,8 @@ Result<std::string> settings_fingerprint(const actors::StudyStatus& status);
 struct StudyTerm {
   std::string text;
   std::string summary = {};  ///< empty: the text is short enough
+  /// Follows the text or its summary. It differs between readings, and so is not stored.
+  std::string forecast = {};
 };
 
 /// Holds what a party decides for itself. An empty value keeps what its files have.

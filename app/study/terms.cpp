@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "app/planning/adapter_kind_times.hpp"
 #include "app/planning/adapter_kinds.hpp"
 #include "app/planning/run_dependencies.hpp"
 #include "app/training/consent.hpp"
@@ -25,6 +26,7 @@
 #include "privacy/registry/overlap_record.hpp"
 #include "privacy/statement/spending.hpp"
 #include "privacy/statement/wording.hpp"
+#include "settings/load_config.hpp"
 #include "settings/suggest.hpp"
 #include "task/config/name_list.hpp"
 #include "task/config/prompt_examples.hpp"
@@ -172,6 +174,15 @@ std::string outgoing_terms(const Proposal& proposal) {
   return text + term("", "All hospitals get the adapter, and see who is connected or absent.");
 }
 
+std::string adapter_times(const Proposal& proposal, std::size_t hospital) {
+  const auto other =
+      other_adapter_kind(proposal.config, proposal.settings, [](const Document& changed) {
+        return read_federation(changed, federation::PartyRole::hospital);
+      });
+  const std::string times = other ? kind_times_sentence(proposal.config, *other, hospital) : "";
+  return times.empty() ? times : term("", times);
+}
+
 std::string cohort_words(const std::vector<std::string>& cohorts) {
   return fmt::format(
       "Only the cohort {} is used and charged. Your patients who were never used join {} for good, "
@@ -224,8 +235,11 @@ void add_study_terms(Proposal& proposal) {
                           "model's weights. It gets no notes, keys or adapters.")});
     return;
   }
+  const auto own = static_cast<std::size_t>(
+      std::ranges::find(config.hospitals, proposal.party.name, &federation::HospitalConfig::name) -
+      config.hospitals.begin());
   if (const std::string kind = adapter_kind_words(config); !kind.empty())
-    terms.push_back({term("Adapter:", "It is " + kind)});
+    terms.push_back({term("Adapter:", "It is " + kind), {}, adapter_times(proposal, own)});
   if (!config.task.instruction.empty())
     terms.push_back({term("Instruction:", without_controls(config.task.instruction))});
   if (!config.task.input.empty())
@@ -240,9 +254,6 @@ void add_study_terms(Proposal& proposal) {
   if (const std::string names = name_count_words(config.task); !names.empty())
     terms.push_back({term("Labels:", fmt::format("They have {}, in task.names.", names))});
   federation::RunNotes notes{config};
-  const auto own = static_cast<std::size_t>(
-      std::ranges::find(config.hospitals, proposal.party.name, &federation::HospitalConfig::name) -
-      config.hospitals.begin());
   const std::string of_model = model_terms(proposal.offer, notes, own);
   const auto forecast = federation::forecast_account(
       notes, own, {.count = proposal.count ? &*proposal.count : nullptr});
@@ -269,6 +280,12 @@ void add_study_terms(Proposal& proposal) {
 
 std::string terms_text(const Proposal& proposal) {
   std::string text;
+  for (const StudyTerm& one : proposal.terms) text += one.text + one.forecast;
+  return text;
+}
+
+std::string stored_terms_text(const Proposal& proposal) {
+  std::string text;
   for (const StudyTerm& one : proposal.terms) text += one.text;
   return text;
 }
@@ -281,7 +298,7 @@ std::string new_terms_text(const Proposal& proposal) {
     const std::size_t at = accepted.find(one.text);
     // A term that has lost its last lines has changed too.
     if (at == std::string::npos || accepted[at + one.text.size()] == ' ')
-      text += one.summary.empty() ? one.text : one.summary;
+      text += (one.summary.empty() ? one.text : one.summary) + one.forecast;
   }
   if (accepted.empty()) return text;
   return text + term("Unchanged:", fmt::format("All {}terms are as in {}.",

@@ -13,6 +13,8 @@ namespace hippocrypt::app {
 void add_study_terms(Proposal& proposal);
 /// Returns all of proposal.terms in full.
 std::string terms_text(const Proposal& proposal);
+/// Does the same without their forecasts.
+std::string stored_terms_text(const Proposal& proposal);
 /// Returns the summaries of those terms that the party has not accepted before.
 std::string new_terms_text(const Proposal& proposal);
 

@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <iostream>
 #include <memory>
 #include <optional>
 #include <tuple>
 
+#include "app/planning/adapter_kind_times.hpp"
 #include "app/planning/adapter_kinds.hpp"
 #include "app/planning/evaluation_forecast.hpp"
 #include "app/planning/learning_advice.hpp"
@@ -79,13 +81,15 @@ Result<federation::FederationConfig> write_study(const StudyAnswers& answers,
   return config;
 }
 
-/// Replaces the file of `draft`. An interrupted measurement leaves no file.
-Result<federation::FederationConfig> write_study_with_factor(
-    StudyAnswers& answers, const federation::FederationConfig& draft,
-    const std::vector<NotesSource>& sources, const std::vector<HospitalName>& names) {
+/// Writes the file again, once `add` has completed the answers from what the present one says. If
+/// that fails or is interrupted, no file is left.
+Result<federation::FederationConfig> rewrite_study(const StudyAnswers& answers,
+                                                   const std::vector<NotesSource>& sources,
+                                                   const std::vector<HospitalName>& names,
+                                                   const std::function<Status()>& add) {
   std::error_code ignored;
   std::filesystem::remove(answers.output, ignored);
-  add_public_factor(draft, answers, print_notice);
+  HIPPOCRYPT_TRY_VOID(add());
   return write_study(answers, sources, names);
 }
 
@@ -281,22 +285,21 @@ Status init(InitFlags flags) {
     flags.task = {};
     config = write_study(flags, hospitals, names);
   }
-  if (config && lacks_invocation(*config, flags)) {
-    std::error_code ignored;
-    std::filesystem::remove(flags.output, ignored);
-    HIPPOCRYPT_TRY_VOID(add_invocation(*config, flags));
-    config = write_study(flags, hospitals, names);
-  }
+  const auto rewrite = [&](const std::function<Status()>& add) {
+    config = rewrite_study(flags, hospitals, names, add);
+  };
+  if (config && lacks_invocation(*config, flags))
+    rewrite([&] { return add_invocation(*config, flags); });
   if (config && wants_token_bound &&
       (config->head.rounds > 0 || sends_once || config->adapter.is_activated()) &&
-      config->token_bound() == 0 && flags.oracle != "auto" && config->encryption.uses_server()) {
-    std::error_code ignored;
-    std::filesystem::remove(flags.output, ignored);
-    HIPPOCRYPT_TRY_VOID(add_token_bound(flags, *config));
-    config = write_study(flags, hospitals, names);
+      config->token_bound() == 0 && flags.oracle != "auto" && config->encryption.uses_server())
+    rewrite([&] { return add_token_bound(flags, *config); });
+  if (config && wants_public_factor(*config, flags)) {
+    rewrite([&]() -> Status {
+      add_public_factor(*config, flags, print_notice);
+      return {};
+    });
   }
-  if (config && wants_public_factor(*config, flags))
-    config = write_study_with_factor(flags, *config, hospitals, names);
   if (!config) return config.error();
   report_accounts(*config);
   report_task(*config, survey, proposal.remark);
@@ -307,7 +310,8 @@ Status init(InitFlags flags) {
   std::cout << "wrote " << flags.output << '\n';
   if (const auto advice = learning_advice(*config)) std::cout << advice->text << '\n';
   print_task_summary(model_advice(*config, survey.quoted_share()));
-  std::cout << adapter_kind_offer(*config);
+  const auto other = other_adapter_kind(*config, flags.output, {});
+  std::cout << adapter_kind_offer(*config, other ? kind_times_sentence(*config, *other, 0) : "");
   std::cout << fmt::format("next: hippocrypt plan {0}, then hippocrypt {1} {0}\n", flags.output,
                            command);
   return {};

@@ -64,6 +64,10 @@ std::filesystem::path RunJournal::file_in(const std::filesystem::path& run_folde
   return run_folder / "aggregator" / "journal.sqlite";
 }
 
+Result<std::vector<Setting>> RunJournal::settings_in(const std::filesystem::path& run_folder) {
+  return journal_settings(file_in(run_folder));
+}
+
 Result<std::optional<SavedRun>> RunJournal::load() {
   HIPPOCRYPT_TRY(auto state, database_.prepare("SELECT round, strategy FROM state"));
   HIPPOCRYPT_TRY(const bool is_begun, state.step());

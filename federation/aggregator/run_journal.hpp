@@ -21,8 +21,9 @@ class RunJournal {
   static Result<RunJournal> open(const std::filesystem::path& run_folder,
                                  const std::vector<Setting>& settings);
 
-  /// Returns the journal's file, from which journal_settings() reads how the run began.
   static std::filesystem::path file_in(const std::filesystem::path& run_folder);
+  /// Returns the settings with which the run began. Errors: those of journal_settings.
+  static Result<std::vector<Setting>> settings_in(const std::filesystem::path& run_folder);
 
   /// Where the run stands; nothing before its start was kept. Errors also: malformed.
   Result<std::optional<SavedRun>> load();

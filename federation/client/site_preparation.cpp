@@ -13,6 +13,7 @@
 #include "federation/client/local_site.hpp"
 #include "federation/client/state/first_adapter.hpp"
 #include "federation/client/training/full_batch.hpp"
+#include "federation/common/activated_run.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -144,9 +145,9 @@ Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher)
     return prepare_features(oracle, trainer_->adapter_of(first), watcher);
   }
   if (!config().adapter.is_activated()) return prepare_hidden_states(oracle, watcher);
-  if (oracle.get().engine() != nullptr) return {};
-  if (config().encryption.uses_server())
-    HIPPOCRYPT_TRY_VOID(prepare_hidden_states(oracle, watcher));
+  // A library's caller may bring an engine that the configuration does not name.
+  if (!caches_inputs(config()) || oracle.get().engine() != nullptr) return {};
+  if (sends_inputs(config())) HIPPOCRYPT_TRY_VOID(prepare_hidden_states(oracle, watcher));
   return prepare_inputs(oracle, watcher);
 }
 
@@ -158,8 +159,8 @@ Status LocalSite::prepare_inputs(HospitalOracle& oracle, const Watcher& watcher)
                             InputShape::of(model_config_, block), training_sequences(*trainer_)};
   const bool needs_all =
       model_->asks_server || config().privacy.constant_time || options_.computes_all_inputs;
-  const bool keeps = config().encryption.uses_server() ||
-                     config().training.hidden_states != StateKeeping::recompute;
+  const bool keeps =
+      sends_inputs(config()) || config().training.hidden_states != StateKeeping::recompute;
   std::unique_ptr<InputFiles> files;
   if (keeps) {
     auto opened = InputFiles::open(source);

@@ -1,5 +1,6 @@
 #include "federation/common/config_warnings.hpp"
 #include "base/text_table.hpp"
+#include "federation/common/activated_run.hpp"
 #include "federation/common/run_settings.hpp"
 #include "privacy/statement/clauses.hpp"
 #include "task/config/input_template.hpp"
@@ -68,17 +69,16 @@ std::vector<Notice> setting_warnings(const FederationConfig& config) {
   if (const auto unfilled = placeholder_warning(config.task)) warnings.push_back(*unfilled);
   const bool is_kept = config.training.hidden_states == StateKeeping::keep;
   const bool is_activated = config.adapter.is_activated();
-  const bool sends_inputs = is_activated && config.encryption.uses_server();
   const bool keeps_states =
-      sends_inputs || (is_kept && (config.adapter.last_blocks() > 0 || is_activated));
+      sends_inputs(config) || (is_kept && (config.adapter.last_blocks() > 0 || is_activated));
   // For the task generation, each hospital counts the examples that this leaves out.
   if (config.task.is_declared() && type_of(config.task).has_windows &&
       (config.dp_forward || keeps_states)) {
     warnings.push_back(Notice::warning(
         "fixed_windows",
-        std::string{config.dp_forward ? "with [privacy.dp_forward]"
-                    : sends_inputs    ? "with an activated adapter and a blind server"
-                                      : "with training.hidden_states = \"keep\""} +
+        std::string{config.dp_forward      ? "with [privacy.dp_forward]"
+                    : sends_inputs(config) ? "with an activated adapter and a blind server"
+                                           : "with training.hidden_states = \"keep\""} +
             ", a patient's windows are drawn once and not afresh in every step, so text beyond "
             "training.max_patient_tokens is never learned; raise that setting to use more of it"));
   }

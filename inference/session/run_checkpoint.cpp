@@ -20,7 +20,6 @@
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/common/round_vector.hpp"
 #include "federation/common/run_settings.hpp"
-#include "federation/journal/journal_file.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "records/report/reported_view.hpp"
 #include "records/runs/invocation.hpp"
@@ -45,13 +44,12 @@ Result<federation::Checkpoint> load_stored_state(const std::filesystem::path& fi
     return federation::decode_checkpoint(bytes, file.string());
   }
   const auto run = run_of_checkpoint(file);
-  const auto journal = federation::RunJournal::file_in(run);
-  if (!is_there(journal)) {
+  if (!is_there(federation::RunJournal::file_in(run))) {
     return Error{Errc::not_found,
                  file.string() + " can only be read in its run's folder; name it there"};
   }
   federation::Checkpoint state;
-  HIPPOCRYPT_TRY(state.settings, federation::journal_settings(journal));
+  HIPPOCRYPT_TRY(state.settings, federation::RunJournal::settings_in(run));
   HIPPOCRYPT_TRY(state.values, federation::RunStore{run}.load_global(*round));
   return state;
 }

@@ -60,16 +60,11 @@ std::vector<SampledTensor> sampled_tensors(const ModelConfig& config) {
   return tensors;
 }
 
-void add_sampled_row(const std::optional<StoredRows>& tensor, const SampledTensor& wanted,
-                     float offset, ModelSample& sample) {
-  if (!tensor) return;
-  auto row = tensor->row(wanted.row);
-  if (!row) return;
-  row->resize(std::min(sampled_values, row->size()));
+ModelSample::Values sampled_values_of(std::span<const float> row, bool is_quantised) {
   ModelSample::Values values;
-  values.is_quantised = tensor->is_quantised();
-  for (const float value : *row) values.bfloat16.push_back(float_to_bfloat16(value + offset));
-  sample.weights[wanted.key] = std::move(values);
+  values.is_quantised = is_quantised;
+  for (const float value : row) values.bfloat16.push_back(float_to_bfloat16(value));
+  return values;
 }
 
 void sample_safetensors(const SafetensorsFile& file, const ModelConfig& config, bool is_part,
@@ -79,10 +74,13 @@ void sample_safetensors(const SafetensorsFile& file, const ModelConfig& config, 
       if (config->is_encoder() && !is_part) return name.ends_with(wanted.in_folder);
       return language_tensor_name(name) == (is_part ? wanted.in_part : wanted.in_folder);
     });
+    auto row = tensor ? tensor->start_of_row(wanted.row, sampled_values) : std::nullopt;
+    if (!row) continue;
     // Only Gemma's own folders store the gains of norms minus 1.
     const bool is_offset =
         !is_part && wanted.key == "norm" && config->family == ModelFamily::gemma3;
-    add_sampled_row(tensor, wanted, is_offset ? 1.0F : 0.0F, sample);
+    for (float& value : *row) value += is_offset ? 1.0F : 0.0F;
+    sample.weights[wanted.key] = sampled_values_of(*row, false);
   }
 }
 
@@ -101,9 +99,13 @@ ModelSample sample_folder(const std::filesystem::path& folder, const ModelConfig
 
 ModelSample sample_gguf(const GgufFile& file, const ModelConfig& config, Sampled what) {
   ModelSample sample;
-  // Adding a negative zero changes no value, not even the sign of a zero.
-  for (const SampledTensor& wanted : sampled_tensors(config))
-    add_sampled_row(StoredRows::find(file, wanted.in_gguf), wanted, -0.0F, sample);
+  const std::size_t longest_row = std::max({config->hidden, config->ffn, config.query_width()});
+  for (const SampledTensor& wanted : sampled_tensors(config)) {
+    const auto tensor = StoredRows::find(file, wanted.in_gguf);
+    if (!tensor || tensor->columns() > longest_row) continue;
+    if (const auto row = tensor->start_of_row(wanted.row, sampled_values))
+      sample.weights[wanted.key] = sampled_values_of(*row, tensor->is_quantised());
+  }
   if (what == Sampled::weights) return sample;
   if (const auto texts = file.metadata().texts("tokenizer.ggml.tokens", most_sampled_tokens))
     sample.vocabulary = vocabulary_hash(*texts);

@@ -26,8 +26,11 @@ class StoredRows {
 
   /// Returns nothing if the row is missing, damaged, or longer than that of any model.
   std::optional<std::vector<float>> row(std::uint64_t index) const;
+  /// Returns at most `count` first values. Of a safetensors file, it reads no others.
+  std::optional<std::vector<float>> start_of_row(std::uint64_t index, std::size_t count) const;
 
  private:
+  /// Fills `values` from the start of a row.
   using Reader = std::function<Status(std::uint64_t row, std::span<float> values)>;
   static std::optional<StoredRows> of(const std::vector<std::uint64_t>& shape, bool is_quantised,
                                       Reader read);

@@ -4,7 +4,6 @@
 #include "base/plain_name.hpp"
 #include "federation/aggregator/run_journal.hpp"
 #include "federation/common/run_name.hpp"
-#include "federation/journal/journal_file.hpp"
 #include "settings/load_config.hpp"
 #include "settings/network/site_endpoints.hpp"
 #include "settings/planned_count.hpp"
@@ -25,7 +24,7 @@ Status check_written_settings(actors::AggregatorProcessOptions& process, const D
   if (!run) return {};
   const auto record = federation::load_run_record(*run);
   if (!record || (!process.resume && record->status == federation::RunStatus::finished)) return {};
-  const auto kept = federation::journal_settings(federation::RunJournal::file_in(*run));
+  const auto kept = federation::RunJournal::settings_in(*run);
   if (kept) keep_begun_recipe(*kept, process.config);
   if (!kept || check_same_settings(*kept, federation_settings(process.config))) return {};
   const auto status = actors::load_study_status(*run);

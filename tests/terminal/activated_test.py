@@ -89,6 +89,16 @@ class ActivatedTest(ProgramTest):
                     run = self.record(f"{name}-{at}")
                     self.assertEqual({"up": run["bytes_up"], "down": run["bytes_down"]}, plan["run"])
 
+    def test_init_offers_both_kinds_and_adds_rounds_only_for_local_steps(self) -> None:
+        private = (*PAIRS, "--practice", "--epsilon=8", "--patients=4", "--effort=quick", "--set=adapter.blocks=all",
+                   "--set=adapter.frozen_factor=[]")
+        offer = " ".join(self.succeed("init", "--model=model", "--hospital=a", "--output=plain.toml", *private).split())
+        self.assertRegex(offer, r"Give --activated .* takes .* with a plain LoRA and .* with an activated one;")
+        for backend, rounds in (("plain-int8", 48), ("encrypted", 16)):
+            self.init(*private, f"--backend={backend}", name=backend)
+            plan = json.loads(self.succeed("plan", f"{backend}.toml", "--json", "--no-calibration"))
+            self.assertEqual(plan["rounds"], rounds)
+
     def test_the_audit_finds_no_patient_in_another_gradient(self) -> None:
         self.seed_entropy()
         self.init(*PAIRS, "--practice", "--epsilon=8", "--patients=4", "--rounds=1", "--backend=plain-int8", *SHORT)

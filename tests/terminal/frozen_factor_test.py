@@ -48,6 +48,8 @@ class FrozenFactor(ProgramTest):
         terms = self.succeed("study", "accept", "centre/advice.invitation", "--yes", "--practice", "--folder=a",
                              "--name=a", *NOTES, "--model", MODEL)
         self.assertLess(len(terms), 10_000)
+        self.assertIn("with an activated one", " ".join(terms.split()))
+        self.assertNotIn("On this machine", (self.folder / "a/accepted_terms.txt").read_text())
         self.assertEqual(self.factor("a/federation.toml"), self.factor("study.toml"))
         self.succeed("init", *STUDY, *NOTES, "--output=other.toml", "--instruction=Name a drug.")
         self.assertNotEqual(self.factor("other.toml"), self.factor("study.toml"))

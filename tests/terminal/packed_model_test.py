@@ -32,10 +32,33 @@ class PackedModelTest(ProgramTest):
         self.assertIn("Paris", self.succeed(*generate))
         self.assertEqual(len(list((self.folder / "home/.cache/hippocrypt/packed").glob("*.packed"))), 1)
 
-    def test_a_simulation_gives_the_same_adapter_however_it_is_scheduled(self) -> None:
+    def write_notes(self) -> None:
         notes = [{"patient_id": f"p{i}", "text": f"Patient {i} was given {i + 5} mg of warfarin.",
                   "split": "train" if i > 1 else "heldout"} for i in range(12)]
         (self.folder / "notes.jsonl").write_text("".join(json.dumps(note) + "\n" for note in notes))
+
+    def test_local_layers_beside_a_blind_server_give_the_loss_of_a_local_run(self) -> None:
+        self.write_notes()
+        (self.folder / "study.toml").write_text(f"""
+            run = {{rounds = 1, steps_per_round = 1}}
+            model.path = "{REAL_MODEL}"
+            adapter.blocks = "last:1"
+            training = {{max_note_tokens = 16, max_patient_tokens = 16}}
+            encryption = {{local_layers = 29, tile_tokens = 64, train_tiles = 3, eval_tiles = 1}}
+            privacy = {{ledger = "run", noise_multiplier = 0.0, budget = inf, sampling_rate = 1.0, patients = 10}}
+            hospital = [{{name = "a", notes = "notes.jsonl"}}]
+            """)
+        losses = []
+        for backend in ("encrypted", "plain-int8"):
+            packs = self.packs("train", "study.toml", f"--backend={backend}", f"--set=run.name={backend}")
+            self.assertEqual(packs, backend == "encrypted")
+            hospital = json.loads((self.folder / "runs" / backend / "run.json").read_text())["hospitals"][0]
+            losses.append((hospital["loss_before"], hospital["loss_after"]))
+        for blind, local in zip(*losses):
+            self.assertAlmostEqual(blind, local, delta=0.1)
+
+    def test_a_simulation_gives_the_same_adapter_however_it_is_scheduled(self) -> None:
+        self.write_notes()
         (self.folder / "study.toml").write_text(f"""
             run = {{rounds = 1, steps_per_round = 2}}
             model.path = "{REAL_MODEL}"

@@ -45,11 +45,15 @@ struct LocalLayers {
   std::shared_ptr<const model::PackedWeights> packed = {};
 };
 
-/// Also lets the hospital's loss use the packed head, as a local run does.
+/// Returns the bytes of `first`, with an owner that keeps both alive.
+SharedBytes also_owning(const SharedBytes& first, const SharedBytes& second) {
+  return {std::make_shared<std::array<SharedBytes, 2>>(std::array{first, second}), *first};
+}
+
+/// Also lets the hospital's loss use the packed head, as a local run does. The client's weights may
+/// outlive the layers, and so must own the file that the head lies in.
 LocalLayers adopt_packed_layers(model::PackedModel layers, model::ClientWeights& client) {
-  SharedBytes& file = client.mapped->file;
-  file = {std::make_shared<std::array<SharedBytes, 2>>(std::array{file, layers.weights.bytes}),
-          *file};
+  client.mapped->file = also_owning(client.mapped->file, layers.weights.bytes);
   client.packed_head = std::move(layers.client.packed_head);
   return {.packed = std::make_shared<const model::PackedWeights>(std::move(layers.weights))};
 }

@@ -1,9 +1,17 @@
 #include "federation/client/inputs/computed_input.hpp"
 
+#include <algorithm>
+
 #include "base/matrix_copy.hpp"
 #include "federation/client/training/local_model.hpp"
 
 namespace hippocrypt::federation {
+
+void take_as_input(TokenSequence& sequence, std::size_t tokens) {
+  HIPPOCRYPT_CHECK(tokens < sequence.size());
+  sequence.input_tokens = tokens;
+  std::fill_n(sequence.learned.begin(), tokens + 1, false);
+}
 
 Result<std::vector<ComputedInput>> compute_inputs(const LocalModel& local,
                                                   const HiddenStates::Sequences& sequences) {

@@ -18,6 +18,10 @@ struct ComputedInput {
 Result<std::vector<ComputedInput>> compute_inputs(const LocalModel& local,
                                                   const HiddenStates::Sequences& sequences);
 
+/// Divides a sequence that has no answer of its own: so many first tokens become its input, and
+/// only what follows the next token is learned.
+void take_as_input(TokenSequence& sequence, std::size_t tokens);
+
 /// Dummies belong to no patient, and have no identity.
 inline bool is_dummy(const TokenSequence& sequence) { return sequence.identity == Hash256{}; }
 

@@ -81,7 +81,7 @@ Status InputCache::compute_pass(const HiddenStates::Sequences& sequences, std::s
   const std::size_t full = local_.asks_server ? feature_pass_tokens(local_.config) : tokens;
   for (; tokens < full; tokens += dummies.back().size()) {
     dummies.push_back(dummy_sequence(std::min(local_.longest_sequence(), full - tokens), nullptr));
-    dummies.back().input_tokens = dummies.back().size() - 1;
+    take_as_input(dummies.back(), dummies.back().size() - 1);
   }
   HiddenStates::Sequences all = sequences;
   for (const TokenSequence& dummy : dummies) all.push_back(&dummy);
@@ -117,6 +117,7 @@ SequenceInput InputCache::dummy_input(const TokenSequence& dummy) const {
   return {{dummy.input_tokens, layer}, std::move(states)};
 }
 
+/// Takes a copy, because a file encrypts its records in place and the step still needs them.
 void InputCache::try_to_store(const HiddenStates::Sequences& sequences,
                               std::vector<ComputedInput> inputs) {
   if (!has_spare_disk(bytes_of_inputs(shape_, sequences), files_->folder()) ||

@@ -86,8 +86,7 @@ TokenSequence LocalModel::step_dummy(std::size_t tokens) const {
   if (!adapter.config().is_activated())
     return dummy_sequence(std::min(longest, tokens), head.get());
   TokenSequence dummy = dummy_sequence(longest, nullptr);
-  dummy.input_tokens = longest - std::min({tokens, room.max_unit_tokens, longest / 4 + 1});
-  std::fill_n(dummy.learned.begin(), dummy.input_tokens + 1, false);
+  take_as_input(dummy, longest - std::min({tokens, room.max_unit_tokens, longest / 4 + 1}));
   return dummy;
 }
 

@@ -16,6 +16,7 @@
 #include "federation/client/state/account_check.hpp"
 #include "federation/client/training/capped_noise.hpp"
 #include "federation/client/training/lot_packing.hpp"
+#include "federation/common/activated_run.hpp"
 #include "federation/common/shared_noise.hpp"
 #include "privacy/accounting/overflow.hpp"
 #include "task/config/task_type.hpp"
@@ -174,13 +175,12 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
                                 config.training, config.privacy.unit, model_config->max_context,
                                 eval_capacity(config.encryption), may_lack_patients(config)));
   std::vector<TokenSequence> public_text, synthetic;
-  const bool sends_inputs = config.adapter.is_activated() && config.encryption.uses_server();
   if (config.has_head()) {
     HIPPOCRYPT_TRY_VOID(bound_feature_units(config, data.train));
     HIPPOCRYPT_TRY(public_text, whitening_text(config, codec, model_config));
     HIPPOCRYPT_TRY(synthetic, synthetic_units(config, codec, model_config));
   } else if (config.dp_forward || config.training.hidden_states == StateKeeping::keep ||
-             sends_inputs) {
+             sends_inputs(config)) {
     // These prepare every sequence in advance, within a public bound for each patient.
     for (DataUnit& unit : data.train) {
       const std::size_t before = unit.sequences.size();
@@ -189,7 +189,8 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
         data.report.dropped_notes += before - unit.sequences.size();
     }
   }
-  if (sends_inputs || (skipped_blocks(config, model_config) > 0 && config.token_bound() > 0))
+  if (sends_inputs(config) ||
+      (skipped_blocks(config, model_config) > 0 && config.token_bound() > 0))
     HIPPOCRYPT_TRY_VOID(check_token_bound(config, stored_tokens(data.train)));
   data.report.patients_beyond = chosen.beyond_cap;
   data.report.outside_share = chosen.outside_share;

@@ -1,0 +1,81 @@
+#include "app/planning/adapter_kind_times.hpp"
+
+#include <fmt/format.h>
+
+#include "app/planning/placement/choice.hpp"
+#include "app/planning/run_work.hpp"
+#include "federation/client/training/local_plan.hpp"
+#include "model/core/weights.hpp"
+#include "model/files/open_weights.hpp"
+#include "model/source/open_model.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// A packed model takes one to two times as long as random weights do. That depends on the
+/// precision that it needs, which only packing it would show.
+constexpr double usual_packed_cost = 1.5;
+
+/// Returns how many values a layer reads and writes for each of its weights.
+double values_a_weight(const model::ModelConfig& shape) {
+  std::size_t values = 0;
+  for (const model::LinearSite site : model::linear_sites(0, shape->blocks))
+    values += shape.in_features(site.group) + shape.out_features(site.group);
+  return static_cast<double>(values) / static_cast<double>(model::parameter_counts(shape).frozen);
+}
+
+double seconds_of_work(const RunWork& work, const model::ModelConfig& shape,
+                       const federation::Speeds& speeds) {
+  const double rest = speeds.block_rest * static_cast<double>(shape->blocks) /
+                      static_cast<double>(2 * model::parameter_counts(shape).frozen);
+  const double local =
+      speeds.packed_weight > 0 ? usual_packed_cost * speeds.packed_weight : speeds.home_weight;
+  const double remote = speeds.server_weight + speeds.cipher_value * values_a_weight(shape);
+  return (work.steps.local + work.preparation.local) * (local + rest) +
+         (work.steps.at_server + work.preparation.at_server) * (remote + rest);
+}
+
+/// Has no more digits than such an estimate deserves.
+std::string rough_duration(double seconds) {
+  const double minutes = seconds / 60, hours = minutes / 60;
+  if (minutes < 1.5) return "a minute or less";
+  if (hours < 1.5) return fmt::format("roughly {:.0f} minutes", minutes);
+  return hours < 48 ? fmt::format("roughly {:.0f} hours", hours)
+                    : fmt::format("roughly {:.0f} days", hours / 24);
+}
+
+Result<std::string> estimated_kind_times(federation::FederationConfig& own,
+                                         federation::FederationConfig& other,
+                                         std::size_t hospital) {
+  HIPPOCRYPT_TRY(const auto text, model::open_model_text(own.model.path.string()));
+  HIPPOCRYPT_TRY(const auto shape, model::open_config(own.model.path.string()));
+  HIPPOCRYPT_TRY(const Survey found, survey(own, shape, nullptr, nullptr, SurveyFor::table));
+  if (own.encryption.is_undecided())
+    own.encryption.server_blocks = chosen_blocks(own, shape, found);
+  other.encryption.server_blocks = own.encryption.server_blocks;
+  HIPPOCRYPT_TRY(const auto plan,
+                 federation::make_local_plan(own, hospital, federation::text_codec(text), shape));
+  EpochTokens tokens;
+  tokens.add(plan.data.train);
+  const auto duration = [&](bool is_activated) {
+    const auto& config = own.adapter.is_activated() == is_activated ? own : other;
+    return rough_duration(
+        seconds_of_work(work_of_run(config, shape, tokens), shape, found.circumstances.speeds));
+  };
+  return fmt::format(
+      "On this machine, one hospital's training takes {} with a plain LoRA and {} with an "
+      "activated one{}; `hippocrypt plan` forecasts more closely.",
+      duration(false), duration(true),
+      own.encryption.uses_server() ? ", if the server is as fast and the network costs no time"
+                                   : "");
+}
+
+}  // namespace
+
+std::string kind_times_sentence(federation::FederationConfig own,
+                                federation::FederationConfig other, std::size_t hospital) {
+  const auto sentence = estimated_kind_times(own, other, hospital);
+  return sentence ? *sentence : std::string{};
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,17 @@
+#pragma once
+// Estimates within seconds how long a run takes with either kind of adapter, for commands that do
+// not open the model's weights.
+
+#include <string>
+
+#include "federation/common/federation_config.hpp"
+
+namespace hippocrypt::app {
+
+/// Returns a sentence with both times for one hospital of `own`, from its notes and this machine's
+/// speed on random weights. `other` is what other_adapter_kind() returns. The sentence is empty if
+/// the notes or the model cannot be read, which other checks report.
+std::string kind_times_sentence(federation::FederationConfig own,
+                                federation::FederationConfig other, std::size_t hospital);
+
+}  // namespace hippocrypt::app
