@@ -12,10 +12,6 @@
 namespace hippocrypt::app {
 namespace {
 
-/// A packed model takes one to two times as long as random weights do. That depends on the
-/// precision that it needs, which only packing it would show.
-constexpr double usual_packed_cost = 1.5;
-
 /// Returns how many values a layer reads and writes for each of its weights.
 double values_a_weight(const model::ModelConfig& shape) {
   std::size_t values = 0;
@@ -28,8 +24,7 @@ double seconds_of_work(const RunWork& work, const model::ModelConfig& shape,
                        const federation::Speeds& speeds) {
   const double rest = speeds.block_rest * static_cast<double>(shape->blocks) /
                       static_cast<double>(2 * model::parameter_counts(shape).frozen);
-  const double local =
-      speeds.packed_weight > 0 ? usual_packed_cost * speeds.packed_weight : speeds.home_weight;
+  const double local = speeds.packed_weight > 0 ? speeds.packed_weight : speeds.home_weight;
   const double remote = speeds.server_weight + speeds.cipher_value * values_a_weight(shape);
   return (work.steps.local + work.preparation.local) * (local + rest) +
          (work.steps.at_server + work.preparation.at_server) * (remote + rest);
@@ -59,8 +54,10 @@ Result<std::string> estimated_kind_times(federation::FederationConfig& own,
   tokens.add(plan.data.train);
   const auto duration = [&](bool is_activated) {
     const auto& config = own.adapter.is_activated() == is_activated ? own : other;
-    return rough_duration(
-        seconds_of_work(work_of_run(config, shape, tokens), shape, found.circumstances.speeds));
+    const RunWork work = work_of_run(config, shape, tokens);
+    return fmt::format("{} for {} steps",
+                       rough_duration(seconds_of_work(work, shape, found.circumstances.speeds)),
+                       work.step_count);
   };
   return fmt::format(
       "On this machine, one hospital's training takes {} with a plain LoRA and {} with an "

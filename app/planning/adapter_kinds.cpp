@@ -28,6 +28,11 @@ std::optional<double> seconds_of_kind(const RunPlan& plan, bool is_activated) {
   return std::max(beside, plan.calibration->set_up_seconds) + rate * other.steps.both();
 }
 
+std::uint64_t steps_of_kind(const RunPlan& plan, bool is_activated) {
+  const bool is_chosen = is_activated == plan.config.adapter.is_activated();
+  return (is_chosen ? plan.run_work : *plan.other_kind_work).step_count;
+}
+
 }  // namespace
 
 bool has_both_kinds(const federation::FederationConfig& config) {
@@ -87,8 +92,9 @@ std::string adapter_kinds_text(const RunPlan& plan) {
   const auto line = [&plan](bool is_activated, const char* name, const char* software) {
     const bool is_chosen = is_activated == plan.config.adapter.is_activated();
     const auto seconds = seconds_of_kind(plan, is_activated);
-    return fmt::format("{}{}{} runs in {}\n", name, is_chosen ? " (chosen)" : "",
-                       seconds ? " takes about " + duration_text(*seconds) + " and" : "", software);
+    return fmt::format("{}{} takes {} steps{} and runs in {}\n", name, is_chosen ? " (chosen)" : "",
+                       steps_of_kind(plan, is_activated),
+                       seconds ? " in about " + duration_text(*seconds) : "", software);
   };
   return "adapter:  " + line(false, "a plain LoRA", plain_software) + "          " +
          line(true, "an activated LoRA", activated_software);
@@ -98,6 +104,7 @@ nlohmann::ordered_json adapter_kinds_json(const RunPlan& plan) {
   if (!plan.other_kind_work) return nullptr;
   const auto kind = [&plan](bool is_activated, const char* software) {
     return nlohmann::ordered_json{{"is_chosen", is_activated == plan.config.adapter.is_activated()},
+                                  {"steps", steps_of_kind(plan, is_activated)},
                                   {"run_seconds", or_null(seconds_of_kind(plan, is_activated))},
                                   {"software", software}};
   };

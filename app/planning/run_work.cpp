@@ -38,7 +38,7 @@ RunWork work_of_run(const federation::FederationConfig& config, const model::Mod
   const double padded = steps * static_cast<double>(step_tokens(config));
   const double in_steps =
       is_padded ? padded : epochs * (is_activated ? tokens.of_answers : tokens.all);
-  RunWork work;
+  RunWork work{.step_count = config.lora_steps()};
   add_pass(work.preparation, 0, is_activated ? blocks : skipped, tokens.all);
   add_pass(work.steps, skipped, blocks, in_steps);
   add_pass(work.steps, config.adapter.first_block(blocks), blocks, in_steps);

@@ -26,7 +26,8 @@ struct Multiplications {
 };
 
 struct RunWork {
-  Multiplications steps, preparation;
+  std::uint64_t step_count = 0;
+  Multiplications steps = {}, preparation = {};
 };
 
 /// Needs a configuration that has decided which layers a blind server gets.

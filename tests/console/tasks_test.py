@@ -112,7 +112,7 @@ class TasksTest(unittest.TestCase):
             browser.fill(name, value)
         browser.see("Epsilon after each round")
         browser.click("Next")
-        self.screen("wizard-adapter", "Activated LoRA, which acts only on the answer: takes about")
+        self.screen("wizard-adapter", "Activated LoRA, which acts only on the answer: takes")
         browser.find("input[value=activated]").click()
         self.start("advice")
         browser.see("Before training")

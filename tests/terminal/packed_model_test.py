@@ -4,6 +4,7 @@ import json
 import os
 import unittest
 
+from pairs import write_pairs
 from program import SOURCE, ProgramTest
 
 REAL_MODEL = SOURCE.parent / "shared/models/SmolLM2-135M-Instruct.Q4_1.gguf"
@@ -31,6 +32,13 @@ class PackedModelTest(ProgramTest):
         self.assertFalse(self.packs(*generate))
         self.assertIn("Paris", self.succeed(*generate))
         self.assertEqual(len(list((self.folder / "home/.cache/hippocrypt/packed").glob("*.packed"))), 1)
+
+    def test_an_activated_adapter_is_timed_without_packing_the_model(self) -> None:
+        write_pairs(self.folder / "pairs.csv")
+        offer = self.succeed("init", "--model", REAL_MODEL, "--notes=pairs.csv", "--text=complaint", "--answer=advice",
+                             "--internal", "--activated", "--hospital=a")
+        self.assertIn("with an activated one", " ".join(offer.split()))
+        self.assertEqual(list(self.folder.glob("home/.cache/hippocrypt/packed/*.packed")), [])
 
     def write_notes(self) -> None:
         notes = [{"patient_id": f"p{i}", "text": f"Patient {i} was given {i + 5} mg of warfarin.",

@@ -59,6 +59,7 @@ Result<model::LoraAdapter> sample_adapter(FederationConfig config,
   config.adapter.blocks = "all";
   config.adapter.start.clear();
   config.adapter.frozen_factor = {};
+  config.adapter.invocation_tokens.clear();  // The sample's vocabulary may lack them.
   if (config.has_head()) config.head = {.layer = 1};
   config.adapter.mode = federation::AdapterMode::lora;
   config.adapter.rank = std::min<std::uint32_t>(config.adapter.rank, sample_width / 2);
@@ -165,7 +166,8 @@ Result<Speeds> measure_speeds(const FederationConfig& config, const model::Model
   HIPPOCRYPT_TRY_VOID(server.start(config.encryption, sample));
   HIPPOCRYPT_TRY(auto unpacked, model::PlainInt8Oracle::create(sample.base, machine_threads()));
   std::optional<model::PackedOracle> packed;
-  if (model::gains_by_packing(shape) && !model::is_hospital_part(config.model.path)) {
+  if (model::is_hospital_part(config.model.path) ? model::packs_local_layers(shape)
+                                                 : model::gains_by_packing(shape)) {
     HIPPOCRYPT_TRY(auto made, model::pack_model(sample, machine_threads()));
     packed.emplace(std::make_shared<const model::PackedWeights>(std::move(made.weights)),
                    machine_threads());
