@@ -64,9 +64,10 @@ class ChunkedHead {
   }
 
   /// A mapped table can be as large as a hospital's layers, so a loss keeps only the chunks in use.
+  /// Beside a packed head it reads single rows, but the system maps far more around each.
   void release(std::size_t first, std::size_t rows) const {
     const auto* const bytes = reinterpret_cast<const std::uint8_t*>(table_.row(first).data());
-    if (!is_packed()) release_mapped_pages({bytes, rows * table_.cols() * sizeof(T)});
+    release_mapped_pages({bytes, rows * table_.cols() * sizeof(T)});
   }
 
  private:

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/byte_reader.hpp"
+#include "base/shared_bytes.hpp"
 #include "hippocrypt/check.hpp"
 #include "model/transformer/head.hpp"
 #include "privacy/accounting/analytic_gaussian.hpp"
@@ -38,8 +39,14 @@ Hash256 embedding_fingerprint(ConstMatrixView embedding) {
   Sha256 hash;
   hash.add_u64(embedding.rows()).add_u64(embedding.cols());
   HIPPOCRYPT_CHECK(embedding.stride() == embedding.cols());
-  const std::span values{embedding.data(), embedding.rows() * embedding.cols()};
-  hash.add(raw_bytes(values));
+  // A mapped table can be as large as a hospital's layers, so only one piece stays in memory.
+  constexpr std::size_t piece_rows = 4096;
+  for (std::size_t row = 0; row < embedding.rows(); row += piece_rows) {
+    const std::size_t values = std::min(piece_rows, embedding.rows() - row) * embedding.cols();
+    const ByteView piece = raw_bytes(std::span{embedding.row(row).data(), values});
+    hash.add(piece);
+    release_mapped_pages(piece);
+  }
   return hash.finish();
 }
 
