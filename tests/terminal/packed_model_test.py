@@ -62,7 +62,7 @@ class PackedModelTest(ProgramTest):
             self.assertEqual(packs, backend == "encrypted")
             hospital = json.loads((self.folder / "runs" / backend / "run.json").read_text())["hospitals"][0]
             losses.append((hospital["loss_before"], hospital["loss_after"]))
-        for blind, local in zip(*losses):
+        for blind, local in zip(*losses, strict=True):
             self.assertAlmostEqual(blind, local, delta=0.1)
 
     def test_a_simulation_gives_the_same_adapter_however_it_is_scheduled(self) -> None:
