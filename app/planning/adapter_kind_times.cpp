@@ -55,9 +55,9 @@ Result<std::string> estimated_kind_times(federation::FederationConfig& own,
   const auto duration = [&](bool is_activated) {
     const auto& config = own.adapter.is_activated() == is_activated ? own : other;
     const RunWork work = work_of_run(config, shape, tokens);
-    return fmt::format("{} for {} steps",
+    return fmt::format("{} for {} step{}",
                        rough_duration(seconds_of_work(work, shape, found.circumstances.speeds)),
-                       work.step_count);
+                       work.step_count, work.step_count == 1 ? "" : "s");
   };
   return fmt::format(
       "On this machine, one hospital's training takes {} with a plain LoRA and {} with an "

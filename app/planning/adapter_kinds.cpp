@@ -92,8 +92,9 @@ std::string adapter_kinds_text(const RunPlan& plan) {
   const auto line = [&plan](bool is_activated, const char* name, const char* software) {
     const bool is_chosen = is_activated == plan.config.adapter.is_activated();
     const auto seconds = seconds_of_kind(plan, is_activated);
-    return fmt::format("{}{} takes {} steps{} and runs in {}\n", name, is_chosen ? " (chosen)" : "",
-                       steps_of_kind(plan, is_activated),
+    const std::uint64_t steps = steps_of_kind(plan, is_activated);
+    return fmt::format("{}{} takes {} step{}{} and runs in {}\n", name,
+                       is_chosen ? " (chosen)" : "", steps, steps == 1 ? "" : "s",
                        seconds ? " in about " + duration_text(*seconds) : "", software);
   };
   return "adapter:  " + line(false, "a plain LoRA", plain_software) + "          " +

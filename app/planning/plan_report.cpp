@@ -1,4 +1,4 @@
-// A plan as people and programs read it.
+// A plan as people read it.
 
 #include <fmt/format.h>
 
@@ -11,12 +11,9 @@
 #include "app/planning/planned_budgets.hpp"
 #include "app/planning/recent_timing.hpp"
 #include "app/planning/run_plan.hpp"
-#include "base/notice_texts.hpp"
 #include "base/text_table.hpp"
-#include "common/json_output.hpp"
 #include "common/quantities.hpp"
 #include "common/text_wrap.hpp"
-#include "federation/adapter/statement_json.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "privacy/statement/wording.hpp"
 
@@ -24,7 +21,6 @@ namespace hippocrypt::app {
 namespace {
 
 using federation::Traffic;
-using nlohmann::ordered_json;
 
 /// With more digits than bytes_text(), because a plan knows its traffic to the byte.
 std::string planned_bytes_text(std::uint64_t bytes) {
@@ -257,70 +253,6 @@ std::string warnings_text(const RunPlan& plan) {
   return text.empty() ? text : text + '\n';
 }
 
-ordered_json derived_json(const RunPlan& plan) {
-  ordered_json settings = ordered_json::array();
-  for (const auto& setting : plan.config.derived) {
-    settings.push_back(
-        {{"key", setting.key}, {"value", setting.value}, {"reason", setting.reason}});
-  }
-  return settings;
-}
-
-ordered_json to_json(const Traffic& traffic) {
-  return {{"up", traffic.up}, {"down", traffic.down}};
-}
-
-ordered_json to_json(const std::optional<federation::AccountCheck>& account) {
-  if (!account) return nullptr;
-  return {{"is_new", account->is_new}, {"others", account->others}, {"refusal", account->refusal}};
-}
-
-ordered_json time_json(const RunPlan& plan) {
-  if (!plan.calibration) return nullptr;
-  const Calibration& calibration = *plan.calibration;
-  return {{"run_seconds", plan.run_seconds()},
-          {"round_seconds", plan.round_seconds()},
-          {"set_up_seconds", calibration.set_up_seconds},
-          {"step_seconds", calibration.step_seconds},
-          {"step_processor_seconds", calibration.step_processor_seconds},
-          {"evaluation_seconds", calibration.evaluation_seconds},
-          {"measured_steps", calibration.steps},
-          {"measured_share", calibration.share},
-          {"processors", plan.processors}};
-}
-
-ordered_json secagg_json(const RunPlan& plan) {
-  if (!plan.secagg) return nullptr;
-  const auto& params = *plan.secagg;
-  return {{"threshold", params.threshold()},
-          {"dropouts", params.hospitals() - params.smallest_sum()},
-          {"colluders", params.colluders()},
-          {"smallest_sum", params.smallest_sum()}};
-}
-
-/// Of the first hospital; the others differ by the lengths of their names.
-ordered_json network_json(const RunPlan& plan) {
-  if (plan.is_alone() && !plan.config.encryption.uses_server()) return nullptr;
-  const Traffic round = plan.network_round(plan.hospitals.front());
-  ordered_json out{{"step_tokens", step_tokens(plan.config)}, {"round", to_json(round)}};
-  out["round_seconds_at_100_mbit"] =
-      federation::seconds_on_link(round, {usual_megabits, usual_megabits});
-  return out;
-}
-
-ordered_json memory_json(const RunPlan& plan) {
-  const auto& memory = plan.memory;
-  return {{"peak_bytes", plan.peak_bytes()},
-          {"measured", plan.calibration.has_value()},
-          {"from_shapes",
-           {{"peak_bytes", memory.peak(plan.at_work())},
-            {"program", memory.program},
-            {"model", memory.model},
-            {"server", memory.server},
-            {"shared", memory.shared},
-            {"working", memory.working}}}};
-}
-
 }  // namespace
 
 std::string plan_text(const RunPlan& plan) {
@@ -340,62 +272,6 @@ std::string plan_text(const RunPlan& plan) {
   if (plan.placement) text += placement_text(*plan.placement, plan.calibration.has_value()) + '\n';
   return text + rounds_text(plan) + network_text(plan) + machine_text(plan) +
          adapter_kinds_text(plan) + gpu_text(plan);
-}
-
-ordered_json plan_json(const RunPlan& plan) {
-  ordered_json hospitals = ordered_json::array();
-  Traffic products, aggregator;
-  for (const auto& hospital : plan.hospitals) {
-    products += plan.server_products(hospital);
-    aggregator += plan.aggregator_total(hospital);
-    hospitals.push_back(
-        {{"name", hospital.name},
-         {"server_run", to_json(plan.server_products(hospital))},
-         {"aggregator_round", to_json(plan.is_alone() ? Traffic{} : hospital.aggregator.round)},
-         {"aggregator_run", to_json(plan.aggregator_total(hospital))},
-         {"privacy", planned_budget_json(hospital.budget)},
-         {"account", to_json(hospital.account)},
-         {"warnings", texts_of(hospital.warnings)}});
-  }
-  return {{"run", plan.config.run.name},
-          {"command", to_string(plan.command)},
-          {"rounds", plan.config.training_rounds()},
-          {"steps_per_round", plan.config.run.steps_per_round},
-          {"oracle", plan.config.encryption.backend_name()},
-          {"task", plan.config.task.type},
-          {"trained_values", plan.values},
-          {"head", head_plan_json(plan)},
-          {"derived", derived_json(plan)},
-          {"efforts", efforts_json(plan)},
-          {"adapter_kinds", adapter_kinds_json(plan)},
-          {"advice", advice_json(plan)},
-          {"server",
-           {{"setup", to_json(plan.server.setup)},
-            {"preparation", to_json(plan.server.preparation)},
-            {"preparation_hints", to_json(plan.server.preparation_hints)},
-            {"step", to_json(plan.server.step)},
-            {"step_hints", to_json(plan.server.step_hints)},
-            {"round", to_json(plan.server_round())},
-            {"evaluation", to_json(plan.server.evaluation)},
-            {"padding", plan.padding},
-            {"all_layers_bytes", plan.all_layers_bytes},
-            {"run", to_json(products)}}},
-          {"aggregator", {{"run", to_json(aggregator)}}},
-          {"network", network_json(plan)},
-          {"placement", plan.placement ? placement_json(*plan.placement) : nullptr},
-          {"evaluation", plan.evaluation ? plan.evaluation->json() : nullptr},
-          {"privacy", federation::headline_json(plan.statement)},
-          {"quorum", plan.quorum()},
-          {"secagg", secagg_json(plan)},
-          {"budgets_suffice", plan.budgets_suffice()},
-          {"hospitals", std::move(hospitals)},
-          {"memory", memory_json(plan)},
-          {"disk", to_json(plan.disk)},
-          {"verdict", plan.verdict ? to_json(*plan.verdict) : nullptr},
-          {"gpu", gpu_json(plan)},
-          {"gpu_memory", gpu_memory_json(plan)},
-          {"time", time_json(plan)},
-          {"notices", notices_json(hospital_warnings(plan, setting_warnings(plan.config)))}};
 }
 
 }  // namespace hippocrypt::app

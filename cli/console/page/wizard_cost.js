@@ -29,7 +29,7 @@ function adapterChoice(kinds, answers, changed) {
     answers.activated = kind === "activated";
     redraft(answers);
     changed();
-  } }), `${title}: takes ${kinds[kind].steps} steps${kinds[kind].run_seconds === null ? "" : ` in about ${duration(kinds[kind].run_seconds)}`}, and runs in ${kinds[kind].software}`);
+  } }), `${title}: takes ${kinds[kind].steps} step${kinds[kind].steps === 1 ? "" : "s"}${kinds[kind].run_seconds === null ? "" : ` in about ${duration(kinds[kind].run_seconds)}`}, and runs in ${kinds[kind].software}`);
   return element("fieldset", {}, element("legend", {}, "Which kind of adapter?"),
     option("plain", "Plain LoRA, which can be merged"), option("activated", "Activated LoRA, which acts only on the answer"));
 }
