@@ -6,14 +6,11 @@
 #include "task/config/task_type.hpp"
 
 namespace hippocrypt::app {
-namespace {
 
 bool follows_answer_recipe(const federation::FederationConfig& config) {
   return config.training.recipe >= answer_recipe && has_answer_rules(config.task) &&
          federation::is_private(config.privacy) && !model::is_encoder(config.model.path.string());
 }
-
-}  // namespace
 
 bool has_answer_rules(const task::TaskConfig& task) {
   return type_of(task).recipe.has_answer_rules;

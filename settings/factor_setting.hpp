@@ -11,6 +11,9 @@ inline constexpr std::uint32_t answer_recipe = 5;
 /// Returns whether that recipe has rules for a decoder with this task.
 bool has_answer_rules(const task::TaskConfig& task);
 
+/// Returns whether it applies to this run, which must be private.
+bool follows_answer_recipe(const federation::FederationConfig& config);
+
 /// Returns whether it applies to a private run whose steps compute only the last layers, or only
 /// the answers. The backend plays no part, because each hospital may place those layers
 /// differently.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "app/planning/placement/choice.hpp"
+#include "app/planning/placement/machine_speeds.hpp"
 #include "app/planning/run_work.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "model/core/weights.hpp"
@@ -12,20 +13,14 @@
 namespace hippocrypt::app {
 namespace {
 
-/// Returns how many values a layer reads and writes for each of its weights.
-double values_a_weight(const model::ModelConfig& shape) {
-  std::size_t values = 0;
-  for (const model::LinearSite site : model::linear_sites(0, shape->blocks))
-    values += shape.in_features(site.group) + shape.out_features(site.group);
-  return static_cast<double>(values) / static_cast<double>(model::parameter_counts(shape).frozen);
-}
-
 double seconds_of_work(const RunWork& work, const model::ModelConfig& shape,
                        const federation::Speeds& speeds) {
-  const double rest = speeds.block_rest * static_cast<double>(shape->blocks) /
-                      static_cast<double>(2 * model::parameter_counts(shape).frozen);
+  const double layer_weights = static_cast<double>(model::parameter_counts(shape).frozen) /
+                               static_cast<double>(shape->blocks);
+  const double rest = speeds.block_rest / (2 * layer_weights);
   const double local = speeds.packed_weight > 0 ? speeds.packed_weight : speeds.home_weight;
-  const double remote = speeds.server_weight + speeds.cipher_value * values_a_weight(shape);
+  const double remote =
+      speeds.server_weight + speeds.cipher_value * block_features(shape) / layer_weights;
   return (work.steps.local + work.preparation.local) * (local + rest) +
          (work.steps.at_server + work.preparation.at_server) * (remote + rest);
 }
@@ -40,16 +35,16 @@ std::string rough_duration(double seconds) {
 }
 
 Result<std::string> estimated_kind_times(federation::FederationConfig& own,
-                                         federation::FederationConfig& other,
-                                         std::size_t hospital) {
+                                         federation::FederationConfig& other, std::size_t hospital,
+                                         federation::RunNotes* notes) {
   HIPPOCRYPT_TRY(const auto text, model::open_model_text(own.model.path.string()));
   HIPPOCRYPT_TRY(const auto shape, model::open_config(own.model.path.string()));
   HIPPOCRYPT_TRY(const Survey found, survey(own, shape, nullptr, nullptr, SurveyFor::table));
   if (own.encryption.is_undecided())
     own.encryption.server_blocks = chosen_blocks(own, shape, found);
   other.encryption.server_blocks = own.encryption.server_blocks;
-  HIPPOCRYPT_TRY(const auto plan,
-                 federation::make_local_plan(own, hospital, federation::text_codec(text), shape));
+  HIPPOCRYPT_TRY(const auto plan, federation::make_local_plan(
+                                      own, hospital, federation::text_codec(text), shape, notes));
   EpochTokens tokens;
   tokens.add(plan.data.train);
   const auto duration = [&](bool is_activated) {
@@ -70,8 +65,9 @@ Result<std::string> estimated_kind_times(federation::FederationConfig& own,
 }  // namespace
 
 std::string kind_times_sentence(federation::FederationConfig own,
-                                federation::FederationConfig other, std::size_t hospital) {
-  const auto sentence = estimated_kind_times(own, other, hospital);
+                                federation::FederationConfig other, std::size_t hospital,
+                                federation::RunNotes* notes) {
+  const auto sentence = estimated_kind_times(own, other, hospital, notes);
   return sentence ? *sentence : std::string{};
 }
 

@@ -33,12 +33,11 @@ bool cannot_end_turn(const std::string& spec, const model::ModelText& text,
 }
 
 /// The recipe gives an activated adapter more rounds, which are cheap unless they cross a server.
-void keep_rounds_of_sent_steps(federation::FederationConfig draft, StudyAnswers& answers) {
-  draft.adapter.invocation_tokens = {"0"};
+void keep_rounds_of_sent_steps(const federation::FederationConfig& draft, StudyAnswers& answers) {
   const bool steps_are_sent = !draft.encryption.is_automatic() && draft.encryption.uses_server() &&
                               draft.adapter.last_blocks() == 0;
   const bool is_open = answers.rounds.empty() && answers.setting("run.rounds").empty();
-  if (steps_are_sent && is_open && trains_on_kept_states(draft))
+  if (steps_are_sent && is_open && follows_answer_recipe(draft))
     answers.rounds = std::to_string(usual_rounds(draft.training.effort));
 }
 

@@ -20,7 +20,6 @@
 #include "federation/adapter/run_shape.hpp"
 #include "federation/client/backend/layer_pass.hpp"
 #include "federation/client/backend/run_engine.hpp"
-#include "federation/client/data/window_draw.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/features/feature_store.hpp"
 #include "federation/client/training/local_plan.hpp"
@@ -175,9 +174,9 @@ class Outlook {
     for (const federation::DataUnit& unit : plan.data.train) {
       out_.work.units += share;
       out_.has_one_note_each &= unit.sequences.size() <= 1;
-      out_.work.sequences += share * static_cast<double>(draw_windows(unit, 0, 0).sequences.size());
     }
     epoch_.add(plan.data.train, 1 / static_cast<double>(hospitals));
+    out_.work.sequences = plan.params.sampling_rate * epoch_.sequences;
   }
 
   /// Hospitals that nothing was charged to yet differ in their budget and relation at most.

@@ -14,6 +14,7 @@ void EpochTokens::add(std::span<const federation::DataUnit> units, double weight
     for (const federation::TokenSequence& sequence : drawn.sequences) {
       const std::size_t answer =
           std::min(sequence.size(), sequence.predicted() + usual_invocation_tokens);
+      sequences += weight;
       all += weight * static_cast<double>(sequence.size());
       of_answers += weight * static_cast<double>(answer);
     }

@@ -14,6 +14,7 @@ inline constexpr std::size_t usual_invocation_tokens = 4;
 /// Counts the tokens that a hospital's patients give to one epoch.
 struct EpochTokens {
   double all = 0, of_answers = 0;
+  double sequences = 0;  ///< that these tokens form
 
   /// Adds the share `weight` of what these units give.
   void add(std::span<const federation::DataUnit> units, double weight = 1);

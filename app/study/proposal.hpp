@@ -42,8 +42,6 @@ Result<std::string> settings_fingerprint(const actors::StudyStatus& status);
 struct StudyTerm {
   std::string text;
   std::string summary = {};  ///< empty: the text is short enough
-  /// Follows the text or its summary. It differs between readings, and so is not stored.
-  std::string forecast = {};
 };
 
 /// Holds what a party decides for itself. An empty value keeps what its files have.
@@ -74,6 +72,9 @@ struct Proposal {
   std::optional<federation::EvaluationConfig> count = {};  ///< that comes before the training
   std::vector<StudyTerm> terms = {};
   std::optional<privacy::Spending> spending = {};  ///< that the terms allow the account to reach
+  /// Is a paragraph like a term's, which is not stored because it differs between readings. It is
+  /// empty once the party has accepted this kind of adapter.
+  std::string time_forecast = {};
 
   /// Errors: invalid_config, mismatch (another model).
   static Result<Proposal> review(StudyOffer offer, const PartyChoices& choices);

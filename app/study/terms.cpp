@@ -174,13 +174,26 @@ std::string outgoing_terms(const Proposal& proposal) {
   return text + term("", "All hospitals get the adapter, and see who is connected or absent.");
 }
 
-std::string adapter_times(const Proposal& proposal, std::size_t hospital) {
+std::string adapter_times(const Proposal& proposal, federation::RunNotes& notes,
+                          std::size_t hospital) {
   const auto other =
       other_adapter_kind(proposal.config, proposal.settings, [](const Document& changed) {
         return read_federation(changed, federation::PartyRole::hospital);
       });
-  const std::string times = other ? kind_times_sentence(proposal.config, *other, hospital) : "";
-  return times.empty() ? times : term("", times);
+  const std::string times =
+      other ? kind_times_sentence(proposal.config, *other, hospital, &notes) : "";
+  return times.empty() ? times : term("Time:", times);
+}
+
+std::string accepted_terms(const Proposal& proposal) {
+  const auto file = read_text_file(proposal.party.folder / accepted_terms_file, max_config_bytes);
+  return file ? *file : std::string{};
+}
+
+bool is_new(const StudyTerm& one, const std::string& accepted) {
+  const std::size_t at = accepted.find(one.text);
+  // A term that has lost its last lines has changed too.
+  return at == std::string::npos || accepted[at + one.text.size()] == ' ';
 }
 
 std::string cohort_words(const std::vector<std::string>& cohorts) {
@@ -238,8 +251,9 @@ void add_study_terms(Proposal& proposal) {
   const auto own = static_cast<std::size_t>(
       std::ranges::find(config.hospitals, proposal.party.name, &federation::HospitalConfig::name) -
       config.hospitals.begin());
-  if (const std::string kind = adapter_kind_words(config); !kind.empty())
-    terms.push_back({term("Adapter:", "It is " + kind), {}, adapter_times(proposal, own)});
+  const std::string kind = adapter_kind_words(config);
+  const StudyTerm of_adapter{term("Adapter:", "It is " + kind)};
+  if (!kind.empty()) terms.push_back(of_adapter);
   if (!config.task.instruction.empty())
     terms.push_back({term("Instruction:", without_controls(config.task.instruction))});
   if (!config.task.input.empty())
@@ -276,30 +290,24 @@ void add_study_terms(Proposal& proposal) {
     add_scope_terms(config.privacy, proposal.party.name, forecast && forecast->collusion_at_most,
                     terms);
   }
+  // This comes last, because it takes the notes.
+  if (!kind.empty() && is_new(of_adapter, accepted_terms(proposal)))
+    proposal.time_forecast = adapter_times(proposal, notes, own);
 }
 
 std::string terms_text(const Proposal& proposal) {
-  std::string text;
-  for (const StudyTerm& one : proposal.terms) text += one.text + one.forecast;
-  return text;
-}
-
-std::string stored_terms_text(const Proposal& proposal) {
   std::string text;
   for (const StudyTerm& one : proposal.terms) text += one.text;
   return text;
 }
 
 std::string new_terms_text(const Proposal& proposal) {
-  const auto file = read_text_file(proposal.party.folder / accepted_terms_file, max_config_bytes);
-  const std::string accepted = file ? *file : std::string{};
+  const std::string accepted = accepted_terms(proposal);
   std::string text;
   for (const StudyTerm& one : proposal.terms) {
-    const std::size_t at = accepted.find(one.text);
-    // A term that has lost its last lines has changed too.
-    if (at == std::string::npos || accepted[at + one.text.size()] == ' ')
-      text += (one.summary.empty() ? one.text : one.summary) + one.forecast;
+    if (is_new(one, accepted)) text += one.summary.empty() ? one.text : one.summary;
   }
+  text += proposal.time_forecast;
   if (accepted.empty()) return text;
   return text + term("Unchanged:", fmt::format("All {}terms are as in {}.",
                                                text.empty() ? "" : "other ", accepted_terms_file));

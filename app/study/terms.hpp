@@ -9,13 +9,12 @@
 
 namespace hippocrypt::app {
 
-/// Fills in `terms` and `spending`, for which it reads the hospital's notes and account.
+/// Fills in `terms`, `spending` and `time_forecast`, from the hospital's notes and account.
 void add_study_terms(Proposal& proposal);
 /// Returns all of proposal.terms in full.
 std::string terms_text(const Proposal& proposal);
-/// Does the same without their forecasts.
-std::string stored_terms_text(const Proposal& proposal);
-/// Returns the summaries of those terms that the party has not accepted before.
+/// Returns the summaries of those terms that the party has not accepted before, and the
+/// forecast of the time.
 std::string new_terms_text(const Proposal& proposal);
 
 /// Returns a line for each change, with a mark on those that concern privacy.

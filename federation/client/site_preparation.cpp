@@ -145,8 +145,7 @@ Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher)
     return prepare_features(oracle, trainer_->adapter_of(first), watcher);
   }
   if (!config().adapter.is_activated()) return prepare_hidden_states(oracle, watcher);
-  // A library's caller may bring an engine that the configuration does not name.
-  if (!caches_inputs(config()) || oracle.get().engine() != nullptr) return {};
+  if (oracle.get().engine() != nullptr) return {};  // An external engine keeps no inputs.
   if (sends_inputs(config())) HIPPOCRYPT_TRY_VOID(prepare_hidden_states(oracle, watcher));
   return prepare_inputs(oracle, watcher);
 }

@@ -41,15 +41,6 @@ Result<model::ModelConfig> sample_shape(const model::ModelConfig& shape) {
   return model::ModelConfig::create(small);
 }
 
-/// The inputs and outputs of a block's matrices.
-double block_features(const model::ModelConfig& shape) {
-  std::size_t sum = 0;
-  for (const model::LinearSite site : model::linear_sites(0, 1)) {
-    sum += shape.in_features(site.group) + shape.out_features(site.group);
-  }
-  return static_cast<double>(sum);
-}
-
 double weights_of(const model::ModelConfig& shape, LinearGroup group) {
   return static_cast<double>(shape.in_features(group) * shape.out_features(group));
 }
@@ -158,6 +149,14 @@ class SampleServer {
 };
 
 }  // namespace
+
+double block_features(const model::ModelConfig& shape) {
+  std::size_t sum = 0;
+  for (const model::LinearSite site : model::linear_sites(0, 1)) {
+    sum += shape.in_features(site.group) + shape.out_features(site.group);
+  }
+  return static_cast<double>(sum);
+}
 
 Result<Speeds> measure_speeds(const FederationConfig& config, const model::ModelConfig& shape) {
   HIPPOCRYPT_TRY(const model::ModelConfig small, sample_shape(shape));

@@ -23,13 +23,19 @@ function backendChoice(answers, changed) {
     hint("With the local backend, the duration of a round depends on the number of patients in its batches, unless privacy.constant_time is set. Keep times inside the hospital."));
 }
 
+function kindLabel(title, { steps, run_seconds: seconds, software }) {
+  const count = `${steps} step${steps === 1 ? "" : "s"}`;
+  const time = seconds === null ? "" : ` in about ${duration(seconds)}`;
+  return `${title}: takes ${count}${time}, and runs in ${software}`;
+}
+
 /** `kinds` is the plan's forecast for a plain and an activated adapter. */
 function adapterChoice(kinds, answers, changed) {
   const option = (kind, title) => choice(element("input", { type: "radio", name: "adapter", value: kind, checked: kinds[kind].is_chosen, onchange: () => {
     answers.activated = kind === "activated";
     redraft(answers);
     changed();
-  } }), `${title}: takes ${kinds[kind].steps} step${kinds[kind].steps === 1 ? "" : "s"}${kinds[kind].run_seconds === null ? "" : ` in about ${duration(kinds[kind].run_seconds)}`}, and runs in ${kinds[kind].software}`);
+  } }), kindLabel(title, kinds[kind]));
   return element("fieldset", {}, element("legend", {}, "Which kind of adapter?"),
     option("plain", "Plain LoRA, which can be merged"), option("activated", "Activated LoRA, which acts only on the answer"));
 }
