@@ -21,6 +21,9 @@ Status check_evaluation(const Document& document, const federation::FederationCo
                             "\"all\" would score the adapter on its own training patients; use "
                             "\"heldout\", or set evaluation.only = true");
   }
+  if (evaluation.content && !type_of(config.task).has_free_answers) {
+    return document.problem("evaluation.content", "needs the task generation; leave it out");
+  }
   if (evaluation.patience > 0 && evaluation.every == 0) {
     return document.problem("evaluation.patience",
                             "needs evaluations during training; set evaluation.every");
@@ -54,8 +57,9 @@ std::pair<double, const char*> default_evaluation_clip(task::CountKind kind) {
 }
 
 void derive_evaluation_clip(federation::FederationConfig& config) {
-  const task::CountLayout layout = count_layout(config.task);
+  const task::CountLayout layout = config.evaluation_layout();
   auto [clip, reason] = default_evaluation_clip(layout.kind);
+  if (layout.has_content) clip = std::hypot(clip, clip);
   for (const task::CountLayout& field : layout.fields)
     clip = std::hypot(clip, default_evaluation_clip(field.kind).first);
   config.evaluation.clip = clip = std::ceil(10 * clip) / 10;

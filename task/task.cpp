@@ -42,8 +42,9 @@ Result<ScoredModel> Task::question(const TaskModel&, const TaskConfig&,
   return ScoredModel{request, std::move(documents)};
 }
 
-void Task::assume_counts(const Request&, const Document&, bool, std::span<double> counts) const {
-  for (double& cell : counts) cell += 1 / static_cast<double>(counts.size());
+void Task::assume_counts(const Request& request, const Document&, bool,
+                         std::span<double> counts) const {
+  for (double& cell : counts) cell += 1 / static_cast<double>(type().counts(request.task).size());
 }
 
 Result<Report> Task::report(const ReportInput& input) const {

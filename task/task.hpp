@@ -65,6 +65,8 @@ class Task {
   virtual std::vector<ScoredModel> baselines(const ScoredModel&) const { return {}; }
   /// Returns a warning if the model's measure is misleading. It quotes no note.
   virtual std::optional<Notice> measure_warning(const ScoredModel&) const { return {}; }
+  /// Returns the content of written answers, and nothing for other tasks.
+  virtual std::optional<AnswerContent> content(const ScoredModel&) const { return {}; }
   /// Returns the scores of models or of a table. The default gives each model's measure.
   virtual Result<Report> report(const ReportInput& input) const;
 

@@ -168,12 +168,14 @@ Result<std::vector<Measure>> measures_named(const std::vector<std::string>& keys
 Status fit_measures_to_task(const task::TaskConfig& task, Comparison& comparison) {
   const bool has_rouge = count_layout(task).kind == task::CountKind::rouge;
   std::vector<std::string> keys;
-  if (has_rouge && comparison.has_default_measures) keys.emplace_back("rouge");
-  for (const Measure& measure : comparison.measures)
-    keys.emplace_back(has_rouge && measure.kind == MeasureKind::f1 ? "rouge" : measure.key);
-  if (!has_rouge && std::ranges::count(keys, "rouge") > 0)
-    return Error{Errc::invalid_config,
-                 "the measure rouge needs the task generation; use f1 or loss"};
+  if (has_rouge && comparison.has_default_measures) keys = {"rouge", "content"};
+  for (const Measure& measure : comparison.measures) {
+    const std::string key = measure.key;
+    if (!has_rouge && (key == "rouge" || key == "content"))
+      return Error{Errc::invalid_config,
+                   "the measure " + key + " needs the task generation; use f1 or loss"};
+    keys.push_back(has_rouge && key == "f1" ? "rouge" : key);
+  }
   HIPPOCRYPT_TRY(comparison.measures, measures_named(keys));
   return {};
 }

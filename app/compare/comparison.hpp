@@ -29,10 +29,11 @@ struct Measure {
   bool is_random() const { return is_quality() || kind == MeasureKind::seconds; }
 };
 
-inline constexpr std::array<Measure, 7> all_measures{{
+inline constexpr std::array<Measure, 8> all_measures{{
     {MeasureKind::loss, "loss", "held-out loss", 1, 4},
     {MeasureKind::f1, "f1", "the task's F1 in %", 100, 1},
     {MeasureKind::f1, "rouge", "ROUGE-L in %", 100, 1},
+    {MeasureKind::f1, "content", "content score in %", 100, 1},
     {MeasureKind::accuracy, "accuracy", "accuracy in %", 100, 1},
     {MeasureKind::epsilon, "epsilon", "epsilon spent", 1, 2},
     {MeasureKind::bytes, "bytes", "MB to and from the blind server", 1e-6, 1},
@@ -75,8 +76,8 @@ Result<Comparison> read_comparison(const std::filesystem::path& file);
 /// Errors: invalid_config (an unknown key, or none).
 Result<std::vector<Measure>> measures_named(const std::vector<std::string>& keys);
 
-/// Takes ROUGE as the measure of the task generation, also by default. Errors: invalid_config (it
-/// is asked of another task).
+/// Takes ROUGE as the F1 of the task generation, and by default also its content score. Errors:
+/// invalid_config (one of them is asked of another task).
 Status fit_measures_to_task(const task::TaskConfig& task, Comparison& comparison);
 
 struct Arm {

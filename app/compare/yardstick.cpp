@@ -143,23 +143,31 @@ Result<double> Yardstick::take(const Measure& measure, const std::string& model,
                                const std::string& adapter, const std::filesystem::path& folder,
                                const std::atomic<bool>& stop) {
   const bool is_accuracy = measure.kind == MeasureKind::accuracy;
-  const auto file =
-      folder / fmt::format("{:.16}.{}", is_accuracy ? questions_hash_ : notes_hash_, measure.key);
-  if (const auto kept = kept_value(file)) return *kept;
+  const auto file_of = [&](const std::string& key) {
+    return folder / fmt::format("{:.16}.{}", is_accuracy ? questions_hash_ : notes_hash_, key);
+  };
+  if (const auto kept = kept_value(file_of(measure.key))) return *kept;
   ModelOptions flags;
   flags.model = model;
   flags.adapter = adapter;
   HIPPOCRYPT_TRY(const std::shared_ptr<ModelSession> session,
                  is_accuracy ? ModelSession::open(flags, stop) : open(flags, stop));
-  HIPPOCRYPT_TRY(const double value, is_accuracy                       ? accuracy(*session, stop)
-                                     : measure.kind == MeasureKind::f1 ? f1(session, stop)
-                                                                       : loss(*session, model));
-  if (stop) return Error{Errc::cancelled, "stopped by the user"};
-  if (!std::isfinite(value)) {
-    return Error{Errc::not_finite, "the held-out loss is not finite; lower training.learning_rate"};
+  Scores scores;
+  if (measure.kind == MeasureKind::f1) {
+    HIPPOCRYPT_TRY(scores, task_scores(session, stop));
+  } else {
+    HIPPOCRYPT_TRY(scores[measure.key],
+                   is_accuracy ? accuracy(*session, stop) : loss(*session, model));
   }
-  HIPPOCRYPT_TRY_VOID(write_file_atomically(file, as_bytes(fmt::format("{}\n", value))));
-  return value;
+  if (stop) return Error{Errc::cancelled, "stopped by the user"};
+  for (const auto& [key, value] : scores) {
+    if (!std::isfinite(value)) {
+      return Error{Errc::not_finite,
+                   "the held-out loss is not finite; lower training.learning_rate"};
+    }
+    HIPPOCRYPT_TRY_VOID(write_file_atomically(file_of(key), as_bytes(fmt::format("{}\n", value))));
+  }
+  return scores.at(measure.key);
 }
 
 Result<std::unique_ptr<ModelSession>> Yardstick::open(const ModelOptions& flags,
@@ -193,12 +201,13 @@ Result<double> Yardstick::loss(ModelSession& session, const std::string& model) 
   return pooled.loss;
 }
 
-Result<double> Yardstick::f1(const std::shared_ptr<ModelSession>& session,
-                             const std::atomic<bool>& stop) const {
+Result<Yardstick::Scores> Yardstick::task_scores(const std::shared_ptr<ModelSession>& session,
+                                                 const std::atomic<bool>& stop) const {
   const task::TaskConfig task = with_prompt_of(session->task(), measured_task(base_.task));
   ProgressListener quiet;
   HIPPOCRYPT_TRY(const auto measure, task_measure(session, task, scored_.notes, quiet, stop));
-  return measure.value;
+  if (!measure.content) return Scores{{"f1", measure.value}};
+  return Scores{{"rouge", measure.value}, {"content", measure.content->score.value}};
 }
 
 Result<double> Yardstick::accuracy(ModelSession& session, const std::atomic<bool>& stop) const {

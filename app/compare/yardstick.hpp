@@ -48,11 +48,14 @@ class Yardstick {
                       const std::filesystem::path& folder, const std::atomic<bool>& stop);
 
  private:
+  using Scores = std::map<std::string, double>;  ///< by Measure::key
+
   Result<std::unique_ptr<ModelSession>> open(const ModelOptions& flags,
                                              const std::atomic<bool>& stop) const;
   Result<double> loss(ModelSession& session, const std::string& model);
-  Result<double> f1(const std::shared_ptr<ModelSession>& session,
-                    const std::atomic<bool>& stop) const;
+  /// Returns all measures that one reading of the held-out notes gives.
+  Result<Scores> task_scores(const std::shared_ptr<ModelSession>& session,
+                             const std::atomic<bool>& stop) const;
   Result<double> accuracy(ModelSession& session, const std::atomic<bool>& stop) const;
 
   federation::FederationConfig base_;

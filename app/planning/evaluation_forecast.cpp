@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <cmath>
+#include <numbers>
 #include <numeric>
 
 #include "common/text_wrap.hpp"
@@ -20,7 +21,8 @@ constexpr std::size_t patients_per_heldout = 10;
 void add_even_counts(const task::CountLayout& layout, double cases, std::vector<double>& counts) {
   for (const task::CountLayout& field : layout.fields) add_even_counts(field, cases, counts);
   if (!layout.fields.empty()) return;
-  const std::size_t labels = layout.size() > 3 ? layout.labels : 1;  // Up to three counts are sums.
+  // Up to three counts are sums, and so are those of written answers.
+  const std::size_t labels = layout.size() > 3 && !layout.has_content ? layout.labels : 1;
   for (std::size_t i = 0; i < layout.size(); ++i) {
     const bool is_mistaken = layout.kind == task::CountKind::confusion && i % (labels + 1) != 0;
     const std::size_t cells = is_mistaken ? layout.size() - labels : labels;
@@ -39,8 +41,9 @@ std::optional<Notice> EvaluationForecast::public_warning(
   const auto scored = config.privacy.patients / (scores_all ? 1 : patients_per_heldout);
   // A case counts once in each field. For other tasks, a patient is assumed to fill the clip.
   const double fields = std::max(1.0, static_cast<double>(config.task.fields.size()));
-  const double weight =
+  double weight =
       config.task.labels.empty() ? settings.clip : std::min(1.0, settings.clip / std::sqrt(fields));
+  if (settings.content) weight /= std::numbers::sqrt2;  // The two scores share the clip.
   EvaluationForecast forecast{config};
   forecast.added_ = 1;
   forecast.sums_.clear();

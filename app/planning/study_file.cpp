@@ -187,23 +187,6 @@ std::string recipe_section(const StudyAnswers& answers) {
   return text;
 }
 
-/// Replaces `list` by the TOML list `setting`. Without one, it divides a lone entry at its commas.
-void complete_list(std::vector<std::string>& list, const std::string& setting) {
-  if (setting.starts_with('[') && is_toml_value(setting)) {
-    const toml::table parsed = parse_toml("x = " + setting).value();
-    list.clear();
-    for (const toml::node& entry : *parsed["x"].as_array()) {
-      list.push_back(entry.value_or(value_text(entry)));
-    }
-  } else if (list.size() == 1) {
-    const std::string joined = list.front();
-    list.clear();
-    for (std::string_view rest = joined; !rest.empty();) {
-      list.emplace_back(without_outer_spaces(cut_at(rest, ',')));
-    }
-  }
-}
-
 std::string tokenizer_line(const StudyAnswers& answers) {
   if (!model::is_encoder(answers.model) || !answers.setting("model.tokenizer").empty()) return {};
   const std::string digest = model::tokenizer_digest(model::sample_model(answers.model));
@@ -213,50 +196,6 @@ std::string tokenizer_line(const StudyAnswers& answers) {
 }
 
 }  // namespace
-
-std::string StudyAnswers::setting(const std::string& key) const {
-  std::string value;
-  for (const std::string& one : settings) {
-    if (one.starts_with(key + '=')) value = one.substr(key.size() + 1);
-  }
-  const auto parsed = parse_toml("x = " + value);
-  return parsed ? (*parsed)["x"].value_or(value) : value;
-}
-
-bool StudyAnswers::is_without_noise() const {
-  const std::string word = lower(epsilon);
-  return word == "inf" || word == "+inf" || word == "infinity";
-}
-
-task::TaskConfig StudyAnswers::given_task(std::string_view type) const {
-  task::TaskConfig given = task;
-  const std::string set_type = setting("task.type");
-  if (const auto* named = task::find_type(set_type.empty() ? type : set_type))
-    given.type = named->name;
-  if (!term_lists.empty() && !given.is_declared()) given.type = task::extraction_type().name;
-  complete_list(given.kinds, setting("task.kinds"));
-  complete_list(given.assertions, setting("task.assertions"));
-  complete_list(given.links, setting("task.links"));
-  complete_list(given.labels, setting("task.labels"));
-  complete_list(given.label_names, setting("task.label_names"));
-  complete_list(given.fields, setting("task.fields"));
-  complete_list(given.multi_label_fields, setting("task.multi_label_fields"));
-  for (const auto& [key, texts] : {std::pair{"task.example_inputs", &given.example_inputs},
-                                   {"task.example_answers", &given.example_answers}}) {
-    if (!setting(key).empty()) complete_list(*texts, setting(key));
-  }
-  given.multi_label |= setting("task.multi_label") == "true";
-  given.instruction = task::typed_template(given.instruction);
-  if (!setting("task.instruction").empty()) given.instruction = setting("task.instruction");
-  given.prompt_template = task::typed_template(given.prompt_template);
-  if (!setting("task.template").empty()) given.prompt_template = setting("task.template");
-  if (!setting("task.input").empty()) given.input = setting("task.input");
-  const bool has_columns = task::names_only_columns(given.prompt_template);
-  if ((has_columns || !given.input.empty()) && implied_type(given).empty())
-    given.type = task::generation_type().name;
-  if (has_columns && implied_type(given) == task::generation_type().name) split_template(given);
-  return given;
-}
 
 bool send_notes_once(StudyAnswers& answers) {
   constexpr std::size_t least_layers = 8;
@@ -349,6 +288,9 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
     add_setting(text, "training.notes_per_patient=1  # each note is a privacy unit of its own");
   }
   if (!answers.cohorts.empty()) add_setting(text, list_setting("privacy.cohorts", answers.cohorts));
+  if (type_of(answers.task).has_free_answers && !answers.setting("evaluation.epsilon").empty() &&
+      answers.setting("evaluation.content").empty())
+    add_setting(text, "evaluation.content=true");
   for (const std::string& setting : answers.settings) add_setting(text, setting);
   if (!answers.frozen_factor.empty()) add_frozen_factor(text, answers.frozen_factor);
   return text;

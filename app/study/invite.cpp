@@ -107,6 +107,9 @@ Result<Document> first_settings(const CoordinatorFolder& folder, NewStudy study)
   const double half = document.root()["privacy"]["epsilon"].value_or(0.0) / 2;
   if (half > 0 && study.task.terms->empty() && document.find("evaluation.epsilon") == nullptr)
     HIPPOCRYPT_TRY_VOID(document.apply(fmt::format("evaluation.epsilon={}", half)));
+  if (half > 0 && type_of(study.task).has_free_answers &&
+      document.find("evaluation.content") == nullptr)
+    HIPPOCRYPT_TRY_VOID(document.apply("evaluation.content=true"));
   if (!count_overrides(document).empty() && study.setting("privacy.budget").empty()) {
     HIPPOCRYPT_TRY(const auto count, read_planned_count(document, {"privacy.budget=inf"}));
     if (const double both = count.evaluation.counting.training.epsilon; both > 0)

@@ -150,6 +150,20 @@ void add_field_scores(const task::TaskMeasure& score, Finding& finding) {
   }
 }
 
+void add_content_scores(const task::JudgedScores& scores, Verdict& figures) {
+  const auto& content = scores.model.content;
+  if (!content) return;
+  const auto share = [&scores](std::size_t answers) {
+    return static_cast<double>(answers) / static_cast<double>(scores.model.cases);
+  };
+  figures.content = {{"after", content->score.value},
+                     {"against_other_patients", content->against_others},
+                     {"exact_matches", share(content->exact_matches)}};
+  if (content->valid_json) figures.content["valid_json"] = share(*content->valid_json);
+  if (scores.start && scores.start->content)
+    figures.content["before"] = scores.start->content->score.value;
+}
+
 Result<task::JudgedScores> measure_start_and_result(const FinishedRun& run, RunChannel& channel) {
   SharedScoring shared;
   const HeldoutSample& sample = shared.sample;
@@ -182,6 +196,7 @@ Result<Finding> compare_task_measures(const FinishedRun& run, const Finding& los
                    .compared_with = scores.start ? scores.start->model : ""}};
   if (finding.judgement.is_by_loss) finding.figures = loss.figures;
   add_field_scores(after, finding);
+  add_content_scores(scores, finding.figures);
   if (after.warning) channel.note(*after.warning);
   const auto& record = run.result.record;
   const std::string hospital = record.hospitals.size() == 1 ? record.hospitals.front().name : "";

@@ -92,8 +92,8 @@ void add_compare(CLI::App& app, int& exit_code) {
       ->check(CLI::Range(compare::fewest_seeds, compare::most_seeds));
   add_repeatable(
       command, "--measures", flags.measures,
-      "What to compare, out of loss,f1,rouge,accuracy,epsilon,bytes,seconds; default: the "
-      "file's, or loss,epsilon,seconds and for written answers rouge")
+      "What to compare, out of loss,f1,rouge,content,accuracy,epsilon,bytes,seconds; default: "
+      "the file's, or loss,epsilon,seconds and for written answers rouge,content")
       ->delimiter(',');
   add_repeatable(command, "--set", flags.overrides,
                  "Override a setting of the federation, such as run.rounds=3; repeatable");

@@ -111,7 +111,7 @@ EvaluationOptions& add_task_eval_flags(CLI::App& command, int& exit_code) {
     const EvaluationOptions& given = flags->options;
     const bool has_subject =
         !(given.model.model + given.model.site + given.model.adapter + given.predictions).empty() ||
-        !given.model.terms.empty();
+        (!given.model.terms.empty() && given.request.flags.type == task::extraction_type().name);
     if (given.model.run.empty() && (given.data.empty() || !has_subject)) {
       throw CLI::RequiredError(
           "--run, or --model with --data, or --adapter or --predictions with --data,");

@@ -87,7 +87,7 @@ void add_eval_assertion(CLI::App& eval, int& exit_code) {
 
 void add_eval_generation(CLI::App& eval, int& exit_code) {
   CLI::App& command = *eval.add_subcommand(
-      "generation", "Measure written answers: ROUGE-1, ROUGE-2 and ROUGE-L beside baselines");
+      "generation", "Measure written answers: ROUGE, content and findings beside baselines");
   EvaluationOptions& options = add_task_eval_flags(command, exit_code);
   options.request.flags.type = command.get_name();
   add_answer_flags(command, options.request.flags);
@@ -96,11 +96,15 @@ void add_eval_generation(CLI::App& eval, int& exit_code) {
       .add_option("--max-tokens", options.request.flags.max_answer_tokens,
                   "Maximum number of tokens of an answer; default: the adapter's, or 256")
       ->check(CLI::PositiveNumber);
+  add_term_flags(command, options.model.terms, options.model.skipped_terms,
+                 "List of findings that are counted as right, missed, negated or invented");
+  command.get_option("--skip-term")->needs("--terms");
   add_note_flags(command, options.reading);
   command.footer(
       "ROUGE counts the words that an answer shares with its reference, not whether it is true.\n"
       "Examples:\n"
       "  hippocrypt eval generation --run summaries\n"
+      "  hippocrypt eval generation --run impressions --terms findings.txt\n"
       "  hippocrypt eval generation --run summaries --data other.csv --text note --answer summary\n"
       "  hippocrypt eval generation --predictions answers.csv --data pairs.csv");
 }

@@ -60,7 +60,8 @@ struct EvaluationConfig {
   ScoredSplit split = ScoredSplit::heldout;
   double noise_multiplier = 0;  ///< of each evaluation; derived from epsilon
   PatientCountConfig counting = {};
-  bool before = true;  ///< The adapter that training starts from is scored too.
+  bool before = true;    ///< The adapter that training starts from is scored too.
+  bool content = false;  ///< Written answers also get the F1 of the phrases that they copy.
 
   bool is_enabled() const { return epsilon > 0; }
   bool counts_patients() const { return counting.source != CountSource::none; }

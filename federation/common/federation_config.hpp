@@ -317,11 +317,17 @@ struct FederationConfig {
     return std::uint64_t{run.rounds - std::min(run.rounds, head.rounds)} * run.steps_per_round;
   }
   std::uint32_t training_rounds() const { return evaluation.only ? 0 : run.rounds; }
+  /// Returns the shape of the counts that a private evaluation of the task releases.
+  task::CountLayout evaluation_layout() const {
+    auto layout = count_layout(task);
+    layout.has_content = evaluation.content;
+    return layout;
+  }
   /// Returns how many values end each update: the noisy counts in multiples of evaluation.clip, and
   /// then 1 if the hospital has scored the adapter.
   std::size_t evaluation_values() const {
     if (evaluation.counts_patients()) return evaluation.counting.size() + 1;
-    return evaluation.is_enabled() ? count_layout(task).size() + 1 : 0;
+    return evaluation.is_enabled() ? evaluation_layout().size() + 1 : 0;
   }
   /// The hospital's own budget, or that of the federation.
   double given_budget(const HospitalConfig& hospital) const {

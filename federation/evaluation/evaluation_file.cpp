@@ -24,6 +24,9 @@ constexpr JsonFormat field_scores_format{3, evaluation_format.max_bytes, 8,
 /// Only ROUGE has version 4.
 constexpr JsonFormat rouge_scores_format{
     4, evaluation_format.max_bytes, field_scores_format.max_depth, evaluation_format.if_damaged};
+/// Only ROUGE with a content score has version 5.
+constexpr JsonFormat content_scores_format{
+    5, evaluation_format.max_bytes, field_scores_format.max_depth, evaluation_format.if_damaged};
 constexpr std::array count_kind_names{"loss",  "facts",  "confusion", "labels",
                                       "codes", "fields", "rouge"};
 
@@ -67,6 +70,7 @@ void count_setting_fields(const Field& field, Evaluation& result) {
 }
 
 const JsonFormat& format_of_result(const EvaluationResult& result) {
+  if (result.layout.has_content) return content_scores_format;
   if (result.layout.kind == task::CountKind::rouge) return rouge_scores_format;
   if (result.layout.kind >= task::CountKind::codes) return field_scores_format;
   return result.settings.counts_patients() ? patient_count_format : evaluation_format;
@@ -130,6 +134,8 @@ EvaluationResult evaluation_settings_in(const nlohmann::json& document) {
   result.starts_untrained = document.value("starts_untrained", false);
   if (document.at("split") == "all") result.settings.split = ScoredSplit::all;
   result.layout.kind = count_kind_in(document);
+  result.layout.has_content = document.at("version") == content_scores_format.version;
+  require_json(!result.layout.has_content || result.layout.kind == task::CountKind::rouge);
   if (result.layout.kind != task::CountKind::fields) return result;
   for (const auto& field : document.at("fields"))
     result.layout.fields.push_back(field_layout_in(field));
@@ -227,7 +233,7 @@ Result<std::optional<EvaluationResult>> load_evaluation(const std::filesystem::p
   const auto read = [](const nlohmann::json& json) {
     return with_history_in(json, evaluation_settings_in(json));
   };
-  JsonFormat any = rouge_scores_format;
+  JsonFormat any = content_scores_format;
   any.version = evaluation_format.version;
   return load_json(adapter / evaluation_file, any, read);
 }

@@ -16,6 +16,24 @@ std::string scoring_hospitals(const EvaluatedRound& evaluated) {
   return fmt::format("{} hospital{}", evaluated.scored_by, evaluated.scored_by == 1 ? "" : "s");
 }
 
+/// Returns nothing if the evaluation has no content score, or if the noise hides it.
+std::optional<task::Estimate> content_score(const EvaluationResult& result,
+                                            const EvaluatedRound* evaluated) {
+  if (!result.layout.has_content || evaluated == nullptr) return std::nullopt;
+  task::Estimate score = estimates_of(result.counts_of(*evaluated)).back();
+  if (result.is_hidden(score)) return std::nullopt;
+  return score;
+}
+
+std::string content_sentence(const EvaluationResult& result) {
+  const auto before = content_score(result, result.before());
+  const auto after = content_score(result, result.after());
+  if (!after) return {};
+  return fmt::format(" The {} {} {}.", after->name,
+                     before ? "went from " + result.score_text(*before) + " to" : "is",
+                     result.score_text(*after));
+}
+
 std::string comparison_sentence(const EvaluationResult& result, const EvaluatedRound& first,
                                 const EvaluatedRound& last) {
   const task::CountKind kind = result.layout.kind;
@@ -28,9 +46,13 @@ std::string comparison_sentence(const EvaluationResult& result, const EvaluatedR
   task::TrainingGains gains{.task_measure = kind};
   if (are_alike) gains.over_start = gain;
   const task::TrainingOutcome outcome = outcome_of(gains);
+  const auto content_before = content_score(result, &first);
+  const auto content_after = content_score(result, &last);
+  const bool has_less_content =
+      content_before && content_after && content_after->value < content_before->value;
   // Only a hospital's own verdict also compares with the task's baselines.
-  const bool lacks_baselines =
-      are_alike && gain.is_better() && outcome != task::TrainingOutcome::helped;
+  const bool lacks_baselines = are_alike && gain.is_better() && !has_less_content &&
+                               outcome != task::TrainingOutcome::helped;
   const char* opening = lacks_baselines ? "The score rose" : verdict_opening(outcome);
   return fmt::format("{}: {} went from {} to {}{}.", opening, after.name,
                      estimate_text(kind, before), estimate_text(kind, after),
@@ -42,7 +64,7 @@ std::string comparison_sentence(const EvaluationResult& result, const EvaluatedR
 
 EvaluationResult EvaluationResult::of(const FederationConfig& config) {
   return {config.evaluation,
-          config.evaluation.counts_patients() ? task::CountLayout{} : count_layout(config.task),
+          config.evaluation.counts_patients() ? task::CountLayout{} : config.evaluation_layout(),
           to_string(config.privacy.unit),
           config.privacy.delta,
           config.training_rounds(),
@@ -99,6 +121,7 @@ std::string EvaluationResult::verdict() const {
             : fmt::format("The adapter's {} is {} at {}.", measure_name(layout.kind),
                           estimate_text(layout.kind, measure_of(*last)), scoring_hospitals(*last));
   }
+  text += content_sentence(*this);
   std::vector<std::string> hidden;
   for (const task::NoisyCounts& field : counts_by_field(counts_of(*last))) {
     const task::Estimate own = field_score(field);

@@ -59,6 +59,11 @@ Status add_term_file(std::string_view named, const ModelOptions& options,
 
 }  // namespace
 
+std::string code_of_fact(const std::optional<MentionCoder>& coder, const notes::Mention& fact) {
+  const std::string& name = fact.term.empty() ? fact.value : fact.term;
+  return coder ? coder->match(fact.kind, name).value_or(CodeMatch{}).code : "";
+}
+
 Result<TermLists> open_term_lists(const ModelOptions& options, const task::TaskConfig& task,
                                   bool is_public) {
   const auto list = std::make_shared<task::TermList>(task);

@@ -26,6 +26,9 @@ struct TermLists {
 Result<TermLists> open_term_lists(const ModelOptions& options, const task::TaskConfig& task,
                                   bool is_public = false);
 
+/// Returns the code of a fact's term or value, or an empty text if it has none.
+std::string code_of_fact(const std::optional<MentionCoder>& coder, const notes::Mention& fact);
+
 /// Returns whether the options name a list, but no model.
 inline bool names_only_terms(const ModelOptions& options) {
   return !options.terms.empty() &&

@@ -23,6 +23,14 @@ Status answer_question(const PipelineModels& models, task::ScoredModel& question
   return {};
 }
 
+/// Beside written answers, a list of terms only scores them.
+Result<std::optional<task::ListedFindings>> listed_findings(const ModelOptions& options) {
+  if (options.terms.empty()) return std::optional<task::ListedFindings>{};
+  HIPPOCRYPT_TRY(const TermLists lists, open_term_lists(options, {}));
+  return std::optional{
+      task::ListedFindings{lists.list, std::bind_front(code_of_fact, lists.coder)}};
+}
+
 Status write_errors(const EvaluationOptions& options, const EvaluationPlan& plan,
                     const PipelineModels& models, const task::ScoredModel& model,
                     const ModelExamples& examples, const std::atomic<bool>& stop) {
@@ -66,6 +74,7 @@ task::TaskMeasure measure_for_verdict(const task::Task& task, const task::Scored
   for (const task::ScoredModel& baseline : task.baselines(answered))
     measure.baselines.push_back(measure_of(task, baseline));
   measure.warning = task.measure_warning(answered);
+  measure.content = task.content(answered);
   return measure;
 }
 
@@ -102,7 +111,8 @@ void add_verdict(const task::Task& task, const EvaluationPlan& plan, const task:
                             .higher_loss = plan.start.higher_loss,
                             .are_heldout = plan.scored.are_heldout};
   if (start != nullptr) {
-    scores.start = measure_of(task, *start);
+    task::TaskMeasure& of_start = scores.start.emplace(measure_of(task, *start));
+    of_start.content = task.content(*start);
     out.json["compared_with"] = start->name;
   }
   const task::Judgement verdict = judge(model.request.task, scores);
@@ -133,7 +143,11 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   const task::Task& task = task::task_of(options.request.flags);
   task::ReportInput input{plan.scored, options.request, progress};
   PipelineModels models;
-  HIPPOCRYPT_TRY_VOID(models.open_details(options.model, plan.task, stop));
+  if (task.type().has_free_answers) {
+    HIPPOCRYPT_TRY(input.findings, listed_findings(options.model));
+  } else {
+    HIPPOCRYPT_TRY_VOID(models.open_details(options.model, plan.task, stop));
+  }
   input.request.task = plan.task;
   input.request.assertion_model = models.judge;
   std::ranges::copy(plan.scored.kinds_passed_over, std::back_inserter(input.request.flags.kinds));

@@ -38,7 +38,7 @@ Result<std::vector<double>> count_unit(const federation::FederationConfig& confi
                                        const std::vector<notes::Note>& unit) {
   const ModelSession& session = *pipeline.models().session();
   const task::Task& task = task::task_of(config.task);
-  std::vector<double> counts(count_layout(config.task).size());
+  std::vector<double> counts(config.evaluation_layout().size());
   task::Documents documents = documents_to_score(config, session.bundle().tokenizer, unit);
   task::Sequences sequences;
   if (!task.type().has_answers) {
@@ -76,11 +76,6 @@ Hash256 encoder_identity(const model::LoraAdapter& adapter, const model::ModelCo
   return sha256(raw_bytes(values));
 }
 
-std::string code_of_fact(const std::optional<MentionCoder>& coder, const notes::Mention& fact) {
-  const std::string& name = fact.term.empty() ? fact.value : fact.term;
-  return coder ? coder->match(fact.kind, name).value_or(CodeMatch{}).code : "";
-}
-
 Result<federation::UnitCounts> score_units(const std::shared_ptr<task::RowMemo>& memo,
                                            const std::optional<MentionCoder>& coder,
                                            const federation::FederationConfig& config,
@@ -115,7 +110,7 @@ Result<federation::UnitCounts> score_units(const std::shared_ptr<task::RowMemo>&
     } else {
       // A unit that cannot be scored counts as absent, since a failure would show that it is there.
       const auto own = without_exceptions([&] { return count_unit(config, pipeline, unit); });
-      counts.emplace_back(count_layout(config.task).size());
+      counts.emplace_back(config.evaluation_layout().size());
       if (own) counts.back().assign(own->begin(), own->end());
     }
     // A worker that has failed on one unit cannot score the others either.

@@ -90,11 +90,12 @@ struct NoteTableWriter {
             ? "--per " + options.per + pipeline.models().triage_digest
             : fmt::format("{} {}{}", pipeline.request().is_free, pipeline.threshold(),
                           pipeline.models().details_digest());
-    // A nightly job that began without the mark does not repeat its notes because of it.
+    // A nightly job that began without the mark or new_words does not repeat its notes for them.
     std::vector<std::string> columns = lines.printer().columns;
     if (syntax.empty() && !options.min_uncertainty && !lines.origins().empty() &&
         format().layout.empty())
       columns.pop_back();
+    if (syntax.empty()) std::erase(columns, "new_words");
     std::string text =
         fmt::format("{} {} {}{} {} {} {} {} {} {} {}", type_of(task).command, asked, syntax,
                     format().layout, columns, task.kinds, task.labels, task.label_names,
@@ -360,7 +361,7 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
   if (!print) {
     Status opened = table.open_file(model);
     // Earlier releases began their tables without these columns.
-    for (const char* column : {notes::origin_field, "assertion"}) {
+    for (const char* column : {"new_words", notes::origin_field, "assertion"}) {
       if (!opened && opened.error().code == Errc::mismatch && options.state.empty() &&
           table.lines.remove_column(column))
         opened = table.open_file(model);

@@ -3,6 +3,7 @@
 
 #include "inference/writers/label_columns.hpp"
 #include "task/answers/new_numbers.hpp"
+#include "task/answers/new_words.hpp"
 
 namespace hippocrypt::app {
 
@@ -13,15 +14,20 @@ inline std::vector<std::string> new_numbers_of(const NoteResult& result,
 
 inline std::vector<LabelColumn> answer_columns(const task::TaskConfig& task) {
   constexpr const char* flag = R"({"type": "boolean"})";
+  constexpr const char* texts = R"({"type": "array", "items": {"type": "string"}})";
   std::vector<LabelColumn> columns{
       {"answer", R"({"type": "string"})", [](const NoteResult& one) { return Cell(one.answer); }},
       {"input_cut", flag, [](const NoteResult& one) { return Cell(one.is_input_cut); }},
       {"answer_cut", flag, [](const NoteResult& one) { return Cell(one.is_cut_short); }},
-      {"new_numbers", R"({"type": "array", "items": {"type": "string"}})",
+      {"new_numbers", texts,
        [task](const NoteResult& one) { return Cell(new_numbers_of(one, task)); }}};
   if (task.decoding.loop_guard)
     columns.push_back(
         {"loop_cut", flag, [](const NoteResult& one) { return Cell(one.is_loop_cut); }});
+  columns.push_back({"new_words", texts, [task](const NoteResult& one) {
+                       const task::Messages asked = task::last_exchange(*one.note, task).asked;
+                       return Cell(task::new_words(one.answer, asked));
+                     }});
   return columns;
 }
 

@@ -38,7 +38,9 @@ ResultRows::ResultRows(const Pipeline& pipeline, RowOptions options)
 }
 
 bool ResultRows::remove_column(std::string_view name) {
-  std::erase_if(of_mentions_, [name](const MentionColumn& column) { return column.name == name; });
+  const auto has_name = [name](const auto& column) { return column.name == name; };
+  std::erase_if(of_mentions_, has_name);
+  std::erase_if(of_answers_, has_name);
   if (name == notes::origin_field) mark_.clear();
   return std::erase(names_, name) > 0;
 }

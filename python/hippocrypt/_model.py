@@ -95,8 +95,8 @@ class Model:
     def generate(self, notes: Texts, *, text: str | None = None) -> Any:  # noqa: ANN401
         """Returns the row of `hippocrypt generate` for each note: a dict, a list of dicts, or a DataFrame.
 
-        A row has the answer, input_cut, answer_cut and new_numbers. A DataFrame is read by the columns that the
-        model was trained on, unless `text` names another.
+        A row has the answer, input_cut, answer_cut, new_numbers and new_words. A DataFrame is read by the columns
+        that the model was trained on, unless `text` names another.
         """
         given = self._given(notes, text=text)
         rows = given.result(*self._rows(given, ask="rows", task="generation", text=text or "",

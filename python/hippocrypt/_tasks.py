@@ -57,7 +57,7 @@ def generate_table(notes: Notes | Iterable[str], *, adapter: str | Path | Run | 
                    model: str | Path | None = None, output: str | Path | None = None,
                    read_options: ReadOptions | None = None, runs: str | Path = "runs",
                    **flags: object) -> Table[dict[str, Any]]:
-    """Returns a written answer for each note, with input_cut, answer_cut and new_numbers.
+    """Returns a written answer for each note, with input_cut, answer_cut, new_numbers and new_words.
 
     The arguments are those of classify(). Flags of the command are, for example, text="dialogue" and max_tokens=100.
     """

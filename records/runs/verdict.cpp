@@ -20,6 +20,7 @@ nlohmann::ordered_json verdict_json(const Verdict& verdict) {
                               {"likely_cause", verdict.likely_cause},
                               {"evaluation", verdict.evaluation}};
   if (!verdict.compared_with.empty()) json["compared_with"] = verdict.compared_with;
+  if (!verdict.content.empty()) json["content"] = verdict.content;
   for (const auto& [field, score] : verdict.fields)
     json["fields"][field] = {{"measure", score.first}, {"value", score.second}};
   return json;
@@ -38,6 +39,7 @@ Result<std::optional<Verdict>> load_verdict(const std::filesystem::path& run_fol
                     json.at("after"),        json.at("notes"),     json.at("sentence"),
                     json.at("likely_cause"), json.at("evaluation")};
     verdict.compared_with = json.value("compared_with", "");
+    verdict.content = json.value("content", verdict.content);
     const auto fields = json.value("fields", nlohmann::json::object());
     for (const auto& [field, score] : fields.items())
       verdict.fields[field] = {score.at("measure").get<std::string>(),

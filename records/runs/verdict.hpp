@@ -31,6 +31,8 @@ struct Verdict {
   std::map<std::string, std::pair<std::string, double>> fields = {};
   /// Names the model that scored `before`. It is empty if a new head only has its score.
   std::string compared_with = {};
+  /// Holds the content scores of written answers, as shares and by their names in JSON.
+  std::map<std::string, double> content = {};
 
   /// Every other measure is a share from 0 to 1.
   bool is_of_loss() const { return measure == loss_measure; }
@@ -44,7 +46,7 @@ Result<std::optional<Verdict>> load_verdict(const std::filesystem::path& run_fol
 std::string verdict_sentence(const std::filesystem::path& run_folder);
 
 /// Returns {outcome, measure, before, after, notes, sentence, likely_cause, evaluation}, and any
-/// fields and compared_with.
+/// fields, compared_with and content.
 nlohmann::ordered_json verdict_json(const Verdict& verdict);
 
 }  // namespace hippocrypt::app

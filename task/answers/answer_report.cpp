@@ -1,4 +1,5 @@
-// Writes what `eval generation` says: ROUGE beside the baselines, and faults of the answers.
+// Writes what `eval generation` says: ROUGE and content beside the baselines, and faults of the
+// answers.
 
 #include <fmt/format.h>
 
@@ -7,6 +8,8 @@
 #include <map>
 
 #include "base/text_table.hpp"
+#include "task/answers/answer_content.hpp"
+#include "task/answers/answer_findings.hpp"
 #include "task/answers/answer_task.hpp"
 #include "task/answers/answer_variety.hpp"
 #include "task/answers/new_numbers.hpp"
@@ -43,6 +46,64 @@ TaskMeasure add_rouge_row(const Task& task, const ScoredModel& model, TextTable&
   list.push_back(std::move(entry));
   return scores.back();
 }
+
+/// Makes the tables that say whether the answers have the references' content.
+class ContentTables {
+ public:
+  ContentTables(const Task& task, const ReportInput& input) : task_{task}, input_{input} {}
+
+  /// Adds a model's rows, and the same figures to its entry in JSON.
+  AnswerContent add(const ScoredModel& model, nlohmann::ordered_json& entry) {
+    AnswerContent content = content_of(task_, model);
+    const Estimate& score = content.score;
+    entry["content"] = {{"value", score.value}, {"low", score.low}, {"high", score.high}};
+    entry["content_against_other_patients"] = content.against_others;
+    entry["exact_matches"] = content.exact_matches;
+    if (content.valid_json) entry["valid_json"] = *content.valid_json;
+    scores_.add_row({model.name, estimate_text(CountKind::rouge, score),
+                     fmt::format("{:.1f} %", 100 * content.against_others),
+                     std::to_string(content.exact_matches)});
+    if (input_.findings) add_findings(model.name, count_findings(*input_.findings, model), entry);
+    return content;
+  }
+
+  std::string text() const {
+    std::string text =
+        "Content: the F1 of words, in which rare ones count most\n\n" + scores_.str();
+    if (input_.findings) text += "\nFindings of the list\n\n" + findings_.str();
+    return text;
+  }
+
+ private:
+  void add_findings(const std::string& name, const FindingCounts& counts,
+                    nlohmann::ordered_json& entry) {
+    std::vector<std::string> cells{name, fmt::format("{:.1f} %", 100 * counts.f1())};
+    entry["findings"]["f1"] = counts.f1();
+    for (const auto& [key, count] : {std::pair{"right", counts.right},
+                                     {"missed", counts.missed},
+                                     {"negated", counts.negated},
+                                     {"extra", counts.extra},
+                                     {"invented", counts.invented}}) {
+      cells.push_back(std::to_string(count));
+      entry["findings"][key] = count;
+    }
+    findings_.add_row(std::move(cells));
+  }
+
+  const Task& task_;
+  const ReportInput& input_;
+  TextTable scores_{{{"answers of"},
+                     {"content", Align::right},
+                     {"against other patients", Align::right},
+                     {"exact matches", Align::right}}};
+  TextTable findings_{{{"answers of"},
+                       {"F1", Align::right},
+                       {"right", Align::right},
+                       {"missed", Align::right},
+                       {"negated", Align::right},
+                       {"extra", Align::right},
+                       {"invented", Align::right}}};
+};
 
 /// Returns the table's answers as a model. A note without a row has an empty answer.
 Result<ScoredModel> answers_in_table(const Task& task, const ReportInput& input,
@@ -112,17 +173,22 @@ Result<Report> AnswerTask::report(const ReportInput& input) const {
                    {"ROUGE-2", Align::right},
                    {"ROUGE-L", Align::right}}};
   std::vector<TaskMeasure> others, scores;
+  ContentTables contents{*this, input};
+  const auto add_rows = [&](const ScoredModel& model, nlohmann::ordered_json& list) {
+    TaskMeasure measure = add_rouge_row(*this, model, table, list);
+    measure.content = contents.add(model, list.back());
+    return measure;
+  };
   for (const ScoredModel& baseline : baselines(detailed))
-    others.push_back(add_rouge_row(*this, baseline, table, out.json["baselines"]));
+    others.push_back(add_rows(baseline, out.json["baselines"]));
   scores.reserve(models.size());
-  for (const ScoredModel& model : models)
-    scores.push_back(add_rouge_row(*this, model, table, out.json["models"]));
+  for (const ScoredModel& model : models) scores.push_back(add_rows(model, out.json["models"]));
   TaskMeasure& own = scores[input.detailed];
   own.baselines = std::move(others);
   out.json["notes"] = own.notes;
   out.json["patients"] = own.patients;
-  out.text = fmt::format("ROUGE on {}, with 95 % intervals\n\n{}\n",
-                         input.scope(own.notes, own.patients), table.str());
+  out.text = fmt::format("ROUGE on {}, with 95 % intervals\n\n{}\n{}\n",
+                         input.scope(own.notes, own.patients), table.str(), contents.text());
   // A caller that scores the base model adds the verdict itself, because it knows the run's start.
   if (input.detailed == 0) {
     const std::string sentence =
@@ -131,8 +197,8 @@ Result<Report> AnswerTask::report(const ReportInput& input) const {
     out.text += sentence + '\n';
   }
   out.text +=
-      "ROUGE counts the words that two texts share. It does not measure whether an answer is "
-      "true.\n";
+      "These scores count the words that two texts share. They do not measure whether an answer "
+      "is true.\n";
   add_answer_details(detailed, input, out);
   return out;
 }

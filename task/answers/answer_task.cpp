@@ -1,5 +1,6 @@
 #include "task/answers/answer_task.hpp"
 
+#include "task/answers/answer_content.hpp"
 #include "task/answers/answer_variety.hpp"
 #include "task/answers/exchange.hpp"
 #include "task/answers/new_numbers.hpp"
@@ -13,10 +14,11 @@ bool AnswerTask::has_answer(const notes::Note& note, const TaskConfig& config) c
 
 void AnswerTask::count(const Request& request, const Document& document,
                        const Prediction& prediction, std::span<double> counts) const {
-  const std::string reference = last_exchange(*document.note, request.task).reference;
-  const double score = rouge_l(rouge_words(reference), rouge_words(prediction.answer));
+  const Exchange exchange = last_exchange(*document.note, request.task);
+  const double score = rouge_l(rouge_words(exchange.reference), rouge_words(prediction.answer));
   counts[0] += score;
   counts[1] += 1 - score;
+  if (counts.size() > 2) count_copied_phrases(exchange, prediction.answer, counts.subspan(2));
 }
 
 std::vector<ScoredModel> AnswerTask::baselines(const ScoredModel& scored) const {
@@ -31,6 +33,10 @@ std::vector<ScoredModel> AnswerTask::baselines(const ScoredModel& scored) const 
 
 std::optional<Notice> AnswerTask::measure_warning(const ScoredModel& answered) const {
   return variety_of(answered).warning();
+}
+
+std::optional<AnswerContent> AnswerTask::content(const ScoredModel& answered) const {
+  return content_of(*this, answered);
 }
 
 std::vector<Mistake> AnswerTask::mistakes(const Request& request, const Document& document,

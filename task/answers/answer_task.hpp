@@ -1,5 +1,6 @@
 #pragma once
-// What the task generation asks: an answer in free text, which is scored by ROUGE.
+// What the task generation asks: an answer in free text, which is scored by ROUGE and by its
+// content.
 
 #include "task/task.hpp"
 
@@ -14,6 +15,7 @@ class AnswerTask : public Task {
   /// Returns copying the input, and always giving the commonest answer.
   std::vector<ScoredModel> baselines(const ScoredModel& scored) const override;
   std::optional<Notice> measure_warning(const ScoredModel& answered) const override;
+  std::optional<AnswerContent> content(const ScoredModel& answered) const override;
   Result<Report> report(const ReportInput& input) const override;
   std::vector<Mistake> mistakes(const Request& request, const Document& document,
                                 const Prediction& prediction) const override;

@@ -7,11 +7,36 @@
 #include <set>
 
 #include "base/text.hpp"
+#include "notes/pattern_places.hpp"
 
 namespace hippocrypt::task {
 namespace {
 
-std::vector<std::string> written_numbers(std::string_view text) {
+/// Blanks the marks of numbered lists, which count up from 1 at the beginnings of lines or
+/// sentences. A list within a line needs two items, since "Grade: 1. Clear margins" is none.
+std::string without_list_marks(std::string_view text) {
+  static const RE2 mark{R"((?:^|\n|[.:;!?] )[ \t(*]*\d{1,2}[.)]\** +\S)"};
+  static const RE2 digits{R"(\d+)"};
+  std::string rest{text};
+  notes::TextPlace first;
+  int next = 1;
+  for (const notes::TextPlace place : notes::matched_places(text, mark)) {
+    const std::string_view match = text_at(text, place);
+    const notes::TextPlace within = notes::matched_places(match, digits).front();
+    const int value = std::stoi(std::string{text_at(match, within)});
+    if (value != 1 && (value != next || match.starts_with(':'))) continue;
+    next = value + 1;
+    const notes::TextPlace number{place.begin + within.begin, place.begin + within.end};
+    if (value == 1) first = number;
+    if (value == 1 && place.begin > 0 && !match.starts_with('\n')) continue;
+    for (const auto [begin, end] : {first, number})
+      rest.replace(begin, end - begin, end - begin, ' ');
+  }
+  return rest;
+}
+
+std::vector<std::string> written_numbers(std::string_view whole_text) {
+  const std::string text = without_list_marks(whole_text);
   // A point belongs to the digits behind it, as in ".5 mg", unless it ends a word.
   static const RE2 number{R"((?:^|[\s(<>=])(\.\p{Nd}+)|(\p{Nd}+(?:[.,\x{66B}]\p{Nd}+)*))"};
   std::vector<std::string> numbers;

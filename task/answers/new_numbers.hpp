@@ -12,7 +12,7 @@ namespace hippocrypt::task {
 
 /// Returns each such number once, as the answer writes it. Numbers are compared by their value, in
 /// the digits of any script: 2.50 equals 2,5, and 1,000 equals 1000. Signs, units and numbers that
-/// are written as words are not read.
+/// are written as words are not read, nor are the marks of a numbered list.
 std::vector<std::string> new_numbers(std::string_view answer, const Messages& asked);
 
 }  // namespace hippocrypt::task

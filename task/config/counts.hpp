@@ -25,9 +25,11 @@ struct CountLayout {
   bool multi_label = false;
   std::vector<CountLayout> fields = {};  ///< of CountKind::fields
   std::string name = {};                 ///< of a field
+  /// Says that two counts of copied phrases follow those of CountKind::rouge.
+  bool has_content = false;
 
   std::size_t size() const {
-    if (kind == CountKind::loss || kind == CountKind::rouge) return 2;
+    if (kind == CountKind::loss || kind == CountKind::rouge) return has_content ? 4 : 2;
     if (kind == CountKind::facts || kind == CountKind::codes) return 3;
     std::size_t sum = labels * (kind == CountKind::confusion ? labels : 3);
     for (const CountLayout& field : fields) sum += field.size();

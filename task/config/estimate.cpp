@@ -176,6 +176,11 @@ std::vector<Estimate> estimates_of(const NoisyCounts& counts) {
     for (double* figure : {&loss.value, &loss.low, &loss.high}) *figure *= counts.clip;
     return {loss};
   }
+  if (counts.layout.has_content) {
+    const Proportion copied{{counts.sums[2], 1}, {counts.sums[3], 1}};
+    return {first_against(measure_name(kind), 1),
+            estimate_proportion("F1 of copied phrases", copied, margin)};
+  }
   if (kind == CountKind::rouge) return {first_against(measure_name(kind), 1)};
   if (kind == CountKind::fields) return {estimate_mean_f1(counts)};
   if (kind == CountKind::confusion || kind == CountKind::labels)

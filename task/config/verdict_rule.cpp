@@ -14,7 +14,7 @@ TrainingOutcome outcome_of(const TrainingGains& gains) {
   if (gains.task_measure == CountKind::rouge && gains.over_baselines.empty())
     return TrainingOutcome::unclear;
   const bool beats_all = std::ranges::all_of(gains.over_baselines, &ScoreGain::is_better);
-  return beats_all ? TrainingOutcome::helped : TrainingOutcome::unclear;
+  return beats_all && !gains.has_less_content ? TrainingOutcome::helped : TrainingOutcome::unclear;
 }
 
 const char* outcome_name(TrainingOutcome outcome) {

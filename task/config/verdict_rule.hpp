@@ -31,13 +31,14 @@ struct TrainingGains {
   CountKind task_measure = CountKind::loss;  ///< is the task's, even if only the loss was measured
   std::optional<ScoreGain> over_start = {};  ///< empty: no score of the start can be compared
   std::vector<ScoreGain> over_baselines = {};
-  bool has_higher_loss = false;  ///< says that the held-out loss has clearly risen
+  bool has_higher_loss = false;   ///< says that the held-out loss has clearly risen
+  bool has_less_content = false;  ///< says that written answers have less content than the start's
 };
 
 enum class TrainingOutcome : std::uint8_t { helped, unclear, worse };
 
-/// Training has helped if the model clearly beats its start and every baseline of its task. It has
-/// made the model worse if the start clearly beats it.
+/// Training has helped if the model clearly beats its start and every baseline of its task, and
+/// has lost no content. It has made the model worse if the start clearly beats it.
 TrainingOutcome outcome_of(const TrainingGains& gains);
 
 /// Returns "helped", "unclear" or "worse", which files store.

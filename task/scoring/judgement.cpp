@@ -53,6 +53,25 @@ std::string baseline_findings(std::span<const TaskMeasure> baselines,
   return text;
 }
 
+std::string content_findings(const AnswerContent& content, const AnswerContent* of_start,
+                             std::size_t answers) {
+  std::string text = ". Its content score, which weights rare words, ";
+  if (of_start == nullptr) {
+    text += "is";
+  } else {
+    const bool has_less = content.score.value < of_start->score.value;
+    text +=
+        fmt::format("{} from {:.1f} % to", has_less ? "fell" : "went", 100 * of_start->score.value);
+  }
+  text += fmt::format(" {:.1f} % ({:.1f} % against other patients' references)",
+                      100 * content.score.value, 100 * content.against_others);
+  if (content.exact_matches > 0)
+    text += fmt::format(". Exact matches: {} of {}", content.exact_matches, answers);
+  if (content.valid_json)
+    text += fmt::format(". Valid JSON: {} of {}", *content.valid_json, answers);
+  return text;
+}
+
 }  // namespace
 
 std::string Judgement::sentence() const {
@@ -70,6 +89,10 @@ Judgement judge(const TaskConfig& task, const JudgedScores& scores) {
   TrainingGains gains{.task_measure = count_layout(task).kind};
   for (const TaskMeasure& baseline : model.baselines)
     gains.over_baselines.push_back(paired_gain(model, baseline));
+  const AnswerContent* start_content =
+      scores.start && scores.start->content ? &*scores.start->content : nullptr;
+  gains.has_less_content = model.content && start_content != nullptr &&
+                           model.content->score.value < start_content->score.value;
   std::string finding;
   if (scores.start) {
     const ScoreGain gain = paired_gain(model, *scores.start);
@@ -87,6 +110,7 @@ Judgement judge(const TaskConfig& task, const JudgedScores& scores) {
                           scores.higher_loss->before, scores.higher_loss->after, finding);
   }
   finding += baseline_findings(model.baselines, gains.over_baselines);
+  if (model.content) finding += content_findings(*model.content, start_content, model.cases);
   if (scores.is_start_lost) finding += lost_start_remark;
   if (model.warning) finding += ". Warning: " + model.warning->text;
   return {outcome, std::move(finding), scores.start.has_value(), is_by_loss};

@@ -37,6 +37,7 @@ struct TaskMeasure : Estimate {
   std::optional<Notice> warning = {};
   /// Counts the blanks and unlisted values. They are errors in `fields`, but not in `value`.
   std::size_t unlisted = 0;
+  std::optional<AnswerContent> content = {};  ///< task_measure sets it from Task::content.
 };
 
 TaskMeasure measure_of(const Task& task, const ScoredModel& answered);

@@ -2,7 +2,9 @@
 // What `eval` and the console say about the predictions for notes with known answers.
 
 #include <fmt/format.h>
+#include <functional>
 #include <nlohmann/json.hpp>
+#include "task/config/estimate.hpp"
 #include "task/prediction.hpp"
 #include "task/scoring/prediction_table.hpp"
 
@@ -16,6 +18,21 @@ struct ScoredModel {
   std::string name = {};
 };
 
+/// Holds what is measured of written answers besides ROUGE.
+struct AnswerContent {
+  Estimate score = {};        ///< is an F1 of words, in which rare ones count most
+  double against_others = 0;  ///< is that score against other patients' references
+  std::size_t exact_matches = 0;
+  std::optional<std::size_t> valid_json = {};  ///< is set if all references are JSON
+};
+
+/// Describes the findings that a user wants counted in written answers.
+struct ListedFindings {
+  std::shared_ptr<const TermList> terms;
+  /// Returns the code that a match shares with its synonyms, or an empty text.
+  std::function<std::string(const notes::Mention&)> code_of;
+};
+
 struct ReportInput {
   const ScoredNotes& scored;
   Request request;
@@ -25,6 +42,7 @@ struct ReportInput {
   std::size_t detailed = 0;                   ///< the model whose details are shown
   bool is_brief = false;                      ///< the text has only the main tables
   bool has_filtered_kinds = false;            ///< the notes were read without some kinds of fact
+  std::optional<ListedFindings> findings = {};
 
   /// Returns a text such as "80 notes of 20 held-out patients".
   std::string scope(std::size_t notes, std::size_t patients) const {

@@ -1,12 +1,17 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <cmath>
 
 #include "base/random.hpp"
 #include "base/utf8.hpp"
 #include "model/source/open_model.hpp"
+#include "task/answers/answer_content.hpp"
+#include "task/answers/answer_findings.hpp"
 #include "task/answers/answer_variety.hpp"
 #include "task/answers/new_numbers.hpp"
+#include "task/answers/new_words.hpp"
 #include "task/answers/rouge.hpp"
+#include "task/codes/term_list.hpp"
 #include "task/generation/answer_prompt.hpp"
 #include "task/generation/answer_text.hpp"
 #include "task/generation/example_texts.hpp"
@@ -41,6 +46,39 @@ TEST(NewNumbers, AreComparedByValue) {
   EXPECT_THAT(new_numbers("2,5 mg and 0.5 ml, 1000 IU; 80; 42; 3/4/2021.", asked), ElementsAre());
   EXPECT_THAT(new_numbers("25 mg, 5 ml, 12, 100 and 25 again", asked),
               ElementsAre("25", "5", "12", "100"));
+}
+
+TEST(NewNumbers, AreNoListMarks) {
+  const Messages asked{{"user", "1. Cough\n2. Fever"}};
+  for (const char* answer : {"1. Rest.\n2. Fluids.\n3) Review.", "1. Rest. 2. Fluids. 3. Review.",
+                             "Plan: 1. Rest. 2. Fluids.", "**1.** Rest\n  (2) Fluids"})
+    EXPECT_THAT(new_numbers(answer, asked), ElementsAre()) << answer;
+  EXPECT_THAT(new_numbers("1. Take 2 pills.\n2. Stage: 3. Rest.\n7. Go", asked),
+              ElementsAre("2", "3", "7"));
+  EXPECT_THAT(new_numbers("Grade: 1. Clear margins.", asked), ElementsAre("1"));
+}
+
+TEST(NewWords, AreThoseOfWhichTheInputHasNoForm) {
+  const Messages asked{{"user", "Enlarged HEART. An opacity, or pneumonia. Fièvre. 胸部"}};
+  EXPECT_THAT(new_words("1. Enlargement of the heart, opacities, FIÈVRE, 5mg.", asked),
+              ElementsAre());
+  EXPECT_THAT(new_words("No Pneumothorax; no pneumothorax. 腹部", asked),
+              ElementsAre("No", "Pneumothorax", "腹"));
+}
+
+TEST(CopiedPhrases, IgnoreAStockAnswerAndAreBounded) {
+  const Exchange exchange{{{"user", "No acute fracture. A small left pleural effusion is seen."}},
+                          "Small left effusion. No acute disease."};
+  const auto counts = [](const Exchange& asked, std::string_view answer) {
+    std::vector<double> own(2);
+    count_copied_phrases(asked, answer, own);
+    return own;
+  };
+  EXPECT_THAT(counts(exchange, "No acute disease."), ElementsAre(0, 0.125));
+  EXPECT_THAT(counts(exchange, "Small left pleural fluid."), ElementsAre(0.25, 0.125));
+  std::string text;
+  for (int word = 1000; word < 1100; ++word) text += std::to_string(word) + ' ';
+  EXPECT_THAT(counts({{{"user", text}}, text}, text), ElementsAre(1, 0));
 }
 
 class WrittenAnswers : public ::testing::Test {
@@ -205,6 +243,65 @@ TEST_F(WrittenAnswers, BeatingTheBaseModelAloneIsNoHelp) {
   };
   EXPECT_FALSE(helped(constant));
   EXPECT_TRUE(helped(right));
+}
+
+TEST_F(WrittenAnswers, ContentWeightsWordsByTheirRarityAmongTheReferences) {
+  const Task& task = task_of(codec_.task);
+  const std::vector<std::string> references{"Normal.", "Normal.", "Effusions."};
+  const double frequent = std::pow(std::log(2.0), 2), rare = std::pow(std::log(4.0), 2);
+  const AnswerContent constant = content_of(task, scored(references, {"Normal."}));
+  EXPECT_NEAR(constant.score.value, 4 * frequent / (5 * frequent + rare), 1e-12);
+  EXPECT_NEAR(constant.against_others, constant.score.value, 1e-12);
+  EXPECT_EQ(constant.exact_matches, 2);
+  EXPECT_FALSE(constant.valid_json);
+  const ScoredModel right = scored(references, {"normal", "normal", "effusion"});
+  EXPECT_NEAR(content_of(task, right).score.value, 1, 1e-12);
+  EXPECT_GT(content_of(task, right).against_others, 0);
+  notes_[1].patient_id = notes_[0].patient_id;
+  EXPECT_NEAR(content_of(task, right).against_others, 0, 1e-12);
+}
+
+TEST_F(WrittenAnswers, ValidJsonIsCountedWhereAllReferencesAreJson) {
+  const Task& task = task_of(codec_.task);
+  const std::vector<std::string> answers{R"({"a": 2})", R"({"a: 1})", std::string(100'000, '[')};
+  EXPECT_EQ(content_of(task, scored({R"({"a": 1})", "[1]", "[]"}, answers)).valid_json, 1);
+  EXPECT_FALSE(content_of(task, scored({R"({"a": 1})", "2"}, answers)).valid_json);
+}
+
+TEST_F(WrittenAnswers, AModelThatHasLostContentHasNotHelped) {
+  std::vector<std::string> references{"effusion", "cardiomegaly", "fracture", "emphysema"};
+  std::vector<std::string> of_start = references;
+  references.resize(40, "normal");
+  of_start.resize(40, "");
+  ScoredModel start = scored(references, of_start), tuned = start;
+  for (Prediction& one : tuned.predictions) one.answer = "normal";
+  const Task& task = task_of(codec_.task);
+  JudgedScores scores{measure_of(task, tuned), measure_of(task, start)};
+  scores.model.baselines.push_back(measure_of(task, task.baselines(tuned).front()));
+  ASSERT_EQ(judge(codec_.task, scores).outcome, TrainingOutcome::helped);
+  scores.model.content = task.content(tuned);
+  scores.start->content = task.content(start);
+  const Judgement verdict = judge(codec_.task, scores);
+  EXPECT_EQ(verdict.outcome, TrainingOutcome::unclear);
+  EXPECT_THAT(verdict.finding, ::testing::HasSubstr("rare words, fell from"));
+}
+
+TEST_F(WrittenAnswers, FindingsAreCountedWithTheirNegations) {
+  const auto terms = std::make_shared<TermList>();
+  for (const char* term : {"effusion", "edema", "findings"}) terms->add("finding", term);
+  terms->finish();
+  const auto counted = [&](const std::string& reference, const std::string& answer) {
+    const ListedFindings list{terms, [](const notes::Mention&) { return std::string{}; }};
+    const FindingCounts counts = count_findings(list, scored({reference}, {answer}));
+    return std::vector{counts.right, counts.missed, counts.negated, counts.extra, counts.invented};
+  };
+  for (const char* answer : {"Effusions without edema.", "No edema, but an effusion.",
+                             "No edema; small effusion.", "1. No edema.\n2. Effusion."})
+    EXPECT_THAT(counted("An effusion.", answer), ElementsAre(1, 0, 0, 0, 0)) << answer;
+  for (const char* answer : {"No edema or effusion.", "Effusion: absent", "Effusion is not seen."})
+    EXPECT_THAT(counted("An effusion.", answer), ElementsAre(0, 0, 1, 0, 0)) << answer;
+  // The input of every note is the word "findings".
+  EXPECT_THAT(counted("Effusion, no edema.", "Edema and findings."), ElementsAre(0, 1, 0, 1, 1));
 }
 
 TEST_F(WrittenAnswers, ExamplesCountTowardsNoSequence) {

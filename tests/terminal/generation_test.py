@@ -95,6 +95,7 @@ class Writing(PairsTest):
         cough, fever, blank, long = csv.DictReader((self.folder / "answers.csv").read_text().splitlines())
         self.assertEqual([cough[key] for key in ("answer", "input_cut", "answer_cut", "new_numbers")],
                          [ANSWERS["cough"], "no", "no", "30"])
+        self.assertRegex(cough["new_words"], r"^codeine\W+mg$")
         self.assertEqual((fever["answer"], blank["answer"], long["input_cut"]), ("'=aspirin", "", "yes"))
         self.assertIn("hippocrypt-model:", cough["hippocrypt_origin"])
         self.write_lines([{"prompt": "She has a rash", "completion": "x"}, {"prompt": "", "completion": "x"}])
@@ -105,6 +106,12 @@ class Writing(PairsTest):
     def check_scores(self) -> None:
         scores = json.loads(self.succeed("eval", "generation", "--run=study", "--data=pairs.csv", "--json"))
         self.assertEqual((scores["helped"], scores["models"][1]["rougeL"]["value"]), (True, 1))
+        verdict = json.loads((self.folder / "runs/study/verdict.json").read_text())["content"]
+        self.assertEqual((verdict["after"], verdict["exact_matches"]), (1, 1))
+        self.assertLess(max(verdict["before"], verdict["against_other_patients"]), 0.5)
+        (self.folder / "drugs.txt").write_text("codeine\ncream\n")
+        listed = json.loads(self.succeed("eval", "generation", "--run=study", "--terms=drugs.txt", "--json"))
+        self.assertEqual([one["findings"]["right"] for one in listed["models"]], [0, 8])
         self.succeed("generate", "pairs.csv", "--run=study", "-o", "all.csv")
         self.assertRegex(self.said("eval", "generation", "--predictions=all.csv", "--data=pairs.csv", *COLUMNS),
                          "predictions 100.0 %")
@@ -204,12 +211,18 @@ class Writing(PairsTest):
         self.assertIn("interval of the ROUGE-L", self.said("plan", "study.toml"))
         self.succeed("train", "study.toml", "--first-use")
         file = self.folder / "runs/study/adapter/evaluation.json"
-        sample = (SOURCE / "tests/terminal/evaluation_4.json").read_text()
         for key in ("version", "layout", "clip"):
-            self.assertEqual(json.loads(file.read_text())[key], json.loads(sample)[key])
-        file.write_text(sample)
-        self.succeed("adapter", "export", "--adapter=study", "--peft=exported")
-        self.assertIn("ROUGE-L", (self.folder / "exported/README.md").read_text())
+            self.assertEqual(json.loads(file.read_text())[key],
+                             json.loads((SOURCE / "tests/terminal/evaluation_5.json").read_text())[key])
+        for version in (4, 5):
+            shutil.copy(SOURCE / f"tests/terminal/evaluation_{version}.json", file)
+            self.succeed("adapter", "export", "--adapter=study", f"--peft=exported-{version}")
+            card = (self.folder / f"exported-{version}/README.md").read_text()
+            self.assertEqual(("ROUGE-L" in card, "copied phrases" in card), (True, version == 5))
+        self.succeed("train", "study.toml", "--set=evaluation.content=false", "--set=run.name=earlier",
+                     "--set=privacy.budget=20")
+        earlier = json.loads((self.folder / "runs/earlier/adapter/evaluation.json").read_text())
+        self.assertEqual((earlier["version"], earlier["clip"]), (4, 1))
 
     def test_a_decoder_without_a_chat_template_chats_with_an_instruction(self) -> None:
         self.serve(f"--model={MODEL}", "--instruction=Name the drug.")

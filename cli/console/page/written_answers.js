@@ -6,8 +6,17 @@ export const instructionField = (answers) => field("Instruction (optional)",
   textBox("instruction", { class: "wide", value: answers.instruction ?? "", oninput: (event) => (answers.instruction = event.target.value.trim()) }),
   "Say in one sentence what the model should write. It is public, so it must not mention a patient.");
 
-export const writtenAnswerView = ({ answer, input_cut: isInputCut, answer_cut: isAnswerCut, loop_cut: isLoopCut, new_numbers: numbers }) => [
-  answer ? element("p", { class: "marked user-text" }, answer) : hint("It has written nothing."),
+/** Divides the answer into its words and what lies between them. In a script without spaces, each character is a word. */
+function withNewWordsMarked(answer, newWords) {
+  const unspaced = "\\p{sc=Han}\\p{sc=Hiragana}\\p{sc=Katakana}\\p{sc=Thai}\\p{sc=Lao}\\p{sc=Khmer}\\p{sc=Myanmar}";
+  const word = new RegExp(`([${unspaced}]\\p{M}*|(?:(?![${unspaced}])[\\p{L}\\p{N}\\p{M}])+)`, "u");
+  const marked = new Set(newWords.map((one) => one.toLowerCase()));
+  return answer.split(word).map((part) => (marked.has(part.toLowerCase()) ? element("mark", {}, part) : part));
+}
+
+export const writtenAnswerView = ({ answer, input_cut: isInputCut, answer_cut: isAnswerCut, loop_cut: isLoopCut, new_numbers: numbers, new_words: words }) => [
+  answer ? element("p", { class: "marked user-text" }, withNewWordsMarked(answer, words)) : hint("It has written nothing."),
+  words.length > 0 && hint("The highlighted words are not in the note. Check that the note supports them."),
   isInputCut && warning("The note is too long, so the model has not read its middle."),
   isAnswerCut && warning("The answer was cut at the token limit."),
   isLoopCut && warning("The answer began to repeat itself, so it ends before the repeats."),
@@ -15,10 +24,10 @@ export const writtenAnswerView = ({ answer, input_cut: isInputCut, answer_cut: i
 
 export function rougeScores({ baselines, models: [base, ...tuned], start, answers }) {
   const estimate = ({ value, low, high }) => `${percent(value)} (${percent(low)} to ${percent(high)})`;
-  const columns = [{ name: "Answers of" }, ...["ROUGE-1", "ROUGE-2", "ROUGE-L"].map((name) => ({ name, css: "number" }))];
-  const rows = [...baselines, base, ...(start ? [start] : []), ...tuned].map((one) => [one.model, ...[one.rouge1, one.rouge2, one.rougeL].map(estimate)]);
+  const columns = [{ name: "Answers of" }, ...["ROUGE-1", "ROUGE-2", "ROUGE-L", "Content"].map((name) => ({ name, css: "number" }))];
+  const rows = [...baselines, base, ...(start ? [start] : []), ...tuned].map((one) => [one.model, ...[one.rouge1, one.rouge2, one.rougeL, one.content].map(estimate)]);
   return [table(columns, rows, { class: "rows", "aria-label": "ROUGE" }),
-    hint("The brackets hold 95 % intervals. ROUGE counts the words that two texts share, and does not measure whether an answer is true."),
+    hint("The brackets hold 95 % intervals. ROUGE counts the words that two texts share, and the content score weights them by how rare they are. Neither measures whether an answer is true."),
     element("h2", {}, "Answers side by side"),
     table(["Input", "Reference", "Before training", "After training"].map((name) => ({ name, css: "compared" })), answers,
       { class: "rows", "aria-label": "Answers side by side" })];

@@ -119,6 +119,9 @@ SettingRows settings_of(EvaluationConfig& config) {
       {"before", flag(config.before), Use::result_if_set,
        "whether the adapter that training starts from is scored too; recipe 3 turns it off for a "
        "head without `adapter.start`"},
+      {"content", flag(config.content), Use::result_if_set,
+       "whether written answers also get a content score: the F1 of the phrases that they copy "
+       "from their input. `init` and `study create` turn it on"},
       {"patience", whole(config.patience, rounds), Use::result_if_set,
        "early stopping: number of evaluations in a row without a gain that end the run; 0 never "
        "stops early"},

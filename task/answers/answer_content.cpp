@@ -1,0 +1,174 @@
+#include "task/answers/answer_content.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <set>
+
+#include "base/characters.hpp"
+#include "base/trim.hpp"
+#include "task/answers/rouge.hpp"
+#include "task/scoring/measure.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+constexpr std::size_t stem_characters = 5, least_long_word_characters = 4;
+/// An answer and its reference count fully if they have copied so many phrases together.
+constexpr double phrases_of_full_answer = 8;
+
+using Stems = std::set<std::string>;
+
+std::string stem_of(std::string_view word) {
+  std::size_t end = std::min(word.size(), stem_characters);
+  while (end < word.size() && count_characters(word.substr(0, end + 1)) <= stem_characters) ++end;
+  return std::string{word.substr(0, end)};
+}
+
+Stems stems_of(std::string_view text) {
+  Stems stems;
+  for (const std::string& word : rouge_words(text)) stems.insert(stem_of(word));
+  return stems;
+}
+
+Stems common_stems(const Stems& first, const Stems& second) {
+  Stems common;
+  std::ranges::set_intersection(first, second, std::inserter(common, common.end()));
+  return common;
+}
+
+class StemWeights {
+ public:
+  explicit StemWeights(const std::vector<Stems>& references)
+      : references_{static_cast<double>(references.size())} {
+    for (const Stems& reference : references) {
+      for (const std::string& stem : reference) ++frequencies_[stem];
+    }
+  }
+
+  double of_stem(const std::string& stem) const {
+    const auto found = frequencies_.find(stem);
+    const double frequency = found == frequencies_.end() ? 1 : found->second;
+    return std::pow(std::log((references_ + 1) / frequency), 2);
+  }
+
+  double of_text(const Stems& stems) const {
+    double sum = 0;
+    for (const std::string& stem : stems) sum += of_stem(stem);
+    return sum;
+  }
+
+ private:
+  double references_;
+  std::map<std::string, double> frequencies_;
+};
+
+struct ScoredStems {
+  std::vector<Stems> answers, references;
+};
+
+/// Holds sums over every pair of an answer and a reference among some documents.
+struct PairSums {
+  double common = 0, of_both = 0;
+};
+
+PairSums sums_of_all_pairs(const ScoredStems& stems, const StemWeights& weights,
+                           std::span<const std::size_t> documents) {
+  std::map<std::string, double> in_references;
+  for (const std::size_t i : documents) {
+    for (const std::string& stem : stems.references[i]) ++in_references[stem];
+  }
+  PairSums sums;
+  for (const std::size_t i : documents) {
+    for (const std::string& stem : stems.answers[i])
+      sums.common += weights.of_stem(stem) * in_references[stem];
+    sums.of_both += static_cast<double>(documents.size()) *
+                    (weights.of_text(stems.answers[i]) + weights.of_text(stems.references[i]));
+  }
+  return sums;
+}
+
+/// Pairs every answer with every reference, and takes out the pairs within a patient.
+double content_against_others(const Documents& documents, const ScoredStems& stems,
+                              const StemWeights& weights) {
+  std::vector<std::size_t> all;
+  std::map<std::string_view, std::vector<std::size_t>> patients;
+  for (std::size_t i = 0; i < documents.size(); ++i) {
+    all.push_back(i);
+    patients[documents[i].note->patient_id].push_back(i);
+  }
+  PairSums sums = sums_of_all_pairs(stems, weights, all);
+  for (const auto& [patient, own] : patients) {
+    const PairSums within = sums_of_all_pairs(stems, weights, own);
+    sums.common -= within.common;
+    sums.of_both -= within.of_both;
+  }
+  return sums.common > 0 && sums.of_both > 0 ? 2 * sums.common / sums.of_both : 0;
+}
+
+/// A bare number or word is no sign that JSON is wanted.
+bool is_json_document(std::string_view text) {
+  return (text.starts_with('{') || text.starts_with('[')) && nlohmann::json::accept(text);
+}
+
+/// Returns each long word with the next one. A word outside ASCII is long if it has three bytes,
+/// since it may be a single character of a script without spaces.
+Stems phrases_of(std::string_view text) {
+  Stems phrases;
+  std::string before;
+  for (const std::string& word : rouge_words(text)) {
+    const std::size_t characters = count_characters(word);
+    if (characters < least_long_word_characters && word.size() < 3 * characters) continue;
+    const std::string stem = stem_of(word);
+    if (!before.empty()) phrases.insert(before.append(" ").append(stem));
+    before = stem;
+  }
+  return phrases;
+}
+
+}  // namespace
+
+AnswerContent content_of(const Task& task, const ScoredModel& answered) {
+  AnswerContent content;
+  ScoredStems stems;
+  bool wants_json = true;
+  std::size_t valid_json = 0;
+  for (std::size_t i = 0; i < answered.documents.size(); ++i) {
+    const std::string reference =
+        last_exchange(*answered.documents[i].note, answered.request.task).reference;
+    const std::string_view answer = without_outer_spaces(answered.predictions[i].answer);
+    stems.answers.push_back(stems_of(answer));
+    stems.references.push_back(stems_of(reference));
+    if (answer == reference) ++content.exact_matches;
+    wants_json = wants_json && is_json_document(reference);
+    if (wants_json && is_json_document(answer)) ++valid_json;
+  }
+  if (wants_json) content.valid_json = valid_json;
+  const StemWeights weights{stems.references};
+  const TaskMeasure score =
+      measure_of(task, answered, [&](std::size_t i, std::span<double> counts) {
+        const Stems &answer = stems.answers[i], &reference = stems.references[i];
+        const double right = 2 * weights.of_text(common_stems(answer, reference));
+        counts[0] += right;
+        counts[1] += weights.of_text(answer) + weights.of_text(reference) - right;
+      });
+  content.score = {"content", score.value, score.low, score.high};
+  content.against_others = content_against_others(answered.documents, stems, weights);
+  return content;
+}
+
+void count_copied_phrases(const Exchange& exchange, std::string_view answer,
+                          std::span<double> counts) {
+  Stems of_input;
+  for (const model::ChatMessage& message : exchange.asked)
+    of_input.merge(phrases_of(message.content));
+  const Stems written = common_stems(phrases_of(answer), of_input);
+  const Stems wanted = common_stems(phrases_of(exchange.reference), of_input);
+  const auto right = static_cast<double>(2 * common_stems(written, wanted).size());
+  const auto of_both = static_cast<double>(written.size() + wanted.size());
+  const double whole = std::max(of_both, phrases_of_full_answer);
+  counts[0] += right / whole;
+  counts[1] += (of_both - right) / whole;
+}
+
+}  // namespace hippocrypt::task
