@@ -23,6 +23,15 @@ std::string expectation(LearningOutlook outlook) {
       .at(static_cast<std::size_t>(outlook));
 }
 
+/// The limits for written answers were measured by ROUGE, which their form alone can earn.
+std::string expectation_of_answers(LearningOutlook outlook) {
+  return fmt::format(
+      "This run is likely to learn the form of its answers{}. Whether they will say what is in the "
+      "note cannot be forecast: where one answer is frequent, a small model may give it to nearly "
+      "everybody. Try that first with `hippocrypt rehearse`, which spends no budget.",
+      outlook == LearningOutlook::good ? "" : " only in part");
+}
+
 /// The noise falls almost in proportion to the patients at a hospital, but only with the root of
 /// the number of hospitals, unless they share it.
 std::string remedies(const FederationConfig& config) {
@@ -76,7 +85,8 @@ std::string advice_summary(const FederationConfig& config, LearningOutlook outlo
         "out, so that training.effort decides.",
         steps, steps == 1 ? "" : "s");
   }
-  std::string text = expectation(outlook);
+  const bool is_of_form = type_of(config.task).has_free_answers && outlook != LearningOutlook::poor;
+  std::string text = is_of_form ? expectation_of_answers(outlook) : expectation(outlook);
   if (outlook != LearningOutlook::poor) {
     text += fmt::format(
         "\nThat assumes {}nearly as many patients as privacy.patients says."

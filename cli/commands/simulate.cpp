@@ -1,5 +1,7 @@
 // hippocrypt simulate: a whole federation in this process, from one TOML.
 
+#include "cli/commands/simulate.hpp"
+
 #include <fmt/format.h>
 
 #include <iostream>
@@ -9,7 +11,6 @@
 #include "app/compare/alone_comparison.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/commands/run_terminal.hpp"
 #include "cli/support/output.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
 #include "federation/client/state/account_check.hpp"
@@ -123,6 +124,8 @@ Status run_simulate(const SimulateFlags& flags) {
 }
 
 }  // namespace
+
+Status simulate_config(const RunFlags& flags) { return run_simulate({flags, {}}); }
 
 void add_simulate(CLI::App& app, int& exit_code) {
   CLI::App& command =
