@@ -6,6 +6,7 @@ import contextlib
 import csv
 import json
 import os
+import random
 import subprocess
 import time
 from pathlib import Path
@@ -16,6 +17,7 @@ from local_runs import ROOT, Program
 MODEL = "HuggingFaceTB/SmolLM2-135M-Instruct"
 LAST_LAYERS = ("--set=adapter.blocks=last:7", "--set=training.hidden_states=keep")
 MEQSUM = ("--text=message", "--answer=summary")
+OPEN_I = ("--text=findings", "--answer=impression")
 QUESTION = "--instruction=Summarize the patient's message as one short question."
 NO_DISORDER = "No disorder is named."
 HOSPITALS = ("anna", "river", "north")
@@ -70,6 +72,22 @@ def disorder(program: Program, corpora: Path, *flags: str) -> None:
     print(program.run("eval", "generation", "--predictions=answers.csv", "--data", test).output)
     for file in (test, Path("answers.csv")):
         print(f'{file} has "{NO_DISORDER}" {file.read_text().count(NO_DISORDER)} times')
+
+
+def open_i(program: Program, corpora: Path, *flags: str) -> None:
+    """Trains on 700 chest reports, and tests on the development reports whose findings those do not have."""
+    with (corpora / "open-i/pairs.csv").open(newline="", encoding="utf-8") as file:
+        rows = [{"patient_id": row.pop("uid"), **row} for row in csv.DictReader(file)]
+    training = random.Random(1).sample([row for row in rows if row["split"] == "train"], 700)
+    seen = {row["findings"] for row in training}
+    test = [row for row in rows if row["split"] == "development" and row["findings"] not in seen]
+    for row in rows:
+        del row["split"]
+    train(program, "open-i", "--notes", write_rows(Path("open-i.csv"), training), *OPEN_I, "--patients=700", *flags,
+          "--instruction=Write the impression for the findings of this chest radiograph.",
+          "--set=task.max_answer_tokens=64")
+    print(program.run("eval", "generation", "--run=open-i", "--data", write_rows(Path("test.csv"), test),
+                      "--terms", ROOT / "benchmarks/examples/chest-findings.csv").output)
 
 
 def make_study(program: Program, corpora: Path, *flags: str) -> None:
@@ -128,10 +146,10 @@ def peers(program: Program, corpora: Path, repeats: int) -> None:
 
 
 def main() -> None:
-    commands = {"meqsum": meqsum, "mts-dialog": mts_dialog, "disorder": disorder, "mission": mission}
+    commands = {"meqsum": meqsum, "mts-dialog": mts_dialog, "disorder": disorder, "open-i": open_i, "mission": mission}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("command", choices=[*commands, "peers"])
-    parser.add_argument("corpora", type=Path, help="folder with meqsum/, mts-dialog/ and phee/")
+    parser.add_argument("corpora", type=Path, help="folder with meqsum/, mts-dialog/, open-i/ and phee/")
     parser.add_argument("work", type=Path, help="folder for the runs")
     parser.add_argument("--program", type=Path, default=ROOT / "build/release/cli/hippocrypt")
     parser.add_argument("--repeats", type=int, default=3, help="timed runs of each peer")
