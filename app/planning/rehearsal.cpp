@@ -23,7 +23,7 @@ constexpr double least_share_of_patients = 0.75;
 Error real_notes_error(const std::filesystem::path& file, const char* holder) {
   return {Errc::invalid_config,
           fmt::format("{} has notes that {}, and a rehearsal does not protect them; give public or "
-                      "invented notes",
+                      "synthetic notes",
                       file.string(), holder)};
 }
 

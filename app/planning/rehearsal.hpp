@@ -1,5 +1,5 @@
 #pragma once
-// Turns a configuration for real notes into a simulation on public or invented ones, which has the
+// Turns a configuration for real notes into a simulation on public or synthetic ones, which has the
 // same noise and charges no privacy account.
 
 #include "app/planning/study_file.hpp"

@@ -68,7 +68,7 @@ void add_preflight(CLI::App& app, int& exit_code);
 void add_pretrain(CLI::App& app, int& exit_code);
 /// Makes the certificates of a federation.
 void add_provision(CLI::App& app, int& exit_code);
-/// Simulates a configuration on public or invented notes.
+/// Simulates a configuration on public or synthetic notes.
 void add_rehearse(CLI::App& app, int& exit_code);
 /// Writes a run as one HTML page.
 void add_report(CLI::App& app, int& exit_code);

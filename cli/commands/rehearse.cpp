@@ -1,4 +1,4 @@
-// hippocrypt rehearse: a configuration's verdict on public or invented notes, at no privacy cost.
+// hippocrypt rehearse: a configuration's verdict on public or synthetic notes, at no privacy cost.
 
 #include <iostream>
 
@@ -30,7 +30,7 @@ Status run_rehearse(const RehearseFlags& flags) {
 
 void add_rehearse(CLI::App& app, int& exit_code) {
   CLI::App& command = *app.add_subcommand(
-      "rehearse", "Try a configuration on public or invented notes, before it spends any budget");
+      "rehearse", "Try a configuration on public or synthetic notes, at no privacy cost");
   auto& flags = set_work<RehearseFlags>(command, run_rehearse, exit_code);
   command
       .add_option("config", flags.run.config,
@@ -38,7 +38,7 @@ void add_rehearse(CLI::App& app, int& exit_code) {
       ->required();
   command
       .add_option("--notes", flags.notes.path,
-                  "Public or invented notes like the real ones, which the hospitals divide")
+                  "Public or synthetic notes like the real ones, which the hospitals divide")
       ->required();
   add_repeatable(command, "--set", flags.run.overrides,
                  "Override a setting of the file, such as training.effort=standard; repeatable");
@@ -51,7 +51,7 @@ void add_rehearse(CLI::App& app, int& exit_code) {
       "The rehearsal has the real run's hospitals, steps and noise, and ends with the same kind\n"
       "of verdict. It never reads the real notes.\n"
       "Examples:\n"
-      "  hippocrypt rehearse study.toml --notes invented.csv\n"
+      "  hippocrypt rehearse study.toml --notes synthetic.csv\n"
       "  hippocrypt rehearse study.toml --notes public.csv --text findings --answer impression");
 }
 
