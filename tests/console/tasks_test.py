@@ -126,7 +126,7 @@ class TasksTest(unittest.TestCase):
         browser.see(self.command("generate", "--run=advice", "--prompt=She has a rash").strip())
         (self.console.folder / "one.csv").write_text("patient_id,complaint\n1,She has a rash\n")
         new_words = json.loads(self.command("generate", "one.csv", "--run=advice", "--json"))["new_words"]
-        marked = browser.texts(".beside section:last-child mark")  # The base model's answer comes first.
+        marked = browser.texts(".beside section:last-child mark.k1")  # The base model's answer comes first.
         self.assertEqual(set(map(str.lower, marked)), set(map(str.lower, new_words)))
         self.screen("written-answer", "The highlighted words are not in the note" if new_words else "Write the answer")
         browser.go("#/use/advice/evaluation")

@@ -11,7 +11,7 @@ function withNewWordsMarked(answer, newWords) {
   const unspaced = "\\p{sc=Han}\\p{sc=Hiragana}\\p{sc=Katakana}\\p{sc=Thai}\\p{sc=Lao}\\p{sc=Khmer}\\p{sc=Myanmar}";
   const word = new RegExp(`([${unspaced}]\\p{M}*|(?:(?![${unspaced}])[\\p{L}\\p{N}\\p{M}])+)`, "u");
   const marked = new Set(newWords.map((one) => one.toLowerCase()));
-  return answer.split(word).map((part) => (marked.has(part.toLowerCase()) ? element("mark", {}, part) : part));
+  return answer.split(word).map((part) => (marked.has(part.toLowerCase()) ? element("mark", { class: "k1" }, part) : part));
 }
 
 export const writtenAnswerView = ({ answer, input_cut: isInputCut, answer_cut: isAnswerCut, loop_cut: isLoopCut, new_numbers: numbers, new_words: words }) => [
