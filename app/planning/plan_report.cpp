@@ -122,9 +122,6 @@ std::string rounds_text(const RunPlan& plan) {
          '\n';
 }
 
-/// At this rate each way the line is said to be slow or fast enough.
-constexpr double usual_megabits = 100;
-
 /// What a line must carry where hospital, server and aggregator are processes of their own.
 std::string network_text(const RunPlan& plan) {
   if (plan.is_alone() && !plan.config.encryption.uses_server()) return {};
@@ -149,8 +146,8 @@ std::string network_text(const RunPlan& plan) {
       "between machines, a round of one hospital takes {} up and {} down including TLS: {} at {:g} "
       "Mbit/s\n",
       planned_bytes_text(round.up), planned_bytes_text(round.down),
-      seconds_text(federation::seconds_on_link(round, {usual_megabits, usual_megabits})),
-      usual_megabits);
+      seconds_text(federation::seconds_on_link(round, federation::usual_link_rate)),
+      federation::usual_link_rate.up);
   if (!plan.is_alone()) {
     text +=
         fmt::format("          heartbeats add {} bytes every {:g} s\n",

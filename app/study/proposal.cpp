@@ -341,7 +341,8 @@ Status Proposal::accept(std::string_view consent) const {
   if (spending) HIPPOCRYPT_TRY_VOID(save_consent(settings, *spending));
   HIPPOCRYPT_TRY_VOID(save_toml(settings.path(), settings.root()));
   HIPPOCRYPT_TRY_VOID(save_toml(site.path(), own));
-  return write_file_atomically(party.folder / accepted_terms_file, as_bytes(terms_text(*this)));
+  return write_file_atomically(party.folder / accepted_terms_file,
+                               as_bytes(stored_terms_text(*this)));
 }
 
 }  // namespace hippocrypt::app

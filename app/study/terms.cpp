@@ -185,11 +185,6 @@ std::string adapter_times(const Proposal& proposal, federation::RunNotes& notes,
   return times.empty() ? times : term("Time:", times);
 }
 
-std::string accepted_terms(const Proposal& proposal) {
-  const auto file = read_text_file(proposal.party.folder / accepted_terms_file, max_config_bytes);
-  return file ? *file : std::string{};
-}
-
 bool is_new(const StudyTerm& one, const std::string& accepted) {
   const std::size_t at = accepted.find(one.text);
   // A term that has lost its last lines has changed too.
@@ -236,6 +231,8 @@ std::string list_change_text(const SettingChange& change) {
 
 void add_study_terms(Proposal& proposal) {
   const auto& config = proposal.config;
+  if (auto text = read_text_file(proposal.party.folder / accepted_terms_file, max_config_bytes))
+    proposal.accepted_terms = std::move(*text);
   std::vector<StudyTerm>& terms = proposal.terms;
   terms = {{term("Study:", fmt::format("{}, with {}", proposal.offer.study,
                                        word_list(config.hospital_names(), "and")))},
@@ -291,18 +288,22 @@ void add_study_terms(Proposal& proposal) {
                     terms);
   }
   // This comes last, because it takes the notes.
-  if (!kind.empty() && is_new(of_adapter, accepted_terms(proposal)))
+  if (!kind.empty() && is_new(of_adapter, proposal.accepted_terms))
     proposal.time_forecast = adapter_times(proposal, notes, own);
 }
 
-std::string terms_text(const Proposal& proposal) {
+std::string stored_terms_text(const Proposal& proposal) {
   std::string text;
   for (const StudyTerm& one : proposal.terms) text += one.text;
   return text;
 }
 
+std::string terms_text(const Proposal& proposal) {
+  return stored_terms_text(proposal) + proposal.time_forecast;
+}
+
 std::string new_terms_text(const Proposal& proposal) {
-  const std::string accepted = accepted_terms(proposal);
+  const std::string& accepted = proposal.accepted_terms;
   std::string text;
   for (const StudyTerm& one : proposal.terms) {
     if (is_new(one, accepted)) text += one.summary.empty() ? one.text : one.summary;

@@ -9,9 +9,11 @@
 
 namespace hippocrypt::app {
 
-/// Fills in `terms`, `spending` and `time_forecast`, from the hospital's notes and account.
+/// Fills in `terms`, `accepted_terms`, `spending` and `time_forecast`, from the hospital's files.
 void add_study_terms(Proposal& proposal);
 /// Returns all of proposal.terms in full.
+std::string stored_terms_text(const Proposal& proposal);
+/// Returns the same with the forecast of the time.
 std::string terms_text(const Proposal& proposal);
 /// Returns the summaries of those terms that the party has not accepted before, and the
 /// forecast of the time.

@@ -188,7 +188,7 @@ Status review_and_accept(const AcceptFlags& flags, const StudyOffer& offer) {
   HIPPOCRYPT_TRY_VOID(ask_for_choices(offer, choices));
   HIPPOCRYPT_TRY(const Proposal proposal, Proposal::review(offer, choices));
   std::cout << (flags.verbose
-                    ? fmt::format("{}\n{}\n{}", terms_text(proposal) + proposal.time_forecast,
+                    ? fmt::format("{}\n{}\n{}", terms_text(proposal),
                                   changes_text(proposal.changes), checks_text(proposal.checks))
                     : brief_review(proposal))
             << fmt::format("\nThe fingerprint of {} is {}.\n",

@@ -24,6 +24,9 @@ Traffic products_on_link(const ServerTraffic& server, std::uint64_t steps);
 struct LinkRate {
   double up = 0, down = 0;
 };
+/// A plan gives a round's time on such a link.
+inline constexpr LinkRate usual_link_rate{100, 100};
+
 LinkRate link_rate(Traffic traffic, double seconds);
 /// Seconds that `traffic` takes at so many megabits a second each way: of the slower way.
 double seconds_on_link(Traffic traffic, LinkRate rate);

@@ -27,7 +27,7 @@ PartyChoices party_choices_in(const Json& request) {
 
 Json proposal_json(const Proposal& proposal) {
   Json review = checks_json(proposal.checks);
-  review["terms"] = terms_text(proposal) + proposal.time_forecast;
+  review["terms"] = terms_text(proposal);
   review["new_terms"] = new_terms_text(proposal);
   review["fingerprint"] = proposal.offer.fingerprint;
   review["roster_fingerprint"] = proposal.roster_fingerprint;
