@@ -63,7 +63,8 @@ ordered_json network_json(const RunPlan& plan) {
   if (plan.is_alone() && !plan.config.encryption.uses_server()) return nullptr;
   const Traffic round = plan.network_round(plan.hospitals.front());
   ordered_json out{{"step_tokens", step_tokens(plan.config)}, {"round", to_json(round)}};
-  out["round_seconds_at_100_mbit"] = federation::seconds_on_link(round, federation::usual_link_rate);
+  out["round_seconds_at_100_mbit"] =
+      federation::seconds_on_link(round, federation::usual_link_rate);
   return out;
 }
 

@@ -95,6 +95,12 @@ Status check_replaceable(const std::filesystem::path& file) {
 Result<Rehearsal> write_rehearsal(const std::filesystem::path& config,
                                   const std::vector<std::string>& overrides, NotesSource notes) {
   HIPPOCRYPT_TRY(Document document, Document::load(config, overrides));
+  if (document.find("site") != nullptr) {
+    return Error{Errc::invalid_config,
+                 config.string() +
+                     " only says how a party connects; give the study's settings, "
+                     "which are in federation.toml"};
+  }
   HIPPOCRYPT_TRY(const FederationConfig real, read_config(document, {.all_notes = true}));
   HIPPOCRYPT_TRY_VOID(check_other_notes(real, notes.path));
   Rehearsal rehearsal{config.parent_path() / (config.stem().string() + "-rehearsal.toml")};

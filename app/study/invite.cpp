@@ -100,16 +100,17 @@ Result<Document> first_settings(const CoordinatorFolder& folder, NewStudy study)
   if (!study.start.empty()) study.start = std::filesystem::absolute(study.start);
   std::vector<std::string> overrides;
   if (study.setting("run.name").empty()) overrides.push_back("run.name=" + toml_string(study.name));
-  HIPPOCRYPT_TRY(Document document,
-                 Document::parse(study_text(study, std::vector<NotesSource>(names.size()), names),
-                                 folder.aggregator() / federation_file_name, overrides));
+  const auto settings_of_study = [&] {
+    return Document::parse(study_text(study, std::vector<NotesSource>(names.size()), names),
+                           folder.aggregator() / federation_file_name, overrides);
+  };
+  HIPPOCRYPT_TRY(Document document, settings_of_study());
   // Half leaves the held-out patients room for later runs. Beside a list, they may be plain.
   const double half = document.root()["privacy"]["epsilon"].value_or(0.0) / 2;
-  if (half > 0 && study.task.terms->empty() && document.find("evaluation.epsilon") == nullptr)
-    HIPPOCRYPT_TRY_VOID(document.apply(fmt::format("evaluation.epsilon={}", half)));
-  if (half > 0 && type_of(study.task).has_free_answers &&
-      document.find("evaluation.content") == nullptr)
-    HIPPOCRYPT_TRY_VOID(document.apply("evaluation.content=true"));
+  if (half > 0 && study.task.terms->empty() && document.find("evaluation.epsilon") == nullptr) {
+    study.settings.push_back(fmt::format("evaluation.epsilon={}", half));
+    HIPPOCRYPT_TRY(document, settings_of_study());
+  }
   if (!count_overrides(document).empty() && study.setting("privacy.budget").empty()) {
     HIPPOCRYPT_TRY(const auto count, read_planned_count(document, {"privacy.budget=inf"}));
     if (const double both = count.evaluation.counting.training.epsilon; both > 0)

@@ -71,7 +71,7 @@ struct Proposal {
   bool needs_consent = false;  ///< The hospital has not consented to that fingerprint yet.
   std::optional<federation::EvaluationConfig> count = {};  ///< that comes before the training
   std::vector<StudyTerm> terms = {};
-  std::string accepted_terms = {};  ///< is the text that the party has last accepted
+  std::string accepted_terms = {};                 ///< is the text that the party has last accepted
   std::optional<privacy::Spending> spending = {};  ///< that the terms allow the account to reach
   /// Is a paragraph like a term's, which is not stored because it differs between readings. It is
   /// empty once the party has accepted this kind of adapter.

@@ -25,9 +25,14 @@ std::optional<task::Estimate> content_score(const EvaluationResult& result,
   return score;
 }
 
-std::string content_sentence(const EvaluationResult& result) {
-  const auto before = content_score(result, result.before());
-  const auto after = content_score(result, result.after());
+struct ContentChange {
+  std::optional<task::Estimate> before, after;
+
+  bool is_loss() const { return before && after && after->value < before->value; }
+};
+
+std::string content_sentence(const EvaluationResult& result, const ContentChange& content) {
+  const auto& [before, after] = content;
   if (!after) return {};
   return fmt::format(" The {} {} {}.", after->name,
                      before ? "went from " + result.score_text(*before) + " to" : "is",
@@ -35,7 +40,7 @@ std::string content_sentence(const EvaluationResult& result) {
 }
 
 std::string comparison_sentence(const EvaluationResult& result, const EvaluatedRound& first,
-                                const EvaluatedRound& last) {
+                                const EvaluatedRound& last, const ContentChange& content) {
   const task::CountKind kind = result.layout.kind;
   const task::Estimate before = result.measure_of(first), after = result.measure_of(last);
   const auto& [lower, higher] = std::ranges::minmax(before, after, {}, &task::Estimate::value);
@@ -43,15 +48,11 @@ std::string comparison_sentence(const EvaluationResult& result, const EvaluatedR
   const double margin = std::hypot(lower.high - lower.value, higher.value - higher.low);
   const auto gain = task::ScoreGain::around(gain_of(kind, before, after), margin);
   const bool are_alike = first.has_hospitals_of(last);
-  task::TrainingGains gains{.task_measure = kind};
+  task::TrainingGains gains{.task_measure = kind, .has_less_content = content.is_loss()};
   if (are_alike) gains.over_start = gain;
   const task::TrainingOutcome outcome = outcome_of(gains);
-  const auto content_before = content_score(result, &first);
-  const auto content_after = content_score(result, &last);
-  const bool has_less_content =
-      content_before && content_after && content_after->value < content_before->value;
   // Only a hospital's own verdict also compares with the task's baselines.
-  const bool lacks_baselines = are_alike && gain.is_better() && !has_less_content &&
+  const bool lacks_baselines = are_alike && gain.is_better() && !gains.has_less_content &&
                                outcome != task::TrainingOutcome::helped;
   const char* opening = lacks_baselines ? "The score rose" : verdict_opening(outcome);
   return fmt::format("{}: {} went from {} to {}{}.", opening, after.name,
@@ -111,17 +112,18 @@ std::string EvaluationResult::verdict() const {
   if (settings.counts_patients()) return count_verdict(*this);
   const EvaluatedRound *first = before(), *last = after();
   if (last == nullptr) return "The final adapter has no score; the hospitals' logs say why.";
+  const ContentChange content{content_score(*this, first), content_score(*this, last)};
   std::string text =
       "The noise hides the joint score, because too few patients were scored; each hospital's "
       "`eval` gives its own.";
   if (!is_hidden(measure_of(*last))) {
     text =
         first != nullptr && !starts_untrained
-            ? comparison_sentence(*this, *first, *last)
+            ? comparison_sentence(*this, *first, *last, content)
             : fmt::format("The adapter's {} is {} at {}.", measure_name(layout.kind),
                           estimate_text(layout.kind, measure_of(*last)), scoring_hospitals(*last));
   }
-  text += content_sentence(*this);
+  text += content_sentence(*this, content);
   std::vector<std::string> hidden;
   for (const task::NoisyCounts& field : counts_by_field(counts_of(*last))) {
     const task::Estimate own = field_score(field);

@@ -67,14 +67,13 @@ void count_all_rows(const task::ScoredModel& answered, task::TaskMeasure& measur
   }
 }
 
-/// Returns the measure with all that a verdict needs.
+/// Returns the measure with all that a verdict needs, except for the answers' content.
 task::TaskMeasure measure_for_verdict(const task::Task& task, const task::ScoredModel& answered) {
   task::TaskMeasure measure = measure_of(task, answered);
   if (!answered.request.task.labels.empty()) measure.chance = measure_by_chance(task, answered);
   for (const task::ScoredModel& baseline : task.baselines(answered))
     measure.baselines.push_back(measure_of(task, baseline));
   measure.warning = task.measure_warning(answered);
-  measure.content = task.content(answered);
   return measure;
 }
 
@@ -103,17 +102,19 @@ void arrange_scored_models(const EvaluationPlan& plan, std::span<const task::Sco
   json["start"] = std::move(start);
 }
 
-/// `start` is null for an untrained head, since beating that proves nothing.
-void add_verdict(const task::Task& task, const EvaluationPlan& plan, const task::ScoredModel& model,
-                 const task::ScoredModel* start, task::Report& out) {
+/// `start` is a place in input.models. An untrained head has none, since beating it proves nothing.
+void add_verdict(const task::Task& task, const EvaluationPlan& plan, const task::ReportInput& input,
+                 std::optional<std::size_t> start, task::Report& out) {
+  const task::ScoredModel& model = input.models[input.detailed];
   task::JudgedScores scores{.model = measure_for_verdict(task, model),
                             .is_start_lost = plan.start.is_lost,
                             .higher_loss = plan.start.higher_loss,
                             .are_heldout = plan.scored.are_heldout};
-  if (start != nullptr) {
-    task::TaskMeasure& of_start = scores.start.emplace(measure_of(task, *start));
-    of_start.content = task.content(*start);
-    out.json["compared_with"] = start->name;
+  if (!out.contents.empty()) scores.model.content = out.contents[input.detailed];
+  if (start) {
+    task::TaskMeasure& of_start = scores.start.emplace(measure_of(task, input.models[*start]));
+    if (!out.contents.empty()) of_start.content = out.contents[*start];
+    out.json["compared_with"] = input.models[*start].name;
   }
   const task::Judgement verdict = judge(model.request.task, scores);
   out.json["outcome"] = outcome_name(verdict.outcome);
@@ -207,10 +208,10 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   }
   if (input.detailed > 0) {
     const bool is_new = plan.start.adapter.empty();
-    const task::ScoredModel& start = is_new ? input.models.front() : input.models.back();
-    add_answers_before(compared_answers(start), examples);
-    add_verdict(task, plan, input.models[input.detailed],
-                is_new && has_untrained_head ? nullptr : &start, out);
+    const std::size_t start = is_new ? 0 : input.models.size() - 1;
+    add_answers_before(compared_answers(input.models[start]), examples);
+    add_verdict(task, plan, input,
+                is_new && has_untrained_head ? std::nullopt : std::optional{start}, out);
   }
   count_seen_inputs(plan, input.detailed, progress, out.json);
   out.json["scored"] = plan.scored.are_heldout ? "heldout" : "all";
@@ -235,6 +236,7 @@ Result<task::TaskMeasure> task_measure(const std::shared_ptr<ModelSession>& sess
   HIPPOCRYPT_TRY_VOID(answer_question({session}, question, progress, stop));
   if (examples != nullptr) *examples = examples_of({session}, question, input);
   task::TaskMeasure measure = measure_for_verdict(*answering, question);
+  measure.content = answering->content(question);
   count_all_rows(question, measure);
   return measure;
 }

@@ -20,9 +20,7 @@ constexpr double phrases_of_full_answer = 8;
 using Stems = std::set<std::string>;
 
 std::string stem_of(std::string_view word) {
-  std::size_t end = std::min(word.size(), stem_characters);
-  while (end < word.size() && count_characters(word.substr(0, end + 1)) <= stem_characters) ++end;
-  return std::string{word.substr(0, end)};
+  return std::string{CharacterIndex{word}.part(0, stem_characters)};
 }
 
 Stems stems_of(std::string_view text) {
@@ -39,17 +37,21 @@ Stems common_stems(const Stems& first, const Stems& second) {
 
 class StemWeights {
  public:
-  explicit StemWeights(const std::vector<Stems>& references)
-      : references_{static_cast<double>(references.size())} {
+  explicit StemWeights(const std::vector<Stems>& references) {
+    const auto weight_at = [&references](double frequency) {
+      return std::pow(std::log((static_cast<double>(references.size()) + 1) / frequency), 2);
+    };
+    std::map<std::string, double> frequencies;
     for (const Stems& reference : references) {
-      for (const std::string& stem : reference) ++frequencies_[stem];
+      for (const std::string& stem : reference) ++frequencies[stem];
     }
+    for (const auto& [stem, frequency] : frequencies) weights_.emplace(stem, weight_at(frequency));
+    of_unknown_stem_ = weight_at(1);
   }
 
   double of_stem(const std::string& stem) const {
-    const auto found = frequencies_.find(stem);
-    const double frequency = found == frequencies_.end() ? 1 : found->second;
-    return std::pow(std::log((references_ + 1) / frequency), 2);
+    const auto found = weights_.find(stem);
+    return found == weights_.end() ? of_unknown_stem_ : found->second;
   }
 
   double of_text(const Stems& stems) const {
@@ -59,8 +61,8 @@ class StemWeights {
   }
 
  private:
-  double references_;
-  std::map<std::string, double> frequencies_;
+  std::map<std::string, double> weights_;
+  double of_unknown_stem_ = 0;
 };
 
 struct ScoredStems {

@@ -49,6 +49,15 @@ bool is_denied_at(std::string_view text, notes::TextPlace clause, notes::TextPla
   return is_negating(after.words.back()) || std::ranges::count(after.words, word_not) > 0;
 }
 
+/// Reads check boxes and signs, as in "[ ] effusion" and "edema (-)". They win over words.
+bool is_affirmed_in(std::string_view text, notes::TextPlace sentence, notes::TextPlace mention) {
+  for (const auto& [place, is_denied] : notes::signed_places(text_at(text, sentence))) {
+    if (sentence.begin + place.begin < mention.end && mention.begin < sentence.begin + place.end)
+      return !is_denied;
+  }
+  return !is_denied_at(text, clause_around(text, sentence, mention.begin), mention);
+}
+
 StatedFindings findings_in(const ListedFindings& list, std::string_view text) {
   StatedFindings stated;
   std::vector<notes::Sentence> sentences = notes::find_structure(text);
@@ -59,8 +68,7 @@ StatedFindings findings_in(const ListedFindings& list, std::string_view text) {
       if (one.place.begin <= place.begin && place.begin < one.place.end) sentence = one.place;
     }
     const std::string code = list.code_of(mention);
-    stated[code.empty() ? mention.term : code] |=
-        !is_denied_at(text, clause_around(text, sentence, place.begin), place);
+    stated[code.empty() ? mention.term : code] |= is_affirmed_in(text, sentence, place);
   }
   return stated;
 }

@@ -182,7 +182,10 @@ Result<Report> AnswerTask::report(const ReportInput& input) const {
   for (const ScoredModel& baseline : baselines(detailed))
     others.push_back(add_rows(baseline, out.json["baselines"]));
   scores.reserve(models.size());
-  for (const ScoredModel& model : models) scores.push_back(add_rows(model, out.json["models"]));
+  for (const ScoredModel& model : models) {
+    scores.push_back(add_rows(model, out.json["models"]));
+    out.contents.push_back(scores.back().content.value_or(AnswerContent{}));
+  }
   TaskMeasure& own = scores[input.detailed];
   own.baselines = std::move(others);
   out.json["notes"] = own.notes;

@@ -32,24 +32,28 @@ bool is_stop_word(std::string_view word) {
 
 }  // namespace
 
-std::vector<std::string> new_words(std::string_view answer, const Messages& asked) {
-  static const RE2 written_word{R"([\pL\pN][\pL\pN\pM]*)"};
+std::vector<notes::TextPlace> new_word_places(std::string_view answer, const Messages& asked) {
   static const RE2 number{R"(^\pN)"};
   std::set<std::string> known;
   for (const model::ChatMessage& message : asked) {
     for (std::string& word : rouge_words(message.content)) known.insert(std::move(word));
   }
-  std::vector<std::string> found;
-  for (const notes::TextPlace place : notes::matched_places(answer, written_word)) {
+  const auto is_known = [&known](const std::string& word) { return has_form_of(known, word); };
+  std::vector<notes::TextPlace> places = word_places(answer);
+  std::erase_if(places, [&](notes::TextPlace place) {
     const std::string_view written = text_at(answer, place);
-    if (notes::has_match(written, number) || is_stop_word(written)) continue;
-    // A script without spaces gives several words here, each of one character.
-    const RougeWords words = rouge_words(written);
-    for (const std::string& word : words) {
-      if (has_form_of(known, word)) continue;
-      known.insert(word);
-      found.emplace_back(words.size() == 1 ? written : word);
-    }
+    return notes::has_match(written, number) || is_stop_word(written) ||
+           std::ranges::all_of(rouge_words(written), is_known);
+  });
+  return places;
+}
+
+std::vector<std::string> new_words(std::string_view answer, const Messages& asked) {
+  std::set<RougeWords> listed;
+  std::vector<std::string> found;
+  for (const notes::TextPlace place : new_word_places(answer, asked)) {
+    const std::string_view written = text_at(answer, place);
+    if (listed.insert(rouge_words(written)).second) found.emplace_back(written);
   }
   return found;
 }

@@ -6,12 +6,16 @@
 #include <string_view>
 #include <vector>
 
+#include "notes/fact_place.hpp"
 #include "task/answers/exchange.hpp"
 
 namespace hippocrypt::task {
 
-/// Returns each such word once, as the answer first writes it. Case and endings do not count, so
-/// "opacities" is known from "opacity". Numbers and words such as "of" are left out.
+/// Case and endings do not count, so "opacities" is known from "opacity". Numbers and words such as
+/// "of" are left out.
+std::vector<notes::TextPlace> new_word_places(std::string_view answer, const Messages& asked);
+
+/// Returns each such word once, as the answer first writes it.
 std::vector<std::string> new_words(std::string_view answer, const Messages& asked);
 
 }  // namespace hippocrypt::task

@@ -1,5 +1,6 @@
 #include "task/answers/rouge.hpp"
 
+#include <fmt/format.h>
 #include <re2/re2.h>
 #include <utf8proc.h>
 
@@ -10,9 +11,13 @@
 #include <unordered_map>
 
 #include "base/text.hpp"
+#include "notes/pattern_places.hpp"
 
 namespace hippocrypt::task {
 namespace {
+
+constexpr const char* unspaced_scripts =
+    R"(\p{Han}\p{Hiragana}\p{Katakana}\p{Thai}\p{Lao}\p{Khmer}\p{Myanmar})";
 
 std::string case_folded(std::string_view text) {
   constexpr auto options = static_cast<utf8proc_option_t>(
@@ -42,8 +47,7 @@ std::map<std::string, std::size_t> count_ngrams(const RougeWords& words, std::si
 }  // namespace
 
 RougeWords rouge_words(std::string_view text) {
-  static const RE2 unspaced{
-      R"([\p{Han}\p{Hiragana}\p{Katakana}\p{Thai}\p{Lao}\p{Khmer}\p{Myanmar}]\pM*)"};
+  static const RE2 unspaced{fmt::format(R"([{}]\pM*)", unspaced_scripts)};
   static const RE2 word{R"(([\pL\pN][\pL\pN\pM]*))"};
   std::string folded = case_folded(text);
   RE2::GlobalReplace(&folded, unspaced, R"( \0 )");
@@ -51,6 +55,14 @@ RougeWords rouge_words(std::string_view text) {
   re2::StringPiece rest{folded};
   for (std::string found; RE2::FindAndConsume(&rest, word, &found);) words.push_back(found);
   return words;
+}
+
+std::vector<notes::TextPlace> word_places(std::string_view text) {
+  static const std::string letter_or_digit =
+      fmt::format(R"([^\PL{0}]|[^\PN{0}])", unspaced_scripts);
+  static const RE2 word{
+      fmt::format(R"([{0}]\pM*|(?:{1})(?:{1}|\pM)*)", unspaced_scripts, letter_or_digit)};
+  return notes::matched_places(text, word);
 }
 
 double rouge_n(const RougeWords& reference, const RougeWords& answer, std::size_t n) {

@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "notes/fact_place.hpp"
+
 namespace hippocrypt::task {
 
 using RougeWords = std::vector<std::string>;
@@ -13,6 +15,9 @@ using RougeWords = std::vector<std::string>;
 /// Returns the runs of letters and digits, after compatibility normalization and case folding. In
 /// scripts that are written without spaces, each character is a word.
 RougeWords rouge_words(std::string_view text);
+
+/// Returns where such words stand in the text as it is written.
+std::vector<notes::TextPlace> word_places(std::string_view text);
 
 /// Returns the F1 of the n-grams that both texts have.
 double rouge_n(const RougeWords& reference, const RougeWords& answer, std::size_t n);

@@ -54,6 +54,7 @@ struct ReportInput {
 struct Report {
   nlohmann::ordered_json json;
   std::string text = {};
+  std::vector<AnswerContent> contents = {};  ///< has one for each model that writes answers
 
   void remark(std::size_t count, const char* what) {
     if (count > 0) text += fmt::format("{} {}\n", count, what);

@@ -64,6 +64,9 @@ TEST(NewWords, AreThoseOfWhichTheInputHasNoForm) {
               ElementsAre());
   EXPECT_THAT(new_words("No Pneumothorax; no pneumothorax. 腹部", asked),
               ElementsAre("No", "Pneumothorax", "腹"));
+  EXPECT_THAT(
+      new_word_places("Edema, heart, EDEMA 胸腹", asked),
+      ElementsAre(notes::TextPlace{0, 5}, notes::TextPlace{14, 19}, notes::TextPlace{23, 26}));
 }
 
 TEST(CopiedPhrases, IgnoreAStockAnswerAndAreBounded) {
@@ -295,10 +298,12 @@ TEST_F(WrittenAnswers, FindingsAreCountedWithTheirNegations) {
     const FindingCounts counts = count_findings(list, scored({reference}, {answer}));
     return std::vector{counts.right, counts.missed, counts.negated, counts.extra, counts.invented};
   };
-  for (const char* answer : {"Effusions without edema.", "No edema, but an effusion.",
-                             "No edema; small effusion.", "1. No edema.\n2. Effusion."})
+  for (const char* answer :
+       {"Effusions without edema.", "No edema, but an effusion.", "No edema; small effusion.",
+        "1. No edema.\n2. Effusion.", "[ ] edema [x] effusion", "No edema, effusion (+)"})
     EXPECT_THAT(counted("An effusion.", answer), ElementsAre(1, 0, 0, 0, 0)) << answer;
-  for (const char* answer : {"No edema or effusion.", "Effusion: absent", "Effusion is not seen."})
+  for (const char* answer : {"No edema or effusion.", "Effusion: absent", "Effusion is not seen.",
+                             "[ ] effusion", "Effusion (-)"})
     EXPECT_THAT(counted("An effusion.", answer), ElementsAre(0, 0, 1, 0, 0)) << answer;
   // The input of every note is the word "findings".
   EXPECT_THAT(counted("Effusion, no edema.", "Edema and findings."), ElementsAre(0, 1, 0, 1, 1));

@@ -50,6 +50,8 @@ class Content(ProgramTest):
             process = self.start("rehearse", "study.toml", "--notes=few.csv")
             self.assertIn("give more notes", process.communicate()[1])
             self.assertEqual(process.returncode, 0)
+        (self.folder / "site.toml").write_text('[site]\nrole = "hospital"\n')
+        self.assertIn("federation.toml", self.refusal("rehearse", "site.toml", "--notes=few.csv"))
         (self.folder / "study-rehearsal.toml").write_text("# Mine.\n")
         self.assertIn("rename it", self.refusal("rehearse", "study.toml", "--notes=few.csv"))
 

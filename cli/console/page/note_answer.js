@@ -50,9 +50,9 @@ export function noteView({ run, task, has_head: hasHead }, details) {
   const box = element("textarea", { name: "note", spellcheck: "false" });
   const [sides, failures] = [element("div", { class: "beside", "aria-live": "polite" }), element("div")];
   const answer = async (text, base, title) => {
-    const { columns, rows, warnings, ...names } = await post(runPath(run, "/answer"), { text, base, ...details.request() });
+    const { columns, rows, warnings, parts, ...names } = await post(runPath(run, "/answer"), { text, base, ...details.request() });
     const found = rows.map((cells) => Object.fromEntries(cells.map((cell, i) => [columns[i], cell])));
-    if (task === "generation") return [writtenAnswerView(found[0]), warnings.map(warning)];
+    if (task === "generation") return [writtenAnswerView(found[0], parts), warnings.map(warning)];
     return [names.kinds.length > 0 ? factsView(text, found, names.kinds, title) : labelsView(found[0], names), warnings.map(warning)];
   };
   const ask = async () => {

@@ -6,16 +6,11 @@ export const instructionField = (answers) => field("Instruction (optional)",
   textBox("instruction", { class: "wide", value: answers.instruction ?? "", oninput: (event) => (answers.instruction = event.target.value.trim()) }),
   "Say in one sentence what the model should write. It is public, so it must not mention a patient.");
 
-/** Divides the answer into its words and what lies between them. In a script without spaces, each character is a word. */
-function withNewWordsMarked(answer, newWords) {
-  const unspaced = "\\p{sc=Han}\\p{sc=Hiragana}\\p{sc=Katakana}\\p{sc=Thai}\\p{sc=Lao}\\p{sc=Khmer}\\p{sc=Myanmar}";
-  const word = new RegExp(`([${unspaced}]\\p{M}*|(?:(?![${unspaced}])[\\p{L}\\p{N}\\p{M}])+)`, "u");
-  const marked = new Set(newWords.map((one) => one.toLowerCase()));
-  return answer.split(word).map((part) => (marked.has(part.toLowerCase()) ? element("mark", { class: "k1" }, part) : part));
-}
+/** The parts of an answer alternate between ordinary text and a word that the note lacks. */
+const withNewWordsMarked = (parts) => parts.map((part, i) => (i % 2 === 1 ? element("mark", { class: "k1" }, part) : part));
 
-export const writtenAnswerView = ({ answer, input_cut: isInputCut, answer_cut: isAnswerCut, loop_cut: isLoopCut, new_numbers: numbers, new_words: words }) => [
-  answer ? element("p", { class: "marked user-text" }, withNewWordsMarked(answer, words)) : hint("It has written nothing."),
+export const writtenAnswerView = ({ answer, input_cut: isInputCut, answer_cut: isAnswerCut, loop_cut: isLoopCut, new_numbers: numbers, new_words: words }, parts) => [
+  answer ? element("p", { class: "marked user-text" }, withNewWordsMarked(parts)) : hint("It has written nothing."),
   words.length > 0 && hint("The highlighted words are not in the note. Check that the note supports them."),
   isInputCut && warning("The note is too long, so the model has not read its middle."),
   isAnswerCut && warning("The answer was cut at the token limit."),

@@ -13,6 +13,7 @@
 #include "notes/reading/markup.hpp"
 #include "notes/report_warnings.hpp"
 #include "notes/verbatim.hpp"
+#include "task/answers/new_words.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -36,6 +37,20 @@ Result<Pipeline> base_pipeline(ModelOptions model) {
     HIPPOCRYPT_TRY(models, PipelineModels::open(model, interrupt_flag()));
   }
   return Pipeline::for_task(std::move(models), {task}, interrupt_flag());
+}
+
+/// Divides a written answer so that every second part is a word that the note lacks.
+std::vector<std::string> answer_parts(const NoteResult& result, const task::TaskConfig& task) {
+  const task::Messages asked = task::last_exchange(*result.note, task).asked;
+  std::vector<std::string> parts;
+  std::size_t done = 0;
+  for (const notes::TextPlace word : task::new_word_places(result.answer, asked)) {
+    parts.emplace_back(notes::text_at(result.answer, {done, word.begin}));
+    parts.emplace_back(notes::text_at(result.answer, word));
+    done = word.end;
+  }
+  parts.push_back(result.answer.substr(done));
+  return parts;
 }
 
 }  // namespace
@@ -67,6 +82,7 @@ Result<Json> answer_work(const Json& request) {
   if (result.is_cut_short && pipeline.writer() == nullptr)
     answer["warnings"].push_back("the answer was cut short, so facts may be missing");
   const task::TaskConfig& task = pipeline.task();
+  if (pipeline.writer() != nullptr) answer["parts"] = answer_parts(result, task);
   answer.update({{"kinds", task.kinds},
                  {"labels", task.labels},
                  {"label_names", task.label_names},
