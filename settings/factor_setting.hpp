@@ -7,8 +7,8 @@
 namespace hippocrypt::app {
 
 inline constexpr std::uint32_t answer_recipe = 5;
-/// This version adds weights for copied phrases, and more steps for more patients.
-inline constexpr std::uint32_t content_recipe = 6;
+/// This version gives the task generation more steps where there are more patients.
+inline constexpr std::uint32_t generation_recipe = 6;
 
 /// Returns whether that recipe has rules for a decoder with this task.
 bool has_answer_rules(const task::TaskConfig& task);

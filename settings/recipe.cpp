@@ -13,7 +13,6 @@
 #include "settings/model_scales.hpp"
 #include "settings/open_settings.hpp"
 #include "task/config/head_outputs.hpp"
-#include "task/config/prompt_examples.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -39,9 +38,6 @@ constexpr double most_round_growth = 4;
 constexpr std::uint32_t steps_on_kept_states = 3;
 /// An answer with this loss has a probability of 5 %.
 constexpr double full_weight_loss = 3;
-/// Where answers copy from their inputs, one that copies nothing needs this loss to count fully.
-constexpr double full_weight_loss_without_copy = 35;
-constexpr double copy_weight = 10;
 
 constexpr double noiseless_batch = 8;
 /// From here on, extraction is limited by the number of steps rather than by the noise.
@@ -58,8 +54,6 @@ constexpr double mean_gradient_length = 0.3;
 /// A measured factor A has this step size where noise is negligible. Otherwise, all steps together
 /// may add this much noise to a value of B.
 constexpr double largest_whitened_step = 12, most_whitened_noise = 0.28;
-/// Weights for copied phrases shorten the mean gradient, which then needs larger steps.
-constexpr double most_noise_with_copy_weight = 0.56;
 
 LoraRules lora_rules(const FederationConfig& config) {
   if (config.has_head()) return encoder_lora_rules(config.task);
@@ -87,14 +81,8 @@ class DecoderRecipe : OpenSettings {
  private:
   void with_noise() {
     const task::RecipeValues& values = type_of(config_.task).recipe;
-    const bool learns_content = config_.training.recipe >= content_recipe && values.weighs_answers;
-    if (learns_content && task::examples_copy_phrases(config_.task)) {
-      set("training.copy_weight", config_.training.copy_weight, copy_weight,
-          "the examples' answers copy phrases from their inputs");
-    }
     if (config_.training.recipe >= answer_recipe && values.weighs_answers) {
-      set("training.full_weight_loss", config_.training.full_weight_loss,
-          config_.training.copy_weight > 1 ? full_weight_loss_without_copy : full_weight_loss,
+      set("training.full_weight_loss", config_.training.full_weight_loss, full_weight_loss,
           "a frequent answer counts less once it is learned");
     }
     if (trains_on_kept_states(config_)) {
@@ -104,7 +92,8 @@ class DecoderRecipe : OpenSettings {
       effort_.rounds *= 2;
       batch_ /= 2;
     }
-    if (learns_content) reach_more_patients();
+    if (config_.training.recipe >= generation_recipe && type_of(config_.task).has_free_answers)
+      reach_more_patients();
     take_steps(1, "the hospitals' noise is averaged after every step");
     sample(batch_, "few large batches need the least noise");
   }
@@ -257,9 +246,7 @@ AdapterSize adapter_size(const FederationConfig& config, const model::ModelConfi
 double measured_factor_step(const FederationConfig& config, std::size_t hospitals) {
   const double noise =
       step_noise(config, hospitals) * std::sqrt(static_cast<double>(config.lora_steps()));
-  const double most_noise =
-      config.training.copy_weight > 1 ? most_noise_with_copy_weight : most_whitened_noise;
-  return 1 / std::hypot(1 / largest_whitened_step, noise / most_noise);
+  return 1 / std::hypot(1 / largest_whitened_step, noise / most_whitened_noise);
 }
 
 double random_factor_step(const FederationConfig& config, const model::ModelConfig& shape,

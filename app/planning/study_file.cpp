@@ -159,7 +159,7 @@ std::string weight_scale_line(const StudyAnswers& answers) {
 std::uint32_t recipe_for(const StudyAnswers& answers) {
   if (model::is_encoder(answers.model))
     return answers.task.labels.empty() ? 3 : name_feature_recipe;
-  if (type_of(answers.task).recipe.weighs_answers) return content_recipe;
+  if (type_of(answers.task).has_free_answers) return generation_recipe;
   return has_answer_rules(answers.task) ? answer_recipe : 3;
 }
 

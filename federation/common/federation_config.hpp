@@ -149,8 +149,6 @@ struct TrainingConfig {
   Effort effort = Effort::standard;
   /// A patient whose answers have a smaller loss than this counts less; 0: all count alike.
   double full_weight_loss = 0;
-  /// A token that an answer copies from its input counts so many times in the loss.
-  double copy_weight = 1;
   std::uint32_t notes_per_patient = 0;  ///< It sizes max_patient_tokens; 0: not given.
   bool reuse_hidden_states = false;     ///< They stay on disk after the run.
   /// Of max_patient_tokens, an activated adapter acts on at most so many. It is 0 for a plain one.

@@ -6,7 +6,6 @@
 
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
-#include "task/config/note_words.hpp"
 #include "task/config/task_type.hpp"
 
 namespace hippocrypt::task {
@@ -53,20 +52,6 @@ std::vector<std::size_t> example_labels(const TaskConfig& task, std::string_view
     places.push_back(static_cast<std::size_t>(found - task.labels.begin()));
   }
   return places;
-}
-
-bool examples_copy_phrases(const TaskConfig& task) {
-  constexpr std::size_t phrase_words = 3;
-  const std::size_t count = std::min(task.example_inputs.size(), task.example_answers.size());
-  for (std::size_t i = 0; i < count; ++i) {
-    const std::vector<WordHash> input = read_note_words(task.example_inputs[i]).words;
-    const std::vector<WordHash> answer = read_note_words(task.example_answers[i]).words;
-    for (std::size_t first = 0; first + phrase_words <= answer.size(); ++first) {
-      const auto phrase = std::span{answer}.subspan(first, phrase_words);
-      if (!std::ranges::search(input, phrase).empty()) return true;
-    }
-  }
-  return false;
 }
 
 std::string example_fault(const TaskConfig& task) {

@@ -19,9 +19,6 @@ std::vector<std::string> example_lines(std::string_view answer);
 /// Returns the place of each label of an answer in task.labels, or its size for an unlisted one.
 std::vector<std::size_t> example_labels(const TaskConfig& task, std::string_view answer);
 
-/// Returns whether an example's answer has three words in a row from its input.
-bool examples_copy_phrases(const TaskConfig& task);
-
 /// Returns what is wrong with the task's examples, or nothing. It quotes none of their texts.
 std::string example_fault(const TaskConfig& task);
 

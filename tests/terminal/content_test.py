@@ -5,7 +5,6 @@ import re
 import shutil
 import tomllib
 import unittest
-from typing import Any
 
 from program import MODEL, ProgramTest
 
@@ -22,9 +21,6 @@ class Content(ProgramTest):
         return self.succeed("init", "--model", MODEL, "--text=complaint", "--answer=advice", "--epsilon=8",
                             f"--patients={patients}", "--rounds=1", "--backend=plain-int8",
                             "--set=task.max_answer_tokens=4", *flags)
-
-    def result(self, *arguments: str) -> dict[str, Any]:
-        return dict(json.loads(self.succeed(*arguments, "--json")))
 
     def test_a_rehearsal_has_the_real_noise_and_charges_no_account(self) -> None:
         for name in ("a", "b", "c"):
@@ -67,37 +63,18 @@ class Content(ProgramTest):
                             "--set=run.rounds=24")
         self.assertRegex(" ".join(plan.split()), "learn the form of its answers.* `hippocrypt rehearse`")
 
-    def test_the_recipe_follows_the_examples_and_the_number_of_patients(self) -> None:
+    def test_more_patients_get_more_rounds(self) -> None:
         self.write_notes("invented", 20)
         self.init("--notes=invented.csv", "--practice")
         study = self.folder / "study.toml"
         study.write_text(re.sub(r"(?m)^rounds = .*\n", "", study.read_text()))
-
-        def derived(answer: str, *settings: str) -> tuple[str | None, ...]:
-            examples = ('task.example_inputs=["He has a severe dry cough."]', f'task.example_answers=["{answer}"]')
-            plan = self.result("plan", "study.toml", "--no-calibration",
-                               *(f"--set={one}" for one in (*examples, *settings)))
-            values = {row["key"]: row["value"] for row in plan["derived"]}
-            return tuple(map(values.get, ("training.copy_weight", "training.full_weight_loss", "run.rounds")))
-
-        copying, many = "Severe dry cough", "privacy.patients=6000"
-        self.assertEqual(derived(copying), ("10", "35", "24"))
-        self.assertEqual(derived(copying, many, "training.recipe=5"), (None, "3", "24"))
-        self.assertEqual(derived("Dry cough", many), (None, "3", "48"))
-        self.assertEqual(derived("Rest", "privacy.patients=90000"), (None, "3", "96"))
-        self.assertEqual(derived("Rest", many, "training.effort=quick"), (None, "3", "16"))
-
-    def test_only_answers_that_copy_keep_their_weight(self) -> None:
-        self.write_notes("invented", 20)
-        rows = (self.folder / "invented.csv").read_text()
-        (self.folder / "stock.csv").write_text(re.sub("Treat .*", "Rest", rows))
-        for name, learns in (("invented", True), ("stock", False)):
-            self.succeed("init", "--model", MODEL, f"--notes={name}.csv", "--text=complaint", "--answer=advice",
-                         "--practice", "--epsilon=inf", "--rounds=1", "--backend=plain-fp32", f"--output={name}.toml",
-                         "--patients=20", "--set=task.max_answer_tokens=4", "--set=privacy.sampling_rate=1",
-                         "--set=training.copy_weight=10", "--set=training.full_weight_loss=1e9")
-            run = self.result("train", f"{name}.toml")
-            self.assertEqual(run["loss_after"] < run["loss_before"], learns, name)
+        for patients, setting, rounds in ((700, "effort=standard", "24"), (6000, "effort=standard", "48"),
+                                          (90000, "effort=standard", "96"), (6000, "effort=thorough", "90"),
+                                          (6000, "effort=quick", "16"), (6000, "recipe=5", "24")):
+            plan = json.loads(self.succeed("plan", "study.toml", "--no-calibration", "--json",
+                                           f"--set=privacy.patients={patients}", f"--set=training.{setting}"))
+            derived = {row["key"]: row["value"] for row in plan["derived"]}
+            self.assertEqual(derived["run.rounds"], rounds, (patients, setting))
 
     def test_a_comparison_has_the_content_score(self) -> None:
         self.write_notes("invented", 30)

@@ -62,9 +62,8 @@ class CommandsTest(TorchTest):
                      "--answer=advice", "--examples=e.csv", "--internal", "--hospital=a", "--rounds=1",
                      "--backend=plain-fp32", *flags("run.steps_per_round=3", "task.max_answer_tokens=4",
                                                     "privacy.sampling_rate=1", "training.full_weight_loss=100"))
-        weighted = flags("training.copy_weight=3")
-        ours = self.result("train", "pairs.toml", *weighted)
-        theirs = self.result("train", "pairs.toml", *TORCH, *weighted, *flags("engine.gradient_checkpointing=true"))
+        ours = self.result("train", "pairs.toml")
+        theirs = self.result("train", "pairs.toml", *TORCH, *flags("engine.gradient_checkpointing=true"))
         self.assertAlmostEqual(theirs["loss_after"], ours["loss_after"], delta=1e-3)
 
     def test_one_patient_moves_a_step_by_at_most_the_clip_norm(self) -> None:

@@ -5,7 +5,6 @@
 
 #include "base/flush_denormals.hpp"
 #include "federation/client/features/feature_encoder.hpp"
-#include "federation/client/training/copied_tokens.hpp"
 #include "model/transformer/external_engine.hpp"
 
 namespace hippocrypt::federation {
@@ -21,15 +20,6 @@ std::size_t least_loss_divisor(const FederationConfig& config) {
 std::size_t loss_divisor(const FederationConfig& config,
                          const std::vector<TokenSequence>& sequences) {
   return std::max(predicted_tokens(sequences), least_loss_divisor(config));
-}
-
-void weigh_last_member(double copy_weight, MicroBatch& batch) {
-  const std::vector<TokenSequence>& sequences = batch.members.back();
-  for (std::size_t i = 0; i < sequences.size(); ++i) {
-    const model::SequenceSpan place = batch.spans.back().at(i);
-    weigh_copied_tokens(sequences[i], copy_weight,
-                        std::span{batch.packed.loss_weight}.subspan(place.begin, place.count));
-  }
 }
 
 void count_loss(LocalModel& local, double loss, std::size_t tokens, LossSum& sum) {
@@ -125,7 +115,6 @@ MicroBatch LocalModel::pack(std::span<const DataUnit> units,
   for (const std::size_t unit : group) {
     const std::vector<TokenSequence>& sequences = units[unit].sequences;
     batch.append(sequences, 1.0F / static_cast<float>(loss_divisor(config, sequences)));
-    if (config.training.copy_weight > 1) weigh_last_member(config.training.copy_weight, batch);
   }
   if (is_padded) add_dummies(batch);
   // An empty micro-batch takes the same steps: one token, nothing predicted.
@@ -138,8 +127,7 @@ double LocalModel::gradient_weight(const std::vector<TokenSequence>& sequences, 
   if (config.training.full_weight_loss == 0) return 1;
   const double of_answer = loss * static_cast<double>(loss_divisor(config, sequences)) /
                            static_cast<double>(sequences.size());
-  double share = std::fmin(of_answer / config.training.full_weight_loss, 1.0);
-  if (config.training.copy_weight > 1) share = std::fmax(share, copied_share(sequences));
+  const double share = std::fmin(of_answer / config.training.full_weight_loss, 1.0);
   return share * share;
 }
 

@@ -285,10 +285,6 @@ SettingRows settings_of(TrainingConfig& config) {
       {"full_weight_loss", real(config.full_weight_loss, zero_or_more), Use::result_if_set,
        "loss of a decoder's whole answer below which a patient's clipped gradient [counts "
        "less](explanation/recipe.md#frequent-answers); with 0, all count alike"},
-      {"copy_weight", real(config.copy_weight, {"from 1 to 100", 1, 100, Includes::both}),
-       Use::result_if_set,
-       "weight in the loss of a token that a decoder's answer [copies from its "
-       "input](explanation/recipe.md#copied-phrases); with 1, all tokens count alike"},
       {"backprop", choice(config.backprop, backprops), Use::result,
        "how gradients are computed. `top_gradient` is an "
        "[approximation](decisions/008-top-gradient.md) that needs no backward products, for the "
