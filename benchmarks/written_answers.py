@@ -4,6 +4,7 @@
 import argparse
 import contextlib
 import csv
+import gzip
 import json
 import os
 import random
@@ -36,9 +37,9 @@ def write_rows(file: Path, rows: list[dict[str, str]]) -> Path:
     return file
 
 
-def train(program: Program, name: str, *flags: object) -> None:
+def train(program: Program, name: str, *flags: object, command: str = "train") -> None:
     program.run("init", f"--output={name}.toml", "--practice", *flags)
-    done = program.run("train", f"{name}.toml")
+    done = program.run(command, f"{name}.toml")
     print(f"{done.output}training with its verdict: {done}", flush=True)
 
 
@@ -74,20 +75,55 @@ def disorder(program: Program, corpora: Path, *flags: str) -> None:
         print(f'{file} has "{NO_DISORDER}" {file.read_text().count(NO_DISORDER)} times')
 
 
-def open_i(program: Program, corpora: Path, *flags: str) -> None:
-    """Trains on 700 chest reports, and tests on the development reports whose findings those do not have."""
+def chest_reports(corpora: Path, split: str) -> list[dict[str, str]]:
     with (corpora / "open-i/pairs.csv").open(newline="", encoding="utf-8") as file:
-        rows = [{"patient_id": row.pop("uid"), **row} for row in csv.DictReader(file)]
-    training = random.Random(1).sample([row for row in rows if row["split"] == "train"], 700)
-    seen = {row["findings"] for row in training}
-    test = [row for row in rows if row["split"] == "development" and row["findings"] not in seen]
-    for row in rows:
-        del row["split"]
-    train(program, "open-i", "--notes", write_rows(Path("open-i.csv"), training), *OPEN_I, "--patients=700", *flags,
+        return [{"patient_id": row["uid"], "findings": row["findings"], "impression": row["impression"]}
+                for row in csv.DictReader(file) if row["split"] == split]
+
+
+def impressions(program: Program, corpora: Path, hospitals: dict[str, list[dict[str, str]]], *flags: str) -> None:
+    """Trains on chest reports, and tests on the development reports whose findings no hospital has."""
+    seen = {row["findings"] for rows in hospitals.values() for row in rows}
+    test = [row for row in chest_reports(corpora, "development") if row["findings"] not in seen]
+    notes = [write_rows(Path(f"{name}.csv"), rows) for name, rows in hospitals.items()]
+    train(program, "open-i", "--notes", *notes, *OPEN_I, *flags, "--set=task.max_answer_tokens=64",
           "--instruction=Write the impression for the findings of this chest radiograph.",
-          "--set=task.max_answer_tokens=64")
+          command="train" if len(hospitals) == 1 else "simulate")
     print(program.run("eval", "generation", "--run=open-i", "--data", write_rows(Path("test.csv"), test),
                       "--terms", ROOT / "benchmarks/examples/chest-findings.csv").output)
+
+
+def open_i(program: Program, corpora: Path, *flags: str) -> None:
+    training = random.Random(1).sample(chest_reports(corpora, "train"), 700)
+    impressions(program, corpora, {"open-i": training}, "--patients=700", *flags)
+
+
+def open_i_federated(program: Program, corpora: Path, *flags: str) -> None:
+    training = chest_reports(corpora, "train")
+    hospitals = {name: training[at::len(HOSPITALS)] for at, name in enumerate(HOSPITALS)}
+    impressions(program, corpora, hospitals, "--patients=900", *flags)
+
+
+def e2e(program: Program, corpora: Path, *flags: str) -> None:
+    """Treats each pair as a privacy unit, as Li et al. do, and writes the answers for the challenge's scorer."""
+    def rows_of(file: str, split: str) -> list[dict[str, str]]:
+        with gzip.open(corpora / "e2e" / file, "rt", newline="", encoding="utf-8") as text:
+            return [{"patient_id": f"{split}-{at}", "split": split, **row}
+                    for at, row in enumerate(csv.DictReader(text))]
+
+    training = rows_of("trainset.csv.gz", "train")
+    notes = write_rows(Path("e2e.csv"), training + rows_of("devset.csv.gz", "heldout")[::100])
+    train(program, "e2e", "--notes", notes, "--text=mr", "--answer=ref", f"--patients={len(training)}", *flags,
+          "--instruction=Describe the restaurant that has these facts.", "--set=task.max_answer_tokens=64")
+    inputs = dict.fromkeys(row["mr"] for row in rows_of("testset_w_refs.csv.gz", "test"))
+    test = write_rows(Path("test.csv"), [{"mr": text} for text in inputs])
+    for beams in (1, 4):
+        table = Path(f"beams-{beams}.csv")
+        done = program.run("generate", test, "--run=e2e", f"--num-beams={beams}", "-o", table)
+        with table.open(newline="", encoding="utf-8") as file:
+            lines = [" ".join(row["answer"].split()) + "\n" for row in csv.DictReader(file)]
+        table.with_suffix(".txt").write_text("".join(lines), encoding="utf-8")
+        print(f"{len(lines)} answers in {table.with_suffix('.txt')}: {done}")
 
 
 def make_study(program: Program, corpora: Path, *flags: str) -> None:
@@ -146,10 +182,11 @@ def peers(program: Program, corpora: Path, repeats: int) -> None:
 
 
 def main() -> None:
-    commands = {"meqsum": meqsum, "mts-dialog": mts_dialog, "disorder": disorder, "open-i": open_i, "mission": mission}
+    commands = {"meqsum": meqsum, "mts-dialog": mts_dialog, "disorder": disorder, "open-i": open_i,
+                "open-i-federated": open_i_federated, "e2e": e2e, "mission": mission}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("command", choices=[*commands, "peers"])
-    parser.add_argument("corpora", type=Path, help="folder with meqsum/, mts-dialog/, open-i/ and phee/")
+    parser.add_argument("corpora", type=Path, help="folder with e2e/, meqsum/, mts-dialog/, open-i/ and phee/")
     parser.add_argument("work", type=Path, help="folder for the runs")
     parser.add_argument("--program", type=Path, default=ROOT / "build/release/cli/hippocrypt")
     parser.add_argument("--repeats", type=int, default=3, help="timed runs of each peer")
