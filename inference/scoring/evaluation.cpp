@@ -67,13 +67,14 @@ void count_all_rows(const task::ScoredModel& answered, task::TaskMeasure& measur
   }
 }
 
-/// Returns the measure with all that a verdict needs, except for the answers' content.
+/// Returns the measure with all that a verdict needs.
 task::TaskMeasure measure_for_verdict(const task::Task& task, const task::ScoredModel& answered) {
   task::TaskMeasure measure = measure_of(task, answered);
   if (!answered.request.task.labels.empty()) measure.chance = measure_by_chance(task, answered);
   for (const task::ScoredModel& baseline : task.baselines(answered))
     measure.baselines.push_back(measure_of(task, baseline));
   measure.warning = task.measure_warning(answered);
+  measure.content = task.content(answered);
   return measure;
 }
 
@@ -106,14 +107,14 @@ void arrange_scored_models(const EvaluationPlan& plan, std::span<const task::Sco
 void add_verdict(const task::Task& task, const EvaluationPlan& plan, const task::ReportInput& input,
                  std::optional<std::size_t> start, task::Report& out) {
   const task::ScoredModel& model = input.models[input.detailed];
-  task::JudgedScores scores{.model = measure_for_verdict(task, model),
-                            .is_start_lost = plan.start.is_lost,
-                            .higher_loss = plan.start.higher_loss,
-                            .are_heldout = plan.scored.are_heldout};
-  if (!out.contents.empty()) scores.model.content = out.contents[input.detailed];
+  const bool is_measured = !out.measures.empty();
+  task::JudgedScores scores{
+      .model = is_measured ? out.measures[input.detailed] : measure_for_verdict(task, model),
+      .is_start_lost = plan.start.is_lost,
+      .higher_loss = plan.start.higher_loss,
+      .are_heldout = plan.scored.are_heldout};
   if (start) {
-    task::TaskMeasure& of_start = scores.start.emplace(measure_of(task, input.models[*start]));
-    if (!out.contents.empty()) of_start.content = out.contents[*start];
+    scores.start = is_measured ? out.measures[*start] : measure_of(task, input.models[*start]);
     out.json["compared_with"] = input.models[*start].name;
   }
   const task::Judgement verdict = judge(model.request.task, scores);
@@ -236,7 +237,6 @@ Result<task::TaskMeasure> task_measure(const std::shared_ptr<ModelSession>& sess
   HIPPOCRYPT_TRY_VOID(answer_question({session}, question, progress, stop));
   if (examples != nullptr) *examples = examples_of({session}, question, input);
   task::TaskMeasure measure = measure_for_verdict(*answering, question);
-  measure.content = answering->content(question);
   count_all_rows(question, measure);
   return measure;
 }

@@ -152,6 +152,7 @@ void add_answer_details(const ScoredModel& model, const ReportInput& input, Repo
   const AnswerVariety variety = variety_of(model);
   const std::optional<Notice> warning = variety.warning();
   if (warning) input.progress.note(*warning);
+  out.measures[input.detailed].warning = warning;
   out.json["variety"] = {{"same_answer", warning.has_value()},
                          {"alike_answers", variety.alike_answers},
                          {"alike_references", variety.alike_references},
@@ -172,7 +173,7 @@ Result<Report> AnswerTask::report(const ReportInput& input) const {
                    {"ROUGE-1", Align::right},
                    {"ROUGE-2", Align::right},
                    {"ROUGE-L", Align::right}}};
-  std::vector<TaskMeasure> others, scores;
+  std::vector<TaskMeasure> others;
   ContentTables contents{*this, input};
   const auto add_rows = [&](const ScoredModel& model, nlohmann::ordered_json& list) {
     TaskMeasure measure = add_rouge_row(*this, model, table, list);
@@ -181,12 +182,9 @@ Result<Report> AnswerTask::report(const ReportInput& input) const {
   };
   for (const ScoredModel& baseline : baselines(detailed))
     others.push_back(add_rows(baseline, out.json["baselines"]));
-  scores.reserve(models.size());
-  for (const ScoredModel& model : models) {
-    scores.push_back(add_rows(model, out.json["models"]));
-    out.contents.push_back(scores.back().content.value_or(AnswerContent{}));
-  }
-  TaskMeasure& own = scores[input.detailed];
+  for (const ScoredModel& model : models)
+    out.measures.push_back(add_rows(model, out.json["models"]));
+  TaskMeasure& own = out.measures[input.detailed];
   own.baselines = std::move(others);
   out.json["notes"] = own.notes;
   out.json["patients"] = own.patients;

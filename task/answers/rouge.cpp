@@ -47,21 +47,16 @@ std::map<std::string, std::size_t> count_ngrams(const RougeWords& words, std::si
 }  // namespace
 
 RougeWords rouge_words(std::string_view text) {
-  static const RE2 unspaced{fmt::format(R"([{}]\pM*)", unspaced_scripts)};
-  static const RE2 word{R"(([\pL\pN][\pL\pN\pM]*))"};
-  std::string folded = case_folded(text);
-  RE2::GlobalReplace(&folded, unspaced, R"( \0 )");
+  const std::string folded = case_folded(text);
   RougeWords words;
-  re2::StringPiece rest{folded};
-  for (std::string found; RE2::FindAndConsume(&rest, word, &found);) words.push_back(found);
+  for (const notes::TextPlace place : word_places(folded))
+    words.push_back(folded.substr(place.begin, place.end - place.begin));
   return words;
 }
 
 std::vector<notes::TextPlace> word_places(std::string_view text) {
-  static const std::string letter_or_digit =
-      fmt::format(R"([^\PL{0}]|[^\PN{0}])", unspaced_scripts);
-  static const RE2 word{
-      fmt::format(R"([{0}]\pM*|(?:{1})(?:{1}|\pM)*)", unspaced_scripts, letter_or_digit)};
+  static const std::string spaced = fmt::format(R"([^\PL{0}]|[^\PN{0}])", unspaced_scripts);
+  static const RE2 word{fmt::format(R"((?:{0})(?:{0}|\pM)*|[\pL\pN]\pM*)", spaced)};
   return notes::matched_places(text, word);
 }
 

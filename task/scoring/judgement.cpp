@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <cmath>
+
 #include "base/text_table.hpp"
 
 namespace hippocrypt::task {
@@ -59,7 +61,8 @@ std::string content_findings(const AnswerContent& content, const AnswerContent* 
   if (of_start == nullptr) {
     text += "is";
   } else {
-    const bool has_less = content.score.value < of_start->score.value;
+    const auto as_printed = [](const Estimate& score) { return std::round(1000 * score.value); };
+    const bool has_less = as_printed(content.score) < as_printed(of_start->score);
     text +=
         fmt::format("{} from {:.1f} % to", has_less ? "fell" : "went", 100 * of_start->score.value);
   }

@@ -2,8 +2,8 @@
 // The one figure that says how well a model does its task on notes whose answers are known.
 
 #include "notes/bootstrap.hpp"
-#include "task/config/estimate.hpp"
 #include "task/config/verdict_rule.hpp"
+#include "task/scoring/task_measure.hpp"
 #include "task/task.hpp"
 
 namespace hippocrypt::task {
@@ -17,28 +17,6 @@ inline const char* task_measure_name(const TaskConfig& task) {
 inline TaskConfig measured_task(const TaskConfig& task) {
   return type_of(task).has_answers ? task : TaskConfig{extraction_type().name};
 }
-
-struct FieldMeasure {
-  std::string field, name;  ///< "accuracy", or with multi_label "micro F1"
-  double value = 0;
-};
-
-/// Here the interval is the 95 % confidence interval over patients.
-struct TaskMeasure : Estimate {
-  std::size_t notes = 0, patients = 0;  ///< that were scored
-  double chance = 0;  ///< what guessing the same labels would score; set by task_measure
-  /// Holds the measure on each draw of patients, which are the same for every model.
-  std::vector<double> draws = {};
-  std::size_t cases = 0;
-  std::vector<FieldMeasure> fields = {};  ///< that are known in any of them
-  std::string model = {};                 ///< is the name of what was scored, if it has one
-  /// task_measure sets these two from Task::baselines and Task::measure_warning.
-  std::vector<TaskMeasure> baselines = {};
-  std::optional<Notice> warning = {};
-  /// Counts the blanks and unlisted values. They are errors in `fields`, but not in `value`.
-  std::size_t unlisted = 0;
-  std::optional<AnswerContent> content = {};  ///< task_measure sets it from Task::content.
-};
 
 TaskMeasure measure_of(const Task& task, const ScoredModel& answered);
 

@@ -4,9 +4,9 @@
 #include <fmt/format.h>
 #include <functional>
 #include <nlohmann/json.hpp>
-#include "task/config/estimate.hpp"
 #include "task/prediction.hpp"
 #include "task/scoring/prediction_table.hpp"
+#include "task/scoring/task_measure.hpp"
 
 namespace hippocrypt::task {
 
@@ -16,14 +16,6 @@ struct ScoredModel {
   Documents documents;
   Predictions predictions = {};
   std::string name = {};
-};
-
-/// Holds what is measured of written answers besides ROUGE.
-struct AnswerContent {
-  Estimate score = {};        ///< is an F1 of words, in which rare ones count most
-  double against_others = 0;  ///< is that score against other patients' references
-  std::size_t exact_matches = 0;
-  std::optional<std::size_t> valid_json = {};  ///< is set if all references are JSON
 };
 
 /// Describes the findings that a user wants counted in written answers.
@@ -54,7 +46,8 @@ struct ReportInput {
 struct Report {
   nlohmann::ordered_json json;
   std::string text = {};
-  std::vector<AnswerContent> contents = {};  ///< has one for each model that writes answers
+  /// Has one for each model if the report has computed all that a verdict needs, and else none.
+  std::vector<TaskMeasure> measures = {};
 
   void remark(std::size_t count, const char* what) {
     if (count > 0) text += fmt::format("{} {}\n", count, what);
