@@ -24,9 +24,14 @@ NO_DISORDER = "No disorder is named."
 HOSPITALS = ("anna", "river", "north")
 
 
+def read_rows(file: Path) -> list[dict[str, str]]:
+    opener = gzip.open if file.suffix == ".gz" else open
+    with opener(file, "rt", newline="", encoding="utf-8") as text:
+        return list(csv.DictReader(text))
+
+
 def meqsum_rows(corpora: Path, split: str) -> list[dict[str, str]]:
-    with (corpora / "meqsum/questions.csv").open(newline="", encoding="utf-8") as file:
-        return [row for row in csv.DictReader(file) if row["split"] == split]
+    return [row for row in read_rows(corpora / "meqsum/questions.csv") if row["split"] == split]
 
 
 def write_rows(file: Path, rows: list[dict[str, str]]) -> Path:
@@ -76,9 +81,8 @@ def disorder(program: Program, corpora: Path, *flags: str) -> None:
 
 
 def chest_reports(corpora: Path, split: str) -> list[dict[str, str]]:
-    with (corpora / "open-i/pairs.csv").open(newline="", encoding="utf-8") as file:
-        return [{"patient_id": row["uid"], "findings": row["findings"], "impression": row["impression"]}
-                for row in csv.DictReader(file) if row["split"] == split]
+    return [{"patient_id": row["uid"], "findings": row["findings"], "impression": row["impression"]}
+            for row in read_rows(corpora / "open-i/pairs.csv") if row["split"] == split]
 
 
 def impressions(program: Program, corpora: Path, hospitals: dict[str, list[dict[str, str]]], *flags: str) -> None:
@@ -107,9 +111,8 @@ def open_i_federated(program: Program, corpora: Path, *flags: str) -> None:
 def e2e(program: Program, corpora: Path, *flags: str) -> None:
     """Treats each pair as a privacy unit, as Li et al. do, and writes the answers for the challenge's scorer."""
     def rows_of(file: str, split: str) -> list[dict[str, str]]:
-        with gzip.open(corpora / "e2e" / file, "rt", newline="", encoding="utf-8") as text:
-            return [{"patient_id": f"{split}-{at}", "split": split, **row}
-                    for at, row in enumerate(csv.DictReader(text))]
+        return [{"patient_id": f"{split}-{at}", "split": split, **row}
+                for at, row in enumerate(read_rows(corpora / "e2e" / file))]
 
     training = rows_of("trainset.csv.gz", "train")
     notes = write_rows(Path("e2e.csv"), training + rows_of("devset.csv.gz", "heldout")[::100])
@@ -120,8 +123,7 @@ def e2e(program: Program, corpora: Path, *flags: str) -> None:
     for beams in (1, 4):
         table = Path(f"beams-{beams}.csv")
         done = program.run("generate", test, "--run=e2e", f"--num-beams={beams}", "-o", table)
-        with table.open(newline="", encoding="utf-8") as file:
-            lines = [" ".join(row["answer"].split()) + "\n" for row in csv.DictReader(file)]
+        lines = [" ".join(row["answer"].split()) + "\n" for row in read_rows(table)]
         table.with_suffix(".txt").write_text("".join(lines), encoding="utf-8")
         print(f"{len(lines)} answers in {table.with_suffix('.txt')}: {done}")
 
