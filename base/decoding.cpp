@@ -32,6 +32,9 @@ std::span<const DecodingSetting> decoding_settings() {
       {"no_repeat_ngram_size", &Decoding::no_repeat_ngram_size, 0, 1000,
        "an integer from 0 to 1000",
        "Forbid runs of this many tokens that the prompt or the answer already has; 0: none"},
+      {"guidance_scale", &Decoding::guidance_scale, 1, 10, "from 1 to 10",
+       "Classifier-free guidance: favour tokens that are likelier with the input than with an "
+       "empty one; 1: none"},
       {"loop_guard", &Decoding::loop_guard, 0, 1, "true or false",
        "End an answer that repeats itself more often than its input does, without the repeats"}};
   return settings;

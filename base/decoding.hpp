@@ -26,8 +26,10 @@ struct Decoding {
   double frequency_penalty = 0;
   std::uint32_t no_repeat_ngram_size = 0;
   bool loop_guard = false;
+  double guidance_scale = 1;
 
   bool samples() const { return temperature > 0; }
+  bool is_guided() const { return guidance_scale != 1; }
   bool operator==(const Decoding&) const = default;
 };
 

@@ -12,12 +12,13 @@ namespace {
 
 class BeamSearch final : public TokenSearch {
  public:
-  BeamSearch(const GenerationRequest& request, std::span<KvCache* const> caches)
-      : request_{request}, caches_{caches.begin(), caches.end()} {
+  BeamSearch(const GenerationRequest& request, std::span<KvCache* const> caches,
+             NegativeCaches* negative)
+      : request_{request}, caches_{caches.begin(), caches.end()}, negative_{negative} {
     running_.push_back({{request, caches.front()->capacity_tokens(), 0}, 0, caches.front()});
   }
 
-  Status take(ConstMatrixView logits) override {
+  Status take(std::span<const NextLogits> logits) override {
     HIPPOCRYPT_TRY(const std::vector<Proposal> ranked, ranked_proposals(logits));
     std::vector<Beam> continued;
     for (std::size_t rank = 0; rank < ranked.size() && continued.size() < width(); ++rank) {
@@ -76,13 +77,13 @@ class BeamSearch final : public TokenSearch {
            std::pow(length, request_.options.decoding.length_penalty);
   }
 
-  Result<std::vector<Proposal>> ranked_proposals(ConstMatrixView logits) const {
+  Result<std::vector<Proposal>> ranked_proposals(std::span<const NextLogits> logits) const {
     // So many leave a full set of beams, even if each stop token is among them.
     const std::size_t count = width() + request_.options.stop.size();
     std::vector<Proposal> all;
     for (std::size_t i = 0; i < running_.size(); ++i) {
       const Beam& beam = running_[i];
-      HIPPOCRYPT_TRY(const auto extensions, beam.writer.extensions(logits.row(i), count));
+      HIPPOCRYPT_TRY(const auto extensions, beam.writer.extensions(logits[i], count));
       for (const auto& one : extensions) all.push_back({&beam, one, beam.logprob + one.logprob});
     }
     std::ranges::stable_sort(all, std::greater{}, &Proposal::logprob);
@@ -112,19 +113,22 @@ class BeamSearch final : public TokenSearch {
       const KvCache& parent = *std::exchange(without_cache[i]->cache, unused[i]);
       unused[i]->truncate(request_.prompt.size());
       unused[i]->continue_with(parent, parent.tokens());
+      if (negative_ != nullptr) negative_->copy_answer(parent, *unused[i]);
     }
   }
 
   const GenerationRequest& request_;
   std::vector<KvCache*> caches_;
+  NegativeCaches* negative_;
   std::vector<Beam> running_, finished_;  ///< Both have their best beam first.
 };
 
 }  // namespace
 
 std::unique_ptr<TokenSearch> beam_search(const GenerationRequest& request,
-                                         std::span<KvCache* const> caches) {
-  return std::make_unique<BeamSearch>(request, caches);
+                                         std::span<KvCache* const> caches,
+                                         NegativeCaches* negative) {
+  return std::make_unique<BeamSearch>(request, caches, negative);
 }
 
 }  // namespace hippocrypt::model

@@ -90,6 +90,8 @@ struct GenerationRequest {
   /// A conversation's own cache, which holds a beginning of the prompt without its last token.
   /// Afterwards it holds a beginning of the prompt and the first copy.
   KvCache* history = nullptr;
+  /// Guidance leads away from what the model would write after this prompt.
+  std::vector<std::uint32_t> negative_prompt = {};
 };
 
 }  // namespace hippocrypt::model

@@ -4,8 +4,6 @@
 
 #include <algorithm>
 
-#include "model/inference/logits.hpp"
-
 namespace hippocrypt::model {
 namespace {
 
@@ -22,11 +20,28 @@ std::size_t own_cache_count(const GenerationRequest& request) {
   return sequences_of(request) - (request.history != nullptr ? 1 : 0);
 }
 
+/// Returns room for the negative prompt and the same answer, or 0 if no guided answer is written.
+std::size_t negative_capacity_of(const GenerationRequest& request, std::size_t context) {
+  if (!request.options.decoding.is_guided() || request.options.max_tokens == 0) return 0;
+  return request.negative_prompt.size() + capacity_of(request, context) - request.prompt.size();
+}
+
+Status check_negative_prompt(const ModelConfig& config, const GenerationRequest& request) {
+  if (!request.options.decoding.is_guided()) return {};
+  HIPPOCRYPT_TRY_VOID(check_tokens(request.negative_prompt, config));
+  if (negative_capacity_of(request, config->max_context) <= config->max_context) return {};
+  return Error{Errc::limit_exceeded,
+               "the answer would not fit into the model's context behind the negative prompt; ask "
+               "for fewer tokens, or set guidance_scale to 1"};
+}
+
 }  // namespace
 
 std::uint64_t cache_bytes_of(const ModelConfig& config, const GenerationRequest& request) {
-  return own_cache_count(request) * capacity_of(request, config->max_context) *
-         KvCache::bytes_per_token(config);
+  const std::size_t tokens =
+      own_cache_count(request) * capacity_of(request, config->max_context) +
+      sequences_of(request) * negative_capacity_of(request, config->max_context);
+  return tokens * KvCache::bytes_per_token(config);
 }
 
 Status check_request(const ModelConfig& config, const GenerationRequest& request,
@@ -45,8 +60,11 @@ Status check_request(const ModelConfig& config, const GenerationRequest& request
                  fmt::format("the prompt has {} tokens, but there is room for {}; shorten it",
                              request.prompt.size(), capacity)};
   }
-  const std::uint64_t bytes = capacity * KvCache::bytes_per_token(config);
-  if (own_cache_count(request) <= cache_limit_bytes / bytes) return {};
+  HIPPOCRYPT_TRY_VOID(check_negative_prompt(config, request));
+  const std::uint64_t bytes = (capacity + negative_capacity_of(request, config->max_context)) *
+                              KvCache::bytes_per_token(config);
+  const bool overflows = sequences_of(request) > UINT64_MAX / bytes;
+  if (!overflows && cache_bytes_of(config, request) <= cache_limit_bytes) return {};
   return Error{Errc::limit_exceeded,
                fmt::format("{} sequences of {} tokens need {} MiB of KV cache, above the limit of "
                            "{} MiB; ask for fewer sequences or tokens",
@@ -67,6 +85,11 @@ Status GenerationJob::begin(const Decoder& decoder, const KvCache* beginning) {
   }
   HIPPOCRYPT_TRY_VOID(decoder.activate(*cache_, request_.prompt));
   if (!request_.options.scores_prompt) decoder.restore_prompt(*cache_, request_.prompt);
+  if (const std::size_t capacity = negative_capacity_of(request_, decoder.config()->max_context)) {
+    HIPPOCRYPT_TRY(NegativeCaches caches,
+                   NegativeCaches::create(decoder, request_.negative_prompt, capacity, *cache_));
+    negative_ = std::make_unique<NegativeCaches>(std::move(caches));
+  }
   decoder_ = &decoder;
   HIPPOCRYPT_CHECK(cache_->tokens() < request_.prompt.size());
   unread_ = unread_.subspan(cache_->tokens());
@@ -74,12 +97,18 @@ Status GenerationJob::begin(const Decoder& decoder, const KvCache* beginning) {
   return {};
 }
 
-std::vector<Continuation> GenerationJob::next(PassBudget& budget) const {
-  if (!is_reading()) {
-    std::vector<Continuation> last_tokens = search_->next();
-    budget.tokens -= std::min(budget.tokens, last_tokens.size());
-    return last_tokens;
+std::vector<Continuation> GenerationJob::next(PassBudget& budget) {
+  std::vector<Continuation> parts = is_reading() ? next_of_prompt(budget) : search_->next();
+  if (negative_ && !is_reading()) {
+    for (const Continuation& own : std::vector{parts}) parts.push_back(negative_->counterpart(own));
   }
+  for (const Continuation& part : parts)
+    budget.tokens -= std::min(budget.tokens, part.tokens.size());
+  return parts;
+}
+
+/// The negative prompt is read together with the prompt's end.
+std::vector<Continuation> GenerationJob::next_of_prompt(PassBudget& budget) {
   const bool is_scored = request_.options.scores_prompt;
   std::size_t count = unread_.size();
   if (budget.divides_prompts) count = std::min(count, budget.tokens);
@@ -88,17 +117,31 @@ std::vector<Continuation> GenerationJob::next(PassBudget& budget) const {
     budget.scored_tokens -= count;
   }
   if (count == 0) return {};
-  budget.tokens -= std::min(budget.tokens, count);
-  return {{cache_, unread_.first(count), is_scored ? count : 1}};
+  std::vector<Continuation> parts{{cache_, unread_.first(count), is_scored ? count : 1}};
+  if (negative_ && count == unread_.size()) parts.push_back(negative_->unread_prompt());
+  return parts;
+}
+
+/// With guidance, the rows of the negative prompt follow those of all sequences.
+std::vector<NextLogits> GenerationJob::last_logits(ConstMatrixView logits,
+                                                   std::size_t sequences) const {
+  const std::size_t first = logits.rows() - (negative_ ? 2 : 1) * sequences;
+  std::vector<NextLogits> all(sequences);
+  for (std::size_t i = 0; i < sequences; ++i) {
+    all[i].own = logits.row(first + i);
+    if (negative_) all[i].negative = logits.row(first + sequences + i);
+  }
+  return all;
 }
 
 Status GenerationJob::take(ConstMatrixView logits) {
   if (const std::size_t vocab = request_.options.vocab; vocab != 0)
     logits = logits.columns(0, std::min(vocab, logits.cols()));
   if (is_reading()) return take_of_prompt(logits);
-  HIPPOCRYPT_TRY_VOID(search_->take(logits));
+  const std::size_t sequences = logits.rows() / (negative_ ? 2 : 1);
+  HIPPOCRYPT_TRY_VOID(search_->take(last_logits(logits, sequences)));
   ++report_.steps;
-  report_.stepped_tokens += logits.rows();
+  report_.stepped_tokens += sequences;
   report_.step_time = Clock::now() - began_ - report_.prompt_time;
   return {};
 }
@@ -116,7 +159,7 @@ Status GenerationJob::take_of_prompt(ConstMatrixView logits) {
   if (!is_reading()) decoder_->store_prompt(*cache_, request_.prompt);
   if (!is_reading() && options.max_tokens > 0) {
     begin_search();
-    HIPPOCRYPT_TRY_VOID(search_->take(logits.row_block(logits.rows() - 1, 1)));
+    HIPPOCRYPT_TRY_VOID(search_->take(last_logits(logits, 1)));
   }
   report_.prompt_time = Clock::now() - began_;
   return {};
@@ -125,9 +168,11 @@ Status GenerationJob::take_of_prompt(ConstMatrixView logits) {
 void GenerationJob::begin_search() {
   const std::size_t capacity = capacity_of(request_, cache_->capacity_tokens());
   std::vector<KvCache*> caches{cache_};
-  while (caches.size() < sequences_of(request_))
+  while (caches.size() < sequences_of(request_)) {
     caches.push_back(&own_caches_.emplace_back(cache_->fork(capacity)));
-  search_ = request_.options.decoding.num_beams > 1 ? beam_search(request_, caches)
+    if (negative_) negative_->add(*caches.back());
+  }
+  search_ = request_.options.decoding.num_beams > 1 ? beam_search(request_, caches, negative_.get())
                                                     : sampling_search(request_, caches);
 }
 

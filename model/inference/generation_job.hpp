@@ -33,7 +33,7 @@ class GenerationJob {
 
   bool is_reading() const { return !unread_.empty(); }
   /// Returns its part of the next pass, which may be empty, and subtracts that from the budget.
-  std::vector<Continuation> next(PassBudget& budget) const;
+  std::vector<Continuation> next(PassBudget& budget);
   /// Takes the rows of logits that this part has given. Errors: those of TokenSearch::take.
   Status take(ConstMatrixView logits);
 
@@ -44,7 +44,9 @@ class GenerationJob {
  private:
   using Clock = std::chrono::steady_clock;
 
+  std::vector<Continuation> next_of_prompt(PassBudget& budget);
   Status take_of_prompt(ConstMatrixView logits);
+  std::vector<NextLogits> last_logits(ConstMatrixView logits, std::size_t sequences) const;
   void begin_search();
 
   const GenerationRequest& request_;
@@ -52,6 +54,7 @@ class GenerationJob {
   std::deque<KvCache> own_caches_;
   KvCache* cache_ = nullptr;  ///< receives the prompt
   std::span<const std::uint32_t> unread_{request_.prompt};
+  std::unique_ptr<NegativeCaches> negative_;  ///< is null without guidance
   std::unique_ptr<TokenSearch> search_;
   Clock::time_point began_ = Clock::now();
   GenerationReport report_;

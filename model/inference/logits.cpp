@@ -55,6 +55,19 @@ TokenScore score_token(std::span<const float> logprobs, std::uint32_t token,
   return {{token, own}, highest_logprobs(logprobs, likeliest)};
 }
 
+Result<std::vector<float>> guided_logprobs(const Decoding& decoding, NextLogits logits) {
+  HIPPOCRYPT_TRY(std::vector<float> logprobs, log_softmax(logits.own));
+  if (!decoding.is_guided()) return logprobs;
+  HIPPOCRYPT_TRY(const std::vector<float> negative, log_softmax(logits.negative));
+  const float least_plausible = std::ranges::max(logprobs) + std::log(0.1F);
+  const auto weight = static_cast<float>(decoding.guidance_scale - 1);
+  for (std::size_t i = 0; i < logprobs.size(); ++i) {
+    const float gain = logprobs[i] - negative[i];
+    logprobs[i] += weight * (logprobs[i] < least_plausible ? std::min(gain, 0.F) : gain);
+  }
+  return logprobs;
+}
+
 void apply_penalties(const Decoding& decoding, std::span<const std::uint32_t> prompt,
                      std::span<const std::uint32_t> answer, std::span<float> logits) {
   std::vector<std::uint32_t> text{prompt.begin(), prompt.end()};

@@ -1,5 +1,5 @@
 #pragma once
-// Computes with the logits of one position: log-probabilities and penalties.
+// Computes with the logits of one position: log-probabilities, guidance and penalties.
 
 #include "model/inference/generation.hpp"
 
@@ -8,6 +8,12 @@ namespace hippocrypt::model {
 /// Marks a token that is chosen only if no other may be.
 inline constexpr float forbidden_logit = -1e30F;
 
+/// Holds the logits for the next token of one sequence.
+struct NextLogits {
+  std::span<const float> own;
+  std::span<const float> negative = {};  ///< follow the negative prompt, if there is guidance
+};
+
 /// Errors: not_finite.
 Result<std::vector<float>> log_softmax(std::span<const float> logits);
 
@@ -15,6 +21,11 @@ Result<std::vector<float>> log_softmax(std::span<const float> logits);
 std::vector<TokenLogprob> highest_logprobs(std::span<const float> logprobs, std::size_t count);
 
 TokenScore score_token(std::span<const float> logprobs, std::uint32_t token, std::size_t likeliest);
+
+/// Returns the log-probabilities, to which guidance adds (guidance_scale - 1) times their gain over
+/// the negative prompt's. A token with less than a tenth of the highest probability gains nothing,
+/// or the rarest tokens would win. Errors: not_finite.
+Result<std::vector<float>> guided_logprobs(const Decoding& decoding, NextLogits logits);
 
 /// Applies repetition_penalty and no_repeat_ngram_size as transformers does, and the presence and
 /// frequency penalties as OpenAI's API does.

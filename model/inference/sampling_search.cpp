@@ -17,13 +17,13 @@ class SamplingSearch final : public TokenSearch {
       copies_.push_back({caches[i], {request, caches[i]->capacity_tokens(), i}, {request, i}});
   }
 
-  Status take(ConstMatrixView logits) override {
+  Status take(std::span<const NextLogits> logits) override {
     std::size_t row = 0;
     for (Copy& copy : copies_) {
       if (copy.output.has_ended()) continue;
-      HIPPOCRYPT_TRY_VOID(copy.writer.write(logits.row(row)));
+      HIPPOCRYPT_TRY_VOID(copy.writer.write(logits[row]));
       copy.output.follow(copy.writer.sequence());
-      if (logits.rows() > 1) ++row;
+      if (logits.size() > 1) ++row;
     }
     return {};
   }

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "model/inference/logits.hpp"
 #include "model/transformer/sampling.hpp"
 
 namespace hippocrypt::model {
@@ -27,29 +26,31 @@ SequenceWriter::SequenceWriter(const GenerationRequest& request, std::size_t cap
       state_{options().filter == nullptr ? TokenFilter::State{} : options().filter->start()},
       random_{options().seed, fmt::format("sampling {}", index)} {}
 
-Status SequenceWriter::write(std::span<const float> logits) {
-  std::vector<float> penalised{logits.begin(), logits.end()};
+Status SequenceWriter::write(NextLogits logits) {
+  std::vector<float> penalised{logits.own.begin(), logits.own.end()};
+  if (options().decoding.is_guided()) {
+    HIPPOCRYPT_TRY(penalised, guided_logprobs(options().decoding, logits));
+  }
   apply_penalties(options().decoding, request_->prompt, sequence_.tokens, penalised);
   HIPPOCRYPT_TRY(const ChosenToken chosen, choose(penalised));
   if (const auto likeliest = options().logprobs) {
-    HIPPOCRYPT_TRY(const auto logprobs, log_softmax(logits));
+    HIPPOCRYPT_TRY(const auto logprobs, log_softmax(logits.own));
     sequence_.scores.push_back(score_token(logprobs, chosen.token, *likeliest));
   }
   append(chosen);
   return {};
 }
 
-Result<std::vector<SequenceWriter::Extension>> SequenceWriter::extensions(
-    std::span<const float> logits, std::size_t count) const {
-  HIPPOCRYPT_TRY(const auto logprobs, log_softmax(logits));
-  std::vector<float> penalised = logprobs;
+Result<std::vector<SequenceWriter::Extension>> SequenceWriter::extensions(NextLogits logits,
+                                                                          std::size_t count) const {
+  HIPPOCRYPT_TRY(std::vector<float> penalised, guided_logprobs(options().decoding, logits));
   apply_penalties(options().decoding, request_->prompt, sequence_.tokens, penalised);
   std::vector<Extension> found;
   if (options().filter == nullptr) {
     for (const auto [token, logprob] : highest_logprobs(penalised, count))
       found.push_back({{token, state_}, logprob, false, {}});
   } else {
-    HIPPOCRYPT_TRY(Choices choices, allowed_choices(logits.size()));
+    HIPPOCRYPT_TRY(Choices choices, allowed_choices(penalised.size()));
     const std::uint32_t best = likeliest(logits_of_choices(choices, penalised), 1).front();
     const bool shortens = !options().filter->fits(choices[best], room());
     HIPPOCRYPT_TRY_VOID(keep_fitting(choices));
@@ -57,6 +58,7 @@ Result<std::vector<SequenceWriter::Extension>> SequenceWriter::extensions(
       found.push_back({choices[at], logprob, shortens, {}});
   }
   if (const auto others = options().logprobs) {
+    HIPPOCRYPT_TRY(const auto logprobs, log_softmax(logits.own));
     for (Extension& one : found) one.score = score_token(logprobs, one.choice.token, *others);
   }
   return found;

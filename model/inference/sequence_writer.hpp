@@ -2,7 +2,7 @@
 // One sequence as it is written: which token comes next, and when it ends.
 
 #include "base/random.hpp"
-#include "model/inference/generation.hpp"
+#include "model/inference/logits.hpp"
 
 namespace hippocrypt::model {
 
@@ -12,7 +12,7 @@ class SequenceWriter {
   /// Describes a token that may come next.
   struct Extension {
     TokenFilter::Choice choice;
-    float logprob;     ///< after the penalties
+    float logprob;     ///< after guidance and the penalties
     bool shortens;     ///< A likelier token left no room to finish the filter's text.
     TokenScore score;  ///< is filled if the request asks for scores
   };
@@ -23,10 +23,10 @@ class SequenceWriter {
 
   /// Chooses and appends the token behind these logits. Errors: those of sample and of the
   /// request's `choose`; limit_exceeded (too little room for what the filter wants).
-  Status write(std::span<const float> logits);
+  Status write(NextLogits logits);
 
   /// Returns up to `count` of the likeliest tokens that are allowed. Errors: the same.
-  Result<std::vector<Extension>> extensions(std::span<const float> logits, std::size_t count) const;
+  Result<std::vector<Extension>> extensions(NextLogits logits, std::size_t count) const;
   void extend(const Extension& extension);
 
   bool done() const { return sequence_.reason != FinishReason::interrupted; }

@@ -4,8 +4,8 @@
 
 #include <memory>
 
-#include "model/inference/generation.hpp"
-#include "model/transformer/decoder.hpp"
+#include "model/inference/logits.hpp"
+#include "model/inference/negative_caches.hpp"
 
 namespace hippocrypt::model {
 
@@ -13,9 +13,9 @@ class TokenSearch {
  public:
   virtual ~TokenSearch() = default;
 
-  /// Chooses tokens. The first call gets the prompt's last logits as one row, and each later call a
-  /// row for each entry of next(). Errors: those of SequenceWriter::write.
-  virtual Status take(ConstMatrixView logits) = 0;
+  /// Chooses tokens. The first call gets only the prompt's last logits, and each later call those
+  /// for each entry of next(). Errors: those of SequenceWriter::write.
+  virtual Status take(std::span<const NextLogits> logits) = 0;
   /// Returns the tokens whose logits are needed, or none at the end.
   virtual std::vector<Continuation> next() const = 0;
   /// Returns one sequence for each copy, also before the end. Call it once.
@@ -26,8 +26,10 @@ class TokenSearch {
 std::unique_ptr<TokenSearch> sampling_search(const GenerationRequest& request,
                                              std::span<KvCache* const> caches);
 
-/// Searches as transformers does with early_stopping=False. There is a cache for each beam.
+/// Searches as transformers does with early_stopping=False. There is a cache for each beam, and
+/// `negative` is null without guidance.
 std::unique_ptr<TokenSearch> beam_search(const GenerationRequest& request,
-                                         std::span<KvCache* const> caches);
+                                         std::span<KvCache* const> caches,
+                                         NegativeCaches* negative);
 
 }  // namespace hippocrypt::model

@@ -14,8 +14,9 @@ ExportedDecoding export_decoding(const Decoding& decoding, OtherSoftware softwar
   const bool is_llama = software == OtherSoftware::llama_cpp;
   const Keys of_sampling{"temperature", "top_k", "top_p", "min_p"};
   const Keys lacking =
-      is_llama ? Keys{"num_beams", "length_penalty", "no_repeat_ngram_size", "loop_guard"}
-               : Keys{"presence_penalty", "frequency_penalty", "loop_guard"};
+      is_llama ? Keys{"num_beams", "length_penalty", "no_repeat_ngram_size", "guidance_scale",
+                      "loop_guard"}
+               : Keys{"presence_penalty", "frequency_penalty", "guidance_scale", "loop_guard"};
   ExportedDecoding exported;
   if (!is_llama) exported.settings.emplace_back("do_sample", fmt::to_string(decoding.samples()));
   if (is_llama && !decoding.samples()) exported.settings.emplace_back("temperature", "0");

@@ -41,6 +41,15 @@ Status check_prompt_length(std::size_t tokens, std::size_t context, bool is_scor
                            tokens, context)};
 }
 
+/// Returns the task's prompt with an empty input if the decoding needs it.
+Result<TokenIds> negative_prompt_of(const TextCodec& codec, const Decoding& decoding) {
+  if (!decoding.is_guided()) return TokenIds{};
+  if (codec.task.writes_answers()) return whole_prompt(codec, {{"user", ""}});
+  return Error{Errc::invalid_config,
+               "guidance_scale needs a prompt with a separate input; ask an adapter for the task "
+               "generation or a table of notes, or leave it out"};
+}
+
 /// Holds the texts of one call while they are written, and passes the first to on_text.
 class OpenTexts {
  public:
@@ -136,6 +145,7 @@ Result<model::GenerationCall> TextWriter::call_of(std::span<const Prompt> prompt
                  with_changes(codec_.task.decoding, decoding_changes_of(options)));
   if ((options.max_tokens == 0 && !options.scores_prompt) || options.sequences == 0)
     return Error{Errc::invalid_config, "max_tokens and sequences must be at least 1"};
+  HIPPOCRYPT_TRY(const TokenIds negative_prompt, negative_prompt_of(codec_, decoding));
   const model::ModelConfig& config = model_.config();
   const model::GenerationOptions of_each{
       .decoding = decoding,
@@ -156,8 +166,10 @@ Result<model::GenerationCall> TextWriter::call_of(std::span<const Prompt> prompt
   for (const Prompt& prompt : prompts) {
     HIPPOCRYPT_TRY_VOID(
         check_prompt_length(prompt.tokens.size(), config->max_context, options.scores_prompt));
-    call.requests.push_back(
-        {.prompt = prompt.tokens, .options = of_each, .history = options.history});
+    call.requests.push_back({.prompt = prompt.tokens,
+                             .options = of_each,
+                             .history = options.history,
+                             .negative_prompt = negative_prompt});
     if (options.seeds_by_prompt) call.requests.back().options.seed ^= seed_of_prompt(prompt.tokens);
   }
   // The texts of all sequences are allocated before the engine runs, so their number is checked

@@ -54,7 +54,7 @@ class Entrances(ProgramTest):
         write_chat_model(MODEL, self.folder / "model")
         write_pairs(self.folder / "pairs.csv")
         settings = ("run.steps_per_round=1", "task.max_answer_tokens=14", "task.num_beams=2",
-                    "task.repetition_penalty=1.5", "training.max_note_tokens=128")
+                    "task.repetition_penalty=1.5", "task.guidance_scale=2", "training.max_note_tokens=128")
         self.succeed("init", "--model=model", "--notes=pairs.csv", "--text=complaint", "--answer=advice", "--internal",
                      "--instruction=Advise.", "--template=Note: {text}", "--hospital=a", "--rounds=1",
                      "--backend=plain-fp32", *(f"--set={one}" for one in settings))
@@ -134,6 +134,7 @@ class Entrances(ProgramTest):
 
     def check_decoding(self) -> None:
         plain = self.table(CHATS, "--greedy", "--repetition-penalty=1")
+        self.assertNotEqual(self.table(CHATS, "--guidance-scale=1"), self.rows)
         self.assertNotEqual(plain, self.rows)
         self.assertEqual(self.chat(num_beams=1, repetition_penalty=1), plain[0]["answer"])
         sampled = [row["answer"] for row in self.table(CHATS, "--seed=3")]
@@ -186,7 +187,7 @@ class Entrances(ProgramTest):
         self.assertEqual([config[key] for key in ("num_beams", "repetition_penalty", "max_new_tokens")], [2, 1.5, 14])
         self.assertIn("PARAMETER repeat_penalty 1.5\n", (self.folder / "merged/Modelfile").read_text())
         card = " ".join((self.folder / "runs/study/adapter/README.md").read_text().replace("\\", "").split())
-        for words in ("num_beams=2, repetition_penalty=1.5", "--repeat-penalty 1.5", "num_beams and loop_guard"):
+        for words in ("num_beams=2, repetition_penalty=1.5", "--repeat-penalty 1.5", "guidance_scale and loop_guard"):
             self.assertIn(words, card)
 
     def check_gguf(self) -> None:

@@ -3,6 +3,7 @@
 #include <future>
 #include <numeric>
 
+#include "model/core/transpose.hpp"
 #include "model/inference/logits.hpp"
 #include "model/linear/plain_oracle.hpp"
 #include "model/training/pretrain.hpp"
@@ -52,6 +53,18 @@ class GenerationEngineTest : public testing::Test {
     std::vector<float> values = decoder_.score({&all, 1}).value().front();
     for (float& value : values) value = -value;
     return values;
+  }
+
+  /// Returns what guidance makes of the logits behind an answer, computed from empty caches.
+  std::vector<float> guided_after(const GenerationRequest& request, const Tokens& answer) {
+    const auto logits_after = [&](Tokens text) {
+      text.insert(text.end(), answer.begin(), answer.end());
+      KvCache cache = KvCache::create(config_, text.size(), UINT64_MAX).value();
+      const Continuation all{&cache, text};
+      return transposed<float>(decoder_.advance({&all, 1}).value());
+    };
+    const Matrix own = logits_after(request.prompt), other = logits_after(request.negative_prompt);
+    return guided_logprobs(request.options.decoding, {own.row(0), other.row(0)}).value();
   }
 
   static Tokens long_prompt(std::size_t size) {
@@ -195,6 +208,64 @@ TEST_F(GenerationEngineTest, TheScoresOfAPromptAndOfEachBeamAreThoseOfTheWholeTe
       EXPECT_GE(scores[i].likeliest.at(0).logprob, scores[i].chosen.logprob);
     }
   }
+}
+
+TEST(Guidance, APlausibleTokenGainsAndAnImplausibleOneCanOnlyLose) {
+  const auto logs = [](std::vector<float> values) {
+    for (float& value : values) value = std::log(value);
+    return values;
+  };
+  const auto guided = guided_logprobs({.guidance_scale = 2}, {logs({0.6F, 0.36F, 0.03F, 0.01F}),
+                                                              logs({0.9F, 0.04F, 0.01F, 0.05F})});
+  const std::vector<float> expected = logs({0.4F, 3.24F, 0.03F, 0.002F});
+  for (std::size_t i = 0; i < expected.size(); ++i) EXPECT_NEAR(guided->at(i), expected[i], 1e-4);
+}
+
+TEST_F(GenerationEngineTest, GuidanceContinuesTheNegativePromptWithTheSameAnswer) {
+  GenerationRequest request{.prompt = long_prompt(600),
+                            .options = {.max_tokens = 10, .logprobs = 0, .scores_prompt = true},
+                            .negative_prompt = {3, 1, 4}};
+  const Tokens unguided = generate_alone(decoder_, request)->sequences[0].tokens;
+  request.options.decoding.guidance_scale = 3;
+  const GeneratedSequence guided = generate_alone(decoder_, request)->sequences[0];
+  EXPECT_NE(guided.tokens, unguided);
+  Tokens expected, text = request.prompt;
+  while (expected.size() < 10)
+    expected.push_back(highest_logprobs(guided_after(request, expected), 1).front().token);
+  EXPECT_EQ(guided.tokens, expected);
+  text.insert(text.end(), expected.begin(), expected.end());
+  EXPECT_NEAR(guided.scores.back().chosen.logprob, logprobs_of(text).back(), 1e-3);
+}
+
+TEST_F(GenerationEngineTest, BeamsAreRankedByTheirGuidedScores) {
+  const GenerationRequest request{
+      .prompt = long_prompt(20),
+      .options = {.decoding = {.num_beams = 8, .guidance_scale = 3}, .max_tokens = 10, .copies = 8},
+      .negative_prompt = {3, 1, 4}};
+  const auto report = generate_alone(decoder_, request).value();
+  float previous = std::numeric_limits<float>::max();
+  for (const GeneratedSequence& beam : report.sequences) {
+    float score = 0;
+    for (Tokens answer; const std::uint32_t token : beam.tokens) {
+      score += guided_after(request, answer)[token];
+      answer.push_back(token);
+    }
+    EXPECT_LE(score, std::exchange(previous, score) + 1e-3F);
+  }
+}
+
+TEST_F(GenerationEngineTest, TheNegativePromptCountsTowardsTheMemoryAndTheContext) {
+  GenerationCall call{{{.prompt = {1, 2, 3},
+                        .options = {.decoding = {.guidance_scale = 2}, .max_tokens = 4},
+                        .negative_prompt = {1, 2}}}};
+  const GenerationEngine engine{decoder_, ComputePlace::local};
+  call.cache_limit_bytes = (7 + 6) * KvCache::bytes_per_token(config_);
+  EXPECT_TRUE(engine.check(call));
+  --call.cache_limit_bytes;
+  EXPECT_EQ(engine.check(call).error().code, Errc::limit_exceeded);
+  call.cache_limit_bytes = UINT64_MAX;
+  call.requests[0].negative_prompt = long_prompt(697);
+  EXPECT_EQ(engine.check(call).error().code, Errc::limit_exceeded);
 }
 
 TEST_F(GenerationEngineTest, ABeamForEachTokenFindsTheLikeliestPair) {
