@@ -65,7 +65,7 @@ Result<std::vector<float>> guided_logprobs(const Decoding& decoding, NextLogits 
     const float gain = logprobs[i] - negative[i];
     logprobs[i] += weight * (logprobs[i] < least_plausible ? std::min(gain, 0.F) : gain);
   }
-  return logprobs;
+  return log_softmax(logprobs);
 }
 
 void apply_penalties(const Decoding& decoding, std::span<const std::uint32_t> prompt,

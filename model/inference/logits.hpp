@@ -24,7 +24,7 @@ TokenScore score_token(std::span<const float> logprobs, std::uint32_t token, std
 
 /// Returns the log-probabilities, to which guidance adds (guidance_scale - 1) times their gain over
 /// the negative prompt's. A token with less than a tenth of the highest probability gains nothing,
-/// or the rarest tokens would win. Errors: not_finite.
+/// or the rarest tokens would win. The result is normalised again, for beams. Errors: not_finite.
 Result<std::vector<float>> guided_logprobs(const Decoding& decoding, NextLogits logits);
 
 /// Applies repetition_penalty and no_repeat_ngram_size as transformers does, and the presence and

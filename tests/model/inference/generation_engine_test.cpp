@@ -217,7 +217,7 @@ TEST(Guidance, APlausibleTokenGainsAndAnImplausibleOneCanOnlyLose) {
   };
   const auto guided = guided_logprobs({.guidance_scale = 2}, {logs({0.6F, 0.36F, 0.03F, 0.01F}),
                                                               logs({0.9F, 0.04F, 0.01F, 0.05F})});
-  const std::vector<float> expected = logs({0.4F, 3.24F, 0.03F, 0.002F});
+  const auto expected = log_softmax(logs({0.4F, 3.24F, 0.03F, 0.002F})).value();
   for (std::size_t i = 0; i < expected.size(); ++i) EXPECT_NEAR(guided->at(i), expected[i], 1e-4);
 }
 
