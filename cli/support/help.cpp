@@ -92,9 +92,9 @@ std::string footer_text(const CLI::App& command) {
 bool is_in_short_help(const CLI::App& command, const CLI::Option& option) {
   if (option.get_group() != note_flags_heading) return option.get_group() != more_flags_heading;
   const std::string name = option.get_name();
-  const bool sets_up_training = command.get_option_no_throw("--practice") != nullptr;
-  const bool is_in_example = command.get_footer().find(' ' + name + ' ') != std::string::npos;
-  return name.ends_with("-text") || name.ends_with("-patient") || is_in_example ||
+  const bool sets_up_training =
+      command.get_option_no_throw("--practice") != nullptr || command.get_name() == "rehearse";
+  return name.ends_with("-text") || name.ends_with("-patient") ||
          (sets_up_training && (name == "--answer" || name == "--label" || name == "--label-file"));
 }
 
