@@ -35,6 +35,9 @@ std::span<const DecodingSetting> decoding_settings() {
       {"guidance_scale", &Decoding::guidance_scale, 1, 10, "from 1 to 10",
        "Classifier-free guidance: favour tokens that are likelier with the input than with an "
        "empty one; 1: none"},
+      {"quote_threshold", &Decoding::quote_threshold, 0, 1, "from 0 to 1",
+       "Score above which an adapter's sentence selector adds a sentence of the input to the "
+       "answer; 1: no quotes"},
       {"loop_guard", &Decoding::loop_guard, 0, 1, "true or false",
        "End an answer that repeats itself more often than its input does, without the repeats"}};
   return settings;

@@ -27,6 +27,7 @@ struct Decoding {
   std::uint32_t no_repeat_ngram_size = 0;
   bool loop_guard = false;
   double guidance_scale = 1;
+  double quote_threshold = 0.3;
 
   bool samples() const { return temperature > 0; }
   bool is_guided() const { return guidance_scale != 1; }

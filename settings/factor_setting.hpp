@@ -7,7 +7,7 @@
 namespace hippocrypt::app {
 
 inline constexpr std::uint32_t answer_recipe = 5;
-/// This version gives the task generation more steps where there are more patients.
+/// This version gives the task generation a sentence selector, and more steps for more patients.
 inline constexpr std::uint32_t generation_recipe = 6;
 
 /// Returns whether that recipe has rules for a decoder with this task.

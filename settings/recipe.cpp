@@ -92,8 +92,13 @@ class DecoderRecipe : OpenSettings {
       effort_.rounds *= 2;
       batch_ /= 2;
     }
-    if (config_.training.recipe >= generation_recipe && type_of(config_.task).has_free_answers)
+    if (config_.training.recipe >= generation_recipe && type_of(config_.task).has_free_answers) {
       reach_more_patients();
+      if (!config_.dp_forward) {
+        set("adapter.sentence_selector", config_.adapter.sentence_selector, true,
+            "it finds the sentences that a stock answer leaves out");
+      }
+    }
     take_steps(1, "the hospitals' noise is averaged after every step");
     sample(batch_, "few large batches need the least noise");
   }

@@ -198,6 +198,13 @@ void continue_examples_of_start(const Document& document, const task::TaskConfig
   config.task = std::move(task);
 }
 
+void continue_selector_of_start(const Document& document, FederationConfig& config) {
+  constexpr const char* key = "adapter.sentence_selector";
+  if (document.find(key) != nullptr || !config.task.writes_answers()) return;
+  config.adapter.sentence_selector = true;
+  replace_derived(config, {key, "true", "that of adapter.start"});
+}
+
 }  // namespace
 
 void continue_task_of_start(const Document& document, FederationConfig& config) {
@@ -261,6 +268,7 @@ Status derive_from_start(const Document& document, FederationConfig& config) {
         "differs from adapter.start, and a run continues a plain adapter as a plain one and an "
         "activated adapter with the same tokens; leave it out, and init's --activated too");
   }
+  if (start->config().has_selector()) continue_selector_of_start(document, config);
   adapter.start_hash = federation::start_hash_of(*start);
   const auto record = federation::read_adapter_record(adapter.start);
   if (!record) return document.problem("adapter.start", record.error().detail);

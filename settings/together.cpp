@@ -92,6 +92,15 @@ Status check_secagg(const Document& document, const federation::FederationConfig
       params.error().detail);
 }
 
+Status check_selector(const Document& document, const federation::FederationConfig& config) {
+  constexpr const char* key = "adapter.sentence_selector";
+  if (!config.adapter.sentence_selector) return {};
+  if (!config.task.writes_answers())
+    return document.problem(key, "needs the task generation; leave it out");
+  if (!config.dp_forward) return {};
+  return document.problem(key, "would read the notes without DP-Forward's noise; set it to false");
+}
+
 }  // namespace
 
 Status check_together(const Document& document, const federation::FederationConfig& config) {
@@ -107,6 +116,7 @@ Status check_together(const Document& document, const federation::FederationConf
   HIPPOCRYPT_TRY_VOID(check_backprop(document, config));
   HIPPOCRYPT_TRY_VOID(check_blocks(document, config));
   HIPPOCRYPT_TRY_VOID(check_dp_forward(document, config));
+  HIPPOCRYPT_TRY_VOID(check_selector(document, config));
   HIPPOCRYPT_TRY_VOID(check_aggregation(document, config));
   const std::uint64_t tile = config.encryption.tile_tokens;
   HIPPOCRYPT_TRY_VOID(check_tiles(document, tile, "train_tiles", config.encryption.train_tiles,

@@ -3,6 +3,7 @@
 
 #include "model/core/batch.hpp"
 #include "model/core/classifier_head.hpp"
+#include "model/lora/sentence_selector.hpp"
 #include "model/source/open_model.hpp"
 #include "model/transformer/decoder_fwd.hpp"
 #include "task/sequences/text_codec.hpp"
@@ -30,6 +31,8 @@ class TaskModel {
   virtual model::Decoder task_decoder(const TaskConfig& asked, std::size_t positions);
   /// Returns how many tokens activate the adapter, or 0 if it is plain.
   virtual std::size_t invocation_tokens() const { return 0; }
+  /// Returns the adapter's sentence selector, which must not outlive the model.
+  virtual model::SentenceSelector selector() const { return model::SentenceSelector{}; }
   /// Returns the mark that its outputs must carry if it is not private; else nothing.
   virtual std::string origin_mark() const { return {}; }
   /// Returns the tokens that end a text or a message of a conversation.

@@ -95,6 +95,7 @@ Result<std::vector<std::string>> measure_public_factor(federation::FederationCon
   const Error other_engine{Errc::unsupported, "the built-in engine does not compute this run"};
   if (config.encryption.engine.is_external()) return other_engine;
   HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
+  config.adapter.sentence_selector = false;  // It has no factor to measure.
   if (is_rank_open)
     config.adapter.rank = static_cast<std::uint32_t>(std::min(public_factor_rank, shape->hidden));
   HIPPOCRYPT_TRY(auto adapter, federation::make_initial_adapter(config, shape));

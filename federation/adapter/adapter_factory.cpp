@@ -68,8 +68,8 @@ Result<model::LoraLiteral> configured_lora(const FederationConfig& config,
   }
   HIPPOCRYPT_TRY(auto targets, adapter_targets(adapter, model_config));
   return model::LoraLiteral{
-      adapter.rank, adapter.alpha,       std::move(targets), adapter.first_block(layers),
-      {},           adapter.invocation()};
+      adapter.rank, adapter.alpha,        std::move(targets),       adapter.first_block(layers),
+      {},           adapter.invocation(), adapter.sentence_selector};
 }
 
 }  // namespace
@@ -171,11 +171,19 @@ Result<std::vector<float>> values_of_file(const model::LoraAdapter& loaded,
                  "the adapter is not activated as this run's is; keep its run's "
                  "adapter.invocation_tokens"};
   }
+  if (loaded.config().has_selector() && !start.config().has_selector()) {
+    return Error{Errc::mismatch,
+                 "the adapter has a sentence selector, which this run would lose; set "
+                 "adapter.sentence_selector = true"};
+  }
   if (mode != AdapterMode::fed_sb) {
-    return gather_values(loaded, trainable_of(mode), model_config);
+    std::vector<float> values = gather_values(loaded, trainable_of(mode), model_config);
+    // A selector that the file lacks begins at zero.
+    values.resize(model::trainable_count(model_config, start.config(), trainable_of(mode)));
+    return values;
   }
   model::LoraAdapter cores = start;
-  cores.head() = loaded.head();
+  std::ranges::copy(loaded.head().values(), cores.head().data());
   cores.names() = loaded.names();
   for (std::size_t block = cores.first_block(); block < cores.blocks(); ++block) {
     for (std::size_t i = 0; i < cores.shapes().size(); ++i) {

@@ -75,7 +75,7 @@ std::string start_hash_of(const model::LoraAdapter& start) {
       hash.add_field(raw_bytes(start.at(block, i).b.values()));
     }
   }
-  if (start.config().has_head()) hash.add_field(raw_bytes(start.head().values()));
+  if (start.head().size() > 0) hash.add_field(raw_bytes(start.head().values()));
   if (start.names().size() > 0) hash.add_field(raw_bytes(start.names().values()));
   return to_hex(hash.finish());
 }
@@ -97,6 +97,7 @@ Status begin_with_start(const FederationConfig& run, const model::ModelConfig& m
   }
   model::take_over_update(start, adapter);
   take_over_head(start, adapter);
+  if (own.has_selector() && wanted.has_selector()) adapter.head() = start.head();
   return take_over_names(run, config.start, start, adapter);
 }
 

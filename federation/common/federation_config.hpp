@@ -108,6 +108,7 @@ struct AdapterConfig {
   task::SharedList frozen_factor = {};  ///< See federation/adapter/frozen_factor.hpp.
   /// With these token IDs, the adapter is activated at the answer (task/generation/invocation.hpp).
   std::vector<std::string> invocation_tokens = {};
+  bool sentence_selector = false;  ///< See model/lora/sentence_selector.hpp.
 
   bool is_activated() const { return !invocation_tokens.empty(); }
   /// Returns invocation_tokens as numbers, without those that are none.

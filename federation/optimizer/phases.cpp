@@ -18,7 +18,7 @@ std::vector<std::size_t> Phase::layers(const model::LoraAdapter& adapter) const 
   if (word_slice) return {adapter.config().head().scratch_values};
   if (is_head_alone()) return {adapter.head().size() + name_gradients};
   std::vector<std::size_t> sizes = model::layer_sizes(adapter, factors);
-  if (part == model::FlatPart::lora && adapter.config().has_head()) sizes.pop_back();
+  if (part == model::FlatPart::lora && adapter.head().size() > 0) sizes.pop_back();
   return sizes;
 }
 
@@ -42,6 +42,7 @@ TrainingPhases TrainingPhases::of(const FederationConfig& config) {
   const std::uint64_t round = config.run.steps_per_round;
   TrainingPhases phases{trainable_of(config.adapter.mode), config.run.rounds * round,
                         config.adapter.mode == AdapterMode::rolora ? round : 0};
+  if (config.adapter.sentence_selector) phases.later = model::FlatPart::all;
   if (!config.has_head()) return phases;
   phases.taught_rows = task::taught_outputs(config.task, config.annotated_anywhere());
   phases.head_steps = std::min(config.head.rounds, config.run.rounds) * round;

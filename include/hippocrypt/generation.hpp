@@ -47,7 +47,7 @@ struct Generation {
   /// One continuation of the prompt.
   struct Sequence {
     std::string text;                   ///< without the prompt
-    std::vector<std::uint32_t> tokens;  ///< with the token that ended it
+    std::vector<std::uint32_t> tokens;  ///< with the token that ended it, but without quotes
     /// "stop", "max_tokens", "context" or "interrupted". With a schema, "length" replaces the
     /// second and third: the text is valid, but was closed early, and on_message gets a warning.
     /// "loop" says that the loop guard has ended the text before its repeats.

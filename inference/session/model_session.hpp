@@ -61,6 +61,9 @@ class ModelSession final : public task::TaskModel, public NoteModel {
   std::size_t invocation_tokens() const override {
     return adapter_ ? adapter_->config().invocation().size() : 0;
   }
+  model::SentenceSelector selector() const override {
+    return adapter_ ? selector_of(*adapter_) : model::SentenceSelector{};
+  }
   double default_threshold() const override { return TaskModel::default_threshold(); }
   std::string origin_mark() const override { return row_mark(); }
   Result<std::string> output_digest() override;

@@ -82,6 +82,7 @@ std::optional<federation::FederationConfig> initial_adapter_config(
   config.head.layer = parse_number<std::uint32_t>(stored["head.layer"]).value_or(0);
   config.head.rounds = parse_number<std::uint32_t>(stored["head.rounds"]).value_or(0);
   config.run.rounds = parse_number<std::uint32_t>(stored["run.rounds"]).value_or(0);
+  config.adapter.sentence_selector = stored.contains("adapter.sentence_selector");
   return config;
 }
 

@@ -14,6 +14,7 @@
 #include "model/files/adapter_lora.hpp"
 #include "model/files/model_family.hpp"
 #include "model/files/open_weights.hpp"
+#include "model/files/selector_file.hpp"
 #include "model/source/write_model.hpp"
 #include "records/result/result_files.hpp"
 
@@ -34,8 +35,9 @@ Status write_card(const ModelOptions& found, const federation::AdapterStatement&
       record ? std::move(*record) : federation::make_adapter_record({}, found.model), history,
       state_model(history), std::nullopt};
   result.is_peft_folder = is_peft_folder;
-  result.is_activated =
-      !model::invocation_of_adapter(is_checkpoint ? source / "adapter" : source).empty();
+  const auto adapter = is_checkpoint ? source / "adapter" : source;
+  result.is_activated = !model::invocation_of_adapter(adapter).empty();
+  result.adds_quotes = model::has_active_selector(adapter);
   if (!is_checkpoint) {
     HIPPOCRYPT_TRY(result.evaluation, federation::load_evaluation(source));
   }
@@ -99,6 +101,15 @@ Status add_answer_files(const DecoderMerge& merge, const MergeTarget& to, model:
   return write_generation_config(merge.task, to.path);
 }
 
+void warn_of_lost_quotes(const ModelOptions& found, const model::AdapterFolder& adapter) {
+  if (!model::SentenceSelector{adapter.selector}.is_active() || !found.on_notice) return;
+  found.on_notice(Notice::warning(
+      "quotes_left_out",
+      "merged models, GGUF files and other software lack the adapter's sentence selector, so their "
+      "answers quote nothing from the input; score such answers with `hippocrypt eval generation "
+      "--quote-threshold 1`"));
+}
+
 Result<MergedModel> merge_into_decoder(const ModelOptions& found,
                                        const federation::AdapterStatement& history,
                                        const MergeTarget& to) {
@@ -106,6 +117,7 @@ Result<MergedModel> merge_into_decoder(const ModelOptions& found,
   HIPPOCRYPT_TRY(const auto config, model::open_config(found.model));
   HIPPOCRYPT_TRY(auto adapter, open_adapter(found));
   HIPPOCRYPT_TRY_VOID(model::check_mergeable(adapter));
+  warn_of_lost_quotes(found, adapter);
   HIPPOCRYPT_TRY(const task::TaskConfig task, recorded_task(found));
   const auto& only = adapter.config.only_blocks;
   MergedModel merged{adapter.config.rank,
@@ -189,6 +201,7 @@ Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportT
   HIPPOCRYPT_TRY(const auto adapter, model::expect_lora_adapter(files, found.adapter, config));
   HIPPOCRYPT_TRY(const auto statement, history_with_base(found));
   const OwnerOnly confidential{statement.lacks_noise()};
+  warn_of_lost_quotes(found, files);
   ExportedAdapter exported{{},
                            to.architecture.empty() ? architecture_of(config) : to.architecture,
                            adapter.config().rank(),

@@ -5,6 +5,7 @@
 #include "base/file.hpp"
 #include "model/files/adapter_config.hpp"
 #include "model/files/head_adapter.hpp"
+#include "model/files/selector_file.hpp"
 #include "model/files/vision_family.hpp"
 #include "model/lora/lora_config.hpp"
 
@@ -52,7 +53,9 @@ Status write_adapter_tensors(const AdapterFolder& adapter, const std::filesystem
   }
   for (const WholeTensor& tensor : adapter.whole)
     tensors.push_back({"base_model.model." + tensor.name, tensor.shape, tensor.values});
-  return write_safetensors(folder / "adapter_model.safetensors", std::move(tensors));
+  HIPPOCRYPT_TRY(const TensorMetadata metadata, selector_metadata(adapter.selector));
+  return write_safetensors(folder / "adapter_model.safetensors", std::move(tensors),
+                           TensorDtype::f32, metadata);
 }
 
 Status write_adapter_folder(const AdapterFolder& adapter, const std::filesystem::path& folder) {

@@ -84,6 +84,7 @@ struct AdapterFolder {
   std::optional<AdapterTensor> head = {};  ///< of the output head
   std::vector<WholeTensor> whole = {};
   std::optional<TrainedHead> classifier = {};  ///< of an encoder
+  std::vector<float> selector = {};            ///< the weights of a decoder's SentenceSelector
 };
 
 /// Writes the two files, each atomically; creates the folder. Order of the tensors does not matter.

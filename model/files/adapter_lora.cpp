@@ -44,6 +44,8 @@ AdapterFolder to_adapter_folder(const LoraAdapter& adapter, std::string base_mod
     }
   }
   std::sort(out.config.target_modules.begin(), out.config.target_modules.end());
+  if (adapter.config().has_selector())
+    out.selector.assign(adapter.head().values().begin(), adapter.head().values().end());
   if (!adapter.config().has_head()) return out;
   const HeadShape& shape = adapter.config().head();
   const auto names = adapter.names().values().first(shape.name_values);
@@ -55,6 +57,7 @@ AdapterFolder to_adapter_folder(const LoraAdapter& adapter, std::string base_mod
 Result<LoraAdapter> to_lora_adapter(const AdapterFolder& folder, const ModelConfig& model) {
   LoraLiteral literal{folder.config.rank, folder.config.alpha, {}};
   literal.invocation = folder.config.invocation;
+  literal.has_selector = !folder.selector.empty();
   if (folder.classifier) literal.head = folder.classifier->shape;
   for (const std::string& module : folder.config.target_modules) {
     HIPPOCRYPT_TRY(const LoraTarget target, lora_target_named(model->modules(), module));
@@ -65,6 +68,7 @@ Result<LoraAdapter> to_lora_adapter(const AdapterFolder& folder, const ModelConf
   HIPPOCRYPT_TRY(const LoraConfig config, LoraConfig::create(std::move(literal), model));
   HIPPOCRYPT_TRY_VOID(check_adapter_fits(folder, model));
   LoraAdapter out{model, config};
+  std::ranges::copy(folder.selector, out.head().data());
   if (folder.classifier) {
     if (folder.classifier->values.size() != out.head().size())
       return Error{Errc::mismatch, "the adapter's head belongs to a model of another width"};

@@ -16,6 +16,7 @@
 #include "model/files/adapter_names.hpp"
 #include "model/files/json.hpp"
 #include "model/files/model_place.hpp"
+#include "model/files/selector_file.hpp"
 #include "model/files/tensor_names.hpp"
 
 namespace hippocrypt::model {
@@ -270,6 +271,7 @@ Result<AdapterFolder> read_adapter_folder(const std::filesystem::path& folder,
     HIPPOCRYPT_TRY(auto values, read_values(file, name_in_file));
     adapter.whole.push_back({name, file.tensors().at(name_in_file).shape, std::move(values)});
   }
+  HIPPOCRYPT_TRY(adapter.selector, read_selector(file));
   settle_scale(adapter);
   HIPPOCRYPT_TRY_VOID(settle_targets(adapter, folder.string()));
   return adapter;

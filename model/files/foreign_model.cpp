@@ -10,6 +10,7 @@
 #include "model/files/adapter_config.hpp"
 #include "model/files/head_adapter.hpp"
 #include "model/files/hf_shards.hpp"
+#include "model/files/selector_file.hpp"
 #include "model/files/tensor_names.hpp"
 #include "model/files/vision_family.hpp"
 #include "model/lora/lora_config.hpp"
@@ -187,6 +188,7 @@ Result<AdapterFolder> read_adapter_for(const ModelConfig& model,
   HIPPOCRYPT_TRY(auto file, SafetensorsFile::open(folder / "adapter_model.safetensors",
                                                   default_adapter_limit_bytes));
   HIPPOCRYPT_TRY_VOID(read_listed_factors(file, layout, model->blocks, adapter));
+  HIPPOCRYPT_TRY(adapter.selector, read_selector(file));
   if (2 * adapter.tensors.size() == file.tensors().size() && config.has_plain_scale())
     return adapter;
   return Error{Errc::unsupported,

@@ -109,8 +109,10 @@ Result<SafetensorsFile> SafetensorsFile::open(const std::filesystem::path& path,
     return Error{Errc::io, out.source_ + ": cannot read"};
   }
   out.data_begin_ = sizeof(std::uint64_t) + header_bytes;
-  HIPPOCRYPT_TRY(out.tensors_,
+  HIPPOCRYPT_TRY(SafetensorsHeader header,
                  parse_safetensors_header(text, file_bytes - out.data_begin_, out.source_));
+  out.tensors_ = std::move(header.tensors);
+  out.metadata_ = std::move(header.metadata);
   return out;
 }
 
@@ -223,14 +225,14 @@ Result<Matrix> SafetensorsFile::read_matrix(const std::string& name) {
 }
 
 Status write_safetensors(const std::filesystem::path& path, std::vector<NamedTensor> tensors,
-                         TensorDtype dtype) {
+                         TensorDtype dtype, const TensorMetadata& metadata) {
   std::sort(tensors.begin(), tensors.end(),
             [](const NamedTensor& a, const NamedTensor& b) { return a.name < b.name; });
   for (const NamedTensor& tensor : tensors) {
     HIPPOCRYPT_TRY_VOID(check_finite({path.string(), tensor.name}, tensor.values));
   }
   HIPPOCRYPT_TRY(AtomicFile file, AtomicFile::create(path));
-  const std::string header = render_safetensors_header(tensors, dtype);
+  const std::string header = render_safetensors_header(tensors, dtype, metadata);
   HIPPOCRYPT_TRY_VOID(file.append(little_endian(header.size())));
   HIPPOCRYPT_TRY_VOID(file.append(as_bytes(header)));
   for (const NamedTensor& tensor : tensors) {

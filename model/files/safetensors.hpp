@@ -45,6 +45,8 @@ struct TensorInfo {
   std::uint64_t place_of(std::uint64_t index) const;
 };
 
+using TensorMetadata = std::map<std::string, std::string>;
+
 /// "(8, 576)"
 std::string shape_text(std::span<const std::uint64_t> shape);
 
@@ -63,6 +65,7 @@ class SafetensorsFile {
       std::uint64_t limit_bytes = default_safetensors_limit_bytes);
 
   const std::map<std::string, TensorInfo>& tensors() const { return tensors_; }
+  const TensorMetadata& metadata() const { return metadata_; }
   const std::string& source() const { return source_; }
   bool contains(const std::string& name) const { return tensors_.count(name) != 0; }
 
@@ -89,6 +92,7 @@ class SafetensorsFile {
   std::string source_;
   std::uint64_t data_begin_ = 0;
   std::map<std::string, TensorInfo> tensors_;
+  TensorMetadata metadata_;
 };
 
 /// A tensor to write; the values must outlive the call.
@@ -100,10 +104,10 @@ struct NamedTensor {
 
 /// Writes the tensors as `dtype` (not other), rounded to the nearest where it is narrower, ordered
 /// by name whatever the order given, with the metadata that PyTorch's readers look for ("format":
-/// "pt"); atomically, in pieces. Names must be distinct and UTF-8 and the shapes must match the
-/// values. Errors: not_finite (names the tensor), out_of_range (a value that does not fit F16;
-/// names the tensor), io.
+/// "pt") beside `metadata`; atomically, in pieces. Names must be distinct and UTF-8 and the shapes
+/// must match the values. Errors: not_finite (names the tensor), out_of_range (a value that does
+/// not fit F16; names the tensor), io.
 Status write_safetensors(const std::filesystem::path& path, std::vector<NamedTensor> tensors,
-                         TensorDtype dtype = TensorDtype::f32);
+                         TensorDtype dtype = TensorDtype::f32, const TensorMetadata& metadata = {});
 
 }  // namespace hippocrypt::model

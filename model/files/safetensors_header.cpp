@@ -124,15 +124,16 @@ Status check_header_metadata(const Json& value, const std::string& source) {
 
 }  // namespace
 
-Result<std::map<std::string, TensorInfo>> parse_safetensors_header(std::string_view text,
-                                                                   std::uint64_t data_bytes,
-                                                                   const std::string& source) {
+Result<SafetensorsHeader> parse_safetensors_header(std::string_view text, std::uint64_t data_bytes,
+                                                   const std::string& source) {
   HIPPOCRYPT_TRY(const Json json, parse_json(text, source));
   HIPPOCRYPT_TRY(const JsonObject object, JsonObject::of(json, source + ": the header"));
   std::map<std::string, TensorInfo> tensors;
+  TensorMetadata metadata;
   for (const auto& [name, value] : object.json().items()) {
     if (name == metadata_key) {
       HIPPOCRYPT_TRY_VOID(check_header_metadata(value, source));
+      value.get_to(metadata);
       continue;
     }
     if (name.size() > max_tensor_name_bytes) {
@@ -145,13 +146,15 @@ Result<std::map<std::string, TensorInfo>> parse_safetensors_header(std::string_v
     HIPPOCRYPT_TRY(tensors[name], parse_tensor(entry));
   }
   HIPPOCRYPT_TRY_VOID(check_cover(tensors, data_bytes, source));
-  return tensors;
+  return SafetensorsHeader{std::move(tensors), std::move(metadata)};
 }
 
-std::string render_safetensors_header(std::span<const NamedTensor> tensors, TensorDtype dtype) {
+std::string render_safetensors_header(std::span<const NamedTensor> tensors, TensorDtype dtype,
+                                      const TensorMetadata& metadata) {
   const std::string dtype_name{std::ranges::find(dtype_sizes, dtype, &DtypeSize::dtype)->name};
   Json header = Json::object();
   header[metadata_key] = {{"format", "pt"}};
+  for (const auto& [key, text] : metadata) header[metadata_key][key] = text;
   std::uint64_t at = 0;
   for (const NamedTensor& tensor : tensors) {
     std::uint64_t values = 1;

@@ -111,8 +111,7 @@ class BeamSearch final : public TokenSearch {
     }
     for (std::size_t i = 0; i < without_cache.size(); ++i) {
       const KvCache& parent = *std::exchange(without_cache[i]->cache, unused[i]);
-      unused[i]->truncate(request_.prompt.size());
-      unused[i]->continue_with(parent, parent.tokens());
+      unused[i]->copy_after(request_.prompt.size(), parent);
       if (negative_ != nullptr) negative_->copy_answer(parent, *unused[i]);
     }
   }

@@ -99,9 +99,7 @@ Status GenerationJob::begin(const Decoder& decoder, const KvCache* beginning) {
 
 std::vector<Continuation> GenerationJob::next(PassBudget& budget) {
   std::vector<Continuation> parts = is_reading() ? next_of_prompt(budget) : search_->next();
-  if (negative_ && !is_reading()) {
-    for (const Continuation& own : std::vector{parts}) parts.push_back(negative_->counterpart(own));
-  }
+  if (negative_ && !is_reading()) negative_->add_counterparts(parts);
   for (const Continuation& part : parts)
     budget.tokens -= std::min(budget.tokens, part.tokens.size());
   return parts;
@@ -138,7 +136,7 @@ Status GenerationJob::take(ConstMatrixView logits) {
   if (const std::size_t vocab = request_.options.vocab; vocab != 0)
     logits = logits.columns(0, std::min(vocab, logits.cols()));
   if (is_reading()) return take_of_prompt(logits);
-  const std::size_t sequences = logits.rows() / (negative_ ? 2 : 1);
+  const std::size_t sequences = search_->next().size();
   HIPPOCRYPT_TRY_VOID(search_->take(last_logits(logits, sequences)));
   ++report_.steps;
   report_.stepped_tokens += sequences;

@@ -27,15 +27,13 @@ void NegativeCaches::add(const KvCache& sequence) {
   caches_.emplace(&sequence, first.fork(first.capacity_tokens()));
 }
 
-Continuation NegativeCaches::counterpart(const Continuation& next) {
-  return {&caches_.at(next.cache), next.tokens};
+void NegativeCaches::add_counterparts(std::vector<Continuation>& parts) {
+  for (const Continuation& own : std::vector{parts})
+    parts.push_back({&caches_.at(own.cache), own.tokens});
 }
 
 void NegativeCaches::copy_answer(const KvCache& from, const KvCache& to) {
-  const KvCache& source = caches_.at(&from);
-  KvCache& target = caches_.at(&to);
-  target.truncate(prompt_.size());
-  target.continue_with(source, source.tokens());
+  caches_.at(&to).copy_after(prompt_.size(), caches_.at(&from));
 }
 
 }  // namespace hippocrypt::model

@@ -21,8 +21,8 @@ class NegativeCaches {
   Continuation unread_prompt();
   /// Adds the cache of another sequence, once the prompt has been read.
   void add(const KvCache& sequence);
-  /// Returns the same tokens for the negative cache of that sequence.
-  Continuation counterpart(const Continuation& next);
+  /// Appends the same tokens for the negative cache of each sequence.
+  void add_counterparts(std::vector<Continuation>& parts);
   /// Gives one sequence the answer of another.
   void copy_answer(const KvCache& from, const KvCache& to);
 

@@ -124,9 +124,15 @@ LoraAdapterT<T>::LoraAdapterT(const ModelConfig& model, const LoraConfig& lora) 
     block.push_back({MatrixT<T>{lora.rank(), shape.in}, MatrixT<T>{shape.out, lora.rank()}});
   }
   factors_.assign(lora.layers_of(model), block);
+  if (lora.has_selector()) head_ = MatrixT<T>{1, SentenceSelector::size};
   if (!lora.has_head()) return;
   head_ = MatrixT<T>{lora.head().outputs.size(), model->hidden + 1};
   names_ = MatrixT<T>{1, lora.head().name_values + lora.head().scratch_values};
+}
+
+SentenceSelector selector_of(const LoraAdapter& adapter) {
+  if (!adapter.config().has_selector()) return SentenceSelector{};
+  return SentenceSelector{adapter.head().values()};
 }
 
 LoraAdapter initial_adapter(const ModelConfig& model, const LoraConfig& lora, LoraInit init,
@@ -164,7 +170,9 @@ void take_over_update(const LoraAdapter& from, LoraAdapter& to) {
 
 std::size_t trainable_count(const ModelConfig& model, const LoraConfig& lora, Trainable trainable,
                             FlatPart part) {
-  const std::size_t of_head = lora.head().outputs.size() * (model->hidden + 1);
+  const std::size_t of_head = lora.has_selector()
+                                  ? SentenceSelector::size
+                                  : lora.head().outputs.size() * (model->hidden + 1);
   if (part == FlatPart::head) return of_head;
   std::size_t of_block = 0;
   for (const LoraTarget target : lora.targets()) {

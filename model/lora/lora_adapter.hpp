@@ -10,6 +10,7 @@
 
 #include "base/matrix.hpp"
 #include "model/lora/lora_config.hpp"
+#include "model/lora/sentence_selector.hpp"
 
 namespace hippocrypt::model {
 
@@ -62,7 +63,8 @@ class LoraAdapterT {
   }
   Factors& at(std::size_t block, std::size_t index) { return factors_.at(block).at(index); }
   T scale() const { return static_cast<T>(config_.scale()); }
-  /// Returns (outputs, hidden + 1), whose last column is the bias. It is empty without a head.
+  /// Returns (outputs, hidden + 1), whose last column is the bias. A decoder's adapter has the one
+  /// row of its sentence selector here, or else nothing.
   const MatrixT<T>& head() const { return head_; }
   MatrixT<T>& head() { return head_; }
   /// Returns (1, name_values + scratch_values) of the head's shape. Only FlatPart::all has them.
@@ -80,6 +82,9 @@ using LoraAdapter = LoraAdapterT<float>;
 extern template class LoraAdapterT<float>;
 extern template class LoraAdapterT<double>;
 extern template class LoraAdapterT<std::complex<double>>;
+
+/// Returns a view of the adapter's sentence selector, which is never active if it has none.
+SentenceSelector selector_of(const LoraAdapter& adapter);
 
 /// A and the basis drawn from the seed (not secret: every hospital draws the same ones), B = 0. A
 /// basis needs a rank of at most every target's outputs, which the caller has checked.

@@ -177,6 +177,7 @@ Hash256 LoraConfig::fingerprint() const {
   if (literal_.first_block > 0) hash.add_u64(literal_.first_block);
   if (is_activated()) hash.add_field("activated");
   for (const std::uint32_t token : invocation()) hash.add_u64(token);
+  if (has_selector()) hash.add_field("sentence selector");
   if (has_head()) {
     hash.add_field("head").add_u64(head().layer).add_u64(static_cast<std::uint64_t>(head().kind));
     for (const std::string& output : head().outputs) hash.add_field(output);

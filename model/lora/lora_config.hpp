@@ -82,6 +82,7 @@ struct LoraLiteral {
   /// With these tokens, the adapter is an activated LoRA (Greenewald et al. 2025): it acts only
   /// from their last occurrence in a prompt on.
   std::vector<std::uint32_t> invocation = {};
+  bool has_selector = false;  ///< A decoder's adapter may hold a SentenceSelector.
 };
 
 /// Checked and immutable; targets are in enum order.
@@ -101,6 +102,7 @@ class LoraConfig {
   const std::vector<LoraTarget>& targets() const { return literal_.targets; }
   bool is_activated() const { return !literal_.invocation.empty(); }
   const std::vector<std::uint32_t>& invocation() const { return literal_.invocation; }
+  bool has_selector() const { return literal_.has_selector; }
   bool has_head() const { return literal_.head.layer > 0; }
   const HeadShape& head() const { return literal_.head; }
   /// Returns how many layers of `model` run under this adapter.

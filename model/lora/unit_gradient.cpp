@@ -72,7 +72,7 @@ std::vector<std::size_t> layer_sizes(const LoraTapeT<T>& tape) {
 std::vector<std::size_t> layer_sizes(const LoraAdapter& adapter, Trainable trainable) {
   auto sizes =
       sizes_of(adapter.shapes(), adapter.adapted_blocks(), adapter.config().rank(), trainable);
-  if (adapter.config().has_head()) sizes.push_back(adapter.head().size());
+  if (adapter.head().size() > 0) sizes.push_back(adapter.head().size());
   return sizes;
 }
 

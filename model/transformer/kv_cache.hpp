@@ -49,6 +49,11 @@ class KvCacheT {
   void begin_with(const KvCacheT& other);
   /// Copies tokens from `other`, which begins with this cache's own, until there are `tokens`.
   void continue_with(const KvCacheT& other, std::size_t tokens);
+  /// Becomes equal to `other`, with which it has its first `common` tokens in common.
+  void copy_after(std::size_t common, const KvCacheT& other) {
+    truncate(common);
+    continue_with(other, other.tokens());
+  }
   /// Lets an empty cache begin with so many tokens of `prefix`, without copying them. Sequences
   /// that share a prefix then also find it in the processor's cache.
   void share(std::shared_ptr<const KvCacheT> prefix, std::size_t tokens);

@@ -55,6 +55,10 @@ double square_of(std::span<const float> values) {
   return sum;
 }
 
+double root_of_sum(std::span<const double> squares) {
+  return std::sqrt(std::accumulate(squares.begin(), squares.end(), 0.0));
+}
+
 /// Bounds the squares of a unit's `size` integers. Their sum is off by less than 2^-53 a value,
 /// which the bound leaves out.
 double largest_square(const ClipRule& rule, std::size_t size) {
@@ -134,22 +138,31 @@ void LotAccumulator::merge(LotAccumulator other) {
 /// A factor for each unit's layer, in grid units; all 0 where a unit adds nothing. Counts.
 std::vector<double> LotAccumulator::factors_of(const UnitGradients& gradients) {
   const double unit = rule_.unit();
-  const double target = rule_.target(size()) * unit;
-  const double layer_target = target / std::sqrt(static_cast<double>(layers_.size()));
+  const double whole_target = rule_.target(size()) * unit;
+  const std::size_t joint_layers = gradients.layers - (gradients.is_last_layer_separate ? 1 : 0);
   std::vector<double> factors(gradients.squares.size(), 0.0);
   for (std::size_t u = 0; u < gradients.units; ++u) {
     const auto squares = gradients.squares.subspan(u * gradients.layers, gradients.layers);
-    const double norm = std::sqrt(std::accumulate(squares.begin(), squares.end(), 0.0));
+    const double norm = root_of_sum(squares.first(joint_layers));
+    const double separate_norm = root_of_sum(squares.subspan(joint_layers));
     ++units_;
-    if (!std::isfinite(norm)) {
+    if (!std::isfinite(norm + separate_norm)) {
       ++rejected_;
       continue;
     }
     below_clip_ += norm <= rule_.clip ? rule_.counter : -rule_.counter;
     const double weight =
         gradients.weights.empty() ? 1 : std::fmin(std::fmax(gradients.weights[u], 0.0), 1.0);
+    double target = whole_target;
+    if (gradients.is_last_layer_separate) {
+      const double kept = std::min(separate_norm, whole_target);
+      factors[u * gradients.layers + joint_layers] =
+          (separate_norm > kept ? kept / separate_norm : 1.0) / unit;
+      target = std::sqrt((whole_target - kept) * (whole_target + kept));
+    }
+    const double layer_target = target / std::sqrt(static_cast<double>(joint_layers));
     bool is_clipped = false;
-    for (std::size_t l = 0; l < gradients.layers; ++l) {
+    for (std::size_t l = 0; l < joint_layers; ++l) {
       const bool by_layer = rule_.kind == Clipping::per_layer;
       const double length = by_layer ? std::sqrt(squares[l]) : norm;
       const double bound = by_layer ? layer_target : target;

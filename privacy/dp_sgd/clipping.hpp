@@ -54,6 +54,9 @@ struct UnitGradients {
   /// Multiplies each clipped gradient, after it is limited to [0, 1]; empty: 1. A weight must not
   /// depend on another unit.
   std::span<const double> weights = {};
+  /// If set, the last layer is clipped on its own and gets no weight. The other layers are clipped
+  /// to what it leaves of the norm, so they cannot shrink it.
+  bool is_last_layer_separate = false;
 };
 
 /// Clips every unit's gradient, rounds it to the grid and adds it. The sum can be had only with

@@ -122,6 +122,13 @@ Passage label_counts_section(const task::TaskConfig& task, const task::NoisyCoun
 std::vector<Passage> result_sections(const SharedResult& result) {
   const task::TaskConfig& task = result.record.task;
   std::vector<Passage> sections{model_section(result)};
+  if (result.adds_quotes) {
+    sections.back().paragraphs.emplace_back(
+        "The adapter has a sentence selector, with which Hippocrypt adds sentences of the input to "
+        "an answer that leaves them out. Its scores include these quotes. Other software, GGUF "
+        "files and merged models write only the model's own answer, which may lack most of the "
+        "content; score that with `--quote-threshold 1`.");
+  }
   const bool is_count = result.evaluation && result.evaluation->settings.counts_patients();
   const std::string& base =
       result.record.base_path.empty() ? result.record.base_name : result.record.base_path;

@@ -23,6 +23,7 @@ struct SharedResult {
   std::string release = {};    ///< empty: unknown
   bool is_peft_folder = true;  ///< A merged model and a GGUF file need no lines for PEFT.
   bool is_activated = false;   ///< The adapter is an activated LoRA.
+  bool adds_quotes = false;    ///< The adapter has an active sentence selector.
 };
 
 std::vector<Passage> result_sections(const SharedResult& result);

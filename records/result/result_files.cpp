@@ -8,6 +8,7 @@
 #include "federation/evaluation/evaluation_file.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/hub_cache.hpp"
+#include "model/files/selector_file.hpp"
 #include "privacy/statement/spending.hpp"
 #include "records/page/html_page.hpp"
 #include "records/page/svg_text.hpp"
@@ -34,7 +35,8 @@ Result<SharedResult> read_shared_result(const std::filesystem::path& run_folder)
                       std::move(head),
                       run.release,
                       true,
-                      !model::invocation_of_adapter(adapter).empty()};
+                      !model::invocation_of_adapter(adapter).empty(),
+                      model::has_active_selector(adapter)};
 }
 
 std::string opening_sentence(const SharedResult& result) {

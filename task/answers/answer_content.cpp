@@ -5,35 +5,16 @@
 #include <map>
 #include <set>
 
-#include "base/characters.hpp"
 #include "base/trim.hpp"
 #include "task/answers/rouge.hpp"
+#include "task/answers/stems.hpp"
 #include "task/scoring/measure.hpp"
 
 namespace hippocrypt::task {
 namespace {
 
-constexpr std::size_t stem_characters = 5, least_long_word_characters = 4;
 /// An answer and its reference count fully if they have copied so many phrases together.
 constexpr double phrases_of_full_answer = 8;
-
-using Stems = std::set<std::string>;
-
-std::string stem_of(std::string_view word) {
-  return std::string{CharacterIndex{word}.part(0, stem_characters)};
-}
-
-Stems stems_of(std::string_view text) {
-  Stems stems;
-  for (const std::string& word : rouge_words(text)) stems.insert(stem_of(word));
-  return stems;
-}
-
-Stems common_stems(const Stems& first, const Stems& second) {
-  Stems common;
-  std::ranges::set_intersection(first, second, std::inserter(common, common.end()));
-  return common;
-}
 
 class StemWeights {
  public:
@@ -113,14 +94,12 @@ bool is_json_document(std::string_view text) {
   return (text.starts_with('{') || text.starts_with('[')) && nlohmann::json::accept(text);
 }
 
-/// Returns each long word with the next one. A word outside ASCII is long if it has three bytes,
-/// since it may be a single character of a script without spaces.
+/// Returns each long word with the next one.
 Stems phrases_of(std::string_view text) {
   Stems phrases;
   std::string before;
   for (const std::string& word : rouge_words(text)) {
-    const std::size_t characters = count_characters(word);
-    if (characters < least_long_word_characters && word.size() < 3 * characters) continue;
+    if (!is_long_word(word)) continue;
     const std::string stem = stem_of(word);
     if (!before.empty()) phrases.insert(before.append(" ").append(stem));
     before = stem;

@@ -232,6 +232,7 @@ Result<Prompt> prompt_before_answer(const TextCodec& codec,
       has_fixed_prompt_limit(codec.task) ? least_answer_room : codec.task.max_answer_tokens;
   const std::size_t room = context - std::min(reserved, context / 2);
   HIPPOCRYPT_TRY(Prompt prompt, fitted_prompt(codec, messages, room, thinking));
+  prompt.input = bare_input(messages.back().content, codec.task);
   if (prompt.tokens.size() <= room) return prompt;
   return Error{
       Errc::invalid_config,

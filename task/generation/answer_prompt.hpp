@@ -38,6 +38,7 @@ struct Prompt {
   TokenIds tokens;
   bool is_cut = false;
   bool wants_answer = false;  ///< What follows is an answer, which has no outer white space.
+  std::string input = {};     ///< is the whole last message, from which the answer may quote
 };
 
 /// Returns the prompt with at most task.window tokens of input, and with `most_tokens` in all. The

@@ -6,6 +6,7 @@
 
 #include "model/transformer/decoder.hpp"
 #include "task/answers/answer_task.hpp"
+#include "task/answers/quotes.hpp"
 #include "task/config/answer_lengths.hpp"
 #include "task/generation/answer_prompt.hpp"
 #include "task/generation/tasks.hpp"
@@ -57,6 +58,8 @@ Result<TokenSequence> answer_sequence(const Messages& asked, const std::string& 
   sequence.input_tokens = codec.input_tokens(sequence.size());
   sequence.tokens.insert(sequence.tokens.end(), answer.begin(), answer.end());
   sequence.learned.resize(sequence.size(), true);
+  if (codec.labels_sentences)
+    sequence.sentences = labelled_sentences(bare_input(asked.back().content, codec.task), text);
   return sequence;
 }
 

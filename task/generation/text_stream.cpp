@@ -15,7 +15,14 @@ bool TextStream::push(std::uint32_t token) {
 std::string TextStream::finish() {
   const std::lock_guard lock{mutex_};
   if (!has_ended_) append(decoder_.finish());
-  has_ended_ = true;
+  is_finished_ = true;
+  return std::string{settled()};
+}
+
+std::string TextStream::extend(std::string_view more) {
+  const std::lock_guard lock{mutex_};
+  HIPPOCRYPT_CHECK(is_finished_);
+  if (!has_ended_) append(more);
   return std::string{settled()};
 }
 
@@ -39,7 +46,8 @@ void TextStream::append(std::string_view piece) {
 
 /// Leaves out what may yet become a stop text, or the white space at the end.
 std::string_view TextStream::settled() const {
-  std::string_view open = has_ended_ ? std::string_view{} : std::string_view{text_}.substr(taken_);
+  std::string_view open =
+      has_ended_ || is_finished_ ? std::string_view{} : std::string_view{text_}.substr(taken_);
   const auto may_follow = [&open](const std::string& stop) { return stop.starts_with(open); };
   while (!open.empty() && std::ranges::none_of(stops_, may_follow)) open.remove_prefix(1);
   const std::string_view text{text_.data(), text_.size() - open.size()};

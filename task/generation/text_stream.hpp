@@ -21,6 +21,8 @@ class TextStream {
   bool push(std::uint32_t token);
   /// Returns the whole text. No token may follow.
   std::string finish();
+  /// Adds `more` to a finished text, unless a stop text has ended it, and returns the whole.
+  std::string extend(std::string_view more);
   /// Returns what is new since the last call, and sure to stay.
   std::string take_piece();
 
@@ -31,7 +33,7 @@ class TextStream {
   std::mutex mutex_;
   TokenText decoder_;
   std::span<const std::string> stops_;
-  bool trims_, has_ended_ = false;
+  bool trims_, has_ended_ = false, is_finished_ = false;
   std::string text_;
   std::size_t taken_ = 0;
 };

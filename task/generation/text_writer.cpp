@@ -11,6 +11,7 @@
 #include "base/sha256.hpp"
 #include "model/inference/json_schema.hpp"
 #include "model/transformer/decoder.hpp"
+#include "task/generation/quote_lines.hpp"
 #include "task/generation/text_stream.hpp"
 
 namespace hippocrypt::task {
@@ -78,6 +79,24 @@ class OpenTexts {
           {streams_[stream++].finish(), one.tokens, to_string(one.reason)});
     return {std::move(generation), std::move(report.prompt_scores),
             std::move(report.sequences.front().scores)};
+  }
+
+  /// Adds to each finished answer of a prompt the sentences of the input that it has left out.
+  Status add_quotes(const TextWriter& writer, std::size_t index, const Prompt& prompt,
+                    double threshold, Generation& generation) {
+    for (std::size_t copy = 0; copy < generation.sequences.size(); ++copy) {
+      Generation::Sequence& answer = generation.sequences[copy];
+      if (answer.is_cut()) continue;
+      const std::vector<Quote> quotes =
+          missing_quotes(writer.task_model().selector(), prompt.input, answer.text, threshold);
+      HIPPOCRYPT_TRY(
+          const QuoteLines lines,
+          fit_quote_lines(writer.codec(), quotes, options_.max_tokens - answer.tokens.size()));
+      answer.text = streams_[index * options_.sequences + copy].extend(lines.text);
+      if (lines.is_cut && answer.finish == to_string(model::FinishReason::stop))
+        answer.finish = to_string(model::FinishReason::max_tokens);
+    }
+    return {};
   }
 
   /// Returns whether the caller wants more.
@@ -211,6 +230,12 @@ Result<std::vector<WrittenText>> TextWriter::write(std::span<const Prompt> promp
     return !options.gives_up || !options.gives_up();
   };
   HIPPOCRYPT_TRY_VOID(engine_.run(call));
+  for (std::size_t i = 0; i < prompts.size(); ++i) {
+    const model::GenerationOptions& own = call.requests[i].options;
+    if (own.filter != nullptr) continue;  // A quote would break the schema.
+    HIPPOCRYPT_TRY_VOID(
+        open.add_quotes(*this, i, prompts[i], own.decoding.quote_threshold, written[i].generation));
+  }
   open.send_piece();
   HIPPOCRYPT_TRY_VOID(open.sent());
   return written;

@@ -27,6 +27,7 @@ struct TextCodec {
   bool is_encoder = false;  ///< the task is answered by a head
   /// An activated adapter acts on so many last tokens of a prompt. It is 0 for a plain adapter.
   std::size_t invocation_tokens = 0;
+  bool labels_sentences = false;  ///< Sequences get the sentences that a selector learns from.
 
   /// Returns TokenSequence::input_tokens for a prompt of this length.
   std::size_t input_tokens(std::size_t prompt) const {

@@ -15,7 +15,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view text{reinterpret_cast<const char*>(data) + 1, size - 1};
   const auto header = model::parse_safetensors_header(text, data_bytes, "fuzz");
   if (!header) return 0;
-  for (const auto& [name, tensor] : *header) {
+  for (const auto& [name, tensor] : header->tensors) {
     HIPPOCRYPT_CHECK(tensor.begin <= tensor.end && tensor.end <= data_bytes, name);
   }
   return 0;

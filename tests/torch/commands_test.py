@@ -61,7 +61,8 @@ class CommandsTest(TorchTest):
         self.succeed("init", "-o", "pairs.toml", "--model", MODEL, "--notes=pairs.csv", "--text=complaint",
                      "--answer=advice", "--examples=e.csv", "--internal", "--hospital=a", "--rounds=1",
                      "--backend=plain-fp32", *flags("run.steps_per_round=3", "task.max_answer_tokens=4",
-                                                    "privacy.sampling_rate=1", "training.full_weight_loss=100"))
+                                                    "privacy.sampling_rate=1", "training.full_weight_loss=100",
+                                                    "adapter.sentence_selector=true"))
         ours = self.result("train", "pairs.toml")
         theirs = self.result("train", "pairs.toml", *TORCH, *flags("engine.gradient_checkpointing=true"))
         self.assertAlmostEqual(theirs["loss_after"], ours["loss_after"], delta=1e-3)

@@ -14,28 +14,35 @@ struct Backward {
   UnitLosses losses;
   Matrix heads;                      ///< It holds HeadGradients.
   std::vector<double> weights = {};  ///< A decoder's units have them.
+  bool has_selector = false;         ///< The head is a sentence selector.
 
-  HeadGradients unit_heads(std::size_t units) const { return heads.view().row_block(0, units); }
+  HeadGradients unit_heads(std::size_t units) const {
+    return {heads.view().row_block(0, units), has_selector};
+  }
   HeadGradients dummy_heads(std::size_t units) const {
-    return heads.view().row_block(units, heads.rows() - units);
+    return {heads.view().row_block(units, heads.rows() - units), has_selector};
   }
 };
 
 Result<Backward> decoder_backward(const LocalModel& local, const MicroBatch& batch, Phase phase,
-                                  const TapeSink* sink) {
+                                  double clip, const TapeSink* sink) {
   HIPPOCRYPT_TRY(auto step,
                  local.transformer.forward_backward(batch.packed, local.adapter, phase.factors,
                                                     local.config.training.backprop, sink));
-  Backward result{std::move(step.tape), {}, Matrix{batch.members.size(), 0}};
-  for (std::size_t i = 0; i < batch.members.size(); ++i)
+  Backward result{
+      std::move(step.tape), {}, Matrix{batch.members.size(), local.adapter.head().size()}};
+  result.has_selector = local.adapter.config().has_selector();
+  for (std::size_t i = 0; i < batch.members.size(); ++i) {
     result.losses.push_back(batch.weighted_loss(i, step.report));
+    std::ranges::copy(local.selector_gradient(batch.members[i], clip), result.heads.row(i).begin());
+  }
   for (std::size_t i = 0; i < batch.units; ++i)
     result.weights.push_back(local.gradient_weight(batch.members[i], result.losses[i]));
   return result;
 }
 
 Result<Backward> encoder_backward(const LocalModel& local, const MicroBatch& batch, Phase phase,
-                                  const TapeSink* sink) {
+                                  double /*clip*/, const TapeSink* sink) {
   HeadBackward head;
   const auto through_head = [&](const Matrix& states) -> Result<Matrix> {
     head = head_backward(*local.loaded_head(), local.adapter.head(), batch, states,
@@ -53,7 +60,8 @@ Result<Backward> encoder_backward(const LocalModel& local, const MicroBatch& bat
 /// The size of a micro-batch decides where its tape and gradients are kept, which changes no bit.
 class BackwardSource final : public MicroBatchSource {
  public:
-  using Pass = Result<Backward> (*)(const LocalModel&, const MicroBatch&, Phase, const TapeSink*);
+  using Pass = Result<Backward> (*)(const LocalModel&, const MicroBatch&, Phase, double clip,
+                                    const TapeSink*);
   BackwardSource(LocalModel& local, Phase phase, Pass pass)
       : MicroBatchSource{local, phase}, pass_{pass} {}
 
@@ -71,7 +79,7 @@ class BackwardSource final : public MicroBatchSource {
     const bool is_smaller =
         batch.members.size() * local().adapter.config().rank() <= batch.tokens();
     if (is_smaller && !local().asks_server) return add_by_layer(batch, nullptr, sum, discarded);
-    HIPPOCRYPT_TRY(Backward step, pass_(local(), batch, phase(), nullptr));
+    HIPPOCRYPT_TRY(Backward step, pass_(local(), batch, phase(), sum.rule().clip, nullptr));
     const UnitSpans spans{batch.spans};
     const std::size_t units = batch.units, threads = local().threads;
     const auto guard = lock();
@@ -90,7 +98,7 @@ class BackwardSource final : public MicroBatchSource {
                           HIPPOCRYPT_TRY_VOID(units.take_tape(block, tape));
                           return dummies.take_tape(block, tape);
                         }};
-    HIPPOCRYPT_TRY(Backward step, pass_(local(), batch, phase(), &sink));
+    HIPPOCRYPT_TRY(Backward step, pass_(local(), batch, phase(), sum.rule().clip, &sink));
     const auto guard = lock();
     HIPPOCRYPT_TRY_VOID(units.add_to_sum(step.unit_heads(batch.units), step.weights));
     HIPPOCRYPT_TRY_VOID(dummies.add_to_sum(step.dummy_heads(batch.units)));

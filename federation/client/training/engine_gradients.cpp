@@ -47,7 +47,9 @@ void add_engine_gradient(const model::LoraAdapter& adapter, model::Trainable tra
   run_pieces(layers.size(), threads,
              [&](std::size_t i, std::size_t) { squares[i] = model::square_of_layer(layers[i]); });
   const auto layer_of = [&](std::size_t, std::size_t i, std::size_t) { return layers[i]; };
-  lot.add_units({1, layers.size(), squares, layer_of, {&weight, 1}}, threads);
+  lot.add_units(
+      {1, layers.size(), squares, layer_of, {&weight, 1}, adapter.config().has_selector()},
+      threads);
 }
 
 /// The engine returns each patient's whole gradient.
@@ -65,8 +67,11 @@ class EngineDecoderSource final : public GradientSource {
     const auto weight = [&](std::size_t patient, double loss) {
       return local().gradient_weight(batch.units[patient].sequences, loss);
     };
+    const auto selector = [&](std::size_t patient) {
+      return local().selector_gradient(batch.units[patient].sequences, sum.rule().clip);
+    };
     auto losses = add_engine_gradients(*local().backend.engine(), local().adapter, phase().factors,
-                                       patients, sum, local().threads, weight);
+                                       patients, sum, local().threads, weight, selector);
     local().engine_status = losses ? Status{} : losses.error();
     return losses;
   }
@@ -131,7 +136,8 @@ Result<UnitLosses> add_engine_gradients(GradientEngine& engine, const model::Lor
                                         model::Trainable trained,
                                         std::span<const PatientTokens> patients,
                                         privacy::LotAccumulator& lot, std::size_t threads,
-                                        const PatientWeight& weight) {
+                                        const PatientWeight& weight,
+                                        const SelectorGradient& selector) {
   const LoraValues values = model::lora_values(&adapter, trained);
   Error unfit{Errc::mismatch,
               fmt::format("the gradient engine must return exactly one gradient of {} values for "
@@ -142,7 +148,8 @@ Result<UnitLosses> add_engine_gradients(GradientEngine& engine, const model::Lor
   const auto sink = [&](double loss, std::span<const float> gradient) -> Status {
     is_unfit |= losses.size() == patients.size() || gradient.size() != values.gradient_size();
     if (is_unfit) return unfit;
-    add_engine_gradient(adapter, trained, gradient, {}, lot, threads,
+    const auto of_selector = selector ? selector(losses.size()) : std::vector<float>{};
+    add_engine_gradient(adapter, trained, gradient, of_selector, lot, threads,
                         weight ? weight(losses.size(), loss) : 1);
     losses.push_back(loss);
     return {};

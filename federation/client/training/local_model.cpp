@@ -5,6 +5,7 @@
 
 #include "base/flush_denormals.hpp"
 #include "federation/client/features/feature_encoder.hpp"
+#include "model/lora/unit_gradient.hpp"
 #include "model/transformer/external_engine.hpp"
 
 namespace hippocrypt::federation {
@@ -129,6 +130,20 @@ double LocalModel::gradient_weight(const std::vector<TokenSequence>& sequences, 
                            static_cast<double>(sequences.size());
   const double share = std::fmin(of_answer / config.training.full_weight_loss, 1.0);
   return share * share;
+}
+
+std::vector<float> LocalModel::selector_gradient(const std::vector<TokenSequence>& sequences,
+                                                 double clip) const {
+  if (!adapter.config().has_selector()) return {};
+  std::vector<float> gradient(model::SentenceSelector::size);
+  const model::SentenceSelector selector = selector_of(adapter);
+  for (const TokenSequence& sequence : sequences)
+    selector.add_gradient(sequence.sentences, gradient);
+  constexpr double full_length = 2, squared_share = 0.5;
+  const double length = std::max(full_length, std::sqrt(model::square_of_layer(gradient)));
+  const auto factor = static_cast<float>(clip * std::sqrt(squared_share) / length);
+  for (float& value : gradient) value *= factor;
+  return gradient;
 }
 
 void LocalModel::add_dummies(MicroBatch& batch) const {

@@ -165,6 +165,7 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
   codec.task = config.task;
   codec.is_encoder = model_config->is_encoder();
   codec.invocation_tokens = config.adapter.invocation_tokens.size();
+  codec.labels_sentences = config.adapter.sentence_selector;
   if (config.adapter.is_activated())
     HIPPOCRYPT_TRY_VOID(task::check_invocation(codec, config.adapter.invocation()));
   const privacy::PatientSplit split = patient_split_of(notes.file.report);

@@ -11,25 +11,26 @@ namespace {
 /// Clips and adds units whose last layer may come from `heads`.
 void add_with_heads(const privacy::UnitGradients& lora, HeadGradients heads,
                     privacy::LotAccumulator& lot, std::size_t threads) {
-  if (heads.cols() == 0) return lot.add_units(lora, threads);
-  HIPPOCRYPT_CHECK(heads.rows() == lora.units);
+  if (heads.values.cols() == 0) return lot.add_units(lora, threads);
+  HIPPOCRYPT_CHECK(heads.values.rows() == lora.units);
   const std::size_t last = lot.layers().size() - 1;
   std::vector<double> squares;
   for (std::size_t unit = 0; unit < lora.units; ++unit) {
     const auto own = lora.squares.subspan(unit * lora.layers, last);
     squares.insert(squares.end(), own.begin(), own.end());
-    squares.push_back(model::square_of_layer(heads.row(unit)));
+    squares.push_back(model::square_of_layer(heads.values.row(unit)));
   }
   const auto layer_of = [&](std::size_t unit, std::size_t layer, std::size_t worker) {
-    return layer == last ? heads.row(unit) : lora.layer(unit, layer, worker);
+    return layer == last ? heads.values.row(unit) : lora.layer(unit, layer, worker);
   };
-  lot.add_units({lora.units, last + 1, squares, layer_of, lora.weights}, threads);
+  lot.add_units({lora.units, last + 1, squares, layer_of, lora.weights, heads.is_separate},
+                threads);
 }
 
 }  // namespace
 
 void add_head_gradient(std::span<const float> gradient, privacy::LotAccumulator& lot) {
-  add_with_heads({1, 0, {}, {}}, {gradient.data(), 1, gradient.size()}, lot, 1);
+  add_with_heads({1, 0, {}, {}}, {{gradient.data(), 1, gradient.size()}}, lot, 1);
 }
 
 void add_units(const model::LoraTape& tape, UnitSpans units, privacy::LotAccumulator& lot,

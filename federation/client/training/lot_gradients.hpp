@@ -19,14 +19,16 @@ void add_head_gradient(std::span<const float> gradient, privacy::LotAccumulator&
 
 /// Holds a row for each unit: the gradient of a head that is trained beside LoRA, which is the last
 /// layer of the sum. Without such a head it has no columns.
-using HeadGradients = ConstMatrixView;
+struct HeadGradients {
+  ConstMatrixView values = {nullptr, 0, 0};
+  bool is_separate = false;  ///< as privacy::UnitGradients::is_last_layer_separate
+};
 
 /// Adds every unit's clipped gradient to `lot`, whose layers are those of the tape
 /// (model::layer_sizes). Norms first, then each layer of each unit once more, scaled: no unit's
 /// whole gradient is ever in memory. `weights` are those of privacy::UnitGradients.
 void add_units(const model::LoraTape& tape, UnitSpans units, privacy::LotAccumulator& lot,
-               std::size_t threads, HeadGradients heads = {nullptr, 0, 0},
-               std::span<const double> weights = {});
+               std::size_t threads, HeadGradients heads = {}, std::span<const double> weights = {});
 
 /// Does the same, with the same result, from one block's tape at a time. Each gradient is computed
 /// once, while the tape is still in the cache, and is kept until its norm is known.

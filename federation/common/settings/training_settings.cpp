@@ -240,6 +240,9 @@ SettingRows settings_of(AdapterConfig& config) {
        "IDs of the tokens that open an answer, which make the adapter an [activated "
        "LoRA](how-to/activated-lora.md); `init --activated` finds them",
        "a plain adapter"},
+      {"sentence_selector", flag(config.sentence_selector), Use::result_if_set,
+       "for the task generation: also learn which sentences of an input its answer repeats, and "
+       "[quote those that the model leaves out](how-to/quotes.md)"},
       {"start", path(config.start), Use::other,
        "an adapter or a finished run that training [starts from](how-to/start-adapter.md). Every "
        "hospital and the aggregator need a copy",

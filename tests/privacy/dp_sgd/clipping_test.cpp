@@ -283,6 +283,29 @@ TEST(LotAccumulator, CountsUnitsBelowTheClipWithinTheSensitivity) {
   EXPECT_EQ(LotAccumulatorTestPeer::counter(lot), rule.counter) << "it counts as zero";
 }
 
+/// Returns the clipped gradient of a unit with three layers of one value, the last one separate.
+std::vector<double> with_separate_layer(Clipping kind, const Gradient& gradient, double weight) {
+  LotAccumulator lot{std::vector<std::size_t>{1, 1, 1}, {kind, 1, NoiseGrid::of(1.0), 0}};
+  std::vector<double> squares;
+  for (const float value : gradient) squares.push_back(std::pow(static_cast<double>(value), 2));
+  const auto layer = [&](std::size_t, std::size_t index, std::size_t) {
+    return std::span{gradient}.subspan(index, 1);
+  };
+  lot.add_units({1, 3, squares, layer, {&weight, 1}, true}, 1);
+  return LotAccumulatorTestPeer::sum(lot);
+}
+
+TEST(LotAccumulator, ASeparateLayerLeavesTheRestOfTheNormToTheOthers) {
+  using enum Clipping;
+  EXPECT_LT(distance(with_separate_layer(flat, {30, 40, 0.6F}, 1), {0.48, 0.64, 0.6}), 1e-3);
+  EXPECT_LT(distance(with_separate_layer(flat, {30, 40, 0.6F}, 0), {0, 0, 0.6}), 1e-3);
+  EXPECT_LT(distance(with_separate_layer(flat, {30, 40, 0}, 1), {0.6, 0.8, 0}), 1e-3);
+  EXPECT_LT(distance(with_separate_layer(flat, {30, 0, 5}, 1), {0, 0, 1}), 1e-3);
+  EXPECT_LT(distance(with_separate_layer(per_layer, {30, 40, 0.6F}, 1), {0.5657, 0.5657, 0.6}),
+            1e-3);
+  EXPECT_EQ(norm(with_separate_layer(flat, {30, 40, not_a_number}, 1)), 0);
+}
+
 TEST(LotAccumulator, DoesTheSameWorkForAUnitThatIsNotFinite) {
   LotAccumulator lot{size, flat_rule(1.0)};
   const Gradient gradient(size, not_a_number);

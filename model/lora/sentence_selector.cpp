@@ -1,0 +1,75 @@
+#include "model/lora/sentence_selector.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "hippocrypt/check.hpp"
+
+namespace hippocrypt::model {
+namespace {
+
+constexpr std::size_t answer_share_index = 0, sentence_bias_index = 1, first_word_index = 2;
+
+/// With this factor on the weights, LoRA's learning rate also suits the selector.
+constexpr double selector_weight_scale = 20;
+/// An untrained selector has these logits, so that it selects nothing.
+constexpr double answer_share_prior = -5, sentence_prior = -2;
+constexpr double least_answer_share = 0.1;
+constexpr double sentence_bias_value = 0.3;
+/// Few sentences are repeated, so each of them counts more in the loss.
+constexpr double repeated_sentence_weight = 4;
+
+double selector_sigmoid(double logit) { return 1 / (1 + std::exp(-logit)); }
+
+/// The words of a sentence form a vector of length 1.
+double word_feature_value(std::span<const std::uint16_t> features) {
+  return 1 / std::sqrt(static_cast<double>(std::max<std::size_t>(features.size(), 1)));
+}
+
+}  // namespace
+
+SentenceSelector::SentenceSelector(std::span<const float> weights) : weights_{weights} {
+  HIPPOCRYPT_CHECK(weights.empty() || weights.size() == size);
+}
+
+std::uint16_t SentenceSelector::feature_of(std::string_view word) {
+  std::uint32_t hash = 2166136261U;  // This is FNV-1a.
+  for (const char byte : word) hash = (hash ^ static_cast<unsigned char>(byte)) * 16777619U;
+  return static_cast<std::uint16_t>(first_word_index + hash % (size - first_word_index));
+}
+
+double SentenceSelector::scaled_weight(std::size_t index) const {
+  HIPPOCRYPT_CHECK(index < weights_.size());
+  return selector_weight_scale * static_cast<double>(weights_[index]);
+}
+
+double SentenceSelector::share_of_repeating_answers() const {
+  return selector_sigmoid(answer_share_prior + scaled_weight(answer_share_index));
+}
+
+bool SentenceSelector::is_active() const {
+  return !weights_.empty() && share_of_repeating_answers() >= least_answer_share;
+}
+
+double SentenceSelector::score(std::span<const std::uint16_t> features) const {
+  const double bias = sentence_prior + sentence_bias_value * scaled_weight(sentence_bias_index);
+  double of_words = 0;
+  for (const std::uint16_t feature : features) of_words += scaled_weight(feature);
+  return selector_sigmoid(bias + word_feature_value(features) * of_words);
+}
+
+void SentenceSelector::add_gradient(std::span<const LabelledSentence> sentences,
+                                    std::span<float> gradient) const {
+  HIPPOCRYPT_CHECK(gradient.size() == size);
+  const double repeats = std::ranges::any_of(sentences, &LabelledSentence::is_repeated) ? 1 : 0;
+  gradient[answer_share_index] += static_cast<float>(share_of_repeating_answers() - repeats);
+  for (const auto& [features, is_repeated] : sentences) {
+    const double predicted = score(features);
+    const double error = is_repeated ? repeated_sentence_weight * (predicted - 1) : predicted;
+    gradient[sentence_bias_index] += static_cast<float>(error * sentence_bias_value);
+    const auto of_word = static_cast<float>(error * word_feature_value(features));
+    for (const std::uint16_t feature : features) gradient[feature] += of_word;
+  }
+}
+
+}  // namespace hippocrypt::model

@@ -1,0 +1,78 @@
+#include "task/answers/quotes.hpp"
+
+#include <gtest/gtest.h>
+
+namespace hippocrypt::task::quotes_test {
+
+using Texts = std::vector<std::string>;
+using Labels = std::vector<bool>;
+
+constexpr const char* report = "The lungs are clear. There is a small hiatal hernia.";
+
+Labels labels_of(std::string_view input, std::string_view reference) {
+  Labels labels;
+  for (const auto& sentence : labelled_sentences(input, reference))
+    labels.push_back(sentence.is_repeated);
+  return labels;
+}
+
+std::vector<float> trained_on(std::string_view reference) {
+  std::vector<float> weights(model::SentenceSelector::size);
+  const auto sentences = labelled_sentences(report, reference);
+  for (int step = 0; step < 20; ++step) {
+    std::vector<float> gradient(weights.size());
+    model::SentenceSelector{weights}.add_gradient(sentences, gradient);
+    for (std::size_t i = 0; i < weights.size(); ++i) weights[i] -= 0.02F * gradient[i];
+  }
+  return weights;
+}
+
+Texts quoted(std::string_view input, std::string_view answer, double threshold = 0.3) {
+  const std::vector<float> weights = trained_on("Small hiatal hernia.");
+  Texts texts;
+  for (const Quote& quote :
+       missing_quotes(model::SentenceSelector{weights}, input, answer, threshold))
+    texts.push_back(quote.text);
+  return texts;
+}
+
+TEST(Quotes, OnlyStatementsOfAReferenceRepeatASentence) {
+  EXPECT_EQ(labels_of(report, "1. Nothing acute.\n2. HIATAL HERNIAS."), (Labels{false, true}));
+  for (const char* other : {"Nothing acute.", "hiatal hernia", "What is a hiatal hernia?",
+                            R"({"text": "Small hiatal hernia. Nothing else."})"})
+    EXPECT_EQ(labels_of(report, other), (Labels{false, false})) << other;
+  EXPECT_EQ(labels_of("两肺清晰。\n\n心影增大。", "心影稍增大。"), (Labels{false, true}));
+}
+
+TEST(Quotes, OnePairGivesABoundedNumberOfSentences) {
+  std::string input;
+  for (int i = 0; i < 400; ++i) input += "Lesion " + std::to_string(i) + " is stable. ";
+  EXPECT_EQ(labels_of(input, "Stable.").size(), 256U);
+  EXPECT_EQ(labels_of("There is a small hiatal hernia.", "Small hiatal hernia."), Labels{});
+}
+
+TEST(Quotes, AnAnswerGetsTheSelectedSentencesThatItLacks) {
+  EXPECT_EQ(quoted(report, "Nothing acute."), Texts{"There is a small hiatal hernia."});
+  EXPECT_EQ(quoted(report, "Hiatal hernia."), Texts{});
+  EXPECT_EQ(quoted(report, "Nothing acute.", 1), Texts{});
+  for (const char* other : {"Is it acute?", R"({"acute": false})", "<p>Fine.</p>"})
+    EXPECT_EQ(quoted(report, other), Texts{}) << other;
+}
+
+TEST(Quotes, AQuoteIsOneLineWithItsHeading) {
+  EXPECT_EQ(
+      quoted("Denies:\n- chest pain\n- night   sweats\n- chest pain\n\nAny fever?", "Well.", 0),
+      (Texts{"Denies: chest pain", "Denies: night sweats"}));
+}
+
+TEST(Quotes, NothingIsQuotedWhereAnswersRepeatNothing) {
+  const std::vector<float> weights = trained_on("Nothing acute.");
+  EXPECT_TRUE(missing_quotes(model::SentenceSelector{weights}, report, "Well.", 0).empty());
+  EXPECT_TRUE(missing_quotes(model::SentenceSelector{}, report, "Well.", 0).empty());
+}
+
+TEST(Quotes, TheHashOfStoredSelectorsStaysTheSame) {
+  EXPECT_EQ(model::SentenceSelector::feature_of("a"), 2 + 0xe40c292cU % 2046);
+}
+
+}  // namespace hippocrypt::task::quotes_test
