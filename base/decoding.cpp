@@ -36,7 +36,7 @@ std::span<const DecodingSetting> decoding_settings() {
        "Classifier-free guidance: favour tokens that are likelier with the input than with an "
        "empty one; 1: none"},
       {"quote_threshold", &Decoding::quote_threshold, 0, 1, "from 0 to 1",
-       "Score above which an adapter's sentence selector adds a sentence of the input to the "
+       "Score above which an adapter's sentence selector quotes a sentence of the input in the "
        "answer; 1: no quotes"},
       {"loop_guard", &Decoding::loop_guard, 0, 1, "true or false",
        "End an answer that repeats itself more often than its input does, without the repeats"}};

@@ -103,6 +103,8 @@ struct Prediction {
   /// Has a bit for each field whose answer the text leaves in doubt. No threshold passes these.
   std::uint64_t doubtful_fields = 0;
   bool is_loop_cut = false;  ///< the loop guard has ended `answer` before its repeats
+  /// Holds the decoder's own text if `answer` has quotes from the input.
+  std::optional<std::string> before_quotes = {};
 };
 using Predictions = std::vector<Prediction>;
 

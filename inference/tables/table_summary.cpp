@@ -51,6 +51,7 @@ void count_answer(const task::TaskConfig& task, const NoteResult& result, TableC
   if (result.is_input_cut) ++counts["input_cut"];
   if (result.is_cut_short) ++counts["cut_short"];
   if (result.is_loop_cut) ++counts["loop_cut"];
+  if (result.before_quotes) ++counts["quoting"];
   if (!new_numbers_of(result, task).empty()) ++counts["new_numbers"];
 }
 
@@ -61,6 +62,7 @@ std::string answer_summary(TableCounts& counts) {
       {"input_cut", "inputs were shortened (input_cut)"},
       {"cut_short", "answers were cut at the token limit (answer_cut)"},
       {"loop_cut", "answers were ended where they began to repeat themselves (loop_cut)"},
+      {"quoting", "answers have quotes from the sentence selector"},
       {"new_numbers", "answers have a number that is not in their input (new_numbers)"}};
   std::string text = fmt::format("{} notes, {} answers", counts["items"],
                                  counts["items"] - counts["empty"] - counts["unanswered"]);

@@ -127,12 +127,13 @@ Result<ScoredModel> answers_in_table(const Task& task, const ReportInput& input,
 }
 
 void add_answer_details(const ScoredModel& model, const ReportInput& input, Report& out) {
-  std::size_t cut_inputs = 0, cut_answers = 0, loops = 0, empty = 0, with_numbers = 0;
+  std::size_t cut_inputs = 0, cut_answers = 0, loops = 0, quoting = 0, empty = 0, with_numbers = 0;
   for (std::size_t i = 0; i < model.documents.size(); ++i) {
     const Prediction& one = model.predictions[i];
     if (one.is_input_cut) ++cut_inputs;
     if (one.is_cut_short) ++cut_answers;
     if (one.is_loop_cut) ++loops;
+    if (one.before_quotes) ++quoting;
     if (one.answer.empty()) ++empty;
     if (!new_numbers(one.answer, last_exchange(*model.documents[i].note, model.request.task).asked)
              .empty())
@@ -145,6 +146,7 @@ void add_answer_details(const ScoredModel& model, const ReportInput& input, Repo
   add("cut_inputs", cut_inputs, "Inputs that were shortened");
   add("cut_answers", cut_answers, "Answers that were cut at the token limit");
   add("loop_cut_answers", loops, "Answers that were ended where they began to repeat themselves");
+  add("answers_with_quotes", quoting, "Answers that have quotes from the sentence selector");
   add("empty_answers", empty, "Answers that are empty or missing, and score 0");
   add("answers_with_new_numbers", with_numbers, "Answers with a number that is not in their input");
   add("notes_without_answer", input.scored.notes.size() - model.documents.size(),

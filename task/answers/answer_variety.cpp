@@ -120,8 +120,12 @@ AnswerVariety variety_of(const ScoredModel& answered) {
   const ComparedTexts references = compared_references(answered);
   if (references.empty()) return {};
   ComparedTexts answers;
-  for (const std::size_t i : compared_documents(answered.documents))
-    answers.push_back(rouge_words(answered.predictions[i].answer));
+  bool has_quotes = false;
+  for (const std::size_t i : compared_documents(answered.documents)) {
+    const Prediction& one = answered.predictions[i];
+    answers.push_back(rouge_words(one.before_quotes.value_or(one.answer)));
+    has_quotes |= one.before_quotes.has_value();
+  }
   double sum = 0;
   for (std::size_t i = 0; i < answers.size(); ++i) sum += rouge_l(references[i], answers[i]);
   return {.patients = answers.size(),
@@ -129,7 +133,8 @@ AnswerVariety variety_of(const ScoredModel& answered) {
           .alike_references = largest_alike_share(references),
           .own_score = sum / static_cast<double>(answers.size()),
           .other_score = score_against_others(references, answers),
-          .reference_score = score_against_others(references, references)};
+          .reference_score = score_against_others(references, references),
+          .has_quotes = has_quotes};
 }
 
 std::optional<Notice> AnswerVariety::warning() const {
@@ -137,18 +142,21 @@ std::optional<Notice> AnswerVariety::warning() const {
   // Answers may share a fixed wording and still differ in what matters. They then gain from their
   // own inputs, as perfect answers would.
   const double gain = own_score - other_score, perfect_gain = 1 - reference_score;
+  const std::string scope = has_quotes ? "apart from quotes of the input, " : "";
   if (alike_answers >= 0.75 && alike_answers > alike_references && gain < perfect_gain / 2) {
     return Notice::warning(
-        "same_answer", fmt::format("the model gives {:.0f} % of {} patients the same answer or a "
-                                   "variant of it, against {:.0f} % in the references, so its "
-                                   "ROUGE is misleading; read its answers before you use it",
-                                   100 * alike_answers, patients, 100 * alike_references));
+        "same_answer",
+        scope + fmt::format("the model gives {:.0f} % of {} patients the same answer or a "
+                            "variant of it, against {:.0f} % in the references, so its "
+                            "ROUGE is misleading; read its answers before you use it",
+                            100 * alike_answers, patients, 100 * alike_references));
   }
   // Variants that share no words, such as two ways to say "normal", show only in this gain.
   if (gain + 1e-9 >= std::min(own_score, perfect_gain) / 4) return {};
   return Notice::warning(
       "same_answer",
-      fmt::format("the answers hardly depend on the input, and may be variants of the same answer: "
+      scope + fmt::format(
+                  "the answers hardly depend on the input, and may be variants of the same answer: "
                   "their ROUGE-L is {:.1f} % against their own references and {:.1f} % against "
                   "other patients'; read them before you use the model",
                   100 * own_score, 100 * other_score));

@@ -23,6 +23,7 @@ struct AnswerVariety {
   double own_score = 0;        ///< is the answers' ROUGE-L against their own references
   double other_score = 0;      ///< is their ROUGE-L against other patients' references
   double reference_score = 0;  ///< is the references' ROUGE-L against each other
+  bool has_quotes = false;     ///< The figures leave quotes out, which would hide a stock answer.
 
   /// Warns if nearly everybody gets the same answer, or variants of it.
   std::optional<Notice> warning() const;

@@ -4,7 +4,6 @@
 
 #include "base/trim.hpp"
 #include "notes/structure.hpp"
-#include "task/answers/stems.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -13,11 +12,6 @@ namespace {
 constexpr double least_common_share = 0.4;
 /// These bound the time and the memory that one pair takes in training.
 constexpr std::size_t most_labelled_sentences = 256, most_quote_bytes = 600;
-
-struct QuotableSentence {
-  std::string text;
-  Stems content;  ///< leaves out a heading that stands elsewhere
-};
 
 bool ends_with_mark(std::string_view text, std::initializer_list<std::string_view> marks) {
   text = without_outer_spaces(text);
@@ -46,16 +40,16 @@ std::string sentence_with_heading(std::string_view input, const notes::Sentence&
 }
 
 /// Returns the distinct statements of an input. A single sentence leaves nothing to select.
-std::vector<QuotableSentence> quotable_sentences(std::string_view input) {
+std::vector<Quote> quotable_sentences(std::string_view input) {
   const auto sentences = notes::find_structure(input, notes::StructureRules::third);
   if (sentences.size() < 2) return {};
-  std::vector<QuotableSentence> found;
+  std::vector<Quote> found;
   std::set<std::string> seen;
   for (const notes::Sentence& sentence : sentences) {
     const std::string_view own = text_at(input, sentence.place);
     const std::size_t bytes = own.size() + text_at(input, sentence.heading).size();
     if (bytes > most_quote_bytes || ends_as_question(own) || own.ends_with(':')) continue;
-    QuotableSentence next{sentence_with_heading(input, sentence), content_stems_of(own)};
+    Quote next{sentence_with_heading(input, sentence), content_stems_of(own)};
     if (!next.content.empty() && seen.insert(next.text).second) found.push_back(std::move(next));
   }
   return found;
@@ -87,7 +81,7 @@ double stem_f1(const Stems& first, const Stems& second) {
 
 double stem_recall(const Stems& wanted, const Stems& given) {
   return static_cast<double>(common_stems(wanted, given).size()) /
-         static_cast<double>(wanted.size());
+         static_cast<double>(std::max<std::size_t>(wanted.size(), 1));
 }
 
 }  // namespace
@@ -96,7 +90,7 @@ std::vector<model::LabelledSentence> labelled_sentences(std::string_view input,
                                                         std::string_view reference) {
   const std::vector<Stems> statements = reference_statements(reference);
   std::vector<model::LabelledSentence> labelled;
-  for (const QuotableSentence& sentence : quotable_sentences(input)) {
+  for (const Quote& sentence : quotable_sentences(input)) {
     if (labelled.size() == most_labelled_sentences) break;
     const auto repeats = [&sentence](const Stems& statement) {
       return stem_f1(sentence.content, statement) >= least_common_share;
@@ -107,15 +101,35 @@ std::vector<model::LabelledSentence> labelled_sentences(std::string_view input,
   return labelled;
 }
 
-std::vector<Quote> missing_quotes(const model::SentenceSelector& selector, std::string_view input,
-                                  std::string_view answer, double threshold) {
-  if (!selector.is_active() || !takes_quotes(answer)) return {};
+SelectedSentences::SelectedSentences(const model::SentenceSelector& selector,
+                                     std::string_view input, double threshold) {
+  if (!selector.is_active()) return;
+  for (Quote& sentence : quotable_sentences(input)) {
+    sentence.score = selector.score(selector_features(sentence.text));
+    if (sentence.score > threshold) selected_.push_back(std::move(sentence));
+  }
+}
+
+bool SelectedSentences::are_expected() const {
+  double sum = 0;
+  for (const Quote& sentence : selected_) sum += sentence.score;
+  return sum >= 1;
+}
+
+bool SelectedSentences::should_replace(std::string_view answer) const {
+  if (!are_expected() || missing_from(answer).size() < selected_.size()) return false;
+  Stems all;
+  for (const Quote& sentence : selected_)
+    all.insert(sentence.content.begin(), sentence.content.end());
+  return stem_recall(content_stems_of(answer), all) < least_common_share;
+}
+
+std::vector<Quote> SelectedSentences::missing_from(std::string_view answer) const {
+  if (selected_.empty() || !takes_quotes(answer)) return {};
   const Stems said = content_stems_of(answer);
   std::vector<Quote> quotes;
-  for (QuotableSentence& sentence : quotable_sentences(input)) {
-    const double score = selector.score(selector_features(sentence.text));
-    if (score > threshold && stem_recall(sentence.content, said) < least_common_share)
-      quotes.push_back({std::move(sentence.text), score});
+  for (const Quote& sentence : selected_) {
+    if (stem_recall(sentence.content, said) < least_common_share) quotes.push_back(sentence);
   }
   return quotes;
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "model/lora/sentence_selector.hpp"
+#include "task/answers/stems.hpp"
 
 namespace hippocrypt::task {
 
@@ -15,12 +16,27 @@ std::vector<model::LabelledSentence> labelled_sentences(std::string_view input,
 
 struct Quote {
   std::string text;  ///< is one line, with the heading that governs the sentence
+  Stems content;     ///< leaves out that heading
   double score = 0;
 };
 
-/// Returns the sentences that score above `threshold` and that `answer` lacks, in the input's
-/// order. An answer that is a question, JSON or markup gets none.
-std::vector<Quote> missing_quotes(const model::SentenceSelector& selector, std::string_view input,
-                                  std::string_view answer, double threshold);
+/// Holds the sentences of one input that score above a threshold. They change no answer that is a
+/// question, JSON or markup.
+class SelectedSentences {
+ public:
+  SelectedSentences(const model::SentenceSelector& selector, std::string_view input,
+                    double threshold);
+
+  /// Returns whether their scores add up to 1, so that a right answer would probably repeat one.
+  bool are_expected() const;
+  /// Returns whether they are expected, and the answer speaks of something else. That is usually a
+  /// stock answer, which would contradict them.
+  bool should_replace(std::string_view answer) const;
+  /// Returns those that the answer lacks, in the input's order.
+  std::vector<Quote> missing_from(std::string_view answer) const;
+
+ private:
+  std::vector<Quote> selected_;
+};
 
 }  // namespace hippocrypt::task

@@ -122,7 +122,8 @@ class AnswerWriter final : public Predictor {
                   .is_cut_short = written[i].is_cut(),
                   .answer = written[i].generation.text(),
                   .is_input_cut = prompts[i].is_cut,
-                  .is_loop_cut = written[i].ended_by(model::FinishReason::loop)};
+                  .is_loop_cut = written[i].ended_by(model::FinishReason::loop),
+                  .before_quotes = written[i].before_quotes};
     }
     return predictions;
   }

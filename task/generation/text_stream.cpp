@@ -26,6 +26,13 @@ std::string TextStream::extend(std::string_view more) {
   return std::string{settled()};
 }
 
+void TextStream::clear() {
+  const std::lock_guard lock{mutex_};
+  HIPPOCRYPT_CHECK(is_finished_ && taken_ == 0);
+  text_.clear();
+  has_ended_ = false;
+}
+
 std::string TextStream::take_piece() {
   const std::lock_guard lock{mutex_};
   const std::string_view all = settled();

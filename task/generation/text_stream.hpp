@@ -23,6 +23,8 @@ class TextStream {
   std::string finish();
   /// Adds `more` to a finished text, unless a stop text has ended it, and returns the whole.
   std::string extend(std::string_view more);
+  /// Empties a finished text, of which no piece has been taken.
+  void clear();
   /// Returns what is new since the last call, and sure to stay.
   std::string take_piece();
 

@@ -81,18 +81,18 @@ class OpenTexts {
             std::move(report.sequences.front().scores)};
   }
 
-  /// Adds to each finished answer of a prompt the sentences of the input that it has left out.
-  Status add_quotes(const TextWriter& writer, std::size_t index, const Prompt& prompt,
-                    double threshold, Generation& generation) {
-    for (std::size_t copy = 0; copy < generation.sequences.size(); ++copy) {
-      Generation::Sequence& answer = generation.sequences[copy];
+  /// Gives each finished answer of a prompt the selected sentences that it has left out.
+  Status add_quotes(const TextCodec& codec, std::size_t index, const SelectedSentences& selected,
+                    WrittenText& written) {
+    for (std::size_t copy = 0; copy < written.generation.sequences.size(); ++copy) {
+      Generation::Sequence& answer = written.generation.sequences[copy];
       if (answer.is_cut()) continue;
-      const std::vector<Quote> quotes =
-          missing_quotes(writer.task_model().selector(), prompt.input, answer.text, threshold);
-      HIPPOCRYPT_TRY(
-          const QuoteLines lines,
-          fit_quote_lines(writer.codec(), quotes, options_.max_tokens - answer.tokens.size()));
-      answer.text = streams_[index * options_.sequences + copy].extend(lines.text);
+      HIPPOCRYPT_TRY(const QuoteLines lines,
+                     quote_lines(codec, selected, answer, options_.max_tokens));
+      if (copy == 0 && !lines.text.empty()) written.before_quotes = answer.text;
+      TextStream& stream = streams_[index * options_.sequences + copy];
+      if (lines.replaces_answer) stream.clear();
+      answer.text = stream.extend(lines.text);
       if (lines.is_cut && answer.finish == to_string(model::FinishReason::stop))
         answer.finish = to_string(model::FinishReason::max_tokens);
     }
@@ -215,8 +215,16 @@ Result<std::vector<WrittenText>> TextWriter::write(std::span<const Prompt> promp
   HIPPOCRYPT_TRY(const auto filter, filter_of(options));
   HIPPOCRYPT_TRY(model::GenerationCall call, call_of(prompts, options, filter.get()));
   OpenTexts open{options};
-  for (std::size_t i = 0; i < prompts.size(); ++i)
+  // A quote would break a schema.
+  const model::SentenceSelector selector = filter ? model::SentenceSelector{} : model_.selector();
+  std::vector<SelectedSentences> selected;
+  for (std::size_t i = 0; i < prompts.size(); ++i) {
     open.add(codec_.tokenizer, prompts[i], call.requests[i]);
+    selected.emplace_back(selector, prompts[i].input,
+                          call.requests[i].options.decoding.quote_threshold);
+  }
+  // An answer that quotes may replace is sent only at its end.
+  const bool sends_pieces = selected.empty() || !selected.front().are_expected();
   std::vector<WrittenText> written(prompts.size());
   call.on_report = [&](std::size_t i, model::GenerationReport report) {
     const std::size_t tokens = report.read_tokens + report.stepped_tokens + 1;
@@ -226,16 +234,12 @@ Result<std::vector<WrittenText>> TextWriter::write(std::span<const Prompt> promp
       options.on_answered(tokens);
   };
   call.continues = [&] {
-    if (!open.send_piece() || options.stop.stop_requested()) return false;
+    if ((sends_pieces && !open.send_piece()) || options.stop.stop_requested()) return false;
     return !options.gives_up || !options.gives_up();
   };
   HIPPOCRYPT_TRY_VOID(engine_.run(call));
-  for (std::size_t i = 0; i < prompts.size(); ++i) {
-    const model::GenerationOptions& own = call.requests[i].options;
-    if (own.filter != nullptr) continue;  // A quote would break the schema.
-    HIPPOCRYPT_TRY_VOID(
-        open.add_quotes(*this, i, prompts[i], own.decoding.quote_threshold, written[i].generation));
-  }
+  for (std::size_t i = 0; i < prompts.size(); ++i)
+    HIPPOCRYPT_TRY_VOID(open.add_quotes(codec_, i, selected[i], written[i]));
   open.send_piece();
   HIPPOCRYPT_TRY_VOID(open.sent());
   return written;

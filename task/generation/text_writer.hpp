@@ -29,6 +29,8 @@ struct WrittenText {
   Generation generation;
   /// Those of the prompt begin at its second token, and the others are of the first sequence.
   std::vector<model::TokenScore> prompt_scores = {}, scores = {};
+  /// Holds the model's own text for the first sequence, if quotes have changed that.
+  std::optional<std::string> before_quotes = {};
 
   bool ended_by(model::FinishReason reason) const {
     return generation.sequences.front().finish == to_string(reason);

@@ -27,11 +27,14 @@ std::vector<float> trained_on(std::string_view reference) {
   return weights;
 }
 
-Texts quoted(std::string_view input, std::string_view answer, double threshold = 0.3) {
+SelectedSentences selected_in(std::string_view input, double threshold = 0.3) {
   const std::vector<float> weights = trained_on("Small hiatal hernia.");
+  return {model::SentenceSelector{weights}, input, threshold};
+}
+
+Texts quoted(std::string_view input, std::string_view answer, double threshold = 0.3) {
   Texts texts;
-  for (const Quote& quote :
-       missing_quotes(model::SentenceSelector{weights}, input, answer, threshold))
+  for (const Quote& quote : selected_in(input, threshold).missing_from(answer))
     texts.push_back(quote.text);
   return texts;
 }
@@ -67,8 +70,17 @@ TEST(Quotes, AQuoteIsOneLineWithItsHeading) {
 
 TEST(Quotes, NothingIsQuotedWhereAnswersRepeatNothing) {
   const std::vector<float> weights = trained_on("Nothing acute.");
-  EXPECT_TRUE(missing_quotes(model::SentenceSelector{weights}, report, "Well.", 0).empty());
-  EXPECT_TRUE(missing_quotes(model::SentenceSelector{}, report, "Well.", 0).empty());
+  for (const auto selector : {model::SentenceSelector{weights}, model::SentenceSelector{}})
+    EXPECT_TRUE(SelectedSentences(selector, report, 0).missing_from("Well.").empty());
+}
+
+TEST(Quotes, SeveralSelectedSentencesReplaceAnAnswerAboutSomethingElse) {
+  const auto two = selected_in(std::string{report} + " There is a small ventral hernia.");
+  EXPECT_TRUE(two.should_replace("Nothing acute."));
+  for (const char* other :
+       {"Hernias.", "Nothing acute apart from a hiatal hernia.", "Is it acute?"})
+    EXPECT_FALSE(two.should_replace(other)) << other;
+  EXPECT_FALSE(selected_in(report).should_replace("Nothing acute."));
 }
 
 TEST(Quotes, TheHashOfStoredSelectorsStaysTheSame) {

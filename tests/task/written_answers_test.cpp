@@ -228,6 +228,14 @@ TEST_F(WrittenAnswers, VariantsOfOneAnswerGetAWarningAndRightAnswersDoNot) {
   EXPECT_TRUE(variety_of(scored(references, {references[0]})).warning());
 }
 
+TEST_F(WrittenAnswers, QuotesDoNotHideAStockAnswer) {
+  std::vector<std::string> references{"Effusion.", "Cardiomegaly.", "Fracture.", "Emphysema."};
+  references.resize(12, "No acute disease.");
+  ScoredModel answered = scored(references, references);
+  for (Prediction& one : answered.predictions) one.before_quotes = "No acute disease.";
+  EXPECT_TRUE(variety_of(answered).warning());
+}
+
 TEST_F(WrittenAnswers, BeatingTheBaseModelAloneIsNoHelp) {
   std::vector<std::string> references{"effusion",  "cardiomegaly", "fracture",
                                       "emphysema", "nodule",       "pneumonia"};

@@ -62,10 +62,10 @@ class Quotes(ProgramTest):
         file.write_bytes(len(header).to_bytes(8, "little") + header + stored[end:])
 
     def check_format(self) -> None:
-        """In this sample of version 1, a large bias selects every sentence."""
+        """In this sample of version 1, a large bias selects every sentence, and they replace the answer."""
         weights = base64.urlsafe_b64encode(struct.pack("<2048f", 1, 1, *[0] * 2046)).decode()
         self.store_selector(f"1:{weights}")
-        self.assertEqual(self.answer(NORMAL, adapter="copy"), "Well.\nLungs are clear.\nHeart is normal.")
+        self.assertEqual(self.answer(NORMAL, adapter="copy"), "Lungs are clear.\nHeart is normal.")
         for damaged in (f"2:{weights}", f"1:{weights[8:]}", f"1:________{weights[8:]}"):
             self.store_selector(damaged)
             self.assertIn("selector is damaged", self.refusal("generate", "--adapter=copy", "--prompt", ILL))
