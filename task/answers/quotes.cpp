@@ -4,12 +4,15 @@
 
 #include "base/trim.hpp"
 #include "notes/structure.hpp"
+#include "task/answers/rouge.hpp"
 
 namespace hippocrypt::task {
 namespace {
 
 /// Two texts are taken to say the same from this share of common content words.
 constexpr double least_common_share = 0.4;
+/// Sentences resemble an answer from this ROUGE-L. Those of a dialogue rarely resemble its note.
+constexpr double least_resemblance = 0.35;
 /// These bound the time and the memory that one pair takes in training.
 constexpr std::size_t most_labelled_sentences = 256, most_quote_bytes = 600;
 
@@ -81,15 +84,15 @@ double stem_f1(const Stems& first, const Stems& second) {
 
 double stem_recall(const Stems& wanted, const Stems& given) {
   return static_cast<double>(common_stems(wanted, given).size()) /
-         static_cast<double>(std::max<std::size_t>(wanted.size(), 1));
+         static_cast<double>(wanted.size());
 }
 
 }  // namespace
 
-std::vector<model::LabelledSentence> labelled_sentences(std::string_view input,
-                                                        std::string_view reference) {
+model::LabelledInput label_input(std::string_view input, std::string_view reference) {
   const std::vector<Stems> statements = reference_statements(reference);
   std::vector<model::LabelledSentence> labelled;
+  std::string repeated;
   for (const Quote& sentence : quotable_sentences(input)) {
     if (labelled.size() == most_labelled_sentences) break;
     const auto repeats = [&sentence](const Stems& statement) {
@@ -97,8 +100,10 @@ std::vector<model::LabelledSentence> labelled_sentences(std::string_view input,
     };
     labelled.push_back(
         {selector_features(sentence.text), std::ranges::any_of(statements, repeats)});
+    if (labelled.back().is_repeated) repeated += sentence.text + '\n';
   }
-  return labelled;
+  const double resemblance = rouge_l(rouge_words(reference), rouge_words(repeated));
+  return {std::move(labelled), resemblance >= least_resemblance};
 }
 
 SelectedSentences::SelectedSentences(const model::SentenceSelector& selector,
@@ -117,11 +122,11 @@ bool SelectedSentences::are_expected() const {
 }
 
 bool SelectedSentences::should_replace(std::string_view answer) const {
-  if (!are_expected() || missing_from(answer).size() < selected_.size()) return false;
-  Stems all;
-  for (const Quote& sentence : selected_)
-    all.insert(sentence.content.begin(), sentence.content.end());
-  return stem_recall(content_stems_of(answer), all) < least_common_share;
+  if (!are_expected() || !takes_quotes(answer)) return false;
+  const Stems said = content_stems_of(answer);
+  return std::ranges::all_of(selected_, [&said](const Quote& sentence) {
+    return common_stems(sentence.content, said).empty();
+  });
 }
 
 std::vector<Quote> SelectedSentences::missing_from(std::string_view answer) const {

@@ -11,8 +11,7 @@
 namespace hippocrypt::task {
 
 /// Returns what a selector learns from one pair. It depends on nothing but that pair.
-std::vector<model::LabelledSentence> labelled_sentences(std::string_view input,
-                                                        std::string_view reference);
+model::LabelledInput label_input(std::string_view input, std::string_view reference);
 
 struct Quote {
   std::string text;  ///< is one line, with the heading that governs the sentence
@@ -29,8 +28,8 @@ class SelectedSentences {
 
   /// Returns whether their scores add up to 1, so that a right answer would probably repeat one.
   bool are_expected() const;
-  /// Returns whether they are expected, and the answer speaks of something else. That is usually a
-  /// stock answer, which would contradict them.
+  /// Returns whether they are expected, and the answer has none of their long words. That is
+  /// usually a stock answer, which would contradict them.
   bool should_replace(std::string_view answer) const;
   /// Returns those that the answer lacks, in the input's order.
   std::vector<Quote> missing_from(std::string_view answer) const;

@@ -59,7 +59,7 @@ Result<TokenSequence> answer_sequence(const Messages& asked, const std::string& 
   sequence.tokens.insert(sequence.tokens.end(), answer.begin(), answer.end());
   sequence.learned.resize(sequence.size(), true);
   if (codec.labels_sentences)
-    sequence.sentences = labelled_sentences(bare_input(asked.back().content, codec.task), text);
+    sequence.labelled_input = label_input(bare_input(asked.back().content, codec.task), text);
   return sequence;
 }
 

@@ -37,7 +37,7 @@ struct TokenSequence {
   /// An activated adapter leaves so many first tokens unchanged. It is 0 for a plain adapter.
   std::size_t input_tokens = 0;
   /// Holds the input's sentences if a selector is trained.
-  std::vector<model::LabelledSentence> sentences = {};
+  model::LabelledInput labelled_input = {};
 
   std::size_t size() const { return tokens.size(); }
   std::size_t adapted_tokens() const { return size() - input_tokens; }

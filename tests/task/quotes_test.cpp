@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "model/lora/unit_gradient.hpp"
+
 namespace hippocrypt::task::quotes_test {
 
 using Texts = std::vector<std::string>;
@@ -11,17 +13,17 @@ constexpr const char* report = "The lungs are clear. There is a small hiatal her
 
 Labels labels_of(std::string_view input, std::string_view reference) {
   Labels labels;
-  for (const auto& sentence : labelled_sentences(input, reference))
+  for (const auto& sentence : label_input(input, reference).sentences)
     labels.push_back(sentence.is_repeated);
   return labels;
 }
 
 std::vector<float> trained_on(std::string_view reference) {
   std::vector<float> weights(model::SentenceSelector::size);
-  const auto sentences = labelled_sentences(report, reference);
+  const auto input = label_input(report, reference);
   for (int step = 0; step < 20; ++step) {
     std::vector<float> gradient(weights.size());
-    model::SentenceSelector{weights}.add_gradient(sentences, gradient);
+    model::SentenceSelector{weights}.add_gradient(input, gradient);
     for (std::size_t i = 0; i < weights.size(); ++i) weights[i] -= 0.02F * gradient[i];
   }
   return weights;
@@ -74,6 +76,19 @@ TEST(Quotes, NothingIsQuotedWhereAnswersRepeatNothing) {
     EXPECT_TRUE(SelectedSentences(selector, report, 0).missing_from("Well.").empty());
 }
 
+TEST(Quotes, NothingIsQuotedWhereAnswersRewordWhatTheyRepeat) {
+  const char* reworded = "He has had a hernia of the hiatal type for ten years or so.";
+  EXPECT_EQ(labels_of(report, reworded), (Labels{false, true}));
+  const std::vector<float> weights = trained_on(reworded);
+  EXPECT_FALSE(model::SentenceSelector{weights}.is_active());
+}
+
+TEST(Quotes, AGradientLeavesAQuarterOfTheSquaredNormToLora) {
+  std::vector<float> gradient(model::SentenceSelector::size, 50);
+  model::SentenceSelector::fit_to_clip(gradient, 2);
+  EXPECT_NEAR(model::square_of_layer(gradient), 3, 1e-4);
+}
+
 TEST(Quotes, SeveralSelectedSentencesReplaceAnAnswerAboutSomethingElse) {
   const auto two = selected_in(std::string{report} + " There is a small ventral hernia.");
   EXPECT_TRUE(two.should_replace("Nothing acute."));
@@ -84,7 +99,7 @@ TEST(Quotes, SeveralSelectedSentencesReplaceAnAnswerAboutSomethingElse) {
 }
 
 TEST(Quotes, TheHashOfStoredSelectorsStaysTheSame) {
-  EXPECT_EQ(model::SentenceSelector::feature_of("a"), 2 + 0xe40c292cU % 2046);
+  EXPECT_EQ(model::SentenceSelector::feature_of("a"), 3 + 0xe40c292cU % 2045);
 }
 
 }  // namespace hippocrypt::task::quotes_test

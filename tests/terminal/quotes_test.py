@@ -63,7 +63,7 @@ class Quotes(ProgramTest):
 
     def check_format(self) -> None:
         """In this sample of version 1, a large bias selects every sentence, and they replace the answer."""
-        weights = base64.urlsafe_b64encode(struct.pack("<2048f", 1, 1, *[0] * 2046)).decode()
+        weights = base64.urlsafe_b64encode(struct.pack("<2048f", 1, 1, 1, *[0] * 2045)).decode()
         self.store_selector(f"1:{weights}")
         self.assertEqual(self.answer(NORMAL, adapter="copy"), "Lungs are clear.\nHeart is normal.")
         for damaged in (f"2:{weights}", f"1:{weights[8:]}", f"1:________{weights[8:]}"):

@@ -5,7 +5,6 @@
 
 #include "base/flush_denormals.hpp"
 #include "federation/client/features/feature_encoder.hpp"
-#include "model/lora/unit_gradient.hpp"
 #include "model/transformer/external_engine.hpp"
 
 namespace hippocrypt::federation {
@@ -138,11 +137,8 @@ std::vector<float> LocalModel::selector_gradient(const std::vector<TokenSequence
   std::vector<float> gradient(model::SentenceSelector::size);
   const model::SentenceSelector selector = selector_of(adapter);
   for (const TokenSequence& sequence : sequences)
-    selector.add_gradient(sequence.sentences, gradient);
-  constexpr double full_length = 2, squared_share = 0.5;
-  const double length = std::max(full_length, std::sqrt(model::square_of_layer(gradient)));
-  const auto factor = static_cast<float>(clip * std::sqrt(squared_share) / length);
-  for (float& value : gradient) value *= factor;
+    selector.add_gradient(sequence.labelled_input, gradient);
+  model::SentenceSelector::fit_to_clip(gradient, clip);
   return gradient;
 }
 

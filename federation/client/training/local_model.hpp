@@ -96,8 +96,7 @@ struct LocalModel {
   MicroBatch pack(std::span<const DataUnit> units, const std::vector<std::size_t>& group) const;
   /// Returns the weight of a unit's clipped gradient, from its loss as pack() weighs it.
   double gradient_weight(const std::vector<TokenSequence>& sequences, double loss) const;
-  /// Returns a unit's gradient for the sentence selector, or nothing if the adapter has none. It
-  /// takes at most half of the squared clipping norm, and little once the selector is right.
+  /// Returns a unit's gradient for the sentence selector, or nothing if the adapter has none.
   std::vector<float> selector_gradient(const std::vector<TokenSequence>& sequences,
                                        double clip) const;
   /// Fills a micro-batch up to the size that a blind server sees.
