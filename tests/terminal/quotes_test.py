@@ -32,7 +32,7 @@ class Quotes(ProgramTest):
 
     def row(self, *flags: str) -> dict[str, object]:
         (self.folder / "new.csv").write_text(f"input\n{ILL}\n")
-        return json.loads(self.succeed("generate", "new.csv", "--run=study", "--format=jsonl", *flags))
+        return dict(json.loads(self.succeed("generate", "new.csv", "--run=study", "--format=jsonl", *flags)))
 
     def check_answers(self) -> None:
         own = self.answer(ILL, "--quote-threshold=1")
