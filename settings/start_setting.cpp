@@ -200,7 +200,7 @@ void continue_examples_of_start(const Document& document, const task::TaskConfig
 
 void continue_selector_of_start(const Document& document, FederationConfig& config) {
   constexpr const char* key = "adapter.sentence_selector";
-  if (document.find(key) != nullptr || !config.task.writes_answers()) return;
+  if (document.find(key) != nullptr || !config.task.writes_answers() || config.dp_forward) return;
   config.adapter.sentence_selector = true;
   replace_derived(config, {key, "true", "that of adapter.start"});
 }

@@ -29,8 +29,8 @@ bool takes_quotes(std::string_view answer) {
 
 std::string with_single_spaces(std::string text) {
   std::ranges::replace_if(text, is_space, ' ');
-  const auto rest = std::ranges::unique(text, [](char a, char b) { return a == ' ' && b == ' '; });
-  text.erase(rest.begin(), rest.end());
+  const auto are_spaces = [](char first, char second) { return first == ' ' && second == ' '; };
+  text.erase(std::unique(text.begin(), text.end(), are_spaces), text.end());
   return text;
 }
 
