@@ -55,7 +55,7 @@ TEST(FakeLinkTest, WhatIsSentDuringACutComesAfterIt) {
   pair.links.resume();
   ASSERT_TRUE(pair.right->wait_for_messages(2));
   EXPECT_EQ(pair.right->messages[0].message.id, 2U);  // control overtakes
-  EXPECT_EQ(pair.right->resumed, 1U);
+  EXPECT_TRUE(pair.right->wait([&] { return pair.right->resumed == 1; }));
 }
 
 TEST(FakeLinkTest, DataWaitsForCredit) {
