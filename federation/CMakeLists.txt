@@ -16,4 +16,4 @@ hippocrypt_library(federation_server COLD server LIBS federation_common protocol
 hippocrypt_library(federation_client
   VECTORIZED client/features/packed_rows.cpp client/features/whitening.cpp
   COLD client plan secagg/client session
-  LIBS federation_journal task privacy privacy_deidentify protocol_client PRIVATE Eigen3::Eigen)
+  LIBS federation_journal task privacy privacy_deidentify protocol_client PRIVATE Eigen3::Eigen PkgConfig::RE2)

@@ -11,6 +11,7 @@
 #include "federation/plan/budget_forecast.hpp"
 #include "privacy/ledger/cohort_rows.hpp"
 #include "records/runs/invocation.hpp"
+#include "records/runs/trained_notes.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -33,8 +34,22 @@ std::vector<Hash256> possible_fingerprints(const federation::FederationConfig& c
   return fingerprints;
 }
 
+/// Records what a run of this release records of its notes.
+Status record_past_reading(const std::filesystem::path& home,
+                           const federation::HospitalConfig& hospital, const notes::NoteFile& file,
+                           const std::filesystem::path& run_folder) {
+  federation::Reading reading{.notes = federation::digest_notes(file.notes),
+                              .id_forms = federation::usual_id_forms(file.notes)};
+  for (const federation::NoteDigest& note : reading.notes) reading.used.push_back(note.patient);
+  return record_reading(home,
+                        {hospital.name, run_name_of(run_folder), run_folder, hospital.notes,
+                         hospital.note_fields.patient_pattern},
+                        reading);
+}
+
 Result<RecognisedAccount> recognise_at(const federation::FederationConfig& config,
-                                       std::size_t hospital, const std::string& run) {
+                                       std::size_t hospital, const std::string& run,
+                                       const std::filesystem::path& run_folder) {
   const federation::HospitalConfig& own = config.hospitals[hospital];
   const std::string cohort = config.charged_cohorts().front();
   HIPPOCRYPT_TRY(const auto file, federation::RunNotes{config}.read_export(hospital));
@@ -65,6 +80,7 @@ Result<RecognisedAccount> recognise_at(const federation::FederationConfig& confi
     return {};
   };
   HIPPOCRYPT_TRY_VOID(registry.database.in_transaction(enrol));
+  HIPPOCRYPT_TRY_VOID(record_past_reading(home, own, file, run_folder));
   return account;
 }
 
@@ -80,7 +96,7 @@ Result<std::vector<RecognisedAccount>> recognise_patients(const std::filesystem:
     if (kept == record.hospitals.end() || !std::filesystem::path{kept->ledger}.is_absolute() ||
         config.charged_cohorts().size() > 1)
       continue;
-    HIPPOCRYPT_TRY(accounts.emplace_back(), recognise_at(config, index, record.run));
+    HIPPOCRYPT_TRY(accounts.emplace_back(), recognise_at(config, index, record.run, run_folder));
   }
   if (!accounts.empty()) return accounts;
   return Error{Errc::invalid_config,

@@ -4,14 +4,13 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <set>
 
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "federation/client/backend/hidden_states.hpp"
-#include "federation/common/run_record.hpp"
 #include "inference/review/review_queue.hpp"
-#include "privacy/registry/overlap_record.hpp"
 #include "records/runs/invocation.hpp"
 
 namespace hippocrypt::app {
@@ -23,80 +22,129 @@ bool is_made_from_notes(const std::filesystem::path& file) {
   return std::ranges::count(names, file.filename().string()) > 0;
 }
 
-void add_hidden_states(const StoredRun& run, const std::string& hospital,
-                       std::set<std::filesystem::path>& files) {
-  const auto config = config_of_run(run.folder, {});
-  const auto cache = config && !config->training.cache.empty()
-                         ? config->training.cache
-                         : run.folder.parent_path() / federation::hidden_states_folder;
-  for (const auto& file : folder_entries(cache)) {
-    const std::string name = file.filename().string();
-    if (name.starts_with(hospital + '-') && name.find(".states") != std::string::npos)
-      files.insert(file);
-  }
+Error refused(const std::filesystem::path& path, const char* action, const std::error_code& cause) {
+  return {Errc::io, fmt::format("{} cannot be {} ({}); check its permissions, and run this command "
+                                "again",
+                                path.string(), action, cause.message())};
 }
+
+/// Collects the places first, because several runs may share one.
+class Eraser {
+ public:
+  Eraser(const WithdrawalScope& scope, const privacy::RegistryFile& registry)
+      : scope_{scope}, registry_{registry} {}
+
+  void add_queue(const std::filesystem::path& file, const std::string& hospital) {
+    queues_.emplace_back(file, hospital);
+  }
+
+  void add_queues_of(const std::string& hospital) {
+    for (const auto& file : stores_of_hospital(scope_.request.home, hospital))
+      add_queue(file, hospital);
+    const auto recorded = federation::recorded_queues(scope_.request.home, hospital);
+    if (!recorded) return erased_.failures.push_back(recorded.error());
+    for (const auto& file : *recorded) {
+      if (is_there(file)) {
+        add_queue(file, hospital);
+      } else {
+        erased_.queues_not_found.push_back(file);
+      }
+    }
+  }
+
+  void add_run(const KnownRun& run) {
+    const std::string& hospital = run.about.hospital;
+    folders_.insert(run.folder);
+    std::error_code failure;
+    for (std::filesystem::recursive_directory_iterator at{run.folder, failure}, end;
+         !failure && at != end; at.increment(failure)) {
+      if (is_made_from_notes(at->path())) files_.insert(at->path());
+      if (at->path().filename() == review_file_name) add_queue(at->path(), hospital);
+    }
+    if (failure) erased_.failures.push_back(refused(run.folder, "searched", failure));
+    add_hidden_states(run);
+    // The copy may hold only what a ledger holds, or it would always look newer than the home.
+    privacy::KeyedTags ids = scope_.ids_at(hospital);
+    std::erase_if(ids, [this](std::uint64_t id) { return !privacy::has_tag(recorded_, id); });
+    const Status kept = federation::keep_withdrawals(run.folder, registry_, std::move(ids));
+    if (!kept) erased_.failures.push_back(kept.error());
+  }
+
+  Result<Erasure> erase() {
+    HIPPOCRYPT_TRY(recorded_, privacy::withdrawn_anywhere(scope_.request.home));
+    for (const KnownRun& run : scope_.runs) {
+      if (!run.folder.empty() && scope_.concerns(run)) add_run(run);
+    }
+    erased_.run_folders = folders_.size();
+    for (const auto& file : files_) {
+      std::error_code failure;
+      if (std::filesystem::remove_all(file, failure) > 0 && !failure) erased_.files.push_back(file);
+      if (failure) erased_.failures.push_back(refused(file, "deleted", failure));
+    }
+    for (const auto& [file, hospital] : queues_) {
+      const Status done = erase_from_queue(file, hospital);
+      if (!done) erased_.failures.push_back(done.error());
+    }
+    erased_.queues = stores_.size();
+    return std::move(erased_);
+  }
+
+ private:
+  void add_hidden_states(const KnownRun& run) {
+    const auto config = config_with_notes_of(run.folder);
+    const auto cache = config && !config->training.cache.empty()
+                           ? config->training.cache
+                           : run.folder.parent_path() / federation::hidden_states_folder;
+    for (const auto& file : folder_entries(cache)) {
+      const std::string name = file.filename().string();
+      if (name.starts_with(run.about.hospital + '-') && name.find(".states") != std::string::npos)
+        files_.insert(file);
+    }
+  }
+
+  Status erase_from_queue(const std::filesystem::path& file, const std::string& hospital) {
+    Result<ReviewQueue> opened = ReviewQueue::open(file);
+    if (!opened && opened.error().code == Errc::not_found) return {};  // Its store was deleted.
+    HIPPOCRYPT_TRY(ReviewQueue queue, std::move(opened));
+    const privacy::KeyedTags ids = scope_.ids_at(hospital);
+    if (!stores_[queue.file()].insert(ids).second) return {};
+    const bool has_same_ids = scope_.names.contains(hospital);
+    const federation::WithdrawnPatients withdrawn{registry_.key, ids, scope_.texts(),
+                                                  scope_.id_patterns};
+    HIPPOCRYPT_TRY(const std::size_t cases,
+                   queue.erase_patients(withdrawn, has_same_ids ? scope_.request.patients
+                                                                : std::span<const std::string>{}));
+    erased_.review_cases += cases;
+    return {};
+  }
+
+  const WithdrawalScope& scope_;
+  const privacy::RegistryFile& registry_;
+  privacy::KeyedTags recorded_;
+  std::set<std::filesystem::path> folders_, files_;
+  std::vector<std::pair<std::filesystem::path, std::string>> queues_;  ///< with their hospitals
+  /// Holds the lists of IDs that were erased from each store.
+  std::map<std::filesystem::path, std::set<privacy::KeyedTags>> stores_;
+  Erasure erased_;
+};
 
 }  // namespace
 
-std::vector<StoredRun> runs_of_hospital(const Withdrawal& withdrawal,
-                                        const std::vector<std::filesystem::path>& places) {
-  const auto internal = privacy::known_overlaps(withdrawal.home, withdrawal.hospital).internal_runs;
-  std::vector<StoredRun> runs;
-  for (const auto& place : places) {
-    for (const auto& folder : folder_entries(place)) {
-      const auto record = federation::load_run_record(folder);
-      if (!record) continue;
-      const auto is_own = [&withdrawal](const federation::HospitalRecord& one) {
-        return one.name == withdrawal.hospital && !one.ledger.empty();
-      };
-      if (std::ranges::none_of(record->hospitals, is_own) &&
-          std::ranges::count(internal, record->run) == 0)
-        continue;
-      runs.push_back({folder, federation::is_claimed(folder),
-                      record->status != federation::RunStatus::finished,
-                      !federation::is_private(*record) && record->rounds_planned > 0});
+Result<Erasure> erase_stored_notes(const WithdrawalScope& scope,
+                                   const std::vector<std::filesystem::path>& queues) {
+  HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(scope.request.home));
+  Eraser eraser{scope, registry};
+  for (const auto& file : queues) eraser.add_queue(file, scope.request.hospital);
+  for (const std::string& name : scope.names) eraser.add_queues_of(name);
+  // A queue under any other name may have one of the patients' distinctive notes.
+  if (!scope.texts().empty()) {
+    std::set<std::string> others{scope.other_names.begin(), scope.other_names.end()};
+    for (std::string& name : hospitals_with_stores(scope.request.home)) {
+      if (!scope.names.contains(name)) others.insert(std::move(name));
     }
+    for (const std::string& name : others) eraser.add_queues_of(name);
   }
-  return runs;
-}
-
-Result<Erasure> erase_stored_notes(const Withdrawal& withdrawal, const std::vector<StoredRun>& runs,
-                                   std::vector<std::filesystem::path> queues) {
-  std::set<std::filesystem::path> files;
-  std::error_code failure;
-  for (const StoredRun& run : runs) {
-    for (std::filesystem::recursive_directory_iterator at{run.folder, failure}, end;
-         !failure && at != end; at.increment(failure)) {
-      if (is_made_from_notes(at->path())) files.insert(at->path());
-      if (at->path().filename() == review_file_name) queues.push_back(at->path());
-    }
-    if (failure) {
-      return Error{Errc::io, fmt::format("{} cannot be searched ({}); check its permissions, and "
-                                         "run this command again",
-                                         run.folder.string(), failure.message())};
-    }
-    add_hidden_states(run, withdrawal.hospital, files);
-  }
-  Erasure erased;
-  for (const auto& file : files) {
-    if (std::filesystem::remove_all(file, failure) > 0 && !failure) erased.files.push_back(file);
-    if (!failure) continue;
-    return Error{Errc::io, fmt::format("{} cannot be deleted ({}); check its permissions, and run "
-                                       "this command again",
-                                       file.string(), failure.message())};
-  }
-  std::ranges::copy(stores_of_hospital(withdrawal.home, withdrawal.hospital),
-                    std::back_inserter(queues));
-  std::set<std::filesystem::path> stores;  // Several runs share one.
-  for (const auto& file : queues) {
-    Result<ReviewQueue> opened = ReviewQueue::open(file);
-    if (!opened && opened.error().code == Errc::not_found) continue;  // Its store was deleted.
-    HIPPOCRYPT_TRY(ReviewQueue queue, std::move(opened));
-    if (!stores.insert(queue.file()).second) continue;
-    HIPPOCRYPT_TRY(const std::size_t cases, queue.erase_patients(withdrawal.patients));
-    erased.review_cases += cases;
-  }
-  return erased;
+  return eraser.erase();
 }
 
 }  // namespace hippocrypt::app

@@ -1,5 +1,5 @@
 #pragma once
-// Finds and erases what run folders hold of a withdrawn patient's notes.
+// Erases what run folders and review queues hold of a withdrawn patient's notes.
 
 #include <filesystem>
 #include <string>
@@ -9,26 +9,18 @@
 
 namespace hippocrypt::app {
 
-/// Describes a run of the hospital on this machine.
-struct StoredRun {
-  std::filesystem::path folder;
-  bool is_running = false, is_unfinished = false;
-  bool lacks_noise = false;  ///< Its weights may repeat notes.
-};
-
-/// Returns the runs in `places` that list the hospital, or that its account lists as internal.
-std::vector<StoredRun> runs_of_hospital(const Withdrawal& withdrawal,
-                                        const std::vector<std::filesystem::path>& places);
-
 struct Erasure {
   std::vector<std::filesystem::path> files = {};  ///< that were deleted
+  std::size_t run_folders = 0, queues = 0;        ///< that were searched
   std::size_t review_cases = 0;
+  std::vector<std::filesystem::path> queues_not_found = {};
+  std::vector<Error> failures = {};  ///< None of them has stopped the rest of the work.
 };
 
 /// Deletes the files that quote notes or hold their features, all of which can be made again, and
-/// takes the patients' cases out of the hospital's review stores, those of these runs and `queues`.
-/// Errors: io, those of ReviewQueue.
-Result<Erasure> erase_stored_notes(const Withdrawal& withdrawal, const std::vector<StoredRun>& runs,
-                                   std::vector<std::filesystem::path> queues);
+/// takes the patients' cases out of the hospital's review queues and `queues`. It leaves a copy of
+/// the withdrawal in each run folder. Errors: those of RegistryFile::open.
+Result<Erasure> erase_stored_notes(const WithdrawalScope& scope,
+                                   const std::vector<std::filesystem::path>& queues);
 
 }  // namespace hippocrypt::app

@@ -1,33 +1,61 @@
 #pragma once
-// A patient withdraws: no later run uses them. What was already charged and published stays.
+// A patient withdraws: the ledger home records it, and later runs leave them out. What was already
+// charged and published stays.
 
 #include <filesystem>
-#include <optional>
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
-#include "privacy/ledger/guarantee.hpp"
+#include "app/patients/known_runs.hpp"
+#include "federation/client/data/withdrawn_patients.hpp"
 
 namespace hippocrypt::app {
 
 struct Withdrawal {
   std::filesystem::path home;
-  std::string hospital;
-  std::vector<std::string> patients;  ///< IDs, as the notes are read
+  std::string hospital;                            ///< may be empty if the home has only one
+  std::vector<std::string> patients;               ///< IDs, as the notes have them
+  std::vector<std::filesystem::path> places = {};  ///< further folders of runs to search
 };
 
-/// Describes what the account knows of one patient.
-struct PatientUse {
-  std::optional<std::string> cohort;  ///< nothing: the ID is not on record
-  bool had_withdrawn = false;
-  std::vector<std::string> runs = {};  ///< that may have used the patient, the oldest first
-  privacy::Guarantee spent = {};       ///< by all of these together
+/// Holds what the ledger home recognises one patient by, as keyed hashes.
+struct PatientTrace {
+  /// Holds the patient's IDs under each hospital's name: the given one, what a patient_pattern
+  /// finds in it, and those under which their distinctive notes were read.
+  std::map<std::string, privacy::KeyedTags> ids = {};
+  privacy::KeyedTags given = {};  ///< the first two kinds
+  privacy::KeyedTags texts = {};
 };
 
-/// Returns one for each patient, and changes nothing. Errors: those of the ledger home's files.
-Result<std::vector<PatientUse>> find_uses(const Withdrawal& withdrawal);
+/// Says whom and what a withdrawal concerns.
+struct WithdrawalScope {
+  Withdrawal request;                ///< Its hospital is filled in.
+  std::set<std::string> names = {};  ///< those of names_of_hospital
+  std::vector<std::string> other_names = {};
+  std::vector<PatientTrace> patients = {};
+  std::vector<KnownRun> runs = {};  ///< of all names
+  std::vector<std::string> id_patterns = {};
 
-/// Keeps the patients out of all later runs, durably. Errors: those of the ledger home's files.
-Status record_withdrawal(const Withdrawal& withdrawal);
+  /// Returns the IDs of all patients under this name, in ascending order.
+  privacy::KeyedTags ids_at(const std::string& name) const;
+  privacy::KeyedTags texts() const;
+  /// Returns whether the run's hospital may have any of the patients.
+  bool concerns(const KnownRun& run) const;
+};
+
+/// Changes nothing, except that it gives a new ledger home its key. Errors: invalid_config (the
+/// hospital is unknown or not clear), those of the home's files.
+Result<WithdrawalScope> find_scope(Withdrawal request);
+
+/// Names the ledgers that hold a withdrawal.
+struct WithdrawalPlaces {
+  std::vector<std::string> accounts = {};
+  bool is_without_account = false;  ///< It holds for all accounts that do not know the ID.
+};
+
+/// Records the withdrawal durably. Repeating it adds no row. Errors: those of the home's files.
+Result<WithdrawalPlaces> record_withdrawal(const WithdrawalScope& scope);
 
 }  // namespace hippocrypt::app

@@ -1,5 +1,5 @@
 #pragma once
-// Reads the few-shot examples that a user has written, and checks that they are invented.
+// Reads the few-shot examples that a user has written.
 
 #include <string>
 
@@ -16,9 +16,7 @@ Result<std::vector<Notice>> read_example_file(const std::string& path,
                                               const notes::ReadOptions& of_notes,
                                               task::TaskConfig& task);
 
-/// Refuses examples that do not fit the task, that carry a mark, or that repeat a passage or a
-/// patient ID of `own`. Only the examples' author may give notes: refusing another party's examples
-/// would tell that party who is a patient. Errors: those of read_notes; invalid_config.
-Status check_own_examples(const task::TaskConfig& task, const std::vector<NotesSource>& own);
+/// Refuses examples that do not fit the task, or that carry a mark. Errors: invalid_config.
+Status check_examples_fit(const task::TaskConfig& task);
 
 }  // namespace hippocrypt::app

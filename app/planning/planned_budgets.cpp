@@ -68,7 +68,7 @@ std::string planned_budgets_text(const RunPlan& plan) {
   double highest = 0;
   for (const auto& hospital : plan.hospitals) {
     const BudgetForecast& budget = hospital.budget;
-    table.add_row({hospital.name, budget_figure(budget.before.epsilon),
+    table.add_row({spending_subject(hospital.name, budget), budget_figure(budget.before.epsilon),
                    budget_figure(budget.after.epsilon), budget_figure(budget.after.rdp.epsilon),
                    budget.after.pld ? budget_figure(*budget.after.pld) : std::string{"-"},
                    budget_figure(budget.budget), rounds_text(budget, plan.config.training_rounds()),
@@ -122,6 +122,8 @@ privacy::Statement forecast_statement(const RunPlan& plan, privacy::ModelHistory
     const auto known = privacy::known_overlaps_of_ledger(ledger_of(settings, hospital.name));
     stated.accounts_overlap =
         !known.accounts.empty() || (hospital.account && !hospital.account->overlapping.empty());
+    stated.ids_in_doubt = has_ids_in_doubt(known, plan.config.charged_cohorts()) ||
+                          (hospital.account && hospital.account->are_ids_in_doubt);
     stated.notes_declared_public = !known.public_runs.empty();
   }
   return planned_statement(plan.config, std::move(inherited), std::move(ledgers));

@@ -3,6 +3,7 @@
 #include "app/planning/study_file.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
+#include "federation/common/ledger_place.hpp"
 #include "settings/document.hpp"
 #include "task/config/input_template.hpp"
 #include "task/config/task_type.hpp"
@@ -41,6 +42,14 @@ std::string StudyAnswers::setting(const std::string& key) const {
 bool StudyAnswers::is_without_noise() const {
   const std::string word = lower(epsilon);
   return word == "inf" || word == "+inf" || word == "infinity";
+}
+
+std::filesystem::path StudyAnswers::charged_home() const {
+  if (!charges_account()) return {};
+  const std::string chosen = setting("privacy.ledger_home");
+  if (!chosen.empty()) return std::filesystem::path{output}.parent_path() / chosen;
+  const auto home = federation::ledger_home({});
+  return home ? *home : std::filesystem::path{};
 }
 
 task::TaskConfig StudyAnswers::given_task(std::string_view type) const {

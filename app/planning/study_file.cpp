@@ -48,6 +48,7 @@ std::string hospital_lines(const HospitalName& hospital, const NotesSource& note
                            const std::filesystem::path& folder) {
   std::string text = fmt::format("\n[[hospital]]\nname = {}\n", toml_string(hospital.name));
   if (!hospital.title.empty()) text += fmt::format("title = {}\n", toml_string(hospital.title));
+  for (const std::string& line : hospital.lines) text += line + '\n';
   if (notes.path.empty()) return text;  // They are at the hospital.
   NotesSource moved{from_folder(notes.path, folder), notes.fields};
   for (const auto option : notes::file_options) {
@@ -269,7 +270,7 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
         "It\n"
         "# cuts the traffic, and `hippocrypt plan` suggests a value.\n";
   }
-  if (sources.size() == 2) {
+  if (sources.size() == 2 && answers.setting("secagg.enabled").empty()) {
     text +=
         "\n"
         "[secagg]\n"

@@ -1,6 +1,7 @@
 #pragma once
 // The text of a new configuration, as `hippocrypt init` writes it from a user's answers.
 
+#include <filesystem>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,7 +21,8 @@ struct NotesSource {
 
 struct HospitalName {
   std::string name;
-  std::string title;  ///< as the user wrote it, if that is no plain name
+  std::string title;                    ///< as the user wrote it, if that is no plain name
+  std::vector<std::string> lines = {};  ///< further ones for its section
 };
 
 /// Holds the answers as the user wrote them; loading the file says what is wrong with one.
@@ -48,6 +50,11 @@ struct StudyAnswers {
   bool is_without_noise() const;
   /// Returns whether the task's text may reach others, as it does with any model that has noise.
   bool publishes_task() const { return !is_internal && !is_without_noise(); }
+  bool charges_account() const {
+    return !is_practice && !is_internal && setting("privacy.ledger") != "run";
+  }
+  /// Returns the ledger home that the new file will charge; empty if it charges no account.
+  std::filesystem::path charged_home() const;
   /// Returns what `type`, `task` and `settings` together say of the task.
   task::TaskConfig given_task(std::string_view type) const;
 };

@@ -31,10 +31,12 @@ Check judge_budget(federation::RunNotes& notes, std::size_t hospital,
   }
   const auto& limit = forecast->short_collusion_budget;
   const char* key = limit ? "collusion_budget" : "budget";
-  const std::string spent =
-      fmt::format("the account has {} with a {} of {}",
-                  privacy::spent_text({forecast->before.epsilon, forecast->collusion_before}), key,
-                  budget_text(limit.value_or(forecast->budget)));
+  const std::string spent = fmt::format(
+      "{} has {} with a {} of {}",
+      forecast->cohorts.empty() ? "the account"
+                                : spending_subject(config.hospitals[hospital].name, *forecast),
+      privacy::spent_text({forecast->before.epsilon, forecast->collusion_before}), key,
+      budget_text(limit.value_or(forecast->budget)));
   const std::string remedy =
       fmt::format("agree on fewer steps or more noise, or have a larger hospital.{} approved", key);
   if (!forecast->covers_first_round()) {

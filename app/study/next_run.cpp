@@ -6,9 +6,11 @@
 #include <cmath>
 #include <map>
 
+#include "app/planning/public_text_check.hpp"
 #include "base/folder_entries.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/adapter/planned_bound.hpp"
+#include "federation/common/ledger_place.hpp"
 #include "federation/common/run_name.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/common/settings/row.hpp"
@@ -50,6 +52,25 @@ Result<std::vector<std::string>> label_settings(const federation::FederationConf
   return settings;
 }
 
+/// Compares the text that the overrides add with the notes that this machine remembers.
+Status check_new_text(const std::filesystem::path& file, const std::vector<std::string>& overrides,
+                      const OnNotice& note) {
+  if (std::ranges::none_of(overrides, [](const auto& one) { return one.starts_with("task."); }))
+    return {};
+  const auto read =
+      [&file](std::span<const std::string> given) -> Result<federation::FederationConfig> {
+    HIPPOCRYPT_TRY(const Document document, Document::load(file, given));
+    return read_federation(document, federation::PartyRole::hospital);
+  };
+  const auto before = read({}), after = read(overrides);
+  const auto home = federation::ledger_home({});
+  if (!before || !after || !home) return {};  // The update reports what is wrong with a setting.
+  HIPPOCRYPT_TRY(const auto warnings,
+                 check_public_text(after->task, before->task, {.home = *home}));
+  std::ranges::for_each(warnings, note);
+  return {};
+}
+
 /// Leaves out what may not add up: evaluations, and the cost of a cap that does not cut.
 privacy::RunBound training_part(privacy::RunBound bound) {
   bound.evaluations = 0;
@@ -75,11 +96,15 @@ Result<std::vector<std::string>> next_run_settings(const CoordinatorFolder& fold
                 federation::settings::toml_string(std::filesystem::absolute(*start).string());
     }
   }
-  if (additions.labels.empty() && additions.name_tables.empty()) return overrides;
+  if (additions.labels.empty() && additions.name_tables.empty()) {
+    HIPPOCRYPT_TRY_VOID(check_new_text(site.federation, overrides, note));
+    return overrides;
+  }
   HIPPOCRYPT_TRY(const Document present, Document::load(site.federation, overrides));
   HIPPOCRYPT_TRY(const auto config, read_federation(present, federation::PartyRole::hospital));
   HIPPOCRYPT_TRY(const auto settings, label_settings(config, additions, note));
   overrides.insert(overrides.end(), settings.begin(), settings.end());
+  HIPPOCRYPT_TRY_VOID(check_new_text(site.federation, overrides, note));
   return overrides;
 }
 

@@ -63,9 +63,11 @@ std::string spending_words(const Proposal& proposal,
       privacy::claim_terms(delta_text(forecast->delta_total + bound.overflow_delta),
                            to_string(config.privacy.unit)),
       has_account
-          ? fmt::format(
-                "Spent epsilon never comes back. The limit for all runs on these patients is {}.",
-                budget_text(forecast->budget))
+          ? fmt::format("Spent epsilon never comes back. The limit for all runs on {} is {}.",
+                        forecast->cohorts.empty()
+                            ? "these patients"
+                            : "the cohort " + word_list(forecast->cohorts, "or"),
+                        privacy::limit_text(forecast->budget, forecast->delta))
           : "No privacy account is charged, so nothing limits further runs.",
       collusion_words(*forecast));
 }
@@ -108,6 +110,7 @@ void add_scope_terms(const federation::PrivacyConfig& settings, const std::strin
     const auto overlaps = privacy::known_overlaps_of_ledger(federation::ledger_of(settings, name));
     warn("accounts_overlap", !overlaps.accounts.empty());
     warn("notes_declared_public", !overlaps.public_runs.empty());
+    warn("ids_in_doubt", has_ids_in_doubt(overlaps, privacy::cohorts_or_first(settings.cohorts)));
   }
   if (!text.empty()) terms.push_back({text});
   const auto paragraph = [](const privacy::Passage& passage) {
@@ -118,6 +121,14 @@ void add_scope_terms(const federation::PrivacyConfig& settings, const std::strin
   for (std::size_t i = 0; i < passages.size(); ++i)
     terms.push_back({paragraph(passages[i]), paragraph(summaries[i])});
   terms.back().text += term("", "docs/reference/guarantee.md adds the technical assumptions.");
+}
+
+void add_patient_terms(const federation::PatientCheck& check, std::vector<StudyTerm>& terms) {
+  const auto beware = [&terms](const std::string& text) {
+    terms.push_back({term("Beware:", privacy::Clause{{}, text}.sentence())});
+  };
+  if (!check.changed_ids.empty()) beware(check.changed_ids);
+  for (const Notice& warning : check.warnings) beware(warning.text);
 }
 
 std::string first_count_words(federation::EvaluationConfig count) {
@@ -170,7 +181,8 @@ std::string outgoing_terms(const Proposal& proposal) {
   }
   if (config.evaluation.is_enabled()) text += term("", evaluation_words(config));
   if (config.encryption.uses_server())
-    text += term("", "The blind server gets encrypted activations, which it cannot read.");
+    text += term("", "The blind server gets encrypted activations, which it cannot read. " +
+                         privacy::clause("inference_lengths").sentence());
   return text + term("", "All hospitals get the adapter, and see who is connected or absent.");
 }
 
@@ -240,9 +252,11 @@ void add_study_terms(Proposal& proposal) {
                                          purpose_verb(config.evaluation), proposal.offer.model(),
                                          type_of(config.task).purpose(config.task)))}};
   if (proposal.party.role == net::Role::server) {
-    terms.push_back({term("You provide:",
-                          "This machine multiplies the hospitals' encrypted activations by the "
-                          "model's weights. It gets no notes, keys or adapters.")});
+    terms.push_back({term(
+        "You provide:",
+        "This machine multiplies the hospitals' encrypted activations by the "
+        "model's weights. It gets no notes, keys or adapters. When a hospital uses the trained "
+        "model through it, it sees how many tokens the inputs and the written answers have.")});
     return;
   }
   const auto own = static_cast<std::size_t>(
@@ -278,6 +292,7 @@ void add_study_terms(Proposal& proposal) {
         {term("Your limit:", fmt::format("This run {}, and your ledger will record that.",
                                          federation::raise_words(raise)))});
   }
+  if (const auto read = notes.of(own)) add_patient_terms((*read)->participants.check, terms);
   if (proposal.count) terms.push_back({term("Count first:", first_count_words(*proposal.count))});
   terms.push_back({of_model});
   terms.push_back({outgoing_terms(proposal)});

@@ -18,6 +18,7 @@ namespace {
 std::optional<double> budget_of_last_run(std::span<const privacy::LedgerRow> rows,
                                          const std::filesystem::path& runs,
                                          const std::filesystem::path& ledger) {
+  while (!rows.empty() && is_withdrawal(rows.back().entry)) rows = rows.first(rows.size() - 1);
   if (rows.empty()) return std::nullopt;
   const auto record = federation::load_run_record(runs / rows.back().entry.run);
   if (!record) return std::nullopt;
@@ -71,7 +72,8 @@ Error hopeless_run(const federation::FederationConfig& config, std::size_t hospi
           "{} has {}, and what is left of its {} covers {}, so the run does not start "
           "and nothing is charged; {}lower privacy.epsilon, or state a higher "
           "privacy.{}",
-          config.hospitals[hospital].name, privacy::spent_text(spent), key,
+          spending_subject(config.hospitals[hospital].name, forecast), privacy::spent_text(spent),
+          key,
           config.evaluation.only ? "no evaluation"
           : forecast.rounds > 0  ? "little more than the rounds that select words"
                                  : "no round",

@@ -6,6 +6,7 @@
 
 #include "actors/processes/hospital_process.hpp"
 #include "actors/simulation.hpp"
+#include "app/planning/inherited_settings.hpp"
 #include "app/planning/placement/choice.hpp"
 #include "app/planning/remaining_run.hpp"
 #include "app/training/account_limits.hpp"
@@ -17,6 +18,7 @@
 #include "app/training/public_notes.hpp"
 #include "app/training/recorded_columns.hpp"
 #include "app/training/run_options.hpp"
+#include "app/training/run_patients.hpp"
 #include "app/training/train_checkpoints.hpp"
 #include "app/training/train_run.hpp"
 #include "federation/adapter/adapter_record.hpp"
@@ -96,12 +98,15 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(channel_.monitor().prepare(config()));
     resources_.notes = std::make_shared<federation::RunNotes>(config(), std::move(request_.notes));
     HIPPOCRYPT_TRY_VOID(check_notes(intended(), channel_));
+    HIPPOCRYPT_TRY_VOID(check_patients(intended(), runs, channel_));
+    HIPPOCRYPT_TRY_VOID(check_text_of_run(intended(), channel_));
     if (!options_.allow_infinite_account)
       HIPPOCRYPT_TRY_VOID(check_accounts_stay_finite(intended()));
     HIPPOCRYPT_TRY(dependencies_, check_dependencies(intended(), channel_));
     HIPPOCRYPT_TRY_VOID(
         public_notes_.check(intended(), inherited_history(dependencies_.all), channel_));
     if (request_.kind == RunKind::join) HIPPOCRYPT_TRY_VOID(check_joining_account());
+    if (request_.written && !resumed_ && !request_.site) tell_changes_from_start();
     HIPPOCRYPT_TRY(CountDetails count, check_count_details(config()));
     resources_.scorer = unit_scorer(std::move(count.coder));
     IntendedRun announced = intended();
@@ -143,6 +148,14 @@ class RunStarter {
                       shell_word("adapter.start=" + std::filesystem::absolute(*resumed_).string());
     }
     return error;
+  }
+
+  void tell_changes_from_start() {
+    const WrittenFile& written = request_.written->federation;
+    if (config().adapter.start.empty()) return;
+    const auto file = Document::parse(written.text, written.path, written.overrides);
+    if (!file) return;
+    for (const Notice& notice : changes_from_start(*file, config())) channel_.note(notice);
   }
 
   Status check_training_evaluation() {
@@ -242,6 +255,7 @@ class RunStarter {
       HIPPOCRYPT_TRY_VOID(federation::copy_first_adapter(config(), first_adapter_, folder));
     channel_.attach(folder);
     HIPPOCRYPT_TRY_VOID(public_notes_.record(intended(), folder, channel_));
+    HIPPOCRYPT_TRY_VOID(record_patients(intended(), folder, channel_));
     list_internal_run(intended(), folder, channel_);
     std::error_code ignored;  // A run that trains again replaces its verdict.
     std::filesystem::remove(folder / verdict_file, ignored);

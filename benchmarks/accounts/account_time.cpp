@@ -4,10 +4,10 @@
 #include <fmt/core.h>
 
 #include <chrono>
+#include <list>
 
 #include "base/phase_timer.hpp"
-#include "federation/client/data/cohort_selection.hpp"
-#include "federation/client/data/participants.hpp"
+#include "federation/client/state/account_check.hpp"
 #include "federation/client/state/own_account.hpp"
 
 namespace hippocrypt::federation {
@@ -21,22 +21,37 @@ auto timed(double& seconds, const Work& work) {
   return result;
 }
 
-Status time_account(const FederationConfig& config) {
-  double reading = 0, cohorts = 0, overlaps = 0;
+/// Does what a run does with its account between reading the notes and its first charge.
+Status use_account(const FederationConfig& config, notes::NoteFile file, std::size_t& kept_notes) {
   const HospitalConfig& hospital = config.hospitals.front();
-  HIPPOCRYPT_TRY(auto file, timed(reading, [&] { return notes::read_notes(hospital.notes); }));
+  const auto hand_over = [&file](const auto&, const auto&) -> Result<notes::NoteFile> {
+    return std::move(file);
+  };
+  // Freeing the notes is no work of the account, so they outlive the measurement.
+  static std::list<RunNotes> all_notes;
+  RunNotes& run_notes = all_notes.emplace_back(config, NoteSupply{.read = hand_over});
+  HIPPOCRYPT_TRY(const HospitalNotes* own, run_notes.of(0));
+  kept_notes = own->file.notes.size();
+  HIPPOCRYPT_TRY_VOID(inspect_accounts(run_notes, config.all_hospitals()));
+  charged_split(config, *own);
+  const std::filesystem::path& home = config.privacy.ledger_home;
+  HIPPOCRYPT_TRY_VOID(record_reading(home, {hospital.name, "run", config.charged_cohorts().back()},
+                                     *own->participants.check.reading));
   HIPPOCRYPT_TRY(auto place, account_place(config, 0));
-  const auto open = [&place] { return privacy::HospitalAccount::open(std::move(place)); };
-  HIPPOCRYPT_TRY(place.identity.patients,
-                 timed(cohorts, [&] { return select_cohorts(config, 0, file); }));
-  HIPPOCRYPT_TRY_VOID(timed(cohorts, open));
-  HIPPOCRYPT_TRY(auto chosen,
-                 timed(overlaps, [&] { return choose_participants(config, 0, file); }));
-  HIPPOCRYPT_TRY(place, account_place(config, 0));
-  place.identity = std::move(chosen.identity);
-  HIPPOCRYPT_TRY_VOID(timed(overlaps, open));
-  fmt::print("{}: {} notes stay; reading {:.2f} s, cohorts {:.2f} s, hashes of texts {:.2f} s\n",
-             config.charged_cohorts().back(), file.notes.size(), reading, cohorts, overlaps);
+  place.identity = own->participants.identity;
+  HIPPOCRYPT_TRY_VOID(privacy::HospitalAccount::open(std::move(place)));
+  return {};
+}
+
+Status time_account(const FederationConfig& config) {
+  double reading = 0, account = 0;
+  std::size_t kept_notes = 0;
+  const auto read = [&config] { return notes::read_notes(config.hospitals.front().notes); };
+  HIPPOCRYPT_TRY(auto file, timed(reading, read));
+  HIPPOCRYPT_TRY_VOID(
+      timed(account, [&] { return use_account(config, std::move(file), kept_notes); }));
+  fmt::print("{}: {} notes stay; reading {:.2f} s, account {:.2f} s\n",
+             config.charged_cohorts().back(), kept_notes, reading, account);
   return {};
 }
 

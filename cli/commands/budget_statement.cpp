@@ -86,6 +86,11 @@ privacy::Clauses account_reservations(const federation::RunRecord& record,
   add("accounts_overlap", !overlaps.accounts.empty());
   add("overlap_shares_noise", !overlaps.accounts.empty() && report.collusion);
   add("notes_declared_public", !overlaps.public_runs.empty());
+  if (report.epsilon_if_ids_changed) {
+    found.push_back(privacy::clause("ids_in_doubt"));
+    found.back().text +=
+        "; " + privacy::all_cohorts_remark(*report.epsilon_if_ids_changed, report.delta);
+  }
   return found;
 }
 
@@ -112,12 +117,15 @@ double without_amplification(const privacy::BudgetReport& report) {
 std::string of_hospital(const federation::RunRecord& record, const HospitalBudget& budget) {
   const privacy::BudgetReport& report = budget.report;
   if (!budget.last.has_value()) {
-    return fmt::format("{}: nothing was released from its data, so epsilon is 0\n", budget.name);
+    return fmt::format("{}: nothing was released from {}, so epsilon is 0\n", budget.name,
+                       report.names_cohort() ? "its cohort " + report.cohort : "its data");
   }
   const privacy::LedgerEntry& last = *budget.last;
   TextTable table{{{budget.name}, {"epsilon and what it means"}}};
   table.add_row({"unit", privacy::unit_text(to_string(report.unit))});
-  if (report.cohort != privacy::first_cohort) table.add_row({"cohort", report.cohort});
+  if (report.names_cohort()) table.add_row({"cohort", report.cohort});
+  if (!report.other_cohorts.empty())
+    table.add_row({"not counted", "the cohort " + word_list(report.other_cohorts, "and")});
   const privacy::StepVariants& variants = report.variants;
   table.add_row({"neighbours", privacy::neighbours_text(to_string(report.unit),
                                                         to_string(report.counts.relation()))});
@@ -152,7 +160,8 @@ std::string of_hospital(const federation::RunRecord& record, const HospitalBudge
   table.add_row(
       {"total delta", fmt::format("{:.6g}, including the chance that a batch exceeds a step",
                                   report.delta_total)});
-  table.add_row({"budget", epsilon_text(report.budget)});
+  table.add_row({"budget", fmt::format("{} at delta {:g}", epsilon_text(report.budget),
+                                       report.limit_delta.value_or(report.delta))});
   table.add_row({"last charge", date_of(last.unix_time_s)});
   table.add_row({"ledger head", to_hex(budget.head)});
   std::string text = table.str();
@@ -195,6 +204,8 @@ ordered_json statement_json(const privacy::Statement& model, const federation::R
                      {"delta", report.delta},   {"delta_total", report.delta_total},
                      {"budget", report.budget}, {"unit", to_string(report.unit)}};
     one["cohort"] = report.cohort;
+    one["other_cohorts"] = report.other_cohorts;
+    one["budget_delta"] = report.limit_delta.value_or(report.delta);
     if (budget.last.has_value()) {
       const privacy::LedgerEntry& last = *budget.last;
       ordered_json mechanisms = ordered_json::array();

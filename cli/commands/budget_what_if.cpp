@@ -62,8 +62,8 @@ void add_rounds(double target, const federation::RunRecord& record, const Hospit
   const std::string second =
       add_collusion_after(round, record, budget.report, "target_collusion_epsilon", json);
   text += fmt::format("{}: {} more rounds of {} steps at sigma {:g} keep epsilon to {:g}{}\n",
-                      budget.name, rounds, record.steps_per_round, record.noise_multiplier, target,
-                      second);
+                      budget.subject(), rounds, record.steps_per_round, record.noise_multiplier,
+                      target, second);
 }
 
 /// Errors: invalid_config for an infinite budget; a sigma that does not exist is part of the
@@ -85,11 +85,11 @@ Status add_sigma(std::uint64_t rounds, const federation::RunRecord& record,
         add_collusion_after({record.sampling_rate, *sigma, target.steps, replaces(report)}, record,
                             report, "sigma_collusion_epsilon", json);
     text += fmt::format("{}: {} more rounds of {} steps fit its budget at sigma {:.6g} or more{}\n",
-                        budget.name, rounds, record.steps_per_round, *sigma, second);
+                        budget.subject(), rounds, record.steps_per_round, *sigma, second);
   } else {
     const std::string& cause = sigma.error().detail;
     json.update({{"sigma", nullptr}, {"no_sigma", cause}});
-    text += fmt::format("{}: {} more rounds do not fit: {}\n", budget.name, rounds, cause);
+    text += fmt::format("{}: {} more rounds do not fit: {}\n", budget.subject(), rounds, cause);
   }
   return {};
 }

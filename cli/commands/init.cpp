@@ -4,15 +4,12 @@
 
 #include <algorithm>
 #include <functional>
-#include <iostream>
 #include <memory>
 #include <optional>
 #include <tuple>
 
-#include "app/planning/adapter_kind_times.hpp"
 #include "app/planning/adapter_kinds.hpp"
 #include "app/planning/evaluation_forecast.hpp"
-#include "app/planning/learning_advice.hpp"
 #include "app/planning/model_advice.hpp"
 #include "app/planning/prompt_format.hpp"
 #include "app/planning/public_factor.hpp"
@@ -28,6 +25,7 @@
 #include "cli/commands/init_notes.hpp"
 #include "cli/commands/init_pairs.hpp"
 #include "cli/commands/init_party.hpp"
+#include "cli/commands/init_report.hpp"
 #include "cli/commands/init_start.hpp"
 #include "cli/commands/init_terms.hpp"
 #include "cli/support/help.hpp"
@@ -37,7 +35,6 @@
 #include "federation/common/ledger_place.hpp"
 #include "model/files/open_weights.hpp"
 #include "notes/note_file.hpp"
-#include "privacy/statement/clauses.hpp"
 #include "settings/load_config.hpp"
 #include "task/config/asked_labels.hpp"
 #include "task/config/task_type.hpp"
@@ -51,23 +48,11 @@ struct InitFlags : StudyAnswers {
   std::vector<std::string> hospitals;  ///< one for each of `notes`, or none
   notes::ReadOptions fields;           ///< of all notes
   std::string task_type;               ///< empty: recognised from the notes
-  bool accepts_found = false, has_effort = false;
+  bool accepts_found = false, has_effort = false, has_backend = false;
   PartyFlags party;
 
   bool names_labels() const { return !fields.label.empty() || !fields.label_file.empty(); }
-  bool charges_account() const {
-    return !is_practice && !is_internal && setting("privacy.ledger") != "run";
-  }
 };
-
-/// Returns the ledger home that the new file will charge; empty if it charges no account.
-std::filesystem::path charged_home(const InitFlags& flags) {
-  if (!flags.charges_account()) return {};
-  const std::string chosen = flags.setting("privacy.ledger_home");
-  if (!chosen.empty()) return std::filesystem::path{flags.output}.parent_path() / chosen;
-  const auto home = federation::ledger_home({});
-  return home ? *home : std::filesystem::path{};
-}
 
 /// Errors: invalid_config, and then no file is left.
 Result<federation::FederationConfig> write_study(const StudyAnswers& answers,
@@ -193,59 +178,25 @@ Result<task::TaskProposal> propose_task(const InitFlags& flags, const task::Task
   return proposal;
 }
 
-void print_task_summary(const std::string& text) {
-  if (text.empty()) return;
-  record_notice(Notice::info("task_summary", text));
-  std::cout << text << std::flush;
-}
-
-void report_task(const federation::FederationConfig& config, const task::TaskSurvey& survey,
-                 const std::string& remark) {
-  if (config.task.is_declared()) {
-    const task::TaskSummary summary = survey.summary(config.task);
-    const bool is_shared = !config.privacy.is_internal;
-    print_task_summary(summary.text + list_advice(config.task, is_shared));
-    if (is_shared && !summary.warning.empty())
-      print_notice(Notice::warning("rare_values", summary.warning));
-  }
-  for (std::size_t i = 0; i < config.hospitals.size(); ++i) {
-    const federation::HospitalConfig& hospital = config.hospitals[i];
-    for (Notice& notice : survey.annotation_warnings(i, config.task, hospital.note_fields.annotated,
-                                                     config.has_head())) {
-      notice.text = hospital.name + ": " + notice.text;
-      print_notice(notice);
-    }
-  }
-  if (const auto unfilled = placeholder_warning(config.task)) print_notice(*unfilled);
-  if (!remark.empty()) print_task_summary(remark + '\n');
-  if (config.privacy.unit == federation::PrivacyUnit::note) {
-    print_notice(Notice::warning("unit_is_note", privacy::clause("unit_is_note").text));
-  }
-}
-
 /// Errors: invalid_config, and then no file is left.
 Status init(InitFlags flags) {
   if (is_there(flags.output)) {
     return Error{Errc::invalid_config,
                  flags.output + " exists already; remove it, or choose another name with --output"};
   }
-  const bool wants_token_bound = std::erase(flags.settings, "head.tokens=") +
-                                     std::erase(flags.settings, "training.max_hospital_tokens=") ==
-                                 0;
+  const auto declines_bound = [](const std::string& setting) {
+    return setting == "head.tokens=" || setting == "training.max_hospital_tokens=";
+  };
+  const bool wants_token_bound = std::ranges::none_of(flags.settings, declines_bound);
   inherit_model(flags);
-  if (flags.notes.size() == 1) {
-    NotesSource own{flags.notes.front(), flags.fields};
-    inherit_own_run(flags, flags.has_effort, own, flags.hospitals);
-    flags.fields = own.fields;
-  }
+  const Inheritance inherited = inherit_settings(
+      flags, {flags.notes, flags.fields, flags.hospitals, flags.has_effort, flags.has_backend});
+  std::erase_if(flags.settings, declines_bound);
   task::TaskConfig given = flags.given_task(flags.task_type);
   const task::TaskConfig of_start = task_of_start(flags);
   if (!flags.fields.answer.empty() && !flags.names_labels() && task::implied_type(given).empty())
     given.type = task::generation_type().name;
-  if (given == task::TaskConfig{} && flags.fields.label.empty()) {
-    given.fields = of_start.fields;
-    given.multi_label_fields = of_start.multi_label_fields;
-  }
+  inherit_fields(flags, inherited, flags.fields, given);
   flags.fields.asked = {given.labels, given.fields, flags.setting("task.case"), given.multi_label};
   const bool is_interview = flags.model.empty();
   const bool notes_decide =
@@ -258,11 +209,7 @@ Status init(InitFlags flags) {
   HIPPOCRYPT_TRY(const auto hospitals, survey_for_task(flags, of_start, given, survey));
   if (notes_decide) HIPPOCRYPT_TRY_VOID(settle_model_by_notes(flags, given, survey));
   HIPPOCRYPT_TRY(const std::string matches, survey.matches.summary());
-  if (given.assertions.empty() && (!given.is_declared() || type_of(given).has_key("assertions")))
-    given.assertions = of_start.assertions;
-  if (given.links.empty() && given.kinds.empty() &&
-      (!given.is_declared() || type_of(given).has_key("links")))
-    given.links = of_start.links;
+  inherit_mention_details(of_start, given);
   HIPPOCRYPT_TRY(task::TaskProposal proposal, propose_task(flags, given, of_start, survey));
   flags.task = proposal.task;
   record_reading(hospitals, survey, flags.task);
@@ -270,7 +217,8 @@ Status init(InitFlags flags) {
   HIPPOCRYPT_TRY_VOID(choose_prompt_format(flags, print_notice));
   use_newest_matching(flags, flags.fields);
   HIPPOCRYPT_TRY_VOID(read_label_names(flags));
-  HIPPOCRYPT_TRY(const auto names, name_hospitals(hospitals, flags.hospitals, charged_home(flags)));
+  HIPPOCRYPT_TRY(auto names, name_hospitals(hospitals, flags.hospitals, flags.charged_home()));
+  inherit_hospital_settings(inherited, names);
   // Only a blind server would learn anything about an internal run.
   if (flags.is_internal && flags.patients.empty() && !flags.oracle.starts_with("encrypted"))
     flags.patients = std::to_string(survey.most_patients);
@@ -284,6 +232,13 @@ Status init(InitFlags flags) {
                       std::string{flags.task.type} + ": " + config.error().detail;
     flags.task = {};
     config = write_study(flags, hospitals, names);
+  }
+  if (!config && inherited.has_settings)
+    return config.error().with_detail(config.error().detail +
+                                      "; `--set KEY=` leaves out a setting of the start");
+  if (config) {
+    config = inherit_task_settings(flags, inherited, std::move(*config),
+                                   [&] { return write_study(flags, hospitals, names); });
   }
   const auto rewrite = [&](const std::function<Status()>& add) {
     config = rewrite_study(flags, hospitals, names, add);
@@ -301,19 +256,13 @@ Status init(InitFlags flags) {
     });
   }
   if (!config) return config.error();
+  report_changes_from_start(flags, *config);
   report_accounts(*config);
   report_task(*config, survey, proposal.remark);
   report_labels(*config, survey);
   if (const auto hidden = app::EvaluationForecast::public_warning(*config)) print_notice(*hidden);
   print_task_summary(matches);
-  const char* command = config->hospitals.size() == 1 || flags.is_internal ? "train" : "simulate";
-  std::cout << "wrote " << flags.output << '\n';
-  if (const auto advice = learning_advice(*config)) std::cout << advice->text << '\n';
-  print_task_summary(model_advice(*config, survey.quoted_share()));
-  const auto other = other_adapter_kind(*config, flags.output, {});
-  std::cout << adapter_kind_offer(*config, other ? kind_times_sentence(*config, *other, 0) : "");
-  std::cout << fmt::format("next: hippocrypt plan {0}, then hippocrypt {1} {0}\n", flags.output,
-                           command);
+  report_next_steps(flags, *config, survey.quoted_share());
   return {};
 }
 
@@ -389,6 +338,7 @@ void add_init(CLI::App& app, int& exit_code) {
       "  hippocrypt init --role hospital --name st-anna --aggregator sums.example.org");
   command.callback([flags, &command, &exit_code] {
     flags->has_effort = command.count("--effort") > 0;
+    flags->has_backend = command.count("--backend") > 0;
     exit_code = conclude(flags->party.role.empty() ? init(*flags) : init_role(command, *flags));
   });
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "app/planning/example_file.hpp"
+#include "app/planning/public_text_check.hpp"
 #include "cli/commands/init_answers.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/terminal_user.hpp"
@@ -51,10 +52,8 @@ void warn_of_kinds_without_example(const task::TaskConfig& task) {
                                            word_list(missing, "or"))));
 }
 
-}  // namespace
-
-Status settle_examples(app::StudyAnswers& flags, const std::vector<app::NotesSource>& own,
-                       bool may_ask) {
+Status read_examples(app::StudyAnswers& flags, const std::vector<app::NotesSource>& own,
+                     bool may_ask) {
   task::TaskConfig& task = flags.task;
   if (flags.setting("task.example_inputs").empty() &&
       flags.setting("task.example_answers").empty()) {
@@ -73,7 +72,21 @@ Status settle_examples(app::StudyAnswers& flags, const std::vector<app::NotesSou
     return Error{Errc::invalid_config,
                  "both --examples and --set give examples; leave one of them out"};
   }
-  HIPPOCRYPT_TRY_VOID(app::check_own_examples(task, own));
+  return app::check_examples_fit(task);
+}
+
+}  // namespace
+
+Status settle_examples(app::StudyAnswers& flags, const std::vector<app::NotesSource>& own,
+                       bool may_ask) {
+  HIPPOCRYPT_TRY_VOID(read_examples(flags, own, may_ask));
+  task::TaskConfig task = flags.task;
+  const task::TaskConfig given = flags.given_task("");
+  if (!flags.setting("task.instruction").empty()) task.instruction = given.instruction;
+  if (!flags.setting("task.template").empty()) task.prompt_template = given.prompt_template;
+  HIPPOCRYPT_TRY(const auto warnings,
+                 app::check_public_text(task, task_of_start(flags), {own, flags.charged_home()}));
+  print_notices(warnings);
   if (!task.has_examples()) return {};
   warn_of_kinds_without_example(task);
   const std::size_t count = task.example_inputs.size();

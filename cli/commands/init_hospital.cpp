@@ -134,8 +134,10 @@ void offer_accounts(const std::filesystem::path& home) {
   if (!accounts || accounts->empty()) return;
   std::cerr << "These hospitals have a privacy account in " << home.string() << ":\n";
   for (const privacy::AccountSummary& account : *accounts) {
-    std::cerr << fmt::format("  {} ({})\n", account.hospital,
-                             privacy::spent_text({account.epsilon, account.collusion}));
+    std::cerr << fmt::format(
+        "  {} ({}{})\n", account.hospital,
+        privacy::spent_text({account.epsilon, account.collusion}),
+        account.cohorts > 1 ? fmt::format(" in the costliest of {} cohorts", account.cohorts) : "");
   }
 }
 
@@ -153,6 +155,7 @@ void report_accounts(const federation::FederationConfig& config) {
   if (!accounts->empty() && std::ranges::none_of(*accounts, &federation::AccountCheck::is_new))
     warn_of_hopeless_run(config);
   for (const federation::AccountCheck& account : *accounts) {
+    print_notices(account.of_patients);
     if (!account.is_new) continue;
     if (account.same_ids) print_notice(*account.same_ids);
     std::cerr << account.hospital << ": this account is new";

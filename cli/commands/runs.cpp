@@ -231,6 +231,9 @@ std::string table_of(const std::vector<RunSummary>& runs) {
   std::string text = table.str();
   for (const auto& run : runs) {
     if (!run.damage.empty()) text += run.name + ": " + run.damage + '\n';
+    if (!run.record.cohorts.empty())
+      text += run.name + ": its epsilon is that of the cohort " +
+              word_list(run.record.cohorts, "or") + '\n';
     if (!run.verdict.empty()) text += run.name + ": " + run.verdict + '\n';
   }
   return text;

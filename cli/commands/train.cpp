@@ -95,7 +95,10 @@ void print_training(const StoredResult& result, bool verbose) {
                            figure_text(hospital.loss_after, 4), hospital.steps,
                            100 * (hospital.loss_after / hospital.loss_before - 1));
   if (federation::is_private(record)) {
-    std::cout << privacy::spent_text({hospital.epsilon, hospital.collusion, hospital.budget})
+    const bool names_cohort =
+        !result.budgets.empty() && result.budgets.front().report.names_cohort();
+    std::cout << privacy::spent_text({hospital.epsilon, hospital.collusion, hospital.budget,
+                                      names_cohort ? result.budgets.front().subject() : ""})
               << '\n'
               << privacy::claim_line(result.unit) << caveat_lines(result.budgets);
   }

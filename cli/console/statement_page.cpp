@@ -6,6 +6,7 @@
 #include "cli/support/app_names.hpp"
 #include "common/quantities.hpp"
 #include "federation/common/collusion_fields.hpp"
+#include "privacy/accounting/cohort_limit.hpp"
 #include "privacy/statement/spending.hpp"
 #include "records/page/svg_text.hpp"
 #include "records/report/html_parts.hpp"
@@ -40,6 +41,15 @@ std::string reservation_notices(const Json& account, const Json& model) {
   return notices;
 }
 
+privacy::StatedAccount stated_account(const Json& account) {
+  privacy::StatedAccount stated{
+      loss_in(account),
+      privacy::limit_text(figure_in(account, "budget"), figure_in(account, "budget_delta")),
+      text_in(account, "cohort"), texts_in(account, "other_cohorts")};
+  if (stated.cohort == privacy::first_cohort && stated.other_cohorts.empty()) stated.cohort.clear();
+  return stated;
+}
+
 std::string steps_in_figures(const Json& account) {
   constexpr std::size_t most_listed = 6;
   const Json& kinds = account.at("steps");
@@ -69,6 +79,7 @@ std::string statement_appendix(const Json& account, const Json& model) {
   std::vector<std::vector<std::string>> rows{
       {"Privacy unit",
        privacy::unit_text(text("unit")) + "; neighbouring datasets: " + text("relation")},
+      {"Cohort", text("cohort")},
       {"Epsilon spent on the ledger",
        fmt::format(
            "{} (RDP accountant: {}; PLD accountant: {}; without amplification by sampling: {})",
@@ -103,17 +114,18 @@ std::string statement_appendix(const Json& account, const Json& model) {
 Result<std::string> statement_page(const Json& statement, const std::string& hospital) {
   for (const Json& account : field_in(statement, "hospitals")) {
     if (text_in(account, "name") != hospital || !account.contains("ledger_head")) continue;
+    const privacy::StatedAccount stated = stated_account(account);
     std::string body = "<article class=\"statement\">\n<h1>Privacy statement</h1>\n";
     body += html_paragraph(fmt::format(
         "The hospital {} has used its clinical notes to train or evaluate a language model, in the "
-        "run {}. This statement counts all training on the same record up to {}.",
-        hospital, text_in(statement, "run"), text_in(account, "last_charge")));
+        "run {}. This statement counts all training on {} up to {}.",
+        hospital, text_in(statement, "run"),
+        stated.cohort.empty() ? "the same record" : "its cohort " + stated.cohort,
+        text_in(account, "last_charge")));
     const Json model = field_in(statement, "model");
     if (!loss_in(model).epsilon) body += html_paragraph(text_in(model, "headline"));
     body += reservation_notices(account, model);
-    body += passages_html(
-        {lay_passage(loss_in(model), loss_in(account), budget_text(figure_in(account, "budget")),
-                     text_in(account, "unit"))});
+    body += passages_html({lay_passage(loss_in(model), stated, text_in(account, "unit"))});
     if (loss_in(model).epsilon || loss_in(account).epsilon)
       body += passages_html(
           privacy::scope_passages(false, loss_in(model).collusion || loss_in(account).collusion));

@@ -19,6 +19,7 @@ StatedRun reported_run(const FederationConfig& config, const RunRecord& record,
     for (auto& hospital : run.hospitals) {
       if (hospital.name != said.hospital) continue;
       hospital.accounts_overlap |= said.unit.find("accounts_overlap") != std::string::npos;
+      hospital.ids_in_doubt |= said.unit.find("ids_in_doubt") != std::string::npos;
       hospital.notes_declared_public |=
           said.unit.find("notes_declared_public") != std::string::npos;
       if (said.round != record.rounds) continue;

@@ -51,6 +51,7 @@ constexpr std::array stated_hospital_marks{
     std::pair{"accounts_overlap", &privacy::StatedHospital::accounts_overlap},
     std::pair{"notes_declared_public", &privacy::StatedHospital::notes_declared_public},
     std::pair{"starts_from_notes", &privacy::StatedHospital::starts_from_notes},
+    std::pair{"ids_in_doubt", &privacy::StatedHospital::ids_in_doubt},
     std::pair{"local", &privacy::StatedHospital::is_local}};
 
 nlohmann::ordered_json stated_runs_json(const std::vector<privacy::StatedRun>& runs) {
@@ -141,6 +142,8 @@ nlohmann::ordered_json statement_json(const privacy::Statement& statement) {
 }
 
 std::uint64_t history_version(const privacy::ModelHistory& history) {
+  // An earlier release would state the largest epsilon of the cohorts, and not their composition.
+  if (history.has_ids_in_doubt()) return 4;
   // An earlier release would pass the runs on as if they were of the first cohort.
   if (history.has_cohorts()) return 3;
   // A release that knows only version 1 would state the first epsilon without its condition.

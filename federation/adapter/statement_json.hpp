@@ -7,7 +7,7 @@
 namespace hippocrypt::federation {
 
 inline constexpr JsonFormat statement_format{
-    1, 64U << 20, 8, ": this privacy statement is damaged; copy it again", false, 3};
+    1, 64U << 20, 8, ": this privacy statement is damaged; copy it again", false, 4};
 
 nlohmann::ordered_json clauses_json(const privacy::Clauses& clauses);
 /// Returns the status, the headline and its figures, with which statement_json begins.

@@ -10,9 +10,11 @@
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/backend/layer_pass.hpp"
 #include "federation/client/backend/scale_calibration.hpp"
+#include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/client/state/first_adapter.hpp"
 #include "federation/client/training/full_batch.hpp"
+#include "federation/client/training/head_gradients.hpp"
 #include "federation/common/activated_run.hpp"
 
 namespace hippocrypt::federation {
@@ -53,6 +55,11 @@ HiddenStates::Sequences training_sequences(const LocalTrainer& trainer) {
     for (const TokenSequence& sequence : unit.sequences) sequences.push_back(&sequence);
   }
   return sequences;
+}
+
+std::size_t filler_tokens(const FederationConfig& config) {
+  const std::uint64_t longest = config.training.max_note_tokens, bound = sent_token_bound(config);
+  return bound == 0 ? longest : std::min(longest, bound);
 }
 
 std::filesystem::path states_file(const std::filesystem::path& folder, const LocalSite& site,
@@ -188,6 +195,9 @@ Status LocalSite::prepare_hidden_states(HospitalOracle& oracle, const Watcher& w
                               training_sequences(*trainer_),
                               prefix.tokens.size()};
   for (const TokenSequence& sequence : heldout_) source.sequences.push_back(&sequence);
+  // Padding is made of stored sequences, so a hospital with an empty cohort needs one too.
+  const TokenSequence filler = dummy_sequence(filler_tokens(config()), nullptr);
+  if (source.sequences.empty()) source.sequences.push_back(&filler);
   HIPPOCRYPT_TRY_VOID(adopt_unpacked_states(*this, model_config_, *weights_, source));
 
   Result<HiddenStates> states = HiddenStates::open(source);

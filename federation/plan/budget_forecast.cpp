@@ -178,7 +178,9 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
   HIPPOCRYPT_TRY_VOID(account.absorb());
   BudgetForecast out;
   out.raises = account.raises();
-  if (params.cohorts != privacy::cohorts_or_first({})) out.cohorts = params.cohorts;
+  const auto only_first = privacy::cohorts_or_first({});
+  if (params.cohorts != only_first || privacy::cohorts_in(before) != only_first)
+    out.cohorts = params.cohorts;
   out.before = account.spent();
   out.collusion_before = account.collusion();
   out.steps_before = account.steps();
@@ -229,11 +231,13 @@ Result<BudgetForecast> forecast_account(RunNotes& run_notes, std::size_t hospita
                          config.evaluation);
 }
 
+std::string spending_subject(const std::string& hospital, const BudgetForecast& forecast) {
+  if (forecast.cohorts.empty()) return hospital;
+  return fmt::format("{}, cohort {}", hospital, fmt::join(forecast.cohorts, " and "));
+}
+
 std::string spending_sentence(const std::string& hospital, const BudgetForecast& forecast) {
-  const std::string subject =
-      forecast.cohorts.empty()
-          ? hospital
-          : fmt::format("{}, cohort {}", hospital, fmt::join(forecast.cohorts, " and "));
+  const std::string subject = spending_subject(hospital, forecast);
   const auto takes = [&](double after) {
     return fmt::format(
         "{}: this run takes its {}", subject,
@@ -258,9 +262,16 @@ std::string spending_sentence(const std::string& hospital, const BudgetForecast&
 }
 
 std::string raise_words(const privacy::LimitRaise& raise) {
-  return fmt::format("raises the limit{} from {:g} to {:g}",
-                     raise.cohort == privacy::first_cohort ? "" : " of the cohort " + raise.cohort,
-                     raise.from, raise.to);
+  const auto limit = [&raise](double epsilon, double delta) {
+    return raise.from_delta == raise.to_delta ? fmt::format("{:g}", epsilon)
+                                              : privacy::limit_text(epsilon, delta);
+  };
+  const std::string from = limit(raise.from, raise.from_delta),
+                    to = limit(raise.to, raise.to_delta);
+  if (raise.is_new_cohort)
+    return fmt::format("raises the limit from {} to {} for the new cohort {}", from, to,
+                       raise.cohort);
+  return fmt::format("raises the limit from {} to {} for the cohort {}", from, to, raise.cohort);
 }
 
 std::vector<Notice> raise_notices(const std::string& hospital, const BudgetForecast& forecast) {
@@ -268,8 +279,8 @@ std::vector<Notice> raise_notices(const std::string& hospital, const BudgetForec
   notices.reserve(forecast.raises.size());
   for (const privacy::LimitRaise& raise : forecast.raises) {
     notices.push_back(Notice::warning(
-        "limit_raised", fmt::format("{}: the stated budget {}; its ledger records that", hospital,
-                                    raise_words(raise))));
+        "limit_raised",
+        fmt::format("{}: this run {}; its ledger records that", hospital, raise_words(raise))));
   }
   return notices;
 }

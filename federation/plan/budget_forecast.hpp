@@ -42,7 +42,8 @@ struct BudgetForecast {
   /// Holds collusion_budget if that, and not `budget`, stops a round of the run.
   std::optional<double> short_collusion_budget = {};
   std::vector<privacy::LimitRaise> raises = {};  ///< that the run's first charge will record
-  std::vector<std::string> cohorts = {};  ///< that the run names; the figures are the costliest's
+  std::vector<std::string> cohorts =
+      {};  ///< unless the first is the only one; the figures are the costliest's
 
   bool covers_first_round() const { return rounds > 0 || rounds_wanted == 0; }
   bool covers_evaluations() const { return evaluations == evaluations_wanted; }
@@ -80,10 +81,13 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
 Result<BudgetForecast> forecast_account(RunNotes& run_notes, std::size_t hospital,
                                         const RunProgress& progress = {});
 
+/// Returns whose figures these are, such as "anna" or "anna, cohort 2025".
+std::string spending_subject(const std::string& hospital, const BudgetForecast& forecast);
+
 /// Returns one sentence: what the run spends of the budget, what it leaves, and that this is final.
 std::string spending_sentence(const std::string& hospital, const BudgetForecast& forecast);
 
-/// Returns "raises the limit from 3 to 8", and names the cohort unless it is the first.
+/// Returns "raises the limit from 3 to 8 for the cohort first", with both deltas if they differ.
 std::string raise_words(const privacy::LimitRaise& raise);
 
 /// Returns a warning for each limit that the run raises.

@@ -1,11 +1,24 @@
-// Removes texts and withdrawn patients from a store.
+// Removes texts from a store, and keeps withdrawn patients out of it.
 
 #include <fmt/format.h>
+
+#include <algorithm>
 
 #include "inference/review/case_store.hpp"
 #include "inference/review/review_sql.hpp"
 
 namespace hippocrypt::app {
+namespace {
+
+bool is_case_of(const federation::WithdrawnPatients& withdrawn, const ReviewCase& one) {
+  if (withdrawn.empty()) return false;
+  return withdrawn.has_id(one.patient) ||
+         std::ranges::any_of(one.notes, [&withdrawn](const QueuedNote& note) {
+           return withdrawn.has_text(federation::digest_text(note.text));
+         });
+}
+
+}  // namespace
 
 std::string CaseStore::withdrawal_hash(const std::string& patient) const {
   return to_hex(sha256(as_bytes(about_.salt + patient_key(patient))));
@@ -49,21 +62,51 @@ Result<std::size_t> CaseStore::drop_texts() {
   return dropped;
 }
 
-Result<std::size_t> CaseStore::erase_patients(std::span<const std::string> patients) {
+Status CaseStore::add_except(const federation::WithdrawnPatients& withdrawn,
+                             std::span<ReviewCase> cases) {
+  return database_.in_transaction([&]() -> Status {
+    for (ReviewCase& one : cases) {
+      if (!is_case_of(withdrawn, one)) HIPPOCRYPT_TRY_VOID(add_one(one));
+    }
+    return {};
+  });
+}
+
+Result<std::set<std::int64_t>> CaseStore::cases_of(const federation::WithdrawnPatients& withdrawn) {
+  std::set<std::int64_t> ids;
+  std::set<std::string> patients;
+  const auto take = [&](const SqliteStatement& row) -> Status {
+    HIPPOCRYPT_TRY(const auto one, review_value<ReviewCase>(row.text(1)));
+    if (!is_case_of(withdrawn, one)) return {};
+    ids.insert(row.integer(0).value_or(0));
+    if (!one.patient.empty()) patients.insert(patient_key(one.patient));
+    return {};
+  };
+  HIPPOCRYPT_TRY_VOID(for_each_row(database_, take, "SELECT id, body FROM bodies"));
+  const auto take_of_patient = [&](const SqliteStatement& row) -> Status {
+    if (patients.contains(row.text(1).value_or(""))) ids.insert(row.integer(0).value_or(0));
+    return {};
+  };
+  HIPPOCRYPT_TRY_VOID(for_each_row(database_, take_of_patient, "SELECT id, patient FROM cases"));
+  return ids;
+}
+
+Result<std::size_t> CaseStore::erase_patients(const federation::WithdrawnPatients& withdrawn,
+                                              std::span<const std::string> ids) {
   std::size_t erased = 0;
   const auto erase = [&]() -> Status {
-    for (const std::string& patient : patients) {
-      const std::string key = patient_key(patient);
-      HIPPOCRYPT_TRY(
-          const auto listed,
-          query_integers(database_, "SELECT 1 FROM cases WHERE patient = ? AND state > ?", key,
-                         state_idle));
+    HIPPOCRYPT_TRY(const auto cases, cases_of(withdrawn));
+    for (const std::int64_t id : cases) {
+      HIPPOCRYPT_TRY(const auto listed,
+                     query_integers(database_, "SELECT 1 FROM cases WHERE id = ? AND state > ?", id,
+                                    state_idle));
       erased += listed.size();
       for (const char* table : {"decisions", "places", "keys", "bodies", "cases"}) {
-        const std::string sql = fmt::format(
-            "DELETE FROM {} WHERE id IN (SELECT id FROM cases WHERE patient = ?)", table);
-        HIPPOCRYPT_TRY_VOID(database_.run(sql.c_str(), key));
+        const std::string sql = fmt::format("DELETE FROM {} WHERE id = ?", table);
+        HIPPOCRYPT_TRY_VOID(database_.run(sql.c_str(), id));
       }
+    }
+    for (const std::string& patient : ids) {
       HIPPOCRYPT_TRY_VOID(
           database_.run("INSERT OR IGNORE INTO withdrawn VALUES (?)", withdrawal_hash(patient)));
     }

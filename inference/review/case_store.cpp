@@ -161,13 +161,6 @@ Status CaseStore::recall(ReviewCase& one) {
   return attach_decisions(one);
 }
 
-Status CaseStore::add(std::span<ReviewCase> cases) {
-  return database_.in_transaction([&]() -> Status {
-    for (ReviewCase& one : cases) HIPPOCRYPT_TRY_VOID(add_one(one));
-    return {};
-  });
-}
-
 Status CaseStore::add_one(ReviewCase& one) {
   HIPPOCRYPT_TRY(const bool has_withdrawn, is_withdrawn(one.patient));
   if (has_withdrawn) return {};

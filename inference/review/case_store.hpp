@@ -6,6 +6,7 @@
 #include <span>
 
 #include "base/sqlite/sqlite.hpp"
+#include "federation/client/data/withdrawn_patients.hpp"
 #include "inference/review/review_case.hpp"
 
 namespace hippocrypt::app {
@@ -52,9 +53,6 @@ class CaseStore {
   /// Adds a model's fields, values and marks to the description.
   Status join(const ReviewedModel& model);
 
-  /// Adds or renews located cases, and gives them their decisions. It stores only those that wait
-  /// or that it has already, and none of a withdrawn patient.
-  Status add(std::span<ReviewCase> cases);
   /// Gives a located case its decisions, and stores nothing.
   Status recall(ReviewCase& one);
   /// Errors: not_found.
@@ -85,14 +83,18 @@ class CaseStore {
   /// Removes the texts of all cases that do not wait, overwrites their bytes in the file, and
   /// returns their number.
   Result<std::size_t> drop_texts();
-  /// Does the same with all that is stored of these patients, and keeps their cases out from now
-  /// on. Returns the number of their cases.
-  Result<std::size_t> erase_patients(std::span<const std::string> patients);
+  /// Does the same with all that is stored of withdrawn patients, and returns the number of their
+  /// cases. It also keeps those `ids` out, for a process that has the store open.
+  Result<std::size_t> erase_patients(const federation::WithdrawnPatients& withdrawn,
+                                     std::span<const std::string> ids);
 
   /// Takes over the cases that set_version_1_aside has kept, without the decisions that it has.
   Status import_version_1(SqliteDatabase& old, const ReviewedModel& model);
   /// Turns a file of version 1 into a store, in one transaction.
   static Status upgrade_in_place(SqliteDatabase old, const ReviewedModel& model);
+
+ protected:
+  Status add_except(const federation::WithdrawnPatients& withdrawn, std::span<ReviewCase> cases);
 
  private:
   CaseStore(SqliteDatabase database, std::filesystem::path file)
@@ -123,6 +125,8 @@ class CaseStore {
                          bool is_migrated);
   std::string withdrawal_hash(const std::string& patient) const;
   Result<bool> is_withdrawn(const std::string& patient);
+  /// Returns the IDs of the cases of withdrawn patients, with all versions of their texts.
+  Result<std::set<std::int64_t>> cases_of(const federation::WithdrawnPatients& withdrawn);
   Status overwrite_free_space();
   Status import_rows(SqliteDatabase& old, const ReviewedModel& model);
   Status import_case(ReviewCase one);

@@ -39,10 +39,11 @@ struct ReviewedModel {
   bool counts_rows = false;  ///< The scores of release 0.3.0 left out blanks and further cases.
   std::string weaker_promise = {};  ///< says why, if the scores come from cross-validation
   std::size_t heldout_cases = 0;    ///< includes those in which no field is known
+  std::string run = {};             ///< the folder of the model's run, if it has one
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ReviewedModel, identity, marks, fields, by_case,
                                                 by_note, basis, salt, counts_rows, weaker_promise,
-                                                heldout_cases)
+                                                heldout_cases, run)
 
 struct QueuedNote {
   std::string note, text, digest;

@@ -6,7 +6,10 @@
 
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
+#include "federation/client/data/run_readings.hpp"
+#include "federation/common/run_record.hpp"
 #include "inference/review/review_sql.hpp"
+#include "records/runs/run_withdrawals.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -76,6 +79,31 @@ Status create_queue(const std::filesystem::path& file, const ReviewedModel& mode
 
 }  // namespace
 
+ReviewQueue::ReviewQueue(CaseStore store, ReviewedModel model, const std::filesystem::path& opened)
+    : CaseStore{std::move(store)},
+      model_{std::move(model)},
+      run_{is_review_file_of_run(opened) ? opened.parent_path()
+                                         : std::filesystem::path{model_.run}} {}
+
+Status ReviewQueue::record_place() const {
+  const auto home = home_of_run(run_);
+  if (!home || !is_there(*home / "registry.sqlite")) return {};
+  std::error_code missing;
+  if (equivalent(file().parent_path().parent_path().parent_path(), *home, missing)) return {};
+  const auto record = federation::load_run_record(run_);
+  const bool has_hospital = !run_.empty() && record && record->hospitals.size() == 1;
+  return federation::record_queue(*home, has_hospital ? record->hospitals.front().name : "unnamed",
+                                  file());
+}
+
+Status ReviewQueue::add(std::span<ReviewCase> cases) {
+  if (!withdrawn_) {
+    HIPPOCRYPT_TRY_VOID(record_place());
+    HIPPOCRYPT_TRY(withdrawn_, withdrawn_for_run(run_));
+  }
+  return add_except(*withdrawn_, cases);
+}
+
 Result<ReviewQueue> ReviewQueue::open(const std::filesystem::path& given,
                                       const std::string& identity) {
   if (!is_there(given)) {
@@ -91,9 +119,9 @@ Result<ReviewQueue> ReviewQueue::open(const std::filesystem::path& given,
     HIPPOCRYPT_TRY_VOID(upgrade_review_file(file));
   }
   HIPPOCRYPT_TRY(CaseStore own, CaseStore::open(std::move(database), file));
-  if (own.about().cases_file.empty()) return ReviewQueue{std::move(own), std::move(model)};
+  if (own.about().cases_file.empty()) return ReviewQueue{std::move(own), std::move(model), file};
   HIPPOCRYPT_TRY(CaseStore named, open_named_store(own));
-  return ReviewQueue{std::move(named), std::move(model)};
+  return ReviewQueue{std::move(named), std::move(model), file};
 }
 
 Result<ReviewQueue> ReviewQueue::store(const std::filesystem::path& file, ReviewedModel model) {
@@ -114,6 +142,7 @@ Result<ReviewQueue> ReviewQueue::store(const std::filesystem::path& file, Review
     return database.run("INSERT INTO model VALUES (?)", review_text(model));
   };
   HIPPOCRYPT_TRY_VOID(database.in_transaction(replace));
+  if (queue.run_.empty()) queue.run_ = model.run;
   queue.model_ = std::move(model);
   return queue;
 }

@@ -20,16 +20,25 @@ class ReviewQueue : public CaseStore {
   /// Moves the cases of a run's queue of release 0.3.0 into their store. Errors: those of `open`.
   static Status take_over(const std::filesystem::path& run);
 
+  /// Adds or renews located cases, and gives them their decisions. It stores only those that wait
+  /// or that it has already, and none of a withdrawn patient. Errors also: those of
+  /// withdrawn_for_run.
+  Status add(std::span<ReviewCase> cases);
+
   /// It has no identity if the file is a store without any scores.
   const ReviewedModel& model() const { return model_; }
   /// Returns all fields of the store, those of the model first.
   std::vector<ReviewField> fields() const;
 
  private:
-  ReviewQueue(CaseStore store, ReviewedModel model)
-      : CaseStore{std::move(store)}, model_{std::move(model)} {}
+  ReviewQueue(CaseStore store, ReviewedModel model, const std::filesystem::path& opened);
+
+  /// Lets a withdrawal find a store that is not in the ledger home.
+  Status record_place() const;
 
   ReviewedModel model_;
+  std::filesystem::path run_;  ///< whose withdrawals count; may be empty
+  std::optional<federation::WithdrawnPatients> withdrawn_;  ///< is read when it is first needed
 };
 
 }  // namespace hippocrypt::app

@@ -5,12 +5,15 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <set>
 #include <tuple>
 #include <utility>
 #include <vector>
 
 #include "base/characters.hpp"
+#include "inference/scoring/seen_patients.hpp"
 #include "inference/tables/table_lines.hpp"
+#include "records/runs/run_withdrawals.hpp"
 #include "task/answers/exchange.hpp"
 #include "task/config/assertions.hpp"
 #include "task/labels/label_task.hpp"
@@ -101,15 +104,37 @@ const task::Evidence* evidence_of_mistake(const task::ScoredModel& model, std::s
   return nullptr;
 }
 
+/// Returns for each of the model's documents whether its patient has withdrawn.
+Result<std::vector<bool>> withdrawn_documents(const PipelineModels& models,
+                                              const task::ScoredModel& model,
+                                              std::span<const notes::Note> notes,
+                                              std::span<const task::NoteKey> keys) {
+  const std::filesystem::path run =
+      models.first ? run_of_adapter(models.first->source().adapter) : std::filesystem::path{};
+  HIPPOCRYPT_TRY(const auto withdrawn, withdrawn_for_run(run));
+  std::set<std::string_view> patients;
+  for (std::size_t i = 0; i < notes.size() && !withdrawn.empty(); ++i) {
+    if (withdrawn.has_note(notes[i]) || (!keys.empty() && withdrawn.has_id(keys[i].first)))
+      patients.insert(notes[i].patient_id);
+  }
+  std::vector<bool> found;
+  for (const auto& document : model.documents)
+    found.push_back(document.note != nullptr && patients.contains(document.note->patient_id));
+  return found;
+}
+
 }  // namespace
 
-ModelExamples examples_of(const PipelineModels& models, const task::ScoredModel& model,
-                          std::span<const notes::Note> notes, std::span<const task::NoteKey> keys) {
+Result<ModelExamples> examples_of(const PipelineModels& models, const task::ScoredModel& model,
+                                  std::span<const notes::Note> notes,
+                                  std::span<const task::NoteKey> keys) {
   constexpr std::size_t most_marked_notes = 5;
+  HIPPOCRYPT_TRY(const auto withdrawn, withdrawn_documents(models, model, notes, keys));
   ModelExamples examples{model.documents.size()};
+  examples.withdrawn = static_cast<std::size_t>(std::ranges::count(withdrawn, true));
   for (std::size_t i = 0; i < model.documents.size(); ++i) {
     const notes::Note* note = model.documents[i].note;
-    if (note == nullptr) continue;
+    if (note == nullptr || withdrawn[i]) continue;
     const auto key_of = [&](const notes::Note* own) {
       task::NoteKey key{"", fmt::format("Note {}", i + 1)};
       if (!keys.empty()) key = keys[static_cast<std::size_t>(own - notes.data())];
@@ -138,12 +163,13 @@ ModelExamples examples_of(const PipelineModels& models, const task::ScoredModel&
     marked.name = key.first.empty() ? key.second : key.first + ", note " + key.second;
     if (!marked.mentions.empty()) examples.marked.push_back(std::move(marked));
   }
-  examples.answers = compared_answers(model);
+  examples.answers = compared_answers(model, withdrawn);
   sort_by_frequency(examples);
   return examples;
 }
 
-std::vector<ComparedAnswer> compared_answers(const task::ScoredModel& model) {
+std::vector<ComparedAnswer> compared_answers(const task::ScoredModel& model,
+                                             const std::vector<bool>& withdrawn) {
   constexpr std::size_t most_answers = 20, most_bytes = 4000;
   const auto beginning = [](std::string_view text) {
     return std::string{text.substr(0, character_start(text, most_bytes))} +
@@ -153,6 +179,7 @@ std::vector<ComparedAnswer> compared_answers(const task::ScoredModel& model) {
   // Only ROUGE compares a prediction with a reference text.
   if (count_layout(model.request.task).kind != task::CountKind::rouge) return answers;
   for (std::size_t i = 0; i < std::min(most_answers, model.documents.size()); ++i) {
+    if (!withdrawn.empty() && withdrawn[i]) continue;
     const task::Exchange known = task::last_exchange(*model.documents[i].note, model.request.task);
     std::string input;
     for (const auto& [role, content] : known.asked)
@@ -164,8 +191,10 @@ std::vector<ComparedAnswer> compared_answers(const task::ScoredModel& model) {
 }
 
 void add_answers_before(std::span<const ComparedAnswer> earlier, ModelExamples& examples) {
-  for (std::size_t i = 0; i < std::min(earlier.size(), examples.answers.size()); ++i)
-    examples.answers[i].before = earlier[i].after;
+  for (ComparedAnswer& one : examples.answers) {
+    const auto same = std::ranges::find(earlier, one.input, &ComparedAnswer::input);
+    if (same != earlier.end()) one.before = same->after;
+  }
 }
 
 std::string error_table(const ModelExamples& examples, const TableFormat& format,
@@ -198,6 +227,8 @@ std::string error_table(const ModelExamples& examples, const TableFormat& format
 Status write_error_tasks(const PipelineModels& models, const task::ScoredModel& model,
                          const task::ScoredNotes& scored, const std::string& file,
                          const std::string& format, const std::atomic<bool>& stop) {
+  HIPPOCRYPT_TRY(const auto withdrawn,
+                 withdrawn_documents(models, model, scored.notes, scored.keys));
   notes::NoteFile chosen;
   chosen.report.origins = scored.origins;
   for (std::size_t i = 0; i < model.documents.size(); ++i) {
@@ -207,7 +238,7 @@ Status write_error_tasks(const PipelineModels& models, const task::ScoredModel& 
                            ? fmt::format("{}: annotated as {}", one.error, one.expected)
                            : fmt::format("{}: {} ({})", one.error, one.value, one.kind));
     }
-    if (errors.empty()) continue;
+    if (errors.empty() || withdrawn[i]) continue;
     const notes::Note* note = model.documents[i].note;
     notes::Note& copy = chosen.notes.emplace_back(*note);
     copy.patient_id = scored.keys[static_cast<std::size_t>(note - scored.notes.data())].first;

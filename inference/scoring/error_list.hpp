@@ -11,23 +11,27 @@
 
 namespace hippocrypt::app {
 
-/// The model's documents point into `notes`. Without `keys`, the notes are numbered.
-ModelExamples examples_of(const PipelineModels& models, const task::ScoredModel& model,
-                          std::span<const notes::Note> notes,
-                          std::span<const task::NoteKey> keys = {});
+/// The model's documents point into `notes`. Without `keys`, the notes are numbered. Those of
+/// patients who have withdrawn are left out. Errors: those of withdrawn_for_run.
+Result<ModelExamples> examples_of(const PipelineModels& models, const task::ScoredModel& model,
+                                  std::span<const notes::Note> notes,
+                                  std::span<const task::NoteKey> keys = {});
 
 /// Returns a row for each error. The column `offset` counts the characters of `passage` before it.
 std::string error_table(const ModelExamples& examples, const TableFormat& format,
                         const std::string& mark);
 
 /// Writes the notes that have errors for an annotation tool, each with the model's suggestions and
-/// the field "errors". Errors: those of Pipeline::for_task and write_note_table.
+/// the field "errors". Errors: those of withdrawn_for_run, Pipeline::for_task and
+/// write_note_table.
 Status write_error_tasks(const PipelineModels& models, const task::ScoredModel& model,
                          const task::ScoredNotes& scored, const std::string& file,
                          const std::string& format, const std::atomic<bool>& stop);
 
-/// Returns the first examples of the task generation, with the model's answers as `after`.
-std::vector<ComparedAnswer> compared_answers(const task::ScoredModel& model);
+/// Returns the first examples of the task generation, with the model's answers as `after`. It
+/// passes over the documents that are `withdrawn`.
+std::vector<ComparedAnswer> compared_answers(const task::ScoredModel& model,
+                                             const std::vector<bool>& withdrawn = {});
 
 /// Adds an earlier model's answers to the same examples as `before`.
 void add_answers_before(std::span<const ComparedAnswer> earlier, ModelExamples& examples);

@@ -169,7 +169,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
         input.models.emplace_back(task::ScoredModel{input.request, std::move(documents)});
     list.name = "list alone";
     HIPPOCRYPT_TRY_VOID(answer_question(models, list, progress, stop));
-    examples = examples_of(models, list, plan.scored.notes, plan.scored.keys);
+    HIPPOCRYPT_TRY(examples, examples_of(models, list, plan.scored.notes, plan.scored.keys));
     HIPPOCRYPT_TRY_VOID(write_errors(options, plan, models, list, examples, stop));
   }
   for (const EvaluatedModel& model : models_to_score(plan)) {
@@ -196,7 +196,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
     progress.end(
         fmt::format("{} notes", documents_of_notes(asked.documents, asked.request.task).size()));
     if (input.models.size() == input.detailed) {
-      examples = examples_of(models, asked, plan.scored.notes, plan.scored.keys);
+      HIPPOCRYPT_TRY(examples, examples_of(models, asked, plan.scored.notes, plan.scored.keys));
       HIPPOCRYPT_TRY_VOID(write_errors(options, plan, models, asked, examples, stop));
       HIPPOCRYPT_TRY(trade, trade_of_model(options, plan, models, asked, progress, stop));
     }
@@ -219,6 +219,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   out.json["notes_passed_over"] = plan.scored.passed_over;
   if (has_untrained_head) out.json["untrained_base"] = true;
   out.text += plan.scored.remarks + trade.text;
+  out.remark(examples.withdrawn, "texts of patients who have withdrawn are scored, but not quoted");
   if (trade.json.is_object()) out.json.update(trade.json);
   if (input.table) {
     out.json["rows_of_other_notes"] = input.table->other_rows;
@@ -235,7 +236,9 @@ Result<task::TaskMeasure> task_measure(const std::shared_ptr<ModelSession>& sess
   HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(*session, config));
   HIPPOCRYPT_TRY(auto question, answering->question(*session, config, input, {config}));
   HIPPOCRYPT_TRY_VOID(answer_question({session}, question, progress, stop));
-  if (examples != nullptr) *examples = examples_of({session}, question, input);
+  if (examples != nullptr) {
+    HIPPOCRYPT_TRY(*examples, examples_of({session}, question, input));
+  }
   task::TaskMeasure measure = measure_for_verdict(*answering, question);
   count_all_rows(question, measure);
   return measure;

@@ -188,6 +188,8 @@ Result<ReviewQueue> store_scores(const ReviewOptions& options, const Pipeline& p
   }
   HIPPOCRYPT_TRY(ReviewedModel model, reviewed_model(pipeline));
   model.counts_rows = true;
+  if (const auto run = run_of_models(pipeline.models()); !run.empty())
+    model.run = std::filesystem::absolute(run).string();
   const auto config = config_with_notes_of(run_of_models(pipeline.models()));
   const std::size_t patients =
       notes::positions_by_patient(scored.notes, notes::Split::heldout).size();

@@ -89,7 +89,8 @@ Result<std::string> mark_of_models(std::span<const ModelOptions> models,
         .append(public_name_of(one.adapter.empty() ? one.model : one.adapter));
   }
   nlohmann::ordered_json document{
-      {"version", all.has_cohorts() ? federation::history_version(all) : 1},
+      {"version",
+       all.has_cohorts() || all.has_ids_in_doubt() ? federation::history_version(all) : 1},
       {"name", names.empty() ? "a list of terms" : names},
       {"model_version", version}};
   document.update(federation::history_json(all.without_ledgers()));

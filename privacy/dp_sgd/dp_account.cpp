@@ -94,8 +94,9 @@ Status DpAccount::check_collusion_fits(LedgerAccountant& accountant, const Ledge
 
 Status DpAccount::check_fits(const LedgerEntry& planned, const std::string& what) {
   for (auto& [cohort, limit, accountant] : cohorts_) {
+    const bool is_only_cohort = cohorts_.size() == 1 && cohort == first_cohort;
     const std::string subject =
-        cohorts_.size() == 1 ? what : fmt::format("in the cohort {}, {}", cohort, what);
+        is_only_cohort ? what : fmt::format("in the cohort {}, {}", cohort, what);
     BudgetAccountant& account = accountant.account_for(planned);
     if (!account.fits(planned.event(), params_.delta, limit)) {
       const SpentEpsilon after = account.spent_with(planned.event(), 1, params_.delta);

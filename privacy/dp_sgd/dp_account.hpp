@@ -66,7 +66,7 @@ class DpAccount {
   const DpSgdParams& params() const { return params_; }
   std::span<const CohortAccount> cohorts() const { return cohorts_; }
   /// Returns the limits that the next charge raises.
-  std::vector<LimitRaise> raises() const { return recorded_.raised_by(limits()); }
+  std::vector<LimitRaise> raises() const { return recorded_.raised_by(limits(), params_.delta); }
   std::size_t units() const { return dataset_.units; }
 
   /// Counts the rows that the ledger has read. Errors: mismatch (a row of another unit).

@@ -8,6 +8,7 @@
 #include "privacy/accounting/overflow.hpp"
 #include "privacy/ledger/cohort_rows.hpp"
 #include "privacy/ledger/ledger_accountant.hpp"
+#include "privacy/ledger/withdrawal_rows.hpp"
 #include "privacy/statement/collusion_wording.hpp"
 #include "privacy/statement/spending.hpp"
 #include "privacy/statement/wording.hpp"
@@ -53,6 +54,7 @@ void add_report_row(std::vector<BudgetReportRow>& rows, const LedgerRow& row,
   shown.steps += entry.steps;
   shown.unix_time_s = entry.unix_time_s;
   shown.limit = limit_in(entry, cohort);
+  shown.limit_delta = entry.delta;
 }
 
 /// Returns the evaluations that add to the epsilon of training.
@@ -215,6 +217,11 @@ Result<BudgetReport> budget_report(std::span<const LedgerRow> rows, PrivacyUnit 
     if (!other.rows.empty())
       worst.rounds_that_fit = std::min(worst.rounds_that_fit, other.rounds_that_fit);
   }
+  worst.other_cohorts = cohorts_in(rows);
+  std::erase(worst.other_cohorts, worst.cohort);
+  if (std::ranges::none_of(rows, spends_budget, &LedgerRow::entry)) worst.other_cohorts.clear();
+  if (limits.delta_of(worst.cohort) != delta) worst.limit_delta = limits.delta_of(worst.cohort);
+  worst.withdrawals = withdrawal_times(rows);
   return worst;
 }
 

@@ -38,6 +38,7 @@ struct BudgetReportRow {
   Hash256 roster{};
   double collusion_epsilon = 0;      ///< It equals `epsilon` until the first row with shared noise.
   std::optional<double> limit = {};  ///< of that time; nothing in rows of earlier releases
+  double limit_delta = 0;            ///< at which that limit held
 
   SampledGaussian event() const { return {sampling_rate, noise_multiplier, steps, replaces}; }
   SampledGaussian collusion_event() const {
@@ -80,6 +81,16 @@ struct BudgetReport {
   StepCounts counts;  ///< of all rows
   StepVariants variants;
   std::optional<Collusion> collusion = {};
+  std::vector<std::string> other_cohorts = {};  ///< of the account, which no figure counts
+  /// Holds the delta of `budget`, if the ledger has recorded that limit at another one than
+  /// `delta`.
+  std::optional<double> limit_delta = {};
+  std::vector<std::int64_t> withdrawals = {};  ///< their times, in all cohorts
+  /// Holds epsilon_of_all_cohorts, which the reader of an account with doubtful IDs fills in.
+  std::optional<double> epsilon_if_ids_changed = {};
+
+  /// Returns whether the figures must name their cohort, because the account has further ones.
+  bool names_cohort() const { return cohort != first_cohort || !other_cohorts.empty(); }
 
   /// Returns the mechanisms that a training patient may have been in.
   std::vector<SampledGaussian> events(bool if_all_collude = false) const;

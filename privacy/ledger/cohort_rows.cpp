@@ -46,13 +46,18 @@ RecordedLimits::RecordedLimits(std::span<const LedgerRow> rows) {
 
 void RecordedLimits::add(const LedgerEntry& entry) {
   if (entry.cohorts.empty()) return;
-  for (const CohortLimit& one : entry.cohorts) limits_[one.cohort] = one.limit;
-  newest_ = std::ranges::min_element(entry.cohorts, {}, &CohortLimit::limit)->limit;
+  for (const CohortLimit& one : entry.cohorts) limits_[one.cohort] = {one.limit, entry.delta};
+  newest_ = {std::ranges::min_element(entry.cohorts, {}, &CohortLimit::limit)->limit, entry.delta};
 }
 
 std::optional<double> RecordedLimits::of(const std::string& cohort) const {
   const auto found = limits_.find(cohort);
-  return found == limits_.end() ? std::nullopt : std::optional{found->second};
+  return found == limits_.end() ? std::nullopt : std::optional{found->second.epsilon};
+}
+
+std::optional<double> RecordedLimits::delta_of(const std::string& cohort) const {
+  const auto found = limits_.find(cohort);
+  return found == limits_.end() ? std::nullopt : std::optional{found->second.delta};
 }
 
 std::vector<CohortLimit> RecordedLimits::for_run(std::span<const std::string> cohorts,
@@ -63,16 +68,21 @@ std::vector<CohortLimit> RecordedLimits::for_run(std::span<const std::string> co
     if (!is_default) continue;
     const std::optional<double> recorded = of(cohort);
     if (recorded && std::isfinite(*recorded)) limit = *recorded;
-    if (!recorded && newest_) limit = std::min(limit, *newest_);
+    if (!recorded && newest_) limit = std::min(limit, newest_->epsilon);
   }
   return limits;
 }
 
-std::vector<LimitRaise> RecordedLimits::raised_by(std::span<const CohortLimit> limits) const {
+std::vector<LimitRaise> RecordedLimits::raised_by(std::span<const CohortLimit> limits,
+                                                  double delta) const {
   std::vector<LimitRaise> raises;
+  if (!newest_) return raises;
   for (const CohortLimit& one : limits) {
-    const std::optional<double> recorded = of(one.cohort);
-    if (recorded && one.limit > *recorded) raises.push_back({one.cohort, *recorded, one.limit});
+    const auto recorded = limits_.find(one.cohort);
+    const bool is_new = recorded == limits_.end();
+    const Limit before = is_new ? *newest_ : recorded->second;
+    if (one.limit > before.epsilon || (delta > before.delta && std::isfinite(before.epsilon)))
+      raises.push_back({one.cohort, before.epsilon, one.limit, before.delta, delta, is_new});
   }
   return raises;
 }

@@ -22,12 +22,16 @@ std::vector<std::string> cohorts_in(std::span<const LedgerRow> rows);
 /// Returns copies, which keep their IDs.
 std::vector<LedgerRow> rows_of_cohort(std::span<const LedgerRow> rows, const std::string& cohort);
 
+/// Describes a limit that becomes looser, in its epsilon or in its delta.
 struct LimitRaise {
   std::string cohort;
   double from = 0, to = 0;
+  double from_delta = 0, to_delta = 0;
+  bool is_new_cohort = false;  ///< The earlier limit is then the account's newest.
 };
 
-/// Follows the limits that a ledger's rows record. A cohort's limit is that of its last row.
+/// Follows the limits that a ledger's rows record. A cohort's limit is that of its last row, and
+/// holds at that row's delta.
 class RecordedLimits {
  public:
   RecordedLimits() = default;
@@ -35,16 +39,21 @@ class RecordedLimits {
   void add(const LedgerEntry& entry);
 
   std::optional<double> of(const std::string& cohort) const;
+  std::optional<double> delta_of(const std::string& cohort) const;
   /// Returns the limits under which a run is charged. A stated budget becomes the limit of all its
   /// cohorts. A default changes no finite limit, and gives a new cohort at most the newest one.
   std::vector<CohortLimit> for_run(std::span<const std::string> cohorts, double budget,
                                    bool is_default) const;
-  /// Returns those of `limits` that are above the recorded ones.
-  std::vector<LimitRaise> raised_by(std::span<const CohortLimit> limits) const;
+  /// Returns those of `limits` that are, at `delta`, looser than the recorded ones.
+  std::vector<LimitRaise> raised_by(std::span<const CohortLimit> limits, double delta) const;
 
  private:
-  std::map<std::string, double> limits_;
-  std::optional<double> newest_;  ///< the lowest of the last row that has any
+  struct Limit {
+    double epsilon = 0, delta = 0;
+  };
+
+  std::map<std::string, Limit> limits_;
+  std::optional<Limit> newest_;  ///< the lowest of the last row that has any
 };
 
 }  // namespace hippocrypt::privacy

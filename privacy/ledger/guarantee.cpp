@@ -54,4 +54,12 @@ Guarantee guarantee_of(std::span<const LedgerRow> rows, double delta) {
   return guarantee;
 }
 
+double epsilon_of_all_cohorts(std::span<const LedgerRow> rows, double delta) {
+  LedgerAccountant accountant;
+  for (const LedgerRow& row : rows) {
+    if (spends_budget(row.entry)) accountant.add(row.entry);
+  }
+  return accountant.sequential_epsilon(delta);
+}
+
 }  // namespace hippocrypt::privacy

@@ -33,11 +33,14 @@ struct Guarantee {
   double delta = 0;
   double delta_total = 0;  ///< with what batches that overflow add
   PrivacyUnit unit = PrivacyUnit::patient;
-  StepCounts steps;
+  StepCounts steps = {};
   std::optional<Collusion> collusion = {};
 };
 
 /// Returns the guarantee of a ledger's rows. Needs delta in (0, 1).
 Guarantee guarantee_of(std::span<const LedgerRow> rows, double delta);
+
+/// Returns the epsilon of a patient who was, under several IDs, in all rows of all cohorts.
+double epsilon_of_all_cohorts(std::span<const LedgerRow> rows, double delta);
 
 }  // namespace hippocrypt::privacy

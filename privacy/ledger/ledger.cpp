@@ -38,7 +38,7 @@ CREATE TRIGGER entries_never_change BEFORE UPDATE ON entries
 CREATE TRIGGER entries_never_go BEFORE DELETE ON entries
   BEGIN SELECT RAISE(ABORT, 'the privacy ledger is append-only'); END;
 PRAGMA application_id = 1213221959;
-PRAGMA user_version = 5;
+PRAGMA user_version = 6;
 COMMIT;
 )sql";
 
@@ -65,14 +65,17 @@ constexpr const char* from_schema_4 = R"sql(
 ALTER TABLE entries ADD COLUMN cohorts TEXT NOT NULL DEFAULT '';
 PRAGMA user_version = 5;
 )sql";
+// Schema 6 has the same columns. An earlier release would take its withdrawals for damage.
+constexpr const char* from_schema_5 = "PRAGMA user_version = 6;";
 
 constexpr Schema ledger_schema{
     .application_id = 0x48504c47,  // "HPLG"
-    .version = 5,
+    .version = 6,
     .from_version_1 = from_schema_1,
     .from_version_2 = from_schema_2,
     .from_version_3 = from_schema_3,
     .from_version_4 = from_schema_4,
+    .from_version_5 = from_schema_5,
     .refusal = "is not a privacy ledger, or was cut short; restore the ledger from a backup"};
 static_assert(ledger_schema.application_id == 1213221959);
 
@@ -316,6 +319,20 @@ Result<LedgerRow> Ledger::charge_if(const LedgerEntry& entry, const Admission& a
   }));
   rows_.push_back(row);
   return row;
+}
+
+Status Ledger::charge_all(std::span<const LedgerEntry> entries) {
+  for (const LedgerEntry& entry : entries) HIPPOCRYPT_TRY_VOID(entry.check());
+  const std::size_t known_rows = rows_.size();
+  Status charged = database_.in_transaction([&]() -> Status {
+    for (const LedgerEntry& entry : entries) {
+      HIPPOCRYPT_TRY(LedgerRow row, charge_inside(entry, nullptr));
+      rows_.push_back(std::move(row));
+    }
+    return {};
+  });
+  if (!charged) rows_.resize(known_rows);
+  return charged;
 }
 
 Status Ledger::refresh() {

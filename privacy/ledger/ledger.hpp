@@ -61,6 +61,9 @@ class Ledger {
   /// take the last of a budget. Errors: those of charge() and those of `admit`.
   Result<LedgerRow> charge_if(const LedgerEntry& entry, const Admission& admit);
 
+  /// Appends all entries in one transaction. Errors: those of charge().
+  Status charge_all(std::span<const LedgerEntry> entries);
+
   /// Reads and verifies what other processes appended. Errors: those of open().
   Status refresh();
 

@@ -81,8 +81,8 @@ Status LedgerEntry::check() const {
   HIPPOCRYPT_TRY_VOID(check_text("noise source", noise_source));
   HIPPOCRYPT_TRY_VOID(check_text("software version", software_version));
   if (round > max_ledger_steps) return not_allowed("round", round, "at most 2^32");
-  if (mechanism == Mechanism::limit_raised) {
-    if (steps != 0) return not_allowed("steps", steps, "0 for a raised limit");
+  if (mechanism == Mechanism::limit_raised || is_withdrawal(*this)) {
+    if (steps != 0) return not_allowed("steps", steps, "0 for a raised limit or a withdrawal");
   } else if (steps == 0 || steps > max_ledger_steps) {
     return not_allowed("steps", steps, "1 to 2^32");
   }

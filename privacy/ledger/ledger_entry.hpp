@@ -24,12 +24,14 @@ enum class NeighbouringRelation { add_remove, any_pair, replace_one };
 /// What was run. DP-SGD hides patients or notes under add_remove or replace_one; the matrix
 /// Gaussian mechanism (DP-Forward, arXiv:2309.06746) hides sequences under any_pair. The two are
 /// never composed. An evaluation releases a noisy sum of clipped counts, and shares DP-SGD's
-/// budget. A row of limit_raised has no steps: it records that somebody has stated a higher budget.
+/// budget. Two kinds of rows have no steps: limit_raised records that a limit became looser, and
+/// withdrawal that a patient has withdrawn (withdrawal_rows.hpp).
 enum class Mechanism {
   poisson_sampled_gaussian,
   matrix_gaussian,
   evaluation_gaussian,
-  limit_raised
+  limit_raised,
+  withdrawal
 };
 /// What keeps the patients that are trained on apart from those that are scored.
 enum class PatientSplit {
@@ -43,7 +45,7 @@ enum class NoiseKind { gaussian_doubles, discrete_gaussian };
 
 inline constexpr std::array relation_names{"add_remove", "any_pair", "replace_one"};
 inline constexpr std::array mechanism_names{"poisson_sampled_gaussian", "matrix_gaussian",
-                                            "evaluation_gaussian", "limit_raised"};
+                                            "evaluation_gaussian", "limit_raised", "withdrawal"};
 inline constexpr std::array split_names{"unknown", "of_run", "id_hash"};
 inline constexpr std::array noise_names{"gaussian_doubles", "discrete_gaussian"};
 
@@ -74,7 +76,7 @@ struct LedgerEntry {
   double noise_multiplier = 0;
   double clip = 0;  ///< of the whole contribution: sqrt(sum of C_l^2) with one norm a layer
   std::uint64_t steps = 0;
-  double delta = 0;                 ///< at which the hospital's budget was checked
+  double delta = 0;                 ///< that belongs to the limits in `cohorts`
   double overflow_probability = 0;  ///< per step, see overflow.hpp
   std::string noise_source;         ///< random_source_name()
   std::int64_t unix_time_s = 0;
@@ -127,6 +129,9 @@ inline bool is_dp_sgd(const LedgerEntry& entry) {
 }
 inline bool is_evaluation(const LedgerEntry& entry) {
   return entry.mechanism == Mechanism::evaluation_gaussian;
+}
+inline bool is_withdrawal(const LedgerEntry& entry) {
+  return entry.mechanism == Mechanism::withdrawal;
 }
 inline bool spends_budget(const LedgerEntry& entry) {
   return is_dp_sgd(entry) || is_evaluation(entry);

@@ -18,6 +18,7 @@ struct Schema {
   const char* from_version_2 = nullptr;  ///< SQL; null if that is the newest
   const char* from_version_3 = nullptr;  ///< likewise
   const char* from_version_4 = nullptr;  ///< likewise
+  const char* from_version_5 = nullptr;  ///< likewise
   const char* refusal;  ///< what is said of a file of another kind, behind its name
 
   /// Whether this program can read the file; `name` is for messages. Errors also: malformed,
@@ -45,7 +46,8 @@ struct Schema {
       if (now == 1) HIPPOCRYPT_TRY_VOID(database.execute(from_version_1));
       if (now <= 2 && version > 2) HIPPOCRYPT_TRY_VOID(database.execute(from_version_2));
       if (now <= 3 && version > 3) HIPPOCRYPT_TRY_VOID(database.execute(from_version_3));
-      return now <= 4 && version > 4 ? database.execute(from_version_4) : Status{};
+      if (now <= 4 && version > 4) HIPPOCRYPT_TRY_VOID(database.execute(from_version_4));
+      return now <= 5 && version > 5 ? database.execute(from_version_5) : Status{};
     });
   }
 };

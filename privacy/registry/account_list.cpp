@@ -3,6 +3,7 @@
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "privacy/ledger/budget_report.hpp"
+#include "privacy/ledger/cohort_rows.hpp"
 #include "privacy/registry/hospital_account.hpp"
 
 namespace hippocrypt::privacy {
@@ -23,7 +24,8 @@ Result<std::vector<AccountSummary>> list_accounts(const std::filesystem::path& h
     HIPPOCRYPT_TRY(const auto ledger,
                    Ledger::open_to_read(HospitalAccount::ledger_file(home, name)));
     const Guarantee spent = guarantee_of(ledger.rows(), delta);
-    accounts.push_back({name, spent.unit, spent.epsilon, spent.steps.all, spent.collusion});
+    accounts.push_back({name, spent.unit, spent.epsilon, spent.steps.all, spent.collusion,
+                        cohorts_in(ledger.rows()).size()});
   }
   return accounts;
 }

@@ -16,9 +16,10 @@ namespace hippocrypt::privacy {
 struct AccountSummary {
   std::string hospital;
   PrivacyUnit unit = PrivacyUnit::patient;
-  double epsilon = 0;  ///< spent by all runs; infinite after a step without noise
+  double epsilon = 0;  ///< of the costliest cohort; infinite after a step without noise
   std::uint64_t steps = 0;
   std::optional<Collusion> collusion = {};
+  std::size_t cohorts = 1;
 };
 
 /// Returns the names of the accounts in alphabetical order; none if the home does not exist.

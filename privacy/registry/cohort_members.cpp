@@ -4,14 +4,13 @@
 
 #include <algorithm>
 
-#include "base/byte_reader.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "base/hmac.hpp"
-#include "base/sip_hash.hpp"
 #include "privacy/ledger/cohort_rows.hpp"
 #include "privacy/registry/account_overlap.hpp"
 #include "privacy/registry/split_record.hpp"
+#include "privacy/registry/withdrawal_record.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -19,11 +18,6 @@ namespace {
 std::filesystem::path cohort_folder(const std::filesystem::path& home,
                                     const std::string& hospital) {
   return home / "cohorts" / hospital;
-}
-
-std::filesystem::path withdrawn_file(const std::filesystem::path& home,
-                                     const std::string& hospital) {
-  return home / "withdrawn" / (hospital + ".tags");
 }
 
 std::vector<std::string> names_of_tag_files(const std::filesystem::path& folder) {
@@ -54,7 +48,7 @@ std::uint64_t data_set_tag(const Hash256& dataset, std::optional<std::uint64_t> 
 CohortMembers::CohortMembers(std::filesystem::path home, std::string hospital, const HomeKey& key)
     : home_{std::move(home)},
       hospital_{std::move(hospital)},
-      patient_key_{key.derive("patient tags")},
+      keys_{key},
       fingerprint_key_{key.for_fingerprints()},
       note_key_{key.for_note_tags()} {}
 
@@ -65,9 +59,7 @@ Result<CohortMembers> CohortMembers::read(const std::filesystem::path& home,
     HIPPOCRYPT_TRY(members.cohorts_[cohort],
                    read_patient_tags(cohort_folder(home, hospital) / (cohort + ".tags")));
   }
-  if (const auto file = withdrawn_file(home, hospital); is_there(file)) {
-    HIPPOCRYPT_TRY(members.withdrawn_, read_patient_tags(file));
-  }
+  HIPPOCRYPT_TRY_VOID(members.read_withdrawn());
   members.split_rule_ = split_id_rule(home, hospital);
   return members;
 }
@@ -77,17 +69,18 @@ std::vector<std::string> CohortMembers::cohorts_of(const std::filesystem::path& 
   return names_of_tag_files(cohort_folder(home, hospital));
 }
 
-std::vector<std::string> CohortMembers::accounts_with_withdrawals(
-    const std::filesystem::path& home) {
-  return names_of_tag_files(home / "withdrawn");
+Status CohortMembers::read_withdrawn() {
+  HIPPOCRYPT_TRY(KeyedTags own, withdrawn_from_account(home_, hospital_));
+  HIPPOCRYPT_TRY(KeyedTags others, withdrawn_without_account(home_));
+  std::erase_if(others, [this](std::uint64_t id) { return standing_of(id).cohort != nullptr; });
+  withdrawn_ = NoteTags{std::move(own), {}}.joined({std::move(others), {}});
+  return {};
 }
 
-std::vector<std::uint64_t> CohortMembers::keyed(std::span<const std::uint64_t> patients) const {
-  SipHash hash{patient_key_.reveal()};
-  std::vector<std::uint64_t> tags;
-  tags.reserve(patients.size());
-  for (const std::uint64_t patient : patients) tags.push_back(hash.of(little_endian(patient)));
-  return tags;
+std::size_t CohortMembers::size() const {
+  std::size_t count = 0;
+  for (const auto& [cohort, members] : cohorts_) count += members.certain.size();
+  return count;
 }
 
 Hash256 CohortMembers::keyed_fingerprint(const Hash256& fingerprint) const {
@@ -96,13 +89,16 @@ Hash256 CohortMembers::keyed_fingerprint(const Hash256& fingerprint) const {
 
 std::vector<CohortMembers::Standing> CohortMembers::standings(
     std::span<const std::uint64_t> patients) const {
-  const std::vector<std::uint64_t> tags = keyed(patients);
-  std::vector<Standing> found(tags.size());
-  for (std::size_t i = 0; i < tags.size(); ++i) {
-    found[i].has_withdrawn = has_tag(withdrawn_.certain, tags[i]);
-    for (const auto& [cohort, members] : cohorts_) {
-      if (has_tag(members.certain, tags[i])) found[i].cohort = &cohort;
-    }
+  std::vector<Standing> found;
+  found.reserve(patients.size());
+  for (const std::uint64_t id : keys_.patients(patients)) found.push_back(standing_of(id));
+  return found;
+}
+
+CohortMembers::Standing CohortMembers::standing_of(std::uint64_t keyed) const {
+  Standing found{.has_withdrawn = has_tag(withdrawn_.certain, keyed)};
+  for (const auto& [cohort, members] : cohorts_) {
+    if (has_tag(members.certain, keyed)) found.cohort = &cohort;
   }
   return found;
 }
@@ -189,6 +185,10 @@ Status CohortMembers::add(const std::string& cohort, NoteTags tags, const RunPat
     tags.likely.push_back(data_set_tag(dataset, std::nullopt));
   }
   tags.settle();
+  return store(cohort, tags);
+}
+
+Status CohortMembers::store(const std::string& cohort, const NoteTags& tags) {
   NoteTags& members = cohorts_[cohort];
   NoteTags all = members.joined(tags);
   if (all == members) return {};
@@ -197,10 +197,21 @@ Status CohortMembers::add(const std::string& cohort, NoteTags tags, const RunPat
   return {};
 }
 
+Status CohortMembers::enrol_renamed(const RunPatients& run) {
+  for (const CohortPatients& own : run.renamed) {
+    NoteTags tags{keys_.patients(own.patients), {}};
+    std::erase_if(tags.certain, [this](auto id) { return standing_of(id).cohort != nullptr; });
+    tags.settle();
+    HIPPOCRYPT_TRY_VOID(store(own.cohort, tags));
+  }
+  return {};
+}
+
 Status CohortMembers::enrol(const RunPatients& run) {
+  HIPPOCRYPT_TRY_VOID(enrol_renamed(run));
   std::vector<NoteTags> lists;
   for (const CohortPatients& own : run.cohorts) {
-    NoteTags& tags = lists.emplace_back(NoteTags{keyed(own.patients), {}});
+    NoteTags& tags = lists.emplace_back(NoteTags{keys_.patients(own.patients), {}});
     tags.settle();
     bool is_taken = common_notes(tags, withdrawn_) > 0;
     for (const auto& [cohort, members] : cohorts_)
@@ -223,16 +234,9 @@ Status CohortMembers::enrol_past_run(RunPatients run) {
     for (std::size_t i = 0; i < known.size(); ++i) {
       if (known[i].cohort == nullptr) others.push_back(own.patients[i]);
     }
-    HIPPOCRYPT_TRY_VOID(add(own.cohort, {keyed(others), {}}, run));
+    HIPPOCRYPT_TRY_VOID(add(own.cohort, {keys_.patients(others), {}}, run));
   }
   return {};
-}
-
-Status CohortMembers::withdraw(std::span<const std::uint64_t> patients) {
-  NoteTags tags{keyed(patients), {}};
-  tags.settle();
-  withdrawn_ = withdrawn_.joined(tags);
-  return write_tags(withdrawn_file(home_, hospital_), withdrawn_);
 }
 
 }  // namespace hippocrypt::privacy

@@ -1,8 +1,8 @@
 #pragma once
 // Which cohort each patient of an account belongs to, and who has withdrawn
 // (docs/explanation/cohorts.md). The ledger home keeps keyed hashes of their IDs in
-// cohorts/HOSPITAL/COHORT.tags and withdrawn/HOSPITAL.tags. A cohort's file also says which runs'
-// patients it holds, so that a lost or older file is noticed.
+// cohorts/HOSPITAL/COHORT.tags. A cohort's file also says which runs' patients it holds, so that a
+// lost or older file is noticed.
 
 #include <cstdint>
 #include <filesystem>
@@ -14,7 +14,7 @@
 
 #include "privacy/ledger/ledger_entry.hpp"
 #include "privacy/registry/note_tags.hpp"
-#include "privacy/registry/registry_file.hpp"
+#include "privacy/registry/tag_keys.hpp"
 
 namespace hippocrypt::privacy {
 
@@ -38,19 +38,20 @@ struct RunPatients {
   std::vector<CohortPatients> cohorts = {};  ///< in the run's order; new patients are in the last
   IdRule rule = {};
   Hash256 fingerprint{};  ///< of the training notes, without a key
+  /// Holds the new IDs of patients who were recognised by a note, in the cohorts that they stay in.
+  std::vector<CohortPatients> renamed = {};
+  bool are_ids_in_doubt = false;  ///< Some of those who join may be in another cohort.
 };
 
 /// Functions that write need the lock of the registry, which the caller holds.
 class CohortMembers {
  public:
-  /// Errors: those of read_tags.
+  /// Errors: those of read_tags and withdrawn_from_account.
   static Result<CohortMembers> read(const std::filesystem::path& home, const std::string& hospital,
                                     const HomeKey& key);
   /// Returns the cohorts that have a file, without reading any.
   static std::vector<std::string> cohorts_of(const std::filesystem::path& home,
                                              const std::string& hospital);
-  /// Returns the accounts from which any patient has withdrawn.
-  static std::vector<std::string> accounts_with_withdrawals(const std::filesystem::path& home);
 
   struct Standing {
     const std::string* cohort = nullptr;  ///< null: the patient is in none
@@ -58,6 +59,13 @@ class CohortMembers {
   };
   /// Returns one for each patient. The names are valid as long as this object.
   std::vector<Standing> standings(std::span<const std::uint64_t> patients) const;
+  /// Does the same for an ID that is already keyed.
+  Standing standing_of(std::uint64_t keyed) const;
+  /// Returns the keyed IDs of the account's withdrawals. Those without an account count too, unless
+  /// the account knows the ID as that of a patient of its own.
+  const std::vector<std::uint64_t>& withdrawn() const { return withdrawn_.certain; }
+  /// Returns the number of IDs in all cohorts.
+  std::size_t size() const;
 
   /// Returns whether only the split record has the patients of some rows, as in releases 0.2 and
   /// 0.3. They belong to the first cohort.
@@ -79,23 +87,24 @@ class CohortMembers {
   /// Does the same for a run that has ended, and passes over such patients. Errors: those of
   /// write_tags.
   Status enrol_past_run(RunPatients run);
-  /// Errors: those of write_tags.
-  Status withdraw(std::span<const std::uint64_t> patients);
 
   /// Returns what rows of the ledger call notes with this fingerprint.
   Hash256 keyed_fingerprint(const Hash256& fingerprint) const;
 
  private:
   CohortMembers(std::filesystem::path home, std::string hospital, const HomeKey& key);
-  std::vector<std::uint64_t> keyed(std::span<const std::uint64_t> patients) const;
+  Status read_withdrawn();
+  Status enrol_renamed(const RunPatients& run);
   bool holds_patients_of(const LedgerEntry& entry, const std::string& cohort,
                          std::optional<std::uint64_t> rule) const;
   bool split_record_has(const LedgerRow& row, const std::optional<IdRule>& rule) const;
   Status add(const std::string& cohort, NoteTags tags, const RunPatients& run);
+  Status store(const std::string& cohort, const NoteTags& tags);
 
   std::filesystem::path home_;
   std::string hospital_;
-  SecretBytes patient_key_, fingerprint_key_, note_key_;
+  TagKeys keys_;
+  SecretBytes fingerprint_key_, note_key_;
   std::map<std::string, NoteTags> cohorts_;  ///< `certain` has patients, and `likely` data sets
   NoteTags withdrawn_;
   NoteTags split_rule_;  ///< is empty without a split record

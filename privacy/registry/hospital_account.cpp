@@ -101,6 +101,11 @@ Status HospitalAccount::enrol_patients(const RunPatients& patients,
                                        std::span<const LedgerRow> rows) {
   HIPPOCRYPT_TRY(auto members, CohortMembers::read(place_.home, place_.hospital, file_.key));
   HIPPOCRYPT_TRY_VOID(members.check_recognised(rows, patients.rule, place_.cohorts.back()));
+  // A crash must not leave the patients on record without the doubt about them.
+  if (patients.are_ids_in_doubt) {
+    HIPPOCRYPT_TRY_VOID(record_overlaps(place_.home, place_.hospital,
+                                        {.doubtful_cohorts = {place_.cohorts.back()}}));
+  }
   return members.enrol(patients);
 }
 

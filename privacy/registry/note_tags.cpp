@@ -7,7 +7,9 @@
 #include "base/byte_reader.hpp"
 #include "base/file.hpp"
 #include "base/format_version.hpp"
-#include "base/hmac.hpp"
+#include "base/parallel.hpp"
+#include "base/short_hashes.hpp"
+#include "base/sort_by_hash.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -16,6 +18,7 @@ namespace {
 constexpr std::string_view tags_magic = "HPCRTAGS";
 constexpr std::uint64_t tags_version = 1;
 constexpr std::size_t most_tag_bytes = std::size_t{1} << 30;
+constexpr std::size_t tags_in_piece = 16'384;  // of work for one thread
 
 std::size_t matching_tags(const std::vector<std::uint64_t>& first,
                           const std::vector<std::uint64_t>& second) {
@@ -42,18 +45,26 @@ Result<NoteTags> parse_tags(ByteView bytes, const std::string& name) {
 
 }  // namespace
 
+void settle_tags(std::vector<std::uint64_t>& tags) {
+  sort_by_hash(tags, std::identity{});
+  tags.erase(std::unique(tags.begin(), tags.end()), tags.end());
+}
+
 void NoteTags::settle() {
-  for (auto* list : {&certain, &likely}) {
-    std::sort(list->begin(), list->end());
-    list->erase(std::unique(list->begin(), list->end()), list->end());
-  }
+  const std::size_t threads = likely.size() > tags_in_piece ? machine_threads() : 1;
+  run_pieces(2, threads,
+             [this](std::size_t list, std::size_t) { settle_tags(list == 0 ? certain : likely); });
 }
 
 NoteTags NoteTags::keyed(const SecretBytes& key) const {
   NoteTags tags = *this;
-  HmacSha256 hash{key};
+  const NumberHmac hash{key};
   for (auto* list : {&tags.certain, &tags.likely}) {
-    for (std::uint64_t& tag : *list) tag = tag_of(hash.restart().add(little_endian(tag)).finish());
+    run_ranges(list->size(), tags_in_piece, machine_threads(),
+               [&](std::size_t first, std::size_t count) {
+                 for (std::uint64_t& tag : std::span{*list}.subspan(first, count))
+                   tag = tag_of(hash.of(tag));
+               });
   }
   tags.settle();
   return tags;
@@ -85,11 +96,6 @@ bool has_tag(std::span<const std::uint64_t> tags, std::uint64_t tag) {
   for (std::size_t step = 64; end < tags.size() && tags[end] <= tag; step *= 2)
     end = std::min(end + step, tags.size());
   return std::ranges::binary_search(tags.subspan(begin, end - begin), tag);
-}
-
-std::size_t renamed_notes(const NoteTags& first, const NoteTags& second) {
-  const std::size_t texts = matching_tags(first.likely, second.likely);
-  return texts - std::min(texts, matching_tags(first.certain, second.certain));
 }
 
 std::size_t common_notes(const NoteTags& first, const NoteTags& second) {

@@ -35,8 +35,8 @@ std::uint64_t tag_of(const Hash256& hash);
 /// Returns whether an ascending list of hashes has `tag`.
 bool has_tag(std::span<const std::uint64_t> tags, std::uint64_t tag);
 
-/// Returns how many texts both have under different IDs.
-std::size_t renamed_notes(const NoteTags& first, const NoteTags& second);
+/// Sorts the list and removes duplicates.
+void settle_tags(std::vector<std::uint64_t>& tags);
 
 /// Returns how many notes both have, or 0 if chance explains the matches: none is certain, and the
 /// likely ones are fewer than three or than a fifth of the shorter list.

@@ -1,5 +1,6 @@
 #include "privacy/registry/overlap_record.hpp"
 
+#include <algorithm>
 #include <set>
 
 #include "base/file.hpp"
@@ -24,11 +25,17 @@ Status record_names(const std::filesystem::path& folder, const std::vector<std::
 
 }  // namespace
 
+bool has_ids_in_doubt(const KnownOverlaps& known, const std::vector<std::string>& cohorts) {
+  return std::ranges::find_first_of(cohorts, known.doubtful_cohorts) != cohorts.end();
+}
+
 Status record_overlaps(const std::filesystem::path& home, const std::string& hospital,
                        const KnownOverlaps& overlaps) {
   HIPPOCRYPT_TRY_VOID(record_names(overlap_folder(home, hospital, "accounts"), overlaps.accounts));
   HIPPOCRYPT_TRY_VOID(
       record_names(overlap_folder(home, hospital, "internal"), overlaps.internal_runs));
+  HIPPOCRYPT_TRY_VOID(
+      record_names(overlap_folder(home, hospital, "doubts"), overlaps.doubtful_cohorts));
   return record_names(overlap_folder(home, hospital, "public"), overlaps.public_runs);
 }
 
@@ -50,6 +57,8 @@ KnownOverlaps known_overlaps(const std::filesystem::path& home, const std::strin
     known.public_runs.push_back(file.filename().string());
   for (const auto& file : folder_entries(overlap_folder(home, hospital, "internal")))
     known.internal_runs.push_back(file.filename().string());
+  for (const auto& file : folder_entries(overlap_folder(home, hospital, "doubts")))
+    known.doubtful_cohorts.push_back(file.filename().string());
   return known;
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 // The uses of an account's notes that its ledger does not count. Each is an empty file in the
-// ledger home, overlaps/NAME/accounts/OTHER, overlaps/NAME/public/RUN or
-// overlaps/NAME/internal/RUN, which is never removed.
+// ledger home, overlaps/NAME/accounts/OTHER, overlaps/NAME/public/RUN,
+// overlaps/NAME/internal/RUN or overlaps/NAME/doubts/COHORT, which is never removed.
 
 #include <filesystem>
 #include <string>
@@ -16,9 +16,14 @@ struct KnownOverlaps {
   std::vector<std::string> public_runs = {};  ///< that learned some of them without noise
   /// These learned them for use inside the hospital, which weakens no statement.
   std::vector<std::string> internal_runs = {};
+  /// Some patients who joined these cohorts may be in others under other IDs.
+  std::vector<std::string> doubtful_cohorts = {};
 
   bool empty() const { return accounts.empty() && public_runs.empty(); }
 };
+
+/// Returns whether a run on these cohorts may have used a patient of another one.
+bool has_ids_in_doubt(const KnownOverlaps& known, const std::vector<std::string>& cohorts);
 
 /// Adds to the account's record, durably. One file serves both accounts, so that a crash cannot
 /// leave one of them unaware. Errors: io.

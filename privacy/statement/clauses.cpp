@@ -43,6 +43,13 @@ const Clauses& not_covered() {
       {"reused_states",
        "if a hospital keeps its hidden states for a later run, or resumes a run, a blind server "
        "can tell whether its notes have changed"},
+      {"inference_lengths",
+       "if a hospital generates, extracts, classifies or evaluates through a blind server, that "
+       "server and the network see the number of requests and how many tokens each input and each "
+       "written answer has"},
+      {"recognised_notes",
+       "a reservation about overlapping accounts or changed IDs shows that some patient's note was "
+       "already known"},
       {"general_findings", "the model can reveal what is true of patients in general"}};
   return all;
 }
@@ -123,7 +130,8 @@ const Clauses& assumptions_with_subject() {
        "about these patients"},
       {"separate_cohorts",
        "epsilon is the largest over the cohorts that the runs name, which assumes that each "
-       "hospital has kept its account, and that no returning patient had a new ID"}};
+       "hospital has kept its account, that no patient returned with both a new ID and only new "
+       "notes, and that no two patients have the same distinctive note"}};
   return all;
 }
 
@@ -168,6 +176,9 @@ const Clauses& possible_reservations() {
       {"notes_declared_public",
        "some of the notes were also declared public and trained on without noise, so no epsilon "
        "holds for a model that descends from that training"},
+      {"ids_in_doubt",
+       "patients who seemed new may be those of an earlier cohort under other IDs, so their "
+       "epsilon is that of all cohorts composed"},
       {"own_ledger",
        "this run kept a record of its own, so other training on the same patients is not counted"},
       {"stopped_early",

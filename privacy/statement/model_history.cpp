@@ -19,7 +19,8 @@ bool begins_with_runs(const std::vector<StatedRun>& all, const std::vector<State
 constexpr std::array hospital_weaknesses{
     &StatedHospital::no_noise,          &StatedHospital::seeded,
     &StatedHospital::bypassed_account,  &StatedHospital::accounts_overlap,
-    &StatedHospital::starts_from_notes, &StatedHospital::notes_declared_public};
+    &StatedHospital::starts_from_notes, &StatedHospital::notes_declared_public,
+    &StatedHospital::ids_in_doubt};
 
 /// Each party's copy of a run knows the weaknesses of other hospitals.
 void add_weaknesses(const StatedRun& from, StatedRun& to) {
@@ -107,6 +108,12 @@ bool ModelHistory::has_shared_noise(bool with_local) const {
 
 bool ModelHistory::has_cohorts() const {
   return std::ranges::any_of(charged(), [](const StatedRun* run) { return !run->cohorts.empty(); });
+}
+
+bool ModelHistory::has_ids_in_doubt() const {
+  return std::ranges::any_of(charged(), [](const StatedRun* run) {
+    return std::ranges::any_of(run->hospitals, &StatedHospital::ids_in_doubt);
+  });
 }
 
 bool StatedRun::lacks_noise() const {

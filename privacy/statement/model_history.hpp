@@ -30,6 +30,7 @@ struct StatedHospital {
   bool is_local = false;
   bool starts_from_notes = false;           ///< the run descends from a public run on its notes
   std::optional<Collusion> collusion = {};  ///< It accompanies `epsilon`.
+  bool ids_in_doubt = false;  ///< Patients of the run's cohorts may be in others under other IDs.
 
   bool operator==(const StatedHospital&) const = default;
 };
@@ -85,6 +86,7 @@ struct ModelHistory {
   bool lacks_noise() const;
   /// Returns whether any run names its cohorts.
   bool has_cohorts() const;
+  bool has_ids_in_doubt() const;
   /// Returns whether a run or a ledger had shared noise. Local ledgers count only on request.
   bool has_shared_noise(bool with_local = false) const;
 };

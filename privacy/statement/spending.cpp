@@ -37,6 +37,10 @@ std::string spending_range(const Spending& before, double after) {
   return fmt::format("epsilon from {} to {}", spent_cell(before), epsilon_text(after));
 }
 
+std::string limit_text(double epsilon, double delta) {
+  return std::isinf(epsilon) ? "unlimited" : fmt::format("{:g} at delta {:g}", epsilon, delta);
+}
+
 std::string cost_text(double epsilon) { return fmt::format("at a cost of epsilon {:g}", epsilon); }
 
 }  // namespace hippocrypt::privacy

@@ -31,6 +31,9 @@ std::string worst_spending(std::span<const Spending> accounts);
 /// Returns "epsilon from 1.0000 to 2.2600", which follows a verb such as "takes".
 std::string spending_range(const Spending& before, double after);
 
+/// Returns "8 at delta 1e-05".
+std::string limit_text(double epsilon, double delta);
+
 /// Returns "at a cost of epsilon 2" for a count or an evaluation with this setting.
 std::string cost_text(double epsilon);
 

@@ -80,6 +80,13 @@ bool may_have_used(const StatedRun& run, const std::string& cohort) {
   return run.ledger != "dataset" || std::ranges::count(cohorts_or_first(run.cohorts), cohort) > 0;
 }
 
+/// Returns whether one patient may be in several cohorts: on two accounts, or under two IDs.
+bool mixes_cohorts(const StatedRun* run) {
+  return std::ranges::any_of(run->hospitals, [](const StatedHospital& one) {
+    return one.accounts_overlap || one.ids_in_doubt;
+  });
+}
+
 /// Returns the different sets of runs that one patient may have been in.
 std::set<StatedRuns> runs_by_cohort(const StatedRuns& runs) {
   constexpr std::size_t most_cohorts = 256;  // More would take too long, and count as one.
@@ -87,11 +94,8 @@ std::set<StatedRuns> runs_by_cohort(const StatedRuns& runs) {
   for (const StatedRun* run : runs) {
     for (std::string& cohort : cohorts_or_first(run->cohorts)) cohorts.insert(std::move(cohort));
   }
-  // Two overlapping accounts may have one patient in different cohorts.
-  const auto overlaps = [](const StatedRun* run) {
-    return std::ranges::any_of(run->hospitals, &StatedHospital::accounts_overlap);
-  };
-  if (cohorts.size() < 2 || cohorts.size() > most_cohorts || std::ranges::any_of(runs, overlaps))
+  if (cohorts.size() < 2 || cohorts.size() > most_cohorts ||
+      std::ranges::any_of(runs, mixes_cohorts))
     return {runs};
   std::set<StatedRuns> sets;
   for (const std::string& cohort : cohorts) {
@@ -165,6 +169,7 @@ void add_reservations(const StatedRun& run, bool has_noise, Clauses& found) {
   if (run.bound && run.bound->sharing.is_shared())
     add("overlap_shares_noise", &StatedHospital::accounts_overlap);
   add("notes_declared_public", &StatedHospital::notes_declared_public);
+  add("ids_in_doubt", &StatedHospital::ids_in_doubt);
 }
 
 /// Returns whether loss_of holds for this hospital's part in the run.
@@ -222,7 +227,8 @@ Statement state_model(const ModelHistory& history, const std::optional<PrivacyLo
   statement.has_shared_noise = history.has_shared_noise();
   statement.reservations = reservations_of(history);
   statement.further_assumptions = named_assumptions(history);
-  if (history.has_cohorts()) statement.further_assumptions.push_back(clause("separate_cohorts"));
+  if (history.has_cohorts() && std::ranges::none_of(runs, mixes_cohorts))
+    statement.further_assumptions.push_back(clause("separate_cohorts"));
   if (!runs.empty() && !statement.epsilon && statement.reservations.empty())
     statement.reservations.push_back(clause("unknown_epsilon"));
   if (!statement.reservations.empty()) statement.status = StatementStatus::unconfirmed;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "privacy/accounting/cohort_limit.hpp"
 #include "privacy/statement/figures.hpp"
 
 namespace hippocrypt::privacy {
@@ -32,10 +33,11 @@ std::vector<std::vector<std::string>> figures_behind(const ModelHistory& history
           {name, epsilon_text(*epsilon) + collusion_suffix(collusion), delta_text(delta)});
   };
   for (const StatedRun* run : history.charged()) {
+    const std::string cohorts =
+        history.has_cohorts() && run->ledger != "run"
+            ? fmt::format(" of the cohort {}", fmt::join(cohorts_or_first(run->cohorts), " or "))
+            : "";
     if (run->bound) {
-      const std::string cohorts =
-          run->cohorts.empty() ? ""
-                               : fmt::format(" of the cohort {}", fmt::join(run->cohorts, " or "));
       add(fmt::format("run {} alone, at most, for each {}{}", run->run, run->unit, cohorts),
           run->planned_epsilon, run->collusion, run->delta + run->bound->overflow_delta);
     }
@@ -46,11 +48,27 @@ std::vector<std::vector<std::string>> figures_behind(const ModelHistory& history
     if (most == run->hospitals.end()) continue;
     // A smaller figure beside the bound would be mistaken for the guarantee.
     if (run->bound && shown(*most) <= run->planned_epsilon) continue;
-    add(fmt::format("ledger of {} after run {}, the highest known", most->name, run->run),
+    add(fmt::format("ledger of {} after run {}{}, the highest known", most->name, run->run,
+                    cohorts.empty() ? "" : ", for patients" + cohorts),
         shown(*most), most->collusion, most->delta);
   }
   if (!rows.empty()) rows.insert(rows.begin(), {"figure", "epsilon", "delta"});
   return rows;
+}
+
+std::string account_sentences(const StatedAccount& account) {
+  const PrivacyLoss& spent = account.spent;
+  const std::string text = fmt::format(
+      "All training on {} has spent epsilon {}, and its budget is {}. Deleting a model gives none "
+      "of it back.",
+      account.cohort.empty() ? "the hospital's record" : "the hospital's cohort " + account.cohort,
+      epsilon_text(spent.epsilon.value_or(HUGE_VAL)) + collusion_suffix(spent.collusion),
+      account.limit);
+  if (account.other_cohorts.empty()) return text;
+  return fmt::format(
+      "{} A cohort is a group of patients with a budget of its own. That figure does not count the "
+      "hospital's other cohorts ({}), which may have spent more.",
+      text, fmt::join(account.other_cohorts, ", "));
 }
 
 }  // namespace
@@ -143,7 +161,8 @@ std::vector<Passage> scope_summaries(bool has_shared_noise) {
       clause("task_settings").sentence(),
       "Run folders, internal reports and extracted "
       "tables hold exact data. The aggregator sees timing, and can learn that you have more "
-      "patients than declared. The model can reveal what is true of patients in general."};
+      "patients than declared. A blind server that serves the trained model sees how long inputs "
+      "and answers are. The model can reveal what is true of patients in general."};
   passages[2].items = {
       "Each patient has one ID, one hospital and one account. Only the stated models learned from "
       "these patients, no settings were tuned on them, and this machine is protected."};
@@ -179,18 +198,13 @@ std::string sharing_line(StatementStatus status, std::string_view page) {
   return fmt::format("{}: {}\n", words, page);
 }
 
-Passage lay_passage(const PrivacyLoss& model, const PrivacyLoss& account, std::string_view budget,
-                    std::string_view unit) {
-  const std::string spent = fmt::format(
-      "All training on the hospital's record has spent epsilon {}, and its budget is {}. "
-      "Deleting a model gives none of it back.",
-      epsilon_text(account.epsilon.value_or(HUGE_VAL)) + collusion_suffix(account.collusion),
-      budget);
+Passage lay_passage(const PrivacyLoss& model, const StatedAccount& account, std::string_view unit) {
+  const std::string spent = account_sentences(account);
   if (!model.epsilon) {
     return {"No guarantee for the model as a whole",
-            {account.epsilon ? "For the reasons above, this statement vouches only for the "
-                               "training on the hospital's record."
-                             : odds_sentences(model, unit),
+            {account.spent.epsilon ? "For the reasons above, this statement vouches only for the "
+                                     "training on the hospital's record."
+                                   : odds_sentences(model, unit),
              spent}};
   }
   return {"How patients are protected",
@@ -229,7 +243,7 @@ std::string claim_sentence(std::string_view unit) {
 
 std::string claim_line(std::string_view unit) {
   return fmt::format(
-      "a ledger's epsilon is what all its runs have spent, for adding or removing one {}\n"
+      "a ledger's epsilon is what all runs on a cohort have spent, for adding or removing one {}\n"
       "(`hippocrypt budget RUN --statement` states the model's guarantee and assumptions)\n",
       whole_unit(unit));
 }
@@ -276,8 +290,14 @@ std::string composition_remark(std::optional<double> sequential) {
     return ", which is composed with training, as the ledger cannot prove that their patients "
            "differ";
   return " on patients who were never trained on, so the larger epsilon counts; if a patient's ID "
-         "changed between runs, the bound is " +
+         "changed between runs on the same cohort, the bound is " +
          epsilon_text(*sequential);
+}
+
+std::string all_cohorts_remark(double epsilon, double delta) {
+  return fmt::format(
+      "a patient who is in all cohorts under different IDs has epsilon {} at delta {:g}",
+      epsilon_text(epsilon), delta);
 }
 
 std::string embedding_figures(double release, double all, double delta) {

@@ -35,9 +35,16 @@ std::string sharing_sentence(const Statement& statement);
 /// Says the same in a line that ends with the page's path.
 std::string sharing_line(StatementStatus status, std::string_view page);
 
+/// Describes the part of a hospital's account that a statement is about.
+struct StatedAccount {
+  PrivacyLoss spent;
+  std::string limit;   ///< with its delta
+  std::string cohort;  ///< is empty if the account has only the first
+  std::vector<std::string> other_cohorts = {};
+};
+
 /// Explains a model's loss and that of a hospital's account to lay readers.
-Passage lay_passage(const PrivacyLoss& model, const PrivacyLoss& account, std::string_view budget,
-                    std::string_view unit);
+Passage lay_passage(const PrivacyLoss& model, const StatedAccount& account, std::string_view unit);
 /// Says how much likelier any conclusion becomes, or that nothing limits it.
 std::string odds_sentences(const PrivacyLoss& loss, std::string_view unit);
 
@@ -56,6 +63,9 @@ std::vector<std::string> step_caveats(std::uint64_t all, std::uint64_t without_n
                                       std::uint64_t seeded, std::uint64_t replace_one);
 /// Says how evaluations enter a ledger's figure. `sequential` is given if they compose in parallel.
 std::string composition_remark(std::optional<double> sequential);
+
+/// Says what a patient has lost who is in all cohorts of an account, without a full stop.
+std::string all_cohorts_remark(double epsilon, double delta);
 
 /// Returns the figures of one `release` of noisy embeddings, and of `all` on record.
 std::string embedding_figures(double release, double all, double delta);

@@ -19,7 +19,7 @@ PrivacyRow privacy_row_of(const HospitalBudget& budget) {
   const auto& report = budget.report;
   auto remarks = privacy::remarks(report.spent, report.steps, report.delta);
   for (auto& caveat : report.caveats()) remarks.push_back(std::move(caveat));
-  return {budget.name,        report.spent.epsilon, report.budget,   report.rounds_that_fit,
+  return {budget.subject(),   report.spent.epsilon, report.budget,   report.rounds_that_fit,
           report.delta_total, std::move(remarks),   report.collusion};
 }
 

@@ -1,5 +1,7 @@
 #include "records/runs/account_history.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 #include <map>
@@ -33,6 +35,7 @@ std::vector<AccountRun> runs_in_cohort(std::span<const privacy::LedgerRow> rows,
     run.last_row = id;
     run.last_charge = entry.unix_time_s;
     run.limit = limit_in(entry, report.cohort);
+    run.limit_delta = entry.delta;
   }
   std::vector<AccountRun> runs;
   runs.reserve(by_name.size());
@@ -46,7 +49,7 @@ std::vector<RecordedRaise> raises_in_cohort(std::span<const privacy::LedgerRow> 
   std::vector<RecordedRaise> raises;
   privacy::RecordedLimits limits;
   for (const privacy::LedgerRow& row : rows) {
-    for (const privacy::LimitRaise& raise : limits.raised_by(row.entry.cohorts)) {
+    for (const privacy::LimitRaise& raise : limits.raised_by(row.entry.cohorts, row.entry.delta)) {
       if (raise.cohort == cohort) raises.push_back({raise, row.entry.run, row.entry.unix_time_s});
     }
     limits.add(row.entry);
@@ -63,6 +66,11 @@ Result<CohortHistory> read_cohort(std::span<const privacy::LedgerRow> rows,
   HIPPOCRYPT_TRY(history.report, budget_report(rows, whole.unit, whole.delta, HUGE_VAL, options));
   history.runs = runs_in_cohort(rows, history.report);
   history.raises = raises_in_cohort(rows, cohort);
+  history.limit_delta = privacy::RecordedLimits{rows}.delta_of(cohort).value_or(whole.delta);
+  history.at_limit_delta = {.epsilon = history.report.spent.epsilon,
+                            .collusion = history.report.collusion};
+  if (history.limit_delta != whole.delta)
+    history.at_limit_delta = guarantee_of(rows_of_cohort(rows, cohort), history.limit_delta);
   options.most_pld_rows = 1;
   for (AccountRun& run : history.runs) {
     HIPPOCRYPT_TRY(const auto after, budget_report(rows.first(run.last_row), whole.unit,
@@ -74,20 +82,23 @@ Result<CohortHistory> read_cohort(std::span<const privacy::LedgerRow> rows,
   return history;
 }
 
-void add_limit(ordered_json& object, const std::optional<double>& limit, double epsilon) {
+/// Nothing is said to be left unless `epsilon` is at the limit's own delta.
+void add_limit(ordered_json& object, const std::optional<double>& limit, double limit_delta,
+               double epsilon, double delta) {
   object["limit"] = or_null(limit);
-  object["left"] = limit ? ordered_json(left_of(*limit, epsilon)) : nullptr;
+  object["left"] = limit && limit_delta == delta ? ordered_json(left_of(*limit, epsilon)) : nullptr;
+  object["limit_delta"] = limit ? ordered_json(limit_delta) : nullptr;
 }
 
-ordered_json account_run_json(const AccountRun& run, const std::string& cohort) {
+ordered_json account_run_json(const AccountRun& run, const privacy::BudgetReport& report) {
   ordered_json json{{"run", run.run},
                     {"rounds", run.rounds},
                     {"steps", run.steps},
                     {"epsilon", run.epsilon},
                     {"last_charge", utc_text(run.last_charge)}};
   if (run.collusion) json["collusion_epsilon"] = run.collusion->epsilon;
-  json["cohort"] = cohort;
-  add_limit(json, run.limit, run.epsilon);
+  json["cohort"] = report.cohort;
+  add_limit(json, run.limit, run.limit_delta, run.epsilon, report.delta);
   return json;
 }
 
@@ -95,22 +106,28 @@ ordered_json cohort_json(const CohortHistory& cohort) {
   const privacy::BudgetReport& report = cohort.report;
   ordered_json json{{"cohort", report.cohort}, {"epsilon", report.spent.epsilon}};
   federation::write_collusion(json, report.collusion);
-  add_limit(json, cohort.limit, report.spent.epsilon);
+  add_limit(json, cohort.limit, cohort.limit_delta, cohort.at_limit_delta.epsilon,
+            cohort.limit_delta);
+  json["at_limit_delta"] = {{"epsilon", cohort.at_limit_delta.epsilon},
+                            {"delta", cohort.limit_delta}};
+  federation::write_collusion(json["at_limit_delta"], cohort.at_limit_delta.collusion);
   json["runs"] = json["rounds"] = json["raises"] = ordered_json::array();
-  for (const AccountRun& run : cohort.runs)
-    json["runs"].push_back(account_run_json(run, report.cohort));
+  for (const AccountRun& run : cohort.runs) json["runs"].push_back(account_run_json(run, report));
   for (const privacy::BudgetReportRow& row : report.rows) {
     ordered_json round{
         {"run", row.run}, {"round", row.round}, {"steps", row.steps}, {"epsilon", row.epsilon}};
     if (report.collusion) round["collusion_epsilon"] = row.collusion_epsilon;
-    add_limit(round, row.limit, row.epsilon);
+    add_limit(round, row.limit, row.limit_delta, row.epsilon, report.delta);
     json["rounds"].push_back(std::move(round));
   }
   for (const RecordedRaise& raise : cohort.raises) {
     json["raises"].push_back({{"run", raise.run},
                               {"time", utc_text(raise.unix_time_s)},
                               {"from", raise.from},
-                              {"to", raise.to}});
+                              {"to", raise.to},
+                              {"from_delta", raise.from_delta},
+                              {"to_delta", raise.to_delta},
+                              {"new_cohort", raise.is_new_cohort}});
   }
   return json;
 }
@@ -139,8 +156,31 @@ Result<std::vector<AccountHistory>> read_account_histories(const std::filesystem
       HIPPOCRYPT_TRY(account.cohorts.emplace_back(),
                      read_cohort(rows, cohort, account.report, options));
     }
+    if (account.cohorts.size() > 1)
+      account.epsilon_of_all_cohorts = privacy::epsilon_of_all_cohorts(rows, delta);
+    HIPPOCRYPT_TRY(account.withdrawals, privacy::withdrawal_history(home, account.hospital));
   }
   return accounts;
+}
+
+ordered_json to_json(const privacy::WithdrawalHistory& withdrawals) {
+  ordered_json list = ordered_json::array();
+  for (std::size_t i = 0; i < withdrawals.undated; ++i) list.push_back({{"time", nullptr}});
+  for (const std::int64_t time : withdrawals.times) list.push_back({{"time", utc_text(time)}});
+  return list;
+}
+
+std::string withdrawals_text(const privacy::WithdrawalHistory& withdrawals) {
+  const std::size_t count = withdrawals.times.size() + withdrawals.undated;
+  if (count == 0) return {};
+  std::string text =
+      count == 1 ? "1 patient has withdrawn" : fmt::format("{} patients have withdrawn", count);
+  if (!withdrawals.times.empty())
+    text += fmt::format(", {}at {} UTC", count == 1 ? "" : "the last ",
+                        utc_text(withdrawals.times.back()));
+  if (withdrawals.undated > 0)
+    text += fmt::format("; release 0.4.0 recorded {} without a date", withdrawals.undated);
+  return text;
 }
 
 ordered_json to_json(const AccountHistory& account) {
@@ -159,7 +199,11 @@ ordered_json to_json(const AccountHistory& account) {
                     {"public_runs", account.overlaps.public_runs},
                     {"internal_runs", account.overlaps.internal_runs},
                     {"runs", std::move(runs)},
-                    {"cohorts", std::move(cohorts)}};
+                    {"cohorts", std::move(cohorts)},
+                    {"cohort", account.report.cohort},
+                    {"epsilon_of_all_cohorts", or_null(account.epsilon_of_all_cohorts)},
+                    {"cohorts_in_doubt", account.overlaps.doubtful_cohorts},
+                    {"withdrawals", to_json(account.withdrawals)}};
   federation::write_collusion(json, account.report.collusion);
   return json;
 }

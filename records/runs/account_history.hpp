@@ -11,6 +11,7 @@
 #include "privacy/ledger/budget_report.hpp"
 #include "privacy/ledger/cohort_rows.hpp"
 #include "privacy/registry/overlap_record.hpp"
+#include "privacy/registry/withdrawal_record.hpp"
 
 namespace hippocrypt::app {
 
@@ -23,6 +24,7 @@ struct AccountRun {
   std::optional<double> limit = {};  ///< at its last charge; earlier releases recorded none
   double epsilon = 0;                ///< of the cohort, after the run's last charge
   std::optional<privacy::Collusion> collusion = {};
+  double limit_delta = 0;
 };
 
 struct RecordedRaise : privacy::LimitRaise {
@@ -35,6 +37,8 @@ struct CohortHistory {
   std::optional<double> limit;        ///< today's
   std::vector<AccountRun> runs = {};  ///< in the order of their last charges
   std::vector<RecordedRaise> raises = {};
+  double limit_delta = 0;                  ///< is the report's delta if there is no limit
+  privacy::Guarantee at_limit_delta = {};  ///< what the limit has to be compared with
 };
 
 struct AccountHistory {
@@ -42,6 +46,8 @@ struct AccountHistory {
   privacy::BudgetReport report;  ///< of the cohort that has spent the most
   privacy::KnownOverlaps overlaps;
   std::vector<CohortHistory> cohorts = {};  ///< in the order of their first use
+  privacy::WithdrawalHistory withdrawals = {};
+  std::optional<double> epsilon_of_all_cohorts = {};  ///< if there are several
 };
 
 /// Errors: those of Ledger::open_to_read and budget_report.
@@ -50,6 +56,10 @@ Result<std::vector<AccountHistory>> read_account_histories(const std::filesystem
 
 /// An infinite or unknown limit is null, and so is what is left of it.
 nlohmann::ordered_json to_json(const AccountHistory& account);
+
+nlohmann::ordered_json to_json(const privacy::WithdrawalHistory& withdrawals);
+/// Says how many patients have withdrawn and when, without a full stop; nothing if none has.
+std::string withdrawals_text(const privacy::WithdrawalHistory& withdrawals);
 
 /// Returns what is left of a limit, rounded down so that it adds up with what is spent.
 double left_of(double limit, double epsilon);

@@ -51,6 +51,7 @@ struct ModelExamples {
   std::vector<ModelError> errors = {};
   std::map<std::string, std::size_t> totals = {};  ///< by kind of error
   std::vector<ComparedAnswer> answers = {};
+  std::size_t withdrawn = 0;  ///< counts the documents that were scored and may not be quoted
 };
 
 inline constexpr std::size_t most_shown_errors = 20;  ///< of each kind

@@ -16,6 +16,7 @@
 #include "privacy/ledger/ledger.hpp"
 #include "privacy/ledger/ledger_accountant.hpp"
 #include "privacy/registry/ledger_head.hpp"
+#include "privacy/statement/spending.hpp"
 #include "privacy/statement/wording.hpp"
 #include "records/runs/account_history.hpp"
 
@@ -32,14 +33,28 @@ std::vector<std::string> remarks_of(const privacy::BudgetReport& report) {
   return privacy::remarks(report.spent, report.steps, report.delta);
 }
 
+std::string cohort_remark(const privacy::BudgetReport& report) {
+  const std::string text = "these figures are those of the cohort " + report.cohort;
+  if (report.other_cohorts.empty()) return text;
+  return text + "; `budget --accounts` also has those of " + word_list(report.other_cohorts, "and");
+}
+
 /// Returns all that qualifies an account's figure, with what limits the guarantee first.
 std::vector<std::string> qualifications_of(const privacy::BudgetReport& report) {
   privacy::StepCounts capped;  // the statement has the other caveats
   capped.all = report.counts.all;
   capped.replace_one = report.counts.replace_one;
   std::vector<std::string> all = privacy::caveats(capped);
-  if (report.cohort != privacy::first_cohort)
-    all.push_back("these figures are those of the cohort " + report.cohort);
+  if (report.names_cohort()) all.push_back(cohort_remark(report));
+  if (report.epsilon_if_ids_changed) {
+    all.push_back(privacy::clause("ids_in_doubt").text + "; " +
+                  privacy::all_cohorts_remark(*report.epsilon_if_ids_changed, report.delta));
+  }
+  if (report.limit_delta) {
+    all.push_back(fmt::format("its limit is now {}, but these figures are at the run's delta",
+                              privacy::limit_text(report.budget, *report.limit_delta)));
+  }
+  if (!report.withdrawals.empty()) all.push_back(withdrawals_text({report.withdrawals}));
   if (!report.rows.empty() && !report.rows.back().limit) {
     all.push_back(
         fmt::format("this includes the run {}, whose budget the ledger does not record and which "
@@ -154,7 +169,11 @@ Result<std::vector<HospitalBudget>> read_budgets(const std::filesystem::path& ru
     const auto& charged = report.rows.empty() ? report.evaluation.rows : report.rows;
     HospitalBudget budget{hospital.name, {}, std::nullopt, ledger.head_hash()};
     if (!charged.empty()) budget.last = rows[charged.back().id - 1].entry;
-    budget.report = budget.last ? std::move(report) : untouched(hospital, record, options);
+    budget.report = budget.last ? report : untouched(hospital, record, options);
+    budget.report.other_cohorts = std::move(report.other_cohorts);
+    budget.report.withdrawals = std::move(report.withdrawals);
+    if (!privacy::known_overlaps_of_ledger(path).doubtful_cohorts.empty())
+      budget.report.epsilon_if_ids_changed = privacy::epsilon_of_all_cohorts(rows, record.delta);
     // A row of an earlier release has no limit, but a run knows the one that it had itself.
     for (privacy::BudgetReportRow& row : budget.report.rows) {
       if (!row.limit && row.run == record.run) row.limit = hospital.budget;
@@ -194,7 +213,10 @@ ordered_json to_json(double delta, const std::vector<HospitalBudget>& budgets) {
     }
     hospitals.push_back({{"name", name},
                          {"cohort", report.cohort},
+                         {"other_cohorts", report.other_cohorts},
                          {"budget", report.budget},
+                         {"budget_delta", report.limit_delta.value_or(report.delta)},
+                         {"withdrawals", to_json(privacy::WithdrawalHistory{report.withdrawals})},
                          {"epsilon", report.spent.epsilon},
                          {"epsilon_rdp", report.spent.rdp.epsilon},
                          {"epsilon_pld", or_null(report.spent.pld)},
@@ -320,7 +342,7 @@ EpsilonPlot budget_plot(const federation::RunRecord& record,
   std::string unit = "patient";
   for (const HospitalBudget& budget : budgets) {
     EpsilonCurve curve;
-    curve.hospital = budget.name;
+    curve.hospital = budget.subject();
     curve.budget = budget.report.budget;
     const privacy::BudgetReportRow* last = nullptr;
     for (const auto& row : budget.report.rows) {

@@ -21,6 +21,11 @@ struct HospitalBudget {
   /// The account's last row, and the hash at the head of its ledger.
   std::optional<privacy::LedgerEntry> last = std::nullopt;
   Hash256 head{};
+
+  /// Returns whose figures these are, such as "anna" or "anna, cohort 2025".
+  std::string subject() const {
+    return report.names_cohort() ? name + ", cohort " + report.cohort : name;
+  }
 };
 
 /// Opens and verifies every hospital's ledger. A ledger that does not exist although the record

@@ -55,8 +55,9 @@ std::string spending_line(const StoredResult& result) {
   if (!federation::is_private(result.record) && result.record.rounds_planned > 0) return {};
   std::vector<privacy::Spending> accounts;
   accounts.reserve(result.budgets.size());
-  for (const auto& [name, report, last, head] : result.budgets)
-    accounts.push_back({report.spent.epsilon, report.collusion, report.budget, name});
+  for (const HospitalBudget& one : result.budgets)
+    accounts.push_back(
+        {one.report.spent.epsilon, one.report.collusion, one.report.budget, one.subject()});
   return worst_spending(accounts);
 }
 

@@ -7,6 +7,7 @@
 
 #include "base/file.hpp"
 #include "federation/client/data/run_notes.hpp"
+#include "federation/client/data/withdrawn_patients.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
 #include "federation/journal/journal_file.hpp"
 #include "notes/option_table.hpp"
@@ -101,6 +102,15 @@ std::optional<NotesChange> notes_change(const std::filesystem::path& run_folder,
                        true};
   }
   if (has_texts || chosen == nullptr) return std::nullopt;
+  if (chosen->report.count_of("withdrawn") > 0) {
+    return NotesChange{
+        .sentence = fmt::format(
+            "{} of {} differ from those that the run began with, and patients in them have "
+            "withdrawn; if they did so since it began, the run may no longer use its notes, so "
+            "leave it as it is",
+            federation::notes_content_key, hospital.name),
+        .has_withdrawals = true};
+  }
   const std::string differ = fmt::format("{} of {} differ from those that the run began with",
                                          federation::notes_content_key, hospital.name);
   const std::string changes = notes::changes_of_reading(chosen->report);
@@ -128,7 +138,8 @@ Result<std::vector<Notice>> check_evaluated_notes(const std::filesystem::path& r
     auto file = run_notes.read(i);
     if (!file || !federation::choose_participants(config, i, *file)) continue;
     const auto change = notes_change(run_folder, config, i, &*file);
-    if (!change) continue;
+    // A withdrawal moves no other patient to the held-out side.
+    if (!change || (change->has_withdrawals && federation::keeps_withdrawals(run_folder))) continue;
     std::string text = fmt::format("run {} may have trained on patients that are now held out: {}",
                                    run_name_of(run_folder), change->sentence);
     if (change->is_of_reading) return Error{Errc::mismatch, std::move(text)};

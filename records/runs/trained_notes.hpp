@@ -24,8 +24,9 @@ inline constexpr const char* earlier_reading_advice =
     "notes convert` of that release writes";
 
 struct NotesChange {
-  std::string sentence;        ///< gives the cause, and how to get the run's notes back
-  bool is_of_reading = false;  ///< an earlier release read this file differently
+  std::string sentence;          ///< gives the cause, and how to get the run's notes back
+  bool is_of_reading = false;    ///< an earlier release read this file differently
+  bool has_withdrawals = false;  ///< They may be the only difference.
 };
 
 /// Returns the settings that a hospital began the run with. Errors: those of its journal or

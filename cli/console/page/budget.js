@@ -8,7 +8,10 @@ const columns = [{ name: "Hospital", css: "name" }, { name: "Epsilon spent", css
 
 const epsilons = (one) => (one.epsilon_text ?? "unlimited") + ifAllCollude(one.collusion_epsilon_text);
 
-const row = (one) => [named(one.name), epsilons(one), one.budget ?? "unlimited",
+/** The cohort is named unless it is the account's first and only one. */
+const subjectOf = (one) => (one.cohort === "first" && one.other_cohorts.length === 0 ? one.name : `${one.name}, cohort ${one.cohort}`);
+
+const row = (one) => [named(subjectOf(one)), epsilons(one), one.budget ?? "unlimited",
   typeof one.budget === "number" ? element("progress", { max: one.budget, value: Math.min(one.epsilon, one.budget), "aria-label": "Part of the budget that is spent" }) : "-",
   String(one.rounds_left ?? "no limit"), one.delta_total.toPrecision(3)];
 
@@ -70,7 +73,7 @@ async function showRunBudget(place, run) {
 }
 
 const cohortColumns = [{ name: "Hospital", css: "name" }, { name: "Cohort", css: "name" }, { name: "Epsilon spent", css: "number" },
-  { name: "Limit now", css: "number" }, { name: "Left", css: "number" }];
+  { name: "Limit now", css: "number" }, { name: "Left", css: "number" }, { name: "At delta", css: "number" }];
 
 const accountColumns = [{ name: "Hospital", css: "name" }, { name: "Run", css: "name" }, { name: "Cohort", css: "name" }, { name: "Rounds", css: "number" },
   { name: "Epsilon spent after it", css: "number" }, { name: "Limit then", css: "number" }, { name: "Last charge (UTC)" }];
@@ -91,20 +94,30 @@ function cohortRounds({ hospital, cohort }) {
   return details;
 }
 
+const limitAt = (raise, end) => `${raise[end] ?? "unlimited"}${raise.from_delta === raise.to_delta ? "" : ` at delta ${raise[`${end}_delta`]}`}`;
+
 const raiseNotes = ({ hospital, cohort }) => cohort.raises.map((raise) => element("p", { class: "note user-text" },
-  `${hospital}, cohort ${cohort.cohort}: at ${raise.time} UTC, the run ${raise.run} raised the limit from ${raise.from} to ${raise.to ?? "unlimited"}.`));
+  `${hospital}, cohort ${cohort.cohort}: at ${raise.time} UTC, the run ${raise.run} raised the limit from ${limitAt(raise, "from")} to ${limitAt(raise, "to")}.`));
+
+function accountNotes({ hospital, withdrawals, cohorts_in_doubt: doubtful }) {
+  const last = withdrawals.at(-1)?.time;
+  const notes = [
+    withdrawals.length > 0 && `${hospital}: ${withdrawals.length === 1 ? "1 patient has" : `${withdrawals.length} patients have`} withdrawn${last ? `, the last at ${last} UTC` : ""}.`,
+    doubtful.length > 0 && `${hospital}: patients of the cohort ${doubtful.join(" or ")} may be in other cohorts under other IDs, and their epsilons then add up.`];
+  return notes.filter(Boolean).map((text) => element("p", { class: "note user-text" }, text));
+}
 
 /** Accounts outlive run folders: this is what counts for the next training. */
 async function accounts() {
   const { accounts: found, home } = await get("/api/accounts");
   if (found.length === 0) return null;
   const cohorts = found.flatMap(({ hospital, cohorts: own }) => own.map((cohort) => ({ hospital, cohort })));
-  const totals = cohorts.map(({ hospital, cohort }) => [named(hospital), named(cohort.cohort), epsilons(cohort), limitOf(cohort), leftOf(cohort)]);
+  const totals = cohorts.map(({ hospital, cohort }) => [named(hospital), named(cohort.cohort), epsilons(cohort.at_limit_delta), limitOf(cohort), leftOf(cohort), String(cohort.at_limit_delta.delta)]);
   const rows = found.flatMap((account) => account.runs.map((run) =>
     [named(account.hospital), named(run.run), named(run.cohort), String(run.rounds), epsilons(run), limitOf(run), run.last_charge]));
   return element("section", {}, element("h2", {}, "Accounts on this machine"),
     element("p", {}, "Epsilon adds up over all training runs on a cohort of patients. Runs on synthetic notes are not on these accounts."),
-    table(cohortColumns, totals, { class: "hospitals", "aria-label": "Cohorts" }), ...cohorts.flatMap(raiseNotes),
+    table(cohortColumns, totals, { class: "hospitals", "aria-label": "Cohorts" }), ...cohorts.flatMap(raiseNotes), ...found.flatMap(accountNotes),
     element("h3", {}, "By run"), table(accountColumns, rows, { class: "hospitals", "aria-label": "Accounts" }), ...cohorts.map(cohortRounds),
     element("p", { class: "soft" }, "They are kept in ", element("code", {}, home), "; back that folder up after every run."));
 }

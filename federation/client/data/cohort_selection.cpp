@@ -3,15 +3,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "base/file.hpp"
-#include "base/sip_hash.hpp"
+#include "base/short_hashes.hpp"
 #include "federation/client/data/note_tagging.hpp"
+#include "federation/client/data/returning_patients.hpp"
+#include "federation/client/data/withdrawn_patients.hpp"
 #include "federation/common/ledger_place.hpp"
+#include "notes/origin_marks.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/gathering/splits.hpp"
-#include "notes/reading/patient_id.hpp"
+#include "privacy/ledger/cohort_rows.hpp"
 #include "privacy/registry/hospital_account.hpp"
 
 namespace hippocrypt::federation {
@@ -20,15 +22,18 @@ namespace {
 constexpr notes::Finding other_cohort_finding{
     "other_cohorts", "notes left out, as their patients are in cohorts that the run does not name",
     true};
+constexpr notes::Finding renamed_finding{
+    "renamed_patients",
+    "notes left out, as another cohort has a note of their patients under another ID", true};
 constexpr notes::Finding withdrawn_finding{
     "withdrawn", "notes left out, as their patients have withdrawn", true};
 
-privacy::PatientTags tags_of_notes(const std::vector<notes::Note>& notes) {
-  privacy::PatientTags tags(notes.size());
-  for (std::size_t i = 0; i < notes.size(); ++i) {
-    const bool is_repeated = i > 0 && notes[i].patient_id == notes[i - 1].patient_id;
-    tags[i] = is_repeated ? tags[i - 1] : patient_id_tag(notes[i].patient_id);
-  }
+using Standings = std::vector<privacy::CohortMembers::Standing>;
+
+privacy::PatientTags patients_in(std::span<const NoteDigest> digests) {
+  privacy::PatientTags tags;
+  tags.reserve(digests.size());
+  for (const NoteDigest& note : digests) tags.push_back(note.patient);
   return tags;
 }
 
@@ -42,119 +47,42 @@ privacy::IdRule id_rule_of(const notes::NoteFileReport& report, const notes::Rea
   return rule;
 }
 
+privacy::PatientTags& patients_of_cohort(std::vector<privacy::CohortPatients>& all,
+                                         const std::string& cohort) {
+  const auto found = std::ranges::find(all, cohort, &privacy::CohortPatients::cohort);
+  return (found == all.end() ? all.emplace_back(privacy::CohortPatients{cohort}) : *found).patients;
+}
+
 /// Decides for each note of a file whether it stays, and in which cohort.
 class CohortSelector {
  public:
   CohortSelector(const FederationConfig& config, std::size_t hospital, notes::NoteFile& file,
-                 std::filesystem::path home)
+                 std::filesystem::path home, WithdrawnPatients withdrawn)
       : config_{config},
         hospital_{config.hospitals[hospital]},
+        listed_{config.charged_cohorts()},
         file_{file},
         home_{std::move(home)},
-        tags_{tags_of_notes(file.notes)},
-        left_out_(file.notes.size()) {}
+        withdrawn_{std::move(withdrawn)},
+        selected_{.digests = digest_notes(file.notes)} {}
 
-  Status leave_out_all_withdrawn() {
-    HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(home_));
-    for (const std::string& account : privacy::CohortMembers::accounts_with_withdrawals(home_)) {
-      HIPPOCRYPT_TRY(const auto members,
-                     privacy::CohortMembers::read(home_, account, registry.key));
-      const auto standings = members.standings(tags_);
-      for (std::size_t i = 0; i < tags_.size(); ++i) {
-        if (standings[i].has_withdrawn) left_out_[i] = &withdrawn_finding;
-      }
+  Result<SelectedPatients> select(bool is_real) {
+    const std::size_t all_notes = file_.notes.size();
+    leave_out_withdrawn();
+    Reading reading{.notes = selected_.digests};
+    if (file_.report.has_patients) reading.id_forms = usual_id_forms(file_.notes);
+    if (config_.privacy.ledger == LedgerPlace::dataset && file_.report.has_patients) {
+      HIPPOCRYPT_TRY_VOID(divide_into_cohorts(reading.id_forms));
+    } else if (is_real && !withdrawn_.empty()) {
+      HIPPOCRYPT_TRY_VOID(warn_of_unknown_ids(reading.id_forms));
     }
-    return remove_left_out();
-  }
-
-  Result<privacy::RunPatients> select() {
-    privacy::AccountPlace place{home_, hospital_.name, hospital_.notes};
-    HIPPOCRYPT_TRY(const auto rows, privacy::HospitalAccount::preview(place));
-    HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(home_));
-    HIPPOCRYPT_TRY(const auto members,
-                   privacy::CohortMembers::read(home_, hospital_.name, registry.key));
-    privacy::RunPatients run{.rule = id_rule_of(file_.report, hospital_.note_fields)};
-    for (const std::string& cohort : config_.charged_cohorts()) run.cohorts.push_back({cohort});
-    const std::string joined = run.cohorts.back().cohort;
-    HIPPOCRYPT_TRY_VOID(members.check_recognised(rows, run.rule, joined));
-    auto standings = members.standings(tags_);
-    if (joined != first_ && members.needs_split_record(rows, run.rule))
-      HIPPOCRYPT_TRY_VOID(find_in_split_record(registry.key, standings));
-    if (!config_.named_cohorts().empty() || has_other_cohorts())
-      HIPPOCRYPT_TRY_VOID(check_ids_are_stable(registry.key, standings));
-    for (std::size_t i = 0; i < tags_.size(); ++i) {
-      const std::string& cohort = standings[i].cohort != nullptr ? *standings[i].cohort : joined;
-      const auto own = std::ranges::find(run.cohorts, cohort, &privacy::CohortPatients::cohort);
-      if (standings[i].has_withdrawn) {
-        left_out_[i] = &withdrawn_finding;
-      } else if (own == run.cohorts.end()) {
-        left_out_[i] = &other_cohort_finding;
-      } else if (own->patients.empty() || own->patients.back() != tags_[i]) {
-        own->patients.push_back(tags_[i]);
-      }
-    }
-    HIPPOCRYPT_TRY_VOID(remove_left_out());
-    return run;
-  }
-
- private:
-  using Standings = std::vector<privacy::CohortMembers::Standing>;
-
-  bool has_other_cohorts() const {
-    return std::ranges::any_of(privacy::CohortMembers::cohorts_of(home_, hospital_.name),
-                               [this](const std::string& one) { return one != first_; });
-  }
-
-  Status find_in_split_record(const privacy::HomeKey& key, Standings& standings) const {
-    HIPPOCRYPT_TRY(const auto known, privacy::tags_of_both_sides(home_, hospital_.name));
-    const SecretBytes tag_key = key.for_note_tags();
-    for (std::size_t i = 0; i < standings.size(); ++i) {
-      if (standings[i].cohort != nullptr) continue;
-      const privacy::NoteTags own{{split_id_tag(file_.notes[i].patient_id)}, {}};
-      if (privacy::has_tag(known.certain, own.keyed(tag_key).certain.front()))
-        standings[i].cohort = &first_;
-    }
-    return {};
-  }
-
-  /// Looks for the account's notes among those of a sample of the patients who seem to be new.
-  Status check_ids_are_stable(const privacy::HomeKey& key, const Standings& standings) const {
-    constexpr std::size_t sampled_notes = 10'000;
-    const auto file = privacy::tags_file(home_, hospital_.name);
-    if (!is_there(file)) return {};
-    const std::size_t stride = 1 + tags_.size() / sampled_notes;
-    std::vector<notes::Note> sample;
-    for (std::size_t i = 0; i < tags_.size(); ++i) {
-      if (standings[i].cohort == nullptr && tags_[i] % stride == 0)
-        sample.push_back(file_.notes[i]);
-    }
-    if (sample.empty()) return {};
-    HIPPOCRYPT_TRY(const auto known, privacy::read_tags(file));
-    const auto fresh = tags_of(sample).keyed(key.for_note_tags());
-    const std::size_t renamed = privacy::renamed_notes(fresh, known);
-    if (renamed < 3 || 5 * renamed < std::min(fresh.likely.size(), known.likely.size() / stride))
-      return {};
-    return Error{Errc::mismatch,
-                 fmt::format("many notes of the patients who seem new in {} were used before under "
-                             "other IDs, so those patients would get a second budget; export them "
-                             "with the IDs that they had",
-                             hospital_.notes_name())};
-  }
-
-  Status remove_left_out() {
-    std::vector<notes::Note>& all = file_.notes;
-    std::size_t kept = 0;
-    for (std::size_t i = 0; i < all.size(); ++i) {
-      if (left_out_[i] != nullptr) {
-        file_.report.count(*left_out_[i]);
-      } else if (kept++ != i) {
-        all[kept - 1] = std::move(all[i]);
-      }
-    }
-    if (kept == all.size()) return {};
-    all.resize(kept);
-    notes::split_remaining_patients(all, file_.report);
-    if (kept > 0 || may_lack_patients(config_)) return {};
+    reading.used = patients_in(selected_.digests);
+    if (is_real) selected_.check.reading = std::make_shared<const Reading>(std::move(reading));
+    if (file_.notes.size() == all_notes) return std::move(selected_);
+    notes::split_remaining_patients(file_.notes, file_.report);
+    if (!file_.notes.empty() || may_lack_patients(config_)) return std::move(selected_);
+    if (!selected_.check.changed_ids.empty())
+      return Error{Errc::mismatch, selected_.check.changed_ids};
     return Error{
         Errc::invalid_config,
         fmt::format("every patient in {} has withdrawn or belongs to a cohort that this "
@@ -163,62 +91,216 @@ class CohortSelector {
                     hospital_.notes_name())};
   }
 
+ private:
+  /// Removes each note for whose position `reason_for` returns a finding.
+  template <class ReasonFor>
+  void leave_out(const ReasonFor& reason_for) {
+    std::vector<notes::Note>& all = file_.notes;
+    std::size_t kept = 0;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      if (const notes::Finding* reason = reason_for(i)) {
+        file_.report.count(*reason);
+      } else if (kept++ != i) {
+        all[kept - 1] = std::move(all[i]);
+        selected_.digests[kept - 1] = selected_.digests[i];
+      }
+    }
+    all.resize(kept);
+    selected_.digests.resize(kept);
+  }
+
+  void leave_out_withdrawn() {
+    const std::vector<bool> has_withdrawn = withdrawn_.among(file_, selected_.digests);
+    leave_out([&](std::size_t i) { return has_withdrawn[i] ? &withdrawn_finding : nullptr; });
+  }
+
+  Status warn_of_unknown_ids(const IdForms& forms) {
+    IdForms known;
+    for (const std::string& name : privacy::names_with_readings(home_)) {
+      HIPPOCRYPT_TRY(const IdForms own, recorded_id_forms(home_, name));
+      known.insert(known.end(), own.begin(), own.end());
+    }
+    if (file_.report.has_patients && !are_new_id_forms(forms, known)) return {};
+    selected_.check.warnings.push_back(Notice::warning(
+        "withdrawals_unchecked",
+        fmt::format("{} {}, so this run cannot leave out the patients who have withdrawn, except "
+                    "for distinctive notes that an earlier run has read; give the patients their "
+                    "IDs, or remove those who have withdrawn from the export",
+                    hospital_.notes_name(),
+                    file_.report.has_patients ? "has IDs of another form than all earlier exports"
+                                              : "is read without patient IDs")));
+    return {};
+  }
+
+  Status divide_into_cohorts(const IdForms& forms) {
+    privacy::RunPatients& run = selected_.patients;
+    run.rule = id_rule_of(file_.report, hospital_.note_fields);
+    for (const std::string& cohort : listed_) run.cohorts.push_back({cohort});
+    const auto is_joined = [this](const std::string& one) { return one == listed_.back(); };
+    const bool is_alone =
+        config_.named_cohorts().empty() &&
+        std::ranges::all_of(privacy::CohortMembers::cohorts_of(home_, hospital_.name), is_joined);
+    // Opening the account checks again that nobody is in another cohort.
+    if ((is_alone && withdrawn_.empty()) || !is_there(home_ / "registry.sqlite")) {
+      run.cohorts.back().patients = patients_in(selected_.digests);
+      return {};
+    }
+    HIPPOCRYPT_TRY(const auto rows,
+                   privacy::HospitalAccount::preview({home_, hospital_.name, hospital_.notes}));
+    HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(home_));
+    HIPPOCRYPT_TRY(const auto members,
+                   privacy::CohortMembers::read(home_, hospital_.name, registry.key));
+    HIPPOCRYPT_TRY_VOID(members.check_recognised(rows, run.rule, listed_.back()));
+    Standings standings = members.standings(patients_in(selected_.digests));
+    if (listed_.back() != first_ && members.needs_split_record(rows, run.rule))
+      HIPPOCRYPT_TRY_VOID(find_in_split_record(registry.key, standings));
+    const std::vector<std::string> earlier = earlier_cohorts(rows);
+    const ComparedExport compared{selected_.digests, standings,
+                                  earlier.size() == 1 ? earlier.front() : ""};
+    HIPPOCRYPT_TRY(const ReturningPatients returning,
+                   find_returning_patients(home_, hospital_.name, registry.key, members, compared));
+    HIPPOCRYPT_TRY_VOID(judge_ids(returning, members, earlier, forms));
+    leave_out([&](std::size_t i) {
+      return place_patient(selected_.digests[i].patient, standings[i].cohort, returning);
+    });
+    return {};
+  }
+
+  std::vector<std::string> earlier_cohorts(std::span<const privacy::LedgerRow> rows) const {
+    std::set<std::string> names;
+    for (std::string& one : privacy::CohortMembers::cohorts_of(home_, hospital_.name))
+      names.insert(std::move(one));
+    if (std::ranges::any_of(rows, privacy::spends_budget, &privacy::LedgerRow::entry)) {
+      for (std::string& one : privacy::cohorts_in(rows)) names.insert(std::move(one));
+    }
+    return {names.begin(), names.end()};
+  }
+
+  bool is_listed(const std::string& cohort) const {
+    return std::ranges::count(listed_, cohort) > 0;
+  }
+
+  /// Adds the patient to their cohort, or returns why they are left out. `of_id` may be null.
+  const notes::Finding* place_patient(std::uint64_t patient, const std::string* of_id,
+                                      const ReturningPatients& returning) {
+    privacy::RunPatients& run = selected_.patients;
+    const std::string* cohort = of_id != nullptr ? of_id : &listed_.back();
+    if (const auto found = returning.cohorts.find(patient); found != returning.cohorts.end()) {
+      const std::set<std::string>& of_notes = found->second;
+      if (of_id == nullptr) cohort = &*of_notes.rbegin();
+      if (of_id == nullptr && !cohort->empty())
+        patients_of_cohort(run.renamed, *cohort).push_back(patient);
+      if (!std::ranges::all_of(of_notes, [this](const auto& one) { return is_listed(one); }))
+        return &renamed_finding;
+    }
+    if (!is_listed(*cohort)) return &other_cohort_finding;
+    patients_of_cohort(run.cohorts, *cohort).push_back(patient);
+    return nullptr;
+  }
+
+  Status find_in_split_record(const privacy::HomeKey& key, Standings& standings) const {
+    HIPPOCRYPT_TRY(const auto known, privacy::tags_of_both_sides(home_, hospital_.name));
+    const NumberHmac tag_key{key.for_note_tags()};
+    for (std::size_t i = 0; i < standings.size(); ++i) {
+      if (standings[i].cohort != nullptr) continue;
+      const Hash256 own = tag_key.of(split_id_tag(file_.notes[i].patient_id));
+      if (privacy::has_tag(known.certain, privacy::tag_of(own))) standings[i].cohort = &first_;
+    }
+    return {};
+  }
+
+  /// Changed IDs matter only if they could hide a withdrawal, or a patient of another cohort.
+  Status judge_ids(const ReturningPatients& returning, const privacy::CohortMembers& members,
+                   const std::vector<std::string>& earlier, const IdForms& forms) {
+    HIPPOCRYPT_TRY(const IdForms known_forms, recorded_id_forms(home_, hospital_.name));
+    const bool has_new_form =
+        returning.new_ids >= fewest_changed_ids && are_new_id_forms(forms, known_forms);
+    const IdStability stability =
+        has_new_form ? IdStability::changed : stability_of_ids(returning, members.size());
+    if (stability == IdStability::stable) return {};
+    const std::string cause =
+        has_new_form
+            ? fmt::format("the patient IDs in {} have another form than in earlier exports",
+                          hospital_.notes_name())
+            : fmt::format("notes of patients in {} were used before under other IDs",
+                          hospital_.notes_name());
+    const bool has_other_cohort =
+        std::ranges::any_of(earlier, [this](const auto& one) { return one != listed_.back(); });
+    const bool has_unlisted_cohort =
+        !std::ranges::all_of(earlier, [this](const auto& one) { return is_listed(one); });
+    if (has_other_cohort) doubt_ids(cause);
+    if (!members.withdrawn().empty()) {
+      selected_.check.warnings.push_back(Notice::warning(
+          "withdrawals_unchecked",
+          cause + ", so a patient who has withdrawn is left out only if they have their earlier ID "
+                  "or a distinctive note that an earlier run has read"));
+    }
+    if (stability == IdStability::changed &&
+        (has_unlisted_cohort || !members.withdrawn().empty())) {
+      selected_.check.changed_ids = fmt::format(
+          "{}, so returning patients could {}; export them with the IDs that they had, or accept "
+          "that with --allow-overlap",
+          cause,
+          has_unlisted_cohort ? "get a second budget" : "be used although they have withdrawn");
+    }
+    return {};
+  }
+
+  void doubt_ids(const std::string& cause) {
+    selected_.patients.are_ids_in_doubt = true;
+    selected_.check.warnings.push_back(Notice::warning(
+        "ids_in_doubt",
+        cause + ", so a patient may be in several cohorts; the privacy statement will have a "
+                "reservation, and will compose the epsilons of all cohorts"));
+  }
+
   const std::string first_ = privacy::first_cohort;
   const FederationConfig& config_;
   const HospitalConfig& hospital_;
+  const std::vector<std::string> listed_;  ///< New patients join the last of these cohorts.
   notes::NoteFile& file_;
-  std::filesystem::path home_;
-  privacy::PatientTags tags_;
-  std::vector<const notes::Finding*> left_out_;  ///< for each note, why; null if it stays
+  const std::filesystem::path home_;
+  const WithdrawnPatients withdrawn_;
+  SelectedPatients selected_;
 };
 
-}  // namespace
-
-std::uint64_t patient_id_tag(std::string_view id) {
-  // The ledger home hashes the result again, under its secret key.
-  constexpr std::array<std::uint8_t, SipHash::key_bytes> public_key{};
-  thread_local SipHash hash{public_key};
-  return hash.of(as_bytes(notes::canonical_id(id, false)));
+/// Other runs with a ledger of their own are for synthetic or public notes.
+bool has_real_notes(const FederationConfig& config, const HospitalConfig& hospital,
+                    const notes::NoteFileReport& report) {
+  return config.privacy.ledger == LedgerPlace::dataset || config.privacy.is_internal ||
+         notes::has_account_mark(report.origins) ||
+         (!hospital.notes.empty() && is_there(privacy::NotesMarker::file_of(hospital.notes)));
 }
+
+}  // namespace
 
 privacy::RunPatients patients_of_file(const notes::NoteFile& file,
                                       const notes::ReadOptions& options,
                                       const std::string& cohort) {
   if (!file.report.has_patients) return {};
-  privacy::PatientTags tags = tags_of_notes(file.notes);
-  tags.erase(std::unique(tags.begin(), tags.end()), tags.end());
+  privacy::PatientTags tags;
+  for (const notes::Note& note : file.notes) tags.push_back(patient_id_tag(note.patient_id));
   return {{{cohort, std::move(tags)}}, id_rule_of(file.report, options)};
 }
 
-Result<privacy::RunPatients> select_cohorts(const FederationConfig& config, std::size_t hospital,
-                                            notes::NoteFile& file) {
+Result<SelectedPatients> select_cohorts(const FederationConfig& config, std::size_t hospital,
+                                        notes::NoteFile& file) {
   const HospitalConfig& own = config.hospitals[hospital];
   const auto home = ledger_home(config.privacy.ledger_home);
-  if (!home || !file.report.has_patients) return privacy::RunPatients{};
-  const auto withdrawals = privacy::CohortMembers::accounts_with_withdrawals(*home);
-  if (config.privacy.ledger == LedgerPlace::run) {
-    if (!withdrawals.empty() && !config.privacy.is_public)
-      HIPPOCRYPT_TRY_VOID(CohortSelector(config, hospital, file, *home).leave_out_all_withdrawn());
-    return privacy::RunPatients{};
-  }
-  const std::vector<std::string> charged = config.charged_cohorts();
-  if (!config.named_cohorts().empty() && own.note_fields.similar_ids == "different") {
+  if (!home || config.privacy.is_public) return SelectedPatients{};
+  const bool has_account = config.privacy.ledger == LedgerPlace::dataset;
+  if (has_account && file.report.has_patients && !config.named_cohorts().empty() &&
+      own.note_fields.similar_ids == "different") {
     return Error{Errc::invalid_config,
                  "cohorts take IDs that differ only in zeros, case or spaces for one patient, so "
                  "they cannot be used with similar_ids = \"different\"; give such patients clearly "
                  "different IDs"};
   }
-  // Opening the account checks again that nobody is in another cohort.
-  const bool keeps_all =
-      std::ranges::count(withdrawals, own.name) == 0 && config.named_cohorts().empty() &&
-      std::ranges::all_of(privacy::CohortMembers::cohorts_of(*home, own.name),
-                          [&](const auto& one) { return one == charged.back(); });
-  if (!keeps_all && is_there(*home / "registry.sqlite"))
-    return CohortSelector{config, hospital, file, *home}.select();
-  privacy::RunPatients run = patients_of_file(file, own.note_fields, charged.back());
-  for (std::size_t i = charged.size() - 1; i-- > 0;)
-    run.cohorts.insert(run.cohorts.begin(), privacy::CohortPatients{charged[i]});
-  return run;
+  HIPPOCRYPT_TRY(auto withdrawn, has_account ? WithdrawnPatients::of_account(*home, own.name)
+                                             : WithdrawnPatients::of_home(*home));
+  const bool is_real = has_real_notes(config, own, file.report);
+  if (!is_real && withdrawn.empty()) return SelectedPatients{};
+  return CohortSelector{config, hospital, file, *home, std::move(withdrawn)}.select(is_real);
 }
 
 }  // namespace hippocrypt::federation

@@ -1,28 +1,42 @@
 #pragma once
 // Leaves out the patients that a run may not use: those of cohorts that it does not name, and those
-// who have withdrawn. Whether a patient stays depends on no other (docs/explanation/cohorts.md).
+// who have withdrawn (docs/explanation/cohorts.md).
 
-#include <string_view>
+#include <memory>
+#include <string>
+#include <vector>
 
+#include "federation/client/data/run_readings.hpp"
 #include "federation/common/federation_config.hpp"
+#include "hippocrypt/notice.hpp"
 #include "notes/note_file.hpp"
 #include "privacy/registry/cohort_members.hpp"
 
 namespace hippocrypt::federation {
 
-/// Returns the tag of an ID, however it is spelled.
-std::uint64_t patient_id_tag(std::string_view id);
+/// Says what a run has found out about its patients before it begins.
+struct PatientCheck {
+  std::shared_ptr<const Reading> reading = {};  ///< is null unless the notes are real
+  std::vector<Notice> warnings = {};
+  std::string changed_ids = {};  ///< refuses the run, unless privacy.allows_overlap is set
+};
+
+struct SelectedPatients {
+  privacy::RunPatients patients = {};    ///< by cohort; none for a run without an account
+  std::vector<NoteDigest> digests = {};  ///< of the notes that stay; none if they were not needed
+  PatientCheck check = {};
+};
 
 /// Returns all patients of the file as those of one cohort; none if it names no patients.
 privacy::RunPatients patients_of_file(const notes::NoteFile& file,
                                       const notes::ReadOptions& options, const std::string& cohort);
 
-/// Returns the patients who stay, by cohort. A run without an account keeps all cohorts, and leaves
-/// out those who have withdrawn from any account of the ledger home. It writes nothing. Errors:
-/// invalid_config (no patient is left to a hospital that trains alone), mismatch (returning
-/// patients cannot be recognised), those of HospitalAccount::preview and CohortMembers::read.
-Result<privacy::RunPatients> select_cohorts(const FederationConfig& config, std::size_t hospital,
-                                            notes::NoteFile& file);
+/// Removes the notes of the patients that the run may not use. A run without an account keeps all
+/// cohorts, and leaves out those who have withdrawn anywhere in the ledger home. It writes nothing.
+/// Errors: invalid_config (no patient is left to a hospital that trains alone), mismatch (returning
+/// patients cannot be recognised), those of HospitalAccount::preview and of the home's files.
+Result<SelectedPatients> select_cohorts(const FederationConfig& config, std::size_t hospital,
+                                        notes::NoteFile& file);
 
 /// Returns whether the hospital takes part even without a patient to train on, so that its absence
 /// cannot show that its cohorts are empty.

@@ -1,95 +1,120 @@
 #include "federation/client/data/note_tagging.hpp"
 
 #include <algorithm>
+#include <future>
+#include <string>
 #include <string_view>
-#include <unordered_map>
 #include <unordered_set>
 #include <vector>
 
+#include "base/byte_reader.hpp"
+#include "base/parallel.hpp"
+#include "base/short_hashes.hpp"
+#include "base/sort_by_hash.hpp"
 #include "notes/reading/patient_id.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
-/// Two hospitals may well have a shorter text under the same id.
-constexpr std::size_t least_certain_bytes = 32;
-
 struct TaggedText {
-  std::string_view patient;
-  std::uint64_t text;
-  bool is_short;
-  notes::Split split;
-  bool is_boilerplate = false;
+  std::uint64_t text = 0;
+  std::uint64_t with_patient = 0;  ///< of the text and the ID as it is spelled
+  std::uint64_t id = 0;            ///< of the ID in any spelling, within its scope
+  const notes::Note* note = nullptr;
+  notes::Split split = notes::Split::train;
+  bool is_short = false;  ///< Two hospitals may well have such a text under the same ID.
 
-  std::uint64_t with_patient() const {
-    return privacy::tag_of(Sha256{}.add_field(patient).add_u64(text).finish());
-  }
+  bool operator<(const TaggedText& other) const { return text < other.text; }
 };
 
-TaggedText tagged(const notes::Note& note) {
-  std::string text = notes::whole_text(note);
-  // A branch would be mispredicted at every word.
-  std::size_t kept = 0;
-  char* const bytes = text.data();
-  for (const char c : std::string_view{text}) {
-    bytes[kept] = c;
-    kept += static_cast<std::size_t>(c != ' ') &
-            static_cast<std::size_t>(static_cast<unsigned char>(c - '\t') > '\r' - '\t');
+/// Returns the tag that Sha256 gives for the `fields`, followed by the `rest`.
+std::uint64_t tag_of_fields(std::initializer_list<std::string_view> fields, ByteView rest = {}) {
+  thread_local Bytes message;
+  message.clear();
+  const auto append = [](ByteView bytes) {
+    message.insert(message.end(), bytes.begin(), bytes.end());
+  };
+  for (const std::string_view field : fields) {
+    append(little_endian(std::uint64_t{field.size()}));
+    append(as_bytes(field));
   }
-  text.resize(kept);
-  return {note.patient_id, privacy::tag_of(sha256(as_bytes(text))),
-          text.size() < least_certain_bytes, note.split};
-}
-
-std::vector<TaggedText> tagged_notes(std::span<const notes::Note> notes) {
-  std::vector<TaggedText> texts;
-  texts.reserve(notes.size());
-  for (const notes::Note& note : notes) texts.push_back(tagged(note));
-  return texts;
-}
-
-/// Returns the wanted texts, and marks those that several of their patients have.
-template <class Filter>
-std::vector<TaggedText> tagged_texts(std::span<const TaggedText> all, const Filter& is_wanted) {
-  std::vector<TaggedText> texts;
-  std::unordered_map<std::uint64_t, std::string_view> first_patient;
-  std::unordered_set<std::uint64_t> boilerplate;
-  first_patient.reserve(all.size());
-  for (const TaggedText& one : all) {
-    if (!is_wanted(one)) continue;
-    texts.push_back(one);
-    if (first_patient.try_emplace(one.text, one.patient).first->second != one.patient) {
-      boilerplate.insert(one.text);
-    }
-  }
-  for (TaggedText& one : texts) one.is_boilerplate = boilerplate.contains(one.text);
-  return texts;
+  append(rest);
+  return privacy::tag_of(sha256_without_allocation(message));
 }
 
 std::uint64_t scoped_id_tag(std::string_view id, std::string_view scope) {
-  return privacy::tag_of(
-      Sha256{}.add_field(scope).add_field(notes::canonical_id(id, false)).finish());
+  return tag_of_fields({scope, notes::canonical_id(id, false)});
 }
 
-void add_patient_tags(const TaggedText& one, std::string_view id_scope, privacy::NoteTags& tags) {
-  tags.certain.push_back(scoped_id_tag(one.patient, id_scope));
-  if (one.is_boilerplate) return;
+/// Returns the notes in the order of their texts' tags, so that equal texts follow each other.
+std::vector<TaggedText> tagged_notes(std::span<const notes::Note> notes,
+                                     std::span<const NoteDigest> digests,
+                                     std::string_view id_scope = {}) {
+  constexpr std::size_t notes_in_piece = 4096;
+  std::vector<TaggedText> texts(notes.size());
+  const auto tag = [&](std::size_t first, std::size_t count) {
+    for (std::size_t i = first; i < first + count; ++i) {
+      const notes::Note& note = notes[i];
+      const TextDigest& whole = digests[i].whole;
+      texts[i] = {whole.tag,
+                  tag_of_fields({note.patient_id}, little_endian(whole.tag)),
+                  scoped_id_tag(note.patient_id, id_scope),
+                  &note,
+                  note.split,
+                  whole.kind == TextKind::fragment};
+    }
+  };
+  run_ranges(notes.size(), notes_in_piece, machine_threads(), tag);
+  sort_by_hash(texts, &TaggedText::text);
+  return texts;
+}
+
+std::vector<TaggedText> tagged_notes(std::span<const notes::Note> notes) {
+  return tagged_notes(notes, digest_notes(notes));
+}
+
+/// Calls `visit` for each wanted note, and tells it whether several of their patients have the
+/// text.
+template <class Filter, class Visit>
+void for_each_tagged(std::span<const TaggedText> all, const Filter& is_wanted, const Visit& visit) {
+  std::vector<const TaggedText*> same;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (is_wanted(all[i])) same.push_back(&all[i]);
+    if (i + 1 < all.size() && all[i + 1].text == all[i].text) continue;
+    const bool is_boilerplate = std::ranges::any_of(same, [&same](const TaggedText* one) {
+      return one->with_patient != same.front()->with_patient;
+    });
+    for (const TaggedText* one : same) visit(*one, is_boilerplate);
+    same.clear();
+  }
+}
+
+void add_patient_tags(const TaggedText& one, bool is_boilerplate, privacy::NoteTags& tags) {
+  tags.certain.push_back(one.id);
+  if (is_boilerplate) return;
   tags.likely.push_back(one.text);
   if (!one.is_short) tags.certain.push_back(one.text);
 }
 
 privacy::NoteTags tags_of_split(std::span<const TaggedText> all, notes::Split split) {
-  const auto texts = tagged_texts(all, [split](const auto& note) { return note.split == split; });
+  const auto is_wanted = [split](const TaggedText& one) { return one.split == split; };
   privacy::NoteTags tags;
-  std::unordered_set<std::string_view> with_own_text;
-  for (const TaggedText& one : texts) {
-    if (one.is_boilerplate) continue;
-    with_own_text.insert(one.patient);
+  std::vector<const TaggedText*> boilerplate;
+  std::unordered_set<std::string_view> without_own_text;
+  for_each_tagged(all, is_wanted, [&](const TaggedText& one, bool is_boilerplate) {
+    if (is_boilerplate) {
+      boilerplate.push_back(&one);
+      without_own_text.insert(one.note->patient_id);
+      return;
+    }
     tags.likely.push_back(one.text);
-    if (!one.is_short) tags.certain.push_back(one.with_patient());
-  }
-  for (const TaggedText& one : texts) {
-    if (!with_own_text.contains(one.patient)) tags.likely.push_back(one.with_patient());
+    if (!one.is_short) tags.certain.push_back(one.with_patient);
+  });
+  for_each_tagged(all, is_wanted, [&](const TaggedText& one, bool is_boilerplate) {
+    if (!is_boilerplate && !without_own_text.empty()) without_own_text.erase(one.note->patient_id);
+  });
+  for (const TaggedText* one : boilerplate) {
+    if (without_own_text.contains(one->note->patient_id)) tags.likely.push_back(one->with_patient);
   }
   tags.settle();
   return tags;
@@ -107,11 +132,14 @@ privacy::SplitTags split_tags(std::span<const TaggedText> all, const notes::Note
   privacy::SplitTags tags;
   tags.id_rule.certain = {id_rule_tag(file.report, options)};
   // A patient who is held out for want of others is neither trained on nor scored.
-  const auto is_used = [&file](const auto& note) {
-    return note.patient != file.report.forced_heldout;
+  const std::string& unused = file.report.forced_heldout;
+  const auto is_used = [&unused](const TaggedText& one) {
+    return unused.empty() || one.note->patient_id != unused;
   };
-  for (const TaggedText& one : tagged_texts(all, is_used))
-    add_patient_tags(one, {}, one.split == notes::Split::train ? tags.trained : tags.heldout);
+  for_each_tagged(all, is_used, [&tags](const TaggedText& one, bool is_boilerplate) {
+    add_patient_tags(one, is_boilerplate,
+                     one.split == notes::Split::train ? tags.trained : tags.heldout);
+  });
   tags.trained.settle();
   tags.heldout.settle();
   // With similar_ids = "different", two spellings of an ID may be on both sides.
@@ -150,19 +178,26 @@ privacy::NoteTags charged_tags(const FederationConfig& config, std::span<const n
 }
 
 privacy::NotesIdentity identity_of(const FederationConfig& config, const notes::NoteFile& file,
-                                   const notes::ReadOptions& options) {
-  const std::vector<TaggedText> all = tagged_notes(file.notes);
-  privacy::NotesIdentity identity{charged_tags_of(config, all),
-                                  {notes::dataset_fingerprint(file.notes)}};
+                                   const notes::ReadOptions& options,
+                                   std::span<const NoteDigest> digests) {
+  // One thread has to hash all texts in their order, which takes as long as all the rest.
+  auto fingerprint = std::async([&file] { return notes::dataset_fingerprint(file.notes); });
+  const std::vector<TaggedText> all =
+      digests.empty() ? tagged_notes(file.notes) : tagged_notes(file.notes, digests);
+  privacy::NotesIdentity identity{charged_tags_of(config, all), {}};
   if (config.privacy.ledger == LedgerPlace::dataset && !file.report.has_split)
     identity.split = split_tags(all, file, options);
+  identity.fingerprints = {fingerprint.get()};
   return identity;
 }
 
 privacy::NoteTags patient_tags(std::span<const notes::Note> notes, std::string_view id_scope) {
   privacy::NoteTags tags;
-  for (const TaggedText& one : tagged_texts(tagged_notes(notes), [](const auto&) { return true; }))
-    add_patient_tags(one, id_scope, tags);
+  for_each_tagged(
+      tagged_notes(notes, digest_notes(notes), id_scope), [](const TaggedText&) { return true; },
+      [&tags](const TaggedText& one, bool is_boilerplate) {
+        add_patient_tags(one, is_boilerplate, tags);
+      });
   tags.settle();
   return tags;
 }

@@ -3,6 +3,7 @@
 
 #include <span>
 
+#include "federation/client/data/note_digest.hpp"
 #include "federation/common/federation_config.hpp"
 #include "notes/note_file.hpp"
 #include "privacy/registry/account_overlap.hpp"
@@ -24,9 +25,10 @@ privacy::NoteTags charged_tags(const FederationConfig& config, std::span<const n
 privacy::NoteTags patient_tags(std::span<const notes::Note> notes, std::string_view id_scope);
 
 /// Returns the charged tags and the fingerprint, and for an account also the patients' tags on each
-/// side of a split that was drawn by their IDs. It hashes each text once for all these tags.
+/// side of a split that was drawn by their IDs. `digests` are those of the notes, or none.
 privacy::NotesIdentity identity_of(const FederationConfig& config, const notes::NoteFile& file,
-                                   const notes::ReadOptions& options);
+                                   const notes::ReadOptions& options,
+                                   std::span<const NoteDigest> digests);
 
 /// Returns the tag that the sides of the split have for a patient's ID.
 std::uint64_t split_id_tag(std::string_view id);

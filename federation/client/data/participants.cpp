@@ -7,7 +7,6 @@
 #include <set>
 
 #include "base/sha256.hpp"
-#include "federation/client/data/cohort_selection.hpp"
 #include "federation/client/data/note_tagging.hpp"
 #include "federation/client/training/capped_noise.hpp"
 #include "task/config/task_type.hpp"
@@ -173,17 +172,21 @@ double advised_share(const notes::NoteFile& file, std::uint64_t most) {
 }
 
 Result<Participants> choose_participants(const FederationConfig& config, std::size_t index,
-                                         notes::NoteFile& file) {
+                                         notes::NoteFile& file, SelectedPatients selected) {
   const HospitalConfig& hospital = config.hospitals[index];
   const std::uint64_t cap = config.privacy.patients;
   const bool has_account = config.privacy.ledger == LedgerPlace::dataset;
   Participants chosen;
   if (has_account || config.privacy.is_public)
-    chosen.identity = identity_of(config, file, hospital.note_fields);
+    chosen.identity = identity_of(config, file, hospital.note_fields, selected.digests);
+  chosen.identity.patients = std::move(selected.patients);
+  chosen.check = std::move(selected.check);
   for (const std::string& mark : file.report.origins) {
     if (mark.starts_with(notes::account_mark_start))
       chosen.identity.accounts.push_back(mark.substr(notes::account_mark_start.size()));
   }
+  // Most hospitals leave nobody out, and need not rank their patients.
+  if (hospital.share >= 1 && (cap == 0 || file.notes.size() <= cap)) return chosen;
   const std::set<Hash256> places = places_of(file);
   const auto in_share = static_cast<std::uint64_t>(std::ranges::count_if(
       places, [&](const Hash256& place) { return is_in_share(place, hospital.share); }));

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "federation/client/data/cohort_selection.hpp"
 #include "federation/client/data/hospital_data.hpp"
 #include "federation/common/federation_config.hpp"
 #include "notes/note_file.hpp"
@@ -39,12 +40,13 @@ struct Participants {
   std::size_t beyond_cap = 0;       ///< if there are any, the run is charged as replace_one
   std::string advice;               ///< how to avoid that; empty where the cap does not cut
   privacy::NotesIdentity identity;  ///< of all training notes; empty with a ledger of the run
+  PatientCheck check;
 };
 
 /// Applies the hospital's share to its notes, and then privacy.patients. Errors: invalid_config
-/// (the share leaves nobody).
+/// (the share leaves nobody). `selected` is what select_cohorts has returned for the file.
 Result<Participants> choose_participants(const FederationConfig& config, std::size_t index,
-                                         notes::NoteFile& file);
+                                         notes::NoteFile& file, SelectedPatients selected = {});
 
 /// What makes a training worse than it need be, a sentence with its way out for each. They speak of
 /// private counts, so they are for the hospital's eyes.

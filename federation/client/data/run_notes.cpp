@@ -67,12 +67,12 @@ Result<HospitalNotes> RunNotes::load(std::size_t hospital) {
   const bool has_new_ids = config_.privacy.ledger == LedgerPlace::dataset &&
                            !own.file.report.has_split &&
                            had_other_ids(config_.hospitals[hospital], own.file);
-  HIPPOCRYPT_TRY(auto patients, select_cohorts(config_, hospital, own.file));
+  HIPPOCRYPT_TRY(auto selected, select_cohorts(config_, hospital, own.file));
   if (config_.evaluation.is_enabled()) {
     HIPPOCRYPT_TRY(own.scored, scored_units(config_, hospital, own.file));
   }
-  HIPPOCRYPT_TRY(own.participants, choose_participants(config_, hospital, own.file));
-  own.participants.identity.patients = std::move(patients);
+  HIPPOCRYPT_TRY(own.participants,
+                 choose_participants(config_, hospital, own.file, std::move(selected)));
   auto& split = own.participants.identity.split;
   if (split && has_new_ids) ++split->id_rule.certain.front();  // Another rule needs another tag.
   return own;

@@ -18,6 +18,8 @@ struct InspectedAccount {
   std::vector<privacy::NoteTags> tags;  // for each reading
   privacy::AccountStanding standing;
   std::string patients;
+  PatientCheck check;
+  bool are_ids_in_doubt = false;
 };
 
 Result<InspectedAccount> inspect_account(const FederationConfig& config,
@@ -27,7 +29,9 @@ Result<InspectedAccount> inspect_account(const FederationConfig& config,
   place.identity = read.participants.identity;
   HIPPOCRYPT_TRY(auto standing, privacy::HospitalAccount::standing(place));
   InspectedAccount account{
-      place.hospital, {}, std::move(standing), notes::describe_patients(read.file.report)};
+      place.hospital,          {},
+      std::move(standing),     notes::describe_patients(read.file.report),
+      read.participants.check, read.participants.identity.patients.are_ids_in_doubt};
   account.tags.push_back(std::move(place.identity.tags));
   const bool has_others = !account.standing.others.empty() || config.hospitals.size() > 1;
   if (!account.standing.is_new || !has_others) return account;
@@ -78,6 +82,9 @@ Result<std::vector<AccountCheck>> inspect_accounts(RunNotes& run_notes,
   for (const InspectedAccount& own : all) {
     checks.push_back(
         {own.hospital, own.standing.is_new, own.standing.others, {}, {}, own.patients});
+    checks.back().are_ids_in_doubt = own.are_ids_in_doubt;
+    checks.back().of_patients = own.check.warnings;
+    if (!config.privacy.allows_overlap) checks.back().refusal = own.check.changed_ids;
     if (!own.standing.is_new) continue;
     const auto names = overlapping_accounts(own, all);
     checks.back().overlapping = names;
@@ -85,7 +92,8 @@ Result<std::vector<AccountCheck>> inspect_accounts(RunNotes& run_notes,
       checks.back().same_ids = same_ids_warning(own);
     if (!names.empty())
       checks.back().overlap = privacy::overlap_refusal(own.hospital, names).detail;
-    if (!config.privacy.allows_overlap) checks.back().refusal = checks.back().overlap;
+    if (!config.privacy.allows_overlap && !names.empty())
+      checks.back().refusal = checks.back().overlap;
   }
   return checks;
 }

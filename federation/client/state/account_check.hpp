@@ -25,6 +25,8 @@ struct AccountCheck {
   std::vector<std::string> overlapping = {};  ///< the accounts that `overlap` names
   /// It warns if another account has most IDs of a new one, although none of its notes.
   std::optional<Notice> same_ids = {};
+  bool are_ids_in_doubt = false;         ///< The run's statement will have that reservation.
+  std::vector<Notice> of_patients = {};  ///< the warnings of PatientCheck
 };
 
 /// Inspects the accounts of these hospitals; returns none with ledger = "run". A new account is

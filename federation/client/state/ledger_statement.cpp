@@ -86,6 +86,7 @@ StatedRun with_ledgers(StatedRun run, const RunRecord& record,
     const privacy::KnownOverlaps overlaps = privacy::known_overlaps_of_ledger(path);
     hospital.accounts_overlap = !overlaps.accounts.empty();
     hospital.notes_declared_public = !overlaps.public_runs.empty();
+    hospital.ids_in_doubt = has_ids_in_doubt(overlaps, privacy::cohorts_or_first(run.cohorts));
     hospital.starts_from_notes = starts_from_notes(overlaps, run_folder);
     hospital.is_local = has_remote_hospitals;
   }
@@ -137,6 +138,8 @@ std::string reported_unit(const PrivacyConfig& settings, const std::string& hosp
   const auto overlaps = privacy::known_overlaps_of_ledger(ledger_of(settings, hospital));
   if (!overlaps.accounts.empty()) unit += ", accounts_overlap";
   if (!overlaps.public_runs.empty()) unit += ", notes_declared_public";
+  if (has_ids_in_doubt(overlaps, privacy::cohorts_or_first(settings.cohorts)))
+    unit += ", ids_in_doubt";
   return unit;
 }
 

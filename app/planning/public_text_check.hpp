@@ -1,0 +1,31 @@
+#pragma once
+// Compares all text of a task that becomes public with patients' notes. Only the text's author may
+// do so: refusing another party's text would tell that party who is a patient.
+
+#include <filesystem>
+#include <vector>
+
+#include "app/planning/study_file.hpp"
+#include "hippocrypt/notice.hpp"
+
+namespace hippocrypt::app {
+
+struct ComparedNotes {
+  std::vector<NotesSource> own = {};
+  /// Its runs' notes are compared too. Empty: the notes are not real, or the task stays in the
+  /// hospital, and only examples are compared.
+  std::filesystem::path home = {};
+  bool searches_for_lists =
+      true;  ///< Otherwise, labels, names and terms need no export to be read.
+};
+
+/// Refuses an example that repeats a passage of any note, other free text that repeats a passage of
+/// only one or two patients, a patient's ID in either, and a long entry of a list that is a whole
+/// note. Other passages in lists give a warning, since notes quote terminologies. Text that
+/// `of_start` has is already public. Errors: those of read_notes and of the home's files;
+/// invalid_config.
+Result<std::vector<Notice>> check_public_text(const task::TaskConfig& task,
+                                              const task::TaskConfig& of_start,
+                                              const ComparedNotes& compared);
+
+}  // namespace hippocrypt::app

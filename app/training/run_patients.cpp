@@ -1,0 +1,102 @@
+#include "app/training/run_patients.hpp"
+
+#include <fmt/core.h>
+
+#include "app/planning/public_text_check.hpp"
+#include "base/folder_entries.hpp"
+#include "federation/adapter/adapter_record.hpp"
+#include "federation/client/data/withdrawn_patients.hpp"
+#include "federation/common/ledger_place.hpp"
+#include "records/runs/trained_notes.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+Status check_home_of_withdrawals(const IntendedRun& run, const std::filesystem::path& runs,
+                                 RunChannel& channel) {
+  HIPPOCRYPT_TRY(const auto home, federation::ledger_home(run.config.privacy.ledger_home));
+  std::vector<std::filesystem::path> folders = folder_entries(runs);
+  if (run.resumed) folders.push_back(*run.resumed);
+  if (!run.config.adapter.start.empty()) folders.push_back(run.config.adapter.start.parent_path());
+  HIPPOCRYPT_TRY(const auto of_other_homes, federation::check_kept_withdrawals(home, folders));
+  if (of_other_homes.empty()) return {};
+  channel.note(Notice::warning(
+      "withdrawals_unchecked",
+      fmt::format("patients of the run {} have withdrawn in another ledger home than {}, so this "
+                  "run cannot leave them out; if they may be in its notes, stop it, and set "
+                  "HIPPOCRYPT_HOME or privacy.ledger_home to that home",
+                  run_name_of(of_other_homes.front()), home.string())));
+  return {};
+}
+
+Status record_hospital(const IntendedRun& run, const federation::HospitalNotes& own,
+                       const std::filesystem::path& run_folder) {
+  const federation::HospitalConfig& hospital = run.config.hospitals[own.index];
+  HIPPOCRYPT_TRY(const auto home, federation::ledger_home(run.config.privacy.ledger_home));
+  const federation::RecordedRun recorded{
+      .hospital = hospital.name,
+      .run = run_name_of(run_folder),
+      .folder = run_folder,
+      .notes = hospital.notes,
+      .id_pattern = hospital.note_fields.patient_pattern,
+      .has_ids = own.file.report.has_patients,
+      .lacks_noise = !is_private(run.config.privacy) && !run.config.evaluation.only};
+  return record_reading(home, recorded, *own.participants.check.reading);
+}
+
+}  // namespace
+
+Status check_patients(const IntendedRun& run, const std::filesystem::path& runs,
+                      RunChannel& channel) {
+  bool has_real_notes = false;
+  for (const std::size_t hospital : run.hospitals) {
+    if (channel.stop()) return {};
+    const auto own = run.notes.of(hospital);
+    if (!own) continue;  // The run meets the same error, and reports it.
+    const federation::PatientCheck& check = (*own)->participants.check;
+    if (!check.changed_ids.empty() && !run.config.privacy.allows_overlap)
+      return Error{Errc::mismatch, check.changed_ids, ErrorReason::notes_overlap};
+    for (const Notice& warning : check.warnings) channel.note(warning);
+    has_real_notes |= check.reading != nullptr;
+  }
+  return has_real_notes ? check_home_of_withdrawals(run, runs, channel) : Status{};
+}
+
+Status check_text_of_run(const IntendedRun& run, RunChannel& channel) {
+  const federation::FederationConfig& config = run.config;
+  if (run.resumed || run.is_joining || config.privacy.ledger == federation::LedgerPlace::run)
+    return {};
+  ComparedNotes compared{.searches_for_lists = false};
+  HIPPOCRYPT_TRY(compared.home, federation::ledger_home(config.privacy.ledger_home));
+  for (const std::size_t index : run.hospitals) {
+    const federation::HospitalConfig& hospital = config.hospitals[index];
+    std::error_code failure;  // A pipe can be read only once.
+    if (!hospital.notes.empty() && !is_other(hospital.notes, failure) && run.notes.of(index))
+      compared.own.push_back({hospital.notes.string(), hospital.note_fields});
+  }
+  const auto start = config.adapter.start.empty() ? run.first_adapter : config.adapter.start;
+  task::TaskConfig of_start;
+  if (const auto record = federation::read_adapter_record(start);
+      !start.empty() && record && *record)
+    of_start = (*record)->task;
+  HIPPOCRYPT_TRY(const auto warnings, check_public_text(config.task, of_start, compared));
+  for (const Notice& warning : warnings) channel.note(warning);
+  return {};
+}
+
+Status record_patients(const IntendedRun& run, const std::filesystem::path& run_folder,
+                       RunChannel& channel) {
+  for (const std::size_t hospital : run.hospitals) {
+    const auto own = run.notes.of(hospital);
+    if (!own || !(*own)->participants.check.reading) continue;
+    Status recorded = record_hospital(run, **own, run_folder);
+    if (recorded) continue;
+    if (run.config.privacy.ledger == federation::LedgerPlace::dataset) return recorded;
+    channel.note(Notice::warning(
+        "not_saved", "`withdraw` will find this run only if it is run in the same folder: " +
+                         recorded.error().detail));
+  }
+  return {};
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,179 @@
+#include "cli/commands/withdraw_text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/text_table.hpp"
+#include "common/text_wrap.hpp"
+#include "federation/common/collusion_fields.hpp"
+#include "privacy/statement/wording.hpp"
+
+namespace hippocrypt::cli {
+namespace {
+
+std::string account_use_text(const app::AccountUse& use) {
+  std::string text;
+  if (!use.cohorts.empty())
+    text = fmt::format(" They are in the cohort {} of {}.", word_list(use.cohorts, "and"),
+                       use.hospital);
+  if (use.runs.empty()) return text + " No charged run of " + use.hospital + " has used this ID.";
+  if (use.are_ids_in_doubt) text += " They may be in other cohorts under other IDs.";
+  const privacy::Guarantee& spent = use.spent;
+  return fmt::format("{} These runs may have used them: {}. {}", text, fmt::join(use.runs, ", "),
+                     privacy::withdrawal_sentences(spent.epsilon, spent.delta_total,
+                                                   spent.collusion, to_string(spent.unit)));
+}
+
+std::string patient_use_text(std::size_t number, const app::PatientUse& use) {
+  std::string text = fmt::format(
+      "Patient {} {}{}.", number, use.had_withdrawn ? "has withdrawn before, and " : "",
+      use.is_on_record() ? "is on record"
+                         : "is not on record; check that the ID is written as in the notes");
+  for (const app::AccountUse& account : use.accounts) text += account_use_text(account);
+  if (!use.other_hospitals.empty()) {
+    text += fmt::format(
+        " The same ID is on record at {}, which this withdrawal does not concern; if that is the "
+        "same patient, also run this command with that name as --hospital.",
+        fmt::join(use.other_hospitals, " and "));
+  }
+  return app::wrap_text(text);
+}
+
+std::vector<std::string> names_of_runs(const app::WithdrawalScope& scope,
+                                       bool app::KnownRun::*holds) {
+  std::vector<std::string> names;
+  for (const app::KnownRun& run : scope.runs) {
+    if (run.*holds && scope.concerns(run) && std::ranges::count(names, run.about.run) == 0)
+      names.push_back(run.about.run);
+  }
+  return names;
+}
+
+/// Returns nothing without any names.
+std::string list_sentence(const char* what, const std::vector<std::string>& names) {
+  return names.empty() ? "" : app::wrap_text(fmt::format("{}: {}.", what, fmt::join(names, ", ")));
+}
+
+std::vector<std::string> path_texts(const std::vector<std::filesystem::path>& paths) {
+  return {paths.begin(), paths.end()};
+}
+
+std::string counted(std::size_t count, const char* noun) {
+  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
+
+std::string recorded_text(const WithdrawalOutcome& outcome) {
+  const app::Withdrawal& request = outcome.scope.request;
+  std::string text;
+  if (!outcome.places.accounts.empty()) {
+    text = fmt::format("The ledger of {} records the withdrawal, with keyed hashes and no ID. ",
+                       word_list(outcome.places.accounts, "and"));
+  }
+  if (outcome.places.is_without_account) {
+    text += fmt::format(
+        "{} has no privacy account, so the withdrawal is recorded, with keyed hashes and no ID, "
+        "for "
+        "all runs without an account and for every account that does not know the ID yet. ",
+        request.hospital);
+  }
+  return app::wrap_text(fmt::format(
+      "{}Later runs with the ledger home {} leave out notes under these IDs{}. They cannot "
+      "recognise other notes of the patients under other IDs, or without IDs.",
+      text, request.home.string(),
+      outcome.scope.texts().empty() ? ""
+                                    : ", and the patients' distinctive notes that are on record"));
+}
+
+nlohmann::ordered_json account_use_json(const app::AccountUse& use) {
+  nlohmann::ordered_json json{
+      {"cohort", use.cohorts.empty() ? nullptr : nlohmann::ordered_json(use.cohorts.front())},
+      {"runs", use.runs},
+      {"epsilon", use.spent.epsilon},
+      {"delta_total", use.spent.delta_total}};
+  federation::write_collusion(json, use.spent.collusion);
+  return json;
+}
+
+nlohmann::ordered_json patient_use_json(const app::PatientUse& use) {
+  auto json = account_use_json(use.accounts.empty() ? app::AccountUse{} : use.accounts.front());
+  json["had_withdrawn"] = use.had_withdrawn;
+  json["on_record"] = use.is_on_record();
+  json["read_by"] = use.read_by;
+  json["other_hospitals"] = use.other_hospitals;
+  json["accounts"] = nlohmann::ordered_json::object();
+  for (const app::AccountUse& account : use.accounts)
+    json["accounts"][account.hospital] = account_use_json(account);
+  return json;
+}
+
+}  // namespace
+
+std::string uses_text(const app::WithdrawalScope& scope, const app::PatientUses& uses) {
+  std::string text;
+  if (scope.names.size() > 1) {
+    text = list_sentence("These names are taken for one hospital, with the same patient IDs",
+                         {scope.names.begin(), scope.names.end()});
+  }
+  for (std::size_t i = 0; i < uses.patients.size(); ++i)
+    text += patient_use_text(i + 1, uses.patients[i]);
+  return text +
+         list_sentence(
+             "These models were trained without noise, so they may hold anything about a "
+             "patient; delete them and train them again",
+             uses.runs_without_noise) +
+         list_sentence(
+             "These runs are under way and have already read their notes; end them with "
+             "`hippocrypt stop RUN`, and run this command again",
+             names_of_runs(scope, &app::KnownRun::is_running)) +
+         list_sentence(
+             "These runs have not finished, and cannot resume if they began with such a "
+             "patient",
+             names_of_runs(scope, &app::KnownRun::is_unfinished));
+}
+
+std::string outcome_text(const WithdrawalOutcome& outcome) {
+  const app::Erasure& erased = outcome.erased;
+  std::string text = recorded_text(outcome);
+  for (const auto& file : erased.files) text += "deleted " + file.string() + '\n';
+  text += fmt::format("Searched {} and {}, and erased {} from review queues.\n",
+                      counted(erased.run_folders, "run folder"), counted(erased.queues, "queue"),
+                      counted(erased.review_cases, "case"));
+  text += list_sentence(
+      "These runs were not found, so nothing was erased from them; unless they "
+      "were deleted, run this command again with --runs",
+      outcome.uses.runs_not_found);
+  text += list_sentence(
+      "These review queues were not found; unless they were deleted, run this "
+      "command again with --review",
+      path_texts(erased.queues_not_found));
+  for (const Error& failure : erased.failures)
+    text += app::wrap_text("Not done: " + failure.detail + '.');
+  return text + app::wrap_text(
+                    "Your own files are unchanged: remove the patients from exports, from the "
+                    "console's uploads and results, from tables and reports that you had written, "
+                    "from copies of run folders, and from backups.");
+}
+
+nlohmann::ordered_json outcome_json(const WithdrawalOutcome& outcome) {
+  const auto& [scope, uses, places, erased] = outcome;
+  auto patients = nlohmann::ordered_json::array();
+  for (const app::PatientUse& use : uses.patients) patients.push_back(patient_use_json(use));
+  std::vector<std::string> failures;
+  failures.reserve(erased.failures.size());
+  for (const Error& failure : erased.failures) failures.push_back(failure.detail);
+  return {{"hospital", scope.request.hospital},
+          {"patients", std::move(patients)},
+          {"runs_without_noise", uses.runs_without_noise},
+          {"running", names_of_runs(scope, &app::KnownRun::is_running)},
+          {"unfinished", names_of_runs(scope, &app::KnownRun::is_unfinished)},
+          {"deleted", path_texts(erased.files)},
+          {"review_cases", erased.review_cases},
+          {"accounts", places.accounts},
+          {"without_account", places.is_without_account},
+          {"runs_not_found", uses.runs_not_found},
+          {"queues_not_found", path_texts(erased.queues_not_found)},
+          {"failures", failures}};
+}
+
+}  // namespace hippocrypt::cli

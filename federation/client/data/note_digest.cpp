@@ -1,0 +1,84 @@
+#include "federation/client/data/note_digest.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string>
+
+#include "base/parallel.hpp"
+#include "base/short_hashes.hpp"
+#include "base/sip_hash.hpp"
+#include "base/text.hpp"
+#include "notes/reading/patient_id.hpp"
+#include "privacy/registry/note_tags.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+/// The result is valid until the thread's next call.
+std::string_view without_white_space(std::string_view text) {
+  thread_local std::string buffer;
+  if (buffer.size() < text.size()) buffer.resize(text.size());
+  char* const bytes = buffer.data();
+  std::size_t kept = 0;
+  // A branch would be mispredicted at every word.
+  for (const char c : text) {
+    bytes[kept] = c;
+    kept += static_cast<std::size_t>(c != ' ') &
+            static_cast<std::size_t>(static_cast<unsigned char>(c - '\t') > '\r' - '\t');
+  }
+  return {bytes, kept};
+}
+
+/// The "1." and "2)" of a list are no numbers.
+bool has_number(std::string_view text) {
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const std::string_view rest = text.substr(i + 1);
+    if (is_digit(text[i]) && !rest.starts_with('.') && !rest.starts_with(')')) return true;
+  }
+  return false;
+}
+
+TextKind kind_of_text(std::string_view text) {
+  if (text.size() < 32) return TextKind::fragment;
+  if (text.size() >= 400 || has_number(text)) return TextKind::distinctive;
+  return text.size() < 64 ? TextKind::brief : TextKind::wordy;
+}
+
+std::string_view input_of_note(const notes::Note& note) {
+  if (note.turns.empty()) return note.prompt.empty() ? note.text : note.prompt;
+  const auto question = std::ranges::find(note.turns, notes::Role::user, &notes::Turn::role);
+  return question == note.turns.end() ? std::string_view{} : question->text;
+}
+
+}  // namespace
+
+std::uint64_t patient_id_tag(std::string_view id) {
+  // The ledger home hashes the result again, under its secret key.
+  constexpr std::array<std::uint8_t, SipHash::key_bytes> public_key{};
+  thread_local SipHash hash{public_key};
+  return hash.of(as_bytes(notes::canonical_id(id, false)));
+}
+
+TextDigest digest_text(std::string_view text) {
+  const std::string_view bare = without_white_space(text);
+  return {privacy::tag_of(sha256_without_allocation(as_bytes(bare))), kind_of_text(bare)};
+}
+
+NoteDigest digest_note(const notes::Note& note) {
+  const std::uint64_t patient = patient_id_tag(note.patient_id);
+  if (note.is_plain()) return {patient, digest_text(note.text)};
+  return {patient, digest_text(notes::whole_text(note)), digest_text(input_of_note(note))};
+}
+
+std::vector<NoteDigest> digest_notes(std::span<const notes::Note> notes) {
+  constexpr std::size_t notes_in_piece = 4096;
+  std::vector<NoteDigest> digests(notes.size());
+  run_ranges(notes.size(), notes_in_piece, machine_threads(),
+             [&](std::size_t first, std::size_t count) {
+               for (std::size_t i = first; i < first + count; ++i)
+                 digests[i] = digest_note(notes[i]);
+             });
+  return digests;
+}
+
+}  // namespace hippocrypt::federation

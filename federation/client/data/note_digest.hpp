@@ -1,0 +1,51 @@
+#pragma once
+// The hashes of a note and of its patient's ID, which are not keyed yet. Each depends on that note
+// alone. A run computes them once, for everything that recognises notes and patients.
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "notes/note.hpp"
+
+namespace hippocrypt::federation {
+
+/// Says how well a text identifies its patient, unless it is a stock phrase. White space does not
+/// count towards a length.
+enum class TextKind : std::uint8_t {
+  fragment,    ///< has fewer than 32 bytes
+  brief,       ///< has fewer than 64 bytes, and no number
+  wordy,       ///< has fewer than 400 bytes, and no number
+  distinctive  ///< is any other
+};
+
+struct TextDigest {
+  std::uint64_t tag = 0;  ///< is the same for texts that differ only in white space
+  TextKind kind = TextKind::fragment;
+
+  bool is_distinctive() const { return kind == TextKind::distinctive; }
+};
+
+struct NoteDigest {
+  std::uint64_t patient = 0;
+  TextDigest whole = {};
+  std::optional<TextDigest> input = {};  ///< is there if the note has an answer or facts too
+
+  template <class Visit>
+  void for_each_text(const Visit& visit) const {
+    visit(whole);
+    if (input) visit(*input);
+  }
+};
+
+/// Returns the tag of an ID, however it is spelled.
+std::uint64_t patient_id_tag(std::string_view id);
+
+TextDigest digest_text(std::string_view text);
+NoteDigest digest_note(const notes::Note& note);
+/// Uses all cores.
+std::vector<NoteDigest> digest_notes(std::span<const notes::Note> notes);
+
+}  // namespace hippocrypt::federation

@@ -1,0 +1,139 @@
+#include "federation/client/data/run_readings.hpp"
+
+#include "base/file.hpp"
+#include "base/folder_entries.hpp"
+#include "federation/common/versioned_json.hpp"
+#include "privacy/registry/hospital_account.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+constexpr std::size_t most_record_bytes = 1U << 20;
+constexpr JsonFormat recorded_run_format{1, most_record_bytes, 4,
+                                         " is damaged; restore it from a backup"};
+
+std::filesystem::path absolute_place(const std::filesystem::path& path) {
+  std::error_code ignored;
+  return std::filesystem::weakly_canonical(std::filesystem::absolute(path, ignored), ignored);
+}
+
+std::string name_of_place(const std::filesystem::path& path) {
+  return to_hex(sha256(as_bytes(path.string()))).substr(0, 16);
+}
+
+/// A run that takes the folder of a deleted one gets the same files.
+std::filesystem::path file_of_run(const std::filesystem::path& home, const RecordedRun& run,
+                                  const char* extension) {
+  return privacy::readings_folder(home, run.hospital) / "runs" /
+         (name_of_place(run.folder) + extension);
+}
+
+std::filesystem::path id_forms_file(const std::filesystem::path& home,
+                                    const std::string& hospital) {
+  return privacy::readings_folder(home, hospital) / "id_forms.tags";
+}
+
+/// A path need not be UTF-8, so JSON holds its bytes in hexadecimal.
+std::filesystem::path path_in(const nlohmann::json& json, const char* key) {
+  const auto bytes = from_hex(json.at(key).get<std::string>());
+  require_json(bytes.has_value());
+  return std::string{bytes->begin(), bytes->end()};
+}
+
+Status write_recorded_run(const std::filesystem::path& file, const RecordedRun& run) {
+  const nlohmann::ordered_json json{{"version", recorded_run_format.version},
+                                    {"run", run.run},
+                                    {"folder", to_hex(as_bytes(run.folder.string()))},
+                                    {"notes", to_hex(as_bytes(run.notes.string()))},
+                                    {"id_pattern", run.id_pattern},
+                                    {"has_ids", run.has_ids},
+                                    {"lacks_noise", run.lacks_noise}};
+  const std::string text = json.dump(1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return write_file_atomically(file, as_bytes(text + '\n'), Readers::owner);
+}
+
+}  // namespace
+
+privacy::TextIndex index_of_notes(const privacy::TagKeys& keys, std::span<const NoteDigest> notes) {
+  std::vector<privacy::OwnedText> texts;
+  texts.reserve(notes.size());
+  for (const NoteDigest& note : notes) {
+    const std::uint64_t patient = keys.patient(note.patient);
+    note.for_each_text([&](const TextDigest& text) {
+      texts.push_back({keys.text(text.tag, text.is_distinctive()), patient});
+    });
+  }
+  return privacy::TextIndex{std::move(texts)};
+}
+
+Status record_reading(const std::filesystem::path& home, const RecordedRun& run,
+                      const Reading& reading) {
+  HIPPOCRYPT_TRY_VOID(privacy::HospitalAccount::check_home(home));
+  HIPPOCRYPT_TRY(auto registry, privacy::RegistryFile::open(home));
+  RecordedRun placed = run;
+  placed.folder = absolute_place(run.folder);
+  if (!run.notes.empty()) placed.notes = absolute_place(run.notes);
+  const privacy::TagKeys keys{registry.key};
+  const privacy::TextIndex index = index_of_notes(keys, reading.notes);
+  privacy::NoteTags used{keys.patients(reading.used), {}};
+  used.settle();
+  return registry.database.in_transaction([&]() -> Status {
+    HIPPOCRYPT_TRY_VOID(index.add_to(home, run.hospital));
+    HIPPOCRYPT_TRY_VOID(
+        privacy::add_tags(id_forms_file(home, run.hospital), {reading.id_forms, {}}));
+    HIPPOCRYPT_TRY_VOID(privacy::add_tags(file_of_run(home, placed, ".tags"), used));
+    return write_recorded_run(file_of_run(home, placed, ".json"), placed);
+  });
+}
+
+Result<std::vector<RecordedRun>> recorded_runs(const std::filesystem::path& home,
+                                               const std::string& hospital) {
+  const auto decode = [&hospital](const nlohmann::json& json) {
+    return RecordedRun{hospital,
+                       json.at("run"),
+                       path_in(json, "folder"),
+                       path_in(json, "notes"),
+                       json.at("id_pattern"),
+                       json.at("has_ids"),
+                       json.at("lacks_noise")};
+  };
+  std::vector<RecordedRun> runs;
+  for (const auto& file : folder_entries(privacy::readings_folder(home, hospital) / "runs")) {
+    if (file.extension() != ".json") continue;
+    HIPPOCRYPT_TRY(auto run, load_json(file, recorded_run_format, decode));
+    if (run) runs.push_back(std::move(*run));
+  }
+  return runs;
+}
+
+Result<std::vector<std::uint64_t>> patients_of_run(const std::filesystem::path& home,
+                                                   const RecordedRun& run) {
+  HIPPOCRYPT_TRY(auto tags, privacy::read_tags(file_of_run(home, run, ".tags")));
+  return std::move(tags.certain);
+}
+
+Result<IdForms> recorded_id_forms(const std::filesystem::path& home, const std::string& hospital) {
+  if (!is_there(id_forms_file(home, hospital))) return IdForms{};
+  HIPPOCRYPT_TRY(auto tags, privacy::read_tags(id_forms_file(home, hospital)));
+  return std::move(tags.certain);
+}
+
+Status record_queue(const std::filesystem::path& home, const std::string& hospital,
+                    const std::filesystem::path& queue) {
+  const std::filesystem::path place = absolute_place(queue);
+  const auto file =
+      privacy::readings_folder(home, hospital) / "queues" / (name_of_place(place) + ".path");
+  return is_there(file) ? Status{} : write_file_atomically(file, as_bytes(place.string()));
+}
+
+Result<std::vector<std::filesystem::path>> recorded_queues(const std::filesystem::path& home,
+                                                           const std::string& hospital) {
+  std::vector<std::filesystem::path> queues;
+  for (const auto& file : folder_entries(privacy::readings_folder(home, hospital) / "queues")) {
+    if (file.extension() != ".path") continue;
+    HIPPOCRYPT_TRY(queues.emplace_back(), read_text_file(file, most_record_bytes));
+  }
+  return queues;
+}
+
+}  // namespace hippocrypt::federation

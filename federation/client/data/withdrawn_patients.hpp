@@ -1,0 +1,63 @@
+#pragma once
+// The one place that says whether a note is that of a patient who has withdrawn. Whatever learns
+// from notes, or stores their text or features, asks it first.
+
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "federation/client/data/note_digest.hpp"
+#include "notes/note_file.hpp"
+#include "privacy/registry/withdrawal_record.hpp"
+
+namespace hippocrypt::federation {
+
+/// Recognises a patient by their ID, or by a distinctive note that a run has read. Copies share
+/// their state, and only one thread at a time may use them.
+class WithdrawnPatients {
+ public:
+  /// Nobody has withdrawn.
+  WithdrawnPatients() = default;
+  /// An ID also counts as what any of the `id_patterns` finds in it.
+  WithdrawnPatients(const privacy::HomeKey& key, privacy::KeyedTags ids, privacy::KeyedTags texts,
+                    const std::vector<std::string>& id_patterns);
+
+  /// Returns those who count for the account of this name, which need not have begun. Errors: those
+  /// of the ledger home's files.
+  static Result<WithdrawnPatients> of_account(const std::filesystem::path& home,
+                                              const std::string& hospital);
+  /// Returns those of all accounts and of none, for whatever has no account. Errors: the same.
+  static Result<WithdrawnPatients> of_home(const std::filesystem::path& home);
+
+  bool empty() const { return state_ == nullptr; }
+  bool has_id(std::string_view id) const;
+  bool has_text(const TextDigest& text) const;
+  bool has_note(const notes::Note& note) const;
+  /// Returns for each note whether its patient has withdrawn. A stock phrase of this export
+  /// identifies nobody.
+  std::vector<bool> among(const notes::NoteFile& file, std::span<const NoteDigest> digests) const;
+
+ private:
+  struct State;
+  std::shared_ptr<const State> state_;
+};
+
+/// Returns what a patient_pattern finds in an ID as an export has it, if that is another ID.
+std::optional<std::string> id_within(const std::string& pattern, std::string_view id);
+
+/// Adds keyed IDs to the copy in a run folder, by which an older ledger home is noticed. Errors:
+/// those of add_tags.
+Status keep_withdrawals(const std::filesystem::path& run_folder,
+                        const privacy::RegistryFile& registry, privacy::KeyedTags ids);
+bool keeps_withdrawals(const std::filesystem::path& run_folder);
+
+/// Returns those of the run folders whose withdrawals were recorded in another ledger home. Errors:
+/// tampered (this home lacks some of its own), those of its files.
+Result<std::vector<std::filesystem::path>> check_kept_withdrawals(
+    const std::filesystem::path& home, std::span<const std::filesystem::path> run_folders);
+
+}  // namespace hippocrypt::federation

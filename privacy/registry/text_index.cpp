@@ -1,0 +1,161 @@
+#include "privacy/registry/text_index.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "base/byte_reader.hpp"
+#include "base/file.hpp"
+#include "base/folder_entries.hpp"
+#include "base/format_version.hpp"
+#include "base/sort_by_hash.hpp"
+#include "privacy/registry/note_tags.hpp"
+#include "privacy/registry/tag_keys.hpp"
+
+namespace hippocrypt::privacy {
+namespace {
+
+// A file is this word, its version, the number of entries, and the two hashes of each.
+constexpr std::string_view index_magic = "HPCRTEXT";
+constexpr std::uint64_t index_version = 1;
+constexpr std::size_t most_index_bytes = std::size_t{1} << 31;
+
+// These stand in the place of a patient.
+constexpr std::uint64_t stock_mark = 0, shared_mark = 1;
+
+std::filesystem::path index_file(const std::filesystem::path& home, const std::string& name) {
+  return readings_folder(home, name) / "texts.index";
+}
+
+/// Returns the entries at the beginning that have the same text.
+std::span<const OwnedText> first_text_of(std::span<const OwnedText> entries) {
+  std::size_t count = 1;
+  while (count < entries.size() && entries[count].text == entries.front().text) ++count;
+  return entries.first(count);
+}
+
+template <class Visit>
+void for_each_text(std::span<const OwnedText> entries, const Visit& visit) {
+  while (!entries.empty()) {
+    const std::span<const OwnedText> same = first_text_of(entries);
+    visit(same);
+    entries = entries.subspan(same.size());
+  }
+}
+
+TextOwners owners_in(std::span<const OwnedText> same) {
+  if (same.front().patient == stock_mark) return {.is_stock = true};
+  if (same.front().patient == shared_mark) return {.owners = same.subspan(1), .is_shared = true};
+  return {.owners = same};
+}
+
+Result<std::vector<OwnedText>> parse_index(ByteView bytes, const std::string& name) {
+  ByteReader reader{bytes};
+  HIPPOCRYPT_TRY(const ByteView magic, reader.take(index_magic.size()));
+  if (!std::ranges::equal(magic, as_bytes(index_magic))) return Error{Errc::malformed, name};
+  HIPPOCRYPT_TRY(const auto version, reader.read<std::uint64_t>());
+  HIPPOCRYPT_TRY_VOID(check_version(name, version, index_version));
+  HIPPOCRYPT_TRY(const auto count, reader.read<std::uint64_t>());
+  if (count > bytes.size()) return Error{Errc::malformed, name};
+  HIPPOCRYPT_TRY(const auto hashes, reader.read_list<std::uint64_t>(2 * count));
+  std::vector<OwnedText> entries(count);
+  for (std::size_t i = 0; i < entries.size(); ++i) entries[i] = {hashes[2 * i], hashes[2 * i + 1]};
+  if (!std::ranges::is_sorted(entries)) return Error{Errc::malformed, name};
+  return entries;
+}
+
+}  // namespace
+
+std::filesystem::path readings_folder(const std::filesystem::path& home, const std::string& name) {
+  return home / "readings" / name;
+}
+
+std::vector<std::string> names_with_readings(const std::filesystem::path& home) {
+  std::vector<std::string> names;
+  for (const auto& folder : folder_entries(home / "readings"))
+    names.push_back(folder.filename().string());
+  return names;
+}
+
+TextIndex::TextIndex(std::vector<OwnedText> texts) {
+  sort_by_hash(texts, &OwnedText::text);
+  texts.erase(std::unique(texts.begin(), texts.end()), texts.end());
+  entries_.reserve(texts.size());
+  for_each_text(texts, [this](std::span<const OwnedText> same) {
+    if (same.size() >= stock_phrase_patients) {
+      entries_.push_back({same.front().text, stock_mark});
+      return;
+    }
+    if (same.size() > 1) entries_.push_back({same.front().text, shared_mark});
+    entries_.insert(entries_.end(), same.begin(), same.end());
+  });
+}
+
+Result<TextIndex> TextIndex::read(const std::filesystem::path& home, const std::string& name) {
+  TextIndex index;
+  const auto file = index_file(home, name);
+  if (!is_there(file)) return index;
+  HIPPOCRYPT_TRY(const Bytes bytes, read_file(file, most_index_bytes));
+  auto entries = parse_index(bytes, file.string());
+  if (!entries && entries.error().code == Errc::malformed)
+    return Error{Errc::malformed, file.string() + " is damaged; restore it from a backup"};
+  HIPPOCRYPT_TRY(index.entries_, std::move(entries));
+  return index;
+}
+
+Status TextIndex::add_to(const std::filesystem::path& home, const std::string& name) const {
+  HIPPOCRYPT_TRY(const TextIndex stored, read(home, name));
+  std::vector<OwnedText> all;
+  all.reserve(stored.entries_.size() + entries_.size());
+  std::ranges::set_union(stored.entries_, entries_, std::back_inserter(all));
+  if (all.size() == stored.entries_.size()) return {};
+  ByteWriter writer;
+  writer.append(as_bytes(index_magic));
+  writer.write(index_version);
+  writer.write<std::uint64_t>(all.size());
+  for (const OwnedText& one : all) {
+    writer.write(one.text);
+    writer.write(one.patient);
+  }
+  return write_file_atomically(index_file(home, name), std::move(writer).take());
+}
+
+TextOwners TextIndex::find(std::uint64_t text) const {
+  const auto first = std::ranges::lower_bound(entries_, text, {}, &OwnedText::text);
+  if (first == entries_.end() || first->text != text) return {};
+  return owners_in(first_text_of({first, entries_.end()}));
+}
+
+std::vector<OwnedText> TextIndex::own_texts_of(std::span<const std::uint64_t> patients) const {
+  std::vector<OwnedText> own;
+  for_each_text(entries_, [&](std::span<const OwnedText> same) {
+    const TextOwners found = owners_in(same);
+    if (found.is_shared || !TagKeys::is_distinctive(same.front().text)) return;
+    for (const OwnedText& one : found.owners) {
+      if (has_tag(patients, one.patient)) own.push_back(one);
+    }
+  });
+  return own;
+}
+
+bool TextIndex::has_patients_of(const TextIndex& other) const {
+  constexpr std::size_t fewest_ordinary_texts = 3;
+  std::vector<OwnedText> both;
+  std::ranges::set_intersection(entries_, other.entries_, std::back_inserter(both));
+  std::erase_if(both, [](const OwnedText& one) { return one.patient <= shared_mark; });
+  return both.size() >= fewest_ordinary_texts ||
+         std::ranges::any_of(both, TagKeys::is_distinctive, &OwnedText::text);
+}
+
+double TextIndex::chance_of_match() const {
+  std::size_t repeated = 0, all = 0;
+  for_each_text(entries_, [&](std::span<const OwnedText> same) {
+    const TextOwners found = owners_in(same);
+    std::size_t patients = found.is_shared ? 2 : 1;
+    if (found.is_stock) patients = stock_phrase_patients;
+    all += patients;
+    if (patients > 1 && !TagKeys::is_distinctive(same.front().text)) repeated += patients;
+  });
+  return all == 0 ? 0 : static_cast<double>(repeated) / static_cast<double>(all);
+}
+
+}  // namespace hippocrypt::privacy
