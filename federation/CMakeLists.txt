@@ -15,5 +15,6 @@ hippocrypt_library(federation_aggregator
 hippocrypt_library(federation_server COLD server LIBS federation_common protocol_server crypto_gpu)
 hippocrypt_library(federation_client
   VECTORIZED client/features/packed_rows.cpp client/features/whitening.cpp
+  HOT client/data/note_digest.cpp client/data/note_tagging.cpp
   COLD client plan secagg/client session
   LIBS federation_journal task privacy privacy_deidentify protocol_client PRIVATE Eigen3::Eigen PkgConfig::RE2)

@@ -13,6 +13,6 @@ hippocrypt_library(privacy_deidentify
   LIBS base PRIVATE notes PkgConfig::RE2 PkgConfig::EXPAT PkgConfig::UTF8PROC)
 hippocrypt_library(privacy
   VECTORIZED dp_sgd/clipping.cpp
-  HOT dp_sgd dp_forward token_cipher
+  HOT dp_sgd dp_forward token_cipher registry/note_tags.cpp registry/text_index.cpp
   COLD .
   LIBS base_sqlite privacy_accounting)

@@ -10,7 +10,6 @@
 #include "app/planning/remembered_notes.hpp"
 #include "base/text.hpp"
 #include "federation/client/data/note_digest.hpp"
-#include "notes/note_file.hpp"
 #include "notes/words.hpp"
 #include "privacy/registry/text_index.hpp"
 #include "task/config/public_text.hpp"
@@ -212,6 +211,27 @@ class PublicTextCheck {
   bool needs_notes_ = false;
 };
 
+Status search_exports(const ComparedNotes& compared, PublicTextCheck& check) {
+  for (const OwnNotes& own : compared.own) {
+    Result<notes::NoteFile> read =
+        own.file == nullptr ? read_whole_export(own.source) : notes::NoteFile{};
+    if (!read) return read.error();
+    HIPPOCRYPT_TRY_VOID(check.search(own.file == nullptr ? *read : *own.file, own.source.path));
+  }
+  if (compared.home.empty()) return {};
+  for (const NotesSource& source : earlier_exports(compared.home)) {
+    const auto is_same = [&source](const OwnNotes& own) {
+      std::error_code missing;
+      return std::filesystem::equivalent(own.source.path, source.path, missing);
+    };
+    if (std::ranges::any_of(compared.own, is_same)) continue;
+    // An export that can no longer be read is still known by its hashes.
+    if (const auto file = read_whole_export(source))
+      HIPPOCRYPT_TRY_VOID(check.search(*file, source.path));
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<std::vector<Notice>> check_public_text(const task::TaskConfig& task,
@@ -221,21 +241,7 @@ Result<std::vector<Notice>> check_public_text(const task::TaskConfig& task,
   PublicTextCheck check{task, new_public_texts(task, of_start, has_home),
                         compared.searches_for_lists};
   if (check.needs_notes()) {
-    for (const NotesSource& source : compared.own) {
-      HIPPOCRYPT_TRY(const notes::NoteFile file, read_whole_export(source));
-      HIPPOCRYPT_TRY_VOID(check.search(file, source.path));
-    }
-    for (const NotesSource& source :
-         has_home ? earlier_exports(compared.home) : std::vector<NotesSource>{}) {
-      const auto is_same = [&source](const NotesSource& own) {
-        std::error_code missing;
-        return std::filesystem::equivalent(own.path, source.path, missing);
-      };
-      if (std::ranges::any_of(compared.own, is_same)) continue;
-      // An export that can no longer be read is still known by its hashes.
-      if (const auto file = read_whole_export(source))
-        HIPPOCRYPT_TRY_VOID(check.search(*file, source.path));
-    }
+    HIPPOCRYPT_TRY_VOID(search_exports(compared, check));
     HIPPOCRYPT_TRY_VOID(check.judge_passages());
   }
   if (has_home) HIPPOCRYPT_TRY_VOID(check.compare_with_home(compared.home));

@@ -7,11 +7,17 @@
 
 #include "app/planning/study_file.hpp"
 #include "hippocrypt/notice.hpp"
+#include "notes/note_file.hpp"
 
 namespace hippocrypt::app {
 
+struct OwnNotes {
+  NotesSource source;
+  const notes::NoteFile* file = nullptr;  ///< holds them if they are already read
+};
+
 struct ComparedNotes {
-  std::vector<NotesSource> own = {};
+  std::vector<OwnNotes> own = {};
   /// Its runs' notes are compared too. Empty: the notes are not real, or the task stays in the
   /// hospital, and only examples are compared.
   std::filesystem::path home = {};

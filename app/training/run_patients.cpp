@@ -70,9 +70,8 @@ Status check_text_of_run(const IntendedRun& run, RunChannel& channel) {
   HIPPOCRYPT_TRY(compared.home, federation::ledger_home(config.privacy.ledger_home));
   for (const std::size_t index : run.hospitals) {
     const federation::HospitalConfig& hospital = config.hospitals[index];
-    std::error_code failure;  // A pipe can be read only once.
-    if (!hospital.notes.empty() && !is_other(hospital.notes, failure) && run.notes.of(index))
-      compared.own.push_back({hospital.notes.string(), hospital.note_fields});
+    if (const auto own = run.notes.of(index))
+      compared.own.push_back({{hospital.notes_name(), hospital.note_fields}, &(*own)->file});
   }
   const auto start = config.adapter.start.empty() ? run.first_adapter : config.adapter.start;
   task::TaskConfig of_start;

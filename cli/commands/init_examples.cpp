@@ -84,8 +84,9 @@ Status settle_examples(app::StudyAnswers& flags, const std::vector<app::NotesSou
   const task::TaskConfig given = flags.given_task("");
   if (!flags.setting("task.instruction").empty()) task.instruction = given.instruction;
   if (!flags.setting("task.template").empty()) task.prompt_template = given.prompt_template;
-  HIPPOCRYPT_TRY(const auto warnings,
-                 app::check_public_text(task, task_of_start(flags), {own, flags.charged_home()}));
+  app::ComparedNotes compared{.home = flags.charged_home()};
+  for (const app::NotesSource& source : own) compared.own.push_back({source});
+  HIPPOCRYPT_TRY(const auto warnings, app::check_public_text(task, task_of_start(flags), compared));
   print_notices(warnings);
   if (!task.has_examples()) return {};
   warn_of_kinds_without_example(task);

@@ -57,8 +57,8 @@ HiddenStates::Sequences training_sequences(const LocalTrainer& trainer) {
   return sequences;
 }
 
-std::size_t filler_tokens(const FederationConfig& config) {
-  const std::uint64_t longest = config.training.max_note_tokens, bound = sent_token_bound(config);
+std::size_t filler_tokens(const FederationConfig& config, std::uint64_t longest) {
+  const std::uint64_t bound = sent_token_bound(config);
   return bound == 0 ? longest : std::min(longest, bound);
 }
 
@@ -196,7 +196,8 @@ Status LocalSite::prepare_hidden_states(HospitalOracle& oracle, const Watcher& w
                               prefix.tokens.size()};
   for (const TokenSequence& sequence : heldout_) source.sequences.push_back(&sequence);
   // Padding is made of stored sequences, so a hospital with an empty cohort needs one too.
-  const TokenSequence filler = dummy_sequence(filler_tokens(config()), nullptr);
+  const TokenSequence filler =
+      dummy_sequence(filler_tokens(config(), model_->longest_sequence()), nullptr);
   if (source.sequences.empty()) source.sequences.push_back(&filler);
   HIPPOCRYPT_TRY_VOID(adopt_unpacked_states(*this, model_config_, *weights_, source));
 

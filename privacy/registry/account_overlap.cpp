@@ -13,16 +13,6 @@
 namespace hippocrypt::privacy {
 namespace {
 
-/// Includes the accounts that another process is just beginning, which have tags but no ledger.
-std::set<std::string> all_accounts(const std::filesystem::path& home) {
-  const std::vector<std::string> with_ledger = account_names(home);
-  std::set<std::string> names{with_ledger.begin(), with_ledger.end()};
-  for (const auto& entry : folder_entries(home / "notes")) {
-    if (entry.extension() == ".tags") names.insert(entry.stem().string());
-  }
-  return names;
-}
-
 bool has_charged_for(const std::filesystem::path& ledger_file,
                      const std::vector<Hash256>& fingerprints) {
   const auto ledger = Ledger::open_to_read(ledger_file);
@@ -32,6 +22,15 @@ bool has_charged_for(const std::filesystem::path& ledger_file,
 }
 
 }  // namespace
+
+std::set<std::string> all_accounts(const std::filesystem::path& home) {
+  const std::vector<std::string> with_ledger = account_names(home);
+  std::set<std::string> names{with_ledger.begin(), with_ledger.end()};
+  for (const auto& entry : folder_entries(home / "notes")) {
+    if (entry.extension() == ".tags") names.insert(entry.stem().string());
+  }
+  return names;
+}
 
 std::filesystem::path tags_file(const std::filesystem::path& home, const std::string& hospital) {
   return home / "notes" / (hospital + ".tags");

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,7 @@ namespace hippocrypt::privacy {
 struct NotesIdentity {
   NoteTags tags;
   /// The values that earlier releases, which kept no tags, would have put into a ledger's rows.
+  /// They are left out where nothing needs them, because they take long.
   std::vector<Hash256> fingerprints;
   std::optional<SplitTags> split = {};  ///< nothing if the notes name their own split
   /// Holds the NotesMarker::digest() of each account that the notes themselves name.
@@ -33,6 +35,9 @@ struct AccountStanding {
   std::vector<std::string> untagged;            ///< those of which only an exact copy is recognised
   std::vector<std::string> with_same_ids = {};  ///< those that have most IDs of a new account
 };
+
+/// Includes the accounts that another process is just beginning, which have tags but no ledger.
+std::set<std::string> all_accounts(const std::filesystem::path& home);
 
 std::filesystem::path tags_file(const std::filesystem::path& home, const std::string& hospital);
 

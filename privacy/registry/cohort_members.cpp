@@ -89,9 +89,10 @@ Hash256 CohortMembers::keyed_fingerprint(const Hash256& fingerprint) const {
 
 std::vector<CohortMembers::Standing> CohortMembers::standings(
     std::span<const std::uint64_t> patients) const {
-  std::vector<Standing> found;
-  found.reserve(patients.size());
-  for (const std::uint64_t id : keys_.patients(patients)) found.push_back(standing_of(id));
+  std::vector<Standing> found(patients.size());
+  keys_.for_each_index(patients.size(), [&](const TagKeys& keys, std::size_t i) {
+    found[i] = standing_of(keys.patient(patients[i]));
+  });
   return found;
 }
 

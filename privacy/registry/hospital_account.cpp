@@ -159,15 +159,21 @@ Result<AccountStanding> HospitalAccount::standing(const AccountPlace& place) {
     return standing_in(place.home, place.hospital,
                        {.tags = {}, .fingerprints = {}, .accounts = place.identity.accounts});
   HIPPOCRYPT_TRY(const auto file, RegistryFile::open(place.home));
-  AccountStanding standing =
-      standing_in(place.home, place.hospital, keyed_identity(place.identity, file.key), file.id);
+  const bool is_alone = std::ranges::all_of(
+      all_accounts(place.home), [&place](const auto& name) { return name == place.hospital; });
+  const NotesIdentity keyed =
+      is_alone ? NotesIdentity{.tags = {}, .fingerprints = {}, .accounts = place.identity.accounts}
+               : keyed_identity(place.identity, file.key);
+  AccountStanding standing = standing_in(place.home, place.hospital, keyed, file.id);
   if (standing.is_new)
     standing.with_same_ids = accounts_with_same_ids(place, file.key, standing.others);
   return standing;
 }
 
 bool HospitalAccount::would_move_split(const AccountPlace& place, const SplitTags& split) {
-  if (!is_there(place.home / "registry.sqlite")) return false;
+  if (!all_accounts(place.home).contains(place.hospital) ||
+      !is_there(place.home / "registry.sqlite"))
+    return false;
   const auto file = RegistryFile::open(place.home);
   return file && !keeps_split(place.home, place.hospital, split.keyed(file->key.for_note_tags()));
 }

@@ -1,7 +1,6 @@
 #include "privacy/registry/note_tags.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <iterator>
 
 #include "base/byte_reader.hpp"
@@ -84,18 +83,8 @@ std::uint64_t tag_of(const Hash256& hash) {
 }
 
 bool has_tag(std::span<const std::uint64_t> tags, std::uint64_t tag) {
-  // Hashes are spread evenly, so a few steps from the expected place enclose the tag. That saves
-  // most of the cache misses of a binary search.
-  const auto expected =
-      std::min(static_cast<std::size_t>(std::ldexp(static_cast<double>(tag), -64) *
-                                        static_cast<double>(tags.size())),
-               tags.size());
-  std::size_t begin = expected, end = expected;
-  for (std::size_t step = 64; begin > 0 && tags[begin - 1] >= tag; step *= 2)
-    begin -= std::min(step, begin);
-  for (std::size_t step = 64; end < tags.size() && tags[end] <= tag; step *= 2)
-    end = std::min(end + step, tags.size());
-  return std::ranges::binary_search(tags.subspan(begin, end - begin), tag);
+  const std::size_t place = lower_bound_of_hash(tags, tag, std::identity{});
+  return place < tags.size() && tags[place] == tag;
 }
 
 std::size_t common_notes(const NoteTags& first, const NoteTags& second) {

@@ -120,9 +120,10 @@ Status TextIndex::add_to(const std::filesystem::path& home, const std::string& n
 }
 
 TextOwners TextIndex::find(std::uint64_t text) const {
-  const auto first = std::ranges::lower_bound(entries_, text, {}, &OwnedText::text);
-  if (first == entries_.end() || first->text != text) return {};
-  return owners_in(first_text_of({first, entries_.end()}));
+  const std::span all{entries_};
+  const std::span rest = all.subspan(lower_bound_of_hash(all, text, &OwnedText::text));
+  if (rest.empty() || rest.front().text != text) return {};
+  return owners_in(first_text_of(rest));
 }
 
 std::vector<OwnedText> TextIndex::own_texts_of(std::span<const std::uint64_t> patients) const {

@@ -65,8 +65,10 @@ std::string reservation_lines(const StoredResult& result) {
 
 std::string privacy_entries(const StoredResult& result) {
   const std::string spent = spending_line(result);
-  const std::vector<std::string>& cohorts = result.record.cohorts;
-  const std::string scope = cohorts.empty() ? "" : " on the cohort " + word_list(cohorts, "or");
+  const auto worst = std::ranges::max_element(
+      result.budgets, {}, [](const HospitalBudget& one) { return one.report.spent.epsilon; });
+  const std::string scope =
+      worst != result.budgets.end() && worst->report.names_cohort() ? " on that cohort" : "";
   const std::string lines = (spent.empty() ? "" : spent + ", over all its runs" + scope + ".\n") +
                             headline_lines(result.statement, result.record) +
                             reservation_lines(result);

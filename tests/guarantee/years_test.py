@@ -58,6 +58,22 @@ class Limit(YearsTest):
         self.assertEqual((old["budget"], [one["limit"] for one in old["rounds"]]), (16, [3, 3, 16]))
         self.assertIn("the run second raises the limit from 3 to 16", self.succeed("budget", "--accounts"))
 
+    def test_a_larger_delta_and_a_new_cohort_with_a_higher_limit_are_raises_too(self) -> None:
+        self.begin("2\nbudget = 3")
+        self.assertIn("raises the limit from 3 at delta 1e-05 to 3 at delta 0.001 for the cohort first",
+                      self.finish("train", self.configure("loose", "1\ndelta = 1e-3")))
+        first = self.cohorts()["first"]
+        self.assertEqual(first["limit_delta"], 1e-3)
+        self.assertLess(first["at_limit_delta"]["epsilon"], first["epsilon"])
+        self.assertAlmostEqual(first["left"], 3 - first["at_limit_delta"]["epsilon"], delta=1e-3)
+        self.assertIn("its limit is now 3 at delta 0.001", " ".join(self.succeed("budget", "first").split()))
+        self.write_second_export()
+        self.assertIn("to 6 at delta 1e-05 for the new cohort 2025",
+                      self.finish("train", self.configure("second", "6\nbudget = 6\ncohorts = [2025]", "second.csv")))
+        rows = csv.DictReader(io.StringIO(self.succeed("ledger", "export", "second")))
+        self.assertEqual([row["run"] for row in rows if row["mechanism"] == "limit_raised"], ["loose", "second"])
+        self.assertIn("those of the cohort first;", self.succeed("budget", "first"))
+
     def test_a_new_account_with_the_same_ids_is_warned_of(self) -> None:
         self.begin()
         self.write_second_export(new=0)
@@ -89,7 +105,7 @@ class Cohorts(YearsTest):
     def test_nobody_is_taken_for_new_if_ids_or_records_have_changed(self) -> None:
         self.begin()
         notes = (self.folder / "notes.csv").read_text()
-        (self.folder / "renamed.csv").write_text(notes.replace("north-", "pseudonym-"))
+        (self.folder / "renamed.csv").write_text(notes.replace("north-", "south-"))
         self.assertIn("used before under other IDs", self.second(1, "renamed.csv"))
         (self.folder / "column.csv").write_text(notes.replace("patient_id", "mrn"))
         self.assertIn("another column or pattern", self.second(1, "column.csv"))
@@ -103,13 +119,27 @@ class Cohorts(YearsTest):
         self.assertIn("new cohorts can begin", self.succeed("ledger", "recognise", "first"))
         self.assertRegex(self.second(), r"does not name: 40\b")
 
+    def test_ids_of_another_form_stop_the_run_or_compose_the_cohorts(self) -> None:
+        self.begin()
+        self.write_notes("other.csv", "a-new-numbering")
+        self.assertIn("have another form than in earlier exports", self.second(1, "other.csv"))
+        self.assertEqual(list(self.cohorts()), ["first"])
+        self.finish("train", "second.toml", "--set=adapter.start=runs/first", "--allow-overlap")
+        stated = json.loads((self.folder / "runs/second/adapter/privacy_statement.json").read_text())
+        self.assertEqual((stated["version"], stated["status"], [one["code"] for one in stated["reservations"]]),
+                         (4, "unconfirmed", ["ids_in_doubt"]))
+        (account,) = json.loads(self.succeed("budget", "--accounts", "--json"))["accounts"]
+        self.assertGreaterEqual(stated["epsilon"], account["epsilon_of_all_cohorts"])
+        self.assertGreater(account["epsilon_of_all_cohorts"], 1.4 * account["epsilon"])
+
     def test_a_stored_statement_with_cohorts_gives_its_figure_again(self) -> None:
         self.begin()
-        stored = json.loads((SOURCE / "tests/guarantee/privacy_statement_3.json").read_text())
         file = self.folder / "runs/first/adapter/privacy_statement.json"
-        file.write_text(json.dumps(stored | {"adapter_sha256": json.loads(file.read_text())["adapter_sha256"]}))
-        model = json.loads(self.succeed("budget", "first", "--statement", "--json"))["model"]
-        self.assertAlmostEqual(model["epsilon"], stored["epsilon"])
+        for version in (3, 4):
+            stored = json.loads((SOURCE / f"tests/guarantee/privacy_statement_{version}.json").read_text())
+            file.write_text(json.dumps(stored | {"adapter_sha256": json.loads(file.read_text())["adapter_sha256"]}))
+            model = json.loads(self.succeed("budget", "first", "--statement", "--json"))["model"]
+            self.assertAlmostEqual(model["epsilon"], stored["epsilon"])
 
 
 class ReleasedAccount(YearsTest):
@@ -149,6 +179,21 @@ class Registry(YearsTest):
         self.assertEqual(two["hospital"], [{"name": "anna", "notes": one["hospital"][0]["notes"] | {
             "path": "two.csv", "label_file": "two-registry.csv"}}])
         self.assertEqual(two["privacy"], one["privacy"] | {"cohorts": ["2025"]})
+
+    def test_next_year_inherits_settings_of_every_section_and_says_what_changes(self) -> None:
+        settings = ("privacy.deidentify=true", "privacy.delta=1e-6", "privacy.budget=20", "hospital.anna.share=0.9",
+                    "training.log_every=7")
+        self.finish("train", "one.toml", "--set=run.name=set", *(f"--set={one}" for one in settings))
+        write_export(self.folder / "two", range(1000, 1300))
+        said = self.init("two", "--start=runs/set", "--cohort=2025", "--epsilon=4", "--set=training.log_every=")
+        self.assertIn("changed since the start: privacy.cohorts is [\"2025\"] (was the default), privacy.epsilon is 4 "
+                      "(was 8), training.log_every is the default (was 7)", said)
+        two = tomllib.loads((self.folder / "two.toml").read_text())
+        self.assertEqual(two["privacy"], {"epsilon": 4, "patients": 300, "cohorts": ["2025"], "deidentify": True,
+                                          "delta": 1e-6, "budget": 20})
+        self.assertEqual(two["hospital"][0]["share"], 0.9)
+        self.assertIn("warning: the start was trained with privacy.deidentify = true",
+                      self.finish("train", "two.toml", "--set=privacy.deidentify=false"))
 
     def test_a_rest_that_would_go_on_selecting_words_is_not_spent(self) -> None:
         before = self.succeed("ledger", "export", "one")
@@ -197,6 +242,26 @@ class PublicText(YearsTest):
         self.assertIn("lung: bronchial cancer", card)
         self.assertIn("No privacy account was charged", card)
         self.assertNotIn("lighthouse", card + (self.folder / "study.toml").read_text())
+
+    def test_no_public_text_repeats_a_note_of_this_year_or_an_earlier_one(self) -> None:
+        rare = "The keeper of the lighthouse has had a purple tongue ever since the last regatta."
+        common = "Name the clinic to which the visitor in the following referral letter must go."
+        for year, first in (("one", 0), ("two", 100)):
+            rows = "".join(f"P{i},{common} Visitor {i} has a cough.,Chest clinic.\n" for i in range(first, first + 20))
+            (self.folder / f"{year}.csv").write_text("patient_id,input,answer\n" + rows + f"P999,{rare},Tongue.\n" * (not first))
+        init = ("init", f"--model={SOURCE / 'data/model'}", "--hospital=anna", "--epsilon=8", "--patients=30",
+                "--rounds=1", "--set=privacy.sampling_rate=1", "--set=adapter.frozen_factor=[]",
+                "--set=adapter.blocks=last:1", "--set=task.max_answer_tokens=4")
+        self.finish(*init, "--notes=one.csv", f"--instruction={common}", "-o", "one.toml")
+        passage = f"--set=task.instruction=Answer like this: {rare[4:-9].upper()}"
+        self.assertIn("the instruction repeats a passage of a note", self.refusal("train", "one.toml", passage))
+        self.finish("train", "one.toml")
+        second = (*init, "--notes=two.csv", "--cohort=2025", "-o", "two.toml")
+        self.assertIn("one.csv (line 22)", self.refusal(*second, passage))
+        (self.folder / "one.csv").unlink()
+        self.assertIn("a note that an earlier run of anna has read",
+                      self.refusal(*second, f'--instruction=For "{rare}" answer Tongue.'))
+        self.assertFalse((self.folder / "two.toml").exists())
 
     def test_marks_are_refused_unless_the_model_stays_in_the_hospital(self) -> None:
         mark = "hippocrypt-model:not-private-own"

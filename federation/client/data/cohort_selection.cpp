@@ -110,6 +110,7 @@ class CohortSelector {
   }
 
   void leave_out_withdrawn() {
+    if (withdrawn_.empty()) return;
     const std::vector<bool> has_withdrawn = withdrawn_.among(file_, selected_.digests);
     leave_out([&](std::size_t i) { return has_withdrawn[i] ? &withdrawn_finding : nullptr; });
   }

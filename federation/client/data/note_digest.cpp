@@ -14,6 +14,15 @@
 namespace hippocrypt::federation {
 namespace {
 
+/// Holds 0 for ASCII white space, and 1 for every other byte.
+constexpr auto kept_bytes = [] {
+  std::array<std::uint8_t, 256> table{};
+  table.fill(1);
+  for (const char space : std::string_view{" \t\n\v\f\r"})
+    table[static_cast<unsigned char>(space)] = 0;
+  return table;
+}();
+
 /// The result is valid until the thread's next call.
 std::string_view without_white_space(std::string_view text) {
   thread_local std::string buffer;
@@ -21,10 +30,10 @@ std::string_view without_white_space(std::string_view text) {
   char* const bytes = buffer.data();
   std::size_t kept = 0;
   // A branch would be mispredicted at every word.
+#pragma GCC unroll 8
   for (const char c : text) {
     bytes[kept] = c;
-    kept += static_cast<std::size_t>(c != ' ') &
-            static_cast<std::size_t>(static_cast<unsigned char>(c - '\t') > '\r' - '\t');
+    kept += kept_bytes[static_cast<unsigned char>(c)];
   }
   return {bytes, kept};
 }

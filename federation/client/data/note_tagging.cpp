@@ -1,7 +1,6 @@
 #include "federation/client/data/note_tagging.hpp"
 
 #include <algorithm>
-#include <future>
 #include <string>
 #include <string_view>
 #include <unordered_set>
@@ -180,14 +179,11 @@ privacy::NoteTags charged_tags(const FederationConfig& config, std::span<const n
 privacy::NotesIdentity identity_of(const FederationConfig& config, const notes::NoteFile& file,
                                    const notes::ReadOptions& options,
                                    std::span<const NoteDigest> digests) {
-  // One thread has to hash all texts in their order, which takes as long as all the rest.
-  auto fingerprint = std::async([&file] { return notes::dataset_fingerprint(file.notes); });
   const std::vector<TaggedText> all =
       digests.empty() ? tagged_notes(file.notes) : tagged_notes(file.notes, digests);
   privacy::NotesIdentity identity{charged_tags_of(config, all), {}};
   if (config.privacy.ledger == LedgerPlace::dataset && !file.report.has_split)
     identity.split = split_tags(all, file, options);
-  identity.fingerprints = {fingerprint.get()};
   return identity;
 }
 

@@ -24,7 +24,7 @@ privacy::NoteTags charged_tags(const FederationConfig& config, std::span<const n
 /// spelled, and one for each text that only one patient has. IDs match only within one `id_scope`.
 privacy::NoteTags patient_tags(std::span<const notes::Note> notes, std::string_view id_scope);
 
-/// Returns the charged tags and the fingerprint, and for an account also the patients' tags on each
+/// Returns the charged tags, and for an account also the patients' tags on each
 /// side of a split that was drawn by their IDs. `digests` are those of the notes, or none.
 privacy::NotesIdentity identity_of(const FederationConfig& config, const notes::NoteFile& file,
                                    const notes::ReadOptions& options,

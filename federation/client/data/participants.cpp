@@ -9,6 +9,8 @@
 #include "base/sha256.hpp"
 #include "federation/client/data/note_tagging.hpp"
 #include "federation/client/training/capped_noise.hpp"
+#include "federation/common/ledger_place.hpp"
+#include "privacy/registry/account_list.hpp"
 #include "task/config/task_type.hpp"
 
 namespace hippocrypt::federation {
@@ -28,6 +30,14 @@ std::set<Hash256> places_of(const notes::NoteFile& file) {
 
 bool is_in_share(const Hash256& place, double share) {
   return std::ldexp(static_cast<double>(privacy::tag_of(place) >> 11U), -53) < share;
+}
+
+/// Only such an account is compared with the fingerprints that early releases have charged.
+bool is_new_beside_others(const FederationConfig& config, const HospitalConfig& hospital) {
+  const auto home = ledger_home(config.privacy.ledger_home);
+  if (!home) return false;
+  const std::vector<std::string> names = privacy::account_names(*home);
+  return !names.empty() && std::ranges::count(names, hospital.name) == 0;
 }
 
 std::string cap_advice(const FederationConfig& config, const HospitalConfig& hospital,
@@ -179,6 +189,8 @@ Result<Participants> choose_participants(const FederationConfig& config, std::si
   Participants chosen;
   if (has_account || config.privacy.is_public)
     chosen.identity = identity_of(config, file, hospital.note_fields, selected.digests);
+  if (config.privacy.is_public || (has_account && is_new_beside_others(config, hospital)))
+    chosen.identity.fingerprints = {notes::dataset_fingerprint(file.notes)};
   chosen.identity.patients = std::move(selected.patients);
   chosen.check = std::move(selected.check);
   for (const std::string& mark : file.report.origins) {
@@ -196,6 +208,8 @@ Result<Participants> choose_participants(const FederationConfig& config, std::si
                              hospital.share, hospital.name)};
   }
   const bool cuts = cap > 0 && in_share > cap;
+  if (has_account && (cuts || in_share < places.size()) && chosen.identity.fingerprints.empty())
+    chosen.identity.fingerprints = {notes::dataset_fingerprint(file.notes)};
   if (cuts) chosen.advice = cap_advice(config, hospital, advised_share(file, cap));
   if (in_share < places.size()) chosen.outside_share = keep_share(file, hospital.share);
   if (!cuts) return chosen;

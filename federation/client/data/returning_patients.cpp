@@ -27,11 +27,19 @@ class NoteMatcher {
         earlier_{std::move(earlier)} {}
 
   ReturningPatients match_all() {
+    // Few notes have a match, so all cores look for those first.
+    std::vector<std::uint8_t> has_match(compared_.notes.size());
+    keys_.for_each_index(has_match.size(), [&](const privacy::TagKeys& keys, std::size_t i) {
+      compared_.notes[i].for_each_text([&](const TextDigest& text) {
+        if (!other_cohorts_of(keys, compared_.standings[i].cohort, text).empty()) has_match[i] = 1;
+      });
+    });
     privacy::PatientTags new_ids;
     for (std::size_t i = 0; i < compared_.notes.size(); ++i) {
       const NoteDigest& note = compared_.notes[i];
       const std::string* own = compared_.standings[i].cohort;
       if (own == nullptr) new_ids.push_back(note.patient);
+      if (has_match[i] == 0) continue;
       note.for_each_text([&](const TextDigest& text) { match(note.patient, own, text); });
     }
     const std::size_t notes_of_new_ids = new_ids.size();
@@ -48,20 +56,26 @@ class NoteMatcher {
   }
 
  private:
-  /// `own` is the cohort of the patient's ID, or null.
-  void match(std::uint64_t patient, const std::string* own, const TextDigest& text) {
-    if (own != nullptr && !text.is_distinctive()) return;
-    const std::uint64_t keyed = keys_.text(text.tag, text.is_distinctive());
-    const privacy::TextOwners known = known_.find(keyed);
-    if (known.is_stock) return;
+  /// Returns the cohorts that have the text, apart from `own`, which is that of the ID or null.
+  std::set<std::string> other_cohorts_of(const privacy::TagKeys& keys, const std::string* own,
+                                         const TextDigest& text) const {
     std::set<std::string> cohorts;
+    if (own != nullptr && !text.is_distinctive()) return cohorts;
+    const privacy::TextOwners known = known_.find(keys.text(text.tag, text.is_distinctive()));
+    if (known.is_stock) return cohorts;
     for (const privacy::OwnedText& owner : known.owners) {
       const std::string* cohort = members_.standing_of(owner.patient).cohort;
       if (cohort != nullptr && (own == nullptr || *cohort != *own)) cohorts.insert(*cohort);
     }
     if (cohorts.empty() && own == nullptr && is_earlier_note(text))
       cohorts.insert(compared_.cohort_of_earlier_notes);
-    if (cohorts.empty() || present().find(keyed).is_stock) return;
+    return cohorts;
+  }
+
+  void match(std::uint64_t patient, const std::string* own, const TextDigest& text) {
+    std::set<std::string> cohorts = other_cohorts_of(keys_, own, text);
+    if (cohorts.empty() || present().find(keys_.text(text.tag, text.is_distinctive())).is_stock)
+      return;
     if (text.is_distinctive()) {
       found_.cohorts[patient].merge(cohorts);
     } else {

@@ -1,5 +1,7 @@
 #include "federation/client/data/run_readings.hpp"
 
+#include <algorithm>
+
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "federation/common/versioned_json.hpp"
@@ -55,14 +57,16 @@ Status write_recorded_run(const std::filesystem::path& file, const RecordedRun& 
 }  // namespace
 
 privacy::TextIndex index_of_notes(const privacy::TagKeys& keys, std::span<const NoteDigest> notes) {
-  std::vector<privacy::OwnedText> texts;
-  texts.reserve(notes.size());
-  for (const NoteDigest& note : notes) {
-    const std::uint64_t patient = keys.patient(note.patient);
-    note.for_each_text([&](const TextDigest& text) {
-      texts.push_back({keys.text(text.tag, text.is_distinctive()), patient});
-    });
-  }
+  // A note without an input repeats its one text, which the index counts once.
+  const bool has_inputs =
+      std::ranges::any_of(notes, [](const auto& one) { return one.input.has_value(); });
+  const std::size_t texts_of_note = has_inputs ? 2 : 1;
+  std::vector<privacy::OwnedText> texts(texts_of_note * notes.size());
+  keys.for_each_index(texts.size(), [&](const privacy::TagKeys& own, std::size_t i) {
+    const NoteDigest& note = notes[i / texts_of_note];
+    const TextDigest text = i % texts_of_note == 0 ? note.whole : note.input.value_or(note.whole);
+    texts[i] = {own.text(text.tag, text.is_distinctive()), own.patient(note.patient)};
+  });
   return privacy::TextIndex{std::move(texts)};
 }
 

@@ -14,6 +14,7 @@
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/features/feature_encoder.hpp"
 #include "federation/client/features/packed_rows.hpp"
+#include "federation/client/training/head_gradients.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -267,8 +268,13 @@ class SealedFeatures final : public FeatureStore {
   Result<PackedRows> compute(FeatureWindows pass, const FeatureWindows& padding) {
     std::size_t tokens = 0;
     for (const TokenSequence* window : pass) tokens += window->size();
+    // A hospital with an empty cohort has no windows of its own.
+    const std::size_t longest =
+        std::min<std::size_t>(source_.config.training.max_note_tokens, source_.shape->max_context);
+    const TokenSequence filler = dummy_sequence(std::min(longest, pass_tokens_), nullptr);
     while (is_padded()) {
-      const TokenSequence* next = padding[padding_choice_.below(padding.size())];
+      const TokenSequence* next =
+          padding.empty() ? &filler : padding[padding_choice_.below(padding.size())];
       tokens += next->size();
       if (tokens > pass_tokens_) break;
       pass.push_back(next);

@@ -16,14 +16,20 @@ using CohortLimits = std::vector<CohortLimit>;
 TEST(CohortLimits, ADefaultChangesNoFiniteLimitAndGivesANewCohortAtMostTheNewest) {
   LedgerEntry entry;
   entry.cohorts = {{"open", HUGE_VAL}, {"high", 12}, {"low", 3}};
+  entry.delta = 1e-5;
   RecordedLimits recorded;
   recorded.add(entry);
   const std::vector<std::string> cohorts{"open", "high", "low", "new"};
   EXPECT_EQ(recorded.for_run(cohorts, 8, true),
             (CohortLimits{{"open", 8}, {"high", 12}, {"low", 3}, {"new", 3}}));
-  const auto raises = recorded.raised_by(recorded.for_run(cohorts, 8, false));
-  ASSERT_EQ(raises.size(), 1U);
+  const auto raises = recorded.raised_by(recorded.for_run(cohorts, 8, false), 1e-5);
+  ASSERT_EQ(raises.size(), 2U);
   EXPECT_EQ(raises.front().cohort, "low");
+  EXPECT_TRUE(raises.back().is_new_cohort);
+  const CohortLimits same{{"open", 8}, {"low", 3}};
+  EXPECT_TRUE(recorded.raised_by(same, 1e-6).empty());
+  ASSERT_EQ(recorded.raised_by(same, 1e-4).size(), 1U);
+  EXPECT_EQ(recorded.raised_by(same, 1e-4).front().from_delta, 1e-5);
 }
 
 TEST(CohortLimits, OnlyTheWrittenFormIsRead) {

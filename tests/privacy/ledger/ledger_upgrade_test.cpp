@@ -3,6 +3,7 @@
 
 #include "base/file.hpp"
 #include "privacy/ledger/guarantee.hpp"
+#include "privacy/ledger/withdrawal_rows.hpp"
 #include "tests/privacy/ledger/ledger_fixture.hpp"
 #include "tests/support/errors.hpp"
 #include "tests/support/paths.hpp"
@@ -97,7 +98,7 @@ TEST_F(LedgerUpgradeTest, AReleasedLedgerKeepsItsHashesAndTakesSharedRows) {
   EXPECT_FALSE(guarantee_of(ledger.rows().first(4), 1e-5).collusion);
   // Earlier releases refuse any version above 3.
   EXPECT_EQ(SqliteDatabase::open(path_, {}).value().query_integer("PRAGMA user_version").value(),
-            5);
+            6);
   force_sql("UPDATE entries SET contributors = 3 WHERE id = 1");
   EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 1 "}));
 }
@@ -113,6 +114,25 @@ TEST_F(LedgerUpgradeTest, ARowCannotMoveToAnotherCohortOrLimit) {
   load_sample("ledger_5.sql");
   EXPECT_EQ(open_or_die().rows()[1].entry.cohorts, (std::vector<CohortLimit>{{"2025", 4}}));
   force_sql("UPDATE entries SET cohorts = '2026=4' WHERE id = 2");
+  EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 2 "}));
+}
+
+TEST_F(LedgerUpgradeTest, AWithdrawalChargesNothingAndCannotMoveToAnotherPatient) {
+  load_sample("ledger_6.sql");
+  {
+    Ledger ledger = open_or_die();
+    ASSERT_EQ(withdrawn_ids(ledger.rows()).size(), 1U);
+    const double spent = guarantee_of(ledger.rows(), 1e-5).epsilon;
+    const std::vector<std::uint64_t> ids{2, 3, 4, 5, 6};
+    ASSERT_TRUE(
+        ledger.charge_all(withdrawal_entries(ledger.rows(), {"anna", 77, "1"}, ids)).has_value());
+    EXPECT_EQ(guarantee_of(ledger.rows(), 1e-5).epsilon, spent);
+  }
+  const std::vector<std::uint64_t> known = withdrawn_ids(open_or_die().rows());
+  EXPECT_EQ(std::vector(known.begin(), known.end() - 1),
+            (std::vector<std::uint64_t>{2, 3, 4, 5, 6}));
+  EXPECT_EQ(withdrawal_times(open_or_die().rows()).back(), 77);
+  force_sql("UPDATE entries SET dataset = zeroblob(32) WHERE id = 2");
   EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 2 "}));
 }
 

@@ -1,0 +1,135 @@
+"""A withdrawal reaches every place that the program has put a note in, and says what it could not reach."""
+
+import json
+import shutil
+import sqlite3
+import time
+import unittest
+from contextlib import closing
+from pathlib import Path
+
+from front_end import FrontEndTest
+from released_test import ReleasedTest
+from yearly_registry import write_export
+
+PRIVATE = ("--epsilon=8", "--patients=300", "--accept-found")
+
+
+class WithdrawalTest(FrontEndTest):
+    def train(self, run: str, export: str, *flags: str) -> str:
+        self.finish("init", f"--notes={export}.csv", f"--label-file={export}-registry.csv", "--label=site",
+                    "--effort=quick", "--rounds=3", "-o", f"{run}.toml", *flags)
+        return " ".join(self.finish("train", f"{run}.toml").split())
+
+    def queue(self, run: str, export: str, *flags: str) -> None:
+        self.finish("classify", f"{export}.csv", f"--run={run}", "--accuracy=0.999", *flags)
+
+    def withdraw(self, *arguments: str | Path) -> str:
+        return " ".join(self.succeed("withdraw", *arguments, "--yes").split())
+
+    def files_with(self, text: str) -> list[str]:
+        return [file.name for file in self.folder.rglob("*")
+                if file.is_file() and file.suffix != ".csv" and text.encode() in file.read_bytes()]
+
+
+class Places(WithdrawalTest):
+    def test_runs_and_queues_are_found_from_another_folder_unless_they_have_moved(self) -> None:
+        write_export(self.folder / "one", range(100))
+        self.train("own", "one", "--internal")
+        self.queue("own", "one", "--review=queue.sqlite")
+        self.assertIn("queue.sqlite", self.files_with("Specimen 17 of"))
+        work, self.folder = self.folder, self.folder / "desk"
+        self.folder.mkdir()
+        said = self.withdraw("P17")
+        self.assertIn("one has no privacy account", said)
+        self.assertIn("train them again: own.", said)
+        self.assertRegex(self.succeed("budget", "--accounts"), r"without an account: 1 patient has withdrawn, at 20")
+        (work / "runs").rename(work / "archive")
+        self.assertIn("not found, so nothing was erased from them", self.withdraw("P18"))
+        self.assertNotIn("not found", self.withdraw("P18", "--runs", work / "archive"))
+        self.folder = work
+        self.assertEqual(self.files_with("Specimen 17 of"), [])
+
+    def test_a_later_evaluation_quotes_no_withdrawn_patient(self) -> None:
+        write_export(self.folder / "one", range(100))
+        self.train("first", "one", "--hospital=anna", *PRIVATE)
+        registry = self.folder / "one-registry.csv"
+        (self.folder / "wrong.csv").write_text(registry.read_text().replace("lung", "colon"))
+        evaluate = ("eval", "classification", "--run=first", "--data=one.csv", "--label-file=wrong.csv", "--label=site",
+                    "--errors=errors.jsonl")
+        self.succeed(*evaluate)
+        patient = json.loads((self.folder / "errors.jsonl").read_text().splitlines()[0])["patient"]
+        self.withdraw(patient)
+        self.assertIn("scored, but not quoted", self.succeed(*evaluate))
+        self.assertEqual(self.files_with(f'"{patient}"'), [])
+
+    def test_a_note_is_recognised_under_another_id_and_another_hospital_keeps_its_patient(self) -> None:
+        write_export(self.folder / "north", range(100))
+        write_export(self.folder / "south", range(100))
+        for name in ("", "-registry"):
+            text = (self.folder / f"north{name}.csv").read_text()
+            (self.folder / f"masked{name}.csv").write_text(text.replace("\nP", "\nQ"))
+        self.train("north", "north", "--hospital=north", *PRIVATE)
+        self.train("south", "south", "--hospital=south", *PRIVATE)
+        self.train("masked", "masked", "--internal")
+        for run in ("south", "masked"):
+            self.queue(run, run)
+        said = self.withdraw("P17", "--hospital=north")
+        self.assertIn("The same ID is on record at south", said)
+        self.assertIn("train them again: masked.", said)
+        self.assertEqual(self.files_with("Specimen 17 of north"), [])
+        self.assertTrue(self.files_with("Specimen 17 of south"))
+        self.assertRegex(self.train("again", "masked", "--internal"), r"have withdrawn: 1\b")
+        self.assertNotIn("withdrawn", self.finish("train", "south.toml", "--set=privacy.budget=20"))
+
+    def test_what_cannot_be_erased_is_reported_and_the_rest_is_done(self) -> None:
+        write_export(self.folder / "one", range(100))
+        self.train("first", "one", "--hospital=anna", *PRIVATE)
+        self.queue("first", "one")
+        (self.folder / "damaged.sqlite").write_text("This is no queue. " * 100)
+        self.assertIn("recorded, but not everything was erased",
+                      self.refusal("withdraw", "P17", "--yes", "--review=damaged.sqlite"))
+        self.assertEqual(self.files_with("Specimen 17 of"), [])
+        self.assertIn("has withdrawn before", self.withdraw("P17"))
+        rows = json.loads(self.succeed("ledger", "export", "first", "--format=json"))
+        self.assertEqual([row["mechanism"] for row in rows].count("withdrawal"), 1)
+        self.assertIn("anna: 1 patient has withdrawn", self.succeed("budget", "first"))
+
+
+class ReleasedWithdrawal(WithdrawalTest):
+    copy_sample = ReleasedTest.copy_sample
+
+    def account(self) -> dict[str, object]:
+        accounts = json.loads(self.succeed("budget", "--accounts", "--json"))["accounts"]
+        (own,) = (one for one in accounts if one["hospital"] == "st-anna")
+        return {"withdrawals": [one["time"] is None for one in own["withdrawals"]],
+                "spent": {one["cohort"]: one["epsilon"] for one in own["cohorts"]}}
+
+    def test_an_account_of_0_4_0_keeps_everything_through_a_migration_that_is_killed(self) -> None:
+        self.copy_sample("10c0b9bb")
+        home, saved = self.folder / "home", self.folder / "saved"
+        shutil.copytree(home, saved)
+        before = self.account()
+        self.assertEqual((before["withdrawals"], list(before["spent"])), ([True], ["first", "2027"]))
+        began = time.monotonic()
+        self.withdraw("S-0001", "--hospital=st-anna")
+        took = time.monotonic() - began
+        for step in range(8):
+            shutil.rmtree(home)
+            shutil.copytree(saved, home)
+            process = self.start("withdraw", "S-0001", "--hospital=st-anna", "--yes")
+            time.sleep(took * (step + 1) / 8)
+            process.kill()
+            process.wait()
+            self.assertIn(self.account(), (before, before | {"withdrawals": [True, False]}))
+        self.withdraw("S-0001", "--hospital=st-anna")
+        self.assertEqual(self.account(), before | {"withdrawals": [True, False]})
+        with closing(sqlite3.connect(home / "hospitals/st-anna/ledger.sqlite")) as ledger:
+            self.assertEqual(ledger.execute("PRAGMA user_version").fetchone(), (6,))
+        self.assertIn("has withdrawn before", self.withdraw("S-0109", "--hospital=st-anna"))
+        self.assertEqual(self.account()["withdrawals"], [False, False])
+
+
+if __name__ == "__main__":
+    del ReleasedTest  # Its own file runs it.
+    unittest.main()
