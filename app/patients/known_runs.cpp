@@ -29,17 +29,20 @@ KnownRun unrecorded_run(const federation::RunRecord& record,
                         const std::filesystem::path& folder) {
   KnownRun run{{hospital.name, record.run, folder}, false};
   run.about.lacks_noise = !federation::is_private(record) && record.rounds_planned > 0;
-  const auto config = config_with_notes_of(folder);
+  const auto file = document_of_run(folder);
   // A model without noise whose settings are lost may be an internal one.
-  const bool is_internal = config ? config->privacy.is_internal : run.about.lacks_noise;
+  const bool is_internal =
+      file ? file->root()["privacy"]["internal"].value_or(false) : run.about.lacks_noise;
   run.is_practice = !std::filesystem::path{hospital.ledger}.is_absolute() && !is_internal;
+  place_run(run, folder);
+  if (run.is_practice) return run;
+  const auto config = config_with_notes_of(folder);
   for (std::size_t i = 0; config && i < config->hospitals.size(); ++i) {
     const federation::HospitalConfig& own = config->hospitals[i];
     if (own.name != hospital.name) continue;
     run.about.notes = own.notes;
     run.about.id_pattern = own.note_fields.patient_pattern;
   }
-  place_run(run, folder);
   return run;
 }
 

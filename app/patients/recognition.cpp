@@ -3,7 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
+#include "base/file.hpp"
+#include "base/folder_entries.hpp"
 #include "federation/client/data/cohort_selection.hpp"
 #include "federation/client/data/run_notes.hpp"
 #include "federation/common/ledger_place.hpp"
@@ -103,6 +106,29 @@ Result<std::vector<RecognisedAccount>> recognise_patients(const std::filesystem:
                fmt::format("the run {} has charged no account on this machine, or several cohorts; "
                            "name a run that an error about unrecorded patients has listed",
                            record.run)};
+}
+
+void recognise_unrecorded_runs(const federation::FederationConfig& config,
+                               std::span<const std::size_t> hospitals,
+                               const std::filesystem::path& runs) {
+  const auto home = federation::ledger_home(config.privacy.ledger_home);
+  if (!home || config.privacy.ledger == federation::LedgerPlace::run ||
+      config.named_cohorts().empty())
+    return;
+  std::set<std::filesystem::path> ledgers;
+  for (const std::size_t index : hospitals) {
+    const std::string& name = config.hospitals[index].name;
+    const auto ledger = federation::ledger_of(config.privacy, name);
+    if (is_there(ledger) && !is_there(privacy::readings_folder(*home, name)))
+      ledgers.insert(ledger);
+  }
+  if (ledgers.empty()) return;
+  const auto is_unrecorded = [&ledgers](const auto& one) { return ledgers.contains(one.ledger); };
+  for (const auto& folder : folder_entries(runs)) {
+    const auto record = federation::load_run_record(folder);
+    if (record && std::ranges::any_of(record->hospitals, is_unrecorded))
+      static_cast<void>(recognise_patients(folder));
+  }
 }
 
 }  // namespace hippocrypt::app

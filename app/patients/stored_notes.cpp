@@ -115,6 +115,8 @@ class Eraser {
                    queue.erase_patients(withdrawn, has_same_ids ? scope_.request.patients
                                                                 : std::span<const std::string>{}));
     erased_.review_cases += cases;
+    HIPPOCRYPT_TRY(const std::int64_t unnamed, queue.count_cases_without_ids());
+    if (has_same_ids && unnamed > 0) erased_.queues_without_ids.push_back(queue.file());
     return {};
   }
 

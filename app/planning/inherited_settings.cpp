@@ -170,8 +170,7 @@ std::optional<StartSettings> StartSettings::of_run(const std::filesystem::path& 
   const auto record = federation::load_run_record(run_folder);
   const auto written = written_settings_of(run_folder);
   if (!record || !written) return std::nullopt;
-  const WrittenFile& kept = written->federation;
-  auto file = Document::parse(kept.text, kept.path, kept.overrides);
+  auto file = written->document();
   if (!file) return std::nullopt;
   StartSettings start{.file = std::move(*file), .has_joined = written->site.has_value()};
   for (const federation::HospitalRecord& hospital : record->hospitals) {

@@ -6,9 +6,11 @@
 #include <map>
 #include <set>
 
+#include "app/planning/inherited_settings.hpp"
 #include "app/planning/passage_finder.hpp"
 #include "app/planning/remembered_notes.hpp"
 #include "base/text.hpp"
+#include "federation/adapter/adapter_record.hpp"
 #include "federation/client/data/note_digest.hpp"
 #include "notes/words.hpp"
 #include "privacy/registry/text_index.hpp"
@@ -233,6 +235,14 @@ Status search_exports(const ComparedNotes& compared, PublicTextCheck& check) {
 }
 
 }  // namespace
+
+task::TaskConfig published_task_of(const std::filesystem::path& start_adapter) {
+  if (start_adapter.empty()) return {};
+  const auto run = StartSettings::of_run((start_adapter / "..").lexically_normal());
+  if (run && !run->hospitals.empty() && run->kind != PrivacyKind::account) return {};
+  const auto record = federation::read_adapter_record(start_adapter);
+  return record && *record ? (*record)->task : task::TaskConfig{};
+}
 
 Result<std::vector<Notice>> check_public_text(const task::TaskConfig& task,
                                               const task::TaskConfig& of_start,

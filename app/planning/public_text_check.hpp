@@ -25,6 +25,10 @@ struct ComparedNotes {
       true;  ///< Otherwise, labels, names and terms need no export to be read.
 };
 
+/// Returns the task of a start whose text has already left a hospital. That of a practice run or a
+/// public run on this machine has not been compared with real notes, so it gives none.
+task::TaskConfig published_task_of(const std::filesystem::path& start_adapter);
+
 /// Refuses an example that repeats a passage of any note, other free text that repeats a passage of
 /// only one or two patients, a patient's ID in either, and a long entry of a list that is a whole
 /// note. Other passages in lists give a warning, since notes quote terminologies. Text that

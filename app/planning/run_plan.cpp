@@ -251,7 +251,9 @@ std::vector<Notice> hospital_warnings(const RunPlan& plan, std::vector<Notice> w
     for (const Notice& warning : hospital.warnings) {
       warnings.emplace_back(warning).text.insert(0, hospital.name + ": ");
     }
-    if (!hospital.account || hospital.account->refusal.empty()) continue;
+    if (!hospital.account) continue;
+    std::ranges::copy(hospital.account->of_patients, std::back_inserter(warnings));
+    if (hospital.account->refusal.empty()) continue;
     warnings.push_back(
         Notice::warning("run_refused", "the run will be refused: " + hospital.account->refusal));
   }

@@ -62,7 +62,9 @@ std::vector<Check> check_spending(federation::RunNotes& notes, std::size_t hospi
   }
   const auto accounts = federation::inspect_accounts(notes, {&hospital, 1});
   if (accounts && !accounts->empty() && !accounts->front().refusal.empty()) {
-    checks.push_back(warning("other accounts", accounts->front().refusal));
+    const bool is_overlap = !accounts->front().overlap.empty();
+    checks.push_back(
+        warning(is_overlap ? "other accounts" : "patient IDs", accounts->front().refusal));
   }
   if (config.evaluation.is_enabled()) {
     const Status can_score = check_can_score(config);

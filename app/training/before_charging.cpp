@@ -137,7 +137,8 @@ void warn_of_moved_split(const IntendedRun& run, const federation::HospitalNotes
   channel.note(Notice::warning(
       "split_moved",
       fmt::format("the patient IDs of {} are read or written differently than in its earlier runs, "
-                  "so other patients may be held out, and all training and evaluations of its "
+                  "or a note is now on the other side of the split under another ID, so other "
+                  "patients may be held out, and all training and evaluations of its "
                   "account will add up; to avoid that, keep the IDs and the options patient, "
                   "patient_pattern, similar_ids and rules as they were",
                   run.config.hospitals[own.index].name)));

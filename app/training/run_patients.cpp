@@ -4,7 +4,6 @@
 
 #include "app/planning/public_text_check.hpp"
 #include "base/folder_entries.hpp"
-#include "federation/adapter/adapter_record.hpp"
 #include "federation/client/data/withdrawn_patients.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "records/runs/trained_notes.hpp"
@@ -74,11 +73,8 @@ Status check_text_of_run(const IntendedRun& run, RunChannel& channel) {
       compared.own.push_back({{hospital.notes_name(), hospital.note_fields}, &(*own)->file});
   }
   const auto start = config.adapter.start.empty() ? run.first_adapter : config.adapter.start;
-  task::TaskConfig of_start;
-  if (const auto record = federation::read_adapter_record(start);
-      !start.empty() && record && *record)
-    of_start = (*record)->task;
-  HIPPOCRYPT_TRY(const auto warnings, check_public_text(config.task, of_start, compared));
+  HIPPOCRYPT_TRY(const auto warnings,
+                 check_public_text(config.task, published_task_of(start), compared));
   for (const Notice& warning : warnings) channel.note(warning);
   return {};
 }

@@ -6,6 +6,7 @@
 
 #include "actors/processes/hospital_process.hpp"
 #include "actors/simulation.hpp"
+#include "app/patients/recognition.hpp"
 #include "app/planning/inherited_settings.hpp"
 #include "app/planning/placement/choice.hpp"
 #include "app/planning/remaining_run.hpp"
@@ -96,6 +97,7 @@ class RunStarter {
     const auto runs = request_.site ? request_.site->hospital.folder : options_.runs;
     take_account_limits(request_.config, hospitals_, resumed_ ? std::nullopt : std::optional{runs});
     HIPPOCRYPT_TRY_VOID(channel_.monitor().prepare(config()));
+    if (!resumed_) recognise_unrecorded_runs(config(), hospitals_, runs);
     resources_.notes = std::make_shared<federation::RunNotes>(config(), std::move(request_.notes));
     HIPPOCRYPT_TRY_VOID(check_notes(intended(), channel_));
     HIPPOCRYPT_TRY_VOID(check_patients(intended(), runs, channel_));
@@ -151,9 +153,8 @@ class RunStarter {
   }
 
   void tell_changes_from_start() {
-    const WrittenFile& written = request_.written->federation;
     if (config().adapter.start.empty()) return;
-    const auto file = Document::parse(written.text, written.path, written.overrides);
+    const auto file = request_.written->document();
     if (!file) return;
     for (const Notice& notice : changes_from_start(*file, config())) channel_.note(notice);
   }

@@ -79,6 +79,14 @@ void inherit_own_reading(const std::filesystem::path& run, std::vector<std::stri
   kept.push_back("--hospital " + own.front());
 }
 
+/// A study may have derived its bound on patients from a count.
+void add_counted_patients(const std::filesystem::path& run, app::SettingTexts& settings) {
+  if (settings.contains("privacy.patients")) return;
+  const auto config = app::config_with_notes_of(run);
+  if (config && config->privacy.patients > 0)
+    settings["privacy.patients"] = std::to_string(config->privacy.patients);
+}
+
 /// Takes the settings that have flags out of `settings`, and gives them to the flags left open.
 void inherit_flags(app::SettingTexts& settings, const ContinuedFlags& flags,
                    app::StudyAnswers& answers, std::vector<std::string>& kept) {
@@ -141,6 +149,7 @@ Inheritance inherit_settings(app::StudyAnswers& answers, const ContinuedFlags& f
     inherit_own_reading(run, start->hospitals, flags, kept);
   app::SettingTexts settings = inheritable_settings(start->file, continuation);
   std::erase_if(settings, [&](const auto& one) { return inheritance.given.contains(one.first); });
+  if (continuation.is_same_kind && !answers.is_internal) add_counted_patients(run, settings);
   inherit_flags(settings, flags, answers, kept);
   for (const auto& [key, value] : settings) {
     if (key.starts_with("hospital.")) {

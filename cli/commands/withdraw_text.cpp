@@ -147,6 +147,10 @@ std::string outcome_text(const WithdrawalOutcome& outcome) {
       "These review queues were not found; unless they were deleted, run this "
       "command again with --review",
       path_texts(erased.queues_not_found));
+  text += list_sentence(
+      "These review queues have cases without patient IDs, which were erased only if they are a "
+      "distinctive note on record; search them in the console, or delete them",
+      path_texts(erased.queues_without_ids));
   for (const Error& failure : erased.failures)
     text += app::wrap_text("Not done: " + failure.detail + '.');
   return text + app::wrap_text(
@@ -173,6 +177,7 @@ nlohmann::ordered_json outcome_json(const WithdrawalOutcome& outcome) {
           {"without_account", places.is_without_account},
           {"runs_not_found", uses.runs_not_found},
           {"queues_not_found", path_texts(erased.queues_not_found)},
+          {"queues_without_ids", path_texts(erased.queues_without_ids)},
           {"failures", failures}};
 }
 

@@ -26,12 +26,17 @@ Result<Json> account_notices(federation::FederationConfig loaded) {
   federation::RunNotes notes{std::move(loaded)};
   const federation::FederationConfig& config = notes.config();
   Json overlap = nullptr;
+  bool has_changed_ids = false;
   HIPPOCRYPT_TRY(const auto accounts, federation::inspect_accounts(notes));
   std::vector<Notice> warnings = federation::setting_warnings(config);
   Json hospitals = Json::array();
   for (std::size_t i = 0; i < accounts.size(); ++i) {
     const federation::AccountCheck& account = accounts[i];
-    if (overlap.is_null() && !account.refusal.empty()) overlap = account.refusal;
+    if (overlap.is_null() && !account.refusal.empty()) {
+      overlap = account.refusal;
+      has_changed_ids = account.overlap.empty();
+    }
+    std::ranges::copy(account.of_patients, std::back_inserter(warnings));
     HIPPOCRYPT_TRY(const auto forecast, federation::forecast_account(notes, i));
     if (account.same_ids) warnings.push_back(*account.same_ids);
     std::ranges::move(raise_notices(account.hospital, forecast), std::back_inserter(warnings));
@@ -55,6 +60,7 @@ Result<Json> account_notices(federation::FederationConfig loaded) {
     if (!toy.text.empty() && std::ranges::count(warnings, toy) == 0) warnings.push_back(toy);
   }
   return Json{{"overlap", overlap},
+              {"changed_ids", has_changed_ids},
               {"warnings", texts_of(warnings)},
               {"notices", notices_json(warnings)},
               {"hospitals", hospitals}};

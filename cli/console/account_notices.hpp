@@ -11,8 +11,8 @@ Status refuse_bypassed_accounts(const federation::FederationConfig& config);
 
 /// Returns {overlap, warnings[], hospitals[{name, is_new, others[], before, after, budget, left,
 /// covers_run, sentence}]}. `overlap` is the refusal that only allow_overlap lifts, or
-/// null. A run that charges no account has no hospitals here. Errors: those of check_accounts and
-/// forecast_account.
+/// null, and `changed_ids` says whether it is about changed IDs. A run that charges no account has
+/// no hospitals here. Errors: those of check_accounts and forecast_account.
 Result<Json> account_notices(federation::FederationConfig config);
 
 }  // namespace hippocrypt::cli

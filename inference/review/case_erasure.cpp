@@ -117,4 +117,12 @@ Result<std::size_t> CaseStore::erase_patients(const federation::WithdrawnPatient
   return erased;
 }
 
+Result<std::int64_t> CaseStore::count_cases_without_ids() {
+  HIPPOCRYPT_TRY(
+      const auto counts,
+      query_integers(database_, "SELECT count(*) FROM cases WHERE patient = '' AND state > ?",
+                     state_idle));
+  return counts.at(0);
+}
+
 }  // namespace hippocrypt::app

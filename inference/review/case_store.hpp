@@ -88,6 +88,9 @@ class CaseStore {
   Result<std::size_t> erase_patients(const federation::WithdrawnPatients& withdrawn,
                                      std::span<const std::string> ids);
 
+  /// Counts the listed cases that name no patient, so that only their texts could identify one.
+  Result<std::int64_t> count_cases_without_ids();
+
   /// Takes over the cases that set_version_1_aside has kept, without the decisions that it has.
   Status import_version_1(SqliteDatabase& old, const ReviewedModel& model);
   /// Turns a file of version 1 into a store, in one transaction.

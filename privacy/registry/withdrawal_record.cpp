@@ -26,7 +26,7 @@ bool has_account(const std::filesystem::path& home, const std::string& hospital)
 std::filesystem::path ledger_of_withdrawals(const std::filesystem::path& home,
                                             const std::string& hospital) {
   return has_account(home, hospital) ? HospitalAccount::ledger_file(home, hospital)
-                                     : withdrawn_folder(home) / "ledger.sqlite";
+                                     : ledger_without_account(home);
 }
 
 /// Unlike the tags of notes, these must not be deleted when they are damaged.
@@ -74,6 +74,10 @@ Result<KeyedTags> stored_ids(const std::filesystem::path& home, const std::strin
 }
 
 }  // namespace
+
+std::filesystem::path ledger_without_account(const std::filesystem::path& home) {
+  return withdrawn_folder(home) / "ledger.sqlite";
+}
 
 bool may_have_withdrawals(const std::filesystem::path& home) {
   return is_there(withdrawn_folder(home));

@@ -19,6 +19,8 @@ namespace hippocrypt::privacy {
 
 using KeyedTags = std::vector<std::uint64_t>;
 
+std::filesystem::path ledger_without_account(const std::filesystem::path& home);
+
 /// Returns whether anybody has withdrawn in this home, without reading a ledger.
 bool may_have_withdrawals(const std::filesystem::path& home);
 

@@ -109,6 +109,8 @@ std::string reported_text(const ReportedView& view, bool is_whole) {
             "the hospitals' own figures, each signed with the key of its certificate (" +
             keys_text(view.budgets) +
             ");\ntheir ledgers stay with them, and nobody else can check the figures\n";
+    if (!view.record.cohorts.empty())
+      text += "each figure is that of the cohort " + word_list(view.record.cohorts, "or") + '\n';
   }
   if (listed.size() < all.size())
     text += fmt::format("--verbose lists all {} reports.\n", all.size());

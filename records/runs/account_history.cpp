@@ -145,6 +145,7 @@ Result<std::vector<AccountHistory>> read_account_histories(const std::filesystem
   HIPPOCRYPT_TRY(const auto files, ledgers_of(home.string(), home));
   const privacy::BudgetReportOptions options{.most_pld_rows = 1};
   for (const auto& file : files) {
+    if (file == privacy::ledger_without_account(home)) continue;
     HIPPOCRYPT_TRY(const auto ledger, privacy::Ledger::open_to_read(file));
     const auto rows = ledger.rows();
     const auto unit = rows.empty() ? privacy::PrivacyUnit::patient : rows.back().entry.unit;

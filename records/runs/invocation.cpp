@@ -95,6 +95,11 @@ Result<WrittenSettings> written_settings_of(const std::filesystem::path& run_fol
   return WrittenSettings::read(saved.invocation.config, saved.invocation.overrides);
 }
 
+Result<Document> document_of_run(const std::filesystem::path& run_folder) {
+  HIPPOCRYPT_TRY(const WrittenSettings written, written_settings_of(run_folder));
+  return written.document();
+}
+
 Result<federation::FederationConfig> config_of_run(const std::filesystem::path& run_folder,
                                                    const std::optional<Invocation>& instead) {
   if (instead) return load_config(instead->config, instead->overrides);

@@ -32,6 +32,10 @@ Result<Invocation> invocation_of_run(const std::filesystem::path& run_folder);
 /// mismatch (that file has changed since), those of invocation_of_run and WrittenSettings::load.
 Result<WrittenSettings> written_settings_of(const std::filesystem::path& run_folder);
 
+/// Returns the same as a document, which is much quicker than a configuration. Errors: those of
+/// written_settings_of.
+Result<Document> document_of_run(const std::filesystem::path& run_folder);
+
 /// The configuration that the run had, or of `instead` where the user names one. Errors: those of
 /// written_settings_of and load_config.
 Result<federation::FederationConfig> config_of_run(const std::filesystem::path& run_folder,

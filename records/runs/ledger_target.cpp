@@ -9,6 +9,7 @@
 #include "federation/common/run_record.hpp"
 #include "privacy/registry/hospital_account.hpp"
 #include "privacy/registry/registry_file.hpp"
+#include "privacy/registry/withdrawal_record.hpp"
 #include "settings/run_lookup.hpp"
 
 namespace hippocrypt::app {
@@ -56,6 +57,8 @@ Status add_folder(const fs::path& folder, const fs::path& configured,
   for (const fs::path& hospital : folder_entries(folder / "hospitals")) {
     if (is_there(hospital / "ledger.sqlite")) found.push_back(hospital / "ledger.sqlite");
   }
+  if (const auto file = privacy::ledger_without_account(folder); is_there(file))
+    found.push_back(file);
   for (const fs::path& path : folder_entries(folder)) {
     if (path.extension() == ".account") {
       HIPPOCRYPT_TRY_VOID(add_account_of(fs::path{path}.replace_extension(), configured, found));

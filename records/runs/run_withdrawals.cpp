@@ -26,8 +26,9 @@ Result<std::filesystem::path> home_of_run(const std::filesystem::path& run_folde
   std::filesystem::path home;
   if (const auto ledgers = account_ledgers_of(run_folder); !ledgers.empty()) {
     home = ledgers.front().parent_path().parent_path().parent_path();
-  } else if (const auto config = config_with_notes_of(run_folder)) {
-    home = config->privacy.ledger_home;
+  } else if (const auto file = document_of_run(run_folder)) {
+    const std::string named = file->root()["privacy"]["ledger_home"].value_or("");
+    if (!named.empty()) home = file->path().parent_path() / named;
   }
   return federation::ledger_home(is_there(home) ? home : std::filesystem::path{});
 }

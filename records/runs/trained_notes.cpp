@@ -103,13 +103,12 @@ std::optional<NotesChange> notes_change(const std::filesystem::path& run_folder,
   }
   if (has_texts || chosen == nullptr) return std::nullopt;
   if (chosen->report.count_of("withdrawn") > 0) {
-    return NotesChange{
-        .sentence = fmt::format(
-            "{} of {} differ from those that the run began with, and patients in them have "
-            "withdrawn; if they did so since it began, the run may no longer use its notes, so "
-            "leave it as it is",
-            federation::notes_content_key, hospital.name),
-        .has_withdrawals = true};
+    return NotesChange{.sentence = fmt::format(
+                           "{} of {} differ from those that the run began with, and patients in "
+                           "them have withdrawn; no run resumes after one of its own patients has "
+                           "withdrawn, so restore the file only if it has changed",
+                           federation::notes_content_key, hospital.name),
+                       .has_withdrawals = true};
   }
   const std::string differ = fmt::format("{} of {} differ from those that the run began with",
                                          federation::notes_content_key, hospital.name);

@@ -64,6 +64,8 @@ Status WrittenSettings::save(const std::filesystem::path& run_folder) const {
   return write_file_atomically(file, as_bytes(text), Readers::owner);
 }
 
+Result<Document> WrittenSettings::document() const { return parse_written(federation); }
+
 Result<federation::FederationConfig> WrittenSettings::config() const {
   HIPPOCRYPT_TRY(const Document document, parse_written(federation));
   if (!site) return read_config(document);

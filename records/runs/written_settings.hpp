@@ -34,6 +34,8 @@ struct WrittenSettings {
 
   /// Errors: io.
   Status save(const std::filesystem::path& run_folder) const;
+  /// Returns the federation's file, without deriving any setting. Errors: invalid_config.
+  Result<Document> document() const;
   /// Errors: invalid_config (the model or the notes are no longer there).
   Result<federation::FederationConfig> config() const;
   /// Returns what changes_since_start says of the way from `began` to these.

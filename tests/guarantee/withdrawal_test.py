@@ -82,6 +82,14 @@ class Places(WithdrawalTest):
         self.assertRegex(self.train("again", "masked", "--internal"), r"have withdrawn: 1\b")
         self.assertNotIn("withdrawn", self.finish("train", "south.toml", "--set=privacy.budget=20"))
 
+    def test_a_queue_without_ids_loses_the_known_notes_and_is_named(self) -> None:
+        write_export(self.folder / "one", range(100))
+        self.train("first", "one", "--hospital=anna", *PRIVATE)
+        self.queue("first", "one", "--patient=none")
+        self.assertIn("have cases without patient IDs", self.withdraw("P17"))
+        self.assertEqual(self.files_with("Specimen 17 of"), [])
+        self.assertTrue(self.files_with("Specimen 18 of"))
+
     def test_what_cannot_be_erased_is_reported_and_the_rest_is_done(self) -> None:
         write_export(self.folder / "one", range(100))
         self.train("first", "one", "--hospital=anna", *PRIVATE)

@@ -159,6 +159,22 @@ class ReleasedAccount(YearsTest):
         self.assertEqual(self.cohorts()["first"]["epsilon"], spent)
 
 
+class AccountOfAnEarlierRelease(YearsTest):
+    def test_it_learns_the_form_of_its_ids_from_the_export_or_knows_only_its_notes(self) -> None:
+        self.begin()
+        shutil.rmtree(self.folder / "accounts/readings")  # Release 0.4.0 kept none.
+        self.write_notes("other.csv", "a-new-numbering")
+        self.assertIn("another form", self.finish("train", self.configure("other", "4\ncohorts = [2025]", "other.csv"), code=1))
+        shutil.rmtree(self.folder / "accounts/readings")
+        old_note = (self.folder / "notes.csv").read_text().splitlines()[2].replace("north-1", "north-99")
+        (self.folder / "notes.csv").unlink()
+        self.write_second_export()
+        with (self.folder / "second.csv").open("a") as export:
+            export.write(old_note + "\n")
+        self.assertRegex(self.finish("train", self.configure("second", "4\ncohorts = [2025]", "second.csv")),
+                         r"under another ID: 1\b")
+
+
 class Registry(YearsTest):
     def init(self, year: str, *flags: str) -> str:
         return self.finish("init", f"--notes={year}.csv", f"--label-file={year}-registry.csv", "-o", f"{year}.toml",

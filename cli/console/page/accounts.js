@@ -31,25 +31,26 @@ const newAccount = ({ name, others }) => element("p", { class: "note user-text" 
 /** Leaves out what follows the semicolon, which in every message is the remedy for the command line. */
 const causeOf = (text) => text.split(";")[0];
 
-/** Shows the refusal of overlapping notes, and the choice that lifts it. */
-function overlapQuestion(overlap, changed) {
+/** Shows the refusal of overlapping notes or of changed IDs, and the choice that lifts it. */
+function overlapQuestion(overlap, hasChangedIds, changed) {
+  const [remedy, choice] = hasChangedIds
+    ? ["Export the patients with the IDs that they had.", "Train anyway. With several cohorts, the privacy statement gets a reservation and composes their epsilons."]
+    : ["Go back and choose that account.", "Open a second account anyway. The overlap is recorded permanently, and later privacy statements of both accounts warn of it."];
   const box = element("input", { type: "checkbox", name: "allow-overlap", onchange: () => changed(box.checked) });
-  return [problem(`${causeOf(overlap)}. Go back and choose that account.`),
-    element("label", { class: "choice" }, box,
-      "Open a second account anyway. The overlap is recorded permanently, and later privacy statements of both accounts warn of it.")];
+  return [problem(`${causeOf(overlap)}. ${remedy}`), element("label", { class: "choice" }, box, choice)];
 }
 
 /** Shows what a configuration will spend. Sets `answer.allowsOverlap`, and tells `decided` whether the training may start. */
 export function spendingView(config, answer, decided) {
   const place = element("div", { "aria-live": "polite" }, element("p", { role: "status" }, "Reading the accounts ..."));
-  const show = ({ overlap, notices, hospitals }) => {
+  const show = ({ overlap, changed_ids: hasChangedIds, notices, hospitals }) => {
     const charged = hospitals.length === 0
       ? [element("p", {}, "This run charges no account, which is right for synthetic notes only.")]
       : [table(spendingColumns, hospitals.map(spendingRow), { class: "hospitals", "aria-label": "Epsilon of each account" }),
         element("p", {}, element("strong", {}, "This is final."), " Deleting the run or its adapter gives no budget back."),
         ...hospitals.map((one) => element("p", { class: "note user-text" }, `${one.name}: ${one.patients}.`)),
         ...hospitals.filter((one) => one.is_new).map(newAccount)];
-    const question = overlap ? overlapQuestion(overlap, (isStated) => decided((answer.allowsOverlap = isStated))) : [];
+    const question = overlap ? overlapQuestion(overlap, hasChangedIds, (isStated) => decided((answer.allowsOverlap = isStated))) : [];
     place.replaceChildren(element("h3", {}, "Privacy budget"), ...charged,
       ...notices.map(({ code, text }) => warning(`${code === "toy_model" ? causeOf(text) : text}.`)), ...question);
     decided(!overlap);

@@ -156,14 +156,22 @@ Result<std::vector<std::filesystem::path>> check_kept_withdrawals(
     const std::filesystem::path& home, std::span<const std::filesystem::path> run_folders) {
   std::vector<std::filesystem::path> folders, of_other_homes;
   std::ranges::copy_if(run_folders, std::back_inserter(folders), keeps_withdrawals);
-  if (folders.empty() || !is_there(home / "registry.sqlite")) return folders;
+  if (!is_there(home / "registry.sqlite")) return folders;
+  // An older home still knows the folders of its own runs, wherever they are.
+  for (const std::string& name : privacy::names_with_readings(home)) {
+    HIPPOCRYPT_TRY(const auto runs, recorded_runs(home, name));
+    for (const RecordedRun& run : runs) {
+      if (keeps_withdrawals(run.folder)) folders.push_back(run.folder);
+    }
+  }
+  if (folders.empty()) return folders;
   HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(home));
   HIPPOCRYPT_TRY(const privacy::KeyedTags known, privacy::withdrawn_anywhere(home));
   for (const std::filesystem::path& folder : folders) {
     const auto kept = privacy::read_tags(kept_withdrawals_file(folder));
     if (!kept) continue;  // A damaged copy proves nothing.
     if (!privacy::has_tag(kept->likely, tag_of_home(registry))) {
-      of_other_homes.push_back(folder);
+      if (std::ranges::count(run_folders, folder) > 0) of_other_homes.push_back(folder);
     } else if (!std::ranges::includes(known, kept->certain)) {
       return Error{
           Errc::tampered,

@@ -56,7 +56,7 @@ Status keep_withdrawals(const std::filesystem::path& run_folder,
 bool keeps_withdrawals(const std::filesystem::path& run_folder);
 
 /// Returns those of the run folders whose withdrawals were recorded in another ledger home. Errors:
-/// tampered (this home lacks some of its own), those of its files.
+/// tampered (it lacks one of its own, which these or its recorded runs keep), those of its files.
 Result<std::vector<std::filesystem::path>> check_kept_withdrawals(
     const std::filesystem::path& home, std::span<const std::filesystem::path> run_folders);
 
