@@ -13,8 +13,8 @@ struct Erasure {
   std::vector<std::filesystem::path> files = {};  ///< that were deleted
   std::size_t run_folders = 0, queues = 0;        ///< that were searched
   std::size_t review_cases = 0;
-  std::vector<std::filesystem::path> queues_without_ids =
-      {};  ///< Some of their cases name no patient.
+  /// Names the queues in which some cases name no patient.
+  std::vector<std::filesystem::path> queues_without_ids = {};
   std::vector<std::filesystem::path> queues_not_found = {};
   std::vector<Error> failures = {};  ///< None of them has stopped the rest of the work.
 };

@@ -21,8 +21,8 @@ struct ComparedNotes {
   /// Its runs' notes are compared too. Empty: the notes are not real, or the task stays in the
   /// hospital, and only examples are compared.
   std::filesystem::path home = {};
-  bool searches_for_lists =
-      true;  ///< Otherwise, labels, names and terms need no export to be read.
+  /// Without it, labels, names and terms need no export to be read.
+  bool searches_for_lists = true;
 };
 
 /// Returns the task of a start whose text has already left a hospital. That of a practice run or a

@@ -14,16 +14,16 @@
 namespace hippocrypt::app {
 namespace {
 
-/// Returns the budget of the run that charged the last row, if that run's folder still tells it.
-std::optional<double> budget_of_last_run(std::span<const privacy::LedgerRow> rows,
-                                         const std::filesystem::path& runs,
-                                         const std::filesystem::path& ledger) {
+/// Returns the hospital's part in the run that charged the last row, if that run is in `runs`.
+std::optional<federation::HospitalRecord> part_in_last_run(std::span<const privacy::LedgerRow> rows,
+                                                           const std::filesystem::path& runs,
+                                                           const std::filesystem::path& ledger) {
   while (!rows.empty() && is_withdrawal(rows.back().entry)) rows = rows.first(rows.size() - 1);
   if (rows.empty()) return std::nullopt;
   const auto record = federation::load_run_record(runs / rows.back().entry.run);
   if (!record) return std::nullopt;
   for (const federation::HospitalRecord& hospital : record->hospitals) {
-    if (hospital.ledger == ledger && std::isfinite(hospital.budget)) return hospital.budget;
+    if (hospital.ledger == ledger) return hospital;
   }
   return std::nullopt;
 }
@@ -46,12 +46,35 @@ void take_account_limits(federation::FederationConfig& config,
     const auto has_limit = [](const privacy::LedgerRow& row) { return !row.entry.cohorts.empty(); };
     if (runs && config.named_cohorts().empty() && std::ranges::none_of(*rows, has_limit)) {
       const auto ledger = federation::ledger_of(config.privacy, hospital.name);
-      hospital.budget = budget_of_last_run(*rows, *runs, ledger).value_or(hospital.budget);
+      const auto last = part_in_last_run(*rows, *runs, ledger);
+      if (last && std::isfinite(last->budget)) hospital.budget = last->budget;
     }
     const auto limits =
         privacy::RecordedLimits{*rows}.for_run(cohorts, config.privacy.budget, true);
     hospital.account_limit = std::ranges::max(limits, {}, &privacy::CohortLimit::limit).limit;
   }
+}
+
+std::vector<Notice> raised_collusion_budgets(const federation::FederationConfig& config,
+                                             std::span<const std::size_t> hospitals,
+                                             const std::filesystem::path& runs) {
+  std::vector<Notice> notices;
+  if (config.privacy.ledger == federation::LedgerPlace::run) return notices;
+  for (const std::size_t index : hospitals) {
+    const federation::HospitalConfig& hospital = config.hospitals[index];
+    const auto rows = federation::rows_before(config, index);
+    if (!rows) continue;  // The run meets the same error, and reports it.
+    const auto last =
+        part_in_last_run(*rows, runs, federation::ledger_of(config.privacy, hospital.name));
+    const double budget = config.collusion_budget_of(hospital);
+    if (!last || budget <= last->collusion_budget) continue;
+    notices.push_back(Notice::warning(
+        "limit_raised",
+        fmt::format("{}: this run raises the collusion_budget from {}, which its last run had, to "
+                    "{}; to keep that limit, state it in every run",
+                    hospital.name, budget_text(last->collusion_budget), budget_text(budget))));
+  }
+  return notices;
 }
 
 bool reaches_learning(const federation::FederationConfig& config,

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "federation/plan/budget_forecast.hpp"
+#include "hippocrypt/notice.hpp"
 #include "privacy/statement/model_history.hpp"
 
 namespace hippocrypt::app {
@@ -16,6 +17,12 @@ namespace hippocrypt::app {
 void take_account_limits(federation::FederationConfig& config,
                          std::span<const std::size_t> hospitals,
                          const std::optional<std::filesystem::path>& runs);
+
+/// Warns of each collusion_budget that is looser than in the hospital's last run in `runs`. Only
+/// the record of a run keeps that limit.
+std::vector<Notice> raised_collusion_budgets(const federation::FederationConfig& config,
+                                             std::span<const std::size_t> hospitals,
+                                             const std::filesystem::path& runs);
 
 /// Returns whether the budget covers more rounds of learning than of selecting words, and so at
 /// least one. A run that only evaluates or counts needs one evaluation instead.

@@ -108,7 +108,7 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(
         public_notes_.check(intended(), inherited_history(dependencies_.all), channel_));
     if (request_.kind == RunKind::join) HIPPOCRYPT_TRY_VOID(check_joining_account());
-    if (request_.written && !resumed_ && !request_.site) tell_changes_from_start();
+    if (!resumed_) tell_changes(runs);
     HIPPOCRYPT_TRY(CountDetails count, check_count_details(config()));
     resources_.scorer = unit_scorer(std::move(count.coder));
     IntendedRun announced = intended();
@@ -152,8 +152,11 @@ class RunStarter {
     return error;
   }
 
-  void tell_changes_from_start() {
-    if (config().adapter.start.empty()) return;
+  /// Says in what a new run differs from the last one and from its start.
+  void tell_changes(const std::filesystem::path& runs) {
+    for (const Notice& notice : raised_collusion_budgets(config(), hospitals_, runs))
+      channel_.note(notice);
+    if (!request_.written || request_.site || config().adapter.start.empty()) return;
     const auto file = request_.written->document();
     if (!file) return;
     for (const Notice& notice : changes_from_start(*file, config())) channel_.note(notice);

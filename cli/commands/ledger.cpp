@@ -23,6 +23,7 @@
 #include "common/quantities.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "inference/writers/table_format.hpp"
+#include "privacy/ledger/cohort_rows.hpp"
 #include "privacy/ledger/guarantee.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
@@ -188,8 +189,10 @@ Status show(const LedgerFlags& flags) {
     std::cout << fmt::format("{}\n{}head {} ({} rows)\n", path.string(),
                              table_of(ledger.rows(), flags.all), head, ledger.rows().size());
     if (spent.collusion) {
-      std::cout << fmt::format("{} at delta {:g}{}\n", privacy::spent_text({spent.epsilon}),
-                               spent.delta, privacy::collusion_condition(spent.collusion));
+      const bool has_cohorts = privacy::cohorts_in(ledger.rows()).size() > 1;
+      std::cout << fmt::format("{}{} at delta {:g}{}\n", privacy::spent_text({spent.epsilon}),
+                               has_cohorts ? " in the costliest cohort" : "", spent.delta,
+                               privacy::collusion_condition(spent.collusion));
     }
   }
   if (flags.json) print_result({{"ledgers", std::move(list)}});

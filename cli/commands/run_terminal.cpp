@@ -74,6 +74,7 @@ RunOptions RunTerminal::options() {
 Status RunTerminal::prepare(const federation::FederationConfig& config) {
   display_.emplace(progress_, kind_ == RunKind::simulate ? config.hospitals.size() : 1,
                    config.training_rounds(), steady_seconds, LoraPhase::of(config));
+  console_.name_cohorts(config.named_cohorts());
   page_.emplace(config.run.name);
   if (flags_.events) events_.emplace(*flags_.events, config.run.name);
   const auto text = [this] { return metrics_page(); };

@@ -63,6 +63,7 @@ class RunTerminal : public RunMonitor {
 
  protected:
   virtual void print(const Event& event) { console_.hear(event); }
+  const std::string& cohort_words() const { return console_.cohort_words(); }
 
  private:
   bool ask(const std::string& question);

@@ -72,7 +72,7 @@ class TrainTerminal final : public RunTerminal {
   std::string interval_line(const events::LogInterval& interval) const {
     std::string line = fmt::format("step {}/{}: loss {}, learning rate {:.3g}, ", interval.step,
                                    steps_, figure_text(interval.loss, 4), interval.learning_rate);
-    if (is_private_) line += spent_text(federation::spending_in(interval)) + ", ";
+    if (is_private_) line += spent_text(federation::spending_in(interval)) + cohort_words() + ", ";
     line += fmt::format("{:.0f} tokens/s", interval.tokens_per_second);
     if (interval.rejected_units == 0) return line;
     return line + fmt::format(", {} gradients were NaN or infinite and were left out",

@@ -73,8 +73,7 @@ std::string recorded_text(const WithdrawalOutcome& outcome) {
   if (outcome.places.is_without_account) {
     text += fmt::format(
         "{} has no privacy account, so the withdrawal is recorded, with keyed hashes and no ID, "
-        "for "
-        "all runs without an account and for every account that does not know the ID yet. ",
+        "for all runs without an account and for every account that does not know the ID yet. ",
         request.hospital);
   }
   return app::wrap_text(fmt::format(

@@ -37,7 +37,8 @@ std::string status_words(const std::string& cause) {
 }
 
 /// "st-anna  contributed  3 m 58 s  21.0 MB up  eps 1.92/8.00"
-std::string line_of(const metrics::Hospital& part, std::size_t name_columns) {
+std::string line_of(const metrics::Hospital& part, std::size_t name_columns,
+                    const std::string& cohort_words) {
   const bool contributed = part.status == "contributed";
   std::string line = "  " + padded(part.hospital, name_columns) + "  " +
                      padded(contributed ? "ok" : status_words(part.status), 4);
@@ -46,7 +47,7 @@ std::string line_of(const metrics::Hospital& part, std::size_t name_columns) {
   if (std::isfinite(part.epsilon)) {
     privacy::Spending spent = federation::spending_in(part);
     spent.budget = part.budget;
-    line += "  " + spent_text(spent, 2);
+    line += "  " + spent_text(spent, 2) + cohort_words;
   }
   if (!contributed && !part.detail.empty() && part.detail != part.status) {
     line += "  " + part.detail;
@@ -65,6 +66,10 @@ void RoundConsole::hear(const metrics::Event& event) {
     is_left_out(*notice, is_highlight) ? record_notice(*notice) : progress_.note(*notice);
   }
   std::visit([this](const auto& alternative) { on(alternative); }, event);
+}
+
+void RoundConsole::name_cohorts(const std::vector<std::string>& cohorts) {
+  cohort_words_ = cohorts.empty() ? "" : " in the cohort " + word_list(cohorts, "or");
 }
 
 bool RoundConsole::is_left_out(const Notice& notice, bool is_highlight) {
@@ -189,7 +194,7 @@ std::vector<std::string> RoundConsole::hospital_lines(const metrics::Round& roun
   for (const auto& [name, part] : parts) {
     const bool said =
         part.status != "contributed" || (!is_brief() && (all || is_nearly_spent(part)));
-    if (said) lines.push_back(line_of(part, name_columns));
+    if (said) lines.push_back(line_of(part, name_columns, cohort_words_));
   }
   return lines;
 }

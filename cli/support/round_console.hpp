@@ -21,6 +21,10 @@ class RoundConsole {
       : progress_{progress}, most_of_a_code_{most_of_a_code} {}
 
   void hear(const federation::metrics::Event& event);
+  /// Lets every epsilon name the cohorts of the run.
+  void name_cohorts(const std::vector<std::string>& cohorts);
+  /// Returns " in the cohort 2025", or nothing if the run names no cohort.
+  const std::string& cohort_words() const { return cohort_words_; }
 
  private:
   void on(const federation::metrics::RunStart& event);
@@ -42,7 +46,7 @@ class RoundConsole {
   std::size_t most_of_a_code_;
   std::map<std::string, std::size_t> notices_heard_;  ///< by code
   std::size_t notices_left_out_ = 0;
-  std::string last_absences_;
+  std::string last_absences_, cohort_words_;
   federation::metrics::RunStart start_;
   std::uint32_t round_ = 0;
   double last_loss_ = federation::metrics::unknown;

@@ -42,8 +42,8 @@ struct BudgetForecast {
   /// Holds collusion_budget if that, and not `budget`, stops a round of the run.
   std::optional<double> short_collusion_budget = {};
   std::vector<privacy::LimitRaise> raises = {};  ///< that the run's first charge will record
-  std::vector<std::string> cohorts =
-      {};  ///< unless the first is the only one; the figures are the costliest's
+  /// Names the run's cohorts, unless the first is the only one. The figures are the costliest's.
+  std::vector<std::string> cohorts = {};
 
   bool covers_first_round() const { return rounds > 0 || rounds_wanted == 0; }
   bool covers_evaluations() const { return evaluations == evaluations_wanted; }

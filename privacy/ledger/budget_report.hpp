@@ -82,8 +82,7 @@ struct BudgetReport {
   StepVariants variants;
   std::optional<Collusion> collusion = {};
   std::vector<std::string> other_cohorts = {};  ///< of the account, which no figure counts
-  /// Holds the delta of `budget`, if the ledger has recorded that limit at another one than
-  /// `delta`.
+  /// Holds the delta of `budget` if it is not `delta`.
   std::optional<double> limit_delta = {};
   std::vector<std::int64_t> withdrawals = {};  ///< their times, in all cohorts
   /// Holds epsilon_of_all_cohorts, which the reader of an account with doubtful IDs fills in.

@@ -28,7 +28,8 @@ def record_of(task: str, visitor: str, sign: str) -> dict[str, Any]:
 class EmptyCohort(FrontEndTest):
     def write_records(self, task: str, hospital: str, year: int) -> None:
         visitors = (f"{hospital}{year}x{i}" for i in range(12))
-        records = ({"patient_id": one} | record_of(task, one, ("cough", "rash")[i % 2]) for i, one in enumerate(visitors))
+        records = ({"patient_id": one} | record_of(task, one, ("cough", "rash")[i % 2])
+                   for i, one in enumerate(visitors))
         (self.folder / f"{hospital}.jsonl").write_text("".join(json.dumps(one) + "\n" for one in records))
 
     def simulate(self, task: str, year: int, backend: str) -> tuple[int, int]:

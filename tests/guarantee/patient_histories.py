@@ -6,7 +6,6 @@ and searches all files for the notes of those who have withdrawn. cohort_histori
 
 import csv
 import io
-import json
 import random
 import re
 import shutil
@@ -159,10 +158,12 @@ class PatientHistory(FrontEndTest):
     def use_another_home(self) -> None:
         self.withdraw()
         other = str(self.folder / "other-home")
-        self.assertIn("another ledger home", self.said("train", f"{self.years[-1]}.toml", code=4, HIPPOCRYPT_HOME=other))
+        self.assertIn("another ledger home",
+                      self.said("train", f"{self.years[-1]}.toml", code=4, HIPPOCRYPT_HOME=other))
         notes = [(person, f"Jar K{person.number}K is another one, of the {person.site()}.") for person in self.people]
         self.said("init", "--notes", self.write_export("elsewhere", notes), *TASK, "--internal", "-o", "elsewhere.toml")
-        self.assertIn("have withdrawn in another ledger home", self.said("train", "elsewhere.toml", HIPPOCRYPT_HOME=other))
+        self.assertIn("have withdrawn in another ledger home",
+                      self.said("train", "elsewhere.toml", HIPPOCRYPT_HOME=other))
         shutil.rmtree(self.folder / "runs/elsewhere")
 
     # The checks after each event follow.

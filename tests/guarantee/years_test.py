@@ -74,6 +74,12 @@ class Limit(YearsTest):
         self.assertEqual([row["run"] for row in rows if row["mechanism"] == "limit_raised"], ["loose", "second"])
         self.assertIn("those of the cohort first;", self.succeed("budget", "first"))
 
+    def test_a_looser_collusion_budget_is_announced(self) -> None:
+        self.begin("1\nbudget = 8\ncollusion_budget = 20")
+        self.assertNotIn("raises", self.finish("train", self.configure("same", "1\ncollusion_budget = 20")))
+        self.assertIn("raises the collusion_budget from 20, which its last run had, to unlimited",
+                      self.finish("train", self.configure("loose", "1")))
+
     def test_a_new_account_with_the_same_ids_is_warned_of(self) -> None:
         self.begin()
         self.write_second_export(new=0)
@@ -89,7 +95,9 @@ class Cohorts(YearsTest):
     def test_new_patients_have_their_own_budget_and_the_model_the_larger_epsilon(self) -> None:
         self.begin()
         self.write_second_export()
-        self.assertRegex(self.second(), r"in cohorts that the run does not name: 40\b")
+        said = self.second()
+        self.assertRegex(said, r"in cohorts that the run does not name: 40\b")
+        self.assertRegex(said, r"step 1/1: .*? spent in the cohort 2025,")
         spent = self.cohorts()
         self.assertEqual(spent["first"]["epsilon"], spent["2025"]["epsilon"])
         first, second = (json.loads((self.folder / f"runs/{run}/adapter/privacy_statement.json").read_text())
@@ -164,7 +172,8 @@ class AccountOfAnEarlierRelease(YearsTest):
         self.begin()
         shutil.rmtree(self.folder / "accounts/readings")  # Release 0.4.0 kept none.
         self.write_notes("other.csv", "a-new-numbering")
-        self.assertIn("another form", self.finish("train", self.configure("other", "4\ncohorts = [2025]", "other.csv"), code=1))
+        self.assertIn("another form",
+                      self.finish("train", self.configure("other", "4\ncohorts = [2025]", "other.csv"), code=1))
         shutil.rmtree(self.folder / "accounts/readings")
         old_note = (self.folder / "notes.csv").read_text().splitlines()[2].replace("north-1", "north-99")
         (self.folder / "notes.csv").unlink()
@@ -264,7 +273,8 @@ class PublicText(YearsTest):
         common = "Name the clinic to which the visitor in the following referral letter must go."
         for year, first in (("one", 0), ("two", 100)):
             rows = "".join(f"P{i},{common} Visitor {i} has a cough.,Chest clinic.\n" for i in range(first, first + 20))
-            (self.folder / f"{year}.csv").write_text("patient_id,input,answer\n" + rows + f"P999,{rare},Tongue.\n" * (not first))
+            rows += f"P999,{rare},Tongue.\n" * (not first)
+            (self.folder / f"{year}.csv").write_text("patient_id,input,answer\n" + rows)
         init = ("init", f"--model={SOURCE / 'data/model'}", "--hospital=anna", "--epsilon=8", "--patients=30",
                 "--rounds=1", "--set=privacy.sampling_rate=1", "--set=adapter.frozen_factor=[]",
                 "--set=adapter.blocks=last:1", "--set=task.max_answer_tokens=4")

@@ -72,8 +72,7 @@ std::vector<TaggedText> tagged_notes(std::span<const notes::Note> notes) {
   return tagged_notes(notes, digest_notes(notes));
 }
 
-/// Calls `visit` for each wanted note, and tells it whether several of their patients have the
-/// text.
+/// Calls `visit` for each wanted note, and tells it whether several patients have the text.
 template <class Filter, class Visit>
 void for_each_tagged(std::span<const TaggedText> all, const Filter& is_wanted, const Visit& visit) {
   std::vector<const TaggedText*> same;
