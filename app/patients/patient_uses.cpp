@@ -164,8 +164,8 @@ Result<PatientUses> find_uses(const WithdrawalScope& scope) {
   PatientUses uses{std::vector<PatientUse>(scope.patients.size())};
   HIPPOCRYPT_TRY(const auto withdrawn, privacy::withdrawn_without_account(scope.request.home));
   std::vector<std::string> accounts = privacy::account_names(scope.request.home);
-  std::ranges::stable_partition(accounts,
-                                [&](const auto& one) { return one == scope.request.hospital; });
+  std::stable_partition(accounts.begin(), accounts.end(),
+                        [&](const auto& one) { return one == scope.request.hospital; });
   for (const std::string& account : accounts)
     HIPPOCRYPT_TRY_VOID(add_account_uses(scope, account, uses.patients));
   for (std::size_t i = 0; i < scope.patients.size(); ++i) {

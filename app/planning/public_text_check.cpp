@@ -66,7 +66,8 @@ std::vector<PublicText> new_public_texts(const task::TaskConfig& task,
 }
 
 bool has_word_run(const task::RougeWords& text, const task::RougeWords& run) {
-  return !run.empty() && !std::ranges::search(text, run).empty();
+  return !run.empty() &&
+         std::search(text.begin(), text.end(), run.begin(), run.end()) != text.end();
 }
 
 /// Returns nothing for an ID that cannot be told from an age, a dose, a year or an abbreviation.

@@ -85,6 +85,7 @@ struct BudgetReport {
   /// Holds the delta of `budget` if it is not `delta`.
   std::optional<double> limit_delta = {};
   std::vector<std::int64_t> withdrawals = {};  ///< their times, in all cohorts
+  std::size_t undated_withdrawals = 0;  ///< Only the ledger home knows those of release 0.4.0.
   /// Holds epsilon_of_all_cohorts, which the reader of an account with doubtful IDs fills in.
   std::optional<double> epsilon_if_ids_changed = {};
 

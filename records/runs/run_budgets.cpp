@@ -33,6 +33,23 @@ std::vector<std::string> remarks_of(const privacy::BudgetReport& report) {
   return privacy::remarks(report.spent, report.steps, report.delta);
 }
 
+privacy::WithdrawalHistory withdrawals_in(const privacy::BudgetReport& report) {
+  return {report.withdrawals, report.undated_withdrawals};
+}
+
+/// Adds what the ledger home knows of an account beside its rows.
+Status add_home_records(const std::filesystem::path& ledger,
+                        std::span<const privacy::LedgerRow> rows, privacy::BudgetReport& report) {
+  if (!privacy::known_overlaps_of_ledger(ledger).doubtful_cohorts.empty())
+    report.epsilon_if_ids_changed = privacy::epsilon_of_all_cohorts(rows, report.delta);
+  const std::filesystem::path account = ledger.parent_path();
+  const std::filesystem::path home = account.parent_path().parent_path();
+  if (!privacy::may_have_withdrawals(home)) return {};
+  HIPPOCRYPT_TRY(const auto history, privacy::withdrawal_history(home, account.filename()));
+  report.undated_withdrawals = history.undated;
+  return {};
+}
+
 std::string cohort_remark(const privacy::BudgetReport& report) {
   const std::string text = "these figures are those of the cohort " + report.cohort;
   if (report.other_cohorts.empty()) return text;
@@ -54,7 +71,8 @@ std::vector<std::string> qualifications_of(const privacy::BudgetReport& report) 
     all.push_back(fmt::format("its limit is now {}, but these figures are at the run's delta",
                               privacy::limit_text(report.budget, *report.limit_delta)));
   }
-  if (!report.withdrawals.empty()) all.push_back(withdrawals_text({report.withdrawals}));
+  std::string withdrawals = withdrawals_text(withdrawals_in(report));
+  if (!withdrawals.empty()) all.push_back(std::move(withdrawals));
   if (!report.rows.empty() && !report.rows.back().limit) {
     all.push_back(
         fmt::format("this includes the run {}, whose budget the ledger does not record and which "
@@ -172,8 +190,7 @@ Result<std::vector<HospitalBudget>> read_budgets(const std::filesystem::path& ru
     budget.report = budget.last ? report : untouched(hospital, record, options);
     budget.report.other_cohorts = std::move(report.other_cohorts);
     budget.report.withdrawals = std::move(report.withdrawals);
-    if (!privacy::known_overlaps_of_ledger(path).doubtful_cohorts.empty())
-      budget.report.epsilon_if_ids_changed = privacy::epsilon_of_all_cohorts(rows, record.delta);
+    HIPPOCRYPT_TRY_VOID(add_home_records(path, rows, budget.report));
     // A row of an earlier release has no limit, but a run knows the one that it had itself.
     for (privacy::BudgetReportRow& row : budget.report.rows) {
       if (!row.limit && row.run == record.run) row.limit = hospital.budget;
@@ -216,7 +233,7 @@ ordered_json to_json(double delta, const std::vector<HospitalBudget>& budgets) {
                          {"other_cohorts", report.other_cohorts},
                          {"budget", report.budget},
                          {"budget_delta", report.limit_delta.value_or(report.delta)},
-                         {"withdrawals", to_json(privacy::WithdrawalHistory{report.withdrawals})},
+                         {"withdrawals", to_json(withdrawals_in(report))},
                          {"epsilon", report.spent.epsilon},
                          {"epsilon_rdp", report.spent.rdp.epsilon},
                          {"epsilon_pld", or_null(report.spent.pld)},

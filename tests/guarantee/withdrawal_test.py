@@ -132,6 +132,7 @@ class ReleasedWithdrawal(WithdrawalTest):
             self.assertIn(self.account(), (before, before | {"withdrawals": [True, False]}))
         self.withdraw("S-0001", "--hospital=st-anna")
         self.assertEqual(self.account(), before | {"withdrawals": [True, False]})
+        self.assertIn("2 patients have withdrawn", self.succeed("budget", "first"))
         with closing(sqlite3.connect(home / "hospitals/st-anna/ledger.sqlite")) as ledger:
             self.assertEqual(ledger.execute("PRAGMA user_version").fetchone(), (6,))
         self.assertIn("has withdrawn before", self.withdraw("S-0109", "--hospital=st-anna"))
