@@ -42,10 +42,8 @@ std::string reservation_notices(const Json& account, const Json& model) {
 }
 
 privacy::StatedAccount stated_account(const Json& account) {
-  privacy::StatedAccount stated{
-      loss_in(account),
-      privacy::limit_text(figure_in(account, "budget"), figure_in(account, "budget_delta")),
-      text_in(account, "cohort"), texts_in(account, "other_cohorts")};
+  privacy::StatedAccount stated{loss_in(account), budget_text(figure_in(account, "budget")),
+                                text_in(account, "cohort"), texts_in(account, "other_cohorts")};
   if (stated.cohort == privacy::first_cohort && stated.other_cohorts.empty()) stated.cohort.clear();
   return stated;
 }
@@ -79,7 +77,9 @@ std::string statement_appendix(const Json& account, const Json& model) {
   std::vector<std::vector<std::string>> rows{
       {"Privacy unit",
        privacy::unit_text(text("unit")) + "; neighbouring datasets: " + text("relation")},
-      {"Cohort", text("cohort")},
+      {"Cohort and its limit",
+       text("cohort") + "; " +
+           privacy::limit_text(figure_in(account, "budget"), figure_in(account, "budget_delta"))},
       {"Epsilon spent on the ledger",
        fmt::format(
            "{} (RDP accountant: {}; PLD accountant: {}; without amplification by sampling: {})",

@@ -38,7 +38,7 @@ std::string sharing_line(StatementStatus status, std::string_view page);
 /// Describes the part of a hospital's account that a statement is about.
 struct StatedAccount {
   PrivacyLoss spent;
-  std::string limit;   ///< with its delta
+  std::string limit;   ///< without its delta, which lay readers find in the appendix
   std::string cohort;  ///< is empty if the account has only the first
   std::vector<std::string> other_cohorts = {};
 };
