@@ -1,12 +1,16 @@
 #include "actors/hospital_worker.hpp"
 
+#include <algorithm>
 #include <caf/all.hpp>
 #include <chrono>
+#include <cmath>
 
 #include "actors/observer.hpp"
 #include "base/file.hpp"
 #include "base/phase_timer.hpp"
+#include "federation/aggregator/run_store.hpp"
 #include "federation/client/backend/own_check_key.hpp"
+#include "federation/common/round_vector.hpp"
 
 namespace hippocrypt::actors {
 namespace {
@@ -74,8 +78,10 @@ Status set_up(WorkerSelf self, HospitalReady& ready) {
       [&state] { return *state.spec.stop || state.spec.signals->stop; }};
   HIPPOCRYPT_TRY(state.hospital,
                  federation::Hospital::create(options, state.transport.get(), watcher));
-  HIPPOCRYPT_TRY(ready.journal,
-                 federation::HospitalJournal::open(options.folder, state.hospital->identity()));
+  std::vector<federation::Setting> identity = state.hospital->identity();
+  if (const auto& notes = options.resources.notes)
+    notes->restore_fingerprints(options.index, identity);
+  HIPPOCRYPT_TRY(ready.journal, federation::HospitalJournal::open(options.folder, identity));
   HIPPOCRYPT_TRY_VOID(watch_journal(options, *ready.journal));
   if (state.spec.signals->stop) return Error{Errc::cancelled, "the run is over already"};
   note(self, Notice::info("notes_read", describe(*state.hospital)));
@@ -136,8 +142,24 @@ bool withdraws(WorkerSelf self) {
   return true;
 }
 
+/// Keeps the model of the round before, so that the hospital can finish without the aggregator.
+void keep_last_round(WorkerSelf self, const federation::RoundStart& start) {
+  const federation::HospitalOptions& options = self->state.spec.options;
+  const std::size_t size = self->state.hospital->site().trainer().drift().round_size();
+  const auto is_finite = [](float value) { return std::isfinite(value); };
+  if (start.round < 2 || start.round > options.config->training_rounds() + 1 ||
+      start.values.size() != size || !std::ranges::all_of(start.values, is_finite))
+    return;
+  const federation::RunStore store{options.run_folder};
+  const Status kept = store.save_global(
+      start.round - 1, adapter_part(options.config->aggregation.strategy, start.values));
+  if (!kept) return note(self, Notice::info("not_saved", to_string(kept.error())));
+  store.forget_global(start.round - 2);
+}
+
 void train(WorkerSelf self, const federation::RoundStart& start) {
   auto& spec = self->state.spec;
+  if (spec.keeps_last_round) keep_last_round(self, start);
   const auto on_step = [&](const federation::StepReport& report) {
     tell(spec.observer, Event{events::Step{name_of(self), start.round,
                                            static_cast<std::uint32_t>(report.step), report.loss}});

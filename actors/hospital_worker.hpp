@@ -68,6 +68,7 @@ struct HospitalWorkerSpec {
   std::chrono::seconds deadline{600};
   const std::atomic<bool>* stop = nullptr;  ///< of the whole run; outlives the actor
   std::shared_ptr<WorkerSignals> signals;
+  bool keeps_last_round = false;  ///< In a simulation, the aggregator's copy is in the same folder.
 };
 
 struct HospitalWorkerState {

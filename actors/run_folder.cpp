@@ -31,7 +31,7 @@ Result<OpenRun> open_run(const federation::FederationConfig& config,
   const auto folder = resume->has_filename() ? *resume : resume->parent_path();
   HIPPOCRYPT_TRY(const auto before, federation::load_run_record(folder));
   if (before.status == federation::RunStatus::finished && !may_have_ended) {
-    return Error{Errc::mismatch, folder.string() + " has finished all its rounds; start a new run"};
+    return Error{Errc::mismatch, folder.string() + " has finished; start a new run"};
   }
   HIPPOCRYPT_TRY(auto run, open_folder(config, settings, folder));
   run.result.record.rounds = before.rounds;

@@ -6,6 +6,7 @@
 #include "base/file.hpp"
 #include "base/resident_memory.hpp"
 #include "federation/adapter/adapter_output.hpp"
+#include "federation/adapter/early_end.hpp"
 #include "federation/adapter/study_origin.hpp"
 #include "federation/evaluation/evaluation_file.hpp"
 #include "federation/report/round_event.hpp"
@@ -44,8 +45,10 @@ void MeanLoss::add(double loss) {
 void RunObserver::begin(const metrics::RunStart& start) { tell(start); }
 
 Status RunObserver::keep_evaluation(const federation::FederationConfig& config) {
-  record_.rounds = record_.rounds_planned;  // An earlier process may have held some.
-  if (!config.evaluation.is_enabled()) return {};
+  // An earlier process may have held some rounds.
+  const auto early_end = federation::early_end_of(run_folder_);
+  record_.rounds = std::min(early_end.value_or(UINT32_MAX), record_.rounds_planned);
+  if (!config.evaluation.is_enabled() || early_end) return {};
   HIPPOCRYPT_TRY(auto result, with_history(federation::EvaluationResult::of(config), evaluation_));
   if (const auto origin = federation::read_kept_origin(run_folder_); origin && !origin->empty())
     result.starts_untrained = false;
@@ -69,7 +72,7 @@ Status RunObserver::keep_adapter(const federation::FederationConfig& config,
   const auto folder = run_folder_ / "adapter";
   HIPPOCRYPT_TRY(auto statement, federation::read_origin(run_folder_));
   add_planned_count(config, statement);
-  statement.add(std::move(run));
+  statement.add(ended_early(std::move(run), record_));
   HIPPOCRYPT_TRY_VOID(write_adapter(config, std::move(start), *final_, statement, folder));
   record_.adapter = folder.string();
   return {};

@@ -116,7 +116,11 @@ void on_refused(AggregatorGatewayState& state, const LinkEvent& event) {
   std::string text =
       "the aggregator at " + event.address + " cannot be reached: " + to_string(event.reason);
   if (text == state.last_refusal) {  // it may take hours
-    if (state.reminder.is_due(now)) state.note(Notice::info("waiting", "still waiting: " + text));
+    if (!state.reminder.is_due(now)) return;
+    state.note(Notice::info(
+        "waiting", "still waiting: " + text +
+                       "; if it is gone for good, stop this process, and `hippocrypt finish RUN` "
+                       "keeps the model of a run that has begun"));
     return;
   }
   state.reminder.begin(now);

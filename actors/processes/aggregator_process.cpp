@@ -19,6 +19,7 @@
 #include "base/phase_timer.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_record.hpp"
+#include "federation/adapter/early_end.hpp"
 #include "federation/adapter/reported_run.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/adapter/study_origin.hpp"
@@ -91,6 +92,7 @@ class Aggregation {
     HIPPOCRYPT_TRY(auto spec, make_aggregator_spec({config, start.model_config, start.adapter,
                                                     run.journal, terms.get(), observer_, true,
                                                     options.on_point, options.continues}));
+    spec->coordinator.has_ended_early = federation::early_end_of(result.run_folder).has_value();
     allowed_ = std::make_shared<AllowList>(start.members);
     spec->take_shut_out = [allowed = allowed_] { return allowed->take_shut_out(); };
     aggregator_ = system_.spawn(fedavg_aggregator, std::move(spec));
@@ -240,6 +242,7 @@ class Watch {
         const RunResult& run, Aggregation& aggregation, RunObserver& observer)
       : self_{self},
         options_{options},
+        record_{run.record},
         budgets_{run.run_folder, run.record, keys_of(start.members)},
         aggregation_{aggregation},
         observer_{observer},
@@ -252,10 +255,7 @@ class Watch {
       if (!observer_.aggregator_failure().empty()) return fail();
       const auto missing = roll_call_.look(
           aggregation_.with_shut_out(aggregation_.ingress().present()), WallClock::now());
-      if (missing) {
-        aggregation_.tell(Notice::info("waiting", *missing));
-        aggregation_.ingress().tell_hospitals(*missing);
-      }
+      if (missing) tell_waiting(*missing);
       hear();
     }
     const auto until = Clock::now() + options_.farewell;
@@ -272,6 +272,11 @@ class Watch {
     if (run.record.rounds > 0) return std::nullopt;
     const std::chrono::duration<double> patience{options.config.rounds.deadline_s};
     return WallClock::now() + std::chrono::duration_cast<WallClock::duration>(patience);
+  }
+  void tell_waiting(std::string text) {
+    if (record_.rounds > 0) text += "; " + finishing_advice(record_.run);
+    aggregation_.tell(Notice::info("waiting", text));
+    aggregation_.ingress().tell_hospitals(text);
   }
   void hear() {
     const bool is_asked = options_.reload != nullptr && options_.reload->exchange(false);
@@ -326,6 +331,7 @@ class Watch {
 
   caf::scoped_actor& self_;
   const AggregatorProcessOptions& options_;
+  const federation::RunRecord& record_;
   federation::BudgetKeeper budgets_;
   bool is_spent_ = false;
   std::set<std::string> has_lost_;  ///< hospitals of which a statement was not kept; said once

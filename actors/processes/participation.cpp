@@ -90,6 +90,7 @@ Status Participation::start_hospital(const RunResult& result, const SecurePart& 
   spec->aggregator = caf::actor_cast<AggregatorActor>(gateway_);
   spec->observer = observer_;
   spec->observer_hears_aggregator = true;
+  spec->keeps_last_round = true;
   hospital_ = system_.spawn(hospital_client, std::move(spec));
   self_->monitor(hospital_);
   return {};

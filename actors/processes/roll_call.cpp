@@ -43,4 +43,11 @@ std::optional<std::string> RollCall::look(const std::set<std::string>& present, 
                             clock_text(*first_round_));
 }
 
+std::string finishing_advice(const std::string& run) {
+  return fmt::format(
+      "if the run cannot go on, stop this process, and `hippocrypt finish {}` keeps the model of "
+      "the last completed round",
+      run);
+}
+
 }  // namespace hippocrypt::actors

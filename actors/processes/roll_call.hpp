@@ -30,4 +30,7 @@ class RollCall {
   Reminder<std::chrono::system_clock> reminder_;
 };
 
+/// Returns the way out for a party that waits in a run with a completed round.
+std::string finishing_advice(const std::string& run);
+
 }  // namespace hippocrypt::actors

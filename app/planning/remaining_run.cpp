@@ -45,11 +45,13 @@ std::optional<std::filesystem::path> unfinished_run_of(const std::filesystem::pa
 
 Result<federation::BudgetForecast> forecast_rest(
     federation::RunNotes& notes, std::size_t hospital,
-    const std::optional<std::filesystem::path>& resumed) {
-  if (!resumed) return federation::forecast_account(notes, hospital);
+    const std::optional<std::filesystem::path>& resumed,
+    std::span<const federation::ReservedRun> reserved) {
+  if (!resumed) return federation::forecast_account(notes, hospital, {.reserved = reserved});
   const std::string run = run_name_of(*resumed);
   HIPPOCRYPT_TRY(const auto rows, federation::rows_before(notes.config(), hospital));
   HIPPOCRYPT_TRY(auto progress, progress_in(*resumed, notes.config().hospitals[hospital].name));
+  progress.reserved = reserved;
   for (const privacy::LedgerRow& row : rows) {
     if (row.entry.run == run && privacy::spends_budget(row.entry)) progress.last_entry = &row.entry;
   }

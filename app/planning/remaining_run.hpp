@@ -20,6 +20,7 @@ std::optional<std::filesystem::path> unfinished_run_of(const std::filesystem::pa
 /// new run, or the rest of the run in `resumed`. Errors: those of forecast_account.
 Result<federation::BudgetForecast> forecast_rest(
     federation::RunNotes& notes, std::size_t hospital,
-    const std::optional<std::filesystem::path>& resumed);
+    const std::optional<std::filesystem::path>& resumed,
+    std::span<const federation::ReservedRun> reserved = {});
 
 }  // namespace hippocrypt::app

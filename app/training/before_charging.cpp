@@ -10,6 +10,7 @@
 #include "app/planning/remaining_run.hpp"
 #include "app/planning/toy_model.hpp"
 #include "app/training/account_limits.hpp"
+#include "app/training/begun_patients.hpp"
 #include "app/training/peft_notice.hpp"
 #include "base/utf8.hpp"
 #include "federation/adapter/adapter_statement.hpp"
@@ -28,8 +29,9 @@ namespace {
 
 /// Refuses a new run in which no hospital's budget reaches a step of learning. A hospital that
 /// joins cannot know that of the others.
-Status say_spending(const IntendedRun& run, RunChannel& channel) {
-  if (run.config.privacy.ledger == federation::LedgerPlace::run) return {};
+Result<HospitalForecasts> say_spending(const IntendedRun& run, RunChannel& channel) {
+  HospitalForecasts forecasts;
+  if (run.config.privacy.ledger == federation::LedgerPlace::run) return forecasts;
   std::vector<Error> hopeless;
   std::vector<Notice> notices;
   for (std::size_t i = 0; i < run.hospitals.size() && !channel.stop(); ++i) {
@@ -37,6 +39,7 @@ Status say_spending(const IntendedRun& run, RunChannel& channel) {
     if (!run.notes.of(run.hospitals[i])) continue;
     const auto forecast = forecast_rest(run.notes, run.hospitals[i], run.resumed);
     if (!forecast) continue;  // The run meets the same error, and reports it.
+    forecasts.emplace(run.hospitals[i], *forecast);
     const std::string& name = run.config.hospitals[run.hospitals[i]].name;
     if (!reaches_learning(run.config, *forecast))
       hopeless.push_back(hopeless_run(run.config, run.hospitals[i], *forecast));
@@ -57,7 +60,7 @@ Status say_spending(const IntendedRun& run, RunChannel& channel) {
       hopeless.size() == run.hospitals.size())
     return hopeless.front();
   for (const Notice& notice : notices) channel.note(notice);
-  return {};
+  return forecasts;
 }
 
 std::optional<Notice> other_tokenizer(const federation::ModelSource& source) {
@@ -94,10 +97,20 @@ Error unreadable_notes(const IntendedRun& run, Error error) {
 }
 
 /// A changed file fails only its own hospital if there are others.
-Status check_resumed_notes(const IntendedRun& run, std::size_t index, const notes::NoteFile* file) {
+Status check_resumed_notes(const IntendedRun& run, std::size_t index,
+                           const federation::HospitalNotes* own, RunChannel& channel) {
   if (!run.resumed) return {};
-  const auto change = notes_change(*run.resumed, run.config, index, file);
-  if (!change || (!change->is_of_reading && run.hospitals.size() > 1)) return {};
+  const auto change =
+      notes_change(*run.resumed, run.config, index, own != nullptr ? &own->file : nullptr);
+  if (!change) return {};
+  const bool may_be_withdrawal = own != nullptr && !change->is_of_reading;
+  if (const auto notice = may_be_withdrawal ? explain_by_withdrawals(run, *own) : std::nullopt) {
+    HIPPOCRYPT_TRY(auto begun, kept_settings(*run.resumed, run.config.hospitals[index].name));
+    run.notes.resume_without_withdrawn(index, std::move(begun));
+    channel.note(*notice);
+    return {};
+  }
+  if (!change->is_of_reading && run.hospitals.size() > 1) return {};
   return cannot_resume(*run.resumed, {Errc::mismatch, change->sentence + ", or start a new run"});
 }
 
@@ -152,7 +165,7 @@ Status check_notes(const IntendedRun& run, RunChannel& channel) {
   for (const std::size_t index : run.hospitals) {
     if (channel.stop()) break;
     const auto loaded = run.notes.of(index);
-    HIPPOCRYPT_TRY_VOID(check_resumed_notes(run, index, loaded ? &(*loaded)->file : nullptr));
+    HIPPOCRYPT_TRY_VOID(check_resumed_notes(run, index, loaded ? *loaded : nullptr, channel));
     if (!loaded && !run.is_training && loaded.error().code != Errc::invalid_config) continue;
     if (!loaded) return unreadable_notes(run, loaded.error());
     const federation::HospitalNotes& own = **loaded;
@@ -211,14 +224,15 @@ Status check_accounts_stay_finite(const IntendedRun& run) {
   return {};
 }
 
-Status announce_run(const IntendedRun& run, std::span<const Notice> of_count, RunChannel& channel) {
+Result<HospitalForecasts> announce_run(const IntendedRun& run, std::span<const Notice> of_count,
+                                       RunChannel& channel) {
   for (const Notice& warning : federation::setting_warnings(run.config)) channel.note(warning);
   HIPPOCRYPT_TRY(const auto of_start, federation::start_adapter_warnings(run.config));
   for (const Notice& warning : of_start) channel.note(warning);
   if (const auto notice = other_tokenizer(run.config.model)) channel.note(*notice);
   if (const auto notice = peft_notice(run.config.model.path.string())) channel.note(*notice);
   for (const Notice& warning : of_count) channel.note(warning);
-  HIPPOCRYPT_TRY_VOID(say_spending(run, channel));
+  HIPPOCRYPT_TRY(HospitalForecasts forecasts, say_spending(run, channel));
   std::string toy_model;
   for (const std::size_t hospital : run.hospitals) {
     if (toy_model.empty()) toy_model = toy_model_warning(run.config, hospital);
@@ -226,7 +240,8 @@ Status announce_run(const IntendedRun& run, std::span<const Notice> of_count, Ru
   if (!toy_model.empty()) channel.note(Notice::warning("toy_model", toy_model));
   const bool must_ask = !toy_model.empty() && !run.resumed;
   if (!channel.stop() && (!must_ask || channel.confirm("Spend the budget on the toy model?"))) {
-    return record_allowed_overlaps(run);
+    HIPPOCRYPT_TRY_VOID(record_allowed_overlaps(run));
+    return forecasts;
   }
   return Error{Errc::cancelled, "stopped before the run began; nothing was charged"};
 }

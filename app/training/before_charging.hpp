@@ -11,6 +11,7 @@
 #include "app/planning/run_dependencies.hpp"
 #include "app/training/run_channel.hpp"
 #include "federation/client/data/run_notes.hpp"
+#include "federation/plan/budget_forecast.hpp"
 #include "hippocrypt/result.hpp"
 
 namespace hippocrypt::app {
@@ -24,6 +25,9 @@ struct IntendedRun {
   bool is_joining = false;
   std::filesystem::path first_adapter = {};  ///< that RunOptions::from_adapter names
 };
+
+/// Holds, by hospital, what a run will charge to each account.
+using HospitalForecasts = std::map<std::size_t, federation::BudgetForecast>;
 
 /// Reads each hospital's notes, and says who the patients of a real account are. Refuses a doubt
 /// about the patient, a resumed run whose notes are now read differently, and a new account whose
@@ -43,7 +47,8 @@ Status check_accounts_stay_finite(const IntendedRun& run);
 /// Tells the warnings of the configuration and of a count, and what the run leaves of each budget.
 /// A new run that would spend it on a toy model must be confirmed. An overridden overlap is then
 /// recorded. Errors: budget_exhausted (a new run cannot reach a step of learning), cancelled, io.
-Status announce_run(const IntendedRun& run, std::span<const Notice> of_count, RunChannel& channel);
+Result<HospitalForecasts> announce_run(const IntendedRun& run, std::span<const Notice> of_count,
+                                       RunChannel& channel);
 
 /// Returns whether privacy.patients leaves out patients of any hospital. Notes that cannot be read
 /// are not trained on, so they do not count.

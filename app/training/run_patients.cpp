@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include "app/planning/public_text_check.hpp"
+#include "app/training/begun_patients.hpp"
 #include "base/folder_entries.hpp"
 #include "federation/client/data/withdrawn_patients.hpp"
 #include "federation/common/ledger_place.hpp"
@@ -40,7 +41,8 @@ Status record_hospital(const IntendedRun& run, const federation::HospitalNotes& 
       .id_pattern = hospital.note_fields.patient_pattern,
       .has_ids = own.file.report.has_patients,
       .lacks_noise = !is_private(run.config.privacy) && !run.config.evaluation.only};
-  return record_reading(home, recorded, *own.participants.check.reading);
+  HIPPOCRYPT_TRY_VOID(record_reading(home, recorded, *own.participants.check.reading));
+  return keep_begun_patients(run, own, run_folder);
 }
 
 }  // namespace

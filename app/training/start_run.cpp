@@ -20,6 +20,7 @@
 #include "app/training/recorded_columns.hpp"
 #include "app/training/run_options.hpp"
 #include "app/training/run_patients.hpp"
+#include "app/training/run_reservations.hpp"
 #include "app/training/train_checkpoints.hpp"
 #include "app/training/train_run.hpp"
 #include "federation/adapter/adapter_record.hpp"
@@ -113,7 +114,8 @@ class RunStarter {
     resources_.scorer = unit_scorer(std::move(count.coder));
     IntendedRun announced = intended();
     if (!may_begin_) announced.hospitals.clear();  // No account will pay for a new run.
-    HIPPOCRYPT_TRY_VOID(announce_run(announced, count.warnings, channel_));
+    HIPPOCRYPT_TRY(const auto forecasts, announce_run(announced, count.warnings, channel_));
+    HIPPOCRYPT_TRY_VOID(reservations_.reserve(announced, forecasts));
     HIPPOCRYPT_TRY_VOID(config().encryption.engine.is_external() ? start_engine()
                                                                  : choose_backend());
     recorded_task_ = task_with_columns(intended());
@@ -257,6 +259,7 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(keep_placement(config().encryption, folder));
     if (!first_adapter_.empty() && !config().evaluation.only)
       HIPPOCRYPT_TRY_VOID(federation::copy_first_adapter(config(), first_adapter_, folder));
+    HIPPOCRYPT_TRY_VOID(reservations_.name_run(folder));
     channel_.attach(folder);
     HIPPOCRYPT_TRY_VOID(public_notes_.record(intended(), folder, channel_));
     HIPPOCRYPT_TRY_VOID(record_patients(intended(), folder, channel_));
@@ -376,6 +379,7 @@ class RunStarter {
   RunChannel channel_;
   RunDependencies dependencies_;
   PublicNotes public_notes_;
+  RunReservations reservations_;
   task::TaskConfig recorded_task_;
   Status may_begin_;
   federation::HospitalResources resources_{.tokens = request_.tokens};

@@ -60,6 +60,8 @@ Result<TrainingStart> training_start(const TrainOptions& options,
   if (config.evaluation.is_enabled())
     std::ranges::copy_if(federation_settings(config), std::back_inserter(settings),
                          is_of_evaluation);
+  if (const auto& notes = options.resources.notes)
+    notes->restore_fingerprints(options.hospital, settings);
   if (options.resume) HIPPOCRYPT_TRY_VOID(check_checkpoint(options, state, settings));
   state.settings = std::move(settings);
   return TrainingStart{std::move(state), std::move(plan)};

@@ -12,6 +12,7 @@
 #include "cli/support/output.hpp"
 #include "cli/support/service.hpp"
 #include "common/interrupt.hpp"
+#include "inference/session/adapter_source.hpp"
 #include "records/runs/brief_summary.hpp"
 #include "records/runs/invocation.hpp"
 #include "records/runs/run_result.hpp"
@@ -26,6 +27,11 @@ struct JoinFlags {
   LogFlag log;
 };
 
+/// The hospital's own model is trained locally, which takes all weights of the base model.
+bool can_train_own_model(const StoredResult& result) {
+  return result.record.rounds_planned > 0 && site_of_client_part(result.folder).empty();
+}
+
 void print_participation(const StoredResult& result) {
   const auto& record = result.record;
   const auto& budgets = result.budgets;
@@ -39,7 +45,7 @@ void print_participation(const StoredResult& result) {
             << end_summary(result)
             << fmt::format("adapter: {}\nrun:     {}\n", record.adapter, result.folder.string())
             << verdict_lines(result);
-  if (record.rounds_planned == 0) return;
+  if (!can_train_own_model(result)) return;
   std::cout << fmt::format(
       "next: hippocrypt train --internal {}\n      trains this hospital's own model from the "
       "study's, and shows whether joining has paid\n",
@@ -48,8 +54,9 @@ void print_participation(const StoredResult& result) {
 
 /// Returns a line with the command that a hospital runs next, or nothing.
 std::string command_after(const StoredResult& result, const std::filesystem::path& site) {
-  if (result.record.rounds_planned > 0)
+  if (can_train_own_model(result))
     return "hippocrypt train --internal " + shell_word(result.folder.string()) + '\n';
+  if (result.record.rounds_planned > 0) return {};
   const auto written = written_settings_of(result.folder);
   if (!written || written->federation.overrides.empty()) return {};
   return "hippocrypt join " + shell_word(site.string()) + "   # to train\n";

@@ -126,8 +126,8 @@ std::string uses_text(const app::WithdrawalScope& scope, const app::PatientUses&
              "`hippocrypt stop RUN`, and run this command again",
              names_of_runs(scope, &app::KnownRun::is_running)) +
          list_sentence(
-             "These runs have not finished, and cannot resume if they began with such a "
-             "patient",
+             "These runs have not finished; when they resume, they continue without these "
+             "patients",
              names_of_runs(scope, &app::KnownRun::is_unfinished));
 }
 

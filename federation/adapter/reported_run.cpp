@@ -10,7 +10,11 @@ namespace hippocrypt::federation {
 
 StatedRun reported_run(const FederationConfig& config, const RunRecord& record,
                        const std::filesystem::path& run_folder) {
-  auto run = planned_run(config, record.run, run_folder);
+  return with_reports(planned_run(config, record.run, run_folder), record, run_folder);
+}
+
+StatedRun with_reports(StatedRun run, const RunRecord& record,
+                       const std::filesystem::path& run_folder) {
   const auto reports = read_reported_budgets(run_folder, record.run);
   if (!reports) return concluded_run(std::move(run));
   for (const auto& report : reports->statements) {

@@ -10,5 +10,8 @@ namespace hippocrypt::federation {
 /// the last round, since an earlier one may be too small.
 StatedRun reported_run(const FederationConfig& config, const RunRecord& record,
                        const std::filesystem::path& run_folder);
+/// Does the same for a run whose plan is already known.
+StatedRun with_reports(StatedRun run, const RunRecord& record,
+                       const std::filesystem::path& run_folder);
 
 }  // namespace hippocrypt::federation

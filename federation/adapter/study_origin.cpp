@@ -2,6 +2,7 @@
 
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/adapter/cap_rule.hpp"
+#include "federation/adapter/early_end.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/adapter/statement_json.hpp"
 #include "privacy/statement/wording.hpp"
@@ -42,6 +43,7 @@ void StudyOrigin::set_document() {
   auto document = nlohmann::ordered_json::parse(first_part_.begin(), first_part_.end());
   document["used"] = history_json(used_);
   document["takes_not_private"] = takes_not_private_;
+  if (const auto rounds = early_end_of(run_folder_)) document["ended_after_round"] = *rounds;
   const std::string text = document.dump();
   document_ = std::make_shared<const Bytes>(text.begin(), text.end());
 }
@@ -98,6 +100,8 @@ Result<ReceivedOrigin> ReceivedOrigin::decode(ByteView document) {
                           .takes_reports = value.contains("used"),
                           .takes_not_private = value.value("takes_not_private", true)};
     if (origin.takes_reports) origin.used = history_in(value.at("used"));
+    if (value.contains("ended_after_round"))
+      origin.ended_after_round = value.at("ended_after_round").get<std::uint32_t>();
     return origin;
   };
   return decode_json(std::string(document.begin(), document.end()), "the aggregator's origin.json",
@@ -130,6 +134,7 @@ std::vector<Notice> ReceivedOrigin::news(const FederationConfig& config,
 
 Status ReceivedOrigin::keep(const std::filesystem::path& run_folder) const {
   HIPPOCRYPT_TRY_VOID(keep_used_models(run_folder, within_run_limit(used)));
+  if (ended_after_round) HIPPOCRYPT_TRY_VOID(mark_early_end(run_folder, *ended_after_round));
   return keep_origin_history(run_folder, within_run_limit(first_adapter));
 }
 

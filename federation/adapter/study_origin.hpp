@@ -50,6 +50,7 @@ struct ReceivedOrigin {
   AdapterStatement first_adapter = {}, used = {};
   bool takes_reports = false;  ///< An aggregator of an earlier release does not.
   bool takes_not_private = true;
+  std::optional<std::uint32_t> ended_after_round = {};  ///< The coordinator has finished the run.
 
   /// Errors: malformed, unsupported.
   static Result<ReceivedOrigin> decode(ByteView document);

@@ -44,6 +44,7 @@ struct CoordinatorConfig {
   /// Hospitals without budget then still contribute, so the strategy says when budgets are
   /// exhausted.
   bool shares_noise = false;
+  bool has_ended_early = false;  ///< It then only hands out the model of the last closed round.
 };
 
 /// What was persisted of a run, to go on from.
@@ -107,7 +108,8 @@ class RoundCoordinator {
   Status restore(SavedRun saved, double now);
   std::uint32_t last_round() const { return config_.rounds + (evaluation_ ? 1 : 0); }
   bool needs_no_more_rounds() const {
-    return rounds_over_ == last_round() || (evaluation_ && evaluation_->is_out_of_patience());
+    return config_.has_ended_early || rounds_over_ == last_round() ||
+           (evaluation_ && evaluation_->is_out_of_patience());
   }
   Bytes saved_state() const;
   Finish finish_for(std::vector<std::string> hospitals) const;

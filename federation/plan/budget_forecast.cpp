@@ -210,13 +210,18 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
     out.collusion_at_most = worse_collusion(out.collusion_at_most, own.collusion_at_most, 0);
     if (own.short_collusion_budget) out.short_collusion_budget = own.short_collusion_budget;
   }
+  out.rows_before = before.size();
+  for (const privacy::LedgerRow& row : ledger.rows().subspan(before.size())) {
+    if (spends_budget(row.entry)) out.planned.push_back(row.entry);
+  }
   return out;
 }
 
 Result<BudgetForecast> forecast_account(RunNotes& run_notes, std::size_t hospital,
                                         const RunProgress& progress) {
   const FederationConfig& config = run_notes.config();
-  HIPPOCRYPT_TRY(const auto before, rows_before(config, hospital));
+  HIPPOCRYPT_TRY(auto rows, rows_before(config, hospital));
+  const auto before = with_reserved_charges(std::move(rows), progress.reserved);
   const bool needs_split =
       (config.evaluation.is_enabled() && !before.empty()) ||
       std::ranges::any_of(before, privacy::is_evaluation, &privacy::LedgerRow::entry);

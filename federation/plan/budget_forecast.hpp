@@ -14,6 +14,7 @@
 #include "federation/client/training/local_plan.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/spare_steps.hpp"
+#include "federation/plan/reservation.hpp"
 #include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
@@ -44,6 +45,8 @@ struct BudgetForecast {
   std::vector<privacy::LimitRaise> raises = {};  ///< that the run's first charge will record
   /// Names the run's cohorts, unless the first is the only one. The figures are the costliest's.
   std::vector<std::string> cohorts = {};
+  std::uint64_t rows_before = 0;                   ///< counts those of the account
+  std::vector<privacy::LedgerEntry> planned = {};  ///< holds the charges that follow them
 
   bool covers_first_round() const { return rounds > 0 || rounds_wanted == 0; }
   bool covers_evaluations() const { return evaluations == evaluations_wanted; }
@@ -64,7 +67,8 @@ struct RunProgress {
   std::uint32_t scored_round = 0;                    ///< the last round with an evaluation
   /// Counts the batches that further crashes may waste. An earlier release set no limit.
   std::optional<std::uint64_t> repeats = spare_steps;
-  const EvaluationConfig* count = nullptr;  ///< that is still to be charged before the run
+  const EvaluationConfig* count = nullptr;     ///< that is still to be charged before the run
+  std::span<const ReservedRun> reserved = {};  ///< These runs count as if they had ended.
 };
 
 /// Plays the rest of the run, after `before`. Errors: mismatch (rows of another

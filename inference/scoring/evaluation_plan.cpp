@@ -73,6 +73,7 @@ Status settle_evaluated_models(const EvaluationOptions& options, EvaluationPlan&
   HIPPOCRYPT_TRY(ModelOptions base, with_base_model(plan.models.front().options));
   for (EvaluatedModel& model : plan.models) {
     model.options.model = base.model;
+    model.options.site = base.site;
     HIPPOCRYPT_TRY(model.task, recorded_task(model.options));
     if (!type_of(model.task).has_answers) model.task = {};
     if (!model.task.is_declared()) continue;

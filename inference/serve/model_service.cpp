@@ -45,7 +45,8 @@ bool is_openai_path(const std::string& path) {
 class RunningService final : public ModelService {
  public:
   explicit RunningService(ModelServiceOptions options)
-      : options_{std::move(options)}, gate_{options_.max_requests, 2 * most_served_body_bytes} {}
+      : options_{with_server_watch(std::move(options))},
+        gate_{options_.max_requests, 2 * most_served_body_bytes} {}
   ~RunningService() override { gate_.close_and_wait(); }
 
   Status load();
@@ -60,6 +61,8 @@ class RunningService final : public ModelService {
   using Route = std::function<net::HttpAnswer(net::HttpExchange&, RequestGate::Ticket&)>;
   using Reader = std::function<Result<NoteRequest>(const nlohmann::json& body)>;
 
+  ModelServiceOptions with_server_watch(ModelServiceOptions options);
+  bool can_answer() const { return !gate_.is_closed() && lost_servers_ == 0; }
   void add(const char* method, const std::string& path, const Route& route);
   std::optional<net::HttpAnswer> refusal(const net::HttpExchange& exchange, bool is_probe) const;
   net::HttpAnswer unavailable() const;
@@ -76,6 +79,7 @@ class RunningService final : public ModelService {
   Result<NoteRequest> set_up(const nlohmann::json& body);
   void warn(const Notice& notice);
 
+  std::atomic<int> lost_servers_{0};  // It comes first, because the options' listener uses it.
   const ModelServiceOptions options_;
   const std::atomic<bool> never_stops_{false};
   std::optional<ServiceToken> token_;
@@ -90,6 +94,16 @@ class RunningService final : public ModelService {
   net::HttpRouter router_;
   std::unique_ptr<net::HttpServer> server_;  // It is last, because its threads use all the others.
 };
+
+/// Each blind server is announced once when it is lost, and once when it is back.
+ModelServiceOptions RunningService::with_server_watch(ModelServiceOptions options) {
+  options.model.on_notice = [this, tell = options.model.on_notice](const Notice& notice) {
+    if (notice.code == "unreachable") ++lost_servers_;
+    if (notice.code == "connected") --lost_servers_;
+    tell(notice);
+  };
+  return options;
+}
 
 Status RunningService::load() {
   if (!options_.token_file.empty()) {
@@ -145,7 +159,7 @@ void RunningService::add_routes() {
   get("/health", up);
   get("/openapi.json",
       {200, "application/json", openapi_description(task_, *table_, token_.has_value())});
-  add("GET", "/ready", [this, up](auto&, auto&) { return gate_.is_closed() ? unavailable() : up; });
+  add("GET", "/ready", [this, up](auto&, auto&) { return can_answer() ? up : unavailable(); });
   add("GET", "/metrics", [this](auto&, auto&) -> net::HttpAnswer {
     return {200, "text/plain; version=0.0.4; charset=utf-8",
             metrics_.page(workers_.work(), gate_.requests())};
@@ -241,12 +255,14 @@ std::optional<net::HttpAnswer> RunningService::refusal(const net::HttpExchange& 
 }
 
 net::HttpAnswer RunningService::unavailable() const {
+  if (lost_servers_ > 0)
+    return served_error(503, "the blind server cannot be reached; try again later");
   return gate_.is_closed() ? served_error(503, "the service is stopping; try again later")
                            : served_error(429, "the service is overloaded; try again later");
 }
 
 net::HttpAnswer RunningService::refuse_for_now() {
-  if (!gate_.is_closed()) warn(Notice::warning("request_refused", "the service is overloaded"));
+  if (can_answer()) warn(Notice::warning("request_refused", "the service is overloaded"));
   return unavailable();
 }
 
@@ -276,7 +292,7 @@ auto RunningService::read(net::HttpExchange& exchange, const Read& reader)
 
 net::HttpAnswer RunningService::ask(net::HttpExchange& exchange, RequestGate::Ticket& ticket,
                                     const Reader& reader) {
-  if (!ticket.enter()) return refuse_for_now();
+  if (lost_servers_ > 0 || !ticket.enter()) return refuse_for_now();
   const auto request =
       read(exchange, [&](const nlohmann::json& body, const std::string&) { return reader(body); });
   if (!request) return refuse(request.error());
@@ -304,7 +320,7 @@ net::HttpAnswer RunningService::ask(net::HttpExchange& exchange, RequestGate::Ti
 net::HttpAnswer RunningService::chat(net::HttpExchange& exchange, RequestGate::Ticket& ticket,
                                      bool has_messages) {
   constexpr int client_has_left = 499;  // This is how nginx counts it.
-  if (!ticket.enter()) return refuse_for_now();
+  if (lost_servers_ > 0 || !ticket.enter()) return refuse_for_now();
   auto request = read(exchange, [&](const nlohmann::json& body, const std::string& text) {
     return has_messages ? read_chat_request(body, text, task_.max_answer_tokens)
                         : read_completion_request(body, text);

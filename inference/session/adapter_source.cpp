@@ -123,7 +123,7 @@ Result<std::string> find_base_model(const std::string& adapter) {
 
 }  // namespace
 
-Result<ModelOptions> with_base_model(ModelOptions options) {
+Result<ModelOptions> with_whole_base_model(ModelOptions options) {
   HIPPOCRYPT_TRY_VOID(settle_adapter(options));
   // A script may name the encoder or the server that its `quick` runs needed before recipe 4.
   const auto record = options.adapter.empty() ? KnownRecord{} : record_of_adapter(options.adapter);
@@ -144,6 +144,36 @@ Result<ModelOptions> with_base_model(ModelOptions options) {
   }
   HIPPOCRYPT_TRY(options.model, find_base_model(options.adapter));
   return options;
+}
+
+Result<ModelOptions> with_base_model(const ModelOptions& options) {
+  auto local = with_whole_base_model(options);
+  if (local || local.error().code != Errc::not_found) return local;
+  ModelOptions remote = options;
+  if (!settle_adapter(remote) || remote.adapter.empty()) return local;
+  remote.site =
+      site_of_client_part((std::filesystem::path{remote.adapter} / "..").lexically_normal());
+  if (remote.site.empty()) return local;
+  return remote;
+}
+
+std::string site_of_client_part(const std::filesystem::path& run_folder) {
+  const auto written = WrittenSettings::load(run_folder);
+  std::optional<std::filesystem::path> site = site_file_of_run(run_folder);
+  if (!site && written && *written && (*written)->site) site = (*written)->site->path;
+  if (!site || !is_there(*site)) return {};
+  const auto config = config_with_notes_of(run_folder);
+  return config && model::is_hospital_part(config->model.path.string()) ? site->string() : "";
+}
+
+Result<std::string> find_base_configuration(const std::string& adapter) {
+  HIPPOCRYPT_TRY(const KnownRecord record, record_of_adapter(adapter));
+  if (record && !record->task.uses_encoder) return std::string{model::no_encoder};
+  for (std::string& name : base_model_names(adapter, record)) {
+    if (model::open_config(name)) return std::move(name);
+  }
+  return Error{Errc::not_found, "the base model of " + adapter +
+                                    " was not found; put it back where it was during the run"};
 }
 
 Result<task::TaskConfig> recorded_task(const ModelOptions& options) {

@@ -15,7 +15,15 @@ namespace hippocrypt::app {
 /// unless they name a model or a site. No weights are loaded, and a second call changes nothing.
 /// Errors: invalid_config (nothing names a model), not_found (the run, its adapter or the base
 /// model), those of read_adapter_record.
-Result<ModelOptions> with_base_model(ModelOptions options);
+Result<ModelOptions> with_whole_base_model(ModelOptions options);
+/// Does the same, but names the site file of the adapter's run if that run had only a client part.
+Result<ModelOptions> with_base_model(const ModelOptions& options);
+/// Returns the site file of a hospital that has joined the run with a client part, or nothing.
+std::string site_of_client_part(const std::filesystem::path& run_folder);
+
+/// Returns the adapter's base model, of which only the configuration need be here. Errors:
+/// not_found, those of read_adapter_record.
+Result<std::string> find_base_configuration(const std::string& adapter);
 
 /// Returns the task that a session of these options has, without opening the model. Errors:
 /// not_found (the run or its adapter), those of read_adapter_record.

@@ -170,9 +170,9 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelOptions& fla
   HIPPOCRYPT_TRY_VOID(check_use(settled.model, settled, use));
   warn_of_missing_noise(settled, say);
   HIPPOCRYPT_TRY(const auto engine, engine_of(flags));
-  HIPPOCRYPT_TRY(auto session, engine.is_external() ? open_in_engine(settled, engine, say, stop)
-                               : flags.site.empty() ? open_locally(settled, say, stop)
-                                                    : open_at_site(settled, say, stop, use));
+  HIPPOCRYPT_TRY(auto session, engine.is_external()   ? open_in_engine(settled, engine, say, stop)
+                               : settled.site.empty() ? open_locally(settled, say, stop)
+                                                      : open_at_site(settled, say, stop, use));
   session->source_.model = settled.site.empty() ? settled.model : session->bundle_.name;
   session->source_.adapter = settled.adapter;
   session->row_mark_ = not_private_mark(session->source_);

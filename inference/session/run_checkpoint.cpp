@@ -20,6 +20,7 @@
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/common/round_vector.hpp"
 #include "federation/common/run_settings.hpp"
+#include "federation/journal/journal_file.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "records/report/reported_view.hpp"
 #include "records/runs/invocation.hpp"
@@ -36,6 +37,21 @@ std::optional<std::uint32_t> round_in_name(const std::filesystem::path& file) {
   return parse_number<std::uint32_t>(stem.substr(prefix.size()));
 }
 
+/// Returns an empty path if the run has kept none.
+std::filesystem::path newest_kept_file(const std::filesystem::path& run_folder) {
+  // A number may outgrow the zeros in front of it.
+  const auto age = [](const std::filesystem::path& file) {
+    return std::pair{file.native().size(), file};
+  };
+  std::filesystem::path newest;
+  for (const char* name : {"checkpoints", "global"}) {
+    for (const auto& entry : folder_entries(run_folder / name)) {
+      if (is_run_checkpoint(entry) && age(entry) > age(newest)) newest = entry;
+    }
+  }
+  return newest;
+}
+
 /// Reads the trained values and the settings of either kind of file.
 Result<federation::Checkpoint> load_stored_state(const std::filesystem::path& file) {
   const auto round = round_in_name(file);
@@ -44,12 +60,16 @@ Result<federation::Checkpoint> load_stored_state(const std::filesystem::path& fi
     return federation::decode_checkpoint(bytes, file.string());
   }
   const auto run = run_of_checkpoint(file);
-  if (!is_there(federation::RunJournal::file_in(run))) {
+  // The folder of a hospital that has joined has only that hospital's journal.
+  auto journal = federation::RunJournal::file_in(run);
+  if (const auto own = folder_entries(run / "hospitals"); !is_there(journal) && own.size() == 1)
+    journal = own.front() / "journal.sqlite";
+  if (!is_there(journal)) {
     return Error{Errc::not_found,
                  file.string() + " can only be read in its run's folder; name it there"};
   }
   federation::Checkpoint state;
-  HIPPOCRYPT_TRY(state.settings, federation::RunJournal::settings_in(run));
+  HIPPOCRYPT_TRY(state.settings, federation::journal_settings(journal));
   HIPPOCRYPT_TRY(state.values, federation::RunStore{run}.load_global(*round));
   return state;
 }
@@ -139,15 +159,28 @@ std::filesystem::path run_of_checkpoint(const std::filesystem::path& file) {
 }
 
 std::string kept_checkpoints_advice(const std::filesystem::path& run_folder) {
-  std::vector<std::filesystem::path> files;
-  for (const char* name : {"checkpoints", "global"}) {
-    for (const auto& entry : folder_entries(run_folder / name)) {
-      if (is_run_checkpoint(entry)) files.push_back(entry);
-    }
-  }
-  if (files.empty()) return "; the run has kept no checkpoint";
+  const std::filesystem::path newest = newest_kept_file(run_folder);
+  if (newest.empty()) return "; the run has kept no checkpoint";
   return "; give one of the checkpoints that the run has kept, such as --adapter " +
-         std::max_element(files.begin(), files.end())->string();
+         newest.string();
+}
+
+Result<KeptModel> last_kept_model(const std::filesystem::path& run_folder,
+                                  const federation::RunRecord& record) {
+  const std::filesystem::path file = newest_kept_file(run_folder);
+  std::uint64_t steps = std::uint64_t{round_in_name(file).value_or(0)} * record.steps_per_round;
+  if (file.extension() == ".ckpt") {
+    HIPPOCRYPT_TRY(const auto state, load_stored_state(file));
+    steps = state.steps_done;
+  }
+  if (steps == 0 || record.rounds_planned == 0) {
+    return Error{Errc::not_found,
+                 run_folder.string() +
+                     " has kept no trained model; resume the run until a round is complete"};
+  }
+  const auto rounds =
+      std::min<std::uint64_t>(steps / record.steps_per_round, record.rounds_planned);
+  return KeptModel{file, static_cast<std::uint32_t>(rounds)};
 }
 
 Result<model::AdapterFolder> read_run_checkpoint(const std::filesystem::path& file,

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "federation/adapter/adapter_statement.hpp"
+#include "federation/common/run_record.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/files/adapter_file.hpp"
 
@@ -30,5 +31,15 @@ Result<model::AdapterFolder> read_run_checkpoint(const std::filesystem::path& fi
 /// each of its checkpoints. Errors: those of read_statement, load_run_record and read_budgets.
 Result<federation::AdapterStatement> checkpoint_statement(const std::filesystem::path& file,
                                                           const std::string& base_model);
+
+struct KeptModel {
+  std::filesystem::path file;
+  std::uint32_t rounds = 0;  ///< that were complete
+};
+
+/// Returns the newest checkpoint or model of a round. Errors: not_found (nothing was trained), and
+/// those of decode_checkpoint.
+Result<KeptModel> last_kept_model(const std::filesystem::path& run_folder,
+                                  const federation::RunRecord& record);
 
 }  // namespace hippocrypt::app

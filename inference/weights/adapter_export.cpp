@@ -185,7 +185,7 @@ Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportT
   if (to.gguf.empty() && to.peft.empty()) {
     return Error{Errc::invalid_config, "nothing to write: give --gguf FILE, --peft DIR or both"};
   }
-  HIPPOCRYPT_TRY(const ModelOptions found, with_base_model(source));
+  HIPPOCRYPT_TRY(const ModelOptions found, with_whole_base_model(source));
   HIPPOCRYPT_TRY(const auto config, model::open_config(found.model));
   if (!to.gguf.empty() && config->is_encoder()) {
     return Error{Errc::unsupported, found.model +
@@ -236,7 +236,7 @@ bool MergeTarget::is_gguf_file() const {
 }
 
 Result<MergedModel> merge_adapter(const ModelOptions& source, const MergeTarget& to) {
-  HIPPOCRYPT_TRY(const ModelOptions found, with_base_model(source));
+  HIPPOCRYPT_TRY(const ModelOptions found, with_whole_base_model(source));
   if (const auto config = model::open_config(found.model); config && !(*config)->foreign.empty()) {
     return Error{Errc::unsupported,
                  "only the architectures of the built-in engine can be merged here; use PEFT's "

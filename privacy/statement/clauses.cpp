@@ -91,7 +91,8 @@ const Clauses& own_noise_assumptions() {
        "no other model that learned from these patients suggested, chose or masked their notes or "
        "annotations than those that are stated, which are known by the marks in their outputs"},
       {"fixed_settings",
-       "no settings or checkpoints were chosen by trying them on these patients without a charge, "
+       "no settings, checkpoints or early ends were chosen by trying them on these patients "
+       "without a charge, "
        "or by looking at the results of an earlier run; if a private count that the statement does "
        "not list guided them, its privacy cost adds to the model's"},
       {"public_count_values",
@@ -182,8 +183,9 @@ const Clauses& possible_reservations() {
       {"own_ledger",
        "this run kept a record of its own, so other training on the same patients is not counted"},
       {"stopped_early",
-       "the run stopped early, so what is proved is the model's epsilon, which counts all planned "
-       "rounds, and not the smaller one that was charged"},
+       "the run stopped early, and an epsilon that leaves out its remaining rounds holds only if "
+       "neither the notes nor their scores decided that; the model's epsilon counts those rounds "
+       "if the run had evaluations"},
       {"unit_is_note",
        "the privacy guarantee is for each note, so it is weaker for a patient with several notes; "
        "where pairs have no patient IDs, an input with all its answers may count as one note"}};

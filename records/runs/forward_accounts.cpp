@@ -20,6 +20,7 @@ Result<std::vector<HospitalForward>> read_forward_accounts(const std::filesystem
       record.dp_forward ? record.dp_forward->budget : std::numeric_limits<double>::infinity();
   std::vector<HospitalForward> accounts;
   for (const auto& hospital : record.hospitals) {
+    if (hospital.ledger.empty()) continue;  // It is with the hospital.
     const auto path = run_folder / hospital.ledger;
     if (!is_there(path)) continue;  // read_budgets knows whether it may
     HIPPOCRYPT_TRY(const auto ledger, privacy::Ledger::open_to_read(path));

@@ -104,9 +104,10 @@ std::optional<NotesChange> notes_change(const std::filesystem::path& run_folder,
   if (has_texts || chosen == nullptr) return std::nullopt;
   if (chosen->report.count_of("withdrawn") > 0) {
     return NotesChange{.sentence = fmt::format(
-                           "{} of {} differ from those that the run began with, and patients in "
-                           "them have withdrawn; no run resumes after one of its own patients has "
-                           "withdrawn, so restore the file only if it has changed",
+                           "{} of {} differ from those that the run began with, and the "
+                           "withdrawals on record do not explain that; restore the file, repeat "
+                           "`hippocrypt withdraw` if release 0.4.0 recorded one, end the run with "
+                           "`hippocrypt finish`",
                            federation::notes_content_key, hospital.name),
                        .has_withdrawals = true};
   }

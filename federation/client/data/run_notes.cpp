@@ -95,6 +95,16 @@ Result<HospitalNotes> RunNotes::take(std::size_t hospital) {
   return std::exchange(*loaded.notes, {hospital, heldout_part(own->file), own->participants});
 }
 
+void RunNotes::restore_fingerprints(std::size_t hospital, std::vector<Setting>& settings) const {
+  const auto begun = begun_.find(hospital);
+  if (begun == begun_.end()) return;
+  for (const Setting& before : begun->second) {
+    if (before.key != notes_content_key && before.key != notes_windows_key) continue;
+    const auto now = std::ranges::find(settings, before.key, &Setting::key);
+    if (now != settings.end()) *now = before;
+  }
+}
+
 Result<std::vector<notes::Note>> RunNotes::heldout(std::size_t hospital) {
   HIPPOCRYPT_TRY(const HospitalNotes* own, of(hospital));
   return heldout_notes(heldout_part(own->file), config_.privacy.deidentify, config_.privacy.unit,

@@ -9,6 +9,7 @@
 #include "federation/client/data/dealt_notes.hpp"
 #include "federation/client/data/participants.hpp"
 #include "federation/client/evaluation/scored_units.hpp"
+#include "federation/common/run_settings.hpp"
 
 namespace hippocrypt::federation {
 
@@ -53,6 +54,14 @@ class RunNotes {
   /// read_notes and deal_notes.
   Result<notes::NoteFile> read_export(std::size_t hospital);
 
+  /// Lets a run resume although patients of the hospital have withdrawn. `begun` are the settings
+  /// that it began with.
+  void resume_without_withdrawn(std::size_t hospital, std::vector<Setting> begun) {
+    begun_[hospital] = std::move(begun);
+  }
+  /// Gives the fingerprints of such a hospital's notes in `settings` the values that they had.
+  void restore_fingerprints(std::size_t hospital, std::vector<Setting>& settings) const;
+
  private:
   struct Loaded {
     Result<HospitalNotes> notes;
@@ -64,6 +73,7 @@ class RunNotes {
   NoteSupply supply_;
   std::optional<Result<DealtNotes>> dealt_;
   std::map<std::size_t, Loaded> loaded_;
+  std::map<std::size_t, std::vector<Setting>> begun_;
   std::mutex mutex_;
 };
 

@@ -1,0 +1,108 @@
+#include "app/training/finish_run.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "actors/run_observer.hpp"
+#include "federation/adapter/early_end.hpp"
+#include "federation/adapter/reported_run.hpp"
+#include "federation/client/state/checkpoint_store.hpp"
+#include "federation/client/state/step_journal.hpp"
+#include "inference/session/adapter_source.hpp"
+#include "inference/session/run_checkpoint.hpp"
+#include "model/files/adapter_lora.hpp"
+#include "model/files/open_weights.hpp"
+#include "records/report/reported_view.hpp"
+#include "records/result/result_files.hpp"
+#include "records/runs/invocation.hpp"
+#include "records/runs/run_summary.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+Result<FileLock> claim_stopped_run(const std::filesystem::path& folder) {
+  auto claim = federation::claim_run(folder);
+  if (claim || claim.error().code != Errc::unavailable) return claim;
+  return Error{Errc::unavailable,
+               fmt::format("{} is under way; stop its process first, and run this command again",
+                           folder.string())};
+}
+
+bool learns_public_notes(const std::filesystem::path& folder) {
+  const auto file = document_of_run(folder);
+  return file && file->root()["privacy"]["public"].value_or(false);
+}
+
+/// The record of a killed run still has the figures of its beginning.
+void take_ledger_figures(const federation::StatedRun& run, federation::RunRecord& record) {
+  for (federation::HospitalRecord& entry : record.hospitals) {
+    const auto own = std::ranges::find(run.hospitals, entry.name, &privacy::StatedHospital::name);
+    entry.failure.clear();
+    if (entry.ledger.empty() || own == run.hospitals.end() || !own->epsilon) continue;
+    entry.epsilon = *own->epsilon;
+    entry.collusion = own->collusion;
+    entry.delta_overflow = std::max(0.0, own->delta - record.delta);
+    entry.steps = own->steps;
+  }
+}
+
+Result<federation::AdapterStatement> final_statement(const ModelOptions& kept,
+                                                     const std::filesystem::path& folder,
+                                                     federation::RunRecord& record) {
+  HIPPOCRYPT_TRY(federation::AdapterStatement statement, statement_of_adapter(kept));
+  HIPPOCRYPT_CHECK(!statement.runs.empty() && statement.runs.back().run == record.run);
+  if (learns_public_notes(folder)) {
+    statement.runs.pop_back();
+    statement.public_runs.push_back(record.run);
+    return statement;
+  }
+  federation::StatedRun& own = statement.runs.back();
+  if (has_no_ledgers(record)) own = federation::with_reports(std::move(own), record, folder);
+  own = federation::ended_early(std::move(own), record);
+  take_ledger_figures(own, record);
+  return statement;
+}
+
+Status write_kept_adapter(const ModelOptions& kept, const federation::AdapterStatement& statement,
+                          const std::filesystem::path& target) {
+  HIPPOCRYPT_TRY(const auto shape, model::open_config(kept.model));
+  HIPPOCRYPT_TRY(const auto files, open_adapter(kept));
+  HIPPOCRYPT_TRY(const auto adapter, model::expect_lora_adapter(files, kept.adapter, shape));
+  HIPPOCRYPT_TRY_VOID(copy_adapter_record(kept, target));
+  HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(adapter, kept.model, target));
+  return federation::write_statement(statement, target);
+}
+
+}  // namespace
+
+std::uint64_t steps_after_checkpoint(const std::filesystem::path& run_folder) {
+  const auto folder = run_folder / "checkpoints";
+  const auto checkpoint = federation::CheckpointStore{folder, 1}.load_latest();
+  if (!checkpoint) return 0;
+  const std::uint64_t kept = federation::StepJournal::steps_kept(folder / "steps.journal");
+  return kept - std::min(kept, checkpoint->steps_done);
+}
+
+Status finish_run(const std::filesystem::path& run_folder, const OnNotice& note) {
+  HIPPOCRYPT_TRY(const FileLock claim, claim_stopped_run(run_folder));
+  HIPPOCRYPT_TRY(federation::RunRecord record, federation::load_run_record(run_folder));
+  if (record.status == federation::RunStatus::finished) {
+    return Error{Errc::mismatch, fmt::format("{} has already finished; use it with --run {}",
+                                             run_folder.string(), shell_word(run_folder.string()))};
+  }
+  HIPPOCRYPT_TRY(const KeptModel last, last_kept_model(run_folder, record));
+  record.rounds = last.rounds;
+  ModelOptions kept{.adapter = last.file.string(), .on_notice = note};
+  HIPPOCRYPT_TRY(kept.model, find_base_configuration(kept.adapter));
+  HIPPOCRYPT_TRY(const auto statement, final_statement(kept, run_folder, record));
+  HIPPOCRYPT_TRY_VOID(write_kept_adapter(kept, statement, run_folder / "adapter"));
+  if (has_no_ledgers(record))
+    HIPPOCRYPT_TRY_VOID(federation::mark_early_end(run_folder, record.rounds));
+  record.adapter = (run_folder / "adapter").string();
+  record.status = federation::RunStatus::finished;
+  HIPPOCRYPT_TRY_VOID(actors::RunObserver(run_folder, record, {}).end({}));
+  return write_result_files(run_folder);
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,220 @@
+"""Budget that a run has spent gives a model, after a withdrawal, a lost party or a second start."""
+
+import json
+import math
+import shutil
+import unittest
+from contextlib import closing
+from http.client import HTTPConnection
+from pathlib import Path
+from statistics import NormalDist
+from typing import Any
+
+from front_end import FrontEndTest
+from parties import EVERY_PATIENT, HOSPITALS, INVITATION, Process, StudyTest, free_address
+from program import MODEL, PROGRAM, SOURCE
+from released_test import ReleasedTest
+
+SPARE_STEPS = 2
+
+
+def stored(run: Path, file: str = "run.json") -> dict[str, Any]:
+    return dict(json.loads((run / file).read_text()))
+
+
+def stated_epsilon(run: Path) -> float:
+    return float(stored(run, "adapter/privacy_statement.json")["epsilon"])
+
+
+def weights(run: Path) -> bytes:
+    return (run / "adapter/adapter_model.safetensors").read_bytes()
+
+
+def exact_epsilon(run: Path, steps: int) -> float:
+    """Returns the epsilon of the run's Gaussian steps without sampling, by Balle and Wang's formula."""
+    record, cdf = stored(run), NormalDist().cdf
+    shift, low, high = math.sqrt(steps) / record["noise_multiplier"], 0.0, 50.0
+    while high - low > 1e-9:
+        middle = (low + high) / 2
+        delta = cdf(shift / 2 - middle / shift) - math.exp(middle) * cdf(-shift / 2 - middle / shift)
+        low, high = (middle, high) if delta > record["delta"] else (low, middle)
+    return high
+
+
+def readiness(port: str) -> int:
+    with closing(HTTPConnection("127.0.0.1", int(port))) as connection:
+        connection.request("GET", "/ready")
+        return connection.getresponse().status
+
+
+class OneMachine(FrontEndTest):
+    def stop_early(self, command: str = "train") -> Path:
+        """Leaves a run of eight rounds that a short budget has stopped."""
+        self.write_notes("notes.csv")
+        self.write_config("short.toml", {"anna": "notes.csv"}, rounds=8)
+        self.start(command, "short.toml", "--set=privacy.budget=5").communicate()
+        run = self.folder / "runs/short"
+        self.assertIn(stored(run)["rounds"], range(1, 8))
+        return run
+
+    def edit_notes(self, old: str, new: str) -> None:
+        notes = self.folder / "notes.csv"
+        self.assertIn(old, notes.read_text())
+        notes.write_text(notes.read_text().replace(old, new))
+
+    def test_a_run_resumes_without_those_who_withdrew_and_with_no_other_change(self) -> None:
+        run = self.stop_early()
+        resume = ("train", "short.toml", "--resume=short", "--set=privacy.budget=8")
+        self.succeed("withdraw", "notes-3", "notes-4", "--yes")
+        self.edit_notes("notes-3,Patient 3 left the ward notes after 3 days.\n", "")
+        for old, new in (("Patient 5 left", "Patient 5 entered"), ("notes-6,", "notes-4,")):
+            saved = (self.folder / "notes.csv").read_text()
+            self.edit_notes(old, new)
+            self.assertIn("the withdrawals on record do not explain that", self.refusal(*resume))
+            (self.folder / "notes.csv").write_text(saved)
+        self.assertIn("continues without 2 patients", " ".join(self.finish(*resume).split()))
+        self.assertAlmostEqual(stored(run)["hospitals"][0]["epsilon"], exact_epsilon(run, 8), delta=0.01)
+
+    def test_a_finished_run_states_what_it_has_spent_and_can_be_a_start(self) -> None:
+        for command in ("train", "simulate"):
+            with self.subTest(command):
+                run = self.stop_early(command)
+                (self.folder / "notes.csv").unlink()
+                result = json.loads(self.succeed("finish", "short", "--json"))
+                self.assertEqual(stored(run)["status"], "finished")
+                self.assertAlmostEqual(stated_epsilon(run), exact_epsilon(run, result["rounds"]), delta=0.01)
+                self.assertIn(f"{stated_epsilon(run):.2f}"[:3], (run / "adapter/README.md").read_text())
+                self.assertIn("has already finished", self.refusal("finish", "short"))
+                self.write_notes("others.csv")
+                self.write_config("next.toml", {"berta": "others.csv"})
+                self.finish("train", "next.toml", "--set=adapter.start=runs/short")
+                for name in ("runs", "accounts"):
+                    shutil.rmtree(self.folder / name)
+                for marker in self.folder.glob("*.account"):
+                    marker.unlink()
+
+    def test_the_kept_model_is_the_one_that_the_run_would_have_written(self) -> None:
+        self.write_notes("notes.csv")
+        self.write_config("whole.toml", {"anna": "notes.csv"}, rounds=2)
+        self.finish("simulate", "whole.toml")
+        run = self.folder / "runs/whole"
+        before = weights(run), stated_epsilon(run)
+        shutil.rmtree(run / "adapter")
+        (run / "run.json").write_text(json.dumps(stored(run) | {"status": "running"}))
+        self.finish("finish", "whole")
+        self.assertEqual((weights(run), stated_epsilon(run)), before)
+
+
+class KilledRun(FrontEndTest):
+    copy_sample = ReleasedTest.copy_sample
+
+    def test_the_steps_in_the_journal_of_release_0_4_0_are_applied_and_not_charged_again(self) -> None:
+        self.copy_sample("10c0b9bb")
+        shutil.copytree(SOURCE / "data/model", self.folder / "decoder", dirs_exist_ok=True)
+        config = self.folder / "cut.toml"
+        config.write_text(config.read_text().replace("/srv/study", str(self.folder)))
+        before = self.succeed("ledger", "export", "cut")
+        self.assertEqual(json.loads(self.succeed("finish", "cut", "--json"))["rounds"], 20)
+        self.assertEqual(self.succeed("ledger", "export", "cut"), before)
+        self.assertIn("clinic", self.succeed("generate", "--run=cut", "--prompt=A rash.").lower())
+
+
+class Federation(StudyTest):
+    sampling = (*EVERY_PATIENT, "--set=run.steps_per_round=1")
+    rounds = 12
+
+    def run_of(self, party: str) -> Path:
+        return next((self.folder / party).rglob("run.json")).parent
+
+    def stop_for_want_of_a_hospital(self, *flags: str) -> None:
+        """The budget of one hospital ends in mid-run, and secure aggregation needs all three."""
+        self.set_up(*flags)
+        parties = [self.aggregator(), *map(self.join, HOSPITALS[:2]),
+                   Process(self, HOSPITALS[2], PROGRAM, "join", f"../centre/{HOSPITALS[2]}.answer", "--first-use",
+                           "--set=hospital.budget=1.6")]
+        for party in parties:
+            self.assertNotEqual(party.process.wait(120), 0, party.log.read_text())
+
+    def finish_everywhere(self) -> list[Path]:
+        """One hospital finishes alone, and the others get the model from the coordinator."""
+        self.at("st-anna", "finish", "heart")
+        centre = self.run_of("centre")
+        self.assertIn(f"--resume {centre.name}", " ".join(self.at("centre", "finish", centre).split()))
+        rounds = stored(centre)["rounds"]
+        self.assertIn(rounds, range(1, 8))
+        aggregator = self.aggregator("--resume", str(centre))
+        for process in [*(Process(self, name, PROGRAM, "join", "site.toml") for name in HOSPITALS), aggregator]:
+            process.ends()
+        runs = [self.run_of(party) for party in [*HOSPITALS, "centre"]]
+        for run in runs:
+            self.assertEqual((stored(run)["status"], stored(run)["rounds"]), ("finished", rounds))
+            self.assertEqual(weights(run), weights(centre))
+        return runs
+
+    def test_all_parties_get_one_model_with_the_epsilon_of_its_rounds(self) -> None:
+        self.stop_for_want_of_a_hospital("--set=evaluation.epsilon=0")
+        for run in self.finish_everywhere():
+            steps = stored(run)["rounds"] + 1 + SPARE_STEPS
+            self.assertAlmostEqual(stated_epsilon(run), exact_epsilon(run, steps), delta=0.01)
+
+    def test_a_study_with_scores_keeps_its_planned_epsilon(self) -> None:
+        self.stop_for_want_of_a_hospital()
+        self.assertEqual([stated_epsilon(run) for run in self.finish_everywhere()], [3] * 4)
+
+    def test_the_study_goes_on_after_a_withdrawal(self) -> None:
+        self.set_up()
+        aggregator, first = self.aggregator(), self.join("st-anna")
+        first.runs_until(lambda: any(self.folder.glob("st-anna/**/rounds.state")))
+        first.process.kill()
+        first.process.wait()
+        self.at("st-anna", "withdraw", "st-anna-3", "--yes")
+        hospitals = [Process(self, "st-anna", PROGRAM, "join", "site.toml"), *map(self.join, HOSPITALS[1:])]
+        said = [process.ends() for process in [*hospitals, aggregator]]
+        self.assertEqual(["withdraw" in text for text in said], [True, False, False, False])
+        self.assertIn("continues without 1 patient", said[0])
+        own = stored(self.run_of("st-anna"))["hospitals"][0]
+        self.assertAlmostEqual(own["epsilon"], exact_epsilon(self.run_of("st-anna"), own["steps"]), delta=0.01)
+
+    def test_a_waiting_run_reserves_its_budget_until_it_is_killed(self) -> None:
+        self.set_up()
+        waiting = self.join("st-anna").says("cannot be reached")
+        self.write_config("beside.toml", {"st-anna": "st-anna.csv"}, "epsilon = 2\nsampling_rate = 1\nbudget = 3", 4)
+        refused = Process(self, "st-anna", PROGRAM, "train", "../beside.toml").ends(3)
+        self.assertIn("the budget of st-anna is reserved", refused)
+        self.assertFalse((self.folder / "st-anna/runs").exists())
+        waiting.process.kill()
+        waiting.process.wait()
+        self.at("st-anna", "train", "../beside.toml")
+        self.assertEqual(list((self.folder / "st-anna/accounts/reservations/st-anna").iterdir()), [])
+
+
+class ClientPart(StudyTest):
+    sampling = EVERY_PATIENT
+
+    def test_its_run_reaches_the_blind_server_without_a_flag_and_says_when_that_is_gone(self) -> None:
+        self.at("st-anna", "model", "client-part", MODEL, "part", "--local-layers=1")
+        self.create("--server", free_address(), "--backend=encrypted", "--set=training.hidden_states=keep",
+                    "--set=encryption.local_layers=1", "--set=encryption.tile_tokens=256", hospitals=["st-anna"])
+        self.at("st-anna", *self.acceptance("st-anna")[:-1], "part", "--yes")
+        self.at("server", "study", "accept", INVITATION, "--role=server", "--model", MODEL, "--yes")
+        self.approve("st-anna", "server")
+        self.at("server", "study", "accept", "../centre/server.answer")
+        server = Process(self, "server", PROGRAM.parent / "server/hippocrypt-server", "server.toml",
+                         "--set=listen.address=127.0.0.1").says("listening on")
+        aggregator = self.aggregator()
+        self.assertNotIn("train --internal", self.join("st-anna").ends())
+        aggregator.ends()
+        self.at("st-anna", "generate", "--run=heart", "--prompt=The ward", "--max-tokens=2")
+
+        port = free_address().partition(":")[2]
+        service = Process(self, "st-anna", PROGRAM, "serve", "--run=heart", "--port", port, "--kind=drug")
+        service.says("serving:")
+        self.assertEqual(readiness(port), 200)
+        server.process.kill()
+        service.says("no longer reachable")
+        self.assertEqual(readiness(port), 503)
+
+
+if __name__ == "__main__":
+    del ReleasedTest  # Its own file runs it.
+    unittest.main()
