@@ -9,7 +9,8 @@ hippocrypt_library(server_process
   COLD gateways/product_ingress.cpp processes/server_process.cpp
   LIBS actors_server net)
 hippocrypt_library(aggregator_process
-  COLD gateways/hospital_gateway.cpp processes/aggregator_process.cpp processes/roll_call.cpp
+  COLD gateways/hospital_gateway.cpp processes/aggregator_process.cpp processes/aggregator_run.cpp
+       processes/roll_call.cpp
        processes/status_keeper.cpp processes/study_status.cpp
   LIBS actors_aggregator)
 

@@ -4,6 +4,9 @@
 #include <cstddef>
 #include <map>
 #include <string>
+#include <vector>
+
+#include "task/scoring/patient_losses.hpp"
 
 namespace hippocrypt::actors {
 
@@ -11,6 +14,7 @@ struct HeldoutSize {
   std::string hospital;
   std::size_t sequences = 0;  ///< notes, or the windows of a task
   std::size_t learned_tokens = 0;
+  std::vector<task::PatientLosses> patients = {};  ///< as Hospital::patient_losses returns them
 };
 using HeldoutSizes = std::map<std::string, HeldoutSize>;  ///< by hospital
 

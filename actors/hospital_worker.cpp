@@ -1,9 +1,7 @@
 #include "actors/hospital_worker.hpp"
 
-#include <algorithm>
 #include <caf/all.hpp>
 #include <chrono>
-#include <cmath>
 
 #include "actors/observer.hpp"
 #include "base/file.hpp"
@@ -62,6 +60,14 @@ Status watch_journal(const federation::HospitalOptions& options,
   return journal.watch_for_rollback(options.ledger.parent_path() / "progress" / to_hex(name));
 }
 
+void tell_heldout(WorkerSelf self) {
+  const federation::Hospital& hospital = *self->state.hospital;
+  const auto& heldout = hospital.site().heldout();
+  tell(self->state.spec.observer,
+       HeldoutSize{name_of(self), heldout.size(), federation::predicted_tokens(heldout),
+                   hospital.patient_losses()});
+}
+
 Status set_up(WorkerSelf self, HospitalReady& ready) {
   auto& state = self->state;
   auto& options = state.spec.options;
@@ -92,9 +98,7 @@ Status set_up(WorkerSelf self, HospitalReady& ready) {
   if (!unchecked.empty()) note(self, Notice::warning("unchecked_server", unchecked));
   HIPPOCRYPT_TRY_VOID(state.hospital->measure_start(watcher));
   note_warnings(self);
-  const auto& heldout = state.hospital->site().heldout();
-  tell(state.spec.observer,
-       HeldoutSize{name_of(self), heldout.size(), federation::predicted_tokens(heldout)});
+  tell_heldout(self);
   ready.join = state.hospital->join();
   return {};
 }
@@ -145,16 +149,14 @@ bool withdraws(WorkerSelf self) {
 /// Keeps the model of the round before, so that the hospital can finish without the aggregator.
 void keep_last_round(WorkerSelf self, const federation::RoundStart& start) {
   const federation::HospitalOptions& options = self->state.spec.options;
-  const std::size_t size = self->state.hospital->site().trainer().drift().round_size();
-  const auto is_finite = [](float value) { return std::isfinite(value); };
   if (start.round < 2 || start.round > options.config->training_rounds() + 1 ||
-      start.values.size() != size || !std::ranges::all_of(start.values, is_finite))
+      !self->state.hospital->check_global(start.values))
     return;
   const federation::RunStore store{options.run_folder};
   const Status kept = store.save_global(
       start.round - 1, adapter_part(options.config->aggregation.strategy, start.values));
   if (!kept) return note(self, Notice::info("not_saved", to_string(kept.error())));
-  store.forget_global(start.round - 2);
+  store.forget_other_globals(start.round - 1);
 }
 
 void train(WorkerSelf self, const federation::RoundStart& start) {
@@ -182,6 +184,7 @@ void train(WorkerSelf self, const federation::RoundStart& start) {
 
 void finish(WorkerSelf self, federation::Report report) {
   note_warnings(self);
+  tell_heldout(self);
   tell(self->state.spec.observer, std::move(report));
   if (!withdraws(self)) self->send(self->state.spec.client, finish_atom::value);
 }

@@ -34,6 +34,7 @@ struct AggregatorFlags {
   std::string site;
   std::vector<std::string> overrides;
   AggregateOptions options;
+  std::string finish;
   std::uint32_t farewell_s = 300;
   std::optional<std::uint16_t> metrics_port;
   LogFlag log;
@@ -78,7 +79,9 @@ Status print(const actors::RunResult& result, const AggregatorFlags& flags) {
 Status run_aggregator_program(const AggregatorFlags& flags) {
   AggregateOptions wanted = flags.options;
   wanted.farewell = std::chrono::seconds{flags.farewell_s};
+  if (!flags.finish.empty()) wanted.resume = flags.finish;
   HIPPOCRYPT_TRY(auto options, aggregator_options(flags.site, flags.overrides, wanted));
+  options.finishes = !flags.finish.empty();
   if (flags.verbose) std::cerr << federation::secagg::details_of(options.config) << '\n';
   options.stop = &install_interrupt_handler();
   options.reload = &install_reload_handler();
@@ -108,7 +111,9 @@ Status run_aggregator_program(const AggregatorFlags& flags) {
     stop_requests.emplace(folder);
     const auto record = federation::load_run_record(folder);
     std::string how;
-    if (record && record->rounds > 0) {
+    if (record && options.finishes) {
+      how = ", ends with the model of its last completed round";
+    } else if (record && record->rounds > 0) {
       how = fmt::format(", continues after round {} of {}", record->rounds, record->rounds_planned);
     } else if (!options.continues.empty()) {
       how = ", begins from the adapter in " + options.continues.string();
@@ -148,12 +153,16 @@ int run(int argc, const char* const* argv) {
   auto* resume = app.add_option("--resume", flags.options.resume,
                                 "Run to resume, by name or folder, regardless of run.name; a "
                                 "finished run serves its adapter again");
+  auto* finish = app.add_option("--finish", flags.finish,
+                                "Stopped run to end after its last completed round; the hospitals "
+                                "get that round's model")
+                     ->excludes(resume);
   app.add_option("--run", flags.options.name, "Name of the run; default: run.name")
       ->check(plain_name)
-      ->excludes(resume);
+      ->excludes(resume, finish);
   app.add_option("--from-adapter,--continue", flags.options.from_adapter,
                  "Adapter that a new run starts from: a run's name or an adapter's folder")
-      ->excludes(resume);
+      ->excludes(resume, finish);
   app.add_flag("--allow-not-private", flags.options.allow_not_private,
                "Hand out a start without noise, or admit a hospital that uses such a model; the "
                "result is then not private");

@@ -96,12 +96,15 @@ void ServerRoutes::hear(std::size_t server, const net::LinkPointer& link,
 }
 
 void ServerRoutes::expire(Clock::time_point now) {
-  const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(options_.deadline).count();
   for (Line& line : lines_) {
+    const bool is_given_up = options_.patience && line.is_lost && line.lost_since &&
+                             now - *line.lost_since >= *options_.patience;
+    const auto waited = is_given_up ? *options_.patience : options_.deadline;
+    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(waited).count();
     const std::string who = name_of(line.server);
     std::vector<Answer> late;
     for (auto each = line.pending.begin(); each != line.pending.end();) {
-      if (each->second.until > now) {
+      if (each->second.until > now && !is_given_up) {
         ++each;
         continue;
       }

@@ -33,6 +33,8 @@ class ServerRoutes {
     std::size_t in_flight = 8;
     OnNotice note;                             ///< hears of servers lost and found
     std::function<void()> on_connection = {};  ///< before anything is sent over it
+    /// Requests also fail once they have waited this long for a server that is lost.
+    std::optional<std::chrono::seconds> patience = {};
   };
 
   explicit ServerRoutes(Options options);

@@ -11,6 +11,7 @@
 #include "actors/aggregator_spec.hpp"
 #include "actors/gateways/hospital_gateway.hpp"
 #include "actors/observer.hpp"
+#include "actors/processes/aggregator_run.hpp"
 #include "actors/processes/allow_list.hpp"
 #include "actors/processes/members.hpp"
 #include "actors/processes/roll_call.hpp"
@@ -18,7 +19,6 @@
 #include "actors/run_observer.hpp"
 #include "base/phase_timer.hpp"
 #include "federation/adapter/adapter_factory.hpp"
-#include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/early_end.hpp"
 #include "federation/adapter/reported_run.hpp"
 #include "federation/adapter/start_adapter.hpp"
@@ -181,50 +181,6 @@ class Aggregation {
   std::unique_ptr<net::Listener> listener_;
 };
 
-/// Why the run of this name cannot go on.
-Error ended_name(const std::string& why) {
-  return {Errc::invalid_config, why +
-                                    "; a new run spends the hospitals' privacy budgets again, so "
-                                    "give it a new name: --run NAME"};
-}
-
-/// The run of the configured name, which begins if there is none yet.
-Result<OpenRun> open_named_run(const AggregatorProcessOptions& options) {
-  auto config = options.config;
-  const std::string name = options.run.empty() ? config.run.name : options.run;
-  const auto settings = federation::federation_settings(config);
-  const auto open = federation::newest_run_of(options.runs, name);
-  if (!open) {
-    config.run.name = federation::name_of_new_run(name);
-    return open_run(config, settings, options.runs, std::nullopt);
-  }
-  const auto before = federation::load_run_record(*open);
-  if (before && before->status == federation::RunStatus::finished) {
-    Error ended = ended_name(open->string() + " has finished");
-    ended.detail += "; --resume RUN hands out its adapter to hospitals that missed the end";
-    return ended;
-  }
-  auto run = open_run(config, settings, options.runs, open);
-  if (run || run.error().code != Errc::mismatch) return run;
-  return ended_name(open->string() + " has not finished, and " + run.error().detail);
-}
-
-Result<OpenRun> open_own_run(const AggregatorProcessOptions& options) {
-  HIPPOCRYPT_TRY(auto run,
-                 options.resume
-                     ? open_run(options.config, federation::federation_settings(options.config),
-                                options.runs, options.resume, true)
-                     : open_named_run(options));
-  HIPPOCRYPT_TRY_VOID(keep_origin_of(run, options.continues));
-  HIPPOCRYPT_TRY_VOID(federation::keep_adapter_record(
-      options.config.task, options.config.model.path, run.result.run_folder));
-  HIPPOCRYPT_TRY_VOID(federation::keep_start(options.config, run.result.run_folder));
-  auto& record = run.result.record;
-  for (auto& hospital : record.hospitals) hospital.ledger.clear();  // it stays there
-  HIPPOCRYPT_TRY_VOID(federation::save_run_record(run.result.run_folder, record));
-  return run;
-}
-
 std::map<std::string, federation::secagg::PublicIdentity> keys_of(const Members& members) {
   std::map<std::string, federation::secagg::PublicIdentity> keys;
   for (const auto& member : members.facts) {
@@ -273,10 +229,9 @@ class Watch {
     const std::chrono::duration<double> patience{options.config.rounds.deadline_s};
     return WallClock::now() + std::chrono::duration_cast<WallClock::duration>(patience);
   }
-  void tell_waiting(std::string text) {
-    if (record_.rounds > 0) text += "; " + finishing_advice(record_.run);
-    aggregation_.tell(Notice::info("waiting", text));
-    aggregation_.ingress().tell_hospitals(text);
+  void tell_waiting(const std::string& text) {
+    aggregation_.tell(Notice::info("waiting", text + advice_for_coordinator(record_)));
+    aggregation_.ingress().tell_hospitals(text + advice_for_hospital(record_));
   }
   void hear() {
     const bool is_asked = options_.reload != nullptr && options_.reload->exchange(false);
@@ -364,8 +319,9 @@ Status conclude(const AggregatorProcessOptions& options, const Start& start, End
   }
   record.status = federation::RunStatus::failed;  // until the end
   if (ending != Ending::finished) {
-    return Error{ending == Ending::spent ? Errc::budget_exhausted : Errc::unavailable,
-                 "the run stopped: " + observer.aggregator_failure()};
+    return Error{
+        ending == Ending::spent ? Errc::budget_exhausted : Errc::unavailable,
+        "the run stopped: " + observer.aggregator_failure() + advice_for_coordinator(record)};
   }
   HIPPOCRYPT_TRY_VOID(observer.keep_evaluation(options.config));
   HIPPOCRYPT_TRY_VOID(
@@ -383,7 +339,7 @@ Result<RunResult> run_aggregator(const AggregatorProcessOptions& options) {
   AggregatorProcessOptions own = options;
   if (own.stop == nullptr) own.stop = &never;
   HIPPOCRYPT_TRY(const auto start, make_start(own));
-  HIPPOCRYPT_TRY(OpenRun run, open_own_run(own));
+  HIPPOCRYPT_TRY(OpenRun run, open_aggregator_run(own));
   RunResult& result = run.result;
   auto& record = result.record;
   if (own.on_run_folder) HIPPOCRYPT_TRY_VOID(own.on_run_folder(result.run_folder));

@@ -27,6 +27,7 @@ struct AggregatorProcessOptions {
   /// The folder of a run to go on with, whatever its name. One that has finished hands out its
   /// adapter to hospitals that missed the end.
   std::optional<std::filesystem::path> resume;
+  bool finishes = false;  ///< The resumed run ends after its last completed round.
   /// Folder of the adapter that a new run begins from; empty: a fresh one.
   std::filesystem::path continues;
   const std::atomic<bool>* stop = nullptr;  ///< set it to end cleanly; outlives the call

@@ -120,8 +120,10 @@ Result<RunResult> open_own_run(const Own& own, const std::string& run) {
 
 Error stopped(const federation::RunEnded& end, bool is_spent = false) {
   if (is_spent) {
-    return {Errc::budget_exhausted, "the run stopped: " + end.reason +
-                                        "; this hospital's privacy budget allows no other round"};
+    return {Errc::budget_exhausted,
+            "the run stopped: " + end.reason +
+                "; this hospital's privacy budget allows no other round, and `hippocrypt finish "
+                "RUN` keeps the model of the last completed one"};
   }
   return {Errc::unavailable, "the run stopped: " + end.reason + "; the same command continues it"};
 }

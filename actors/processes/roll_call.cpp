@@ -43,11 +43,19 @@ std::optional<std::string> RollCall::look(const std::set<std::string>& present, 
                             clock_text(*first_round_));
 }
 
-std::string finishing_advice(const std::string& run) {
+std::string advice_for_coordinator(const federation::RunRecord& record) {
+  if (record.rounds == 0) return {};
   return fmt::format(
-      "if the run cannot go on, stop this process, and `hippocrypt finish {}` keeps the model of "
-      "the last completed round",
-      run);
+      "; to end the run after its last completed round, restart the aggregator with --finish {}",
+      record.run);
+}
+
+std::string advice_for_hospital(const federation::RunRecord& record) {
+  if (record.rounds == 0) return {};
+  return fmt::format(
+      "; the coordinator can end the run after its last completed round, and so can this hospital "
+      "alone, once `join` has stopped: hippocrypt finish {}",
+      record.run);
 }
 
 }  // namespace hippocrypt::actors

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/gateways/sparse_log.hpp"
+#include "federation/common/run_record.hpp"
 
 namespace hippocrypt::actors {
 
@@ -30,7 +31,8 @@ class RollCall {
   Reminder<std::chrono::system_clock> reminder_;
 };
 
-/// Returns the way out for a party that waits in a run with a completed round.
-std::string finishing_advice(const std::string& run);
+/// Both return a clause with the way out of a run that has a completed round, and else nothing.
+std::string advice_for_coordinator(const federation::RunRecord& record);
+std::string advice_for_hospital(const federation::RunRecord& record);
 
 }  // namespace hippocrypt::actors

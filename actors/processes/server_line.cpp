@@ -13,6 +13,8 @@ namespace {
 
 /// Longer than ServerRoutes waits, which says more about what is wrong.
 constexpr std::chrono::seconds deadline{600};
+/// Somebody waits for these answers, and no budget is lost if they fail.
+constexpr std::chrono::seconds lost_server_patience{20};
 
 class ServerLine final : public protocol::ProductTransport {
  public:
@@ -20,6 +22,7 @@ class ServerLine final : public protocol::ProductTransport {
   Status open(const std::vector<ServerPeer>& servers, OnNotice note,
               const std::atomic<bool>& stop) {
     ServerRoutes::Options routes;
+    routes.patience = lost_server_patience;
     // That the line ends with the program is no news.
     routes.note = [note = std::move(note), is_over = is_over_](const Notice& notice) {
       if (!*is_over) note(notice);

@@ -43,11 +43,11 @@ Status record_past_reading(const std::filesystem::path& home,
                            const std::filesystem::path& run_folder) {
   federation::Reading reading{.notes = federation::digest_notes(file.notes),
                               .id_forms = federation::usual_id_forms(file.notes)};
-  for (const federation::NoteDigest& note : reading.notes) reading.used.push_back(note.patient);
-  return record_reading(home,
-                        {hospital.name, run_name_of(run_folder), run_folder, hospital.notes,
-                         hospital.note_fields.patient_pattern},
-                        reading);
+  reading.used = reading.notes;
+  const federation::RecordedRun run{hospital.name, run_name_of(run_folder), run_folder,
+                                    hospital.notes, hospital.note_fields.patient_pattern};
+  HIPPOCRYPT_TRY_VOID(record_reading(home, run, reading));
+  return {};
 }
 
 Result<RecognisedAccount> recognise_at(const federation::FederationConfig& config,

@@ -68,8 +68,9 @@ std::string planned_budgets_text(const RunPlan& plan) {
   double highest = 0;
   for (const auto& hospital : plan.hospitals) {
     const BudgetForecast& budget = hospital.budget;
-    table.add_row({spending_subject(hospital.name, budget), budget_figure(budget.before.epsilon),
-                   budget_figure(budget.after.epsilon), budget_figure(budget.after.rdp.epsilon),
+    table.add_row({privacy::spending_subject(hospital.name, budget.cohorts),
+                   budget_figure(budget.before.epsilon), budget_figure(budget.after.epsilon),
+                   budget_figure(budget.after.rdp.epsilon),
                    budget.after.pld ? budget_figure(*budget.after.pld) : std::string{"-"},
                    budget_figure(budget.budget), rounds_text(budget, plan.config.training_rounds()),
                    fmt::format("{:.6g}", budget.delta_total), budget_figure(budget.at_most)});

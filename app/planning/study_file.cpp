@@ -293,7 +293,11 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
   if (type_of(answers.task).has_free_answers && !answers.setting("evaluation.epsilon").empty() &&
       answers.setting("evaluation.content").empty())
     add_setting(text, "evaluation.content=true");
-  for (const std::string& setting : answers.settings) add_setting(text, setting);
+  for (auto setting = answers.settings.begin(); setting != answers.settings.end(); ++setting) {
+    const std::string key = setting->substr(0, setting->find('=')) + '=';
+    const auto sets_key = [&key](const std::string& later) { return later.starts_with(key); };
+    if (std::none_of(setting + 1, answers.settings.end(), sets_key)) add_setting(text, *setting);
+  }
   if (!answers.frozen_factor.empty()) add_frozen_factor(text, answers.frozen_factor);
   return text;
 }

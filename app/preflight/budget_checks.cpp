@@ -33,8 +33,9 @@ Check judge_budget(federation::RunNotes& notes, std::size_t hospital,
   const char* key = limit ? "collusion_budget" : "budget";
   const std::string spent = fmt::format(
       "{} has {} with a {} of {}",
-      forecast->cohorts.empty() ? "the account"
-                                : spending_subject(config.hospitals[hospital].name, *forecast),
+      forecast->cohorts.empty()
+          ? "the account"
+          : privacy::spending_subject(config.hospitals[hospital].name, forecast->cohorts),
       privacy::spent_text({forecast->before.epsilon, forecast->collusion_before}), key,
       budget_text(limit.value_or(forecast->budget)));
   const std::string remedy =

@@ -9,6 +9,7 @@
 #include "actors/processes/members.hpp"
 #include "actors/processes/roster_consent.hpp"
 #include "app/planning/head_plan.hpp"
+#include "app/planning/placement/local_layers.hpp"
 #include "app/planning/placement/server_probe.hpp"
 #include "app/planning/run_dependencies.hpp"
 #include "app/preflight/budget_checks.hpp"
@@ -354,6 +355,8 @@ std::vector<Check> check_hospital_data(const federation::SiteFile& site,
   std::ranges::move(models ? check_models(config, models->all)
                            : std::vector{failed("models", models.error().detail)},
                     std::back_inserter(checks));
+  if (auto misfit = client_part_misfit(config, !site.hospital.servers.empty()); !misfit.empty())
+    checks.push_back(warning("client part", std::move(misfit)));
   // It only warns, since a hospital names its terminology after accepting the study.
   if (const auto count = check_count_details(config); !count)
     checks.push_back(warning("count", count.error().detail));

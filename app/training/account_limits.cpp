@@ -9,6 +9,7 @@
 #include "federation/common/ledger_place.hpp"
 #include "federation/common/run_record.hpp"
 #include "privacy/ledger/cohort_rows.hpp"
+#include "privacy/registry/cohort_members.hpp"
 #include "privacy/statement/spending.hpp"
 
 namespace hippocrypt::app {
@@ -32,49 +33,62 @@ bool has_other_cohorts(const privacy::StatedRun& run, const std::vector<std::str
   return privacy::cohorts_or_first(run.cohorts) != own;
 }
 
-}  // namespace
-
-void take_account_limits(federation::FederationConfig& config,
-                         std::span<const std::size_t> hospitals,
-                         const std::optional<std::filesystem::path>& runs) {
-  const std::vector<std::string> cohorts = config.charged_cohorts();
-  for (const std::size_t index : hospitals) {
-    federation::HospitalConfig& hospital = config.hospitals[index];
-    if (!config.has_default_budget(hospital)) continue;
-    const auto rows = federation::rows_before(config, index);
-    if (!rows) continue;  // The run meets the same error, and reports it.
-    const auto has_limit = [](const privacy::LedgerRow& row) { return !row.entry.cohorts.empty(); };
-    if (runs && config.named_cohorts().empty() && std::ranges::none_of(*rows, has_limit)) {
-      const auto ledger = federation::ledger_of(config.privacy, hospital.name);
-      const auto last = part_in_last_run(*rows, *runs, ledger);
-      if (last && std::isfinite(last->budget)) hospital.budget = last->budget;
-    }
-    const auto limits =
-        privacy::RecordedLimits{*rows}.for_run(cohorts, config.privacy.budget, true);
-    hospital.account_limit = std::ranges::max(limits, {}, &privacy::CohortLimit::limit).limit;
-  }
+std::optional<Notice> raised_collusion_budget(const federation::HospitalRecord& last,
+                                              double budget) {
+  if (budget <= last.collusion_budget) return std::nullopt;
+  return Notice::warning(
+      "limit_raised",
+      fmt::format("{}: this run raises the collusion_budget from {}, which its last run had, to "
+                  "{}; to keep that limit, state it in every run",
+                  last.name, budget_text(last.collusion_budget), budget_text(budget)));
 }
 
-std::vector<Notice> raised_collusion_budgets(const federation::FederationConfig& config,
-                                             std::span<const std::size_t> hospitals,
-                                             const std::filesystem::path& runs) {
-  std::vector<Notice> notices;
-  if (config.privacy.ledger == federation::LedgerPlace::run) return notices;
+void take_recorded_limit(const federation::FederationConfig& config,
+                         std::span<const privacy::LedgerRow> rows,
+                         const std::optional<federation::HospitalRecord>& last,
+                         federation::HospitalConfig& hospital) {
+  const auto has_limit = [](const privacy::LedgerRow& row) { return !row.entry.cohorts.empty(); };
+  if (last && std::isfinite(last->budget) && config.named_cohorts().empty() &&
+      std::ranges::none_of(rows, has_limit))
+    hospital.budget = last->budget;
+  const auto limits =
+      privacy::RecordedLimits{rows}.for_run(config.charged_cohorts(), config.privacy.budget, true);
+  hospital.account_limit = std::ranges::max(limits, {}, &privacy::CohortLimit::limit).limit;
+}
+
+}  // namespace
+
+std::vector<Notice> take_account_limits(federation::FederationConfig& config,
+                                        std::span<const std::size_t> hospitals,
+                                        const std::optional<std::filesystem::path>& runs) {
+  std::vector<Notice> raised;
   for (const std::size_t index : hospitals) {
-    const federation::HospitalConfig& hospital = config.hospitals[index];
+    federation::HospitalConfig& hospital = config.hospitals[index];
+    const bool has_default = config.has_default_budget(hospital);
+    if (!has_default && !runs) continue;
     const auto rows = federation::rows_before(config, index);
     if (!rows) continue;  // The run meets the same error, and reports it.
-    const auto last =
-        part_in_last_run(*rows, runs, federation::ledger_of(config.privacy, hospital.name));
-    const double budget = config.collusion_budget_of(hospital);
-    if (!last || budget <= last->collusion_budget) continue;
-    notices.push_back(Notice::warning(
-        "limit_raised",
-        fmt::format("{}: this run raises the collusion_budget from {}, which its last run had, to "
-                    "{}; to keep that limit, state it in every run",
-                    hospital.name, budget_text(last->collusion_budget), budget_text(budget))));
+    std::optional<federation::HospitalRecord> last;
+    if (runs)
+      last = part_in_last_run(*rows, *runs, federation::ledger_of(config.privacy, hospital.name));
+    if (has_default) take_recorded_limit(config, *rows, last, hospital);
+    if (!last) continue;
+    if (auto notice = raised_collusion_budget(*last, config.collusion_budget_of(hospital)))
+      raised.push_back(std::move(*notice));
   }
-  return notices;
+  return raised;
+}
+
+std::vector<std::string> cohorts_to_name(const federation::FederationConfig& config) {
+  const auto home = federation::ledger_home(config.privacy.ledger_home);
+  if (!home || config.privacy.ledger == federation::LedgerPlace::run) return config.named_cohorts();
+  const auto has_later_cohort = [&home](const federation::HospitalConfig& hospital) {
+    auto cohorts = privacy::CohortMembers::cohorts_of(*home, hospital.name);
+    std::erase(cohorts, privacy::first_cohort);
+    return !cohorts.empty();
+  };
+  return std::ranges::any_of(config.hospitals, has_later_cohort) ? config.charged_cohorts()
+                                                                 : config.named_cohorts();
 }
 
 bool reaches_learning(const federation::FederationConfig& config,
@@ -95,8 +109,8 @@ Error hopeless_run(const federation::FederationConfig& config, std::size_t hospi
           "{} has {}, and what is left of its {} covers {}, so the run does not start "
           "and nothing is charged; {}lower privacy.epsilon, or state a higher "
           "privacy.{}",
-          spending_subject(config.hospitals[hospital].name, forecast), privacy::spent_text(spent),
-          key,
+          privacy::spending_subject(config.hospitals[hospital].name, forecast.cohorts),
+          privacy::spent_text(spent), key,
           config.evaluation.only ? "no evaluation"
           : forecast.rounds > 0  ? "little more than the rounds that select words"
                                  : "no round",

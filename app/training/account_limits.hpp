@@ -13,16 +13,14 @@
 namespace hippocrypt::app {
 
 /// Gives each of these hospitals that states no budget the limit of its account. Earlier releases
-/// recorded none in the ledger, so for a new run it is that of the last run in `runs`.
-void take_account_limits(federation::FederationConfig& config,
-                         std::span<const std::size_t> hospitals,
-                         const std::optional<std::filesystem::path>& runs);
+/// recorded none in the ledger, so for a new run it is that of the last run in `runs`. Returns a
+/// warning for each collusion_budget that is looser than in that run, whose record alone keeps it.
+std::vector<Notice> take_account_limits(federation::FederationConfig& config,
+                                        std::span<const std::size_t> hospitals,
+                                        const std::optional<std::filesystem::path>& runs);
 
-/// Warns of each collusion_budget that is looser than in the hospital's last run in `runs`. Only
-/// the record of a run keeps that limit.
-std::vector<Notice> raised_collusion_budgets(const federation::FederationConfig& config,
-                                             std::span<const std::size_t> hospitals,
-                                             const std::filesystem::path& runs);
+/// Returns the run's cohorts, or nothing if the accounts have no other than the first.
+std::vector<std::string> cohorts_to_name(const federation::FederationConfig& config);
 
 /// Returns whether the budget covers more rounds of learning than of selecting words, and so at
 /// least one. A run that only evaluates or counts needs one evaluation instead.

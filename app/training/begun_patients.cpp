@@ -6,7 +6,6 @@
 #include <iterator>
 
 #include "base/file.hpp"
-#include "base/sort_by_hash.hpp"
 #include "federation/client/data/withdrawn_patients.hpp"
 #include "federation/common/ledger_place.hpp"
 
@@ -18,22 +17,6 @@ std::filesystem::path begun_patients_file(const std::filesystem::path& run_folde
   return run_folder / "patients" / (hospital + ".tags");
 }
 
-/// Returns a certain tag for each used patient's ID, and a likely one for the ID with all texts.
-privacy::NoteTags tags_of_patients(const federation::Reading& reading,
-                                   const privacy::TagKeys& keys) {
-  privacy::PatientTags used = reading.used;
-  privacy::settle_tags(used);
-  std::vector<std::uint64_t> contents = used;
-  for (const federation::NoteDigest& note : reading.notes) {
-    const std::size_t place =
-        lower_bound_of_hash(std::span<const std::uint64_t>{used}, note.patient, std::identity{});
-    if (place < used.size() && used[place] == note.patient) contents[place] += note.whole.tag;
-  }
-  privacy::NoteTags tags{keys.patients(used), keys.patients(contents)};
-  tags.settle();
-  return tags;
-}
-
 /// Counts the patients who are gone, or returns 0 unless all have withdrawn and nothing else has
 /// changed.
 Result<std::size_t> count_withdrawn_since(const IntendedRun& run,
@@ -43,7 +26,7 @@ Result<std::size_t> count_withdrawn_since(const IntendedRun& run,
   HIPPOCRYPT_TRY(const auto home, federation::ledger_home(run.config.privacy.ledger_home));
   HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(home));
   HIPPOCRYPT_TRY(const auto withdrawn, privacy::withdrawn_anywhere(home));
-  const privacy::NoteTags now = tags_of_patients(reading, privacy::TagKeys{registry.key});
+  const privacy::NoteTags now = tags_of_used_patients(privacy::TagKeys{registry.key}, reading);
   privacy::KeyedTags gone;
   std::ranges::set_difference(begun.certain, now.certain, std::back_inserter(gone));
   const bool is_explained =
@@ -53,14 +36,11 @@ Result<std::size_t> count_withdrawn_since(const IntendedRun& run,
 
 }  // namespace
 
-Status keep_begun_patients(const IntendedRun& run, const federation::HospitalNotes& own,
-                           const std::filesystem::path& run_folder) {
-  const auto file = begun_patients_file(run_folder, run.config.hospitals[own.index].name);
+Status keep_begun_patients(const IntendedRun& run, const std::string& hospital,
+                           const privacy::NoteTags& used, const std::filesystem::path& run_folder) {
+  const auto file = begun_patients_file(run_folder, hospital);
   if (is_there(file) || (run.resumed && federation::keeps_withdrawals(run_folder))) return {};
-  HIPPOCRYPT_TRY(const auto home, federation::ledger_home(run.config.privacy.ledger_home));
-  HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(home));
-  return privacy::write_tags(
-      file, tags_of_patients(*own.participants.check.reading, privacy::TagKeys{registry.key}));
+  return privacy::write_tags(file, used);
 }
 
 std::optional<Notice> explain_by_withdrawals(const IntendedRun& run,

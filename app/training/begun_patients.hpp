@@ -8,10 +8,9 @@
 
 namespace hippocrypt::app {
 
-/// Keeps those of a hospital whose notes are real. Errors: those of RegistryFile::open and
-/// write_tags.
-Status keep_begun_patients(const IntendedRun& run, const federation::HospitalNotes& own,
-                           const std::filesystem::path& run_folder);
+/// Keeps what record_reading has returned, unless the run has begun. Errors: those of write_tags.
+Status keep_begun_patients(const IntendedRun& run, const std::string& hospital,
+                           const privacy::NoteTags& used, const std::filesystem::path& run_folder);
 
 /// Returns what to tell the user if withdrawals explain why the notes of a resumed run have
 /// changed, and otherwise nothing.

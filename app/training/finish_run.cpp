@@ -51,7 +51,12 @@ Result<federation::AdapterStatement> final_statement(const ModelOptions& kept,
                                                      const std::filesystem::path& folder,
                                                      federation::RunRecord& record) {
   HIPPOCRYPT_TRY(federation::AdapterStatement statement, statement_of_adapter(kept));
-  HIPPOCRYPT_CHECK(!statement.runs.empty() && statement.runs.back().run == record.run);
+  if (statement.runs.empty() || statement.runs.back().run != record.run) {
+    return Error{Errc::malformed,
+                 fmt::format("the privacy records in {} are of another run than {}; restore the "
+                             "folder from a backup",
+                             folder.string(), record.run)};
+  }
   if (learns_public_notes(folder)) {
     statement.runs.pop_back();
     statement.public_runs.push_back(record.run);

@@ -17,6 +17,7 @@
 #include "model/files/hospital_part.hpp"
 #include "model/transformer/prompt_store.hpp"
 #include "records/runs/verdict.hpp"
+#include "task/scoring/loss_judgement.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -87,6 +88,21 @@ std::optional<Finding> compare_losses(const FinishedRun& run) {
     judgement.finding += fmt::format(", but it rose at {} of the hospitals", harmed);
   if (run.start.is_lost) judgement.finding += task::lost_start_remark;
   return Finding{std::move(judgement), std::move(loss)};
+}
+
+/// Returns nothing unless every hospital with held-out notes has the losses of its patients.
+std::optional<Finding> compare_patient_losses(const FinishedRun& run, const Finding& of_means) {
+  std::vector<task::PatientLosses> patients;
+  for (const auto& [hospital, heldout] : run.result.heldout) {
+    if (heldout.sequences > 0 && heldout.patients.empty()) return std::nullopt;
+    patients.insert(patients.end(), heldout.patients.begin(), heldout.patients.end());
+  }
+  Verdict loss = of_means.figures;
+  const task::SummedLosses sum = task::sum_of_answers(patients);
+  loss.before = sum.before / static_cast<double>(sum.tokens);
+  loss.after = sum.after / static_cast<double>(sum.tokens);
+  const std::string basis = heldout_count(loss.notes, type_of(run.config.task).has_windows);
+  return Finding{task::judge_losses(patients, loss.compared_with, basis, run.start.is_lost), loss};
 }
 
 /// Holds what the measurements before and after training have in common.
@@ -250,7 +266,7 @@ void judge_with_list(const FinishedRun& run, const Finding& loss, RunChannel& ch
 /// Returns the finding in the task's measure, or that of the loss with the reason.
 Finding judge_task(const FinishedRun& run, const Finding& loss, RunChannel& channel) {
   const std::string measure = task_measure_name(run.config.task);
-  Finding by_loss = loss;
+  Finding by_loss = compare_patient_losses(run, loss).value_or(loss);
   by_loss.judgement.finding += "; " + measure + " was not measured";
   if (const std::string obstacle = verdict_obstacle(run.config); !obstacle.empty()) {
     by_loss.judgement.finding += ", as it " + obstacle;
@@ -267,6 +283,11 @@ Finding judge_task(const FinishedRun& run, const Finding& loss, RunChannel& chan
 }
 
 }  // namespace
+
+bool judges_by_losses(const federation::FederationConfig& config) {
+  return !config.has_head() && !config.evaluation.only &&
+         task_measure_name(config.task) != nullptr && !verdict_obstacle(config).empty();
+}
 
 void judge_run(const FinishedRun& run, RunChannel& channel) {
   // A hospital that joins a finished run again has trained nothing, and keeps what it has.

@@ -24,4 +24,7 @@ struct FinishedRun {
 /// Call it only after the engine has closed its links, so that no other party sees its duration.
 void judge_run(const FinishedRun& run, RunChannel& channel);
 
+/// Returns whether the verdict will pair the losses of a decoder, because it cannot generate.
+bool judges_by_losses(const federation::FederationConfig& config);
+
 }  // namespace hippocrypt::app

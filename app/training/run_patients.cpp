@@ -41,8 +41,8 @@ Status record_hospital(const IntendedRun& run, const federation::HospitalNotes& 
       .id_pattern = hospital.note_fields.patient_pattern,
       .has_ids = own.file.report.has_patients,
       .lacks_noise = !is_private(run.config.privacy) && !run.config.evaluation.only};
-  HIPPOCRYPT_TRY_VOID(record_reading(home, recorded, *own.participants.check.reading));
-  return keep_begun_patients(run, own, run_folder);
+  HIPPOCRYPT_TRY(const auto used, record_reading(home, recorded, *own.participants.check.reading));
+  return keep_begun_patients(run, hospital.name, used, run_folder);
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "base/text_table.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "federation/common/run_record.hpp"
+#include "privacy/statement/spending.hpp"
 #include "records/runs/trained_notes.hpp"
 
 namespace hippocrypt::app {
@@ -40,12 +41,13 @@ Status check_room(const IntendedRun& run, std::size_t hospital,
   const auto all = forecast_rest(run.notes, hospital, run.resumed, others);
   if (!all || (all->covers_run() && all->covers_evaluations() && all->after.epsilon <= limit))
     return {};
-  return Error{Errc::budget_exhausted,
-               fmt::format("the budget of {} is reserved for {}, and this run does not fit beside "
-                           "that, so it does not start and nothing is charged; wait until the "
-                           "other has ended, or stop it with `hippocrypt stop RUN`",
-                           spending_subject(run.config.hospitals[hospital].name, *all),
-                           word_list(names, "and"))};
+  return Error{
+      Errc::budget_exhausted,
+      fmt::format("the budget of {} is reserved for {}, and this run does not fit beside "
+                  "that, so it does not start and nothing is charged; wait until the "
+                  "other has ended, or stop it with `hippocrypt stop RUN`",
+                  privacy::spending_subject(run.config.hospitals[hospital].name, all->cohorts),
+                  word_list(names, "and"))};
 }
 
 }  // namespace

@@ -96,7 +96,8 @@ class RunStarter {
     if (request_.kind == RunKind::train) HIPPOCRYPT_TRY_VOID(check_training_evaluation());
     HIPPOCRYPT_TRY_VOID(choose_hospitals());
     const auto runs = request_.site ? request_.site->hospital.folder : options_.runs;
-    take_account_limits(request_.config, hospitals_, resumed_ ? std::nullopt : std::optional{runs});
+    const std::vector<Notice> raised_limits = take_account_limits(
+        request_.config, hospitals_, resumed_ ? std::nullopt : std::optional{runs});
     HIPPOCRYPT_TRY_VOID(channel_.monitor().prepare(config()));
     if (!resumed_) recognise_unrecorded_runs(config(), hospitals_, runs);
     resources_.notes = std::make_shared<federation::RunNotes>(config(), std::move(request_.notes));
@@ -109,7 +110,7 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(
         public_notes_.check(intended(), inherited_history(dependencies_.all), channel_));
     if (request_.kind == RunKind::join) HIPPOCRYPT_TRY_VOID(check_joining_account());
-    if (!resumed_) tell_changes(runs);
+    if (!resumed_) tell_changes(raised_limits);
     HIPPOCRYPT_TRY(CountDetails count, check_count_details(config()));
     resources_.scorer = unit_scorer(std::move(count.coder));
     IntendedRun announced = intended();
@@ -155,9 +156,8 @@ class RunStarter {
   }
 
   /// Says in what a new run differs from the last one and from its start.
-  void tell_changes(const std::filesystem::path& runs) {
-    for (const Notice& notice : raised_collusion_budgets(config(), hospitals_, runs))
-      channel_.note(notice);
+  void tell_changes(const std::vector<Notice>& raised_limits) {
+    for (const Notice& notice : raised_limits) channel_.note(notice);
     if (!request_.written || request_.site || config().adapter.start.empty()) return;
     const auto file = request_.written->document();
     if (!file) return;
@@ -279,6 +279,7 @@ class RunStarter {
     EngineOptions engine;
     engine.config = config();
     engine.resources = resources_;
+    engine.resources.pairs_losses = judges_by_losses(config());
     engine.is_capped = is_any_capped(intended());
     engine.stop = &channel_.stop();
     engine.on_event = [this](const Event& event) { channel_.tell(event); };

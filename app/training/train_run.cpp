@@ -88,7 +88,8 @@ class SoloRun {
     site_.delete_cached_inputs();
     HIPPOCRYPT_TRY_VOID(observer_->status());
     const actors::HeldoutSize size{entry().name, site_.heldout().size(),
-                                   federation::predicted_tokens(site_.heldout())};
+                                   federation::predicted_tokens(site_.heldout()),
+                                   hospital_.patient_losses()};
     return actors::RunResult{folder_, record_, {{size.hospital, size}}};
   }
 

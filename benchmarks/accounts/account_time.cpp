@@ -19,8 +19,9 @@ Status use_account(RunNotes& run_notes) {
   HIPPOCRYPT_TRY_VOID(inspect_accounts(run_notes, config.all_hospitals()));
   charged_split(config, *own);
   const RecordedRun run{config.hospitals.front().name, "run", config.charged_cohorts().back()};
-  HIPPOCRYPT_TRY_VOID(
-      record_reading(config.privacy.ledger_home, run, *own->participants.check.reading));
+  const std::filesystem::path& home = config.privacy.ledger_home;
+  HIPPOCRYPT_TRY(const auto used, record_reading(home, run, *own->participants.check.reading));
+  HIPPOCRYPT_TRY_VOID(privacy::write_tags(home / "begun.tags", used));  // as in a run's folder
   HIPPOCRYPT_TRY(auto place, account_place(config, 0));
   place.identity = own->participants.identity;
   HIPPOCRYPT_TRY_VOID(privacy::HospitalAccount::open(std::move(place)));

@@ -74,8 +74,9 @@ void add_rehearse(CLI::App& app, int& exit_code);
 void add_report(CLI::App& app, int& exit_code);
 /// Lists runs.
 void add_runs(CLI::App& app, int& exit_code);
-/// Stops a run from another process.
+/// Ends a stopped run where it stands.
 void add_finish(CLI::App& app, int& exit_code);
+/// Stops a run from another process.
 void add_stop(CLI::App& app, int& exit_code);
 /// Sets up and follows a real federation.
 void add_study(CLI::App& app, int& exit_code);

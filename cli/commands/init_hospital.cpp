@@ -134,10 +134,12 @@ void offer_accounts(const std::filesystem::path& home) {
   if (!accounts || accounts->empty()) return;
   std::cerr << "These hospitals have a privacy account in " << home.string() << ":\n";
   for (const privacy::AccountSummary& account : *accounts) {
-    std::cerr << fmt::format(
-        "  {} ({}{})\n", account.hospital,
-        privacy::spent_text({account.epsilon, account.collusion}),
-        account.cohorts > 1 ? fmt::format(" in the costliest of {} cohorts", account.cohorts) : "");
+    std::cerr << fmt::format("  {} ({}{})\n", account.hospital,
+                             privacy::spent_text({account.epsilon, account.collusion}),
+                             account.cohorts > 1
+                                 ? fmt::format(" in the cohort {}, the costliest of {}",
+                                               account.costliest_cohort, account.cohorts)
+                                 : "");
   }
 }
 

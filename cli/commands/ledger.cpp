@@ -191,7 +191,7 @@ Status show(const LedgerFlags& flags) {
     if (spent.collusion) {
       const bool has_cohorts = privacy::cohorts_in(ledger.rows()).size() > 1;
       std::cout << fmt::format("{}{} at delta {:g}{}\n", privacy::spent_text({spent.epsilon}),
-                               has_cohorts ? " in the costliest cohort" : "", spent.delta,
+                               has_cohorts ? " in the cohort " + spent.cohort : "", spent.delta,
                                privacy::collusion_condition(spent.collusion));
     }
   }

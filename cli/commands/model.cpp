@@ -6,6 +6,7 @@
 #include <iostream>
 
 #include "app/hub/download.hpp"
+#include "app/study/study_part.hpp"
 #include "base/owner_only.hpp"
 #include "base/parallel.hpp"
 #include "cli/commands/commands.hpp"
@@ -20,7 +21,6 @@
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/backend/own_check_key.hpp"
-#include "federation/common/federation_config.hpp"
 #include "inference/weights/activation_magnitudes.hpp"
 #include "inference/weights/hospital_part.hpp"
 #include "inference/weights/model_inspect.hpp"
@@ -54,10 +54,8 @@ struct SmoothFlags {
 };
 
 struct PartFlags {
-  std::string model, out;
-  std::size_t exact_channels = federation::EncryptionConfig{}.exact_channels;
-  std::size_t home_blocks = 0;
-  bool two_trips = false;
+  std::string model, out, study;
+  PartContents contents;
   bool json = false;
 };
 
@@ -124,20 +122,22 @@ Status smooth(const SmoothFlags& flags) {
 }
 
 Status make_part(const PartFlags& flags) {
+  HIPPOCRYPT_TRY(const PartContents contents,
+                 flags.study.empty() ? flags.contents : part_for_study(flags.study, flags.model));
   const auto shape = model::open_config(flags.model);  // Opening the model reports any error.
-  if (shape && flags.home_blocks > (*shape)->blocks) {
+  if (shape && contents.local_layers > (*shape)->blocks) {
     return Error{Errc::invalid_config,
                  fmt::format("--local-layers is {}, but the model has only {} layers",
-                             flags.home_blocks, (*shape)->blocks)};
+                             contents.local_layers, (*shape)->blocks)};
   }
   const WorkObserver observer{[](const Notice& notice) { print_notice(notice); }};
   HIPPOCRYPT_TRY(const auto bundle,
-                 open_for_part(flags.model, flags.exact_channels, flags.two_trips, observer));
+                 open_for_part(flags.model, contents.exact_channels, contents.two_trips, observer));
   const model::HospitalPart& part = bundle.converted->part;
   HIPPOCRYPT_TRY(const auto history,
                  federation::read_model_statement(flags.model, federation::Binding::unchecked));
   const OwnerOnly confidential{history.lacks_noise()};
-  HIPPOCRYPT_TRY(const auto texts, write_part(bundle, flags.out, flags.home_blocks, observer));
+  HIPPOCRYPT_TRY(const auto texts, write_part(bundle, flags.out, contents.local_layers, observer));
   HIPPOCRYPT_TRY_VOID(federation::copy_model_statement(flags.model, flags.out));
   HIPPOCRYPT_TRY_VOID(federation::copy_head_record(flags.model, flags.out));
   const std::string key = (std::filesystem::path{flags.out} / protocol::check_key_name).string();
@@ -147,14 +147,18 @@ Status make_part(const PartFlags& flags) {
     print_result({{"out", flags.out},
                   {"bytes", bytes},
                   {"exact_channels", part.exact_channels},
+                  {"local_layers", contents.local_layers},
                   {"weights", to_hex(part.weights)},
                   {"check_key", key},
                   {"text_files", texts}});
     return {};
   }
-  std::cout << fmt::format(
-      "wrote {}: {:.1f} MB, {} exact channels of each matrix and none of the frozen weights\n",
-      flags.out, static_cast<double>(bytes) / 1e6, part.exact_channels);
+  std::cout << fmt::format("wrote {}: {:.1f} MB, {} exact channels of each matrix and {}\n",
+                           flags.out, static_cast<double>(bytes) / 1e6, part.exact_channels,
+                           contents.local_layers == 0
+                               ? "none of the frozen weights"
+                               : fmt::format("the last {} of {} layers", contents.local_layers,
+                                             bundle.model.config->blocks));
   std::cout << key
             << " is a secret: give this part to one hospital only, and never to the blind server's "
                "operator\n";
@@ -215,20 +219,31 @@ void add_client_part(CLI::App& group, int& exit_code) {
   auto& flags = set_work<PartFlags>(command, make_part, exit_code);
   add_required(command, "model", flags.model, model_help);
   add_required(command, "out,-o,--output,--out", flags.out, "Folder to write")->type_name("DIR");
-  add_defaulted(command, "--exact-channels", flags.exact_channels,
+  CLI::Option* study =
+      command
+          .add_option(
+              "--study", flags.study,
+              "Invitation or federation file; the part gets the layers that this study adapts")
+          ->type_name("FILE");
+  add_defaulted(command, "--exact-channels", flags.contents.exact_channels,
                 "Input channels of each matrix that are not quantized, as in the federation's "
                 "encryption.exact_channels")
-      ->check(CLI::Range(0, 4096));
-  command.add_option(
-      "--local-layers,--home-blocks", flags.home_blocks,
-      "Number of final layers to include in int8, which the hospital may then compute locally");
-  command.add_flag("--two-trips", flags.two_trips,
-                   "Include the verification data that encryption.two_trips needs");
+      ->check(CLI::Range(0, 4096))
+      ->excludes(study);
+  command
+      .add_option(
+          "--local-layers,--home-blocks", flags.contents.local_layers,
+          "Number of final layers to include in int8, which the hospital may then compute locally")
+      ->excludes(study);
+  command
+      .add_flag("--two-trips", flags.contents.two_trips,
+                "Include the verification data that encryption.two_trips needs")
+      ->excludes(study);
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer(
       "The part holds a secret with which one hospital checks the server. Make a part for "
       "each\nhospital, and do not let the server's operator make or see it.\n\nExample:\n  "
-      "hippocrypt model client-part model hospital-model");
+      "hippocrypt model client-part model hospital-model --study heart.invitation");
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include <iostream>
 
+#include "app/training/account_limits.hpp"
 #include "base/resident_memory.hpp"
 #include "cli/support/line_reader.hpp"
 #include "cli/support/terminal_user.hpp"
@@ -74,7 +75,7 @@ RunOptions RunTerminal::options() {
 Status RunTerminal::prepare(const federation::FederationConfig& config) {
   display_.emplace(progress_, kind_ == RunKind::simulate ? config.hospitals.size() : 1,
                    config.training_rounds(), steady_seconds, LoraPhase::of(config));
-  console_.name_cohorts(config.named_cohorts());
+  console_.name_cohorts(app::cohorts_to_name(config));
   page_.emplace(config.run.name);
   if (flags_.events) events_.emplace(*flags_.events, config.run.name);
   const auto text = [this] { return metrics_page(); };

@@ -26,7 +26,7 @@ constexpr ValueName value_names[] = {
      "compare:--output merge:--output embed:--output pretrain:--output model/smooth:--output "
      "model/client-part:--output "},
     {"PATH", " --notes input target "},
-    {"RUN", " --run --resume --from-adapter "},
+    {"RUN", " --run --resume --finish --from-adapter "},
     {"MODEL", " --model model/download:name "},
     {"BACKEND", " --backend "},
     {"KEY=VALUE", " --set "},

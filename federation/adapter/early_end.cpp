@@ -13,6 +13,8 @@ namespace {
 constexpr const char* early_end_file = "early_end.json";
 constexpr JsonFormat early_end_format{1, 1U << 10, 2, " is damaged; finish the run again"};
 
+constexpr std::uint64_t evaluations_at_both_ends = 2;
+
 std::uint64_t most_steps_taken(const StatedRun& run, const RunRecord& record) {
   const auto has_ledger = [](const HospitalRecord& one) { return !one.ledger.empty(); };
   const bool knows_all_ledgers = record.hospitals.size() == run.hospitals.size() &&
@@ -60,10 +62,11 @@ std::optional<std::uint32_t> early_end_of(const std::filesystem::path& run_folde
 }
 
 StatedRun ended_early(StatedRun run, const RunRecord& record) {
-  if (!run.bound || run.bound->evaluations > 0 || run.lacks_noise() ||
+  if (!run.bound || run.bound->evaluations > evaluations_at_both_ends || run.lacks_noise() ||
       record.rounds >= record.rounds_planned)
     return run;
   privacy::RunBound shorter = with_fewer_steps(*run.bound, most_steps_taken(run, record));
+  if (shorter.evaluations > 0) --shorter.evaluations;  // The final one has not taken place.
   if (const double noise = privacy::capped_noise(*run.bound); noise > 0) {
     shorter.capped_epsilon = capped_epsilon_at(shorter, noise);
     if (!shorter.is_valid() || shorter.capped_epsilon >= run.bound->capped_epsilon ||

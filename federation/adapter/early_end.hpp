@@ -16,7 +16,7 @@ Status mark_early_end(const std::filesystem::path& run_folder, std::uint32_t rou
 std::optional<std::uint32_t> early_end_of(const std::filesystem::path& run_folder);
 
 /// Limits the run's bound to the steps that can have been taken when `record.rounds` rounds were
-/// over. A run with evaluations keeps its bound, because its scores may have decided the end.
+/// over. A run with more than two evaluations keeps its bound: its scores may have decided the end.
 StatedRun ended_early(StatedRun run, const RunRecord& record);
 
 }  // namespace hippocrypt::federation

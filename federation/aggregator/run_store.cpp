@@ -6,6 +6,7 @@
 
 #include "base/byte_reader.hpp"
 #include "base/file.hpp"
+#include "base/folder_entries.hpp"
 #include "base/format_version.hpp"
 #include "base/sha256.hpp"
 
@@ -34,6 +35,14 @@ Status RunStore::save_global(std::uint32_t round, const std::vector<float>& valu
   const Hash256 hash = sha256(bytes);
   bytes.insert(bytes.end(), hash.begin(), hash.end());
   return write_file_atomically(file_of(round), bytes);
+}
+
+void RunStore::forget_other_globals(std::uint32_t round) const {
+  const std::filesystem::path kept = file_of(round);
+  std::error_code ignored;
+  for (const auto& file : folder_entries(kept.parent_path())) {
+    if (file != kept) std::filesystem::remove(file, ignored);
+  }
 }
 
 void RunStore::forget_global(std::uint32_t round) const {

@@ -22,6 +22,8 @@ class RunStore {
   Result<std::vector<float>> load_global(std::uint32_t round) const;
   /// Removes the round's file, if it can be; one too many does no harm.
   void forget_global(std::uint32_t round) const;
+  /// Does the same for all rounds but this one.
+  void forget_other_globals(std::uint32_t round) const;
 
  private:
   std::filesystem::path file_of(std::uint32_t round) const;

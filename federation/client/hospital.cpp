@@ -119,6 +119,7 @@ Result<std::unique_ptr<Hospital>> Hospital::create(HospitalOptions options, Loca
     if (!allowance) keep_earlier_noise(config, plan.params);
   }
   ScoredUnits scored = std::move(plan.scored);
+  if (options.resources.pairs_losses) hospital->paired_.emplace(plan.data, model.config->vocab);
   HIPPOCRYPT_TRY(hospital->site_, LocalSite::create(site, model.config, model.weights,
                                                     std::move(plan), hospital->oracle_->get()));
   hospital->site_->trainer().keep_to(std::move(allowance));
@@ -231,11 +232,33 @@ Status Hospital::adopt_start(const RoundStart& start) {
   HIPPOCRYPT_TRY_VOID(site_->prepare_features(*oracle_, first, watcher));
   HIPPOCRYPT_TRY(report_.loss_before, loss_of(values, WorkKind::training, start.round));
   HIPPOCRYPT_TRY_VOID(rounds_->keep_start(report_.loss_before));
+  if (paired_) paired_->before.reset();
   return keep_first_adapter(site_->config(), first, run_folder_);
 }
 
 Result<double> Hospital::loss_of(const std::vector<float>& values, WorkKind kind,
                                  std::uint32_t round) {
+  HIPPOCRYPT_TRY(LossSum sum, sum_losses(values, kind, round));
+  if (paired_ && kind == WorkKind::loss_before) paired_->before = std::move(sum.of_tokens);
+  if (paired_ && kind == WorkKind::loss_after) {
+    paired_->after = std::move(sum.of_tokens);
+    if (!paired_->before) measure_start_again();
+  }
+  return sum.mean();
+}
+
+void Hospital::measure_start_again() {
+  const auto first = site_->first_values();
+  auto sum = first ? sum_losses(*first, WorkKind::training, 0) : first.error();
+  if (sum) paired_->before = std::move(sum->of_tokens);
+}
+
+std::vector<task::PatientLosses> Hospital::patient_losses() const {
+  return paired_ ? paired_->by_patient() : std::vector<task::PatientLosses>{};
+}
+
+Result<LossSum> Hospital::sum_losses(const std::vector<float>& values, WorkKind kind,
+                                     std::uint32_t round) {
   const FederationConfig& config = site_->config();
   const std::size_t tokens = eval_capacity(config.encryption);
   oracle_->set_capacity(tokens);

@@ -8,6 +8,7 @@
 
 #include "federation/client/backend/oracle_factory.hpp"
 #include "federation/client/backend/shared_model.hpp"
+#include "federation/client/evaluation/paired_losses.hpp"
 #include "federation/client/evaluation/private_evaluator.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/client/state/durable_rounds.hpp"
@@ -80,6 +81,10 @@ class Hospital {
   /// Returns the held-out loss of adapter values; `round` is 0 before and after training, and only
   /// then is progress reported. Errors: those of the oracle.
   Result<double> loss_of(const std::vector<float>& values, WorkKind kind, std::uint32_t round = 0);
+  /// Returns nothing before the final loss is measured, or without HospitalResources::pairs_losses.
+  std::vector<task::PatientLosses> patient_losses() const;
+  /// Errors: mismatch (size), those of check_incoming_adapter.
+  Status check_global(const std::vector<float>& global) const;
   /// Held-out loss of what the round begins with. Errors: those of the oracle, mismatch (size),
   /// out_of_range (an adapter that is refused).
   Result<double> measure(const RoundStart& start);
@@ -109,13 +114,15 @@ class Hospital {
 
  private:
   Hospital() = default;
+  Result<LossSum> sum_losses(const std::vector<float>& values, WorkKind kind, std::uint32_t round);
+  /// The losses of single tokens are never stored, so a resumed run needs a further evaluation. If
+  /// that fails, the verdict compares the means.
+  void measure_start_again();
   Result<double> loss_of_global(const std::vector<float>& global, WorkKind kind,
                                 std::uint32_t round);
   /// Keeps the adapter of round 1 with its held-out loss, if it is not the expected one. The
   /// aggregator alone decides that, so the further evaluation tells it nothing new.
   Status adopt_start(const RoundStart& start);
-  /// Errors: mismatch (size), those of check_incoming_adapter.
-  Status check_global(const std::vector<float>& global) const;
   Result<Update> train_checked(const RoundStart& start, const std::atomic<bool>& stop,
                                const StepCallback& on_step);
   Result<Update> train_and_evaluate(const RoundStart& start, const std::atomic<bool>& stop,
@@ -135,6 +142,7 @@ class Hospital {
   const std::atomic<bool>* interrupt_ = nullptr;
   std::filesystem::path run_folder_, folder_;
   Report report_;
+  std::optional<PairedLosses> paired_;
   bool is_measured_ = false;  ///< by an earlier process
 };
 

@@ -14,6 +14,7 @@ struct HospitalResources {
   task::TokenMemo* tokens = nullptr;            ///< shared with other runs of this model
   UnitScorer scorer = {};  ///< without one, updates lack the counts of [evaluation]
   WorkListener on_work = {};
+  bool pairs_losses = false;  ///< The verdict will need Hospital::patient_losses.
 };
 
 }  // namespace hippocrypt::federation

@@ -236,13 +236,8 @@ Result<BudgetForecast> forecast_account(RunNotes& run_notes, std::size_t hospita
                          config.evaluation);
 }
 
-std::string spending_subject(const std::string& hospital, const BudgetForecast& forecast) {
-  if (forecast.cohorts.empty()) return hospital;
-  return fmt::format("{}, cohort {}", hospital, fmt::join(forecast.cohorts, " and "));
-}
-
 std::string spending_sentence(const std::string& hospital, const BudgetForecast& forecast) {
-  const std::string subject = spending_subject(hospital, forecast);
+  const std::string subject = privacy::spending_subject(hospital, forecast.cohorts);
   const auto takes = [&](double after) {
     return fmt::format(
         "{}: this run takes its {}", subject,

@@ -85,9 +85,6 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
 Result<BudgetForecast> forecast_account(RunNotes& run_notes, std::size_t hospital,
                                         const RunProgress& progress = {});
 
-/// Returns whose figures these are, such as "anna" or "anna, cohort 2025".
-std::string spending_subject(const std::string& hospital, const BudgetForecast& forecast);
-
 /// Returns one sentence: what the run spends of the budget, what it leaves, and that this is final.
 std::string spending_sentence(const std::string& hospital, const BudgetForecast& forecast);
 

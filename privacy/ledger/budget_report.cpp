@@ -8,7 +8,6 @@
 #include "privacy/accounting/overflow.hpp"
 #include "privacy/ledger/cohort_rows.hpp"
 #include "privacy/ledger/ledger_accountant.hpp"
-#include "privacy/ledger/withdrawal_rows.hpp"
 #include "privacy/statement/collusion_wording.hpp"
 #include "privacy/statement/spending.hpp"
 #include "privacy/statement/wording.hpp"
@@ -221,7 +220,6 @@ Result<BudgetReport> budget_report(std::span<const LedgerRow> rows, PrivacyUnit 
   std::erase(worst.other_cohorts, worst.cohort);
   if (std::ranges::none_of(rows, spends_budget, &LedgerRow::entry)) worst.other_cohorts.clear();
   if (limits.delta_of(worst.cohort) != delta) worst.limit_delta = limits.delta_of(worst.cohort);
-  worst.withdrawals = withdrawal_times(rows);
   return worst;
 }
 

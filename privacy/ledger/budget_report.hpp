@@ -15,6 +15,7 @@
 #include "privacy/accounting/budget_accountant.hpp"
 #include "privacy/ledger/guarantee.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
+#include "privacy/ledger/withdrawal_rows.hpp"
 
 namespace hippocrypt::privacy {
 
@@ -84,8 +85,7 @@ struct BudgetReport {
   std::vector<std::string> other_cohorts = {};  ///< of the account, which no figure counts
   /// Holds the delta of `budget` if it is not `delta`.
   std::optional<double> limit_delta = {};
-  std::vector<std::int64_t> withdrawals = {};  ///< their times, in all cohorts
-  std::size_t undated_withdrawals = 0;  ///< Only the ledger home knows those of release 0.4.0.
+  WithdrawalHistory withdrawals = {};  ///< of all cohorts; the reader of an account fills it in
   /// Holds epsilon_of_all_cohorts, which the reader of an account with doubtful IDs fills in.
   std::optional<double> epsilon_if_ids_changed = {};
 

@@ -45,7 +45,10 @@ Guarantee guarantee_of(std::span<const LedgerRow> rows, double delta) {
       // Where a ledger holds both units, only the weaker claim is true.
       if (row.entry.unit == PrivacyUnit::note) guarantee.unit = PrivacyUnit::note;
     }
-    guarantee.epsilon = std::max(guarantee.epsilon, accountant.spent(delta).epsilon);
+    if (const double spent = accountant.spent(delta).epsilon; spent >= guarantee.epsilon) {
+      guarantee.epsilon = spent;
+      guarantee.cohort = cohort;
+    }
     guarantee.collusion =
         worse_collusion(guarantee.collusion, accountant.collusion(delta), guarantee.epsilon);
     guarantee.delta_total = std::max(guarantee.delta_total, delta_with_overflow(own, delta));

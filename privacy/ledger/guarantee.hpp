@@ -35,6 +35,7 @@ struct Guarantee {
   PrivacyUnit unit = PrivacyUnit::patient;
   StepCounts steps = {};
   std::optional<Collusion> collusion = {};
+  std::string cohort = {};  ///< that `epsilon` is of
 };
 
 /// Returns the guarantee of a ledger's rows. Needs delta in (0, 1).

@@ -17,6 +17,11 @@ struct WithdrawalStamp {
   std::string software_version;
 };
 
+struct WithdrawalHistory {
+  std::vector<std::int64_t> times = {};  ///< the oldest first
+  std::size_t undated = 0;               ///< counts those that only release 0.4.0 has recorded
+};
+
 /// Returns the entries that follow `rows` for a patient with these keyed IDs. That is one entry,
 /// unless the patient has more than four IDs.
 std::vector<LedgerEntry> withdrawal_entries(std::span<const LedgerRow> rows,

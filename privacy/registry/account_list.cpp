@@ -25,7 +25,7 @@ Result<std::vector<AccountSummary>> list_accounts(const std::filesystem::path& h
                    Ledger::open_to_read(HospitalAccount::ledger_file(home, name)));
     const Guarantee spent = guarantee_of(ledger.rows(), delta);
     accounts.push_back({name, spent.unit, spent.epsilon, spent.steps.all, spent.collusion,
-                        cohorts_in(ledger.rows()).size()});
+                        cohorts_in(ledger.rows()).size(), spent.cohort});
   }
   return accounts;
 }

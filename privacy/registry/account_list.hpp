@@ -20,6 +20,7 @@ struct AccountSummary {
   std::uint64_t steps = 0;
   std::optional<Collusion> collusion = {};
   std::size_t cohorts = 1;
+  std::string costliest_cohort = {};
 };
 
 /// Returns the names of the accounts in alphabetical order; none if the home does not exist.

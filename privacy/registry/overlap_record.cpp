@@ -62,10 +62,15 @@ KnownOverlaps known_overlaps(const std::filesystem::path& home, const std::strin
   return known;
 }
 
-KnownOverlaps known_overlaps_of_ledger(const std::filesystem::path& ledger_file) {
+LedgerOwner owner_of_ledger(const std::filesystem::path& ledger_file) {
   std::error_code ignored;
   const auto account = std::filesystem::weakly_canonical(ledger_file, ignored).parent_path();
-  return known_overlaps(account.parent_path().parent_path(), account.filename().string());
+  return {account.parent_path().parent_path(), account.filename().string()};
+}
+
+KnownOverlaps known_overlaps_of_ledger(const std::filesystem::path& ledger_file) {
+  const LedgerOwner owner = owner_of_ledger(ledger_file);
+  return known_overlaps(owner.home, owner.hospital);
 }
 
 }  // namespace hippocrypt::privacy

@@ -34,8 +34,14 @@ Status record_overlaps(const std::filesystem::path& home, const std::string& hos
 /// earlier releases kept no record. Both lists are sorted. It changes nothing in the home.
 KnownOverlaps known_overlaps(const std::filesystem::path& home, const std::string& hospital);
 
-/// Returns the same for the account that a ledger belongs to. The home of a run's own ledger is the
-/// run's folder.
+struct LedgerOwner {
+  std::filesystem::path home;  ///< For a run's own ledger, it is the run's folder.
+  std::string hospital;
+};
+/// Undoes HospitalAccount::ledger_file.
+LedgerOwner owner_of_ledger(const std::filesystem::path& ledger_file);
+
+/// Returns known_overlaps for the account that a ledger belongs to.
 KnownOverlaps known_overlaps_of_ledger(const std::filesystem::path& ledger_file);
 
 }  // namespace hippocrypt::privacy

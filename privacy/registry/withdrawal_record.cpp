@@ -44,33 +44,25 @@ KeyedTags joined_tags(KeyedTags first, const KeyedTags& second) {
   return first;
 }
 
-/// Holds both records of one account, or of all names without one.
-struct StoredWithdrawals {
-  KeyedTags dated, undated;
-  std::vector<std::int64_t> times;
-};
-
-Result<StoredWithdrawals> stored_withdrawals(const std::filesystem::path& home,
-                                             const std::string& account) {
-  StoredWithdrawals stored;
-  if (const auto file = ledger_of_withdrawals(home, account); is_there(file)) {
-    HIPPOCRYPT_TRY(const Ledger ledger, Ledger::open_to_read(file));
-    stored.dated = withdrawn_ids(ledger.rows());
-    stored.times = withdrawal_times(ledger.rows());
-  }
+/// Returns the IDs that release 0.4.0 kept for one account, or for all names without one.
+Result<KeyedTags> undated_ids(const std::filesystem::path& home, const std::string& account) {
+  KeyedTags undated;
   for (const auto& file : folder_entries(withdrawn_folder(home))) {
     const std::string name = file.stem().string();
     const std::string owner = has_account(home, name) ? name : "";
     if (file.extension() != ".tags" || owner != account) continue;
     HIPPOCRYPT_TRY(const KeyedTags ids, tags_in(file));
-    stored.undated = joined_tags(std::move(stored.undated), ids);
+    undated = joined_tags(std::move(undated), ids);
   }
-  return stored;
+  return undated;
 }
 
 Result<KeyedTags> stored_ids(const std::filesystem::path& home, const std::string& account) {
-  HIPPOCRYPT_TRY(const StoredWithdrawals stored, stored_withdrawals(home, account));
-  return joined_tags(stored.dated, stored.undated);
+  HIPPOCRYPT_TRY(KeyedTags undated, undated_ids(home, account));
+  const auto file = ledger_of_withdrawals(home, account);
+  if (!is_there(file)) return undated;
+  HIPPOCRYPT_TRY(const Ledger ledger, Ledger::open_to_read(file));
+  return joined_tags(std::move(undated), withdrawn_ids(ledger.rows()));
 }
 
 }  // namespace
@@ -108,12 +100,19 @@ Result<KeyedTags> withdrawn_texts(const std::filesystem::path& home) {
 
 Result<WithdrawalHistory> withdrawal_history(const std::filesystem::path& home,
                                              const std::string& hospital) {
-  HIPPOCRYPT_TRY(const StoredWithdrawals stored, stored_withdrawals(home, hospital));
-  WithdrawalHistory history{stored.times};
-  for (const std::uint64_t id : stored.undated) {
-    if (!has_tag(stored.dated, id)) ++history.undated;
-  }
-  return history;
+  const auto file = ledger_of_withdrawals(home, hospital);
+  if (!is_there(file)) return withdrawal_history(home, hospital, {});
+  HIPPOCRYPT_TRY(const Ledger ledger, Ledger::open_to_read(file));
+  return withdrawal_history(home, hospital, ledger.rows());
+}
+
+Result<WithdrawalHistory> withdrawal_history(const std::filesystem::path& home,
+                                             const std::string& hospital,
+                                             std::span<const LedgerRow> rows) {
+  HIPPOCRYPT_TRY(KeyedTags undated, undated_ids(home, hospital));
+  const KeyedTags dated = withdrawn_ids(rows);
+  std::erase_if(undated, [&dated](std::uint64_t id) { return has_tag(dated, id); });
+  return WithdrawalHistory{withdrawal_times(rows), undated.size()};
 }
 
 Status record_withdrawn_ids(const std::filesystem::path& home, RegistryFile& registry,

@@ -34,13 +34,13 @@ Result<KeyedTags> withdrawn_anywhere(const std::filesystem::path& home);
 /// Returns the distinctive texts of all patients who have withdrawn.
 Result<KeyedTags> withdrawn_texts(const std::filesystem::path& home);
 
-struct WithdrawalHistory {
-  std::vector<std::int64_t> times = {};  ///< the oldest first
-  std::size_t undated = 0;               ///< counts those that only release 0.4.0 has recorded
-};
 /// Returns the withdrawals of an account, or with an empty name those without an account.
 Result<WithdrawalHistory> withdrawal_history(const std::filesystem::path& home,
                                              const std::string& hospital);
+/// Does the same for an account whose ledger has these rows.
+Result<WithdrawalHistory> withdrawal_history(const std::filesystem::path& home,
+                                             const std::string& hospital,
+                                             std::span<const LedgerRow> rows);
 
 /// Appends a row for each patient who has an ID that the ledger lacks. It is durable on return.
 Status record_withdrawn_ids(const std::filesystem::path& home, RegistryFile& registry,

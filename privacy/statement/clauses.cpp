@@ -92,9 +92,8 @@ const Clauses& own_noise_assumptions() {
        "annotations than those that are stated, which are known by the marks in their outputs"},
       {"fixed_settings",
        "no settings, checkpoints or early ends were chosen by trying them on these patients "
-       "without a charge, "
-       "or by looking at the results of an earlier run; if a private count that the statement does "
-       "not list guided them, its privacy cost adds to the model's"},
+       "without a charge, or by looking at the results of an earlier run; if a private count that "
+       "the statement does not list guided them, its privacy cost adds to the model's"},
       {"public_count_values",
        "the values and codes that a count asks for, and its terminology, are public and were not "
        "taken from these patients' notes"},
@@ -185,7 +184,7 @@ const Clauses& possible_reservations() {
       {"stopped_early",
        "the run stopped early, and an epsilon that leaves out its remaining rounds holds only if "
        "neither the notes nor their scores decided that; the model's epsilon counts those rounds "
-       "if the run had evaluations"},
+       "if the run planned more than two evaluations"},
       {"unit_is_note",
        "the privacy guarantee is for each note, so it is weaker for a patient with several notes; "
        "where pairs have no patient IDs, an input with all its answers may count as one note"}};

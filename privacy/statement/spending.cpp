@@ -1,6 +1,6 @@
 #include "privacy/statement/spending.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cmath>
@@ -9,6 +9,11 @@
 #include "privacy/statement/figures.hpp"
 
 namespace hippocrypt::privacy {
+
+std::string spending_subject(const std::string& hospital, const std::vector<std::string>& cohorts) {
+  if (cohorts.empty()) return hospital;
+  return fmt::format("{}, cohort {}", hospital, fmt::join(cohorts, " and "));
+}
 
 std::string spent_cell(const Spending& spent, int decimals) {
   return epsilon_text(spent.epsilon, decimals) + collusion_suffix(spent.collusion, decimals);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "privacy/accounting/collusion.hpp"
 
@@ -17,6 +18,9 @@ struct Spending {
   double budget = std::numeric_limits<double>::infinity();  ///< Only a finite one is shown.
   std::string hospital = {};
 };
+
+/// Returns whose figures follow, such as "anna, cohort 2025", or "anna" without cohorts.
+std::string spending_subject(const std::string& hospital, const std::vector<std::string>& cohorts);
 
 /// Returns the figure with that of collusion, for a column whose heading says that it is spent.
 std::string spent_cell(const Spending& spent, int decimals = 4);

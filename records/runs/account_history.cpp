@@ -159,7 +159,7 @@ Result<std::vector<AccountHistory>> read_account_histories(const std::filesystem
     }
     if (account.cohorts.size() > 1)
       account.epsilon_of_all_cohorts = privacy::epsilon_of_all_cohorts(rows, delta);
-    HIPPOCRYPT_TRY(account.withdrawals, privacy::withdrawal_history(home, account.hospital));
+    HIPPOCRYPT_TRY(account.withdrawals, privacy::withdrawal_history(home, account.hospital, rows));
   }
   return accounts;
 }

@@ -25,7 +25,7 @@ std::string outcome_entries(const federation::RunRecord& record) {
   std::string outcome = to_string(record.status);
   if (record.rounds_planned > 0)
     outcome += fmt::format(", {} of {} rounds", record.rounds, record.rounds_planned);
-  outcome += " in " + duration_text(record.seconds);
+  if (record.seconds > 0) outcome += " in " + duration_text(record.seconds);
   if (record.bytes_up > 0)
     outcome += "; " + bytes_text(static_cast<double>(record.bytes_up)) + " to the blind server";
   std::string text = entry("outcome:", outcome);

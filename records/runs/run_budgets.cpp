@@ -33,20 +33,13 @@ std::vector<std::string> remarks_of(const privacy::BudgetReport& report) {
   return privacy::remarks(report.spent, report.steps, report.delta);
 }
 
-privacy::WithdrawalHistory withdrawals_in(const privacy::BudgetReport& report) {
-  return {report.withdrawals, report.undated_withdrawals};
-}
-
 /// Adds what the ledger home knows of an account beside its rows.
 Status add_home_records(const std::filesystem::path& ledger,
                         std::span<const privacy::LedgerRow> rows, privacy::BudgetReport& report) {
-  if (!privacy::known_overlaps_of_ledger(ledger).doubtful_cohorts.empty())
+  const auto [home, hospital] = privacy::owner_of_ledger(ledger);
+  if (!privacy::known_overlaps(home, hospital).doubtful_cohorts.empty())
     report.epsilon_if_ids_changed = privacy::epsilon_of_all_cohorts(rows, report.delta);
-  const std::filesystem::path account = ledger.parent_path();
-  const std::filesystem::path home = account.parent_path().parent_path();
-  if (!privacy::may_have_withdrawals(home)) return {};
-  HIPPOCRYPT_TRY(const auto history, privacy::withdrawal_history(home, account.filename()));
-  report.undated_withdrawals = history.undated;
+  HIPPOCRYPT_TRY(report.withdrawals, privacy::withdrawal_history(home, hospital, rows));
   return {};
 }
 
@@ -71,7 +64,7 @@ std::vector<std::string> qualifications_of(const privacy::BudgetReport& report) 
     all.push_back(fmt::format("its limit is now {}, but these figures are at the run's delta",
                               privacy::limit_text(report.budget, *report.limit_delta)));
   }
-  std::string withdrawals = withdrawals_text(withdrawals_in(report));
+  std::string withdrawals = withdrawals_text(report.withdrawals);
   if (!withdrawals.empty()) all.push_back(std::move(withdrawals));
   if (!report.rows.empty() && !report.rows.back().limit) {
     all.push_back(
@@ -160,6 +153,10 @@ Status check_own_head(const std::filesystem::path& run_folder, const std::string
 
 }  // namespace
 
+std::string HospitalBudget::subject() const {
+  return report.names_cohort() ? privacy::spending_subject(name, {report.cohort}) : name;
+}
+
 Result<std::vector<HospitalBudget>> read_budgets(const std::filesystem::path& run_folder,
                                                  const federation::RunRecord& record,
                                                  const privacy::BudgetReportOptions& options) {
@@ -189,7 +186,6 @@ Result<std::vector<HospitalBudget>> read_budgets(const std::filesystem::path& ru
     if (!charged.empty()) budget.last = rows[charged.back().id - 1].entry;
     budget.report = budget.last ? report : untouched(hospital, record, options);
     budget.report.other_cohorts = std::move(report.other_cohorts);
-    budget.report.withdrawals = std::move(report.withdrawals);
     HIPPOCRYPT_TRY_VOID(add_home_records(path, rows, budget.report));
     // A row of an earlier release has no limit, but a run knows the one that it had itself.
     for (privacy::BudgetReportRow& row : budget.report.rows) {
@@ -233,7 +229,7 @@ ordered_json to_json(double delta, const std::vector<HospitalBudget>& budgets) {
                          {"other_cohorts", report.other_cohorts},
                          {"budget", report.budget},
                          {"budget_delta", report.limit_delta.value_or(report.delta)},
-                         {"withdrawals", to_json(withdrawals_in(report))},
+                         {"withdrawals", to_json(report.withdrawals)},
                          {"epsilon", report.spent.epsilon},
                          {"epsilon_rdp", report.spent.rdp.epsilon},
                          {"epsilon_pld", or_null(report.spent.pld)},

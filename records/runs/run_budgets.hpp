@@ -23,9 +23,7 @@ struct HospitalBudget {
   Hash256 head{};
 
   /// Returns whose figures these are, such as "anna" or "anna, cohort 2025".
-  std::string subject() const {
-    return report.names_cohort() ? name + ", cohort " + report.cohort : name;
-  }
+  std::string subject() const;
 };
 
 /// Opens and verifies every hospital's ledger. A ledger that does not exist although the record

@@ -4,6 +4,7 @@ import json
 import math
 import shutil
 import unittest
+from collections.abc import Sequence
 from contextlib import closing
 from http.client import HTTPConnection
 from pathlib import Path
@@ -119,50 +120,68 @@ class KilledRun(FrontEndTest):
         self.assertIn("clinic", self.succeed("generate", "--run=cut", "--prompt=A rash.").lower())
 
 
-class Federation(StudyTest):
-    sampling = (*EVERY_PATIENT, "--set=run.steps_per_round=1")
-    rounds = 12
+class ServedStudy(StudyTest):
+    """The first hospital has only a client part, and computes through a blind server."""
+
+    def set_up_with_server(self, *flags: str, hospitals: Sequence[str] = HOSPITALS) -> Process:
+        self.create("--server", free_address(), "--set=training.hidden_states=keep",
+                    "--set=encryption.tile_tokens=256", *flags, hospitals=hospitals)
+        self.at("st-anna", "model", "client-part", MODEL, "part", "--study", INVITATION)
+        self.assertNotIn("client part:", self.at("st-anna", *self.acceptance("st-anna")[:-1], "part", "--yes"))
+        for name in hospitals[1:]:
+            self.at(name, *self.acceptance(name), "--yes")
+        self.at("server", "study", "accept", INVITATION, "--role=server", "--model", MODEL, "--yes")
+        self.approve(*hospitals, "server")
+        self.at("server", "study", "accept", "../centre/server.answer")
+        return Process(self, "server", PROGRAM.parent / "server/hippocrypt-server", "server.toml",
+                       "--set=listen.address=127.0.0.1").says("listening on")
 
     def run_of(self, party: str) -> Path:
         return next((self.folder / party).rglob("run.json")).parent
 
+
+class Federation(ServedStudy):
+    sampling = (*EVERY_PATIENT, "--set=run.steps_per_round=1")
+    rounds = 12
+
     def stop_for_want_of_a_hospital(self, *flags: str) -> None:
-        """The budget of one hospital ends in mid-run, and secure aggregation needs all three."""
-        self.set_up(*flags)
+        """The budget of the last hospital ends in mid-run, and secure aggregation needs all three."""
+        self.set_up_with_server(*flags)
         parties = [self.aggregator(), *map(self.join, HOSPITALS[:2]),
                    Process(self, HOSPITALS[2], PROGRAM, "join", f"../centre/{HOSPITALS[2]}.answer", "--first-use",
                            "--set=hospital.budget=1.6")]
         for party in parties:
             self.assertNotEqual(party.process.wait(120), 0, party.log.read_text())
+        self.assertIn(f"--finish {self.run_of('centre').name}", " ".join(parties[0].log.read_text().split()))
 
-    def finish_everywhere(self) -> list[Path]:
-        """One hospital finishes alone, and the others get the model from the coordinator."""
-        self.at("st-anna", "finish", "heart")
-        centre = self.run_of("centre")
-        self.assertIn(f"--resume {centre.name}", " ".join(self.at("centre", "finish", centre).split()))
-        rounds = stored(centre)["rounds"]
-        self.assertIn(rounds, range(1, 8))
-        aggregator = self.aggregator("--resume", str(centre))
-        for process in [*(Process(self, name, PROGRAM, "join", "site.toml") for name in HOSPITALS), aggregator]:
-            process.ends()
-        runs = [self.run_of(party) for party in [*HOSPITALS, "centre"]]
+    def check_one_model(self, parties: Sequence[str]) -> list[Path]:
+        runs = [self.run_of(party) for party in parties]
+        self.assertIn(stored(runs[0])["rounds"], range(1, 8))
         for run in runs:
-            self.assertEqual((stored(run)["status"], stored(run)["rounds"]), ("finished", rounds))
-            self.assertEqual(weights(run), weights(centre))
+            self.assertEqual((stored(run)["status"], stored(run)["rounds"]), ("finished", stored(runs[0])["rounds"]))
+            self.assertEqual(weights(run), weights(runs[0]))
         return runs
 
-    def test_all_parties_get_one_model_with_the_epsilon_of_its_rounds(self) -> None:
-        self.stop_for_want_of_a_hospital("--set=evaluation.epsilon=0")
-        for run in self.finish_everywhere():
+    def test_the_coordinator_finishes_without_a_hospital_that_never_returns(self) -> None:
+        self.stop_for_want_of_a_hospital("--set=evaluation.epsilon=1")
+        aggregator = self.aggregator("--finish", "heart")
+        for process in [Process(self, name, PROGRAM, "join", "site.toml") for name in HOSPITALS[:2]]:
+            process.ends()
+        aggregator.process.terminate()
+        aggregator.ends()
+        for run in self.check_one_model([*HOSPITALS[:2], "centre"]):
             steps = stored(run)["rounds"] + 1 + SPARE_STEPS
             self.assertAlmostEqual(stated_epsilon(run), exact_epsilon(run, steps), delta=0.01)
 
-    def test_a_study_with_scores_keeps_its_planned_epsilon(self) -> None:
-        self.stop_for_want_of_a_hospital()
-        self.assertEqual([stated_epsilon(run) for run in self.finish_everywhere()], [3] * 4)
+    def test_each_party_finishes_alone_and_scores_between_rounds_keep_the_planned_epsilon(self) -> None:
+        self.stop_for_want_of_a_hospital("--set=evaluation.epsilon=1", "--set=evaluation.every=4")
+        for party in HOSPITALS:
+            self.at(party, "finish", "heart")
+        self.at("centre", "finish", self.run_of("centre"))
+        self.assertEqual([stated_epsilon(run) for run in self.check_one_model([*HOSPITALS, "centre"])], [3] * 4)
 
     def test_the_study_goes_on_after_a_withdrawal(self) -> None:
-        self.set_up()
+        self.set_up_with_server()
         aggregator, first = self.aggregator(), self.join("st-anna")
         first.runs_until(lambda: any(self.folder.glob("st-anna/**/rounds.state")))
         first.process.kill()
@@ -172,8 +191,9 @@ class Federation(StudyTest):
         said = [process.ends() for process in [*hospitals, aggregator]]
         self.assertEqual(["withdraw" in text for text in said], [True, False, False, False])
         self.assertIn("continues without 1 patient", said[0])
-        own = stored(self.run_of("st-anna"))["hospitals"][0]
-        self.assertAlmostEqual(own["epsilon"], exact_epsilon(self.run_of("st-anna"), own["steps"]), delta=0.01)
+        for run in map(self.run_of, HOSPITALS):
+            own = stored(run)["hospitals"][0]
+            self.assertAlmostEqual(own["epsilon"], exact_epsilon(run, own["steps"]), delta=0.01)
 
     def test_a_waiting_run_reserves_its_budget_until_it_is_killed(self) -> None:
         self.set_up()
@@ -188,26 +208,35 @@ class Federation(StudyTest):
         self.assertEqual(list((self.folder / "st-anna/accounts/reservations/st-anna").iterdir()), [])
 
 
-class ClientPart(StudyTest):
+class ClientPart(ServedStudy):
     sampling = EVERY_PATIENT
 
+    def write_notes(self, file: str, ward: str = "", patients: int = 90) -> None:
+        parts = ["eye", "ear", "knee"]
+        rows = [f"{ward}p{i},Bed {i}: a sore {parts[i % 3]}.,{parts[i % 3]} clinic" for i in range(patients)]
+        (self.folder / file).write_text("\n".join(["patient_id,input,answer", *rows]))
+
+    def test_accepting_warns_of_a_part_that_does_not_fit(self) -> None:
+        self.create("--server", free_address(), "--set=training.hidden_states=keep", hospitals=["st-anna"])
+        for flag, warning in (("--local-layers=0", "0 of the 1 layers"), ("--exact-channels=3", "3 exact channels")):
+            self.at("st-anna", "model", "client-part", MODEL, "part", flag)
+            said = self.at("st-anna", *self.acceptance("st-anna")[:-1], "part", "--yes")
+            self.assertRegex(" ".join(said.split()), f"client part: .*{warning}.* --study FILE")
+
     def test_its_run_reaches_the_blind_server_without_a_flag_and_says_when_that_is_gone(self) -> None:
-        self.at("st-anna", "model", "client-part", MODEL, "part", "--local-layers=1")
-        self.create("--server", free_address(), "--backend=encrypted", "--set=training.hidden_states=keep",
-                    "--set=encryption.local_layers=1", "--set=encryption.tile_tokens=256", hospitals=["st-anna"])
-        self.at("st-anna", *self.acceptance("st-anna")[:-1], "part", "--yes")
-        self.at("server", "study", "accept", INVITATION, "--role=server", "--model", MODEL, "--yes")
-        self.approve("st-anna", "server")
-        self.at("server", "study", "accept", "../centre/server.answer")
-        server = Process(self, "server", PROGRAM.parent / "server/hippocrypt-server", "server.toml",
-                         "--set=listen.address=127.0.0.1").says("listening on")
+        self.task = ("--task=generation", "--set=adapter.frozen_factor=[]", "--set=task.max_answer_tokens=6")
+        server = self.set_up_with_server("--backend=encrypted", "--set=encryption.local_layers=1",
+                                         "--set=training.max_note_tokens=48", "--set=training.max_patient_tokens=48",
+                                         hospitals=["st-anna"])
         aggregator = self.aggregator()
-        self.assertNotIn("train --internal", self.join("st-anna").ends())
+        said = " ".join(self.join("st-anna").ends().split())
+        self.assertNotIn("train --internal", said)
+        self.assertIn("a model of the answers that ignores the note", said)
         aggregator.ends()
         self.at("st-anna", "generate", "--run=heart", "--prompt=The ward", "--max-tokens=2")
 
         port = free_address().partition(":")[2]
-        service = Process(self, "st-anna", PROGRAM, "serve", "--run=heart", "--port", port, "--kind=drug")
+        service = Process(self, "st-anna", PROGRAM, "serve", "--run=heart", "--port", port)
         service.says("serving:")
         self.assertEqual(readiness(port), 200)
         server.process.kill()

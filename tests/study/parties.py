@@ -16,7 +16,7 @@ from program import MODEL, PROGRAM
 
 HOSPITALS = ["st-anna", "riverside", "northgate"]
 INVITATION = "../centre/heart.invitation"
-SMALL = ["--model", str(MODEL), "--task", "none", "--epsilon", "3", "--patients", "50",
+SMALL = ["--model", str(MODEL), "--epsilon", "3", "--patients", "50",
          "--set", "adapter.blocks=last:1", "--set", "training.max_note_tokens=16",
          "--set", "training.max_patient_tokens=16"]
 # Without sampling, epsilon has a closed form. With it, every command searches for the noise anew.
@@ -72,6 +72,7 @@ class Process:
 
 class StudyTest(FrontEndTest):
     sampling: tuple[str, ...] = ()
+    task: tuple[str, ...] = ("--task", "none")
     rounds = 2
 
     def at(self, party: str, *arguments: str | Path) -> str:
@@ -79,7 +80,7 @@ class StudyTest(FrontEndTest):
 
     def create(self, *flags: str, hospitals: Sequence[str] = HOSPITALS) -> str:
         return self.at("centre", "study", "create", "heart", "--aggregator", free_address(), "--hospital", *hospitals,
-                       *SMALL, f"--rounds={self.rounds}", *self.sampling, *flags)
+                       *SMALL, *self.task, f"--rounds={self.rounds}", *self.sampling, *flags)
 
     def acceptance(self, name: str, file: str = INVITATION) -> list[str]:
         """Returns the command with which a hospital reviews an invitation."""

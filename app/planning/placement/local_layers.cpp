@@ -11,6 +11,43 @@
 
 namespace hippocrypt::app {
 
+std::size_t study_local_layers(const federation::FederationConfig& config,
+                               const model::ModelConfig& shape) {
+  const std::size_t layers = shape->blocks;
+  if (!config.encryption.is_automatic()) return layers - config.encryption.blocks_at_server(layers);
+  const std::size_t first = config.adapter.first_block(layers);
+  return config.has_head() || config.encryption.blind_head || first == 0 ? 0 : layers - first;
+}
+
+std::string client_part_misfit(const federation::FederationConfig& config, bool has_server) {
+  const std::filesystem::path& part = config.model.path;
+  if (!model::is_hospital_part(part)) return {};
+  if (!has_server || !config.encryption.uses_server()) {
+    return part.string() +
+           " cannot train without a blind server, and this study uses none; give the whole model";
+  }
+  const auto opened = model::load_hospital_part(part);
+  if (!opened) return opened.error().detail;
+  const std::size_t channels = config.encryption.exact_channels;
+  const std::size_t held = model::count_home_blocks(part, opened->model.config);
+  const std::size_t wanted = study_local_layers(config, opened->model.config);
+  std::string cause;
+  if (channels > 0 && opened->part.exact_channels != channels) {
+    cause = fmt::format("has {} exact channels and the study needs {}, so the run will not start",
+                        opened->part.exact_channels, channels);
+  } else if (held < wanted) {
+    cause = fmt::format(
+        "has {} of the {} layers that this hospital should compute, so every step will cross the "
+        "blind server, with many times the traffic",
+        held, wanted);
+  }
+  if (cause.empty()) return {};
+  return fmt::format(
+      "{} {}; make it again with `hippocrypt model client-part MODEL {} --study FILE`, "
+      "giving the invitation or the federation's file",
+      part.string(), cause, part.string());
+}
+
 std::string fit_local_layers(federation::FederationConfig& config) {
   std::uint32_t& layers = config.encryption.local_layers;
   if (layers == 0 || !model::is_hospital_part(config.model.path)) return {};

@@ -76,7 +76,7 @@ class CohortSelector {
     } else if (is_real && !withdrawn_.empty()) {
       HIPPOCRYPT_TRY_VOID(warn_of_unknown_ids(reading.id_forms));
     }
-    reading.used = patients_in(selected_.digests);
+    reading.used = selected_.digests;
     if (is_real) selected_.check.reading = std::make_shared<const Reading>(std::move(reading));
     if (file_.notes.size() == all_notes) return std::move(selected_);
     notes::split_remaining_patients(file_.notes, file_.report);

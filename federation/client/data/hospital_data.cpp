@@ -316,6 +316,7 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
       HIPPOCRYPT_TRY(auto sequences, consume(file.notes[at], cut));
       for (auto& sequence : sequences) evaluation.add(data.heldout, std::move(sequence));
     }
+    data.heldout_patients.resize(data.heldout.size(), patient.front());
   }
   gather_cases(codec.task, data.heldout);
   if (data.train.empty() && !may_be_empty) return no_usable_note(name, cut);

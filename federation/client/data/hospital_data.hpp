@@ -70,6 +70,8 @@ struct HospitalData {
   }
   /// Every sequence continues these public tokens of the task's examples.
   task::TokenIds prefix = {};
+  /// Numbers the patient of each held-out sequence of a decoder.
+  std::vector<std::uint32_t> heldout_patients = {};
 };
 
 /// Tokenises and cuts the notes that errors call `name`, and frees each text as it becomes tokens.

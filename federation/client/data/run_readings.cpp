@@ -4,6 +4,7 @@
 
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
+#include "base/sort_by_hash.hpp"
 #include "federation/common/versioned_json.hpp"
 #include "privacy/registry/hospital_account.hpp"
 
@@ -70,8 +71,27 @@ privacy::TextIndex index_of_notes(const privacy::TagKeys& keys, std::span<const 
   return privacy::TextIndex{std::move(texts)};
 }
 
-Status record_reading(const std::filesystem::path& home, const RecordedRun& run,
-                      const Reading& reading) {
+privacy::NoteTags tags_of_used_patients(const privacy::TagKeys& keys, const Reading& reading) {
+  std::vector<std::pair<std::uint64_t, std::uint64_t>> texts(reading.used.size());
+  keys.for_each_index(texts.size(), [&](const privacy::TagKeys& own, std::size_t i) {
+    texts[i] = {own.patient(reading.used[i].patient), reading.used[i].whole.tag};
+  });
+  sort_by_hash(texts, [](const auto& text) { return text.first; });
+  privacy::NoteTags tags;
+  for (const auto& [patient, text] : texts) {
+    if (tags.certain.empty() || tags.certain.back() != patient) {
+      tags.certain.push_back(patient);
+      tags.likely.push_back(patient);
+    }
+    tags.likely.back() += text;
+  }
+  tags.likely = keys.patients(tags.likely);
+  tags.settle();
+  return tags;
+}
+
+Result<privacy::NoteTags> record_reading(const std::filesystem::path& home, const RecordedRun& run,
+                                         const Reading& reading) {
   HIPPOCRYPT_TRY_VOID(privacy::HospitalAccount::check_home(home));
   HIPPOCRYPT_TRY(auto registry, privacy::RegistryFile::open(home));
   RecordedRun placed = run;
@@ -79,15 +99,16 @@ Status record_reading(const std::filesystem::path& home, const RecordedRun& run,
   if (!run.notes.empty()) placed.notes = absolute_place(run.notes);
   const privacy::TagKeys keys{registry.key};
   const privacy::TextIndex index = index_of_notes(keys, reading.notes);
-  privacy::NoteTags used{keys.patients(reading.used), {}};
-  used.settle();
-  return registry.database.in_transaction([&]() -> Status {
+  privacy::NoteTags used = tags_of_used_patients(keys, reading);
+  const auto store = [&]() -> Status {
     HIPPOCRYPT_TRY_VOID(index.add_to(home, run.hospital));
     HIPPOCRYPT_TRY_VOID(
         privacy::add_tags(id_forms_file(home, run.hospital), {reading.id_forms, {}}));
-    HIPPOCRYPT_TRY_VOID(privacy::add_tags(file_of_run(home, placed, ".tags"), used));
+    HIPPOCRYPT_TRY_VOID(privacy::add_tags(file_of_run(home, placed, ".tags"), {used.certain, {}}));
     return write_recorded_run(file_of_run(home, placed, ".json"), placed);
-  });
+  };
+  HIPPOCRYPT_TRY_VOID(registry.database.in_transaction(store));
+  return used;
 }
 
 Result<std::vector<RecordedRun>> recorded_runs(const std::filesystem::path& home,

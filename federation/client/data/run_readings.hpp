@@ -18,7 +18,7 @@ namespace hippocrypt::federation {
 /// Describes an export as a run has read it.
 struct Reading {
   std::vector<NoteDigest> notes = {};  ///< of all cohorts, without patients who have withdrawn
-  privacy::PatientTags used = {};      ///< the patients whom the run has not left out
+  std::vector<NoteDigest> used = {};   ///< of the patients whom the run has not left out
   IdForms id_forms = {};
 };
 
@@ -34,10 +34,13 @@ struct RecordedRun {
 /// Returns the index of one export's notes.
 privacy::TextIndex index_of_notes(const privacy::TagKeys& keys, std::span<const NoteDigest> notes);
 
-/// Adds the run and its reading to the home, which it creates if need be. Errors also: those of
-/// HospitalAccount::check_home and RegistryFile::open.
-Status record_reading(const std::filesystem::path& home, const RecordedRun& run,
-                      const Reading& reading);
+/// Returns a certain tag for each used patient's ID, and a likely one for the ID with all texts.
+privacy::NoteTags tags_of_used_patients(const privacy::TagKeys& keys, const Reading& reading);
+
+/// Adds the run and its reading to the home, which it creates if need be, and returns
+/// tags_of_used_patients. Errors also: those of HospitalAccount::check_home and RegistryFile::open.
+Result<privacy::NoteTags> record_reading(const std::filesystem::path& home, const RecordedRun& run,
+                                         const Reading& reading);
 
 Result<std::vector<RecordedRun>> recorded_runs(const std::filesystem::path& home,
                                                const std::string& hospital);

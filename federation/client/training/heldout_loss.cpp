@@ -30,11 +30,11 @@ std::vector<DataUnit> heldout_parts(const std::vector<TokenSequence>& sequences,
 
 }  // namespace
 
-Result<double> heldout_loss_of(LocalSite& site, const std::vector<float>& values, WorkKind kind,
-                               const WorkListener& listener) {
-  if (site.config().evaluation.counts_patients()) return std::numeric_limits<double>::quiet_NaN();
+Result<LossSum> heldout_loss_of(LocalSite& site, const std::vector<float>& values, WorkKind kind,
+                                const WorkListener& listener) {
+  if (site.config().evaluation.counts_patients()) return LossSum{};
   HIPPOCRYPT_TRY(const auto stored, site.model().stored_heldout_loss(values, site.heldout()));
-  if (stored) return stored->mean();
+  if (stored) return *stored;
   const auto parts = heldout_parts(site.heldout(), site.model().asks_server
                                                        ? std::numeric_limits<std::size_t>::max()
                                                        : heldout_part_tokens);
@@ -46,11 +46,12 @@ Result<double> heldout_loss_of(LocalSite& site, const std::vector<float>& values
     HIPPOCRYPT_TRY(const LossSum sum, site.model().sum_losses(values, part.sequences));
     all.loss += sum.loss;
     all.tokens += sum.tokens;
+    all.of_tokens.insert(all.of_tokens.end(), sum.of_tokens.begin(), sum.of_tokens.end());
     report.tokens = part.token_count();
     report.done += report.tokens;
     if (listener) listener(report);
   }
-  return all.mean();
+  return all;
 }
 
 }  // namespace hippocrypt::federation

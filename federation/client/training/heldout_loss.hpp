@@ -8,10 +8,10 @@
 
 namespace hippocrypt::federation {
 
-/// Returns the mean loss of a learned token, without the notes whose loss is not finite.
+/// Sums the losses of the learned tokens, without the notes whose loss is not finite.
 /// Local compute takes the notes in parts and reports
 /// after each; a blind server gets them in one padded batch. Errors: those of the oracle.
-Result<double> heldout_loss_of(LocalSite& site, const std::vector<float>& values, WorkKind kind,
-                               const WorkListener& listener);
+Result<LossSum> heldout_loss_of(LocalSite& site, const std::vector<float>& values, WorkKind kind,
+                                const WorkListener& listener);
 
 }  // namespace hippocrypt::federation

@@ -196,6 +196,9 @@ Result<LossSum> LocalModel::sum_losses(const std::vector<float>& values,
   LossSum sum;
   for (std::size_t s = 0; s < sequences.size(); ++s)
     count_loss(*this, batch.weighted_loss(s, report), sequences[s].predicted(), sum);
+  for (std::size_t token = 0; !sequences.empty() && token < batch.tokens(); ++token) {
+    if (batch.packed.loss_weight[token] != 0) sum.of_tokens.push_back(report.nll[token]);
+  }
   return sum;
 }
 

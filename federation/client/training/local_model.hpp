@@ -22,6 +22,8 @@ namespace hippocrypt::federation {
 struct LossSum {
   double loss = 0;
   std::size_t tokens = 0;
+  std::vector<float> of_tokens = {};  ///< of a decoder's learned tokens, also if not finite
+
   double mean() const {
     return tokens > 0 ? loss / static_cast<double>(tokens)
                       : std::numeric_limits<double>::quiet_NaN();

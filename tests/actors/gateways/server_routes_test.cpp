@@ -229,6 +229,23 @@ TEST(ServerRoutesTest, TheDeadlineEndsWhatWaitsAndSaysWhy) {
   EXPECT_EQ(said(rig.answers.at("younger")), "a reply");
 }
 
+TEST(ServerRoutesTest, PatienceEndsOnlyTheWaitForALostServer) {
+  ServerRoutes routes{{.servers = {{"one:1", {}}}, .note = {}, .patience = 20s}};
+  routes.up(0, std::make_shared<RecordingLink>());
+  std::optional<SharedBytes> answer;
+  const ServerRoutes::Clock::time_point began{};
+  routes.ask(
+      request_for(0), [&answer](SharedBytes reply) { answer = std::move(reply); }, began);
+  routes.expire(began + 100s);
+  routes.cut(0, {Errc::unavailable, "it was killed"});
+  routes.expire(began + 101s);
+  routes.expire(began + 120s);
+  EXPECT_FALSE(answer);
+  routes.expire(began + 121s);
+  EXPECT_THAT(said(answer.value_or(SharedBytes{Bytes{42}})),
+              HasSubstr("has not been reachable for 20 s: it was killed"));
+}
+
 TEST(ServerRoutesTest, ADeadlineMakesRoomForTheNext) {
   Rig rig;
   const auto low = rig.up(0);
