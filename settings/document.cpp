@@ -10,6 +10,7 @@
 #include "base/utf8.hpp"
 #include "model/files/json.hpp"
 #include "settings/config_text.hpp"
+#include "settings/factor_file.hpp"
 #include "settings/suggest.hpp"
 
 namespace hippocrypt::app {
@@ -99,12 +100,13 @@ bool remove_below(toml::node& node, std::span<const std::string> parts) {
 
 Result<Document> Document::load(const std::filesystem::path& path,
                                 std::span<const std::string> overrides) {
-  Result<std::string> text = read_config_text(path, max_config_bytes);
+  Result<std::string> text = read_config_with_factor(path);
   if (!text.has_value()) {
     if (text.error().code == Errc::not_found)
       return invalid(path.string() +
                      ": no such file; give the path of a configuration (TOML), or the name of an "
                      "example; 'hippocrypt config example' lists them");
+    if (text.error().code == Errc::invalid_config) return text.error();
     return invalid("the configuration cannot be read: " + text.error().detail);
   }
   return parse(*text, path, overrides);

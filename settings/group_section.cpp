@@ -33,6 +33,15 @@ void check_deal(SectionReader& reader, const GroupConfig& group) {
   if (reader.has("patients") && reader.has("share")) {
     reader.complain("share", "sets the same thing as patients; give only one of the two");
   }
+  if (reader.has("dirichlet") && reader.has("skew"))
+    reader.complain("skew",
+                    "is another kind of label skew than dirichlet; give only one of the two");
+  for (const char* key : {"patients", "share"}) {
+    if (!deal.has_free_sizes() || !reader.has(key)) continue;
+    reader.complain(key,
+                    "has no effect, because the column's values decide the hospitals' sizes; "
+                    "leave it out, or use skew for hospitals of fixed sizes");
+  }
   if (deal.share * static_cast<double>(group.count) > 1 + 1e-9) {
     reader.complain("share",
                     fmt::format("count ({}) times share ({:g}) is more than the whole pool",
@@ -94,6 +103,14 @@ Status check_against(const Document& document, std::size_t position, const Group
                                                  "; choose another name for the group");
     }
     const auto& pool = group.each.deal.pool;
+    const bool divides_alone = hospital.deal.has_free_sizes() || group.each.deal.has_free_sizes() ||
+                               hospital.deal.partition_by != group.each.deal.partition_by;
+    if (divides_alone && std::ranges::find_first_of(pool, hospital.deal.pool) != pool.end()) {
+      return document.problem(key + ".notes",
+                              "are also those of the group " + hospital.deal.group +
+                                  ", which only works with fixed sizes and the same partition_by; "
+                                  "merge the groups, or give each its own files");
+    }
     if (!hospital.deal.pool.empty()) continue;
     if (std::find(pool.begin(), pool.end(), hospital.notes) == pool.end()) continue;
     return document.problem(key + ".notes", hospital.notes.string() + " belongs to hospital " +

@@ -11,6 +11,7 @@
 #include "federation/common/settings/row.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/open_weights.hpp"
+#include "settings/factor_file.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -113,7 +114,7 @@ Status save_toml(const std::filesystem::path& path, const toml::table& file) {
   }
   const std::string text =
       "# `hippocrypt config explain KEY` explains a setting.\n" + toml_file_text(file);
-  return write_file_atomically(path, as_bytes(text));
+  return write_config_text(path, text);
 }
 
 std::vector<std::string> listed_hospitals(const toml::table& file) {

@@ -82,6 +82,7 @@ Plan public_plan(const app::RunPlan& forecast) {
   out.peak_memory_bytes = forecast.peak_bytes();
   if (forecast.calibration) out.seconds = forecast.run_seconds();
   out.text = app::plan_text(forecast);
+  out.summary = app::plan_summary(forecast);
   std::ostringstream text;
   app::print_json(text, app::plan_json(forecast));
   out.json = text.str();

@@ -6,6 +6,7 @@
 
 #include "base/text_table.hpp"
 #include "common/json_output.hpp"
+#include "common/text_wrap.hpp"
 #include "privacy/statement/figures.hpp"
 
 namespace hippocrypt::app {
@@ -44,12 +45,26 @@ std::string shown_check_name(const std::string& name) {
   return name == "lot size variance" ? "batch size variance" : name;
 }
 
+const char* result_word(const AuditedCheck& check) {
+  if (!check.passed()) return "FAIL";
+  return check.can_fail() ? "PASS" : "no test";
+}
+
+std::string outcome_text(const AuditReport& report) {
+  const auto count = [&report](std::string_view word) {
+    return std::ranges::count(report.checks, word, result_word);
+  };
+  const auto passed = count("PASS"), failed = count("FAIL"), others = count("no test");
+  if (failed > 0) return fmt::format("{} of {} checks FAILED", failed, passed + failed);
+  if (others == 0 && report.not_private.empty()) return fmt::format("all {} checks passed", passed);
+  return fmt::format("{} of the {} checks that can fail passed", passed, passed);
+}
+
 std::string check_table(const AuditReport& report) {
   TextTable table{{{"hospital"}, {"check"}, {"result"}, {"p", Align::right}, {"figures"}}};
   for (const AuditedCheck& check : report.checks) {
     const double p = check.result.p_value;
-    table.add_row({check.hospitals, shown_check_name(check.result.name),
-                   check.passed() ? "PASS" : "FAIL",
+    table.add_row({check.hospitals, shown_check_name(check.result.name), result_word(check),
                    p >= 1 ? std::string{"-"} : fmt::format("{:.2g}", p), check.result.finding});
   }
   return table.str();
@@ -105,18 +120,18 @@ std::string audit_text(const AuditReport& report) {
   }
   if (!report.skipped.empty()) text += '\n';
   for (const std::string& skipped : report.skipped) text += "not audited: " + skipped + '\n';
-  const auto failed = static_cast<std::size_t>(
-      std::count_if(report.checks.begin(), report.checks.end(),
-                    [](const AuditedCheck& check) { return !check.passed(); }));
+  if (!std::ranges::all_of(report.checks, &AuditedCheck::can_fail)) {
+    text +=
+        "\nno test: even a perfect attack on this sample would not contradict the run's epsilon, "
+        "so only the figures count\n";
+  }
   text += fmt::format(
       "\n{} in {:.1f} s; a correct mechanism fails with a probability of at most {:g}.\n",
-      failed == 0 ? fmt::format("all {} checks passed", report.checks.size())
-                  : fmt::format("{} of {} checks FAILED", failed, report.checks.size()),
-      report.seconds, report.significance);
-  text +=
-      "An audit can refute a claim and never confirm one: a pass means that these attacks found "
-      "nothing.\n";
-  return text;
+      outcome_text(report), report.seconds, report.significance);
+  if (!report.not_private.empty()) return text + wrap_text(without_controls(report.not_private));
+  return text +
+         "An audit can refute a claim and never confirm one: a pass means that these attacks found "
+         "nothing.\n";
 }
 
 nlohmann::ordered_json audit_json(const AuditReport& report) {
@@ -127,6 +142,7 @@ nlohmann::ordered_json audit_json(const AuditReport& report) {
                       {"p_value", check.result.p_value},
                       {"threshold", check.threshold},
                       {"passed", check.passed()},
+                      {"can_fail", check.can_fail()},
                       {"finding", check.result.finding}});
   }
   nlohmann::ordered_json epsilons = nlohmann::ordered_json::array();
@@ -137,6 +153,7 @@ nlohmann::ordered_json audit_json(const AuditReport& report) {
           {"delta", report.delta},
           {"significance", report.significance},
           {"passed", report.passed()},
+          {"not_private", !report.not_private.empty()},
           {"checks", std::move(checks)},
           {"epsilon", std::move(epsilons)},
           {"membership", std::move(memberships)},

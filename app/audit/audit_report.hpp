@@ -18,6 +18,7 @@ struct AuditedCheck {
   double threshold = 0;  ///< passes where p_value is at least this
 
   bool passed() const { return result.passes(threshold); }
+  bool can_fail() const { return result.least_p_value < threshold; }
 };
 
 struct AuditReport {
@@ -38,6 +39,7 @@ struct AuditReport {
   std::vector<Membership> memberships;
   std::vector<std::string> skipped;  ///< what was not audited, and why
   double seconds = 0;
+  std::string not_private;  ///< is the headline of a model that is not private, and else empty
 
   void add(const std::string& hospitals, std::vector<privacy::audit::CheckResult> results);
   /// Divides the significance: half among the bounds on epsilon, which need it, half among all

@@ -18,8 +18,9 @@
 #include "federation/common/run_record.hpp"
 #include "model/files/open_weights.hpp"
 #include "privacy/ledger/ledger.hpp"
-#include "privacy/statement/collusion_wording.hpp"
+#include "privacy/statement/wording.hpp"
 #include "records/runs/invocation.hpp"
+#include "records/runs/run_result.hpp"
 #include "records/runs/trained_notes.hpp"
 #include "settings/run_lookup.hpp"
 
@@ -69,6 +70,9 @@ class RunAudit {
       return Error{Errc::out_of_range, "there is nothing to audit: " + report_.skipped.front()};
     }
     report_.set_thresholds();
+    const privacy::Statement model = statement_of_run(record_, folder_);
+    if (model.status == privacy::StatementStatus::not_private)
+      report_.not_private = headline(model);
     report_.seconds = seconds_since(begin);
     return std::move(report_);
   }

@@ -23,18 +23,6 @@ Status change(Document& document, const Changes& changes) {
   return {};
 }
 
-/// Noise and budgets then follow from this epsilon alone.
-Status set_epsilon(Document& document, double epsilon) {
-  for (const char* key : {"privacy.epsilon", "privacy.noise_multiplier", "privacy.budget",
-                          "hospital.budget", "group.budget", "privacy.collusion_budget",
-                          "hospital.collusion_budget", "group.collusion_budget"}) {
-    document.remove(key);
-  }
-  if (std::isinf(epsilon)) document.remove("privacy.noise");  // There is no noise to share.
-  return document.apply(std::isinf(epsilon) ? "privacy.noise_multiplier=0"
-                                            : fmt::format("privacy.epsilon={}", epsilon));
-}
-
 Result<Arm> make_arm(const Comparison& comparison, const ArmSection& section,
                      std::optional<double> epsilon) {
   HIPPOCRYPT_TRY(Document document, Document::load(comparison.config, {}));
@@ -64,6 +52,17 @@ Error at_place(const std::string& place, Error error) {
 }
 
 }  // namespace
+
+Status set_epsilon(Document& document, double epsilon) {
+  for (const char* key : {"privacy.epsilon", "privacy.noise_multiplier", "privacy.budget",
+                          "hospital.budget", "group.budget", "privacy.collusion_budget",
+                          "hospital.collusion_budget", "group.collusion_budget"}) {
+    document.remove(key);
+  }
+  if (std::isinf(epsilon)) document.remove("privacy.noise");  // There is no noise to share.
+  return document.apply(std::isinf(epsilon) ? "privacy.noise_multiplier=0"
+                                            : fmt::format("privacy.epsilon={}", epsilon));
+}
 
 Result<Arms> make_arms(const Comparison& comparison) {
   const auto base = make_arm(comparison, {}, {});

@@ -4,6 +4,7 @@
 
 #include "base/file.hpp"
 #include "common/shipped_files.hpp"
+#include "inference/scoring/evaluation.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/open_weights.hpp"
 #include "settings/section_reader.hpp"
@@ -168,7 +169,9 @@ Result<std::vector<Measure>> measures_named(const std::vector<std::string>& keys
 Status fit_measures_to_task(const task::TaskConfig& task, Comparison& comparison) {
   const bool has_rouge = count_layout(task).kind == task::CountKind::rouge;
   std::vector<std::string> keys;
-  if (has_rouge && comparison.has_default_measures) keys = {"rouge", "content"};
+  if (comparison.has_default_measures && task_measure_name(task) != nullptr && task.terms->empty())
+    keys =
+        has_rouge ? std::vector<std::string>{"rouge", "content"} : std::vector<std::string>{"f1"};
   for (const Measure& measure : comparison.measures) {
     const std::string key = measure.key;
     if (!has_rouge && (key == "rouge" || key == "content"))

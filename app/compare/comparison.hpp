@@ -9,10 +9,11 @@
 
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/result.hpp"
+#include "settings/document.hpp"
 
 namespace hippocrypt::app::compare {
 
-inline constexpr std::uint32_t fewest_seeds = 2, most_seeds = 10'000;
+inline constexpr std::uint32_t fewest_seeds = 1, most_seeds = 10'000;
 
 enum class MeasureKind : std::uint8_t { loss, f1, accuracy, epsilon, bytes, seconds };
 
@@ -76,7 +77,8 @@ Result<Comparison> read_comparison(const std::filesystem::path& file);
 /// Errors: invalid_config (an unknown key, or none).
 Result<std::vector<Measure>> measures_named(const std::vector<std::string>& keys);
 
-/// Takes ROUGE as the F1 of the task generation, and by default also its content score. Errors:
+/// By default adds the task's own measure. For the task generation, that is ROUGE with its content
+/// score. Errors:
 /// invalid_config (one of them is asked of another task).
 Status fit_measures_to_task(const task::TaskConfig& task, Comparison& comparison);
 
@@ -91,6 +93,9 @@ struct Arms {
   federation::FederationConfig base;  ///< with the changes that all arms have
   std::vector<Arm> all;               ///< section by section, and within each by epsilon
 };
+
+/// Makes noise and budgets follow from this epsilon alone, which is infinite for no noise.
+Status set_epsilon(Document& document, double epsilon);
 
 /// Errors: invalid_config (an arm's settings, fewer than two arms, notes of patients).
 Result<Arms> make_arms(const Comparison& comparison);

@@ -8,6 +8,7 @@
 
 #include "app/compare/statistics.hpp"
 #include "base/text_table.hpp"
+#include "common/text_wrap.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "privacy/statement/spending.hpp"
@@ -47,10 +48,15 @@ void add_test(const Measure& measure, const PairedTest& test, std::vector<std::s
   if (test.differs()) {
     cells.emplace_back(is_higher == is_more_better ? "better" : "worse");
   } else if (test.detectable > 0) {
-    cells.push_back("unclear; " + number_text(measure, test.detectable) + " would show");
+    cells.push_back("unclear; the test needs a difference of " +
+                    number_text(measure, test.detectable));
   } else {
     cells.emplace_back(test.difference.mean == 0 ? "equal" : "unclear");
   }
+}
+
+bool is_tested(const MeasureValues& taken) {
+  return taken.measure.is_random() && taken.values.front().size() > 1;
 }
 
 Json estimate_json(const Estimate& value) {
@@ -62,9 +68,10 @@ Json estimate_json(const Estimate& value) {
 
 Json measure_json(const MeasureValues& taken, std::size_t arm) {
   Json out = estimate_json(estimate(taken.values[arm]));
+  if (taken.values[arm].size() == 1) out["low"] = out["high"] = out["spread"] = nullptr;
   out["values"] = taken.values[arm];
   if (taken.measure.is_quality()) out["before"] = taken.before[arm];
-  if (arm == 0 || !taken.measure.is_random()) return out;
+  if (arm == 0 || !is_tested(taken)) return out;
   const PairedTest test = against_first(taken.values)[arm - 1];
   out["difference"] = estimate_json(test.difference);
   out["p"] = test.p;
@@ -81,7 +88,7 @@ std::vector<std::vector<std::string>> findings_table(const Arms& arms, const Mea
   if (measure.is_quality()) headings.emplace_back("before");
   headings.emplace_back(measure.title);
   std::vector<PairedTest> tests;
-  if (measure.is_random()) {
+  if (is_tested(taken)) {
     headings.insert(headings.end(), {"difference", "p", "finding"});
     tests = against_first(taken.values);
   }
@@ -90,9 +97,9 @@ std::vector<std::vector<std::string>> findings_table(const Arms& arms, const Mea
     std::vector<std::string> cells{arms.all[i].name};
     if (measure.is_quality()) cells.push_back(number_text(measure, taken.before[i]));
     const Estimate value = estimate(taken.values[i]);
-    cells.push_back(measure.is_random() ? estimate_text(measure, value)
-                                        : number_text(measure, value.mean));
-    if (i > 0 && measure.is_random()) add_test(measure, tests[i - 1], cells);
+    cells.push_back(is_tested(taken) ? estimate_text(measure, value)
+                                     : number_text(measure, value.mean));
+    if (i > 0 && is_tested(taken)) add_test(measure, tests[i - 1], cells);
     cells.resize(headings.size());
     rows.push_back(std::move(cells));
   }
@@ -109,17 +116,22 @@ std::string findings_legend(const Findings& findings) {
     if (const auto second = arm_collusion(arm))
       shared += fmt::format("{}: {} at most.\n", arm.name, collusion_remark(*second));
   }
-  return fmt::format(
-      "The figures are means of {} seeds with their 95 % intervals. Each arm is compared with the "
-      "first,\n"
-      "seed by seed; p is corrected for the number of arms. Where a finding is unclear, the table "
-      "says\n"
-      "what difference this many seeds would show nine times in ten.\n"
-      "Epsilon is what one run spends with secretly sampled batches, {}.\n{}",
-      findings.comparison.seeds,
-      privacy::claim_terms(fmt::format("{:g}", fmt::join(deltas, " or ")),
-                           fmt::format("{}", fmt::join(units, " or "))),
-      shared);
+  const std::uint32_t seeds = findings.comparison.seeds;
+  const std::string basis =
+      seeds == 1
+          ? "Each figure is from a single run, so any difference may be chance. More --seeds "
+            "give intervals and a test."
+          : fmt::format(
+                "The figures are means of {} seeds with their 95 % intervals. Each "
+                "arm is compared with the first, seed by seed; p is corrected for "
+                "the number of arms. An unclear finding names the difference that "
+                "this many seeds detect nine times in ten.",
+                seeds);
+  return fmt::format("{}Epsilon is what one run spends with secretly sampled batches, {}.\n{}",
+                     wrap_text(basis),
+                     privacy::claim_terms(fmt::format("{:g}", fmt::join(deltas, " or ")),
+                                          fmt::format("{}", fmt::join(units, " or "))),
+                     shared);
 }
 
 std::string findings_text(const Findings& findings) {
@@ -136,6 +148,29 @@ std::string findings_text(const Findings& findings) {
     text += table.str() + '\n';
   }
   return text + findings_legend(findings);
+}
+
+std::string findings_csv(const Findings& findings) {
+  const std::vector<double>& epsilons = findings.comparison.epsilons;
+  std::string csv = "arm,hospitals,target_epsilon,seed";
+  for (const MeasureValues& taken : findings.results.measures) {
+    csv += fmt::format(",{}", taken.measure.key);
+    if (taken.measure.is_quality()) csv += fmt::format(",{}_before", taken.measure.key);
+  }
+  for (std::size_t i = 0; i < findings.arms.all.size(); ++i) {
+    const Arm& arm = findings.arms.all[i];
+    const std::string target =
+        epsilons.empty() ? "" : fmt::format("{}", epsilons[i % epsilons.size()]);
+    for (std::uint32_t run = 0; run < findings.comparison.seeds; ++run) {
+      csv += fmt::format("\n{},{},{},{}", csv_text_cell(arm.name), to_string(arm.hospitals), target,
+                         findings.arms.base.run.seed + run);
+      for (const MeasureValues& taken : findings.results.measures) {
+        csv += fmt::format(",{}", taken.values[i][run]);
+        if (taken.measure.is_quality()) csv += fmt::format(",{}", taken.before[i]);
+      }
+    }
+  }
+  return csv + '\n';
 }
 
 Json findings_json(const Findings& findings) {

@@ -1,4 +1,4 @@
-// A comparison as one HTML page, with the charts of a run's report.
+// A comparison's charts, in one HTML page and as pictures.
 
 #include <fmt/format.h>
 
@@ -8,21 +8,28 @@
 
 #include "app/compare/findings.hpp"
 #include "app/compare/statistics.hpp"
+#include "inference/scoring/evaluation.hpp"
 #include "records/page/svg_text.hpp"
-#include "records/report/chart.hpp"
+#include "records/report/chart_picture.hpp"
 #include "records/report/html_parts.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {
 
+std::string axis_label(const Findings& findings, const Measure& measure) {
+  const char* name = task_measure_name(findings.arms.base.task);
+  return measure.key == std::string_view{"f1"} && name != nullptr ? fmt::format("{} in %", name)
+                                                                  : measure.title;
+}
+
 /// A point for each arm, or with several epsilons a curve for each section.
-std::string measure_chart(const Findings& findings, const MeasureValues& taken) {
+LineChart measure_chart(const Findings& findings, const MeasureValues& taken) {
   const Measure& measure = taken.measure;
   const auto& epsilons = findings.comparison.epsilons;
   const bool is_curve = epsilons.size() > 1;
   LineChart chart{.title = measure.title,
                   .x_label = is_curve ? "epsilon (lower is more private)" : "",
-                  .y_label = measure.title,
+                  .y_label = axis_label(findings, measure),
                   .series = {},
                   .from_zero = !measure.is_quality(),
                   .is_joined = is_curve};
@@ -38,14 +45,21 @@ std::string measure_chart(const Findings& findings, const MeasureValues& taken) 
     const std::size_t x = is_curve ? epsilons.size() - 1 - place : place;
     if (place == 0) {
       const std::string& name = findings.comparison.sections[chart.series.size()].name;
-      chart.series.push_back(
-          {is_curve && !name.empty() ? name : "mean with its 95 % interval", {}});
+      const char* points =
+          findings.comparison.seeds > 1 ? "mean with its 95 % interval" : "one run";
+      chart.series.push_back({is_curve && !name.empty() ? name : points, {}});
     }
     const Estimate value = estimate(taken.values[i]);
     chart.series.back().points.push_back(
         {static_cast<double>(x), value.mean * measure.scale, value.margin * measure.scale});
   }
-  return line_chart(chart);
+  const bool is_score = measure.is_quality() && measure.kind != MeasureKind::loss;
+  if (is_score && std::ranges::min(taken.before) == std::ranges::max(taken.before)) {
+    chart.level_name = "before training";
+    chart.levels = {{taken.before.front() * measure.scale, chart.level_name}};
+    chart.from_zero = true;
+  }
+  return chart;
 }
 
 std::string measure_section(const Findings& findings, const MeasureValues& taken) {
@@ -61,11 +75,22 @@ std::string measure_section(const Findings& findings, const MeasureValues& taken
         "This is the model's error on patients whose notes it was not trained on. Lower is "
         "better.");
   }
-  if (taken.measure.is_random()) body += measure_chart(findings, taken);
+  if (taken.measure.is_random()) body += line_chart(measure_chart(findings, taken));
   return html_section(title, body + html_table(columns, {rows.begin() + 1, rows.end()}));
 }
 
 }  // namespace
+
+Result<std::vector<std::string>> write_findings_plots(const Findings& findings,
+                                                      const std::filesystem::path& folder) {
+  std::vector<std::string> keys;
+  for (const MeasureValues& taken : findings.results.measures) {
+    if (!taken.measure.is_random()) continue;
+    keys.emplace_back(taken.measure.key);
+    HIPPOCRYPT_TRY_VOID(write_chart_pictures(measure_chart(findings, taken), folder / keys.back()));
+  }
+  return keys;
+}
 
 std::string findings_page(const Findings& findings) {
   const std::string& title = findings.comparison.title;

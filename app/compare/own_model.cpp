@@ -12,6 +12,7 @@
 #include "notes/bootstrap.hpp"
 #include "records/runs/invocation.hpp"
 #include "records/runs/trained_notes.hpp"
+#include "settings/factor_file.hpp"
 #include "settings/run_lookup.hpp"
 #include "settings/shared_settings.hpp"
 #include "task/config/head_traits.hpp"
@@ -132,7 +133,7 @@ Result<OwnModelFiles> write_own_model_files(const std::filesystem::path& study_r
         fmt::format("{}-{}{}", study.run.name, is_named ? own.name + '-' : "", role);
     settings.insert_or_assign("run", toml::table{{"name", name}});
     auto file = study_run / "internal" / (name + ".toml");
-    HIPPOCRYPT_TRY_VOID(write_file_atomically(file, as_bytes(toml_file_text(settings))));
+    HIPPOCRYPT_TRY_VOID(write_config_text(file, toml_file_text(settings)));
     return file;
   };
   OwnModelFiles files;

@@ -32,10 +32,10 @@ PairedTest paired_test(const std::vector<double>& first, std::vector<double> oth
 }  // namespace
 
 Estimate estimate(std::span<const double> values) {
-  HIPPOCRYPT_CHECK(values.size() >= 2);
+  HIPPOCRYPT_CHECK(!values.empty());
   const auto count = static_cast<double>(values.size());
   const double mean = std::accumulate(values.begin(), values.end(), 0.0) / count;
-  if (!std::isfinite(mean)) return {mean};
+  if (!std::isfinite(mean) || values.size() == 1) return {mean};
   double squares = 0;
   for (const double value : values) squares += (value - mean) * (value - mean);
   const double spread = std::sqrt(squares / (count - 1));

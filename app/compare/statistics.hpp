@@ -13,6 +13,7 @@ struct Estimate {
   double spread = 0;  ///< the standard deviation of one value
   double margin = 0;  ///< the 95 % interval of the mean reaches so far to each side
 };
+/// A single value has no spread and no margin.
 Estimate estimate(std::span<const double> values);
 
 struct PairedTest {

@@ -35,7 +35,7 @@ class EncoderForecast {
     if (inputs_.calibrate && !is_remote()) HIPPOCRYPT_TRY_VOID(calibrate());
     const auto warnings = federation::encryption_warnings(config.encryption);
     out_.warnings = texts_of(warnings);
-    out_.text = text();
+    out_.summary = out_.text = text();
     for (const Notice& warning : warnings) out_.text += warning.line() + '\n';
     std::ostringstream printed;
     print_json(printed, json(warnings));

@@ -252,13 +252,19 @@ std::string warnings_text(const RunPlan& plan) {
 
 }  // namespace
 
-std::string plan_text(const RunPlan& plan) {
+std::string plan_heading(const RunPlan& plan) {
   const auto& run = plan.config.run;
-  std::string text = fmt::format(
+  return fmt::format(
       "{}: {} hospital{}, {} rounds of {} step{}, backend {}, {} trainable parameters\n\n",
       run.name, plan.config.hospitals.size(), command_text(plan), plan.config.training_rounds(),
       run.steps_per_round, run.steps_per_round == 1 ? "" : "s",
       plan.config.encryption.backend_name(), plan.values);
+}
+
+std::string plan_text(const RunPlan& plan) {
+  std::string text = plan_heading(plan);
+  for (const federation::Partition& partition : plan.partitions)
+    text += wrap_text(partition.sentence()) + partition.table() + '\n';
   text += plan_task_text(plan.config.task) + derived_text(plan) + efforts_text(plan) +
           warnings_text(plan) + head_plan_text(plan) + traffic_table(plan);
   if (plan.config.encryption.uses_server()) text += server_text(plan);

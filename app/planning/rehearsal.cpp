@@ -7,6 +7,7 @@
 #include "federation/client/state/account_check.hpp"
 #include "notes/option_table.hpp"
 #include "settings/document.hpp"
+#include "settings/factor_file.hpp"
 #include "settings/load_config.hpp"
 #include "settings/shared_settings.hpp"
 
@@ -121,7 +122,7 @@ Result<Rehearsal> write_rehearsal(const std::filesystem::path& config,
                     patients, planned)));
   }
   const std::string text = rehearsal_header + toml_file_text(simulation.root());
-  HIPPOCRYPT_TRY_VOID(write_file_atomically(rehearsal.file, as_bytes(text)));
+  HIPPOCRYPT_TRY_VOID(write_config_text(rehearsal.file, text));
   rehearsal.notices.push_back(Notice::info(
       "rehearsal", fmt::format("rehearsing with {}, which has the same noise and charges no "
                                "privacy account",

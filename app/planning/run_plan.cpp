@@ -82,6 +82,7 @@ class Outlook {
                        .trained_values = out_.values,
                        .hint_bytes = out_.server.kept_hint_bytes,
                        .adapted_tokens = adapted_tokens_ / out_.hospitals.size()});
+    HIPPOCRYPT_TRY(out_.partitions, notes_.partitions());
     HIPPOCRYPT_TRY(const auto accounts, federation::inspect_accounts(notes_, planned(options_)));
     for (std::size_t i = 0; i < accounts.size(); ++i) out_.hospitals[i].account = accounts[i];
     out_.statement = forecast_statement(
@@ -247,6 +248,7 @@ void add_second_epsilon_to_reason(federation::FederationConfig& config) {
 }  // namespace
 
 std::vector<Notice> hospital_warnings(const RunPlan& plan, std::vector<Notice> warnings) {
+  std::ranges::move(partition_warnings(plan.partitions), std::back_inserter(warnings));
   for (const auto& hospital : plan.hospitals) {
     for (const Notice& warning : hospital.warnings) {
       warnings.emplace_back(warning).text.insert(0, hospital.name + ": ");

@@ -81,6 +81,7 @@ struct RunPlan {
   std::optional<PlacementTable> placement;            ///< none with --no-calibration
   std::vector<federation::FederationConfig> efforts;  ///< as in PlanInputs
   std::optional<LearningAdvice> advice;
+  std::vector<federation::Partition> partitions;
   privacy::Statement statement;  ///< that the model will have at worst
 
   bool is_alone() const { return command == PlannedFor::train; }
@@ -140,6 +141,10 @@ Result<RunPlan> plan_run(PlanInputs options);
 
 /// Appends the warnings of every hospital to `warnings`.
 std::vector<Notice> hospital_warnings(const RunPlan& plan, std::vector<Notice> warnings = {});
+/// Returns the first line of both texts below, and an empty one.
+std::string plan_heading(const RunPlan& plan);
+/// Returns what decides whether to start the run, on one screen.
+std::string plan_summary(const RunPlan& plan);
 /// Tables and sentences.
 std::string plan_text(const RunPlan& plan);
 /// Bytes, seconds and epsilons as numbers; what is not known or has no bound is null.

@@ -10,6 +10,7 @@
 #include "base/text.hpp"
 #include "base/trim.hpp"
 #include "federation/adapter/adapter_record.hpp"
+#include "federation/common/run_settings.hpp"
 #include "federation/common/settings/tables.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/model_sample.hpp"
@@ -44,18 +45,34 @@ std::string model_from_folder(const std::string& spec, const std::filesystem::pa
   return model::is_hub_name(spec) && !is_there(spec) ? spec : from_folder(spec, folder);
 }
 
-std::string hospital_lines(const HospitalName& hospital, const NotesSource& notes,
-                           const std::filesystem::path& folder) {
-  std::string text = fmt::format("\n[[hospital]]\nname = {}\n", toml_string(hospital.name));
-  if (!hospital.title.empty()) text += fmt::format("title = {}\n", toml_string(hospital.title));
-  for (const std::string& line : hospital.lines) text += line + '\n';
-  if (notes.path.empty()) return text;  // They are at the hospital.
+std::string notes_line(const NotesSource& notes, const std::filesystem::path& folder) {
   NotesSource moved{from_folder(notes.path, folder), notes.fields};
   for (const auto option : notes::file_options) {
     std::string& file = moved.fields.*option;
     if (!file.empty()) file = from_folder(file, folder);
   }
-  return text + fmt::format("notes = {}\n", notes_value(moved));
+  return fmt::format("notes = {}\n", notes_value(moved));
+}
+
+std::string hospital_lines(const HospitalName& hospital, const NotesSource& notes,
+                           const std::filesystem::path& folder) {
+  std::string text = fmt::format("\n[[hospital]]\nname = {}\n", toml_string(hospital.name));
+  if (!hospital.title.empty()) text += fmt::format("title = {}\n", toml_string(hospital.title));
+  for (const std::string& line : hospital.lines) text += line + '\n';
+  return notes.path.empty() ? text : text + notes_line(notes, folder);  // They may be elsewhere.
+}
+
+std::string group_lines(const StudyAnswers& answers, const NotesSource& notes,
+                        const std::filesystem::path& folder) {
+  const PartitionAnswers& partition = answers.partition;
+  std::string text =
+      fmt::format("\n[[group]]\nname = \"hospital\"\ncount = {}\n{}",
+                  std::max<std::size_t>(partition.hospitals, 1), notes_line(notes, folder));
+  if (!partition.column.empty()) text += "partition_by = " + toml_string(partition.column) + '\n';
+  if (!partition.dirichlet.empty())
+    text += "dirichlet = " + toml_number(partition.dirichlet) + "  # lower is more uneven\n";
+  if (!answers.setting("simulation.partition_seed").empty()) return text;
+  return text + "\n[simulation]\npartition_seed = 1  # keeps the partition when run.seed changes\n";
 }
 
 /// Writes SECTION.KEY=VALUE into its section, which is made where there is none.
@@ -164,18 +181,6 @@ std::uint32_t recipe_for(const StudyAnswers& answers) {
   return has_answer_rules(answers.task) ? answer_recipe : 3;
 }
 
-/// Moves [adapter] to the end, where the long list hides nothing.
-void add_frozen_factor(std::string& text, const std::vector<std::string>& entries) {
-  const char* const header = "\n[adapter]\n";
-  if (text.find(header) == std::string::npos) text += header;
-  const std::size_t begin = text.find(header);
-  const std::string section = text.substr(begin, text.find("\n[", begin + 1) - begin);
-  text.erase(begin, section.size());
-  text += section + "frozen_factor = [  # LoRA's factor A, measured on public text\n";
-  for (const std::string& entry : entries) text += toml_string(entry) + ",\n";
-  text += "]\n";
-}
-
 std::string recipe_section(const StudyAnswers& answers) {
   std::string text = "\n[training]\n";
   if (answers.setting("training.recipe").empty()) {
@@ -270,7 +275,8 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
         "It\n"
         "# cuts the traffic, and `hippocrypt plan` suggests a value.\n";
   }
-  if (sources.size() == 2 && answers.setting("secagg.enabled").empty()) {
+  if (std::max(sources.size(), answers.partition.hospitals) == 2 &&
+      answers.setting("secagg.enabled").empty()) {
     text +=
         "\n"
         "[secagg]\n"
@@ -278,7 +284,8 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
         "update\n";
   }
   for (std::size_t i = 0; i < sources.size(); ++i) {
-    text += hospital_lines(names[i], sources[i], folder);
+    text += answers.partition.is_asked() ? group_lines(answers, sources[i], folder)
+                                         : hospital_lines(names[i], sources[i], folder);
   }
   if (is_task_last) text += task;
   if (!answers.start.empty()) {
@@ -298,7 +305,10 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
     const auto sets_key = [&key](const std::string& later) { return later.starts_with(key); };
     if (std::none_of(setting + 1, answers.settings.end(), sets_key)) add_setting(text, *setting);
   }
-  if (!answers.frozen_factor.empty()) add_frozen_factor(text, answers.frozen_factor);
+  if (!answers.frozen_factor.empty()) {
+    add_setting(text, list_setting(federation::frozen_factor_key, answers.frozen_factor) +
+                          "  # LoRA's factor A, measured on public text");
+  }
   return text;
 }
 

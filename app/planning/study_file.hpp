@@ -25,6 +25,14 @@ struct HospitalName {
   std::vector<std::string> lines = {};  ///< further ones for its section
 };
 
+/// Says how one table is divided among simulated hospitals.
+struct PartitionAnswers {
+  std::size_t hospitals = 0;  ///< 0: one for each value of the column
+  std::string column, dirichlet;
+
+  bool is_asked() const { return hospitals > 0 || !column.empty() || !dirichlet.empty(); }
+};
+
 /// Holds the answers as the user wrote them; loading the file says what is wrong with one.
 struct StudyAnswers {
   std::string output = "study.toml";
@@ -43,6 +51,7 @@ struct StudyAnswers {
   std::vector<std::string> term_lists, skipped_terms;  ///< as in ModelOptions
   std::string example_file;
   std::vector<std::string> frozen_factor;  ///< as add_public_factor() has measured it
+  PartitionAnswers partition;
   bool measures_model = true;  ///< The file records the scale of its weights, and its tokenizer.
 
   /// Returns the text that the last of `settings` gives `key`; empty if none does.

@@ -96,4 +96,14 @@ Status record_patients(const IntendedRun& run, const std::filesystem::path& run_
   return {};
 }
 
+Status record_partitions(const IntendedRun& run, const std::filesystem::path& run_folder,
+                         RunChannel& channel) {
+  const auto partitions = run.notes.partitions();
+  if (!partitions || partitions->empty()) return {};  // The run reports any error.
+  for (const federation::Partition& partition : *partitions)
+    channel.note(Notice::info("partition", partition.sentence()));
+  for (const Notice& warning : partition_warnings(*partitions)) channel.note(warning);
+  return save_partitions(run_folder, *partitions);
+}
+
 }  // namespace hippocrypt::app

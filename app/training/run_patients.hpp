@@ -1,5 +1,5 @@
 #pragma once
-// What a run on real notes checks about its patients before it begins, and records about them.
+// What a run checks about its patients before it begins, and records about them.
 
 #include "app/training/before_charging.hpp"
 
@@ -19,5 +19,10 @@ Status check_text_of_run(const IntendedRun& run, RunChannel& channel);
 /// warns if that fails. Errors: those of record_reading.
 Status record_patients(const IntendedRun& run, const std::filesystem::path& run_folder,
                        RunChannel& channel);
+
+/// Tells how a simulation has divided its groups' patients, and keeps that for the report. Errors:
+/// those of save_partitions.
+Status record_partitions(const IntendedRun& run, const std::filesystem::path& run_folder,
+                         RunChannel& channel);
 
 }  // namespace hippocrypt::app

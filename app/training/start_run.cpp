@@ -18,6 +18,7 @@
 #include "app/training/judge_run.hpp"
 #include "app/training/public_notes.hpp"
 #include "app/training/recorded_columns.hpp"
+#include "app/training/refusal_cause.hpp"
 #include "app/training/run_options.hpp"
 #include "app/training/run_patients.hpp"
 #include "app/training/run_reservations.hpp"
@@ -34,12 +35,10 @@
 #include "inference/session/hint_maker.hpp"
 #include "records/result/result_files.hpp"
 #include "records/runs/invocation.hpp"
-#include "records/runs/run_summary.hpp"
 #include "records/runs/trained_notes.hpp"
 #include "records/runs/verdict.hpp"
 #include "settings/network/hospital_servers.hpp"
 #include "settings/network/site_endpoints.hpp"
-#include "settings/network/status_request.hpp"
 #include "settings/recipe.hpp"
 #include "settings/run_lookup.hpp"
 #include "settings/site_config.hpp"
@@ -66,7 +65,7 @@ class RunStarter {
   Result<actors::RunResult> run() {
     HIPPOCRYPT_TRY_VOID(check_run_options(request_, options_));
     auto result = prepare_and_train();
-    if (!result) result = with_written_changes(result.error());
+    if (!result) result = with_written_changes(result.error(), request_, resumed_);
     const Status shared = result ? write_result_files(result->run_folder) : Status{};
     if (!shared)
       channel_.note(Notice::warning("not_saved",
@@ -134,25 +133,6 @@ class RunStarter {
             request_.kind == RunKind::train,
             request_.site.has_value(),
             first_adapter_};
-  }
-
-  /// Names the changed settings that are behind a refusal, if there are any.
-  Error with_written_changes(Error error) const {
-    if (request_.site) return with_offered_changes(std::move(error), *request_.site);
-    const bool may_follow = error.code == Errc::mismatch || error.code == Errc::budget_exhausted;
-    if (!may_follow || !resumed_ || !request_.written) return error;
-    const auto began = written_settings_of(*resumed_);
-    const auto changes = began ? request_.written->changes_since(*began) : std::nullopt;
-    if (!changes) return error;
-    // A refusal that names the same setting and value also knows the old default.
-    if (error.reason == ErrorReason::changed_setting && changes->is_first_difference) return error;
-    error.reason = ErrorReason::changed_setting;
-    error.detail = changes->clause + "; restore them, or start a new run without --resume";
-    if (find_adapter({}, resumed_->string())) {
-      error.detail += "; to continue from its adapter, give the new run --set " +
-                      shell_word("adapter.start=" + std::filesystem::absolute(*resumed_).string());
-    }
-    return error;
   }
 
   /// Says in what a new run differs from the last one and from its start.
@@ -263,6 +243,7 @@ class RunStarter {
     channel_.attach(folder);
     HIPPOCRYPT_TRY_VOID(public_notes_.record(intended(), folder, channel_));
     HIPPOCRYPT_TRY_VOID(record_patients(intended(), folder, channel_));
+    HIPPOCRYPT_TRY_VOID(record_partitions(intended(), folder, channel_));
     list_internal_run(intended(), folder, channel_);
     std::error_code ignored;  // A run that trains again replaces its verdict.
     std::filesystem::remove(folder / verdict_file, ignored);

@@ -15,11 +15,14 @@
 #include "cli/support/flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
+#include "common/text_wrap.hpp"
 #include "federation/adapter/statement_json.hpp"
 #include "federation/client/state/ledger_statement.hpp"
+#include "privacy/statement/wording.hpp"
 #include "records/plot/cairo_plot.hpp"
 #include "records/plot/terminal_plot.hpp"
 #include "records/report/reported_view.hpp"
+#include "records/runs/budget_curves.hpp"
 #include "records/runs/forward_accounts.hpp"
 #include "records/runs/run_budgets.hpp"
 #include "records/runs/run_summary.hpp"
@@ -36,6 +39,8 @@ struct BudgetFlags {
   std::size_t columns = 0;
   WhatIf what_if;
   PlanQuestion question;
+
+  bool is_whole() const { return verbose || watch || ascii || columns > 0; }
 };
 
 /// What a run's ledgers say now.
@@ -43,6 +48,7 @@ struct RunView {
   federation::RunRecord record;
   std::vector<HospitalBudget> budgets;
   std::vector<HospitalForward> forward;
+  EpsilonPlot plot = {};
   privacy::Statement model = {};
 };
 
@@ -51,14 +57,19 @@ Result<RunView> read_view(const std::filesystem::path& folder,
   HIPPOCRYPT_TRY(auto record, federation::load_run_record(folder));
   HIPPOCRYPT_TRY(auto budgets, read_budgets(folder, record, options));
   HIPPOCRYPT_TRY(auto forward, read_forward_accounts(folder, record));
-  return RunView{std::move(record), std::move(budgets), std::move(forward)};
+  HIPPOCRYPT_TRY(const auto of_all_cohorts, with_other_cohorts(record, budgets, options));
+  EpsilonPlot plot = budget_plot(record, of_all_cohorts);
+  return RunView{std::move(record), std::move(budgets), std::move(forward), std::move(plot)};
 }
 
 std::string plot_text(const RunView& view, const BudgetFlags& flags) {
   TerminalPlotOptions options;
   options.columns = flags.columns > 0 ? flags.columns : terminal_columns();
   options.unicode = !flags.ascii && is_locale_unicode();
-  return terminal_plot(budget_plot(view.record, view.budgets), options);
+  if (flags.is_whole()) return terminal_plot(view.plot, options);
+  options.rows = 11;
+  options.is_brief = true;
+  return terminal_plot(with_few_curves(view.plot), options);
 }
 
 bool has_rounds(const RunView& view) {
@@ -67,19 +78,31 @@ bool has_rounds(const RunView& view) {
 }
 
 std::string view_text(const RunView& view, const BudgetFlags& flags) {
-  const bool is_whole = flags.verbose || flags.watch || flags.ascii || flags.columns > 0;
-  std::string text = accounts_summary(view.budgets, is_whole);
-  if (has_rounds(view)) {
-    text += is_whole ? '\n' + round_table(view.budgets) + '\n' + plot_text(view, flags)
-                     : "--verbose lists and plots the rounds of every hospital.\n";
-  }
+  std::string text = has_rounds(view) ? plot_text(view, flags) + '\n' : "";
+  text += accounts_summary(view.budgets, flags.is_whole());
+  if (has_rounds(view) && flags.is_whole()) text += '\n' + round_table(view.budgets);
   const std::string forward_lines = forward_text(view.record, view.forward);
   if (!forward_lines.empty()) text += '\n' + forward_lines;
   return text;
 }
 
+/// States the model's guarantee, and says where the rest is.
+std::string closing_lines(const RunView& view, const BudgetFlags& flags) {
+  const std::string practice = flags.is_whole() ? "" : practice_lines(view.model, view.record);
+  std::string text = '\n' + (practice.empty() ? headline_lines(view.model, view.record) : practice);
+  const auto is_below_model = [&view](const HospitalBudget& one) {
+    return one.report.spent.epsilon < view.model.epsilon.value_or(0) - 0.01;
+  };
+  if (has_rounds(view) && std::ranges::all_of(view.budgets, is_below_model))
+    text += privacy::above_spending_sentence() + '\n';
+  return text + (flags.is_whole() || !has_rounds(view) ? "" : "--verbose lists every round. ") +
+         "--statement explains the guarantee and its assumptions.\n";
+}
+
 Status write_pictures(const RunView& view, const BudgetFlags& flags) {
-  const EpsilonPlot plot = budget_plot(view.record, view.budgets);
+  constexpr std::size_t most_in_legend = 7;
+  const EpsilonPlot plot =
+      view.plot.curves.size() > most_in_legend ? with_few_curves(view.plot) : view.plot;
   if (!flags.png.empty()) HIPPOCRYPT_TRY_VOID(write_png(plot, flags.png));
   if (!flags.svg.empty()) HIPPOCRYPT_TRY_VOID(write_svg(plot, flags.svg));
   return {};
@@ -126,25 +149,38 @@ Status watch_ledgers(const std::filesystem::path& folder, const BudgetFlags& fla
   });
 }
 
-/// What an aggregator knows of its hospitals' budgets: what they have reported.
+std::string by_settings_text(const RunView& view, const BudgetFlags& flags) {
+  return plot_text(view, flags) + '\n' + summary_table(view.budgets, flags.is_whole()) +
+         wrap_text(by_settings_remark) + '\n' +
+         (flags.is_whole() ? round_table(view.budgets) + '\n' : "");
+}
+
+/// An aggregator knows what the public settings cost, and what its hospitals have reported.
 Status show_reported(const std::filesystem::path& folder, const BudgetFlags& flags) {
-  if (!flags.png.empty() || !flags.svg.empty() || flags.what_if.asks()) {
+  if (flags.what_if.asks()) {
     return Error{Errc::invalid_config,
-                 "the ledgers of this run are with its hospitals, so only they can draw plots "
-                 "and answer what-ifs; leave these flags out to see what the "
-                 "hospitals have reported"};
+                 "the ledgers of this run are with its hospitals, so only they can answer "
+                 "what-ifs; leave these flags out to see what the hospitals have reported"};
   }
+  HIPPOCRYPT_TRY(const auto reported, read_reported(folder));
+  RunView view{reported.record, {}, {}};
+  HIPPOCRYPT_TRY(view.budgets, budget_by_settings(view.record, folder));
+  view.plot = budget_plot(view.record, view.budgets);
+  view.model = statement_of_run(view.record, folder);
+  HIPPOCRYPT_TRY_VOID(write_pictures(view, flags));
+  const std::string planned = has_rounds(view) ? by_settings_text(view, flags) : "";
   const auto look = [&folder]() -> Result<Glance> {
-    HIPPOCRYPT_TRY(const auto view, read_reported(folder));
-    return Glance{reported_text(view, true), view.record.status};
+    HIPPOCRYPT_TRY(const auto now, read_reported(folder));
+    return Glance{reported_text(now, true), now.record.status};
   };
   if (flags.watch) return watch(look);
-  HIPPOCRYPT_TRY(const auto view, read_reported(folder));
-  const privacy::Statement model = statement_of_run(view.record, folder);
-  auto document = reported_json(view);
-  document["privacy"] = federation::headline_json(model);
+  auto document = reported_json(reported);
+  document["privacy"] = federation::headline_json(view.model);
+  document["by_settings"] = {{"hospitals", to_json(view.record.delta, view.budgets)["hospitals"]},
+                             {"remark", by_settings_remark}};
+  document["curves"] = curves_json(view.plot);
   print_either(flags.json, document,
-               headline_lines(model, view.record) + reported_text(view, flags.verbose));
+               planned + reported_text(reported, flags.verbose) + closing_lines(view, flags));
   return {};
 }
 
@@ -157,6 +193,7 @@ Status show_view(const RunView& view, const BudgetFlags& flags) {
                                     : to_json(view.record.delta, view.budgets);
     document["privacy"] = federation::headline_json(view.model);
     if (!flags.statement) document["dp_forward"] = forward_json(view.forward);
+    if (!flags.statement) document["curves"] = curves_json(with_few_curves(view.plot));
     if (asks) document["what_if"] = answers.json;
     print_result(document);
     return {};
@@ -164,7 +201,7 @@ Status show_view(const RunView& view, const BudgetFlags& flags) {
   if (flags.statement) {
     std::cout << statement_text(view.model, view.record, view.budgets);
   } else if (!asks) {
-    std::cout << headline_lines(view.model, view.record) << '\n' << view_text(view, flags);
+    std::cout << view_text(view, flags) << closing_lines(view, flags);
   }
   std::cout << answers.text;
   return {};
@@ -205,7 +242,8 @@ Status show_budget(const BudgetFlags& flags) {
 void add_flags(CLI::App& command, BudgetFlags& flags) {
   command.add_option("run", flags.run, "Name or folder of the run");
   auto* json = command.add_flag("--json", flags.json, "Print the result as JSON");
-  add_verbose(command, flags.verbose, "Also list and plot the rounds of every hospital");
+  add_verbose(command, flags.verbose,
+              "Also list the rounds of every hospital, with both accountants");
   auto* plan = command.add_flag("--plan", flags.plan,
                                 "Compute epsilon without a run, from --steps, --sampling-rate, "
                                 "--noise-multiplier and --delta");
@@ -260,7 +298,8 @@ void add_budget(CLI::App& app, int& exit_code) {
   auto& flags = set_work<BudgetFlags>(command, show_budget, exit_code);
   add_flags(command, flags);
   command.footer(
-      "An aggregator has no ledgers; for its runs, this shows what hospitals chose to report.\n"
+      "For an aggregator's run, this shows what the public settings cost,\n"
+      "and what hospitals chose to report.\n"
       "Examples:\n"
       "  hippocrypt budget three_hospitals --png epsilon.png\n"
       "  hippocrypt budget three_hospitals --target-epsilon 5 --sigma-for-rounds 100\n"

@@ -15,11 +15,12 @@
 #include "cli/support/output.hpp"
 #include "cli/support/version.hpp"
 #include "common/quantities.hpp"
+#include "common/text_wrap.hpp"
 #include "federation/adapter/statement_json.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "privacy/accounting/amplification.hpp"
 #include "privacy/registry/overlap_record.hpp"
-#include "privacy/statement/wording.hpp"
+#include "privacy/statement/lay_summary.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -175,12 +176,46 @@ std::string clause_lines(const char* heading, const privacy::Clauses& clauses) {
   return text;
 }
 
+std::string summary_text(const privacy::Statement& model, const federation::RunRecord& record,
+                         const std::vector<HospitalBudget>& budgets) {
+  // One sentence stands for each kind. The details say to whom it applies.
+  std::map<std::string, std::string> reservations;
+  for (const HospitalBudget& budget : budgets) {
+    if (!budget.last) continue;
+    for (const privacy::Clause& one : account_reservations(record, budget))
+      reservations.emplace(one.code, one.sentence());
+  }
+  for (const privacy::Clause& one : model.reservations)
+    reservations.emplace(one.code, one.sentence());
+  const bool is_private = model.status != privacy::StatementStatus::not_private;
+  const bool has_only_public_data =
+      model.status == privacy::StatementStatus::confirmed && !model.epsilon;
+  privacy::Passage meaning = privacy::lay_passage(model, std::nullopt, model.unit);
+  if (has_only_public_data) meaning.paragraphs = {headline(model)};
+  auto passages = privacy::lay_summary(is_private, !reservations.empty(), std::move(meaning));
+  if (is_private) {
+    for (const auto& [code, sentence] : reservations)
+      passages.front().items.push_back(without_controls(sentence));
+  }
+  std::string text;
+  for (const privacy::Passage& passage : passages) {
+    text += passage.heading + '\n';
+    for (const std::string& paragraph : passage.paragraphs) {
+      if (!paragraph.empty()) text += wrap_text(without_controls(paragraph), "  ");
+    }
+    for (const std::string& item : passage.items) text += wrap_text(item, "  - ");
+    text += '\n';
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string statement_text(const privacy::Statement& model, const federation::RunRecord& record,
                            const std::vector<HospitalBudget>& budgets) {
-  std::string text = fmt::format("Privacy statement: run {}, {}\n{}\n", record.run, version_line(),
-                                 without_controls(headline(model)));
+  std::string text =
+      fmt::format("Privacy statement: run {}, {}\n\n{}Details\n{}\n", record.run, version_line(),
+                  summary_text(model, record, budgets), without_controls(headline(model)));
   if (!model.unit.empty() && model.status != privacy::StatementStatus::not_private)
     text += privacy::claim_sentence(model.unit) + '\n';
   text += clause_lines("reservations", model.reservations) + '\n';

@@ -24,32 +24,32 @@ struct Command {
   void (*add)(CLI::App& app, int& exit_code);
 };
 
-constexpr Command commands[] = {{"Start", add_demo},
-                                {"Start", add_init},
-                                {"Start", add_console},
-                                {"Train", add_train},
-                                {"Train", add_simulate},
-                                {"Train", add_plan},
-                                {"Train", add_rehearse},
-                                {"Train", add_compare},
-                                {"Inference", add_generate},
+constexpr Command commands[] = {{"Simulate a federation", add_init},
+                                {"Simulate a federation", add_plan},
+                                {"Simulate a federation", add_simulate},
+                                {"Simulate a federation", add_compare},
+                                {"Run a real one", add_study},
+                                {"Run a real one", add_join},
+                                {"Run a real one", add_generate},
+                                {"Inspect the privacy budget", add_budget},
+                                {"Inspect the privacy budget", add_audit},
+                                {"Inspect the privacy budget", add_console},
+                                {"More training", add_train},
+                                {"More training", add_rehearse},
+                                {"More training", add_demo},
                                 {"Inference", add_extract},
                                 {"Inference", add_classify},
                                 {"Inference", add_review},
                                 {"Inference", add_eval},
                                 {"Inference", add_serve},
-                                {"Federation", add_study},
-                                {"Federation", add_join},
-                                {"Federation", add_preflight},
-                                {"Federation", add_provision},
                                 {"Runs", add_runs},
                                 {"Runs", add_report},
                                 {"Runs", add_stop},
                                 {"Runs", add_finish},
-                                {"Privacy", add_budget},
                                 {"Privacy", add_ledger},
-                                {"Privacy", add_audit},
                                 {"Privacy", add_withdraw},
+                                {"Deployment", add_preflight},
+                                {"Deployment", add_provision},
                                 {"Data", add_notes},
                                 {"Data", add_synth},
                                 {"Data", add_deidentify},
@@ -67,10 +67,9 @@ constexpr Command commands[] = {{"Start", add_demo},
 
 constexpr const char* program_description =
     "Fine-tune a language model across hospitals without sharing their text. Each hospital trains "
-    "a LoRA adapter or a task head with DP-SGD, and records the epsilon that it spends in a "
-    "ledger: its privacy account. An aggregator sums the masked updates. The frozen base model "
-    "runs locally, or on a blind server, which computes on encrypted activations that it cannot "
-    "read. Trained models write answers, fill in a registry's fields, or find mentions in notes.";
+    "a LoRA adapter with DP-SGD, and records the privacy budget (epsilon) that it spends. The "
+    "first "
+    "ten commands cover the main uses.";
 
 constexpr const char* program_footer =
     "Exit codes: 0 success, 1 failure, 2 invalid command line or configuration, 3 privacy budget "
@@ -100,9 +99,10 @@ void accept_shipped(CLI::App& app) {
 /// Leaves the flags of `init` that the main jobs do not need to --help-all.
 void shorten_init_help(CLI::App& init) {
   constexpr std::array main_flags{
-      "--output",   "--notes",  "--hospital",    "--model",    "--epsilon",   "--patients",
-      "--practice", "--task",   "--instruction", "--examples", "--internal",  "--terms",
-      "--names",    "--effort", "--start",       "--backend",  "--activated", "--help"};
+      "--output",    "--notes",        "--hospital",    "--model",    "--epsilon",   "--patients",
+      "--practice",  "--task",         "--instruction", "--examples", "--internal",  "--terms",
+      "--names",     "--effort",       "--start",       "--backend",  "--activated", "--help",
+      "--hospitals", "--partition-by", "--dirichlet"};
   for (CLI::Option* option : init.get_options()) {
     if (option->get_group().empty() || option->get_group() == note_flags_heading) continue;
     if (std::ranges::count(main_flags, option->get_name()) == 0) option->group(more_flags_heading);

@@ -70,8 +70,13 @@ Status run_compare(const CompareFlags& flags) {
   const auto page = folder / "comparison.html";
   HIPPOCRYPT_TRY_VOID(write_file_atomically(folder / "comparison.json", as_bytes(json.str())));
   HIPPOCRYPT_TRY_VOID(write_file_atomically(page, as_bytes(findings_page(findings))));
-  print_either(flags.json, findings_json(findings),
-               findings_text(findings) + "\npage: " + page.string() + '\n');
+  const auto table = folder / "runs.csv";
+  HIPPOCRYPT_TRY_VOID(write_file_atomically(table, as_bytes(findings_csv(findings))));
+  HIPPOCRYPT_TRY(const auto plots, write_findings_plots(findings, folder));
+  std::string files = "\npage: " + page.string() + "\nruns: " + table.string() + '\n';
+  for (const std::string& plot : plots)
+    files += "plot: " + (folder / plot).string() + ".svg and .png\n";
+  print_either(flags.json, findings_json(findings), findings_text(findings) + files);
   return {};
 }
 
@@ -88,12 +93,13 @@ void add_compare(CLI::App& app, int& exit_code) {
                  "1,4,inf; inf means no noise")
       ->delimiter(',');
   command
-      .add_option("--seeds", flags.seeds, "Number of runs of each arm; default: the file's, or 5")
+      .add_option("--seeds", flags.seeds,
+                  "Number of runs of each arm; 1 gives no test; default: the file's, or 5")
       ->check(CLI::Range(compare::fewest_seeds, compare::most_seeds));
   add_repeatable(
       command, "--measures", flags.measures,
       "What to compare, out of loss,f1,rouge,content,accuracy,epsilon,bytes,seconds; default: "
-      "the file's, or loss,epsilon,seconds and for written answers rouge,content")
+      "the file's, or loss,epsilon,seconds and the task's score")
       ->delimiter(',');
   add_repeatable(command, "--set", flags.overrides,
                  "Override a setting of the federation, such as run.rounds=3; repeatable");

@@ -24,6 +24,7 @@
 #include "cli/commands/init_labels.hpp"
 #include "cli/commands/init_notes.hpp"
 #include "cli/commands/init_pairs.hpp"
+#include "cli/commands/init_partition.hpp"
 #include "cli/commands/init_party.hpp"
 #include "cli/commands/init_report.hpp"
 #include "cli/commands/init_start.hpp"
@@ -35,6 +36,7 @@
 #include "federation/common/ledger_place.hpp"
 #include "model/files/open_weights.hpp"
 #include "notes/note_file.hpp"
+#include "settings/factor_file.hpp"
 #include "settings/load_config.hpp"
 #include "task/config/asked_labels.hpp"
 #include "task/config/task_type.hpp"
@@ -58,8 +60,7 @@ struct InitFlags : StudyAnswers {
 Result<federation::FederationConfig> write_study(const StudyAnswers& answers,
                                                  const std::vector<NotesSource>& sources,
                                                  const std::vector<HospitalName>& names) {
-  HIPPOCRYPT_TRY_VOID(
-      write_file_atomically(answers.output, as_bytes(study_text(answers, sources, names))));
+  HIPPOCRYPT_TRY_VOID(write_config_text(answers.output, study_text(answers, sources, names)));
   auto config = load_config(answers.output, {});
   std::error_code ignored;
   if (!config) std::filesystem::remove(answers.output, ignored);
@@ -184,6 +185,7 @@ Status init(InitFlags flags) {
     return Error{Errc::invalid_config,
                  flags.output + " exists already; remove it, or choose another name with --output"};
   }
+  HIPPOCRYPT_TRY_VOID(check_partition(flags, flags.notes.size(), !flags.hospitals.empty()));
   const auto declines_bound = [](const std::string& setting) {
     return setting == "head.tokens=" || setting == "training.max_hospital_tokens=";
   };
@@ -220,8 +222,10 @@ Status init(InitFlags flags) {
   HIPPOCRYPT_TRY(auto names, name_hospitals(hospitals, flags.hospitals, flags.charged_home()));
   inherit_hospital_settings(inherited, names);
   // Only a blind server would learn anything about an internal run.
-  if (flags.is_internal && flags.patients.empty() && !flags.oracle.starts_with("encrypted"))
-    flags.patients = std::to_string(survey.most_patients);
+  const bool derives_patients =
+      flags.patients.empty() &&
+      (flags.partition.is_asked() || (flags.is_internal && !flags.oracle.starts_with("encrypted")));
+  if (derives_patients) flags.patients = std::to_string(survey.most_patients);
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(flags));
   HIPPOCRYPT_TRY_VOID(settle_examples(flags, hospitals, is_interview));
   const bool sends_once = flags.oracle == "encrypted" && choose_last_layers(flags);
@@ -236,10 +240,10 @@ Status init(InitFlags flags) {
   if (!config && inherited.has_settings)
     return config.error().with_detail(config.error().detail +
                                       "; `--set KEY=` leaves out a setting of the start");
-  if (config) {
-    config = inherit_task_settings(flags, inherited, std::move(*config),
-                                   [&] { return write_study(flags, hospitals, names); });
-  }
+  const auto write = [&] { return write_study(flags, hospitals, names); };
+  if (config && flags.partition.is_asked())
+    config = settle_partition(flags, derives_patients, std::move(*config), write);
+  if (config) config = inherit_task_settings(flags, inherited, std::move(*config), write);
   const auto rewrite = [&](const std::function<Status()>& add) {
     config = rewrite_study(flags, hospitals, names, add);
   };
@@ -321,6 +325,7 @@ void add_init(CLI::App& app, int& exit_code) {
   command.add_flag("--internal", flags->is_internal,
                    "Train without noise and charge nothing; the model is then as confidential as "
                    "the notes");
+  add_partition_flags(command, flags->partition);
   add_party_flags(command, flags->party);
   add_task_answer_flags(command, *flags, flags->task_type, true);
   command.add_flag("--accept-found", flags->accepts_found,
@@ -335,6 +340,8 @@ void add_init(CLI::App& app, int& exit_code) {
       "      --text message --answer summary --hospital st-anna --epsilon 8 --patients 700\n"
       "  hippocrypt init --notes reports.csv --label-file registry.csv --label site,grade \\\n"
       "      --names names.csv --effort quick --internal\n"
+      "  hippocrypt init --notes public.csv --label topic --practice --epsilon 8 \\\n"
+      "      --hospitals 10 --partition-by topic --dirichlet 0.5\n"
       "  hippocrypt init --role hospital --name st-anna --aggregator sums.example.org");
   command.callback([flags, &command, &exit_code] {
     flags->has_effort = command.count("--effort") > 0;

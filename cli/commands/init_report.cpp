@@ -33,6 +33,7 @@ void report_task(const federation::FederationConfig& config, const task::TaskSur
   }
   for (std::size_t i = 0; i < config.hospitals.size(); ++i) {
     const federation::HospitalConfig& hospital = config.hospitals[i];
+    if (!hospital.deal.pool.empty()) break;  // The survey knows the table, and not its parts.
     for (Notice& notice : survey.annotation_warnings(i, config.task, hospital.note_fields.annotated,
                                                      config.has_head())) {
       notice.text = hospital.name + ": " + notice.text;

@@ -16,7 +16,7 @@ struct PlanFlags {
   std::optional<std::string> oracle;
   PlanOptions options;
   bool no_calibration = false;
-  bool json = false;
+  bool json = false, verbose = false;
 };
 
 Status run_plan(const PlanFlags& flags) {
@@ -34,7 +34,10 @@ Status run_plan(const PlanFlags& flags) {
   progress.show({options.calibrate ? "reading the notes and timing steps" : "reading the notes"});
   HIPPOCRYPT_TRY(const auto forecast, hippocrypt::plan(config, options));
   progress.hide();
-  std::cout << (flags.json ? forecast.json : forecast.text);
+  // These two flags only change the table of backends.
+  const bool is_whole = flags.verbose || options.bandwidth_mbit > 0 ||
+                        options.server_speed != PlanOptions{}.server_speed;
+  std::cout << (flags.json ? forecast.json : is_whole ? forecast.text : forecast.summary);
   return {};
 }
 
@@ -63,6 +66,8 @@ void add_plan(CLI::App& app, int& exit_code) {
                    "Plan a run that will open a new privacy account with --first-use");
   command.add_flag("--allow-overlap", flags.options.allow_overlap,
                    "Plan a run that will be started with --allow-overlap");
+  add_verbose(command, flags.verbose,
+              "Also show the derived settings, the alternatives and all details");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer(
       "No privacy budget is spent: the timed steps and their results are discarded.\n"

@@ -7,6 +7,7 @@
 #include "common/quantities.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "privacy/accounting/cohort_limit.hpp"
+#include "privacy/statement/lay_summary.hpp"
 #include "privacy/statement/spending.hpp"
 #include "records/page/svg_text.hpp"
 #include "records/report/html_parts.hpp"
@@ -123,9 +124,12 @@ Result<std::string> statement_page(const Json& statement, const std::string& hos
         stated.cohort.empty() ? "the same record" : "its cohort " + stated.cohort,
         text_in(account, "last_charge")));
     const Json model = field_in(statement, "model");
+    const std::string reservations = reservation_notices(account, model);
+    body += passages_html(privacy::lay_summary(
+        text_in(model, "status") != to_string(privacy::StatementStatus::not_private),
+        !reservations.empty(), lay_passage(loss_in(model), stated, text_in(account, "unit"))));
     if (!loss_in(model).epsilon) body += html_paragraph(text_in(model, "headline"));
-    body += reservation_notices(account, model);
-    body += passages_html({lay_passage(loss_in(model), stated, text_in(account, "unit"))});
+    body += reservations;
     if (loss_in(model).epsilon || loss_in(account).epsilon)
       body += passages_html(
           privacy::scope_passages(false, loss_in(model).collusion || loss_in(account).collusion));

@@ -2,6 +2,7 @@
 // What only a simulation knows: how many hospitals work at once, who is slow, far away or fails,
 // and how note files are dealt to hospitals that have none of their own.
 
+#include <cmath>
 #include <cstdint>
 #include <filesystem>
 #include <limits>
@@ -58,14 +59,22 @@ struct DealConfig {
   std::string group;                        ///< for messages
   std::uint64_t patients = 0;               ///< to train on; 0: by share
   double share = 0;                         ///< of the pool's patients to train on; 0: none given
-  /// Dirichlet concentration of the specialities; infinite: as in the pool.
+  /// Dirichlet concentration of a hospital's values; infinite: as in the pool.
   double skew = std::numeric_limits<double>::infinity();
+  std::string partition_by = {};  ///< the column of those values; empty: the speciality
+  double dirichlet = 0;           ///< concentration of each value's hospitals; 0: none given
+
+  /// Returns whether the values decide the hospitals' sizes.
+  bool has_free_sizes() const {
+    return dirichlet > 0 || (!partition_by.empty() && std::isinf(skew));
+  }
 };
 
 struct SimulationConfig {
   std::uint32_t workers = 0;  ///< hospitals that work at once; 0: as many as the machine can use
   /// Rounds from one look at the held-out notes to the next; 0: only before and after the run.
   std::uint32_t evaluate_every = 0;
+  std::uint64_t partition_seed = 0;  ///< 0: run.seed
 
   /// Whether hospitals look at what `round` (from 1) begins with.
   bool evaluates_before(std::uint32_t round) const {

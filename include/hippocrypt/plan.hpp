@@ -52,8 +52,9 @@ struct Plan {
   std::vector<std::string> warnings;  ///< about settings that weaken a protection
   std::uint64_t peak_memory_bytes = 0;
   std::optional<double> seconds;  ///< of the whole run, if steps were timed
-  std::string text;               ///< the full forecast, as `hippocrypt plan` prints it
+  std::string text;               ///< the full forecast, as `hippocrypt plan --verbose` prints it
   std::string json;               ///< the same as JSON
+  std::string summary = {};       ///< its main points, as `hippocrypt plan` prints them
 };
 
 /// Plans a federation's file as simulate() runs it, one with a single hospital as train() does, and

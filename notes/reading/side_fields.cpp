@@ -74,7 +74,7 @@ Status SideFields::check_kept(const NoteFileReport& report) const {
   }
   const auto place = static_cast<std::size_t>(missing - is_kept_found_.begin());
   return Error{Errc::invalid_config,
-               fmt::format("there is no column '{}' to keep; the columns are {}",
+               fmt::format("there is no column '{}'; the columns are {}",
                            shown(options().kept_fields[place]), list_names(names, 100))};
 }
 

@@ -44,10 +44,13 @@ CanaryAudit audit_epsilon(const std::vector<Scored>& scores, double claimed_epsi
   CanaryAudit audit;
   audit.bound = best_bound(scores, delta, significance);
   const auto list = fixed_guesses(scores);
-  double p = 1;
+  double p = 1, least_p = 1;
   for (const Guesses& guesses : list) {
     p = std::min(p, one_run_p_value(guesses, claimed_epsilon, delta));
+    const Guesses all_right{guesses.canaries, guesses.made, guesses.made};
+    least_p = std::min(least_p, one_run_p_value(all_right, claimed_epsilon, delta));
   }
+  audit.result.least_p_value = std::min(1.0, static_cast<double>(list.size()) * least_p);
   audit.result.name = "one-run epsilon";
   audit.result.p_value = std::min(1.0, static_cast<double>(list.size()) * p);
   audit.result.finding = fmt::format(

@@ -16,6 +16,8 @@ struct CheckResult {
   /// chance 1 (as it must be) or 0.
   double p_value = 1;
   std::string finding;  ///< the figures, one line
+  /// The p-value of a perfect attack. The check cannot fail at a significance below it.
+  double least_p_value = 0;
 
   bool passes(double significance) const { return p_value >= significance; }
 };

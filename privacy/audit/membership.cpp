@@ -99,6 +99,9 @@ MembershipReport membership_inference(std::span<const double> members,
   }
   report.result.name = "membership inference";
   report.result.p_value = std::min(1.0, p * static_cast<double>(std::size(rates)));
+  const std::vector<double> all_found(members.size(), 1), none_found(others.size(), 0);
+  report.result.least_p_value = std::min(1.0, p_value_at(all_found, none_found, 0, epsilon, delta) *
+                                                  static_cast<double>(std::size(rates)));
   report.result.finding =
       fmt::format("AUC {:.3f} ({:.3f} to {:.3f}){}; {} trained on, {} held out", report.auc,
                   report.lower, report.upper, text, members.size(), others.size());

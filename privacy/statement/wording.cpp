@@ -102,6 +102,24 @@ std::string short_headline(const Statement& statement) {
                      collusion_suffix(statement.collusion, 2), is_confirmed ? "" : ", unconfirmed");
 }
 
+std::string practice_headline(const Statement& statement) {
+  const auto is_of_seed = [](const Clause& one) { return one.code == "seeded"; };
+  if (!statement.epsilon || statement.collusion || statement.relation != "add_remove" ||
+      !std::ranges::all_of(statement.reservations, is_of_seed))
+    return {};
+  return fmt::format(
+      "The model has epsilon {} at delta {} for each {}; lower is more private.\n{}\n",
+      epsilon_text(*statement.epsilon, 2), delta_text(statement.delta), statement.unit,
+      statement.reservations.empty()
+          ? "This practice run charges no privacy account, so it is not for real patients."
+          : "This practice run draws its batches from a known seed, so it is not for real "
+            "patients.");
+}
+
+std::string above_spending_sentence() {
+  return "The model's figure is a limit for all that its runs could spend, also with crashes.";
+}
+
 std::string planned_headline(const Statement& statement) {
   return "The model's statement will read: " + headline(statement);
 }
@@ -198,16 +216,18 @@ std::string sharing_line(StatementStatus status, std::string_view page) {
   return fmt::format("{}: {}\n", words, page);
 }
 
-Passage lay_passage(const PrivacyLoss& model, const StatedAccount& account, std::string_view unit) {
-  const std::string spent = account_sentences(account);
+Passage lay_passage(const PrivacyLoss& model, const std::optional<StatedAccount>& account,
+                    std::string_view unit) {
+  const std::string spent = account ? account_sentences(*account) : "";
   if (!model.epsilon) {
     return {"No guarantee for the model as a whole",
-            {account.spent.epsilon ? "For the reasons above, this statement vouches only for the "
-                                     "training on the hospital's record."
-                                   : odds_sentences(model, unit),
+            {account && account->spent.epsilon
+                 ? "Because of its reservations, this statement vouches only for the "
+                   "training on the hospital's record."
+                 : odds_sentences(model, unit),
              spent}};
   }
-  return {"How patients are protected",
+  return {"What the guarantee means",
           {fmt::format(
                "The influence of each {} on the model was limited, and random noise was added "
                "before any update left the hospital. This method is called differential privacy. "
@@ -243,8 +263,7 @@ std::string claim_sentence(std::string_view unit) {
 
 std::string claim_line(std::string_view unit) {
   return fmt::format(
-      "a ledger's epsilon is what all runs on a cohort have spent, for adding or removing one {}\n"
-      "(`hippocrypt budget RUN --statement` states the model's guarantee and assumptions)\n",
+      "Epsilon is what all runs on a cohort have spent, for adding or removing one {}.\n",
       whole_unit(unit));
 }
 

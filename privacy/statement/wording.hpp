@@ -19,6 +19,11 @@ struct Passage {
 std::string headline(const Statement& statement);
 /// Returns the same for a cell of a table, such as "ε 8.00 per patient" or "not private".
 std::string short_headline(const Statement& statement);
+/// Returns two short lines that say all about the model of a practice run, or nothing if its
+/// statement has more to say.
+std::string practice_headline(const Statement& statement);
+/// Says why a model's figure is higher than what the ledgers have spent.
+std::string above_spending_sentence();
 /// Returns the headline of a model that is not trained yet.
 std::string planned_headline(const Statement& statement);
 /// Puts the epsilon that was `asked` for the training before that headline.
@@ -43,14 +48,15 @@ struct StatedAccount {
   std::vector<std::string> other_cohorts = {};
 };
 
-/// Explains a model's loss and that of a hospital's account to lay readers.
-Passage lay_passage(const PrivacyLoss& model, const StatedAccount& account, std::string_view unit);
+/// Explains a model's loss, and that of any hospital's account, to lay readers.
+Passage lay_passage(const PrivacyLoss& model, const std::optional<StatedAccount>& account,
+                    std::string_view unit);
 /// Says how much likelier any conclusion becomes, or that nothing limits it.
 std::string odds_sentences(const PrivacyLoss& loss, std::string_view unit);
 
 /// Defines the guarantee in one sentence.
 std::string claim_sentence(std::string_view unit);
-/// Returns the lines that stand under a table of ledgers.
+/// Returns the line that stands under a table of ledgers.
 std::string claim_line(std::string_view unit);
 
 /// Returns "at delta ..., for" the neighbouring datasets, which follows an epsilon.

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <utility>
 
 #include <fmt/core.h>
+#include "base/text_table.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -12,6 +14,31 @@ namespace {
 constexpr double far_above = 4.0;  // a budget this many times the largest epsilon is not drawn
 
 }  // namespace
+
+EpsilonPlot with_few_curves(EpsilonPlot plot) {
+  constexpr std::size_t most_curves = 5, most_names = 3;
+  std::vector<EpsilonCurve> all = std::exchange(plot.curves, {});
+  while (!all.empty()) {
+    EpsilonCurve first = all.front();
+    std::vector<std::string> names;
+    std::erase_if(all, [&](const EpsilonCurve& other) {
+      const bool is_equal = other.epsilon == first.epsilon && other.budget == first.budget;
+      if (is_equal) names.push_back(other.hospital);
+      return is_equal;
+    });
+    first.hospital = names.size() > most_names
+                         ? fmt::format("{} and {} more", names.front(), names.size() - 1)
+                         : word_list(names, "and");
+    plot.curves.push_back(std::move(first));
+  }
+  if (plot.curves.size() <= most_curves) return plot;
+  std::ranges::stable_sort(plot.curves, std::greater{}, [](const EpsilonCurve& curve) {
+    return curve.epsilon.empty() ? 0 : curve.epsilon.back();
+  });
+  plot.title += fmt::format(" (the {} highest of {} curves)", most_curves, plot.curves.size());
+  plot.curves.resize(most_curves);
+  return plot;
+}
 
 double tick_step(double extent, int ticks) {
   const double raw = extent / ticks;

@@ -30,6 +30,9 @@ struct EpsilonPlot {
   std::vector<EpsilonCurve> curves;
 };
 
+/// Returns the plot with equal curves as one, and with at most the five highest.
+EpsilonPlot with_few_curves(EpsilonPlot plot);
+
 /// Ticks at multiples of `step` from 0 to `top`.
 struct AxisScale {
   double top;

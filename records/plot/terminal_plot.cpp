@@ -32,6 +32,7 @@ class Drawing {
  public:
   Drawing(const EpsilonPlot& plot, const TerminalPlotOptions& options)
       : plot_{plot},
+        is_brief_{options.is_brief},
         marks_{options.unicode ? unicode_marks : ascii_marks},
         columns_{std::max<std::size_t>(options.columns, 40) - label_columns},
         rows_{std::max<std::size_t>(options.rows, 4)},
@@ -45,6 +46,7 @@ class Drawing {
     draw_boundaries();
     for (std::size_t i = 0; i < plot_.curves.size(); ++i) draw_curve(i);
     std::string text = cut(plot_.title) + '\n' + body() + floor() + legend();
+    if (is_brief_) return text;
     for (const std::string& line : plot_.caption) text += wrap(line);
     return text;
   }
@@ -132,18 +134,21 @@ class Drawing {
     numbers += std::string(width_ - end.size() - numbers.size(), ' ') + end;
     return line + '\n' + numbers + '\n';
   }
+  static std::string figures(const EpsilonCurve& curve) {
+    if (curve.epsilon.empty()) return "nothing spent";
+    return fmt::format("spent {} (RDP {})", privacy::spent_cell({curve.epsilon.back()}),
+                       privacy::epsilon_text(curve.rdp.back()));
+  }
   std::string legend() const {
     std::string text;
     for (std::size_t i = 0; i < plot_.curves.size(); ++i) {
       const EpsilonCurve& curve = plot_.curves[i];
-      std::string line = fmt::format("{} {}: ", letter(i), curve.hospital);
-      line += curve.epsilon.empty()
-                  ? std::string{"nothing spent"}
-                  : fmt::format("spent {} (RDP {})", privacy::spent_cell({curve.epsilon.back()}),
-                                privacy::epsilon_text(curve.rdp.back()));
+      std::string line = is_brief_
+                             ? fmt::format("{0}{0}{0} {1}", letter(i), curve.hospital)
+                             : fmt::format("{} {}: {}", letter(i), curve.hospital, figures(curve));
       if (std::isfinite(curve.budget)) {
-        line += fmt::format(" of {:g}{}", curve.budget,
-                            curve.budget > scale_.top ? " (above the plot)" : "");
+        line += fmt::format("{} {:g}{}", is_brief_ ? "; dashed: the budget of" : " of",
+                            curve.budget, curve.budget > scale_.top ? " (above the plot)" : "");
       }
       for (const RunBoundary& boundary : curve.boundaries) {
         line += fmt::format("; {} from round {}", boundary.run, boundary.rounds_before + 1);
@@ -154,6 +159,7 @@ class Drawing {
   }
 
   const EpsilonPlot& plot_;
+  bool is_brief_;
   Marks marks_;
   std::size_t columns_;
   std::size_t rows_;

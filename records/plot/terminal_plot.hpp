@@ -12,6 +12,7 @@ struct TerminalPlotOptions {
   std::size_t columns = 80;  ///< no line is longer; at least 40 are used
   std::size_t rows = 14;     ///< of the plot itself
   bool unicode = true;       ///< box drawing, otherwise ASCII
+  bool is_brief = false;     ///< The legend has no figures, and there is no caption.
 };
 
 /// Curves are letters, '*' where several meet; budgets are dashed lines, runs begin at vertical

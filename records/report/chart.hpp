@@ -33,6 +33,7 @@ struct LineChart {
   bool from_zero = false;
   std::vector<std::string> x_names = {};  ///< of x = 0, 1, …, in place of these numbers
   bool is_joined = true;                  ///< false: points without a line
+  bool is_wide = false;                   ///< It takes a whole row, as a chart with x_names does.
 };
 
 /// Lines with a legend. Equal series become one. Above eight, they are thin and alike, and their

@@ -26,6 +26,7 @@ std::string fact_section(const ReportData& data);
 std::string example_section(const ReportData& data);
 std::string label_section(const ReportData& data);
 std::string loss_section(const ReportData& data);
+std::string partition_section(const ReportData& data);
 std::string privacy_section(const ReportData& data);
 std::string participation_section(const ReportData& data);
 std::string cost_section(const ReportData& data);

@@ -182,8 +182,9 @@ std::string line_chart(const LineChart& chart) {
   const auto series = merge_equal(chart.series);
   if (series.empty()) return no_chart(chart.title + ": nothing is on record.");
   const Extent extent = extent_of(chart, series);
-  ChartFrame frame{chart.title, line_chart_height,
-                   chart.x_names.empty() ? ChartFrame::compact : ChartFrame::wide};
+  ChartFrame frame{
+      chart.title, line_chart_height,
+      chart.x_names.empty() && !chart.is_wide ? ChartFrame::compact : ChartFrame::wide};
   draw_axes(frame, chart, extent);
   draw_levels(frame, chart, extent);
   std::vector<LegendEntry> entries;

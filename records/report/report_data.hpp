@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "federation/common/partition.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/report/run_history.hpp"
 #include "hippocrypt/result.hpp"
@@ -97,6 +98,7 @@ struct ReportData {
   std::optional<privacy::Statement> statement;
   std::optional<privacy::Passage> model_privacy;
   std::string software;
+  std::vector<federation::Partition> partitions;
 };
 
 /// Puts titles in place of names wherever hospitals have one.

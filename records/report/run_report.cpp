@@ -52,6 +52,7 @@ Result<std::string> internal_report_of(const std::filesystem::path& folder,
   data.record.rounds = std::max(data.record.rounds, data.history.completed());
   HIPPOCRYPT_TRY_VOID(gather_budgets(folder, data));
   HIPPOCRYPT_TRY(data.comparison, load_comparison(folder));
+  HIPPOCRYPT_TRY(data.partitions, federation::load_partitions(folder));
   HIPPOCRYPT_TRY(data.own_model, load_own_model(folder));
   HIPPOCRYPT_TRY(data.facts, load_fact_results(folder));
   HIPPOCRYPT_TRY(data.labels, load_label_results(folder));

@@ -69,9 +69,11 @@ std::string privacy_entries(const StoredResult& result) {
       result.budgets, {}, [](const HospitalBudget& one) { return one.report.spent.epsilon; });
   const std::string scope =
       worst != result.budgets.end() && worst->report.names_cohort() ? " on that cohort" : "";
-  const std::string lines = (spent.empty() ? "" : spent + ", over all its runs" + scope + ".\n") +
-                            headline_lines(result.statement, result.record) +
-                            reservation_lines(result);
+  std::string lines = practice_lines(result.statement, result.record);
+  if (lines.empty()) {
+    lines = (spent.empty() ? "" : spent + ", over all its runs" + scope + ".\n") +
+            headline_lines(result.statement, result.record) + reservation_lines(result);
+  }
   std::string text;
   for (std::string_view rest = lines; !rest.empty();)
     text += entry(text.empty() ? "privacy:" : "", std::string{cut_at(rest, '\n')});

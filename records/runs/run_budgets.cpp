@@ -296,34 +296,31 @@ std::string round_table(const std::vector<HospitalBudget>& budgets) {
   return table.str();
 }
 
-std::string summary_table(const std::vector<HospitalBudget>& budgets) {
-  std::vector<TextTable::Column> columns{{"hospital"},
-                                         {"epsilon spent", Align::right},
-                                         {"RDP", Align::right},
-                                         {"PLD", Align::right},
-                                         {"budget", Align::right},
-                                         {"left", Align::right},
-                                         {"rounds that fit", Align::right},
-                                         {"delta", Align::right},
-                                         {"total delta", Align::right}};
+std::string summary_table(const std::vector<HospitalBudget>& budgets, bool is_whole) {
   const bool is_shared = worst_collusion(budgets).has_value();
-  if (is_shared)
-    columns.insert(columns.begin() + 2,
-                   TextTable::Column{privacy::collusion_heading, Align::right});
+  std::vector<TextTable::Column> columns{{"hospital"}, {"epsilon spent", Align::right}};
+  const auto add_columns = [&columns](std::initializer_list<const char*> headings) {
+    for (const char* heading : headings) columns.push_back({heading, Align::right});
+  };
+  if (is_shared) add_columns({privacy::collusion_heading});
+  if (is_whole) add_columns({"RDP", "PLD"});
+  add_columns({"budget", "left", is_whole ? "rounds that fit" : "more rounds that fit", "delta"});
+  if (is_whole) add_columns({"total delta"});
   TextTable table{std::move(columns)};
   for (const auto& [name, report, last, head] : budgets) {
-    std::vector<std::string> cells{
-        name,
-        epsilon_text(report.spent.epsilon),
-        epsilon_text(report.spent.rdp.epsilon),
-        optional_text(report.spent.pld),
-        budget_figure(report.budget),
-        budget_figure(left_of(report.budget, report.spent.epsilon)),
-        endless(report) ? std::string{"unlimited"} : std::to_string(report.rounds_that_fit),
-        fmt::format("{:g}", report.delta),
-        fmt::format("{:.6g}", report.delta_total)};
-    const double second = report.collusion ? report.collusion->epsilon : report.spent.epsilon;
-    if (is_shared) cells.insert(cells.begin() + 2, epsilon_text(second));
+    std::vector<std::string> cells{name, epsilon_text(report.spent.epsilon)};
+    if (is_shared)
+      cells.push_back(
+          epsilon_text(report.collusion ? report.collusion->epsilon : report.spent.epsilon));
+    if (is_whole)
+      cells.insert(cells.end(),
+                   {epsilon_text(report.spent.rdp.epsilon), optional_text(report.spent.pld)});
+    cells.insert(
+        cells.end(),
+        {budget_figure(report.budget), budget_figure(left_of(report.budget, report.spent.epsilon)),
+         endless(report) ? std::string{"unlimited"} : std::to_string(report.rounds_that_fit),
+         is_whole ? fmt::format("{:g}", report.delta) : delta_text(report.delta_total)});
+    if (is_whole) cells.push_back(fmt::format("{:.6g}", report.delta_total));
     table.add_row(std::move(cells));
   }
   return table.str();
@@ -342,16 +339,17 @@ std::string accounts_summary(std::vector<HospitalBudget> budgets, bool is_whole)
                          budgets.size() - most_accounts);
     budgets.erase(budgets.begin() + most_accounts, budgets.end());
   }
-  return summary_table(budgets) + others + claim +
-         "The budget limits the smaller of two upper bounds: that of Renyi DP (RDP), and the "
-         "tighter one of\nthe privacy loss distribution (PLD)\n" +
+  const char* accountants =
+      "The budget limits the smaller of two upper bounds: that of Renyi DP (RDP), and the tighter "
+      "one of\nthe privacy loss distribution (PLD)\n";
+  return summary_table(budgets, is_whole) + others + claim + (is_whole ? accountants : "") +
          remarks;
 }
 
 EpsilonPlot budget_plot(const federation::RunRecord& record,
                         const std::vector<HospitalBudget>& budgets) {
   EpsilonPlot plot;
-  plot.title = "Privacy spent: " + record.run;
+  plot.title = "Epsilon spent by round: " + record.run;
   std::string unit = "patient";
   for (const HospitalBudget& budget : budgets) {
     EpsilonCurve curve;

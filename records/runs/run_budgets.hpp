@@ -48,7 +48,7 @@ std::optional<privacy::Collusion> worst_collusion(const std::vector<HospitalBudg
 /// One row a hospital and round.
 std::string round_table(const std::vector<HospitalBudget>& budgets);
 /// One row a hospital.
-std::string summary_table(const std::vector<HospitalBudget>& budgets);
+std::string summary_table(const std::vector<HospitalBudget>& budgets, bool is_whole = true);
 /// Returns that table with its explanation and remarks. Unless it `is_whole`, it has at most 20
 /// lines, and keeps the accounts that have spent the most.
 std::string accounts_summary(std::vector<HospitalBudget> budgets, bool is_whole);

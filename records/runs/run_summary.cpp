@@ -122,6 +122,16 @@ std::string headline_lines(const privacy::Statement& statement,
          (stopped_early ? privacy::clause("stopped_early").sentence() + '\n' : "");
 }
 
+std::string practice_lines(const privacy::Statement& statement,
+                           const federation::RunRecord& record) {
+  const auto has_own_ledger = [](const federation::HospitalRecord& one) {
+    return !one.ledger.empty() && !std::filesystem::path{one.ledger}.is_absolute();
+  };
+  const bool is_whole_practice = record.rounds == record.rounds_planned &&
+                                 std::ranges::all_of(record.hospitals, has_own_ledger);
+  return is_whole_practice ? privacy::practice_headline(statement) : "";
+}
+
 std::string verdict_lines(const StoredResult& result) {
   std::string shared = result.evaluation ? result_lines(*result.evaluation, result.folder) : "";
 

@@ -39,5 +39,8 @@ std::string shell_word(const std::string& word);
 /// Returns the model's headline, and after an early stop, why the ledgers' figures are smaller.
 std::string headline_lines(const privacy::Statement& statement,
                            const federation::RunRecord& record);
+/// Returns the two lines that replace those after all rounds of a practice run, or else nothing.
+std::string practice_lines(const privacy::Statement& statement,
+                           const federation::RunRecord& record);
 
 }  // namespace hippocrypt::app

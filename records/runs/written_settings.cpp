@@ -4,7 +4,7 @@
 
 #include "base/file.hpp"
 #include "federation/common/versioned_json.hpp"
-#include "settings/config_text.hpp"
+#include "settings/factor_file.hpp"
 #include "settings/load_config.hpp"
 #include "settings/site_config.hpp"
 
@@ -17,7 +17,7 @@ constexpr federation::JsonFormat written_settings_format{1, 16U << 20, 16,
 
 Result<WrittenFile> read_written(const std::filesystem::path& file,
                                  const std::vector<std::string>& overrides) {
-  HIPPOCRYPT_TRY(std::string text, read_config_text(file, max_config_bytes));
+  HIPPOCRYPT_TRY(std::string text, read_config_with_factor(file));
   std::error_code ignored;
   return WrittenFile{std::filesystem::absolute(file, ignored), std::move(text), overrides};
 }

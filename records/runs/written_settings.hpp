@@ -25,7 +25,7 @@ struct WrittenSettings {
   std::optional<WrittenFile> site;  ///< of a hospital that joins
 
   /// Reads a federation's file, or else the file of `site` and the one that it names. Errors: those
-  /// of read_config_text.
+  /// of read_config_with_factor.
   static Result<WrittenSettings> read(const std::filesystem::path& file,
                                       const std::vector<std::string>& overrides,
                                       const std::optional<federation::SiteFile>& site = {});

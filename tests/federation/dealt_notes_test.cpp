@@ -11,10 +11,12 @@
 namespace hippocrypt::federation {
 namespace {
 
-Result<DealtNotes> dealt_of(const FederationConfig& config) {
-  return deal_notes(config, [](const auto& path, const auto& options) {
+Result<std::vector<std::optional<notes::NoteFile>>> dealt_of(const FederationConfig& config) {
+  const auto read = [](const auto& path, const auto& options) {
     return notes::read_notes(path, options);
-  });
+  };
+  HIPPOCRYPT_TRY(DealtNotes dealt, deal_notes(config, read));
+  return std::move(dealt.files);
 }
 
 /// 3 times 18 patients to train on, and 6 held out.

@@ -172,6 +172,10 @@ class Federation(ServedStudy):
         for run in self.check_one_model([*HOSPITALS[:2], "centre"]):
             steps = stored(run)["rounds"] + 1 + SPARE_STEPS
             self.assertAlmostEqual(stated_epsilon(run), exact_epsilon(run, steps), delta=0.01)
+        (curve,) = json.loads(self.at("centre", "budget", "heart", "--json"))["curves"]
+        self.assertEqual(len(curve["epsilons"]), stored(run)["rounds"])
+        for steps, epsilon in enumerate(curve["epsilons"], 1):
+            self.assertAlmostEqual(epsilon, exact_epsilon(run, steps), delta=0.01)
 
     def test_each_party_finishes_alone_and_scores_between_rounds_keep_the_planned_epsilon(self) -> None:
         self.stop_for_want_of_a_hospital("--set=evaluation.epsilon=1", "--set=evaluation.every=4")

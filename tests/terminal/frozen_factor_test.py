@@ -19,7 +19,9 @@ class FrozenFactor(ProgramTest):
         self.succeed("init", *STUDY, *NOTES)
 
     def factor(self, file: str) -> list[str]:
-        return list(tomllib.loads((self.folder / file).read_text())["adapter"]["frozen_factor"])
+        config = self.folder / file
+        self.assertLess(config.stat().st_size, 2000)
+        return config.with_name(tomllib.loads(config.read_text())["adapter"]["frozen_factor"]).read_text().split()
 
     def weights(self, folder: str) -> bytes:
         return (self.folder / folder / "adapter_model.safetensors").read_bytes()
@@ -59,6 +61,9 @@ class FrozenFactor(ProgramTest):
             self.succeed("train", "study.toml", "--set=run.rounds=1", f"--set=run.name=s{seed}",
                          f"--set=run.seed={seed}")
         self.assertEqual(self.weights("runs/s1/scaled_start"), self.weights("runs/s2/scaled_start"))
+        next(self.folder.glob("*.factor")).unlink()
+        self.assertIn("keep the file that was written with the configuration", self.refusal("plan", "study.toml"))
+        self.succeed("eval", "generation", "--run=s1")
         checkpoint = max((self.folder / "runs/s1").glob("*/*.ckpt"))
         self.succeed("adapter", "export", "--adapter", checkpoint, "--peft=exported")
         self.assertEqual(self.weights("exported"), self.weights("runs/s1/adapter"))

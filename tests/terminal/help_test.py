@@ -126,7 +126,8 @@ class HelpTest(ProgramTest):
                               ["--out", "--notes", "--hospital", "--model", "--epsilon", "--patients", "--practice",
                                "--task", "--instruction", "--examples", "--text", "--patient", "--help", "--help-all",
                                "--internal", "--terms", "--codes", "--effort", "--start", "--oracle", "--answer",
-                               "--label", "--label-file", "--activated"])
+                               "--label", "--label-file", "--activated", "--hospitals", "--partition-by",
+                               "--dirichlet"])
 
     def test_the_flags_of_the_main_jobs_come_first(self) -> None:
         for command, first in (("classify", ["--run", "--model", "--accuracy", "-o"]),

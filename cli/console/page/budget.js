@@ -1,6 +1,7 @@
 // What a run's hospitals have spent, what would still fit, and the statement to sign.
 
 import { button, element, field, fill, hint, ifAllCollude, named, newTab, number, problem, select, table } from "./elements.js";
+import { picture } from "./picture.js";
 import { get, getText, runPath } from "./server.js";
 
 const columns = [{ name: "Hospital", css: "name" }, { name: "Epsilon spent", css: "number" }, { name: "Budget", css: "number" },
@@ -59,14 +60,35 @@ function statementView(run, hospitals) {
     hospitals.length > 1 && field("Hospital", select("hospital", hospitals, hospitals[0], show))), sheet];
 }
 
+/** Builds the table only when it is opened, because years of runs have thousands of rounds. */
+function roundsView(summary, rounds) {
+  const details = element("details", {}, element("summary", { class: "user-text" }, summary));
+  const rows = () => rounds.map((round) => [named(round.run), String(round.round), epsilons(round), limitOf(round)]);
+  details.addEventListener("toggle", () => details.append(table(roundColumns, rows(), { class: "hospitals", "aria-label": "Rounds" })), { once: true });
+  return details;
+}
+
+function roundsOfAll(hospitals) {
+  const views = hospitals.map((one) => roundsView(`Every round of ${subjectOf(one)}`, one.rounds));
+  return views.length > 3 ? element("details", {}, element("summary", {}, "Every round"), ...views) : element("div", {}, ...views);
+}
+
+/** A coordinator signs for no ledger, and reads the model's statement. */
+async function modelStatement(run) {
+  const { statement } = await get(runPath(run, "/statement"));
+  return [element("h2", {}, "The model's statement"), element("pre", { class: "plain-statement" }, statement)];
+}
+
 async function showRunBudget(place, run) {
   place.replaceChildren(element("p", { role: "status" }, "Reading the ledgers ..."));
   try {
-    const { hospitals } = await get(runPath(run, "/budget"));
-    fill(place, element("div", { class: "no-print" },
-      hint("Epsilon adds up over all training runs on a cohort of patients. The statement below says what it means."),
-      table(columns, hospitals.map(row), { class: "hospitals", "aria-label": "Budgets" })),
-    whatIf(run), statementView(run, hospitals.map((one) => one.name)));
+    const { chart, by_settings: planned, hospitals = planned.hospitals } = await get(runPath(run, "/budget"));
+    const rest = planned ? await modelStatement(run) : [whatIf(run), statementView(run, hospitals.map((one) => one.name))];
+    fill(place, element("div", { class: "no-print" }, picture(chart),
+      table(columns, hospitals.map(row), { class: "hospitals", "aria-label": "Budgets" }),
+      hint(planned?.remark ?? "Epsilon adds up over all training runs on a cohort of patients. The statement below says what it means."),
+      roundsOfAll(hospitals)),
+    ...rest);
   } catch (error) {
     place.replaceChildren(problem(error));
   }
@@ -86,13 +108,7 @@ const limitOf = (one) => String(one.limit ?? "none on record");
 
 const leftOf = (one) => (one.left === null ? "-" : (Math.floor(one.left * 100) / 100).toFixed(2));
 
-/** Builds the table of a cohort's rounds only when it is opened, because years of runs have thousands. */
-function cohortRounds({ hospital, cohort }) {
-  const details = element("details", {}, element("summary", { class: "user-text" }, `Rounds of ${hospital}, cohort ${cohort.cohort}`));
-  const rows = () => cohort.rounds.map((round) => [named(round.run), String(round.round), epsilons(round), limitOf(round)]);
-  details.addEventListener("toggle", () => details.append(table(roundColumns, rows(), { class: "hospitals", "aria-label": "Rounds" })), { once: true });
-  return details;
-}
+const cohortRounds = ({ hospital, cohort }) => roundsView(`Rounds of ${hospital}, cohort ${cohort.cohort}`, cohort.rounds);
 
 const limitAt = (raise, end) => `${raise[end] ?? "unlimited"}${raise.from_delta === raise.to_delta ? "" : ` at delta ${raise[`${end}_delta`]}`}`;
 
@@ -125,7 +141,7 @@ async function accounts() {
 export async function showBudget(content, run) {
   content.append(element("h1", { class: "no-print" }, "Privacy budget"));
   const { runs } = await get("/api/runs");
-  const names = runs.filter((one) => one.worst_account && one.worst_account.epsilon !== 0).map((one) => one.run).reverse();
+  const names = runs.filter((one) => (one.worst_account ? one.worst_account.epsilon !== 0 : one.rounds_planned > 0)).map((one) => one.run).reverse();
   const place = element("div");
   const all = element("div", { class: "no-print" });
   if (names.length === 0) {

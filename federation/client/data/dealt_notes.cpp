@@ -7,7 +7,8 @@
 #include <map>
 #include <utility>
 
-#include "notes/deal.hpp"
+#include "base/trim.hpp"
+#include "notes/partition.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -36,6 +37,19 @@ void add_report(notes::NoteFileReport& all, const notes::NoteFileReport& one) {
   all.doubts.insert(all.doubts.end(), one.doubts.begin(), one.doubts.end());
 }
 
+/// Returns the most frequent value of the patient's notes in the column that was kept, or else the
+/// first note's speciality.
+std::string value_of_patient(const std::vector<notes::Note>& own) {
+  std::map<std::string, std::size_t> counts;
+  for (const notes::Note& note : own) {
+    if (note.kept) ++counts[std::string{without_outer_spaces(note.kept->back())}];
+  }
+  if (counts.empty()) return own.front().speciality;
+  counts.erase("");
+  if (counts.empty()) return "(blank)";
+  return std::ranges::max_element(counts, {}, [](const auto& one) { return one.second; })->first;
+}
+
 /// Adds the patients of the last of pools.files. Errors: mismatch.
 Status add_last_pool(Pools& pools, NoteFile read) {
   const std::size_t file = pools.files.size() - 1;
@@ -47,7 +61,7 @@ Status add_last_pool(Pools& pools, NoteFile read) {
       auto& own = pools.patients.emplace_back();
       own.reserve(positions.size());
       for (const std::uint32_t at : positions) own.push_back(std::move(read.notes[at]));
-      pools.cards.push_back({file, own.front().speciality, split == Split::heldout});
+      pools.cards.push_back({file, value_of_patient(own), split == Split::heldout});
       const auto [twin, is_new] = pools.file_of_patient.emplace(own.front().patient_id, file);
       if (is_new) continue;
       return Error{
@@ -64,7 +78,8 @@ Status add_last_pool(Pools& pools, NoteFile read) {
 Result<Pools> read_pools(const FederationConfig& config, const ExportReader& read) {
   Pools pools;
   for (const HospitalConfig& hospital : config.hospitals) {
-    const notes::ReadOptions& options = hospital.note_fields;
+    notes::ReadOptions options = hospital.note_fields;
+    if (!hospital.deal.partition_by.empty()) options.kept_fields = {hospital.deal.partition_by};
     for (const auto& path : hospital.deal.pool) {
       const auto file =
           static_cast<std::size_t>(std::ranges::find(pools.files, path) - pools.files.begin());
@@ -156,6 +171,67 @@ Status size_hands(const FederationConfig& config, const Table& table,
   return {};
 }
 
+/// Divides all patients of the table among its hospitals, which are those of one group.
+Status divide_table(const DealConfig& deal, const Table& table, const Pools& pools,
+                    std::uint64_t seed, std::vector<notes::Hand>& hands) {
+  std::vector<notes::DealtPatient> patients;
+  std::vector<std::size_t> places;
+  for (std::size_t i = 0; i < pools.cards.size(); ++i) {
+    if (!std::ranges::binary_search(table.files, pools.cards[i].file)) continue;
+    patients.push_back(pools.cards[i]);
+    places.push_back(i);
+  }
+  const std::size_t count = table.hospitals.size();
+  const auto parts = deal.dirichlet > 0
+                         ? notes::partition_by_dirichlet(patients, count, deal.dirichlet, seed)
+                         : notes::partition_by_labels(patients, count);
+  if (!parts)
+    return Error{Errc::invalid_config, "group " + deal.group + ": " + parts.error().detail};
+  for (std::size_t i = 0; i < count; ++i) {
+    notes::Hand& hand = hands[table.hospitals[i]];
+    for (const std::size_t patient : (*parts)[i].train) hand.train.push_back(places[patient]);
+    for (const std::size_t patient : (*parts)[i].heldout) hand.heldout.push_back(places[patient]);
+  }
+  return {};
+}
+
+Result<std::vector<notes::Hand>> deal_hands(const FederationConfig& config, const Pools& pools) {
+  std::vector<notes::HandRequest> requests(config.hospitals.size());
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    requests[i].name = config.hospitals[i].name;
+    requests[i].skew = config.hospitals[i].deal.skew;
+  }
+  const std::vector<Table> tables = seat(config, pools);
+  const auto deal_at = [&config](const Table& table) -> const DealConfig& {
+    return config.hospitals[table.hospitals.front()].deal;
+  };
+  for (const Table& table : tables) {
+    if (deal_at(table).has_free_sizes()) continue;
+    for (const std::size_t i : table.hospitals) requests[i].files = table.files;
+    HIPPOCRYPT_TRY_VOID(size_hands(config, table, requests));
+  }
+  const std::uint64_t given_seed = config.simulation.partition_seed;
+  const std::uint64_t seed = given_seed > 0 ? given_seed : config.run.seed;
+  HIPPOCRYPT_TRY(auto hands, notes::deal_patients(pools.cards, requests, seed));
+  for (const Table& table : tables) {
+    if (deal_at(table).has_free_sizes())
+      HIPPOCRYPT_TRY_VOID(divide_table(deal_at(table), table, pools, seed, hands));
+  }
+  return hands;
+}
+
+/// Returns the description of a group, without its hospitals.
+Partition described_partition(const DealConfig& deal) {
+  const std::string column = deal.partition_by.empty() ? "speciality" : deal.partition_by;
+  if (deal.dirichlet > 0) {
+    return {column, fmt::format("by {}, with Dirichlet concentration {:g}", column, deal.dirichlet),
+            "dirichlet"};
+  }
+  if (std::isfinite(deal.skew))
+    return {column, fmt::format("by {}, with skew {:g}", column, deal.skew), "skew"};
+  return {column, deal.has_free_sizes() ? "by the values of " + column : "at random"};
+}
+
 NoteFile pick_up(const notes::Hand& hand, Pools& pools) {
   NoteFile file;
   for (const auto* positions : {&hand.train, &hand.heldout}) {
@@ -175,21 +251,19 @@ NoteFile pick_up(const notes::Hand& hand, Pools& pools) {
 }  // namespace
 
 Result<DealtNotes> deal_notes(const FederationConfig& config, const ExportReader& read) {
-  DealtNotes out(config.hospitals.size());
+  DealtNotes out{std::vector<std::optional<NoteFile>>(config.hospitals.size())};
   HIPPOCRYPT_TRY(Pools pools, read_pools(config, read));
   if (pools.files.empty()) return out;
-  std::vector<notes::HandRequest> requests(config.hospitals.size());
-  for (std::size_t i = 0; i < requests.size(); ++i) {
-    requests[i].name = config.hospitals[i].name;
-    requests[i].skew = config.hospitals[i].deal.skew;
-  }
-  for (const Table& table : seat(config, pools)) {
-    for (const std::size_t i : table.hospitals) requests[i].files = table.files;
-    HIPPOCRYPT_TRY_VOID(size_hands(config, table, requests));
-  }
-  HIPPOCRYPT_TRY(const auto hands, notes::deal_patients(pools.cards, requests, config.run.seed));
+  HIPPOCRYPT_TRY(const auto hands, deal_hands(config, pools));
   for (std::size_t i = 0; i < hands.size(); ++i) {
-    if (!config.hospitals[i].deal.pool.empty()) out[i] = pick_up(hands[i], pools);
+    const HospitalConfig& hospital = config.hospitals[i];
+    if (hospital.deal.pool.empty()) continue;
+    if (out.partitions.empty() || config.hospitals[i - 1].deal.group != hospital.deal.group)
+      out.partitions.push_back(described_partition(hospital.deal));
+    Partition::Part part{hospital.name, {}, hands[i].heldout.size()};
+    for (const std::size_t patient : hands[i].train) ++part.patients[pools.cards[patient].label];
+    out.partitions.back().parts.push_back(std::move(part));
+    out.files[i] = pick_up(hands[i], pools);
   }
   return out;
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "federation/common/federation_config.hpp"
+#include "federation/common/partition.hpp"
 #include "hippocrypt/result.hpp"
 #include "notes/note_file.hpp"
 
@@ -13,11 +14,15 @@ namespace hippocrypt::federation {
 
 using ExportReader =
     std::function<Result<notes::NoteFile>(const std::filesystem::path&, const notes::ReadOptions&)>;
-/// Has an entry for each of config.hospitals, which is empty for one with notes of its own.
-using DealtNotes = std::vector<std::optional<notes::NoteFile>>;
 
-/// Which patients a hospital gets follows from the configuration and run.seed alone, and no patient
-/// is at two. Held-out patients are dealt in the same proportion, at least one each. Errors: those
+struct DealtNotes {
+  /// Has an entry for each of config.hospitals, which is empty for one with notes of its own.
+  std::vector<std::optional<notes::NoteFile>> files;
+  std::vector<Partition> partitions = {};  ///< one for each group
+};
+
+/// Which patients a hospital gets follows from the configuration and its seed alone, and no patient
+/// is at two. Held-out patients are dealt in the same proportion. Errors: those
 /// of `read`; out_of_range (too few patients; names group and numbers); mismatch (a patient in two
 /// files).
 Result<DealtNotes> deal_notes(const FederationConfig& config, const ExportReader& read);

@@ -325,7 +325,7 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
     data.report.warnings.push_back(Notice::warning(
         "empty_cohort",
         name + " has nothing to learn from in the run's cohorts, so this hospital sends only "
-               "noise; it takes part all the same, because its absence would show that"));
+               "noise; staying away would tell the other parties that it has no such patients"));
   }
   if (data.heldout.empty()) {
     data.report.warnings.push_back(Notice::warning(

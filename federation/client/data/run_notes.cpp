@@ -39,22 +39,32 @@ Result<notes::NoteFile> RunNotes::read(std::size_t hospital) {
   return file;
 }
 
+Result<notes::NoteFile> RunNotes::read_file(const std::filesystem::path& path,
+                                            notes::ReadOptions options) const {
+  options.needs_patients = config_.privacy.unit == PrivacyUnit::patient;
+  const std::string missing_map =
+      is_there(options.value_map) ? "" : std::exchange(options.value_map, {});
+  auto file = supply_.read ? supply_.read(path, options) : notes::read_notes(path, options);
+  if (!file || missing_map.empty()) return file;
+  return propose_value_map(config_.task, file->notes, missing_map);
+}
+
+Result<DealtNotes>& RunNotes::dealt() {
+  if (dealt_) return *dealt_;
+  return dealt_.emplace(deal_notes(config_, std::bind_front(&RunNotes::read_file, this)));
+}
+
 Result<notes::NoteFile> RunNotes::read_export(std::size_t hospital) {
   const HospitalConfig& own = config_.hospitals[hospital];
   if (supply_.by_hospital.contains(own.name)) return std::move(supply_.by_hospital[own.name]);
-  const auto read_file = [this](const std::filesystem::path& path,
-                                notes::ReadOptions options) -> Result<notes::NoteFile> {
-    options.needs_patients = config_.privacy.unit == PrivacyUnit::patient;
-    const std::string missing_map =
-        is_there(options.value_map) ? "" : std::exchange(options.value_map, {});
-    auto file = supply_.read ? supply_.read(path, options) : notes::read_notes(path, options);
-    if (!file || missing_map.empty()) return file;
-    return propose_value_map(config_.task, file->notes, missing_map);
-  };
   if (own.deal.pool.empty()) return read_file(own.notes, own.note_fields);
-  Result<DealtNotes>& dealt = dealt_ ? *dealt_ : dealt_.emplace(deal_notes(config_, read_file));
-  if (!dealt) return dealt.error();
-  return std::move((*dealt)[hospital]).value_or(notes::NoteFile{});
+  if (!dealt()) return dealt().error();
+  return std::move(dealt()->files[hospital]).value_or(notes::NoteFile{});
+}
+
+Result<std::vector<Partition>> RunNotes::partitions() {
+  if (!dealt()) return dealt().error();
+  return dealt()->partitions;
 }
 
 Result<HospitalNotes> RunNotes::load(std::size_t hospital) {

@@ -54,6 +54,9 @@ class RunNotes {
   /// read_notes and deal_notes.
   Result<notes::NoteFile> read_export(std::size_t hospital);
 
+  /// Returns how each [[group]] has divided its patients. Errors: those of deal_notes.
+  Result<std::vector<Partition>> partitions();
+
   /// Lets a run resume although patients of the hospital have withdrawn. `begun` are the settings
   /// that it began with.
   void resume_without_withdrawn(std::size_t hospital, std::vector<Setting> begun) {
@@ -68,6 +71,9 @@ class RunNotes {
     bool is_taken = false;
   };
   Result<HospitalNotes> load(std::size_t hospital);
+  Result<notes::NoteFile> read_file(const std::filesystem::path& path,
+                                    notes::ReadOptions options) const;
+  Result<DealtNotes>& dealt();
 
   FederationConfig config_;
   NoteSupply supply_;

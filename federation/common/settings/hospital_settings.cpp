@@ -8,6 +8,7 @@ namespace {
 using namespace settings;
 
 constexpr IntegerRule weights{1, 1000};
+constexpr RealRule dirichlet_alpha{"above 0 and at most 1e6", 0, 1e6, Includes::high};
 constexpr RealRule concentration{"above 0 (inf: as in the pool)", 0, infinite, Includes::high};
 
 /// What a hospital and a group say of budget, machine, line and failures.
@@ -53,6 +54,8 @@ SettingRows settings_of(SimulationConfig& config) {
        "report plots them. 0: only before and after the run. Each evaluation costs every hospital "
        "one micro-batch of "
        "`eval_tiles` tiles"},
+      {"partition_seed", whole(config.partition_seed, {0, UINT32_MAX}), Use::other,
+       "seed with which the patients of a `[[group]]` are divided; 0 means `run.seed`"},
   };
 }
 
@@ -90,7 +93,7 @@ SettingRows settings_of(GroupConfig& config) {
        "how many hospitals the group has", required, "how many hospitals the group has"},
       {"notes", Paths{&deal.pool, &config.each.note_fields}, Use::other,
        "a note file or a list of them. Their patients are partitioned among all hospitals that "
-       "share the files; the same `run.seed` gives the same partition",
+       "share the files; the same `simulation.partition_seed` gives the same partition",
        required, "the note files whose patients are partitioned among the group's hospitals"},
       {"patients", whole(deal.patients, {1, 1'000'000}), Use::other,
        "number of training patients per hospital. Held-out patients are assigned in the same "
@@ -100,8 +103,16 @@ SettingRows settings_of(GroupConfig& config) {
        "instead of `patients`: the fraction of all patients that each hospital gets",
        "(equal parts)"},
       {"skew", real(deal.skew, concentration), Use::other,
-       "label skew across hospitals, as the concentration of a Dirichlet distribution over "
-       "specialities: `inf` as in the files, 1 uneven, 0.1 nearly one speciality each"},
+       "label skew between hospitals of fixed sizes, as the concentration of a Dirichlet "
+       "distribution over the values: `inf` as in the files, 1 uneven, 0.1 nearly one value each"},
+      {"partition_by", text(deal.partition_by), Use::other,
+       "column by whose values the patients are [divided](how-to/simulate.md#divide-one-table). "
+       "Without `dirichlet` or `skew`, each value goes to one hospital",
+       "(the speciality)"},
+      {"dirichlet", real(deal.dirichlet, dirichlet_alpha), Use::other,
+       "concentration (alpha) of the Dirichlet distribution that divides each value's patients "
+       "among the hospitals, as in Flower: 100 nearly even, 0.1 very uneven",
+       "(none)"},
   };
   add_common_rows(rows, config.each);
   return rows;

@@ -249,7 +249,8 @@ SettingRows settings_of(AdapterConfig& config) {
        "a new adapter"},
       {"frozen_factor", Values{&config.frozen_factor.edit()}, Use::result_if_set,
        "LoRA's frozen factor A, which `init` and `study create` [measure on public "
-       "text](explanation/recipe.md#the-frozen-factor)",
+       "text](explanation/recipe.md#the-frozen-factor). In a file, the name of a `.factor` file in "
+       "the same folder may stand for the list",
        "drawn from `run.seed`"},
   };
 }

@@ -135,14 +135,11 @@ double Params::largest_step() const {
 }
 
 std::string Params::describe() const {
-  const std::uint32_t before = hospitals_ - smallest_sum();
-  const std::uint32_t after = hospitals_ - threshold();
-  return "secure aggregation: threshold " + text(threshold()) + " of " + text(hospitals_) +
-         " hospitals; a sum holds at least " + text(smallest_sum()) + ", so " + text(before) +
-         " may be missing from it, and " + text(after) + " in all once it is unmasked; " +
-         (colluders() == 0
-              ? "assumes that no hospital colludes with the aggregator"
-              : "assumes that at most " + text(colluders()) + " collude with the aggregator");
+  return "secure aggregation: a round needs the updates of " + text(smallest_sum()) + " of the " +
+         text(hospitals_) + " hospitals, and " + text(threshold()) +
+         " must stay connected until their sum is unmasked; this assumes that " +
+         (colluders() == 0 ? "no hospital colludes" : "at most " + text(colluders()) + " collude") +
+         " with the aggregator";
 }
 
 Hash256 Params::fingerprint() const {

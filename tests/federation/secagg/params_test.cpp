@@ -76,13 +76,13 @@ TEST(ParamsTest, DerivesTheSmallestSafeThreshold) {
 TEST(ParamsTest, DescribesWhatItTolerates) {
   EXPECT_EQ(
       Params::create(literal_of(8, 2))->describe(),
-      "secure aggregation: threshold 6 of 8 hospitals; a sum holds at least 6, so 2 may be missing "
-      "from it, and 2 in all once it is unmasked; assumes that at most 2 collude with the "
+      "secure aggregation: a round needs the updates of 6 of the 8 hospitals, and 6 must stay "
+      "connected until their sum is unmasked; this assumes that at most 2 collude with the "
       "aggregator");
   EXPECT_EQ(
       Params::create(literal_of(3))->describe(),
-      "secure aggregation: threshold 2 of 3 hospitals; a sum holds at least 3, so 0 may be missing "
-      "from it, and 1 in all once it is unmasked; assumes that no hospital colludes with the "
+      "secure aggregation: a round needs the updates of 3 of the 3 hospitals, and 2 must stay "
+      "connected until their sum is unmasked; this assumes that no hospital colludes with the "
       "aggregator");
 }
 

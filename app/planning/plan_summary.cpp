@@ -1,0 +1,96 @@
+// A plan on one screen.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "app/planning/run_plan.hpp"
+#include "base/text_table.hpp"
+#include "common/quantities.hpp"
+#include "common/text_wrap.hpp"
+#include "privacy/statement/spending.hpp"
+#include "privacy/statement/wording.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+std::string plan_entry(const char* heading, const std::string& text) {
+  return wrap_text(without_controls(text), fmt::format("{:<10}", heading));
+}
+
+std::string whole_bytes_text(std::uint64_t bytes) { return bytes_text(static_cast<double>(bytes)); }
+
+/// Describes the hospital whose budget allows the fewest rounds, or else the one that spends most.
+std::string privacy_forecast(const RunPlan& plan) {
+  const HospitalPlan& worst = *std::ranges::min_element(plan.hospitals, {}, [](const auto& one) {
+    return std::pair{one.budget.rounds, -one.budget.after.epsilon};
+  });
+  const federation::BudgetForecast& budget = worst.budget;
+  const bool is_practice = plan.config.privacy.ledger == federation::LedgerPlace::run;
+  std::string practice = is_practice ? privacy::practice_headline(plan.statement) : "";
+  std::ranges::replace(practice, '\n', ' ');
+  std::string text =
+      plan_entry("privacy:", practice.empty() ? planned_headline(plan.statement) : practice);
+  if (!is_practice) text += plan_entry("", spending_sentence(worst.name, budget) + '.');
+  if (budget.rounds >= plan.config.training_rounds()) return text;
+  return text +
+         plan_entry("", fmt::format("The budget of {} allows only {} of the {} rounds.", worst.name,
+                                    budget.rounds, plan.config.training_rounds()));
+}
+
+std::string traffic_forecast(const RunPlan& plan) {
+  const HospitalPlan& first = plan.hospitals.front();
+  std::vector<std::string> parts;
+  if (plan.config.encryption.uses_server()) {
+    parts.push_back(
+        whole_bytes_text(plan.server_products(first).both() + plan.server.setup.both()) +
+        " with the blind server");
+  }
+  if (!plan.is_alone())
+    parts.push_back(whole_bytes_text(plan.aggregator_total(first).both()) + " with the aggregator");
+  return parts.empty()
+             ? ""
+             : plan_entry("traffic:", "A hospital exchanges " + word_list(parts, "and") + '.');
+}
+
+/// Every refusal is shown, and only the first other warning with each code.
+std::string first_warnings(const RunPlan& plan) {
+  std::vector<std::string> codes;
+  std::string text;
+  std::size_t left_out = 0;
+  for (const Notice& warning : hospital_warnings(plan)) {
+    if (warning.code != "run_refused" && std::ranges::count(codes, warning.code) > 0) {
+      ++left_out;
+      continue;
+    }
+    codes.push_back(warning.code);
+    text += plan_entry("warning:", warning.text);
+  }
+  return left_out == 0
+             ? text
+             : text + plan_entry("", fmt::format("Further warnings of these kinds: {}.", left_out));
+}
+
+}  // namespace
+
+std::string plan_summary(const RunPlan& plan) {
+  std::string text = plan_heading(plan);
+  for (const federation::Partition& partition : plan.partitions)
+    text += plan_entry("patients:", partition.sentence());
+  if (plan.advice)
+    text += plan_entry("outlook:", plan.advice->summary.substr(0, plan.advice->summary.find('\n')));
+  text += privacy_forecast(plan);
+  text += plan_entry(
+      "time:", plan.calibration ? "About " + duration_text(plan.run_seconds()) + " on this machine."
+                                : "It is unknown: " + plan.calibration_missing + '.');
+  text += plan_entry(
+      "memory:",
+      whole_bytes_text(plan.peak_bytes()) + " at the peak" +
+          (plan.config.encryption.engine.is_external() ? ", without the PyTorch worker." : "."));
+  text += plan_entry("disk:", whole_bytes_text(plan.disk.total()) + " for a hospital.");
+  return text + traffic_forecast(plan) + first_warnings(plan) +
+         "\nNothing was charged. --verbose adds the derived settings, the alternatives and all "
+         "details.\n";
+}
+
+}  // namespace hippocrypt::app
