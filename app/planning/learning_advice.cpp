@@ -57,8 +57,7 @@ std::string remedies(const FederationConfig& config) {
 constexpr double least_gain_of_joining = 2;
 
 std::string home_advice(const FederationConfig& config) {
-  constexpr const char* shareable =
-      "For such a hospital, the gain of this run is a model that may be shared with others.";
+  constexpr const char* shareable = "What this run adds is a model that may be shared with others.";
   std::string text = "\nA model that stays in the hospital needs no noise (`train --internal`). ";
   const MeasuredTask task = noise_limits(config).task;
   if (task.words == nullptr) {
@@ -89,7 +88,7 @@ std::string advice_summary(const FederationConfig& config, LearningOutlook outlo
   std::string text = is_of_form ? expectation_of_answers(outlook) : expectation(outlook);
   if (outlook != LearningOutlook::poor) {
     text += fmt::format(
-        "\nThat assumes {}nearly as many patients as privacy.patients says."
+        "\nThat assumes {}nearly as many patients as declared (privacy.patients)."
         "\nThis forecast is based on {}; other tasks can need more patients or effort.",
         noise_limits(config).assumption, noise_limits(config).basis);
   }

@@ -145,7 +145,9 @@ std::string NoiseAdvice::text() const {
     if (option.name == (recommends_sharing ? "shared" : "own") && !option.is_chosen)
       change = fmt::format("To choose it, set privacy.noise = \"{}\".\n", option.name);
   }
-  return table.str() + (trust.empty() ? "" : wrap_text(trust)) + wrap_text(recommendation) + change;
+  return table.str() +
+         "The remaining noise is what averaging leaves in the model; less is better.\n" +
+         (trust.empty() ? "" : wrap_text(trust)) + wrap_text(recommendation) + change;
 }
 
 nlohmann::ordered_json NoiseAdvice::json() const {

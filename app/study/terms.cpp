@@ -68,7 +68,8 @@ std::string spending_words(const Proposal& proposal,
                             ? "these patients"
                             : "the cohort " + word_list(forecast->cohorts, "or"),
                         privacy::limit_text(forecast->budget, forecast->delta))
-          : "No privacy account is charged, so nothing limits further runs.",
+          : "This is a practice run: it is not added to the hospital's lasting record of epsilon "
+            "(its privacy account), so nothing limits further runs.",
       collusion_words(*forecast));
 }
 
@@ -162,12 +163,13 @@ const char* purpose_verb(const federation::EvaluationConfig& evaluation) {
 std::string evaluation_words(const federation::FederationConfig& config) {
   if (config.evaluation.counts_patients()) return federation::count_terms(config.evaluation);
   const std::uint32_t count = config.evaluation.count(config.training_rounds());
+  const bool scores_all = config.evaluation.split == federation::ScoredSplit::all;
   return fmt::format(
       "You score the adapter {} on {} patients, and send totals with noise, {} in all, which is "
-      "included in what you spend. All parties get {}, and may publish it.",
+      "included in what you spend{}. All parties get {}, and may publish it.",
       count == 1 ? "once" : fmt::format("{} times", count),
-      config.evaluation.split == federation::ScoredSplit::all ? "all your" : "your held-out",
-      privacy::cost_text(config.evaluation.epsilon),
+      scores_all ? "all your" : "your held-out", privacy::cost_text(config.evaluation.epsilon),
+      scores_all ? "" : " (they are not trained on, so it does not add to the training's epsilon)",
       config.hospitals.size() == 1 ? "this hospital's result" : "the joint result");
 }
 

@@ -77,10 +77,17 @@ bool has_rounds(const RunView& view) {
                      [](const HospitalBudget& budget) { return !budget.report.rows.empty(); });
 }
 
+std::string explained_round_table(const RunView& view) {
+  return round_table(view.budgets) +
+         wrap_text(
+             "q is the sampling rate of DP-SGD, and sigma its noise multiplier. RDP and PLD are "
+             "two accountants' upper bounds on the epsilon spent so far; the smaller one counts.");
+}
+
 std::string view_text(const RunView& view, const BudgetFlags& flags) {
   std::string text = has_rounds(view) ? plot_text(view, flags) + '\n' : "";
   text += accounts_summary(view.budgets, flags.is_whole());
-  if (has_rounds(view) && flags.is_whole()) text += '\n' + round_table(view.budgets);
+  if (has_rounds(view) && flags.is_whole()) text += '\n' + explained_round_table(view);
   const std::string forward_lines = forward_text(view.record, view.forward);
   if (!forward_lines.empty()) text += '\n' + forward_lines;
   return text;
@@ -152,7 +159,7 @@ Status watch_ledgers(const std::filesystem::path& folder, const BudgetFlags& fla
 std::string by_settings_text(const RunView& view, const BudgetFlags& flags) {
   return plot_text(view, flags) + '\n' + summary_table(view.budgets, flags.is_whole()) +
          wrap_text(by_settings_remark) + '\n' +
-         (flags.is_whole() ? round_table(view.budgets) + '\n' : "");
+         (flags.is_whole() ? explained_round_table(view) + '\n' : "");
 }
 
 /// An aggregator knows what the public settings cost, and what its hospitals have reported.

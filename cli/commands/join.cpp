@@ -55,7 +55,8 @@ void print_participation(const StoredResult& result) {
 /// Returns a line with the command that a hospital runs next, or nothing.
 std::string command_after(const StoredResult& result, const std::filesystem::path& site) {
   if (can_train_own_model(result))
-    return "hippocrypt train --internal " + shell_word(result.folder.string()) + '\n';
+    return "hippocrypt train --internal " + shell_word(result.folder.string()) +
+           "   # tunes it further, for this hospital alone\n";
   if (result.record.rounds_planned > 0) return {};
   const auto written = written_settings_of(result.folder);
   if (!written || written->federation.overrides.empty()) return {};

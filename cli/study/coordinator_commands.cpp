@@ -180,7 +180,7 @@ Status run_study_create(const CoordinatorFlags& flags) {
     print_advice(offer);
   report_invitation(invited);
   std::cout << fmt::format(
-      "Whoever has the folder {} decides who takes part; keep it from the aggregator's operator.\n"
+      "The keys in {}/ admit parties to the study; keep them off the aggregator's machine.\n"
       "next: send the invitation to every party, and tell them its fingerprint\n"
       "      hippocrypt study approve *.request\n",
       flags.folder.authority().string());

@@ -18,7 +18,9 @@ std::vector<std::string> names_without(std::vector<std::string> names,
 }
 
 Notice used_columns_notice(const NoteFileReport& report, const ReadOptions& options) {
-  std::string text = "the input is read from " + list_names(report.pairs.inputs);
+  std::string text = std::string{"the input is read from the column"} +
+                     (report.pairs.inputs.size() > 1 ? "s " : " ") +
+                     list_names(report.pairs.inputs);
   if (!report.pairs.answer.empty() && !options.is_verbatim)
     text += ", and the answer from " + shown(report.pairs.answer);
   const auto ignored = names_without(report.ignored, options.kept_fields);

@@ -24,10 +24,9 @@ const Clauses& covered() {
 const Clauses& not_covered() {
   static const Clauses all{
       {"task_settings",
-       "epsilon does not cover settings that were taken from the notes, such as labels, their "
-       "names, "
-       "kinds, terms, the template, a bound on tokens or what a hospital annotates, which other "
-       "parties can see or infer"},
+       "epsilon does not cover settings that were taken from the notes, such as labels and label "
+       "names, kinds of fact, lists of terms, the prompt, a bound on tokens or what a hospital "
+       "annotates, which other parties can see or infer"},
       {"internal_files",
        "the notes, the hospital's run folder and internal report, and tables that the model makes "
        "from notes hold exact data, so they must stay in the hospital"},

@@ -117,7 +117,8 @@ std::string practice_headline(const Statement& statement) {
 }
 
 std::string above_spending_sentence() {
-  return "The model's figure is a limit for all that its runs could spend, also with crashes.";
+  return "The model's epsilon is higher: it covers all planned steps, and a few that a crash "
+         "could waste.";
 }
 
 std::string planned_headline(const Statement& statement) {
@@ -263,7 +264,8 @@ std::string claim_sentence(std::string_view unit) {
 
 std::string claim_line(std::string_view unit) {
   return fmt::format(
-      "Epsilon is what all runs on a cohort have spent, for adding or removing one {}.\n",
+      "Epsilon is what all runs on a cohort have spent, for adding or removing one {}.\n"
+      "Delta is a small allowance for rare outcomes that epsilon does not bound.\n",
       whole_unit(unit));
 }
 

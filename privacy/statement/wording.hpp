@@ -56,7 +56,7 @@ std::string odds_sentences(const PrivacyLoss& loss, std::string_view unit);
 
 /// Defines the guarantee in one sentence.
 std::string claim_sentence(std::string_view unit);
-/// Returns the line that stands under a table of ledgers.
+/// Returns the lines that stand under a table of ledgers.
 std::string claim_line(std::string_view unit);
 
 /// Returns "at delta ..., for" the neighbouring datasets, which follows an epsilon.

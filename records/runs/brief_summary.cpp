@@ -43,8 +43,8 @@ std::string result_entries(const StoredResult& result) {
   const std::string sharing = "         " + result_sharing_line(result.folder);
   if (shared.settings.counts_patients())
     return count_table(shared) + entry("result:", shared.verdict()) + sharing;
-  return entry("result:", "Jointly, with noise: " + shared.verdict()) +
-         entry("", local.empty() ? "" : "Locally, exactly: " + local) + sharing;
+  return entry("result:", "Jointly, with noise: " + shared.verdict()) + sharing +
+         entry("", local.empty() ? "" : "Locally, exactly, and not to be shared: " + local);
 }
 
 /// Names each kind of reservation once, since `budget` lists the runs and hospitals.

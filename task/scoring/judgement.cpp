@@ -66,7 +66,7 @@ std::string content_findings(const AnswerContent& content, const AnswerContent* 
     text +=
         fmt::format("{} from {:.1f} % to", has_less ? "fell" : "went", 100 * of_start->score.value);
   }
-  text += fmt::format(" {:.1f} % ({:.1f} % against other patients' references)",
+  text += fmt::format(" {:.1f} % ({:.1f} % by chance, on other patients' answers)",
                       100 * content.score.value, 100 * content.against_others);
   if (content.exact_matches > 0)
     text += fmt::format(". Exact matches: {} of {}", content.exact_matches, answers);

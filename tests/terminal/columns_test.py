@@ -32,7 +32,7 @@ class Columns(ProgramTest):
     def test_a_template_of_columns_reaches_every_entrance(self) -> None:
         self.write("pairs.csv", "patient_id,split,who,sign,advice,ward",
                    [(f"p{at}", "train" if at < 3 else "test", *row, "A") for at, row in enumerate(ROWS * 2)])
-        columns = "read from who, sign, and the answer from advice; ignored: ward"
+        columns = "read from the columns who, sign, and the answer from advice; ignored: ward"
         self.assertIn(columns, self.said(*INIT, "--internal", "--template=A {who} with {sign}", "--answer=advice",
                                          *LEARNING))
         self.assertIn(columns, self.said("train", "study.toml"))
