@@ -74,6 +74,9 @@ def print_shares(registry: Registry, runs: dict[str, Rows], target: float) -> No
             own[f"{field} answered"] = 100 * len(given) / len(rows)
             if given:
                 own[f"{field} right"] = 100 * statistics.mean(given)
+            filled = [one for one in registry.outcomes([row for row in rows if row[field]], field) if one is not None]
+            if filled:
+                own[f"{field} filled right"] = 100 * statistics.mean(filled)
         own["no review"] = 100 * statistics.mean(not row["review"] for row in rows)
         own["NX as N0"] = sum(row["n"] == "N0" for row, one in zip(rows, reports, strict=True)
                               if SAYS_NX.search(one["text"]) and not registry.truth[row["patient"]]["n"])
@@ -98,6 +101,15 @@ def print_receptor(registry: Registry, runs: dict[str, tuple[Rows, Rows]]) -> No
         print(f"estrogen receptor: {right} of {len(stated)}", flush=True)
 
 
+def is_missed(registry: Registry, rows: list[dict[str, Any]], field: str, target: float) -> bool:
+    """Returns whether all answers, or the filled cells alone, fall short of the target."""
+    for cells in (rows, [row for row in rows if row[field]]):
+        given = [one for one in registry.outcomes(cells, field) if one is not None]
+        if sum(given) < target * len(given):
+            return True
+    return False
+
+
 def print_divisions(registry: Registry, heldout: Rows, divisions: int) -> None:
     """Sets thresholds on 500 of the reports. The truth is the accuracy on all, or with sampling error on the others."""
     misses = {(where, target, field): 0 for where in ("all", "others") for target in TARGETS for field in FIELDS}
@@ -110,8 +122,7 @@ def print_divisions(registry: Registry, heldout: Rows, divisions: int) -> None:
             rows = registry.classify("all", heldout, f"--accuracy={target}", "--review=drawn.sqlite")
             for where, own in (("all", rows), ("others", [row for row in rows if row["patient"] not in patients])):
                 for field in FIELDS:
-                    given = [one for one in registry.outcomes(own, field) if one is not None]
-                    misses[where, target, field] += sum(given) < target * len(given)
+                    misses[where, target, field] += is_missed(registry, own, field, target)
     for where in ("all", "others"):
         for goal in TARGETS:
             print(f"misses of {goal} on {where} in {divisions} divisions:",

@@ -27,7 +27,8 @@ struct HeldoutScores {
   std::vector<std::vector<ScoredAnswer>> of_fields = {};
   std::vector<std::vector<double>> of_labels = {};  ///< its probability where a label is true
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ScoredAnswer, confidence, is_right, patient)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ScoredAnswer, confidence, is_right, patient,
+                                                is_blank)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HeldoutScores, of_fields, of_labels)
 
 struct ReviewedModel {
@@ -40,10 +41,11 @@ struct ReviewedModel {
   std::string weaker_promise = {};  ///< says why, if the scores come from cross-validation
   std::size_t heldout_cases = 0;    ///< includes those in which no field is known
   std::string run = {};             ///< the folder of the model's run, if it has one
+  bool marks_blanks = false;  ///< The scores of release 0.4.0 did not say which answers are blank.
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(ReviewedModel, identity, marks, fields, by_case,
                                                 by_note, basis, salt, counts_rows, weaker_promise,
-                                                heldout_cases, run)
+                                                heldout_cases, run, marks_blanks)
 
 struct QueuedNote {
   std::string note, text, digest;

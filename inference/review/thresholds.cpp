@@ -18,6 +18,38 @@ std::map<std::size_t, double> sequence_starts(std::size_t answers, std::size_t n
   return {{std::max(needed, answers * 7 / 10), 1}};
 }
 
+struct Passed {
+  double threshold = 1;
+  std::size_t answers = 0;
+};
+
+/// Takes answers that are no guesses, the surest first. This is Learn then Test (Angelopoulos et
+/// al., arXiv:2110.01052) with exact binomial tests in a fixed sequence. Each start has a part of
+/// the risk, which a test passes on only if it succeeds.
+Passed lowest_passed(const std::vector<ScoredAnswer>& answers, double target, double risk) {
+  Passed passed;
+  if (answers.empty() || risk == 0) return passed;
+  // Nothing is known about answers that are much less sure than any of these.
+  const double lowest =
+      std::max(guess_confidence, std::min(target, answers.back().confidence - 0.01));
+  AnswerTally tally;
+  const auto starts = sequence_starts(answers.size(), patients_needed(target, risk));
+  double level = 0;
+  for (std::size_t count = 1; count <= answers.size(); ++count) {
+    tally.add(answers[count - 1]);
+    if (starts.contains(count)) level += risk * starts.at(count);
+    // Given the first confidence that is left out, those above it are an independent sample.
+    const double next = count < answers.size() ? answers[count].confidence : lowest;
+    if (level == 0 || next == answers[count - 1].confidence) continue;
+    if (privacy::audit::binomial_at_least(tally.trials(), target, tally.successes()) <= level) {
+      passed = {next, count};
+    } else {
+      level = 0;
+    }
+  }
+  return passed;
+}
+
 }  // namespace
 
 void AnswerTally::add(const ScoredAnswer& answer) {
@@ -26,42 +58,33 @@ void AnswerTally::add(const ScoredAnswer& answer) {
   squares_ += 1 + (answer.patient == 0 ? 0 : 2 * of_patients_[answer.patient]++);
 }
 
-std::size_t patients_needed(double target) {
-  return static_cast<std::size_t>(std::ceil(std::log(threshold_risk) / std::log(target)));
+std::size_t patients_needed(double target, double risk) {
+  return static_cast<std::size_t>(std::ceil(std::log(risk) / std::log(target)));
 }
 
 void sort_by_confidence(std::vector<ScoredAnswer>& answers) {
   std::ranges::stable_sort(answers, std::greater{}, &ScoredAnswer::confidence);
 }
 
-// This is Learn then Test (Angelopoulos et al., arXiv:2110.01052) with exact binomial tests in a
-// fixed sequence. Each start has a part of the risk, which a test passes on only if it succeeds.
 Threshold accuracy_threshold(std::vector<ScoredAnswer> answers, double target) {
   sort_by_confidence(answers);
   Threshold found{.cases = answers.size()};
-  for (std::set<std::size_t> seen; const ScoredAnswer& one : answers)
+  std::set<std::size_t> seen;
+  std::vector<ScoredAnswer> filled, blanks;
+  for (const ScoredAnswer& one : answers) {
     found.patients += one.patient == 0 || seen.insert(one.patient).second ? 1U : 0U;
-  std::erase_if(answers, [](const auto& one) { return !(one.confidence > guess_confidence); });
-  if (answers.empty()) return found;
-  // Nothing is known about answers that are much less sure than any of these.
-  const double lowest =
-      std::max(guess_confidence, std::min(target, answers.back().confidence - 0.01));
-  AnswerTally tally;
-  const auto starts = sequence_starts(answers.size(), patients_needed(target));
-  double level = 0;
-  for (std::size_t count = 1; count <= answers.size(); ++count) {
-    tally.add(answers[count - 1]);
-    if (starts.contains(count)) level += threshold_risk * starts.at(count);
-    // Given the first confidence that is left out, those above it are an independent sample.
-    const double next = count < answers.size() ? answers[count].confidence : lowest;
-    if (level == 0 || next == answers[count - 1].confidence) continue;
-    if (privacy::audit::binomial_at_least(tally.trials(), target, tally.successes()) <= level) {
-      found.value = next;
-      found.passing = count;
-    } else {
-      level = 0;
-    }
+    if (one.confidence > guess_confidence) (one.is_blank ? blanks : filled).push_back(one);
   }
+  // The two kinds share the risk, unless one is too rare to pass its test.
+  double risk_of_blanks = threshold_risk / 2;
+  if (std::min(filled.size(), blanks.size()) < patients_needed(target, risk_of_blanks))
+    risk_of_blanks = blanks.size() > filled.size() ? threshold_risk : 0;
+  const Passed of_filled = lowest_passed(filled, target, threshold_risk - risk_of_blanks);
+  const Passed of_blanks = lowest_passed(blanks, target, risk_of_blanks);
+  found.value = of_filled.threshold;
+  found.for_blanks = of_blanks.threshold;
+  found.passing = of_filled.answers + of_blanks.answers;
+  found.passing_blanks = of_blanks.answers;
   return found;
 }
 

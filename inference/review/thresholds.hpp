@@ -15,6 +15,7 @@ struct ScoredAnswer {
   double confidence = 0;
   bool is_right = false;
   std::size_t patient = 0;  ///< counts from 1; 0 stands for a patient with no other case
+  bool is_blank = false;    ///< The answer leaves its cell empty.
 };
 
 /// Up to this confidence, an answer is a guess.
@@ -40,15 +41,18 @@ struct Threshold {
   std::size_t patients = 0;
   std::size_t passing = 0;  ///< cases on the side of the threshold that the target is about
   std::size_t cases = patients;
+  double for_blanks = 1;           ///< takes the place of `value` for an answer that is blank
+  std::size_t passing_blanks = 0;  ///< are included in `passing`
 };
 
 /// Returns how many patients a target between 0 and 1 takes if none of them shows an error.
-std::size_t patients_needed(double target);
+std::size_t patients_needed(double target, double risk = threshold_risk);
 
 /// Puts the surest answers first.
 void sort_by_confidence(std::vector<ScoredAnswer>& answers);
 
-/// Answers whose confidence is above the threshold have this accuracy. It is 1 if none qualifies.
+/// Answers whose confidence is above their threshold have this accuracy, the filled cells and the
+/// blanks each by themselves. A threshold is 1 if no answer of its kind qualifies.
 Threshold accuracy_threshold(std::vector<ScoredAnswer> answers, double target);
 
 /// Takes a label's probabilities in cases that have it, one of each patient. This share of such

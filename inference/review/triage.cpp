@@ -39,6 +39,25 @@ void erase_field(const task::LabelField& field, NoteResult& result) {
   });
 }
 
+std::string threshold_text(const Threshold& threshold) {
+  std::vector<std::string> parts;
+  if (threshold.passing > threshold.passing_blanks)
+    parts.push_back(fmt::format("{:.6g}", threshold.value));
+  if (threshold.passing_blanks > 0)
+    parts.push_back(fmt::format("{:.6g} for blanks", threshold.for_blanks));
+  return fmt::format("{} ({} of {} {})", fmt::join(parts, ", and "), threshold.passing,
+                     threshold.cases, threshold.cases > threshold.patients ? "cases" : "patients");
+}
+
+Notice only_blanks_warning(const std::string& field, const std::string& target) {
+  return Notice::warning(
+      "only_blanks_answered",
+      fmt::format("every value of {} is left for review, and only its blanks are answered: no "
+                  "threshold shows {} for the filled cells alone; lower the target, or give more "
+                  "patients to `eval classification --data`",
+                  field, target));
+}
+
 Result<double> target_in(std::string_view text) {
   const double target = parse_number<double>(without_outer_spaces(text)).value_or(0);
   if (target >= 0.5 && target <= 0.9999) return target;
@@ -79,6 +98,15 @@ double field_confidence(const task::Prediction& answer, const task::LabelField& 
   return least;
 }
 
+bool is_blank_answer(const task::Prediction& answer, const task::TaskConfig& task,
+                     const task::LabelField& field) {
+  const auto is_none = [&](std::size_t i) {
+    return task::is_no_value(task.labels[field.first + i]);
+  };
+  return std::ranges::all_of(task::chosen_labels(field.of(answer.probabilities), field.multi_label),
+                             is_none);
+}
+
 Result<ReviewGoal> review_goal(const ReviewOptions& options, const task::TaskConfig& task) {
   if (task.labels.empty())
     return Error{Errc::invalid_config, "this model does not classify; leave out the target"};
@@ -107,8 +135,12 @@ Triage::Triage(task::TaskConfig task, ReviewGoal goal, double sampling_rate, Rev
     scores.of_labels.resize(task_.labels.size());
     for (std::size_t i = 0; i < fields_.size(); ++i) {
       const task::LabelField& field = fields_[i];
-      if (const double target = goal_.target_of(field.column()); goal_.field.empty() && target > 0)
-        thresholds_[{by_case, i}] = accuracy_threshold(scores.of_fields[i], target);
+      if (const double target = goal_.target_of(field.column());
+          goal_.field.empty() && target > 0) {
+        Threshold threshold = accuracy_threshold(scores.of_fields[i], target);
+        if (!queue_.model().marks_blanks) threshold.for_blanks = threshold.value;
+        thresholds_[{by_case, i}] = threshold;
+      }
       if (goal_.field != field.column()) continue;
       while (task_.labels[field.first + sought_] != field.prefix() + goal_.value) ++sought_;
       thresholds_[{by_case, i}] =
@@ -152,9 +184,9 @@ std::vector<Notice> Triage::describe(bool by_case) const {
         fmt::format("{} held-out patients with {}", threshold.patients,
                     goal_.field.empty() ? "a known value" : shown(goal_.value));
     if (threshold.passing > 0) {
-      answered[target].push_back(fmt::format(
-          "{} {:.6g} ({} of {} {})", name, threshold.value, threshold.passing, threshold.cases,
-          threshold.cases > threshold.patients ? "cases" : "patients"));
+      answered[target].push_back(name + ' ' + threshold_text(threshold));
+      if (threshold.passing == threshold.passing_blanks)
+        notices.push_back(only_blanks_warning(name, target));
       continue;
     }
     notices.push_back(Notice::warning(
@@ -190,8 +222,11 @@ bool Triage::is_open(std::size_t field, const task::Prediction& answer, bool by_
   const Threshold& threshold = found->second;
   const bool multi_label = fields_[field].multi_label;
   if (threshold.passing == 0) return true;
-  if (goal_.field.empty())
-    return !(field_confidence(answer, fields_[field], field) > threshold.value);
+  if (goal_.field.empty()) {
+    const bool is_blank = is_blank_answer(answer, task_, fields_[field]);
+    return !(field_confidence(answer, fields_[field], field) >
+             (is_blank ? threshold.for_blanks : threshold.value));
+  }
   const auto probabilities = fields_[field].of(answer.probabilities);
   return probabilities[sought_] >= threshold.value &&
          std::ranges::count(task::chosen_labels(probabilities, multi_label), sought_) == 0;

@@ -15,6 +15,10 @@ namespace hippocrypt::app {
 double field_confidence(const task::Prediction& answer, const task::LabelField& field,
                         std::size_t index);
 
+/// Returns whether the answer leaves the field's cell empty.
+bool is_blank_answer(const task::Prediction& answer, const task::TaskConfig& task,
+                     const task::LabelField& field);
+
 /// Errors: invalid_config (the target is no fraction, or the task lacks the label).
 Result<ReviewGoal> review_goal(const ReviewOptions& options, const task::TaskConfig& task);
 

@@ -27,6 +27,7 @@ nlohmann::ordered_json trade_of_field(const std::string& name, std::vector<Score
     field["targets"].push_back({{"accuracy", target},
                                 {"share", share_of_count(threshold.passing, answers.size())},
                                 {"threshold", threshold.value},
+                                {"threshold_for_blanks", threshold.for_blanks},
                                 {"patients_needed", patients_needed(target)}});
   }
   sort_by_confidence(answers);
@@ -58,8 +59,37 @@ std::optional<bool> outcome_of_check(const ReviewCase& one, const AskedField& fi
   return field.is_open || std::ranges::count(field.chosen, one.goal.value) > 0;
 }
 
+/// Counts the newest checks of one field under one goal.
+struct CheckTallies {
+  AnswerTally all, filled;
+};
+
+nlohmann::ordered_json measure_in_use(const std::string& field, const std::string& measure,
+                                      double target, const AnswerTally& tally,
+                                      ProgressListener& progress) {
+  const double value = tally.accuracy();
+  const double high =
+      privacy::audit::clopper_pearson_upper(tally.trials(), tally.successes(), 0.025);
+  if (high < target) {
+    progress.note(Notice::warning(
+        "target_missed",
+        fmt::format(
+            "in {} random checks, the {} for {} is {:.1f} %, below the target of {:g} %; set "
+            "new thresholds on recent cases with --data",
+            tally.cases(), shown(measure), shown(field), 100 * value, 100 * target)));
+  }
+  return {{"field", field},
+          {"measure", measure},
+          {"target", target},
+          {"checks", tally.cases()},
+          {"value", value},
+          {"low", privacy::audit::clopper_pearson_lower(tally.trials(), tally.successes(), 0.025)},
+          {"high", high},
+          {"is_missed", high < target}};
+}
+
 Result<nlohmann::ordered_json> measures_in_use(ReviewQueue& queue, ProgressListener& progress) {
-  std::map<std::pair<ReviewGoal, std::string>, AnswerTally> outcomes;
+  std::map<std::pair<ReviewGoal, std::string>, CheckTallies> outcomes;
   std::map<std::string, std::size_t> patients{{"", 0}};
   HIPPOCRYPT_TRY_VOID(queue.for_each(ReviewQueue::Part::newest_checks, [&](const ReviewCase& one) {
     for (const AskedField& field : one.fields) {
@@ -67,34 +97,23 @@ Result<nlohmann::ordered_json> measures_in_use(ReviewQueue& queue, ProgressListe
       if (!outcome || one.goal.basis != queue.model().basis) continue;
       const ReviewGoal goal{one.goal.target_of(field.name), one.goal.field, one.goal.value};
       if (goal.target == 0) continue;
-      AnswerTally& tally = outcomes[{goal, field.name}];
-      if (tally.cases() < most_counted_checks)
-        tally.add({0, *outcome, patients.emplace(one.patient, patients.size()).first->second});
+      auto& [all, filled] = outcomes[{goal, field.name}];
+      if (all.cases() >= most_counted_checks) continue;
+      const ScoredAnswer answer{0, *outcome,
+                                patients.emplace(one.patient, patients.size()).first->second};
+      all.add(answer);
+      if (goal.field.empty() && !std::ranges::all_of(field.chosen, task::is_no_value))
+        filled.add(answer);
     }
   }));
   auto measures = nlohmann::ordered_json::array();
-  for (const auto& [key, tally] : outcomes) {
+  for (const auto& [key, tallies] : outcomes) {
     const auto& [goal, field] = key;
-    const double value = tally.accuracy();
-    const double high =
-        privacy::audit::clopper_pearson_upper(tally.trials(), tally.successes(), 0.025);
     const std::string measure = goal.field.empty() ? "accuracy" : "recall of " + goal.value;
-    measures.push_back(
-        {{"field", field},
-         {"measure", measure},
-         {"target", goal.target},
-         {"checks", tally.cases()},
-         {"value", value},
-         {"low", privacy::audit::clopper_pearson_lower(tally.trials(), tally.successes(), 0.025)},
-         {"high", high},
-         {"is_missed", high < goal.target}});
-    if (high >= goal.target) continue;
-    progress.note(Notice::warning(
-        "target_missed",
-        fmt::format(
-            "in {} random checks, the {} for {} is {:.1f} %, below the target of {:g} %; set "
-            "new thresholds on recent cases with --data",
-            tally.cases(), shown(measure), shown(field), 100 * value, 100 * goal.target)));
+    measures.push_back(measure_in_use(field, measure, goal.target, tallies.all, progress));
+    if (tallies.filled.cases() > 0 && tallies.filled.cases() < tallies.all.cases())
+      measures.push_back(
+          measure_in_use(field, "accuracy of filled cells", goal.target, tallies.filled, progress));
   }
   return measures;
 }

@@ -116,7 +116,8 @@ HeldoutScores scores_of_cases(const task::TaskConfig& task, const AnsweredCases&
       const auto is_right = is_right_answer(*note, answer, task, field);
       if (!is_right) continue;
       const std::size_t patient = patients.at(note->patient_id);
-      answers.push_back({field_confidence(answer, field, index), *is_right, patient});
+      answers.push_back({field_confidence(answer, field, index), *is_right, patient,
+                         is_blank_answer(answer, task, field)});
       for (const std::size_t label : labels_of(*note, task, field).known) {
         if (counted.emplace(patient, label).second)
           scores.of_labels[field.first + label].push_back(

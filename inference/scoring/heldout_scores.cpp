@@ -62,6 +62,14 @@ Result<ReviewQueue> score_heldout_of_run(const ReviewOptions& options, const Pip
   return store_scores(options, pipeline, scored, true, {}, progress);
 }
 
+/// Says what is wrong with the scores of an earlier release, or returns null.
+const char* flaw_of_scores(const ReviewedModel& model, const task::TaskConfig& task) {
+  if (!model.counts_rows) return "without blanks and patients' further cases";
+  const bool gives_blanks =
+      has_multi_label(task) || std::ranges::any_of(task.labels, task::is_no_value);
+  return gives_blanks && !model.marks_blanks ? "for filled cells and blanks together" : nullptr;
+}
+
 /// Opens the queue, and scores the run's held-out patients unless it has current scores.
 Result<ReviewQueue> queue_with_scores(const ReviewOptions& options, const Pipeline& pipeline,
                                       ProgressListener& progress) {
@@ -76,15 +84,16 @@ Result<ReviewQueue> queue_with_scores(const ReviewOptions& options, const Pipeli
                                      " has the thresholds of another model, or of "
                                      "other options; name another file with --review"};
   }
-  if (queue.model().counts_rows) return queue;
+  const char* const flaw = flaw_of_scores(queue.model(), pipeline.task());
+  if (flaw == nullptr) return queue;
   Result<ReviewQueue> renewed = score_heldout_of_run(options, pipeline, progress);
-  progress.note(
-      Notice::warning("old_thresholds",
-                      fmt::format("an earlier release set the thresholds without blanks and "
-                                  "patients' further cases, so {}; `eval classification --data "
-                                  "NOTES --accuracy 0.95` sets them on your choice of patients",
-                                  renewed ? "they are now set again on the run's held-out patients"
-                                          : "answers may miss the target")));
+  progress.note(Notice::warning(
+      "old_thresholds",
+      fmt::format("an earlier release set the thresholds {}, so {}; `eval classification --data "
+                  "NOTES --accuracy 0.95` sets them on your choice of patients",
+                  flaw,
+                  renewed ? "they are now set again on the run's held-out patients"
+                          : "answers may miss the target")));
   return renewed ? std::move(*renewed) : std::move(queue);
 }
 
@@ -188,6 +197,7 @@ Result<ReviewQueue> store_scores(const ReviewOptions& options, const Pipeline& p
   }
   HIPPOCRYPT_TRY(ReviewedModel model, reviewed_model(pipeline));
   model.counts_rows = true;
+  model.marks_blanks = true;
   if (const auto run = run_of_models(pipeline.models()); !run.empty())
     model.run = std::filesystem::absolute(run).string();
   const auto config = config_with_notes_of(run_of_models(pipeline.models()));

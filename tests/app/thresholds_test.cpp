@@ -51,6 +51,37 @@ TEST(Thresholds, AccuracyIsMissedNoMoreOftenThanStated) {
   }
 }
 
+TEST(Thresholds, RightBlanksDoNotMakeUpForWrongValues) {
+  std::vector<ScoredAnswer> answers(800, {0.99, true, 0, true});
+  for (int i = 0; i < 200; ++i) answers.push_back({0.99, i % 5 != 0});
+  const Threshold found = accuracy_threshold(answers, 0.9);
+  EXPECT_EQ(found.value, 1) << "96 % of all answers are right, but only 80 % of the values";
+  EXPECT_EQ(found.for_blanks, 0.9);
+  EXPECT_EQ(found.passing, 800U);
+  EXPECT_EQ(found.passing_blanks, 800U);
+}
+
+TEST(Thresholds, AFewBlanksWaitForReviewAndCostTheValuesNothing) {
+  std::vector<ScoredAnswer> answers(59, {0.99, true});
+  answers.resize(70, {0.99, true, 0, true});
+  const Threshold found = accuracy_threshold(answers, 0.95);
+  EXPECT_EQ(found.passing, 59U);
+  EXPECT_EQ(found.for_blanks, 1);
+}
+
+TEST(Thresholds, ValuesAndBlanksTogetherMissNoMoreOftenThanStated) {
+  SeededSequence random{1, "two kinds"};
+  int missed = 0;
+  for (int draw = 0; draw < 1000; ++draw) {
+    // Both kinds fall just short of the target, so every answer that passes is a miss.
+    std::vector<ScoredAnswer> answers(300);
+    for (ScoredAnswer& one : answers)
+      one = {0.5 + random.uniform() / 2, random.uniform() < 0.899, 0, random.uniform() < 0.5};
+    if (accuracy_threshold(answers, 0.9).passing > 0) ++missed;
+  }
+  EXPECT_LE(missed, 50);
+}
+
 TEST(Thresholds, WithoutAnyErrorNinetyFivePercentTakesFiftyNinePatients) {
   EXPECT_EQ(patients_needed(0.95), 59U);
   EXPECT_EQ(accuracy_threshold({}, 0.95).passing, 0U);
