@@ -77,7 +77,7 @@ Result<MentionCoder> MentionCoder::open(const ModelOptions& options,
     if (options.on_notice) options.on_notice(Notice::warning("terminology", warning));
   }
   coder.threshold_ = options.code_threshold.value_or(task::default_code_threshold);
-  coder.identity_ = fmt::format("rules 4 {} {}", coder.terminology_.digest(), coder.threshold_);
+  coder.identity_ = fmt::format("rules 5 {} {}", coder.terminology_.digest(), coder.threshold_);
   for (const auto& [kind, names] : limits) {
     coder.identity_ += fmt::format(" {}={}", kind, fmt::join(names, ","));
     std::optional<task::CodeFilter>& filter = coder.filters_[kind];

@@ -65,6 +65,7 @@ std::optional<TermColumns> term_columns_of(std::vector<std::string> names, bool 
   columns.obsolete = only({"(is)?(obsolete|deprecated|retired)"});
   columns.icd_version = only({"icdversion"});
   if (has_code && names[columns.code].starts_with("icdo")) columns.level = only({"level"});
+  if (has_code && names[columns.code] == "kode") columns.level = only({"lvl"});
   columns.synonyms = columns_named(names, {"(synonyms?|alias(es)?|abbreviations?)[0-9]*"});
   std::erase(columns.synonyms, columns.term);
   // SNOMED CT calls its own codes concept IDs too. Athena's search page calls OMOP's "Id".

@@ -18,8 +18,8 @@ std::uint64_t extended_key(std::uint64_t key, std::uint64_t token) {
   return (std::rotl(key, 23) ^ token) * 0x9E3779B97F4A7C15;
 }
 
-// Heads that read notes by these rules, or by newer ones, find their terms by the newest rules.
-constexpr std::uint32_t structure_of_newest_rules = 3;
+// Heads that read notes by these rules, or by newer ones, find their terms by the second rules.
+constexpr std::uint32_t structure_of_second_rules = 3;
 
 // Holds mentions, of which those of one kind never overlap.
 class PlacedMentions {
@@ -61,15 +61,13 @@ class TermList::Search {
       : rules_{rules}, text_{text}, tokens_{rules.tokens_of(text)}, sentences_{sentences} {}
 
   std::vector<notes::Mention> matches(const TermList& list) {
-    static const std::uint64_t negation = key_of_letters("non");
     std::vector<notes::Mention> found;
     for (std::size_t at = 0; at < tokens_.size();) {
       prefetch(at + 8, [&](std::uint64_t key) { return &list.starts_[key >> list.shift_]; });
       prefetch(at + 4, [&](std::uint64_t key) {
         return list.entries_.data() + list.starts_[key >> list.shift_];
       });
-      const bool may_begin =
-          tokens_[at].gap != TokenGap::none && (at == 0 || tokens_[at - 1].key != negation);
+      const bool may_begin = tokens_[at].gap != TokenGap::none && !follows_negation(at);
       at = may_begin ? add_longest(list, at, found) : at + 1;
     }
     return found;
@@ -118,6 +116,16 @@ class TermList::Search {
     const auto own = std::ranges::upper_bound(sentences_, before.begin, {},
                                               [](const auto& one) { return one.place.end; });
     return own == sentences_.end() || own->place.end < word.end;
+  }
+
+  bool follows_negation(std::size_t at) {
+    if (at == 0 || !rules_.is_negating(tokens_[at - 1])) return false;
+    if (!rules_.ends_negation_with_sentence) return true;
+    const std::string_view gap =
+        text_at(text_, {tokens_[at - 1].place.end, tokens_[at].place.begin});
+    // A dash is a hyphen before the end of the line, and begins an item of a list behind it.
+    const std::size_t dash = gap.find_first_not_of(" \t\r\n");
+    return dash == gap.npos ? !is_parted(at) : dash < gap.find_first_of("\r\n");
   }
 
   // Returns the token behind the longest match that begins at `first`, or else the next one.
@@ -174,8 +182,8 @@ std::shared_ptr<const TermList> TermList::of(const TaskConfig& task) {
 }
 
 TermList::TermList(const TaskConfig& task) : TermList{} {
-  const bool is_older = !task.terms->empty() && task.structure < structure_of_newest_rules;
-  if (is_older) rules_ = &first_term_rules();
+  const bool is_older = !task.terms->empty() && task.structure < structure_of_second_rules;
+  if (!task.terms->empty()) rules_ = is_older ? &first_term_rules() : &second_term_rules();
   std::map<std::string_view, std::vector<std::size_t>> words;
   for (std::string_view entry : *task.terms) {
     const std::string_view kind = cut_at(entry, '=');

@@ -1,6 +1,7 @@
 #include "task/codes/term_rules.hpp"
 
 #include <algorithm>
+#include <array>
 #include <functional>
 
 #include "notes/pattern_places.hpp"
@@ -85,18 +86,47 @@ bool ends_with_its_meaning(std::string_view text, std::span<const TextToken> mat
          !is_word_of_sentence(text, last.place, match.size() == 1);
 }
 
+bool is_non(const TextToken& token) {
+  static const std::uint64_t non = key_of_letters("non");
+  return token.key == non;
+}
+
+// The languages are English and the Romance ones, German, Dutch, Swedish, and Chinese or Japanese.
+bool is_negating_prefix(const TextToken& token) {
+  static const std::array keys{key_of_letters("non"), key_of_letters("nicht"),
+                               key_of_letters("niet"), key_of_letters("icke"),
+                               key_of_letters("非")};
+  return std::ranges::find(keys, token.key) != keys.end();
+}
+
 }  // namespace
 
 const TermRules& first_term_rules() {
   static constexpr TermRules rules{
-      1, text_tokens, has_same_capitals,
-      [](std::string_view, std::span<const TextToken>) { return true; }, defined_abbreviation};
+      1,
+      text_tokens,
+      has_same_capitals,
+      [](std::string_view, std::span<const TextToken>) { return true; },
+      defined_abbreviation,
+      is_non,
+      false};
+  return rules;
+}
+
+const TermRules& second_term_rules() {
+  static constexpr TermRules rules{
+      2, refined_tokens, fits_unless_word, ends_with_its_meaning, sure_abbreviation, is_non, false};
   return rules;
 }
 
 const TermRules& newest_term_rules() {
-  static constexpr TermRules rules{2, refined_tokens, fits_unless_word, ends_with_its_meaning,
-                                   sure_abbreviation};
+  static constexpr TermRules rules{3,
+                                   refined_tokens,
+                                   fits_unless_word,
+                                   ends_with_its_meaning,
+                                   sure_abbreviation,
+                                   is_negating_prefix,
+                                   true};
   return rules;
 }
 

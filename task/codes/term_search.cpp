@@ -41,6 +41,32 @@ bool differ_only_in_values(const std::vector<std::string>& a, const std::vector<
          });
 }
 
+// Says whether a concept is standard, whether it has the mention's own spelling, and its weight.
+using Merit = std::tuple<bool, bool, std::uint32_t>;
+using Candidates = std::map<std::string_view, std::pair<Merit, FoundTerm>>;  // by their codes
+
+// In ICD-10 and in ICD-O's topography, a code is the heading of those that begin with it.
+bool has_icd_form(std::string_view code) {
+  return code.size() >= 3 && is_letter(code[0]) && is_digit(code[1]) && is_digit(code[2]) &&
+         (code.size() <= 6 || code[3] == '.');
+}
+
+// A heading cannot be reported, so it gives way to the one code below it that has the same words,
+// as C50 "Breast" does to C50.9 "Breast, NOS".
+void replace_headings(Candidates& candidates) {
+  for (auto one = candidates.begin(); one != candidates.end();) {
+    const auto next = std::next(one);
+    auto last = next;
+    while (last != candidates.end() && last->first.starts_with(one->first)) ++last;
+    if (last != next && has_icd_form(one->first) &&
+        std::prev(last)->first.starts_with(next->first)) {
+      next->second.first = std::max(next->second.first, one->second.first);
+      candidates.erase(one);
+    }
+    one = next;
+  }
+}
+
 class TermSearch {
  public:
   TermSearch(const TermIndex& index, std::string_view mention, const std::vector<bool>& groups)
@@ -135,8 +161,7 @@ class TermSearch {
 
   // A standard concept wins, then the mention's own spelling, and then the greater weight.
   std::optional<FoundTerm> best_of(TermNumbers terms, bool is_whole) const {
-    using Merit = std::tuple<bool, bool, std::uint32_t>;
-    std::map<std::string_view, std::pair<Merit, FoundTerm>> by_code;
+    Candidates by_code;
     for (const std::uint32_t i : terms) {
       const auto own = concept_of_term(index_, i, groups_);
       const std::string term = own && is_whole ? fold_term(index_.terms.texts.text(i)) : "";
@@ -151,6 +176,7 @@ class TermSearch {
       if (term == folded_ && !std::exchange(is_same, true)) found.term = i;
       weight += index_.term_weights[i];
     }
+    replace_headings(by_code);
     const auto best =
         std::ranges::max_element(by_code, {}, [](const auto& e) { return e.second.first; });
     if (best == by_code.end()) return {};

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <map>
+
 #include "base/parse.hpp"
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
@@ -29,6 +31,7 @@ class TermTableReader {
       return has_synonyms ? add_synonym() : add_concept(row.line());
     };
     HIPPOCRYPT_TRY(const auto repairs, for_each_table_row(file, columns_.table, name, add_row));
+    HIPPOCRYPT_TRY_VOID(add_listed_parts());
     warn(repairs);
     return {};
   }
@@ -62,6 +65,10 @@ class TermTableReader {
   bool has_cpt4() const { return has_cpt4_; }
 
  private:
+  struct ListedParts {
+    std::vector<std::string> beginnings, endings;
+  };
+
   std::string_view cell(std::size_t column) const {
     return column < cells_.size() ? without_outer_spaces(cells_[column]) : std::string_view{};
   }
@@ -91,8 +98,30 @@ class TermTableReader {
              cell(columns_.code).find_first_of("/C") == std::string_view::npos);
   }
 
+  // ICD-O's topography has "Skin of:" at level k, and "breast" at level b, in any order. Neither is
+  // a term by itself.
+  bool keep_listed_part() {
+    const std::string_view level = cell(columns_.level), text = cell(columns_.term);
+    if (level != "k" && level != "b") return false;
+    ListedParts& list = listed_[std::string{cell(columns_.code)}];
+    (level == "k" ? list.beginnings : list.endings).emplace_back(text.substr(0, text.find(':')));
+    return true;
+  }
+
+  Status add_listed_parts() {
+    for (const auto& [code, list] : std::exchange(listed_, {})) {
+      if (list.beginnings.size() != 1) continue;
+      HIPPOCRYPT_TRY(const std::uint32_t number, builder_.add_concept({code}));
+      const std::string_view beginning = without_outer_spaces(list.beginnings.front());
+      for (const std::string& ending : list.endings)
+        HIPPOCRYPT_TRY_VOID(
+            builder_.add_term(number, fmt::format("{} {}", beginning, ending), true));
+    }
+    return {};
+  }
+
   Status add_concept(std::size_t line) {
-    if (!is_current_concept()) return {};
+    if (!is_current_concept() || keep_listed_part()) return {};
     ConceptRow row{cell(columns_.code), cell(columns_.vocabulary), cell(columns_.domain),
                    concept_id()};
     const std::string version = "ICD" + std::string{cell(columns_.icd_version)};
@@ -176,6 +205,7 @@ class TermTableReader {
   TermColumns columns_;
   std::span<const std::string> cells_;
   std::vector<std::pair<std::int32_t, std::uint32_t>> concepts_;  // OMOP's ID and our number
+  std::map<std::string, ListedParts> listed_;                     // by their code
   bool has_cpt4_ = false, has_codes_ = false;
   std::size_t unusable_ = 0, first_unusable_ = 0;
 };

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "base/text.hpp"
@@ -94,6 +95,25 @@ class LabelCodes {
   Labels by_code_, by_number_;  // A spreadsheet may have added or removed ".0".
 };
 
+/// Returns the vocabulary that names more of the labels than any other, and all of them by longer
+/// codes, as ICD-O names 8140 by 8140/3. Another vocabulary has such a label's code only by chance.
+std::optional<std::string_view> vocabulary_of_shortened(std::span<const TermsByVocabulary> terms) {
+  std::map<std::string_view, std::size_t> named;
+  std::set<std::string_view> exact;
+  for (const TermsByVocabulary& of_label : terms) {
+    for (const auto& [vocabulary, own] : of_label) {
+      ++named[vocabulary];
+      if (!own.own.empty()) exact.insert(vocabulary);
+    }
+  }
+  const auto count = [](const auto& entry) { return entry.second; };
+  const auto best = std::ranges::max_element(named, {}, count);
+  if (best == named.end() || exact.contains(best->first) ||
+      std::ranges::count(named, best->second, count) > 1)
+    return {};
+  return best->first;
+}
+
 void name_field(const TaskConfig& task, const LabelField& field,
                 std::span<const TermsByVocabulary> terms, CodeNames& found) {
   std::map<std::string_view, std::size_t> labels_in;
@@ -101,9 +121,12 @@ void name_field(const TaskConfig& task, const LabelField& field,
     for (const auto& [vocabulary, own] : of_label)
       labels_in[vocabulary] += own.own.empty() ? 1U : 2U;
   }
-  const auto has_code = [](const auto& entry) { return !entry.second.own.empty(); };
+  const std::optional<std::string_view> shortened = vocabulary_of_shortened(terms);
+  const auto has_code = [&](const auto& entry) {
+    return !entry.second.own.empty() || entry.first == shortened;
+  };
   const auto merit = [&](const auto& entry) {
-    return std::pair{has_code(entry), labels_in.at(entry.first)};
+    return std::tuple{entry.first == shortened, has_code(entry), labels_in.at(entry.first)};
   };
   bool has_warned = false;
   for (std::size_t i = 0; i < terms.size(); ++i) {

@@ -114,6 +114,21 @@ TEST_F(TermForms, ReadsTheFilesOfIcd) {
   EXPECT_EQ(read_text("500 mg\n250 mg\n"), "250 mg=|500 mg=");
 }
 
+TEST_F(TermForms, AHeadingGivesWayToItsCompleteCode) {
+  EXPECT_EQ(read_text("code,term\nQ01,Fever\nQ01.9,Unspecified fever\nQ01.90,Fever NOS\n"),
+            "Fever NOS=Q01.90|Fever=Q01.90|Unspecified fever=Q01.90");
+  EXPECT_THAT(read_text("code,term\nQ01,Fever\nQ01.0,Fever (dry)\nQ01.1,Fever (wet)\n"),
+              HasSubstr("|Fever=Q01"));
+  EXPECT_EQ(read_text("code,term\n132,Fever\n1324,Fever NOS\n"), "Fever NOS=1324|Fever=132");
+}
+
+TEST_F(TermForms, TheListedPartsOfATopographyAreNoTermsAlone) {
+  EXPECT_EQ(
+      read_text("Kode\tLvl\tTitle\nC44.5\tb\tbreast\nC44.5\tk\tSkin of :\nC44.5\tb\tback\n"
+                "C50\t3\tBREAST\nC50.9\t4\t\"Breast, NOS\"\nC50.9\tincl\tMammary gland\n"),
+      "BREAST=C50.9|Breast, NOS=C50.9|Mammary gland=C50.9|Skin of back=C44.5|Skin of breast=C44.5");
+}
+
 TEST_F(TermForms, FindsTheColumnWithTheCodes) {
   EXPECT_EQ(read_text("Class ID,Preferred Label,Obsolete,CUI\nx/1,gout,false,\nx/2,dropsy,true,\n"),
             "gout=x/1");
@@ -150,6 +165,13 @@ TEST_F(TermForms, AWrongLetterIsASlipOnlyBesideItsKeyOrOfLikeSound) {
     EXPECT_TRUE(terms.match(slip)) << slip;
   for (const char* word : {"osteoclastoma", "osteoplastoma"})
     EXPECT_FALSE(terms.match(word)) << word;
+}
+
+TEST_F(TermForms, AHistologyIsNotNamedAfterADrugWithItsNumber) {
+  EXPECT_EQ(names({"8140", "8070"},
+                  "code,term,vocabulary\n8140/3,glandular,ICDO3\n8070/"
+                  "3,squamous,ICDO3\n8140,tablet,RxNorm\n"),
+            "8070: squamous|8140: glandular!");
 }
 
 TEST_F(TermForms, OnlyAHierarchyOfPrefixesGivesNamesFromBelow) {

@@ -66,6 +66,15 @@ TEST(TermListTest, NonCountsHoweverItIsSpaced) {
   }
 }
 
+TEST(TermListTest, ANegatingPrefixCountsInOtherLanguagesAndOnlyInItsSentence) {
+  EXPECT_EQ(listed_in({"kleinzelliges Karzinom"}, "Nicht-kleinzelliges Karzinom."), "");
+  EXPECT_EQ(listed_in({"kleincellig carcinoom"}, "Een niet kleincellig carcinoom."), "");
+  EXPECT_EQ(listed_in({"小细胞肺癌"}, "诊断为非小细胞肺癌。"), "");
+  EXPECT_EQ(listed_in({"small cell"}, "This is a non\nsmall cell carcinoma."), "");
+  EXPECT_EQ(listed_in({"asthme"}, "Tabac : non\n\nAsthme depuis dix ans."), "[Asthme]");
+  EXPECT_EQ(listed_in({"asthme"}, "Tabac : non\n- asthme"), "[asthme]");
+}
+
 TEST(TermListTest, AnArticleIsNoLetterOfATerm) {
   for (const char* text : {"Had hepatitis A.", "Hepatitis A vaccine", "had hepatitis a vaccine",
                            "Had hepatitis a, too"})
