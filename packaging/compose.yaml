@@ -7,6 +7,7 @@
 
 x-party: &party
   read_only: true
+  tmpfs: [/tmp]  # for temporary copies, and the kernels that GPU drivers compile
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   restart: on-failure  # also until its settings are made
@@ -113,7 +114,6 @@ services:
       args: {DEBIAN: "13", OPENCL_DRIVER: "${OPENCL_DRIVER:-}"}  # 13 has the newer drivers.
     devices: ["${GPU_DEVICE:-nvidia.com/gpu=all}"]
     group_add: ["${GPU_GROUP:-video}"]
-    tmpfs: [/tmp]  # Drivers compile the kernel there.
     volumes: ["gpu-server:/etc/hippocrypt:ro", "gpu-server-state:/var/lib/hippocrypt"]
   gpu-aggregator:
     <<: *aggregator

@@ -225,5 +225,19 @@ class Packages(Scratch):
         self.fail(f"the server did not use the driver:\n{said}")
 
 
+class BuildContext(Scratch):
+    def test_the_files_that_a_container_build_gets_are_enough_for_the_packages(self) -> None:
+        rules = [line for line in (SOURCE / ".dockerignore").read_text(encoding="utf-8").splitlines()
+                 if not line.startswith("#")]
+        self.assertEqual(rules[0], "*", "whatever else lies in a clone stays out")
+        output_of("cp", "--archive", *(rule.removeprefix("!") for rule in rules[1:]), self.folder)
+        configure = stage("packages")[-1].removeprefix("RUN ").split(" && ")[0]
+        output_of(*shlex.split(configure), folder=self.folder)
+        self.assertTrue((self.folder / "build/release/CPackConfig.cmake").is_file())
+        # Sources are found by patterns, so a folder that is missing would only show in the link.
+        folders = {path.parts[0] for path in map(Path, output_of("git", "ls-files", "*.cpp", "*.hpp").split())}
+        self.assertEqual({name for name in folders if not (self.folder / name).is_dir()}, {"tests", "benchmarks"})
+
+
 if __name__ == "__main__":
     unittest.main()
