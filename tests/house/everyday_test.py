@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The everyday tests leave out no folder, no test of the guarantee and no released sample."""
+"""The everyday tests leave out no folder, no released sample, and of the guarantee only its long histories."""
 
 import json
 import re
@@ -31,7 +31,11 @@ class EverydayTest(unittest.TestCase):
 
         self.assertEqual([name for name, labels in self.tests.items() if "tests/" not in " ".join(labels)], [])
         self.assertEqual(folders(True) - folders(False), set())
-        self.assertNotIn("tests/guarantee", folders(True))
+
+    def test_of_the_guarantee_only_the_long_histories_are_left_out(self) -> None:
+        left_out = [name for name, labels in self.tests.items() if {"long", "tests/guarantee"} <= set(labels)]
+        histories = ("histories", "origins", "headlines", "cohorts", "years", "empty_cohort")
+        self.assertCountEqual(left_out, [f"Guarantee.{name}" for name in histories])
 
     def test_what_reads_a_released_sample_always_runs(self) -> None:
         readers = [file for file in SOURCE.glob("tests/**/*_test.*") if "shared/" + "released" in file.read_text()]

@@ -12,6 +12,8 @@ string(JOIN "|" everyday
   "^Terminal\\.(main_job|trained_heads|extract|classify|model_at_work)$" "^Study\\.planned_count$"  # the main job
   "^Terminal\\.(generation|entrances)$"  # training a decoder to write answers, and asking it
   "^Console\\.api$" "^Packaging\\.model$" "^Torch\\.checkpoints$" "^RealModel\\.GivesTheLogits")  # other folders
+# These play long histories of many runs, and are `long` although they test the guarantee.
+set(histories "^Guarantee\\.(histories|origins|headlines|cohorts|years|empty_cohort)$")
 
 # Ledgers and journals are synced at every step, so on a disk most tests would mainly wait. They work in memory if there
 # are 4 GiB of room, and programs may be run from there.
@@ -27,7 +29,7 @@ foreach(row IN LISTS rows)
   string(REGEX MATCH "([^ ]+) ([0-9]+)" row "${row}")
   set(name ${CMAKE_MATCH_1})
   set(cost ${CMAKE_MATCH_2})
-  if(cost GREATER_EQUAL long_seconds AND NOT name MATCHES "${everyday}")
+  if(cost GREATER_EQUAL long_seconds AND (name MATCHES "${histories}" OR NOT name MATCHES "${everyday}"))
     set_tests_properties(${name} PROPERTIES LABELS long)
   endif()
   if(name MATCHES "${take_all_processors}")
