@@ -255,10 +255,10 @@ std::string warnings_text(const RunPlan& plan) {
 std::string plan_heading(const RunPlan& plan) {
   const auto& run = plan.config.run;
   return fmt::format(
-      "{}: {} hospital{}, {} rounds of {} step{}, backend {}, {} trainable parameters\n\n",
+      "{}: {} hospital{}, {} round{} of {} step{}, backend {}, {} trainable parameters\n\n",
       run.name, plan.config.hospitals.size(), command_text(plan), plan.config.training_rounds(),
-      run.steps_per_round, run.steps_per_round == 1 ? "" : "s",
-      plan.config.encryption.backend_name(), plan.values);
+      plan.config.training_rounds() == 1 ? "" : "s", run.steps_per_round,
+      run.steps_per_round == 1 ? "" : "s", plan.config.encryption.backend_name(), plan.values);
 }
 
 std::string plan_text(const RunPlan& plan) {

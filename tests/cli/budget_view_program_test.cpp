@@ -15,7 +15,7 @@ TEST_F(BudgetViewProgramTest, DrawsAllRunsOfTheDataSet) {
   ASSERT_EQ(simulate_plain(flags).exit_code, 0);
   const Outcome outcome = succeeded(run(
       {"budget", "out/tiny-2", "--width", "90", "--ascii", "--png", "e.png", "--svg", "e.svg"}));
-  EXPECT_TRUE(contains(outcome.out, "Privacy spent: tiny-2")) << outcome.out;
+  EXPECT_TRUE(contains(outcome.out, "Epsilon spent by round: tiny-2")) << outcome.out;
   EXPECT_EQ(lines_with(outcome.out, {"tiny-2 from round 3"}), 3U) << outcome.out;
   EXPECT_TRUE(contains(outcome.out, "neighbours: one patient added or removed")) << outcome.out;
   EXPECT_EQ(read_bytes(folder() / "e.png").substr(0, 4), "\x89PNG");

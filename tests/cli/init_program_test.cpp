@@ -88,7 +88,7 @@ TEST_F(InitProgramTest, PlansAStepThatIsTooLargeToMeasureWhole) {
                                         word(model()) + " --notes Bonn.csv" + word("Köln 1.csv")));
   EXPECT_THAT(written.out, HasSubstr("hippocrypt simulate a.toml"));
   EXPECT_THAT(read("a.toml"), HasSubstr("enabled = false"));
-  const Outcome plan = succeeded(run("plan a.toml"));
+  const Outcome plan = succeeded(run("plan a.toml --verbose"));
   EXPECT_THAT(plan.out, HasSubstr("measured: "));
 }
 

@@ -152,7 +152,7 @@ TEST_F(PlanProgramTest, TimesARealStepOnALedgerThatIsThrownAway) {
   EXPECT_GT(foreseen["time"]["run_seconds"], 0);
   EXPECT_GT(foreseen["memory"]["peak_bytes"], 1'000'000);
   EXPECT_FALSE(std::filesystem::exists(folder() / "out"));
-  const Outcome text = succeeded(run({"plan", "federation.toml"}));
+  const Outcome text = succeeded(run({"plan", "federation.toml", "--verbose"}));
   EXPECT_TRUE(contains_all(text.out, {"all 2", "time:     "}));
 }
 

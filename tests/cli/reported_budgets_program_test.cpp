@@ -101,9 +101,12 @@ TEST_F(ReportedBudgetsProgramTest, WatchFollowsUntilTheRunHasEnded) {
 }
 
 TEST_F(ReportedBudgetsProgramTest, WhatOnlyLedgersCanSayIsRefused) {
-  for (const char* flag : {"--png e.png", "--target-epsilon 5"}) {
-    expect_failure(run(std::string{"budget heart "} + flag), 2, {"with its hospitals"});
-  }
+  expect_failure(run("budget heart --target-epsilon 5"), 2, {"with its hospitals"});
+}
+
+TEST_F(ReportedBudgetsProgramTest, TheCoordinatorGetsTheChartAsAPicture) {
+  succeeded(run("budget heart --png e.png"));
+  EXPECT_TRUE(read(folder() / "e.png").starts_with("\x89PNG"));
 }
 
 TEST_F(ReportedBudgetsProgramTest, TheReportShowsThemLikewise) {

@@ -91,7 +91,8 @@ class CapRuleTest(SpendingTest):
     def test_a_hospital_refuses_to_spend_more_than_the_aggregator_states(self) -> None:
         self.write_notes("notes.csv", patients=120)
         self.write_config("federation.toml", {"st-anna": "notes.csv"}, f"epsilon = 8\n{SAMPLED}")
-        noise = re.findall(r"noise_multiplier\D+([\d.]+)", self.succeed("plan", "federation.toml", "--no-calibration"))
+        plan = self.succeed("plan", "federation.toml", "--no-calibration", "--verbose")
+        noise = re.findall(r"noise_multiplier\D+([\d.]+)", plan)
         self.provision()
         self.write_site(self.serve("aggregator")[0])
         self.write_config("federation.toml", {"st-anna": "notes.csv"}, f"noise_multiplier = {noise[0]}\n{SAMPLED}")

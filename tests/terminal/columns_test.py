@@ -93,7 +93,7 @@ class Columns(ProgramTest):
         self.succeed("train", "study.toml")
         shutil.copytree(self.folder / "runs/study/adapter", self.folder / "copy")
         self.write("new.csv", "notes,sign", [("seen", "cough")])
-        self.assertIn("read from sign; ignored: notes", self.said("generate", "new.csv", "--adapter=copy"))
+        self.assertIn("the column sign; ignored: notes", self.said("generate", "new.csv", "--adapter=copy"))
 
     def test_only_columns_fill_a_template(self) -> None:
         self.write("pairs.csv", "patient_id,who,note,answer", [(f"p{at}", *row) for at, row in enumerate(ROWS)])
@@ -101,7 +101,7 @@ class Columns(ProgramTest):
         self.assertIn("'whom'", self.refusal(*init, "--template={whom} {note}"))
         self.assertIn("nothing fills {whom}", self.said(*init, "--template={whom} {text}"))
         for at, flag in enumerate((r"--template=Who: {who}\nSign: {text}", "--set=task.template={who} {note}")):
-            self.assertIn("read from who, note", self.said(*init, flag, f"--output={at}.toml"))
+            self.assertIn("the columns who, note", self.said(*init, flag, f"--output={at}.toml"))
 
     def test_rows_with_one_input_are_one_unit_and_accounts_know_them(self) -> None:
         self.seed_entropy()

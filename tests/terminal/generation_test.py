@@ -208,7 +208,7 @@ class Writing(PairsTest):
         self.succeed("init", "--model", MODEL, "--notes=pairs.csv", *COLUMNS, "--hospital=a", "--rounds=1",
                      "--epsilon=8", "--patients=100", "--backend=plain-int8", "--set=evaluation.epsilon=4",
                      "--set=run.steps_per_round=1", "--set=task.max_answer_tokens=16")
-        self.assertIn("interval of the ROUGE-L", self.said("plan", "study.toml"))
+        self.assertIn("interval of the ROUGE-L", self.said("plan", "study.toml", "--verbose"))
         self.succeed("train", "study.toml", "--first-use")
         file = self.folder / "runs/study/adapter/evaluation.json"
         for key in ("version", "layout", "clip"):

@@ -12,7 +12,8 @@ from typing import Any
 
 from program import MODEL, PROGRAM, SOURCE, ProgramTest
 
-GROUPS = ["Start", "Train", "Inference", "Federation", "Runs", "Privacy", "Data", "Models", "Help", "Research"]
+GROUPS = ["Simulate a federation", "Run a real one", "Inspect the privacy budget", "More training", "Inference", "Runs",
+          "Privacy", "Deployment", "Data", "Models", "Help", "Research"]
 OTHER_PROGRAMS = [PROGRAM.parent / "server/hippocrypt-server", PROGRAM.parent / "hippocrypt-aggregator"]
 OFFERED = SOURCE.parent / "shared/released/522d9b0/offered.txt"
 NOTES = SOURCE / "data/hospitals/st-anna.jsonl"
@@ -64,7 +65,7 @@ def settings_in(schema: dict[str, Any], prefix: str = "") -> Iterator[tuple[str,
 class HelpTest(ProgramTest):
     def test_every_command_is_in_one_group(self) -> None:
         listing = helps()["hippocrypt"].split("Options:")[0]
-        self.assertEqual(re.findall(r"^(\w+):$", listing, re.M), GROUPS)
+        self.assertEqual(re.findall(r"^([\w ]+):$", listing, re.M), GROUPS)
         listed = re.findall(r"^  ([a-z-]+)  +\S", listing, re.M)
         self.assertCountEqual(listed, [command for command in commands() if " " not in command])
         self.assertGreater(len(listed), 32)

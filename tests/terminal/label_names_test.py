@@ -69,7 +69,7 @@ class LabelNames(ProgramTest):
     def test_quick_needs_no_model_and_shows_its_evidence(self) -> None:
         self.init("--notes", "notes.csv", "--internal")
         self.assertIn('path = "none"', (self.folder / "study.toml").read_text())
-        self.assertIn("the first 16 select words", self.succeed("plan", "study.toml"))
+        self.assertIn("the first 16 select words", self.succeed("plan", "study.toml", "--verbose"))
         self.succeed("train", "study.toml")
         rows = self.rows("--run", "study")
         self.check_answers(rows)

@@ -55,7 +55,7 @@ class LastLayersTest(ProgramTest):
         self.init("run.toml", "--backend=encrypted")
         for layers in (1, 2):
             self.succeed("model", "client-part", "deep", f"part{layers}", f"--local-layers={layers}")
-            plan = self.succeed("plan", "run.toml", "--no-calibration", f"--set=model.path=part{layers}")
+            plan = self.succeed("plan", "run.toml", "--verbose", "--no-calibration", f"--set=model.path=part{layers}")
             self.assertEqual("a part made with --local-layers 2 needs far less" in plan, layers == 1)
             self.assertEqual("each note crosses the server once" in plan, layers == 2)
 

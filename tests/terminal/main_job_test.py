@@ -19,14 +19,14 @@ class MainJobTest(ProgramTest):
         self.succeed("init", "--model", SOURCE / "data/encoder", "--notes", "a.jsonl", "b.jsonl", "--kinds=drug",
                      "--epsilon=8", "--patients=100", "--effort=quick", "--practice", "-o", "drugs.toml")
 
-        plan = self.succeed("plan", "drugs.toml")
+        plan = self.succeed("plan", "drugs.toml", "--verbose")
         self.assertIn("this run computes all layers locally", plan)
         self.assertNotIn("timings are reused", plan)
-        self.assertIn("timings are reused", self.succeed("plan", "drugs.toml"))
-        self.assertNotIn("timings are reused", self.succeed("plan", "drugs.toml", "--backend=plain-fp32"))
+        self.assertIn("timings are reused", self.succeed("plan", "drugs.toml", "--verbose"))
+        self.assertNotIn("timings are reused", self.succeed("plan", "drugs.toml", "--verbose", "--backend=plain-fp32"))
 
         self.assertRegex(self.succeed("simulate", "drugs.toml"),
-                         r"(?s)result: .*privacy: worst epsilon 7\.\d\d.*next: +hippocrypt eval extraction")
+                         r"(?s)result: .*privacy: The model has epsilon 8\.00.*next: +hippocrypt eval extraction")
         (self.folder / "new.csv").write_text("note_id,text\nn1,\"Takes aspirin in ward a, bed 3.\"\n")
         rows = csv.DictReader(io.StringIO(self.succeed("extract", "new.csv", "--run=drugs")))
         self.assertIn(("drug", "aspirin"), [(row["kind"], row["value"]) for row in rows])

@@ -37,7 +37,7 @@ class ModelAtWorkTest(ProgramTest):
         lines = (errors + output).splitlines()
         self.assertLessEqual(len(lines), 25, errors + output)
         self.assertLessEqual(max(map(len, lines)), 120, errors + output)
-        self.assertRegex(output, r"(?s)result: .*privacy: worst epsilon .*next: +hippocrypt eval extraction")
+        self.assertRegex(output, r"(?s)result: .*privacy: .*epsilon \d.*next: +hippocrypt eval extraction")
         return errors + output
 
     def test_a_practice_run_ends_with_a_note_and_scores_no_untrained_head(self) -> None:

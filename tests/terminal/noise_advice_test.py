@@ -49,7 +49,7 @@ class NoiseAdvice(ProgramTest):
 
     def test_three_large_hospitals_gain_too_little(self) -> None:
         self.assertIn("gains too little", self.init(3, 1000))
-        text = self.succeed("plan", "study.toml", "--no-calibration", "--set", SHARED,
+        text = self.succeed("plan", "study.toml", "--verbose", "--no-calibration", "--set", SHARED,
                             "--set", "hospital.1.collusion_budget=6")
         self.assertIn('set privacy.noise = "own"', text)
         rows = [line for line in text.splitlines() if line.startswith("  if all collude")]

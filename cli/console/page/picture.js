@@ -2,6 +2,7 @@
 export function picture(markup) {
   const holder = document.createElement("section");
   holder.className = "picture";
+  holder.tabIndex = 0;  // In a narrow window it scrolls, which a keyboard must be able to do too.
   holder.append(...new DOMParser().parseFromString(markup, "text/html").body.children);
   return holder;
 }
