@@ -4,6 +4,7 @@
 #include "cli/support/output.hpp"
 #include "common/text_wrap.hpp"
 #include "federation/client/data/run_notes.hpp"
+#include "federation/common/settings/tables.hpp"
 
 namespace hippocrypt::cli {
 namespace {

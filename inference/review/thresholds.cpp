@@ -18,6 +18,16 @@ std::map<std::size_t, double> sequence_starts(std::size_t answers, std::size_t n
   return {{std::max(needed, answers * 7 / 10), 1}};
 }
 
+/// Filled cells are harder to get right, so they get most of the risk. If one kind of answer is too
+/// rare to pass its test, the commoner one gets all of it.
+double risk_for_blanks(std::size_t filled, std::size_t blanks, double target) {
+  constexpr double usual = threshold_risk / 5;
+  if (blanks >= patients_needed(target, usual) &&
+      filled >= patients_needed(target, threshold_risk - usual))
+    return usual;
+  return blanks > filled ? threshold_risk : 0;
+}
+
 struct Passed {
   double threshold = 1;
   std::size_t answers = 0;
@@ -75,10 +85,7 @@ Threshold accuracy_threshold(std::vector<ScoredAnswer> answers, double target) {
     found.patients += one.patient == 0 || seen.insert(one.patient).second ? 1U : 0U;
     if (one.confidence > guess_confidence) (one.is_blank ? blanks : filled).push_back(one);
   }
-  // The two kinds share the risk, unless one is too rare to pass its test.
-  double risk_of_blanks = threshold_risk / 2;
-  if (std::min(filled.size(), blanks.size()) < patients_needed(target, risk_of_blanks))
-    risk_of_blanks = blanks.size() > filled.size() ? threshold_risk : 0;
+  const double risk_of_blanks = risk_for_blanks(filled.size(), blanks.size(), target);
   const Passed of_filled = lowest_passed(filled, target, threshold_risk - risk_of_blanks);
   const Passed of_blanks = lowest_passed(blanks, target, risk_of_blanks);
   found.value = of_filled.threshold;
