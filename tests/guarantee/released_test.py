@@ -1,4 +1,4 @@
-"""What the releases 1c0d2f77, 1920d8ad and fb56348c stored opens, gives the same rows, and goes on."""
+"""What the releases 1c0d2f77, 1920d8ad, fb56348c and 10c0b9bb stored opens, gives the same rows, and goes on."""
 
 import csv
 import io
@@ -59,6 +59,15 @@ class ReleasedTest(ProgramTest):
         self.assertEqual((counts["reviewed"], counts["waiting"]), (5, 12))
         classify = ("classify", "new.csv", "--run=fields", "--accuracy=0.9")
         self.assertIn("now set again", self.start(*classify).communicate()[1])
+        self.assertNotIn("earlier release", self.start(*classify).communicate()[1])
+        self.succeed("review", "--run=fields", "-o", "again.csv")
+        self.assertEqual((self.folder / "again.csv").read_text(), (self.folder / "reviews.csv").read_text())
+
+    def test_thresholds_for_values_and_blanks_together_are_set_again_once(self) -> None:
+        self.copy_sample("10c0b9bb")
+        classify = ("classify", "new.csv", "--run=fields", "--accuracy=0.9")
+        said = " ".join(self.start(*classify).communicate()[1].split())
+        self.assertIn("for filled cells and blanks together, so they are now set again", said)
         self.assertNotIn("earlier release", self.start(*classify).communicate()[1])
         self.succeed("review", "--run=fields", "-o", "again.csv")
         self.assertEqual((self.folder / "again.csv").read_text(), (self.folder / "reviews.csv").read_text())
