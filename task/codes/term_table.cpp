@@ -16,6 +16,9 @@
 namespace hippocrypt::task {
 namespace {
 
+// This bounds the rows that wait for the end of their table. ICD-O's take less than a hundredth.
+constexpr std::size_t most_listed_bytes = 10'000'000;
+
 class TermTableReader {
  public:
   TermTableReader(IndexBuilder& builder, bool is_list) : builder_{builder}, is_list_{is_list} {}
@@ -103,6 +106,8 @@ class TermTableReader {
   bool keep_listed_part() {
     const std::string_view level = cell(columns_.level), text = cell(columns_.term);
     if (level != "k" && level != "b") return false;
+    listed_bytes_ += cell(columns_.code).size() + text.size() + sizeof(ListedParts);
+    if (listed_bytes_ > most_listed_bytes) return false;
     ListedParts& list = listed_[std::string{cell(columns_.code)}];
     (level == "k" ? list.beginnings : list.endings).emplace_back(text.substr(0, text.find(':')));
     return true;
@@ -207,7 +212,7 @@ class TermTableReader {
   std::vector<std::pair<std::int32_t, std::uint32_t>> concepts_;  // OMOP's ID and our number
   std::map<std::string, ListedParts> listed_;                     // by their code
   bool has_cpt4_ = false, has_codes_ = false;
-  std::size_t unusable_ = 0, first_unusable_ = 0;
+  std::size_t unusable_ = 0, first_unusable_ = 0, listed_bytes_ = 0;
 };
 
 Status read_tables(notes::TextFile& first, std::span<const notes::InputFile> tables,

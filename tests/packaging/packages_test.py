@@ -227,6 +227,8 @@ class Packages(Scratch):
 
 class BuildContext(Scratch):
     def test_the_files_that_a_container_build_gets_are_enough_for_the_packages(self) -> None:
+        if not (SOURCE / ".git").exists():
+            self.skipTest("only git knows which folders belong to the project")
         rules = [line for line in (SOURCE / ".dockerignore").read_text(encoding="utf-8").splitlines()
                  if not line.startswith("#")]
         self.assertEqual(rules[0], "*", "whatever else lies in a clone stays out")
