@@ -41,6 +41,9 @@ struct BudgetFlags {
   PlanQuestion question;
 
   bool is_whole() const { return verbose || watch || ascii || columns > 0; }
+  bool needs_plot() const {
+    return watch || !png.empty() || !svg.empty() || !(statement || what_if.asks());
+  }
 };
 
 /// What a run's ledgers say now.
@@ -52,14 +55,17 @@ struct RunView {
   privacy::Statement model = {};
 };
 
-Result<RunView> read_view(const std::filesystem::path& folder,
+Result<RunView> read_view(const std::filesystem::path& folder, const BudgetFlags& flags,
                           const privacy::BudgetReportOptions& options) {
   HIPPOCRYPT_TRY(auto record, federation::load_run_record(folder));
   HIPPOCRYPT_TRY(auto budgets, read_budgets(folder, record, options));
   HIPPOCRYPT_TRY(auto forward, read_forward_accounts(folder, record));
-  HIPPOCRYPT_TRY(const auto of_all_cohorts, with_other_cohorts(record, budgets, options));
-  EpsilonPlot plot = budget_plot(record, of_all_cohorts);
-  return RunView{std::move(record), std::move(budgets), std::move(forward), std::move(plot)};
+  RunView view{std::move(record), std::move(budgets), std::move(forward)};
+  if (flags.needs_plot()) {
+    HIPPOCRYPT_TRY(const auto cohorts, with_other_cohorts(view.record, view.budgets, options));
+    view.plot = budget_plot(view.record, cohorts);
+  }
+  return view;
 }
 
 std::string plot_text(const RunView& view, const BudgetFlags& flags) {
@@ -101,7 +107,7 @@ std::string closing_lines(const RunView& view, const BudgetFlags& flags) {
     return one.report.spent.epsilon < view.model.epsilon.value_or(0) - 0.01;
   };
   if (has_rounds(view) && std::ranges::all_of(view.budgets, is_below_model))
-    text += privacy::above_spending_sentence() + '\n';
+    text += privacy::above_spending_sentence(view.model) + '\n';
   return text + (flags.is_whole() || !has_rounds(view) ? "" : "--verbose lists every round. ") +
          "--statement explains the guarantee and its assumptions.\n";
 }
@@ -150,7 +156,7 @@ Status watch(const std::function<Result<Glance>()>& look) {
 Status watch_ledgers(const std::filesystem::path& folder, const BudgetFlags& flags) {
   const privacy::BudgetReportOptions options;  // keeps the figures of the rounds before
   return watch([&]() -> Result<Glance> {
-    HIPPOCRYPT_TRY(const auto view, read_view(folder, options));
+    HIPPOCRYPT_TRY(const auto view, read_view(folder, flags, options));
     HIPPOCRYPT_TRY_VOID(write_pictures(view, flags));
     return Glance{view_text(view, flags), view.record.status};
   });
@@ -200,7 +206,7 @@ Status show_view(const RunView& view, const BudgetFlags& flags) {
                                     : to_json(view.record.delta, view.budgets);
     document["privacy"] = federation::headline_json(view.model);
     if (!flags.statement) document["dp_forward"] = forward_json(view.forward);
-    if (!flags.statement) document["curves"] = curves_json(with_few_curves(view.plot));
+    if (!flags.statement && !asks) document["curves"] = curves_json(with_few_curves(view.plot));
     if (asks) document["what_if"] = answers.json;
     print_result(document);
     return {};
@@ -235,7 +241,7 @@ Status show_budget(const BudgetFlags& flags) {
   if (flags.watch) return watch_ledgers(folder, flags);
   RunView view{record, {}, {}};
   if (!has_no_ledgers(record)) {
-    HIPPOCRYPT_TRY(view, read_view(folder, {}));
+    HIPPOCRYPT_TRY(view, read_view(folder, flags, {}));
   }
   if (flags.statement) {
     HIPPOCRYPT_TRY(const auto history, federation::history_of_run(record, folder));

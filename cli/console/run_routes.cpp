@@ -119,7 +119,7 @@ Result<Json> budget(const net::HttpCall& call, const Workplace& workplace) {
     add_flag(arguments, "--" + std::string{question}, call.parameter(question));
   }
   HIPPOCRYPT_TRY(Json found, json_of(std::move(arguments), call.exchange));
-  found["chart"] = budget_chart(field_in(found, "curves"));
+  if (found.contains("curves")) found["chart"] = budget_chart(field_in(found, "curves"));
   return found;
 }
 

@@ -14,8 +14,7 @@ std::vector<Passage> lay_summary(bool is_private, bool has_reservations, Passage
       has_reservations
           ? "Not on this statement alone. It has reservations, which somebody must assess first."
           : "Yes, as far as this guarantee goes, once the points below are checked. Consent and "
-            "the "
-            "law are for the hospital to judge."};
+            "the law are for the hospital to judge."};
   checks.items = {
       "No label, instruction or example identifies a patient, because those leave unprotected.",
       "Each patient has one ID, and no training or tuning on their notes went unrecorded.",

@@ -224,6 +224,7 @@ Statement state_model(const ModelHistory& history, const std::optional<PrivacyLo
     if (run.lacks_noise()) statement.runs_without_noise.push_back(run.run);
   }
   statement.unit = unit;
+  statement.has_earlier_runs = runs.size() > 1;
   statement.has_shared_noise = history.has_shared_noise();
   statement.reservations = reservations_of(history);
   statement.further_assumptions = named_assumptions(history);

@@ -29,6 +29,7 @@ struct Statement : PrivacyLoss {
   std::string relation = "add_remove";
   Clauses reservations = {};
   bool has_shared_noise = false;                     ///< It selects the assumptions.
+  bool has_earlier_runs = false;                     ///< The figure composes more than one run.
   Clauses further_assumptions = {};                  ///< of named_assumptions, and of cohorts
   std::vector<std::string> runs_without_noise = {};  ///< They make it not private.
 };

@@ -108,15 +108,20 @@ std::string practice_headline(const Statement& statement) {
       !std::ranges::all_of(statement.reservations, is_of_seed))
     return {};
   return fmt::format(
-      "The model has epsilon {} at delta {} for each {}; lower is more private.\n{}\n",
+      "The model has epsilon {} at delta {} for each {}{}.\n{}\n",
       epsilon_text(*statement.epsilon, 2), delta_text(statement.delta), statement.unit,
+      statement.has_earlier_runs ? ", including earlier runs" : "; lower is more private",
       statement.reservations.empty()
           ? "This practice run charges no privacy account, so it is not for real patients."
           : "This practice run draws its batches from a known seed, so it is not for real "
             "patients.");
 }
 
-std::string above_spending_sentence() {
+std::string above_spending_sentence(const Statement& statement) {
+  if (statement.has_earlier_runs) {
+    return "The model's epsilon is higher: it covers all steps that this run and its earlier runs "
+           "could take.";
+  }
   return "The model's epsilon is higher: it covers all planned steps, and a few that a crash "
          "could waste.";
 }

@@ -23,7 +23,7 @@ std::string short_headline(const Statement& statement);
 /// statement has more to say.
 std::string practice_headline(const Statement& statement);
 /// Says why a model's figure is higher than what the ledgers have spent.
-std::string above_spending_sentence();
+std::string above_spending_sentence(const Statement& statement);
 /// Returns the headline of a model that is not trained yet.
 std::string planned_headline(const Statement& statement);
 /// Puts the epsilon that was `asked` for the training before that headline.

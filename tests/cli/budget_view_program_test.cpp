@@ -25,6 +25,19 @@ TEST_F(BudgetViewProgramTest, DrawsAllRunsOfTheDataSet) {
   expect_refused(run({"budget", "out/tiny-2", "--width", "3"}), 2, {"--width"});
 }
 
+TEST_F(BudgetViewProgramTest, NamesTheEarlierRunsThatRaiseAModelsEpsilonAboveItsLedgers) {
+  const Outcome first = succeeded(simulate_plain({}));
+  EXPECT_FALSE(contains(first.out, "earlier runs")) << first.out;
+  EXPECT_FALSE(contains(succeeded(run({"budget", "out/tiny"})).out, "earlier runs"));
+  const std::string start = "adapter.start=" + (folder() / "out/tiny").string();
+  const Outcome second = succeeded(simulate_plain({"--set", start}));
+  EXPECT_EQ(lines_with(second.out, {"The model has epsilon", "including earlier runs"}), 1U)
+      << second.out;
+  const Outcome budget = succeeded(run({"budget", "out/tiny-2"}));
+  EXPECT_EQ(lines_with(budget.out, {"epsilon is higher", "its earlier runs"}), 1U) << budget.out;
+  EXPECT_FALSE(contains(budget.out, "crash")) << budget.out;
+}
+
 TEST_F(BudgetViewProgramTest, ARoundIsOnePointWhereSigmaFollowsASchedule) {
   const Words flags =
       overriding({"privacy.ledger=dataset", "privacy.budget=8", "privacy.noise_schedule=linear",
@@ -43,6 +56,9 @@ TEST_F(BudgetViewProgramTest, AnswersWhatIfs) {
     EXPECT_GT(hospital.at("rounds_that_fit"), 0);
     EXPECT_GT(hospital.at("sigma"), 0.0);
   }
+  EXPECT_FALSE(document.contains("curves"));
+  // The three hospitals spend alike, so they share one curve.
+  EXPECT_EQ(printed_json(run({"budget", "out/tiny", "--json"})).at("curves").size(), 1U);
   // As many rounds as the target lets in, then its hospitals stand still: the count is the truth.
   const std::uint64_t rounds =
       document.at("what_if").at("hospitals").at(0).at("rounds_that_fit").get<std::uint64_t>();
