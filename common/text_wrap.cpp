@@ -1,6 +1,10 @@
 #include "common/text_wrap.hpp"
 
+#include <fmt/format.h>
+
 #include <sstream>
+
+#include "base/text_table.hpp"
 
 namespace hippocrypt::app {
 
@@ -18,6 +22,10 @@ std::string wrap_text(std::string_view text, const std::string& lead, std::size_
     }
   }
   return lines + line + '\n';
+}
+
+std::string wrap_entry(std::string_view heading, std::size_t indent, std::string_view text) {
+  return wrap_text(without_controls(text), fmt::format("{:<{}}", heading, indent));
 }
 
 }  // namespace hippocrypt::app

@@ -14,4 +14,7 @@ inline constexpr std::size_t text_columns = 100;
 std::string wrap_text(std::string_view text, const std::string& lead = {},
                       std::size_t columns = text_columns);
 
+/// Wraps `text`, without its control characters, beside a heading that is padded to `indent`.
+std::string wrap_entry(std::string_view heading, std::size_t indent, std::string_view text);
+
 }  // namespace hippocrypt::app

@@ -7,6 +7,8 @@
 #include <numeric>
 #include <utility>
 
+#include "base/shuffle.hpp"
+
 namespace hippocrypt::notes {
 namespace {
 
@@ -52,11 +54,7 @@ class Deck {
     }
     for (auto& file : piles_) {
       file.resize(labels.size());
-      for (auto& pile : file) {
-        for (std::size_t left = pile.size(); left > 1; --left) {
-          std::swap(pile[left - 1], pile[random.below(left)]);
-        }
-      }
+      for (auto& pile : file) shuffle_with_seed(pile, random);
     }
   }
 

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <map>
 
+#include "base/shuffle.hpp"
+
 namespace hippocrypt::notes {
 namespace {
 
@@ -34,8 +36,7 @@ std::vector<Hand> in_file_order(std::vector<Hand> hands) {
 void divide_by_shares(std::vector<std::size_t> patients, const std::vector<double>& shares,
                       std::vector<std::size_t> Hand::*split, std::vector<Hand>& hands,
                       SeededSequence& random) {
-  for (std::size_t left = patients.size(); left > 1; --left)
-    std::swap(patients[left - 1], patients[random.below(left)]);
+  shuffle_with_seed(patients, random);
   const double offset = random.uniform();
   std::size_t hospital = 0;
   double end = shares.front();

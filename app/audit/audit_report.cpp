@@ -51,12 +51,12 @@ const char* result_word(const AuditedCheck& check) {
 }
 
 std::string outcome_text(const AuditReport& report) {
-  const auto count = [&report](std::string_view word) {
-    return std::ranges::count(report.checks, word, result_word);
-  };
-  const auto passed = count("PASS"), failed = count("FAIL"), others = count("no test");
+  const auto failed = std::ranges::count(report.checks, false, &AuditedCheck::passed);
+  const auto passed = std::ranges::count_if(
+      report.checks, [](const AuditedCheck& check) { return check.passed() && check.can_fail(); });
   if (failed > 0) return fmt::format("{} of {} checks FAILED", failed, passed + failed);
-  if (others == 0 && report.not_private.empty()) return fmt::format("all {} checks passed", passed);
+  if (passed == std::ssize(report.checks) && report.not_private.empty())
+    return fmt::format("all {} checks passed", passed);
   return fmt::format("{} of the {} checks that can fail passed", passed, passed);
 }
 

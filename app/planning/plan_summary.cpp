@@ -15,7 +15,7 @@ namespace hippocrypt::app {
 namespace {
 
 std::string plan_entry(const char* heading, const std::string& text) {
-  return wrap_text(without_controls(text), fmt::format("{:<10}", heading));
+  return wrap_entry(heading, 10, text);
 }
 
 std::string whole_bytes_text(std::uint64_t bytes) { return bytes_text(static_cast<double>(bytes)); }

@@ -289,7 +289,7 @@ Result<RunPlan> plan_run(PlanInputs options) {
   if (!options.calibrate || (options.site && !config.encryption.engine.is_external())) {
     out.calibration_missing = options.site ? "it depends on the network and the blind server; "
                                              "`hippocrypt preflight` measures the network"
-                                           : "--no-calibration";
+                                           : "no step was timed, because of --no-calibration";
     return out;
   }
   auto calibration = outlook.time_steps();

@@ -35,7 +35,7 @@ namespace hippocrypt::app {
 namespace {
 
 std::string term(const char* heading, const std::string& text) {
-  return wrap_text(without_controls(text), fmt::format("{:<13}", heading));
+  return wrap_entry(heading, 13, text);
 }
 
 std::string collusion_words(const federation::BudgetForecast& forecast) {

@@ -68,8 +68,7 @@ constexpr Command commands[] = {{"Simulate a federation", add_init},
 constexpr const char* program_description =
     "Fine-tune a language model across hospitals without sharing their text. Each hospital trains "
     "a LoRA adapter with DP-SGD, and records the privacy budget (epsilon) that it spends. The "
-    "first "
-    "ten commands cover the main uses.";
+    "first ten commands cover the main uses.";
 
 constexpr const char* program_footer =
     "Exit codes: 0 success, 1 failure, 2 invalid command line or configuration, 3 privacy budget "

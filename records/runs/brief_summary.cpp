@@ -5,7 +5,6 @@
 #include <set>
 #include "base/replace_all.hpp"
 #include "base/text.hpp"
-#include "base/text_table.hpp"
 #include "common/quantities.hpp"
 #include "common/text_wrap.hpp"
 #include "privacy/statement/wording.hpp"
@@ -18,7 +17,7 @@ namespace hippocrypt::app {
 namespace {
 
 std::string entry(const char* heading, const std::string& text) {
-  return text.empty() ? text : wrap_text(without_controls(text), fmt::format("{:<9}", heading));
+  return text.empty() ? text : wrap_entry(heading, 9, text);
 }
 
 std::string outcome_entries(const federation::RunRecord& record) {
