@@ -83,13 +83,12 @@ def cell(runs: list[Figures], column: str, with_range: bool) -> str:
 
 def table(heading: str, kept: Path) -> str:
     columns, rows = TABLES[heading]
-    lines = [["run", *columns, "runs", "commit"], ["---"] * (len(columns) + 3)]
+    lines = [["run", *columns], ["---"] * (len(columns) + 1)]
     for row in rows:
         runs = [json.loads(file.read_text()) for file in kept.glob(f"{row.name}/*/figures.json")]
         cells = [cell(runs, column, column == columns[0]) for column in columns]
         if runs:
-            commits = sorted({file.read_text() for file in kept.glob(f"{row.name}/*/commit")})
-            lines.append([row.title, *cells, str(len(runs)), ", ".join(commits)])
+            lines.append([row.title, *cells])
     return "".join(f"| {' | '.join(line)} |\n" for line in lines)
 
 
@@ -141,6 +140,7 @@ def main() -> None:
         for name in names:
             measure_once(ROWS[name], seed, kept, arguments)
     print("\n".join(f"## {heading}\n\n{table(heading, kept)}" for heading in measured_headings(kept)), end="")
+    print("\nThe kept runs are from:", *sorted({file.read_text() for file in kept.glob("*/*/commit")}))
     if arguments.page:
         rewrite(arguments.page, kept)
 
