@@ -33,7 +33,7 @@ from hippocrypt._run import (
 from hippocrypt._settings import Settings
 from hippocrypt._tasks import classify, evaluate, extract, generate_table
 
-__version__ = "0.4.0"
+__version__ = "0.5.0"
 __all__ = ["HippocryptError", "HippocryptWarning", "HospitalBudget", "HospitalResult", "Model", "Plan", "Report",
            "Round", "RoundBudget", "Run", "Table", "call", "classify", "download", "evaluate", "extract", "generate",
            "generate_table", "plan", "print_round", "simulate", "train"]
