@@ -12,6 +12,7 @@
 #include "federation/common/ledger_place.hpp"
 #include "privacy/registry/overlap_record.hpp"
 #include "privacy/statement/collusion_wording.hpp"
+#include "privacy/statement/figures.hpp"
 #include "privacy/statement/spending.hpp"
 
 namespace hippocrypt::app {
@@ -73,7 +74,7 @@ std::string planned_budgets_text(const RunPlan& plan) {
                    budget_figure(budget.after.rdp.epsilon),
                    budget.after.pld ? budget_figure(*budget.after.pld) : std::string{"-"},
                    budget_figure(budget.budget), rounds_text(budget, plan.config.training_rounds()),
-                   fmt::format("{:.6g}", budget.delta_total), budget_figure(budget.at_most)});
+                   privacy::delta_text(budget.delta_total), budget_figure(budget.at_most)});
     if (budget.collusion_at_most || budget.short_collusion_budget)
       table.add_row(planned_collusion_row(budget));
     if (!budget.collusion_at_most || budget.collusion_at_most->epsilon <= highest) continue;

@@ -23,6 +23,7 @@
 #include "federation/common/settings/row.hpp"
 #include "federation/evaluation/patient_counts.hpp"
 #include "federation/plan/budget_forecast.hpp"
+#include "model/files/hospital_part.hpp"
 #include "privacy/registry/overlap_record.hpp"
 #include "privacy/statement/spending.hpp"
 #include "privacy/statement/wording.hpp"
@@ -166,11 +167,14 @@ std::string evaluation_words(const federation::FederationConfig& config) {
   const bool scores_all = config.evaluation.split == federation::ScoredSplit::all;
   return fmt::format(
       "You score the adapter {} on {} patients, and send totals with noise, {} in all, which is "
-      "included in what you spend{}. All parties get {}, and may publish it.",
+      "included in what you spend{}. All parties get {}, and may publish it.{}",
       count == 1 ? "once" : fmt::format("{} times", count),
       scores_all ? "all your" : "your held-out", privacy::cost_text(config.evaluation.epsilon),
-      scores_all ? "" : " (they are not trained on, so it does not add to the training's epsilon)",
-      config.hospitals.size() == 1 ? "this hospital's result" : "the joint result");
+      scores_all ? "" : " (these are not the training patients, so the larger epsilon counts)",
+      config.hospitals.size() == 1 ? "this hospital's result" : "the joint result",
+      model::is_hospital_part(config.model.path)
+          ? " While you have only a client part of the model, you skip this."
+          : "");
 }
 
 std::string outgoing_terms(const Proposal& proposal) {

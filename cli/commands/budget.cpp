@@ -107,7 +107,7 @@ std::string closing_lines(const RunView& view, const BudgetFlags& flags) {
     return one.report.spent.epsilon < view.model.epsilon.value_or(0) - 0.01;
   };
   if (has_rounds(view) && std::ranges::all_of(view.budgets, is_below_model))
-    text += privacy::above_spending_sentence(view.model) + '\n';
+    text += wrap_text(privacy::above_spending_sentence(view.model));
   return text + (flags.is_whole() || !has_rounds(view) ? "" : "--verbose lists every round. ") +
          "--statement explains the guarantee and its assumptions.\n";
 }

@@ -20,6 +20,7 @@
 #include "federation/common/collusion_fields.hpp"
 #include "privacy/accounting/amplification.hpp"
 #include "privacy/registry/overlap_record.hpp"
+#include "privacy/statement/figures.hpp"
 #include "privacy/statement/lay_summary.hpp"
 
 namespace hippocrypt::cli {
@@ -158,9 +159,8 @@ std::string of_hospital(const federation::RunRecord& record, const HospitalBudge
                                                         : "none: " + report.spent.pld_missing});
   table.add_row({"not amplified", epsilon_text(without_amplification(report)) +
                                       ", if each unit were used once in 1/q steps instead"});
-  table.add_row(
-      {"total delta", fmt::format("{:.6g}, including the chance that a batch exceeds a step",
-                                  report.delta_total)});
+  table.add_row({"total delta", privacy::delta_text(report.delta_total) +
+                                    ", including the chance that a batch exceeds a step"});
   table.add_row({"budget", fmt::format("{} at delta {:g}", epsilon_text(report.budget),
                                        report.limit_delta.value_or(report.delta))});
   table.add_row({"last charge", date_of(last.unix_time_s)});

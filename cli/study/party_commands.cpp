@@ -49,6 +49,13 @@ bool awaits_roster(const StudyParty& party) {
 constexpr const char* first_use_hint =
     "      add --first-use if these patients were never trained on\n";
 
+/// Returns whether the study's runs charge a privacy account, which a practice study's do not.
+bool charges_account(const StudyParty& party) {
+  const auto settings = Document::load(party.settings, {});
+  return !settings ||
+         settings->root()["privacy"]["ledger"] != to_string(federation::LedgerPlace::run);
+}
+
 Status send_request(const StudyParty& party, const std::string& study = {}) {
   HIPPOCRYPT_TRY(const auto request, write_study_request(party, WallTime::clock::now()));
   const bool is_new = party.role == net::Role::hospital && !is_there(party.certificate);
@@ -62,7 +69,8 @@ Status send_request(const StudyParty& party, const std::string& study = {}) {
       has_roster ? ", who answers with a new invitation"
                  : ", and tell them this fingerprint by phone",
       joins ? "join" : "study accept", party.name, has_roster ? ' ' + study + ".invitation" : "",
-      party.folder.empty() ? "this folder" : party.folder.string(), joins ? first_use_hint : "");
+      party.folder.empty() ? "this folder" : party.folder.string(),
+      joins && charges_account(party) ? first_use_hint : "");
   return {};
 }
 
@@ -109,7 +117,8 @@ Status accept_answer(const AcceptFlags& flags, const std::string& file, bool is_
   }
   std::cout << "next: " << party_command(party) << ", or send it a SIGHUP if it is running\n";
   const bool has_runs = is_there(party.folder / federation::hospital_runs_folder);
-  if (party.role == net::Role::hospital && !has_runs) std::cout << first_use_hint;
+  if (party.role == net::Role::hospital && !has_runs && charges_account(party))
+    std::cout << first_use_hint;
   return {};
 }
 

@@ -164,7 +164,9 @@ std::string RoundConsole::summary(const metrics::Round& round) const {
   if (!round.absent.empty()) text += fmt::format(", {} absent", round.absent.size());
   if (std::isfinite(round.loss)) {
     text += fmt::format("; training loss {:.4f}", round.loss);
-    if (std::isfinite(last_loss_)) text += fmt::format(" ({:+.4f})", round.loss - last_loss_);
+    // Brief output leaves rounds out, so a change since the last one would mislead there.
+    if (!is_brief() && std::isfinite(last_loss_))
+      text += fmt::format(" ({:+.4f})", round.loss - last_loss_);
   }
   if (is_brief()) return text + (round.note.empty() || round.is_closed() ? "" : "; " + round.note);
   if (std::isfinite(round.heldout_loss)) {

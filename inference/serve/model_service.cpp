@@ -222,8 +222,9 @@ Status RunningService::listen() {
   http.body_timeout = std::chrono::seconds{10};
   HIPPOCRYPT_TRY(server_, net::HttpServer::start(http, [this](auto& one) { router_.handle(one); }));
   options_.model.on_notice(Notice::info(
-      "serving", fmt::format("{} answers POST {}{}, as /openapi.json describes", version_,
-                             table_route(task_), chat_ ? std::string{" and "} + chat_route : "")));
+      "serving",
+      fmt::format("the model with the version '{}' answers POST {}{}, as /openapi.json describes",
+                  version_, table_route(task_), chat_ ? std::string{" and "} + chat_route : "")));
   return {};
 }
 

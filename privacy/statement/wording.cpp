@@ -118,12 +118,10 @@ std::string practice_headline(const Statement& statement) {
 }
 
 std::string above_spending_sentence(const Statement& statement) {
-  if (statement.has_earlier_runs) {
-    return "The model's epsilon is higher: it covers all steps that this run and its earlier runs "
-           "could take.";
-  }
-  return "The model's epsilon is higher: it covers all planned steps, and a few that a crash "
-         "could waste.";
+  return fmt::format("The model's epsilon is higher than the one spent, because it covers {}.",
+                     statement.has_earlier_runs
+                         ? "all steps that this run and its earlier runs could take"
+                         : "all planned steps, and a few that a crash could waste");
 }
 
 std::string planned_headline(const Statement& statement) {

@@ -153,9 +153,12 @@ class Drawing {
       for (const RunBoundary& boundary : curve.boundaries) {
         line += fmt::format("; {} from round {}", boundary.run, boundary.rounds_before + 1);
       }
-      text += cut(line) + '\n';
+      text += wrap(line);
     }
-    return text;
+    const auto has_overlap = [](const std::vector<std::string>& row) {
+      return std::ranges::count(row, "*") > 0;
+    };
+    return std::ranges::any_of(canvas_, has_overlap) ? text + "* where curves overlap\n" : text;
   }
 
   const EpsilonPlot& plot_;

@@ -7,6 +7,7 @@
 
 #include "federation/common/collusion_fields.hpp"
 #include "privacy/statement/collusion_wording.hpp"
+#include "privacy/statement/figures.hpp"
 #include "privacy/statement/spending.hpp"
 #include "records/page/svg_text.hpp"
 #include "records/report/chart.hpp"
@@ -29,7 +30,7 @@ std::string account_table(const ReportData& data) {
     rows.push_back({row.hospital, privacy::spent_cell({row.epsilon, row.collusion}),
                     budget_text(row.budget),
                     endless ? "unlimited" : std::to_string(row.rounds_left),
-                    fmt::format("{:.6g}", row.delta_total)});
+                    privacy::delta_text(row.delta_total)});
   }
   return html_long_table("accounts, the closest to its budget first",
                          {{"hospital", "name"},

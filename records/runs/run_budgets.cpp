@@ -320,7 +320,7 @@ std::string summary_table(const std::vector<HospitalBudget>& budgets, bool is_wh
         {budget_figure(report.budget), budget_figure(left_of(report.budget, report.spent.epsilon)),
          endless(report) ? std::string{"unlimited"} : std::to_string(report.rounds_that_fit),
          is_whole ? fmt::format("{:g}", report.delta) : delta_text(report.delta_total)});
-    if (is_whole) cells.push_back(fmt::format("{:.6g}", report.delta_total));
+    if (is_whole) cells.push_back(delta_text(report.delta_total));
     table.add_row(std::move(cells));
   }
   return table.str();

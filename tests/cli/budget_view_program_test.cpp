@@ -17,6 +17,7 @@ TEST_F(BudgetViewProgramTest, DrawsAllRunsOfTheDataSet) {
       {"budget", "out/tiny-2", "--width", "90", "--ascii", "--png", "e.png", "--svg", "e.svg"}));
   EXPECT_TRUE(contains(outcome.out, "Epsilon spent by round: tiny-2")) << outcome.out;
   EXPECT_EQ(lines_with(outcome.out, {"tiny-2 from round 3"}), 3U) << outcome.out;
+  EXPECT_TRUE(contains(outcome.out, "* where curves overlap")) << outcome.out;
   EXPECT_TRUE(contains(outcome.out, "neighbours: one patient added or removed")) << outcome.out;
   EXPECT_EQ(read_bytes(folder() / "e.png").substr(0, 4), "\x89PNG");
   EXPECT_TRUE(contains(read_bytes(folder() / "e.svg"), "</svg>"));
@@ -34,7 +35,8 @@ TEST_F(BudgetViewProgramTest, NamesTheEarlierRunsThatRaiseAModelsEpsilonAboveIts
   EXPECT_EQ(lines_with(second.out, {"The model has epsilon", "including earlier runs"}), 1U)
       << second.out;
   const Outcome budget = succeeded(run({"budget", "out/tiny-2"}));
-  EXPECT_EQ(lines_with(budget.out, {"epsilon is higher", "its earlier runs"}), 1U) << budget.out;
+  EXPECT_TRUE(contains(budget.out, "higher than the one spent")) << budget.out;
+  EXPECT_TRUE(contains(budget.out, "earlier runs could take")) << budget.out;
   EXPECT_FALSE(contains(budget.out, "crash")) << budget.out;
 }
 

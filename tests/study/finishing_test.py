@@ -227,6 +227,18 @@ class ClientPart(ServedStudy):
             said = self.at("st-anna", *self.acceptance("st-anna")[:-1], "part", "--yes")
             self.assertRegex(" ".join(said.split()), f"client part: .*{warning}.* --study FILE")
 
+    def test_accepting_names_only_what_applies_to_a_client_part_and_to_practice(self) -> None:
+        self.task = ("--task=generation", "--set=adapter.frozen_factor=[]", "--set=evaluation.epsilon=4")
+        self.create("--server", free_address(), "--set=training.hidden_states=keep", "--practice",
+                    "--set=training.max_note_tokens=48", "--set=training.max_patient_tokens=48")
+        self.at("st-anna", "model", "client-part", MODEL, "part", "--study", INVITATION)
+        with_part = self.at("st-anna", *self.acceptance("st-anna")[:-1], "part", "--yes", "--practice")
+        with_model = self.at(HOSPITALS[1], *self.acceptance(HOSPITALS[1]), "--yes", "--practice")
+        self.assertIn("you skip this", " ".join(with_part.split()))
+        self.assertIn("You score the adapter", with_model)
+        self.assertNotIn("you skip this", " ".join(with_model.split()))
+        self.assertNotIn("--first-use", with_model)
+
     def test_its_run_reaches_the_blind_server_without_a_flag_and_says_when_that_is_gone(self) -> None:
         self.task = ("--task=generation", "--set=adapter.frozen_factor=[]", "--set=task.max_answer_tokens=6")
         server = self.set_up_with_server("--backend=encrypted", "--set=encryption.local_layers=1",
