@@ -101,9 +101,10 @@ def rewrite(page: Path, kept: Path) -> None:
     text = page.read_text(encoding="utf-8")
     for heading in measured_headings(kept):
         old = re.search(rf"## {re.escape(heading)}\n(?:(?![|#]).*\n)*((?:\|.*\n)+)", text)
-        if not old:
-            raise SystemExit(f"{page} has no table under the heading '{heading}'; add one")
-        text = text[:old.start(1)] + table(heading, kept) + text[old.end(1):]
+        if old:
+            text = text[:old.start(1)] + table(heading, kept) + text[old.end(1):]
+        else:
+            print(f"{page} has no table under the heading '{heading}', so that one is only printed", file=sys.stderr)
     page.write_text(text, encoding="utf-8")
 
 
