@@ -16,7 +16,7 @@ namespace hippocrypt::task {
 namespace {
 
 // This must change with the layout, and with how tables are read or terms are folded.
-constexpr std::string_view term_index_version = "hippocrypt terms 5";
+constexpr std::string_view term_index_version = "hippocrypt terms 6";
 constexpr std::size_t index_start = sizeof(Hash256);
 constexpr std::size_t max_index_bytes = std::size_t{32} << 30;
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 
 #include "base/parse.hpp"
@@ -70,6 +71,7 @@ class TermTableReader {
  private:
   struct ListedParts {
     std::vector<std::string> beginnings, endings;
+    std::size_t first_line = 0;
   };
 
   std::string_view cell(std::size_t column) const {
@@ -103,19 +105,35 @@ class TermTableReader {
 
   // ICD-O's topography has "Skin of:" at level k, and "breast" at level b, in any order. Neither is
   // a term by itself.
-  bool keep_listed_part() {
-    const std::string_view level = cell(columns_.level), text = cell(columns_.term);
-    if (level != "k" && level != "b") return false;
-    listed_bytes_ += cell(columns_.code).size() + text.size() + sizeof(ListedParts);
-    if (listed_bytes_ > most_listed_bytes) return false;
-    ListedParts& list = listed_[std::string{cell(columns_.code)}];
-    (level == "k" ? list.beginnings : list.endings).emplace_back(text.substr(0, text.find(':')));
-    return true;
+  bool is_listed_part() const { return cell(columns_.level) == "k" || cell(columns_.level) == "b"; }
+
+  Status keep_listed_part(std::size_t line) {
+    const std::string_view code = cell(columns_.code), text = cell(columns_.term);
+    listed_bytes_ += code.size() + text.size() + sizeof(ListedParts);
+    if (listed_bytes_ > most_listed_bytes) {
+      return Error{Errc::limit_exceeded,
+                   fmt::format("the rows at ICD-O's levels k and b need more than {} MB of memory; "
+                               "write their terms out in full, at the level 'incl'",
+                               most_listed_bytes / 1'000'000)};
+    }
+    ListedParts& list = listed_[std::string{code}];
+    if (list.first_line == 0) list.first_line = line;
+    auto& parts = cell(columns_.level) == "k" ? list.beginnings : list.endings;
+    parts.emplace_back(text.substr(0, text.find(':')));
+    return {};
+  }
+
+  void count_unusable(std::size_t rows, std::size_t line) {
+    first_unusable_ = unusable_ == 0 ? line : std::min(first_unusable_, line);
+    unusable_ += rows;
   }
 
   Status add_listed_parts() {
     for (const auto& [code, list] : std::exchange(listed_, {})) {
-      if (list.beginnings.size() != 1) continue;
+      if (list.beginnings.size() != 1 || list.endings.empty()) {
+        count_unusable(list.beginnings.size() + list.endings.size(), list.first_line);
+        continue;
+      }
       HIPPOCRYPT_TRY(const std::uint32_t number, builder_.add_concept({code}));
       const std::string_view beginning = without_outer_spaces(list.beginnings.front());
       for (const std::string& ending : list.endings)
@@ -126,7 +144,8 @@ class TermTableReader {
   }
 
   Status add_concept(std::size_t line) {
-    if (!is_current_concept() || keep_listed_part()) return {};
+    if (!is_current_concept()) return {};
+    if (is_listed_part()) return keep_listed_part(line);
     ConceptRow row{cell(columns_.code), cell(columns_.vocabulary), cell(columns_.domain),
                    concept_id()};
     const std::string version = "ICD" + std::string{cell(columns_.icd_version)};
@@ -148,7 +167,7 @@ class TermTableReader {
     HIPPOCRYPT_TRY(const bool is_used, has_code || (is_list_ && row.code.empty())
                                            ? add_terms(row)
                                            : Result<bool>{false});
-    if (!is_used && unusable_++ == 0) first_unusable_ = line;
+    if (!is_used) count_unusable(1, line);
     has_codes_ |= has_code;
     return {};
   }

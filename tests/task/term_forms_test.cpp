@@ -129,6 +129,21 @@ TEST_F(TermForms, TheListedPartsOfATopographyAreNoTermsAlone) {
       "BREAST=C50.9|Breast, NOS=C50.9|Mammary gland=C50.9|Skin of back=C44.5|Skin of breast=C44.5");
 }
 
+TEST_F(TermForms, ListedPartsWithoutOneBeginningAreLeftOutWithAWarning) {
+  EXPECT_THAT(read_text("Kode\tLvl\tTitle\nC50.9\t4\tBreast\nC49.3\tb\taxilla\nC44.5\tk\tSkin of:\n"
+                        "C44.5\tk\tNerves of:\nC44.5\tb\tback\n"),
+              testing::AllOf(testing::StartsWith("Breast=C50.9/"),
+                             HasSubstr("left out: 4, the first in line 3")));
+}
+
+TEST_F(TermForms, TooManyListedPartsAreRefused) {
+  std::string table = "Kode\tLvl\tTitle\nC44.5\tk\tSkin of:\n";
+  const std::string row = "C44.5\tb\t" + std::string(1000, 'x') + '\n';
+  while (table.size() < 11'000'000) table += row;
+  EXPECT_THAT(read_text(table),
+              testing::AllOf(HasSubstr("terms.txt"), HasSubstr("k and b need more than 10 MB")));
+}
+
 TEST_F(TermForms, FindsTheColumnWithTheCodes) {
   EXPECT_EQ(read_text("Class ID,Preferred Label,Obsolete,CUI\nx/1,gout,false,\nx/2,dropsy,true,\n"),
             "gout=x/1");
