@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/phase_timer.hpp"
+#include "base/shuffle.hpp"
 #include "base/text_table.hpp"
 #include "common/shipped_files.hpp"
 #include "inference/text/note_tokens.hpp"
@@ -63,9 +64,7 @@ Result<AttackTexts> read_attack_texts(const CipherAttackOptions& request) {
   AttackTexts texts;
   HIPPOCRYPT_TRY(texts.attacked, read_note_files(request.notes, request.reading));
   SeededSequence order{request.seed, "notes to attack"};
-  for (std::size_t i = texts.attacked.size(); i > 1; --i) {
-    std::swap(texts.attacked[i - 1], texts.attacked[order.below(i)]);
-  }
+  shuffle_with_seed(texts.attacked, order);
   if (texts.attacked.size() > request.max_notes) texts.attacked.resize(request.max_notes);
   HIPPOCRYPT_TRY(texts.reference, public_notes(request, texts));
   // Disjoint: what is attacked may not stand in the reference.

@@ -12,6 +12,7 @@
 
 #include "base/parallel.hpp"
 #include "base/random.hpp"
+#include "base/shuffle.hpp"
 #include "model/linear/trainable_oracle.hpp"
 #include "model/training/copying_heads.hpp"
 #include "model/training/optimizer.hpp"
@@ -88,11 +89,7 @@ class Deck {
     for (std::size_t i = 0; i < order_.size(); ++i) order_[i] = i;
   }
   const PretrainSequence& next() {
-    if (at_ == 0) {
-      for (std::size_t i = order_.size(); i > 1; --i) {
-        std::swap(order_[i - 1], order_[static_cast<std::size_t>(random_.below(i))]);
-      }
-    }
+    if (at_ == 0) shuffle_with_seed(order_, random_);
     const std::size_t index = order_[at_];
     at_ = (at_ + 1) % order_.size();
     return sequences_[index];

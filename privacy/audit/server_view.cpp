@@ -7,6 +7,7 @@
 #include <set>
 #include <tuple>
 
+#include "base/shuffle.hpp"
 #include "hippocrypt/check.hpp"
 #include "privacy/audit/statistics.hpp"
 
@@ -44,9 +45,7 @@ CheckResult check_timing(std::span<const ObservedStep> steps, SeededSequence& se
   const double seen = correlation(lot_ranks, time_ranks);
   std::size_t as_large = 0;
   for (std::size_t trial = 0; trial < permutations; ++trial) {
-    for (std::size_t i = time_ranks.size(); i > 1; --i) {
-      std::swap(time_ranks[i - 1], time_ranks[sequence.below(i)]);
-    }
+    shuffle_with_seed(time_ranks, sequence);
     if (std::abs(correlation(lot_ranks, time_ranks)) >= std::abs(seen) - 1e-12) ++as_large;
   }
   const auto [fastest, slowest] = std::minmax_element(times.begin(), times.end());
