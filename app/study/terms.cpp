@@ -23,7 +23,7 @@
 #include "federation/common/settings/row.hpp"
 #include "federation/evaluation/patient_counts.hpp"
 #include "federation/plan/budget_forecast.hpp"
-#include "model/files/hospital_part.hpp"
+#include "inference/scoring/unit_counts.hpp"
 #include "privacy/registry/overlap_record.hpp"
 #include "privacy/statement/spending.hpp"
 #include "privacy/statement/wording.hpp"
@@ -167,14 +167,21 @@ std::string evaluation_words(const federation::FederationConfig& config) {
   const bool scores_all = config.evaluation.split == federation::ScoredSplit::all;
   return fmt::format(
       "You score the adapter {} on {} patients, and send totals with noise, {} in all, which is "
-      "included in what you spend{}. All parties get {}, and may publish it.{}",
+      "included in what you spend{}. All parties get {}, and may publish it.",
       count == 1 ? "once" : fmt::format("{} times", count),
       scores_all ? "all your" : "your held-out", privacy::cost_text(config.evaluation.epsilon),
-      scores_all ? "" : " (these are not the training patients, so the larger epsilon counts)",
-      config.hospitals.size() == 1 ? "this hospital's result" : "the joint result",
-      model::is_hospital_part(config.model.path)
-          ? " While you have only a client part of the model, you skip this."
-          : "");
+      scores_all ? ""
+                 : " (these are not the training patients, so the larger of the two epsilons "
+                   "counts, and not their sum)",
+      config.hospitals.size() == 1 ? "this hospital's result" : "the joint result");
+}
+
+/// A run that trains goes on without this hospital's score. One that only scores or counts cannot.
+const char* client_part_words(const federation::FederationConfig& config) {
+  if (check_can_score(config)) return "";
+  return config.evaluation.only
+             ? " You have only a client part of the model, and need the whole model to take part."
+             : " While you have only a client part of the model, you skip this.";
 }
 
 std::string outgoing_terms(const Proposal& proposal) {
@@ -185,7 +192,8 @@ std::string outgoing_terms(const Proposal& proposal) {
                                  "than {} of the {} hospitals is opened.",
                                  config.noise_sharing().contributors, config.hospitals.size()));
   }
-  if (config.evaluation.is_enabled()) text += term("", evaluation_words(config));
+  if (config.evaluation.is_enabled())
+    text += term("", evaluation_words(config) + client_part_words(config));
   if (config.encryption.uses_server())
     text += term("", "The blind server gets encrypted activations, which it cannot read. " +
                          privacy::clause("inference_lengths").sentence());

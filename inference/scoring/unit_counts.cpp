@@ -128,7 +128,7 @@ Status check_can_score(const federation::FederationConfig& config) {
   if (config.evaluation.counts_annotations() || !model::is_hospital_part(config.model.path))
     return {};
   return Error{Errc::unsupported,
-               "evaluation runs locally, but model.path is only the client part of the model; give "
+               "scoring runs locally, but model.path is only the client part of the model; give "
                "the whole model to take part in it"};
 }
 

@@ -239,6 +239,15 @@ class ClientPart(ServedStudy):
         self.assertNotIn("you skip this", " ".join(with_model.split()))
         self.assertNotIn("--first-use", with_model)
 
+    def test_the_terms_say_that_a_client_part_cannot_only_evaluate(self) -> None:
+        self.task = ("--task=generation", "--set=adapter.frozen_factor=[]", "--set=evaluation.only=true")
+        self.create("--practice", "--set=evaluation.epsilon=2",
+                    "--set=training.max_note_tokens=48", "--set=training.max_patient_tokens=48")
+        self.at("st-anna", "model", "client-part", MODEL, "part")
+        said = " ".join(self.at("st-anna", *self.acceptance("st-anna")[:-1], "part", "--yes", "--practice").split())
+        self.assertIn("need the whole model to take part", said)
+        self.assertNotIn("you skip this", said)
+
     def test_its_run_reaches_the_blind_server_without_a_flag_and_says_when_that_is_gone(self) -> None:
         self.task = ("--task=generation", "--set=adapter.frozen_factor=[]", "--set=task.max_answer_tokens=6")
         server = self.set_up_with_server("--backend=encrypted", "--set=encryption.local_layers=1",
