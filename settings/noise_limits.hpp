@@ -45,7 +45,7 @@ inline NoiseLimits noise_limits(const federation::FederationConfig& config) {
             config.task.labels.empty() ? MeasuredTask{} : measured_labels};
   if (config.task.writes_answers() && config.task.has_examples() && trains_on_kept_states(config))
     return {2, 20, "one corpus with answers of one sentence"};
-  return {1.5, 9, "one extraction corpus"};
+  return {1.5, 9, "how a decoder learned to extract facts from one corpus"};
 }
 
 /// Fewer steps do not learn a task, however little noise they have.

@@ -114,7 +114,7 @@ void on_refused(AggregatorGatewayState& state, const LinkEvent& event) {
   }
   const auto now = std::chrono::steady_clock::now();
   std::string text =
-      "the aggregator at " + event.address + " cannot be reached: " + to_string(event.reason);
+      "the aggregator at " + event.address + " cannot be reached: " + event.reason.detail;
   if (text == state.last_refusal) {  // it may take hours
     if (!state.reminder.is_due(now)) return;
     state.note(Notice::info(

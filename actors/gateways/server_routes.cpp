@@ -13,7 +13,9 @@ namespace {
 using protocol::error_frame;
 
 std::string name_of(const ServerRoutes::Server& server) {
-  return "the blind server " + server.name + " (" + describe(server.blocks) + ")";
+  const std::string name = "the blind server " + server.name;
+  if (server.blocks == protocol::BlockRange{}) return name;
+  return name + " (" + describe(server.blocks) + ")";
 }
 
 /// Of a setup, with hints or without.
@@ -214,8 +216,9 @@ void ServerRoutes::remind(Line& line, Clock::time_point now) {
 
 void ServerRoutes::tell(const Line& line, Notice notice) const {
   if (!options_.note) return;
-  notice.text = name_of(line.server) + notice.text +
-                "; requests waiting for it: " + std::to_string(line.pending.size());
+  notice.text = name_of(line.server) + notice.text;
+  if (line.is_lost && !line.pending.empty())
+    notice.text += "; requests waiting for it: " + std::to_string(line.pending.size());
   options_.note(notice);
 }
 

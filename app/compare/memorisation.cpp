@@ -140,7 +140,7 @@ class MemorisationTest {
 
   Result<TestedModel> train_and_test(const FederationConfig& config, const std::string& kind) {
     HIPPOCRYPT_TRY(const auto scratch, ScratchFolder::create("secrets"));
-    progress_.begin("training on planted secrets, " + kind, config.run.rounds + 1);
+    progress_.begin("training on planted secrets, " + kind, config.run.rounds);
     HIPPOCRYPT_TRY(const actors::RunResult result, train(config, scratch->next()));
     HIPPOCRYPT_TRY(const std::shared_ptr<ModelSession> session,
                    ModelSession::of_run(config, (result.run_folder / "adapter").string(), stop_));

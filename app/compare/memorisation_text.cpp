@@ -73,10 +73,12 @@ std::string memorisation_text(const Memorisation& found) {
       "own as in ordinary training. A secret comes out if the model completes its sentence with "
       "the code.",
       found.hospital, found.steps));
-  text += '\n' + secrets_table(found) +
-          wrap_text(fmt::format("Exposure is in bits: 8 means that the model finds the code the "
-                                "likeliest of {}, and chance gives about 1.4.",
-                                ranked_codes));
+  text +=
+      '\n' + secrets_table(found) +
+      wrap_text(fmt::format(
+          "Exposure is in bits: 8 means that the model ranks the code first among {} candidates, "
+          "and chance gives about 1.4. The model may still write a code that is not among them.",
+          ranked_codes));
   text += '\n' + wrap_text(leak_sentences(found));
   if (!found.score_before) return text;
   return text + wrap_text(fmt::format("On held-out notes, {} is {:.1f} % before training, {:.1f} % "

@@ -61,7 +61,11 @@ std::string home_advice(const FederationConfig& config) {
   std::string text = "\nA model that stays in the hospital needs no noise (`train --internal`). ";
   const MeasuredTask task = noise_limits(config).task;
   if (task.words == nullptr) {
-    return text + "With hundreds of patients, that usually beats a model with noise. " + shareable;
+    text +=
+        "With hundreds of patients, that usually beats a model with noise on the hospital's own "
+        "notes. ";
+    if (config.hospitals.size() < 2) return text + shareable;
+    return text + "This run's model also learns from other hospitals, and may be shared.";
   }
   const double patients = std::max(20.0, static_cast<double>(config.privacy.patients));
   const double home = task.best_at_home - task.deficit / std::pow(patients, task.power);

@@ -26,7 +26,12 @@ std::optional<model::ModelConfig> generating_model(const federation::FederationC
 
 /// Takes the bytes of the generating model, or 0.
 std::string obstacle_for(const federation::FederationConfig& config, std::uint64_t bytes) {
-  if (model::is_hospital_part(config.model.path)) return "needs the whole model locally";
+  if (model::is_hospital_part(config.model.path)) {
+    return fmt::format(
+        "needs the whole model locally; `hippocrypt eval {}` scores the answers through the blind "
+        "server, which then sees their lengths",
+        config.task.type);
+  }
   if (!config.encryption.uses_server() || bytes <= most_verdict_model_bytes) return {};
   return fmt::format(
       "needs the whole model in memory ({}); `hippocrypt eval {}` scores the answers",

@@ -22,7 +22,8 @@ std::optional<Notice> peft_notice(const std::string& spec) {
     return say("transformers and PEFT lack Gaussian attention; use the adapter with hippocrypt");
   if (!model::is_gguf_file(*path) && !model::is_hospital_part(*path)) return {};
   return say(
-      "PEFT needs the whole base model in Hugging Face's format; to use the adapter there, run: "
+      "the Python library PEFT needs the whole base model in Hugging Face's format, which this run "
+      "does not have; to use the trained adapter there, run: "
       "hippocrypt adapter export --model ORG/NAME --adapter ADAPTER --peft FOLDER");
 }
 

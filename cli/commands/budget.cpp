@@ -85,9 +85,7 @@ bool has_rounds(const RunView& view) {
 
 std::string explained_round_table(const RunView& view) {
   return round_table(view.budgets) +
-         wrap_text(
-             "q is the sampling rate of DP-SGD, and sigma its noise multiplier. RDP and PLD are "
-             "two accountants' upper bounds on the epsilon spent so far; the smaller one counts.");
+         wrap_text("q is the sampling rate of DP-SGD, and sigma its noise multiplier.");
 }
 
 std::string view_text(const RunView& view, const BudgetFlags& flags) {

@@ -153,12 +153,12 @@ Status make_part(const PartFlags& flags) {
                   {"text_files", texts}});
     return {};
   }
-  std::cout << fmt::format("wrote {}: {:.1f} MB, {} exact channels of each matrix and {}\n",
-                           flags.out, static_cast<double>(bytes) / 1e6, part.exact_channels,
-                           contents.local_layers == 0
-                               ? "none of the frozen weights"
-                               : fmt::format("the last {} of {} layers", contents.local_layers,
-                                             bundle.model.config->blocks));
+  std::cout << fmt::format(
+      "wrote {}: {:.1f} MB, with rounding corrections for {} channels of each matrix, and {}\n",
+      flags.out, static_cast<double>(bytes) / 1e6, part.exact_channels,
+      contents.local_layers == 0 ? "none of the frozen weights"
+                                 : fmt::format("the last {} of {} layers", contents.local_layers,
+                                               bundle.model.config->blocks));
   std::cout << key
             << " is a secret: give this part to one hospital only, and never to the blind server's "
                "operator\n";

@@ -136,7 +136,8 @@ void RoundConsole::on(const metrics::RunEnd& event) {
   if (notices_left_out_ > 0) {
     progress_.note(Notice::info(
         "progress",
-        fmt::format("repeated messages left out: {}; --verbose shows all", notices_left_out_)));
+        fmt::format("messages left out because they resemble earlier ones: {}; --verbose shows all",
+                    notices_left_out_)));
   }
   if (event.status == "finished") return;  // the result says it all
   for (const auto& [hospital, cause] : event.failing) {

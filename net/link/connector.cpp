@@ -226,7 +226,7 @@ class Reacher : public std::enable_shared_from_this<Reacher> {
     drop_attempt();
     if (const auto connection = std::exchange(greeting_, nullptr)) connection->drop();
     if (const auto session = session_) {
-      session->end({Errc::cancelled, "the program is stopping"}, CloseCode::over);
+      session->end({Errc::cancelled, "the client has finished or was stopped"}, CloseCode::over);
     }
   }
 

@@ -267,7 +267,7 @@ std::string claim_sentence(std::string_view unit) {
 
 std::string claim_line(std::string_view unit) {
   return fmt::format(
-      "Epsilon is what all runs on a cohort have spent, for adding or removing one {}.\n"
+      "Epsilon covers all of a cohort's runs in the ledger, for adding or removing one {}.\n"
       "Delta is a small allowance for rare outcomes that epsilon does not bound.\n",
       whole_unit(unit));
 }

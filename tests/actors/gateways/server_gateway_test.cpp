@@ -95,9 +95,8 @@ TEST(ServerGatewayTest, AServerThatStaysAwayIsNamedAfterTheDeadline) {
   EXPECT_GE(std::chrono::steady_clock::now() - began, 600ms);
   ASSERT_FALSE(got);
   EXPECT_EQ(got.error().code, Errc::unavailable);
-  EXPECT_THAT(got.error().detail,
-              HasSubstr("the blind server products.example:8443 (all layers) has not been "
-                        "reachable for 0 s: not reached yet"));
+  EXPECT_THAT(got.error().detail, HasSubstr("the blind server products.example:8443 has not been "
+                                            "reachable for 0 s: not reached yet"));
 }
 
 TEST(ServerGatewayTest, WhoWaitsWhenItEndsIsTold) {

@@ -189,12 +189,11 @@ TEST(ServerRoutesTest, ALostServerIsNamedOnceAndWhenItIsBack) {
   EXPECT_THAT(
       rig.notes,
       ElementsAre(
-          "the blind server low:1 (layers 0 to 4) cannot be reached yet: refused; requests "
-          "waiting for it: 0",
-          "the blind server low:1 (layers 0 to 4) is connected; requests waiting for it: 0",
+          "the blind server low:1 (layers 0 to 4) cannot be reached yet: refused",
+          "the blind server low:1 (layers 0 to 4) is connected",
           "the blind server low:1 (layers 0 to 4) is no longer reachable: no sign of life for 30 "
           "s; requests waiting for it: 1",
-          "the blind server low:1 (layers 0 to 4) is connected; requests waiting for it: 1"));
+          "the blind server low:1 (layers 0 to 4) is connected"));
 }
 
 TEST(ServerRoutesTest, ALateDownOfAnOldSessionDoesNotEndTheNewOne) {
