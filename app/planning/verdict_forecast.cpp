@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include "common/quantities.hpp"
+#include "model/files/hospital_part.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/transformer/kv_cache.hpp"
 #include "settings/factor_setting.hpp"
