@@ -57,15 +57,18 @@ std::string remedies(const FederationConfig& config) {
 constexpr double least_gain_of_joining = 2;
 
 std::string home_advice(const FederationConfig& config) {
-  constexpr const char* shareable = "What this run adds is a model that may be shared with others.";
-  std::string text = "\nA model that stays in the hospital needs no noise (`train --internal`). ";
+  const char* benefit =
+      config.hospitals.size() > 1
+          ? "This run's model also learns from other hospitals, and may be shared."
+          : "What this run adds is a model that may be shared with others.";
+  const std::string text =
+      "\nA model that stays in the hospital needs no noise (`train --internal`). ";
   const MeasuredTask task = noise_limits(config).task;
   if (task.words == nullptr) {
-    text +=
-        "With hundreds of patients, that usually beats a model with noise on the hospital's own "
-        "notes. ";
-    if (config.hospitals.size() < 2) return text + shareable;
-    return text + "This run's model also learns from other hospitals, and may be shared.";
+    return fmt::format(
+        "{}With hundreds of patients, that usually beats a model with noise on the hospital's own "
+        "notes. {}",
+        text, benefit);
   }
   const double patients = std::max(20.0, static_cast<double>(config.privacy.patients));
   const double home = task.best_at_home - task.deficit / std::pow(patients, task.power);
@@ -76,7 +79,7 @@ std::string home_advice(const FederationConfig& config) {
                     "about {:.0f} %. {}",
                     task.model, patients, home, task.words, study,
                     study - home < least_gain_of_joining
-                        ? shareable
+                        ? benefit
                         : "A hospital whose notes are unlike the others' gains less.");
 }
 
