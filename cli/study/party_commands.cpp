@@ -135,8 +135,8 @@ std::string brief_review(const Proposal& proposal) {
   if (!is_first && !changes.empty()) text += changes_text(changes);
   for (const Check& check : proposal.checks) {
     if (check.state == CheckState::passed || (!is_first && check.needs_first_use)) continue;
-    const char* lead = check.state == CheckState::failed ? "FAILED:      " : "Note:        ";
-    text += wrap_text(without_controls(check.name + ": " + check.text), lead);
+    const char* heading = check.state == CheckState::failed ? "FAILED:" : "Note:";
+    text += wrap_entry(heading, 13, check.name + ": " + check.text);
   }
   return text +
          (is_first ? "--verbose shows the terms in full, all settings and all checks.\n" : "");

@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "base/random.hpp"
+#include "base/shuffle.hpp"
 #include "model/tokenizer/bpe_trainer.hpp"
 #include "model/tokenizer/byte_alphabet.hpp"
 #include "tests/model/tokenizer/tokenizer_fixture.hpp"
@@ -124,9 +125,7 @@ TEST(Tokenizer, AgreesWithTheDefinitionOnRandomMerges) {
       }
       parts.merges.push_back(pair);
     }
-    for (std::size_t i = parts.merges.size(); i > 1; --i) {
-      std::swap(parts.merges[i - 1], parts.merges[random.below(i)]);
-    }
+    shuffle_with_seed(parts.merges, random);
     const auto tokenizer = Tokenizer::create(parts);
     ASSERT_TRUE(tokenizer.has_value()) << to_string(tokenizer.error());
     for (const std::size_t size : {6u, 20u, 32u, 33u, 80u}) {

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "base/random.hpp"
+#include "base/shuffle.hpp"
 #include "privacy/audit/mechanism.hpp"
 
 namespace hippocrypt::privacy::audit {
@@ -71,9 +72,7 @@ class SabotagedMechanism {
       while (lot.size() < size) {
         if (order_.empty()) {
           for (std::size_t i = 0; i < units; ++i) order_.push_back(i);
-          for (std::size_t i = units; i > 1; --i) {
-            std::swap(order_[i - 1], order_[sequence_.below(i)]);
-          }
+          shuffle_with_seed(order_, sequence_);
         }
         if (std::find(lot.begin(), lot.end(), order_.back()) == lot.end()) {
           lot.push_back(order_.back());
