@@ -80,6 +80,7 @@ LAYERS: dict[str, list[str]] = {
                         "model/core/weights.hpp"],
     "federation/common": ["base", "crypto/core", "protocol/core", "notes/read_options.hpp",
                           "task/config", "model/training/schedule.hpp",
+                          "model/files/open_weights.hpp", "model/lora/lora_config.hpp",
                           "model/transformer/transformer_options.hpp",
                           "privacy/accounting/cohort_limit.hpp",
                           "privacy/accounting/noise_sharing.hpp",

@@ -41,9 +41,9 @@ EffectiveChanges effective_changes(Document now, std::vector<SettingChange> chan
         changes.push_back(change);
         continue;
       }
-      if (*then != *in_effect) {
+      if (auto difference = federation::first_difference(*then, *in_effect)) {
         effective.changes.push_back(change);
-        effective.difference = federation::first_difference(*then, *in_effect);
+        effective.difference = std::move(difference);
       }
       now = std::move(*before);
       in_effect = std::move(then);

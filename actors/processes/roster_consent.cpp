@@ -5,6 +5,7 @@
 #include "base/sha256.hpp"
 #include "base/text.hpp"
 #include "federation/common/run_settings.hpp"
+#include "federation/common/setting_spellings.hpp"
 #include "federation/secagg/client/identity_key.hpp"
 
 namespace hippocrypt::actors {
@@ -43,11 +44,19 @@ Result<std::string> own_roster_fingerprint(const federation::FederationConfig& c
                            own.name, signing_key.string())};
 }
 
+bool is_consent_to(const federation::FederationConfig& config, std::string_view consent) {
+  for (const auto& spelled : {config, federation::as_spelled_before_0_5(config)}) {
+    const auto fingerprint = roster_fingerprint(spelled);
+    if (fingerprint && fingerprint_digits(*fingerprint) == fingerprint_digits(consent)) return true;
+  }
+  return false;
+}
+
 Status check_consent(const federation::FederationConfig& config, std::size_t hospital,
                      const std::filesystem::path& signing_key, std::string_view consent) {
   if (!config.shares_noise()) return {};
   HIPPOCRYPT_TRY(const auto fingerprint, own_roster_fingerprint(config, hospital, signing_key));
-  if (fingerprint_digits(consent) == fingerprint_digits(fingerprint)) return {};
+  if (is_consent_to(config, consent)) return {};
   return Error{
       Errc::invalid_config,
       fmt::format("this hospital has {}; if every other hospital tells you the roster "

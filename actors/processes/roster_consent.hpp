@@ -22,6 +22,9 @@ Result<std::string> own_roster_fingerprint(const federation::FederationConfig& c
                                            std::size_t hospital,
                                            const std::filesystem::path& signing_key);
 
+/// Returns whether `consent` is the roster fingerprint, as this release or an earlier one gives it.
+bool is_consent_to(const federation::FederationConfig& config, std::string_view consent);
+
 /// Succeeds if no noise is shared, or if `consent` is that fingerprint. Errors also:
 /// invalid_config.
 Status check_consent(const federation::FederationConfig& config, std::size_t hospital,

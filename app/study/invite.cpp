@@ -174,7 +174,7 @@ Status check_run_is_new(const federation::SiteFile& site,
   if (!begun) return {};
   const auto before = load_federation(site.federation, federation::PartyRole::hospital);
   if (!before || before->run.name != next.run.name ||
-      federation_settings(*before) == federation_settings(next))
+      !first_difference(federation_settings(*before), federation_settings(next)))
     return {};
   return Error{Errc::invalid_config,
                fmt::format("the run {} has begun with other settings; name a new run with --run",

@@ -186,8 +186,7 @@ Check review_roster(Proposal& proposal, const federation::SiteFile& site) {
   if (!fingerprint) return failed(name, fingerprint.error().detail);
   proposal.roster_fingerprint = *fingerprint;
   proposal.needs_consent =
-      proposal.config.shares_noise() &&
-      actors::fingerprint_digits(own.shared_noise) != actors::fingerprint_digits(*fingerprint);
+      proposal.config.shares_noise() && !actors::is_consent_to(proposal.config, own.shared_noise);
   return passed(name,
                 fmt::format("{} keys, with this hospital's own", proposal.config.hospitals.size()));
 }

@@ -7,6 +7,7 @@
 #include "base/sha256.hpp"
 #include "base/utf8.hpp"
 #include "federation/common/message_codec.hpp"
+#include "federation/common/setting_spellings.hpp"
 #include "federation/common/settings/tables.hpp"
 
 namespace hippocrypt::federation {
@@ -41,6 +42,7 @@ void fit_into_message(std::string& value) {
 struct SettingList {
   Use use;
   std::vector<Setting> found = {};
+  std::vector<std::string> real_keys = {};  ///< those of `found` whose values are real numbers
 
   /// The section is a copy, because its rows could change it.
   template <class Section>
@@ -48,6 +50,7 @@ struct SettingList {
     for (const settings::Row& row : settings_of(section)) {
       if (row.use != use) continue;
       found.push_back({name + "." + row.key, value_text(row.field)});
+      if (std::holds_alternative<settings::Real>(row.field)) real_keys.push_back(found.back().key);
       if (found.back().key == "task.names" || found.back().key == "task.terms" ||
           found.back().key == frozen_factor_key)
         fit_into_message(found.back().value);
@@ -86,13 +89,15 @@ SettingList shared_settings(const FederationConfig& config, Use use) {
   return list;
 }
 
-/// What a list means by leaving out a row of Use::result_if_set.
-std::vector<Setting> unlisted_defaults() {
+SettingList default_settings(Use use) {
   FederationConfig config;
   config.dp_forward.emplace();
   config.hospitals.emplace_back();
-  return shared_settings(config, Use::result_if_set).found;
+  return shared_settings(config, use);
 }
+
+/// What a list means by leaving out a row of Use::result_if_set.
+std::vector<Setting> unlisted_defaults() { return default_settings(Use::result_if_set).found; }
 
 void add_if_set(std::vector<Setting>& settings, const SettingList& later) {
   const std::vector<Setting> defaults = unlisted_defaults();
@@ -154,8 +159,14 @@ std::vector<Setting> federation_settings(const FederationConfig& config) {
   return settings;
 }
 
+bool is_real_number(const std::string& key) {
+  return std::ranges::count(default_settings(Use::result).real_keys, key) > 0 ||
+         std::ranges::count(default_settings(Use::result_if_set).real_keys, key) > 0;
+}
+
 std::optional<SettingDifference> first_difference(const std::vector<Setting>& first,
-                                                  const std::vector<Setting>& second) {
+                                                  std::vector<Setting> second) {
+  adopt_spellings(first, second);
   if (auto difference = task_difference(first, second)) return difference;
   for (std::size_t i = 0; i < std::max(first.size(), second.size()); ++i) {
     if (i >= first.size()) return SettingDifference{second[i].key, absent, second[i].value};
@@ -169,7 +180,8 @@ std::optional<SettingDifference> first_difference(const std::vector<Setting>& fi
   return std::nullopt;
 }
 
-Status check_same_settings(const std::vector<Setting>& began, const std::vector<Setting>& now) {
+Status check_same_settings(const std::vector<Setting>& began, std::vector<Setting> now) {
+  adopt_spellings(began, now);
   if (const auto task = task_difference(began, now)) {
     return changed_setting({task->key, task->first}, {task->key, task->second});
   }

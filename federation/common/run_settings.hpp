@@ -39,17 +39,20 @@ std::vector<Setting> federation_settings(const FederationConfig& config);
 /// Returns also the settings that change no result, such as the backend and the threads.
 std::vector<Setting> every_setting(const FederationConfig& config);
 
+/// Returns whether a setting that decides the result is a real number, and not a name such as "7".
+bool is_real_number(const std::string& key);
+
 struct SettingDifference {
   std::string key, first, second;
 };
-/// The first key with other values; nothing where all are the same. Lists of other keys differ at
-/// the first of these, whose value is then "not set" on one side.
+/// Returns the first key whose values differ in meaning, if there is one. Lists of other keys
+/// differ at the first of these, whose value is then "not set" on one side.
 std::optional<SettingDifference> first_difference(const std::vector<Setting>& first,
-                                                  const std::vector<Setting>& second);
+                                                  std::vector<Setting> second);
 
-/// Errors: mismatch, with the reason changed_setting if it names the first key that differs and
-/// both values.
-Status check_same_settings(const std::vector<Setting>& began, const std::vector<Setting>& now);
+/// Compares the values by their meaning. Errors: mismatch, with the reason changed_setting if it
+/// names the first key that differs and both values.
+Status check_same_settings(const std::vector<Setting>& began, std::vector<Setting> now);
 
 /// Keeps recipe 1 for a run that began with it, where its file names no version and would now get
 /// the model.matrix_scales of recipe 2.

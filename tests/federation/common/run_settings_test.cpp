@@ -104,6 +104,41 @@ TEST(RunSettingsTest, PartiesCompareAListThatIsLongerThanAMessagesText) {
   EXPECT_FALSE(check_settings(welcome, config));
 }
 
+/// Returns whether a run that has stored `value` for `key` resumes with `config`.
+bool resumes_after(const FederationConfig& config, const std::string& key,
+                   const std::string& value) {
+  const auto now = run_settings(config, 0);
+  auto began = now;
+  std::ranges::find(began, key, &Setting::key)->value = value;
+  const bool resumes = check_same_settings(began, now).has_value();
+  EXPECT_EQ(first_difference(began, now).has_value(), !resumes) << value;
+  return resumes;
+}
+
+TEST(RunSettingsTest, ComparesValuesByTheirMeaning) {
+  FederationConfig config = sample();
+  config.adapter.targets = {"q", "v"};
+  config.privacy.delta = 1e-5;
+  config.hospitals[0].name = "7";
+  EXPECT_TRUE(resumes_after(config, "adapter.targets", "v,q"));
+  EXPECT_TRUE(resumes_after(config, "adapter.targets", "q_proj,self_attn.v_proj"));
+  EXPECT_FALSE(resumes_after(config, "adapter.targets", "q,k"));
+  EXPECT_FALSE(resumes_after(config, "adapter.targets", "q"));
+  EXPECT_TRUE(resumes_after(config, "privacy.delta", "0.00001"));
+  EXPECT_FALSE(resumes_after(config, "privacy.delta", "0.000010000001"));
+  EXPECT_FALSE(resumes_after(config, "hospital.name", "7.0"));
+}
+
+TEST(RunSettingsTest, TargetsMeanNothingInARunThatTrainsOnlyAHead) {
+  FederationConfig config = sample();
+  config.adapter.targets = {"attention.self.query"};
+  config.head.layer = 1;
+  config.run.rounds = config.head.rounds = 5;
+  EXPECT_TRUE(resumes_after(config, "adapter.targets", "q,k,v,o,gate,up"));
+  config.head.rounds = 4;
+  EXPECT_FALSE(resumes_after(config, "adapter.targets", "q,k,v,o,gate,up"));
+}
+
 TEST(RunSettingsTest, ListsOfOtherVersionsAreNoMatch) {
   const auto now = run_settings(sample(), 0);
   EXPECT_EQ(check_same_settings({}, now).error().code, Errc::mismatch);
