@@ -5,11 +5,8 @@
 #include <string>
 #include <utility>
 
-#include "base/text.hpp"
 #include "notes/case_report.hpp"
-#include "notes/reading/annotations/label_fields.hpp"
-#include "notes/reading/cases/case_columns.hpp"
-#include "notes/reading/cases/reviewed_labels.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/containers/unwrap.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/file_formats.hpp"
@@ -44,53 +41,16 @@ Status read_input_records(const InputFile& file, NoteSource& source) {
   return read_unwrapped(input, file.size().value_or(0), source);
 }
 
-Status read_path_records(NoteSource& source) {
-  std::error_code failure;
-  if (!std::filesystem::is_directory(source.path, failure)) {
-    HIPPOCRYPT_TRY(const InputFile file, InputFile::from_path(source.path));
-    return read_input_records(file, source);
-  }
-  source.report.container = "folder";
-  HIPPOCRYPT_TRY(FileTree tree, FileTree::of_folder(source.path));
-  return read_folder_notes(std::move(tree), source);
-}
-
-/// Reads the rows of the label file, and counts for the `notes` what was found in their cells.
-Result<LabelFile> read_label_file(const ReadOptions& options, NoteSource& notes) {
-  const bool are_notes_workbook = lower(notes.path.extension().string()) == ".xlsx";
-  LabelFile labels{options};
-  NoteSource source{options.label_file,
-                    {.patient = NamePair{options.patient}.right,
-                     .note = NamePair{options.note}.right,
-                     .line = "none",
-                     .quotes = options.quotes,
-                     .sheet = are_notes_workbook ? "" : options.sheet,
-                     .needs_patients = options.needs_patients},
-                    &labels};
-  HIPPOCRYPT_TRY_VOID(read_path_records(source));
-  for (const auto& [finding, count] : source.report.findings) notes.report.count(finding, count);
-  notes.report.origins.merge(source.report.origins);
-  return labels;
-}
-
 Result<NoteFile> gather_unreviewed(const std::filesystem::path& name, ReadOptions options,
                                    FileNames file_names, const ReadRecords& read_records,
                                    bool may_be_empty, NoteBatches* batches) {
   index_asked_labels(options.asked);
-  const bool has_label_file = !options.label_file.empty() && !is_switched_off(options.label);
   ReadOptions own = options;
-  if (has_label_file) own.label.clear();
+  if (reads_label_file(options)) own.label.clear();
   NoteSource source{name, own};
   source.file_names = file_names;
   source.batches = batches;
-  if (!options.value_map.empty()) {
-    HIPPOCRYPT_TRY(source.cases.value_map, ValueMap::read(options.value_map));
-  }
-  std::optional<LabelFile>& labels = source.cases.label_file;
-  if (has_label_file) {
-    HIPPOCRYPT_TRY(labels, read_label_file(options, source));
-    if (labels->has_plain_ids()) source.side_fields.use_plain_ids();
-  }
+  HIPPOCRYPT_TRY_VOID(source.clinical->read_side_tables(options));
   const Status read = read_records(source);
   Result<NoteFile> finished = read ? source.finish() : Result<NoteFile>{read.error()};
   if (!finished && may_be_empty && source.is_empty) return NoteFile{};
@@ -99,22 +59,13 @@ Result<NoteFile> gather_unreviewed(const std::filesystem::path& name, ReadOption
   return file;
 }
 
-Result<NoteFile> gather_notes(const std::filesystem::path& name, ReadOptions options,
+Result<NoteFile> gather_notes(const std::filesystem::path& name, const ReadOptions& options,
                               FileNames file_names, const ReadRecords& read_records,
                               bool may_be_empty = false, NoteBatches* batches = nullptr) {
-  HIPPOCRYPT_TRY(const ReviewedLabels reviews, ReviewedLabels::take_from(options));
   const auto gather = [&](const ReadOptions& own) {
     return gather_unreviewed(name, own, file_names, read_records, may_be_empty, batches);
   };
-  Result<NoteFile> gathered = gather(options);
-  if (!gathered && !reviews.tables.empty() && options.label_file.empty()) {
-    ReadOptions unlabelled = options;  // --label may name columns that only the reviews have.
-    unlabelled.label = "none";
-    gathered = gather(unlabelled);
-  }
-  HIPPOCRYPT_TRY(NoteFile file, std::move(gathered));
-  if (!reviews.tables.empty() && !options.is_verbatim)
-    HIPPOCRYPT_TRY_VOID(reviews.apply(options, file));
+  HIPPOCRYPT_TRY(NoteFile file, read_with_reviews(options, gather));
   for (const Note& note : file.notes) {
     if (has_unreviewed_label(note.known().labels) && !options.is_verbatim) {
       return in_file(name, {Errc::malformed,
@@ -153,6 +104,17 @@ Result<std::vector<std::string>> read_one_document(const InputFile& file,
 
 }  // namespace
 
+Status read_path_records(NoteSource& source) {
+  std::error_code failure;
+  if (!std::filesystem::is_directory(source.path, failure)) {
+    HIPPOCRYPT_TRY(const InputFile file, InputFile::from_path(source.path));
+    return read_input_records(file, source);
+  }
+  source.report.container = "folder";
+  HIPPOCRYPT_TRY(FileTree tree, FileTree::of_folder(source.path));
+  return read_folder_notes(std::move(tree), source);
+}
+
 bool is_own_format(const std::filesystem::path& path) {
   std::error_code failure;
   if (std::filesystem::is_directory(path, failure)) return false;
@@ -189,9 +151,7 @@ Result<NoteFile> read_record(std::string_view json, const std::string& name,
 
 Result<NoteFile> survey_notes(const std::filesystem::path& path, const ReadOptions& options) {
   std::error_code failure;
-  ReadOptions plain = options;
-  if (const auto reviews = ReviewedLabels::take_from(plain); reviews && !reviews->tables.empty())
-    return read_notes(path, options, FileNames::shown);
+  if (names_reviews(options)) return read_notes(path, options, FileNames::shown);
   bool needs_texts = false;
   auto file = gather_notes(path, options, FileNames::shown, [&](NoteSource& source) {
     // A pipe cannot be read again.
@@ -209,13 +169,6 @@ Result<NoteFile> read_in_batches(const std::filesystem::path& path, const ReadOp
                                  NoteBatches* batches) {
   return gather_notes(path, options, FileNames::hidden, read_path_records, options.is_verbatim,
                       batches);
-}
-
-std::vector<std::string> columns_of_label_file(const std::filesystem::path& path,
-                                               const ReadOptions& options) {
-  NoteSource notes{path, options};
-  const Result<LabelFile> labels = read_label_file(options, notes);
-  return labels ? labels->columns() : std::vector<std::string>{};
 }
 
 namespace {

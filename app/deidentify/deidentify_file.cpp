@@ -16,6 +16,7 @@
 #include "federation/common/ledger_place.hpp"
 #include "notes/case_lines.hpp"
 #include "notes/note_stream.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/file_formats.hpp"
 #include "notes/reading/markup.hpp"

@@ -31,8 +31,7 @@ std::set<std::string_view> named_matrices(std::string_view targets) {
   return matrices;
 }
 
-bool means_the_same(const Setting& one, const std::string& other,
-                    const std::vector<Setting>& run) {
+bool means_the_same(const Setting& one, const std::string& other, const std::vector<Setting>& run) {
   if (one.key == "adapter.targets")
     return !trains_lora(run) || named_matrices(one.value) == named_matrices(other);
   const auto number = parse_number<double>(one.value);

@@ -1,4 +1,5 @@
-#include "notes/reading/brat.hpp"
+// Reads annotations in brat's standoff format (Stenetorp et al. 2012), as the n2c2 corpora have
+// them: a file.ann beside each file.txt.
 
 #include <fmt/format.h>
 
@@ -13,6 +14,8 @@
 #include "base/parse.hpp"
 #include "base/text.hpp"
 #include "notes/note_line.hpp"
+#include "notes/reading/annotations/converter.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
@@ -234,7 +237,8 @@ Status take_brat_document(BratDocument document, NoteSource& source) {
   BratFile file{source.report};
   HIPPOCRYPT_TRY_VOID(file.read(document.annotations));
   HIPPOCRYPT_TRY(Marks marks, file.marks());
-  HIPPOCRYPT_TRY(const bool is_kept, source.annotations.convert(document.note, std::move(marks)));
+  HIPPOCRYPT_TRY(const bool is_kept,
+                 source.clinical->annotations().convert(document.note, std::move(marks)));
   return is_kept ? source.add_note(std::move(document.note)) : Status{};
 }
 

@@ -8,7 +8,6 @@
 #include "base/text.hpp"
 #include "base/trim.hpp"
 #include "notes/note_line.hpp"
-#include "notes/reading/annotations/label_fields.hpp"
 #include "notes/reading/chat_messages.hpp"
 #include "notes/reading/json_fields.hpp"
 #include "notes/reading/pair_notices.hpp"
@@ -194,10 +193,7 @@ Result<bool> compose_chat(const FieldChoice& choice, Record& record, Note& note,
   } else {
     compose_pair(choice, std::move(context), record, note, source);
   }
-  Marks& marks = record.marks;
-  HIPPOCRYPT_TRY_VOID(read_label_cell(take(FieldRole::label), marks, source));
-  return source.annotations.apply(
-      note, std::exchange(marks, {.is_broken = marks.is_broken, .annotator = marks.annotator}));
+  return source.clinical->annotate(note, take(FieldRole::label), record.marks);
 }
 
 }  // namespace hippocrypt::notes

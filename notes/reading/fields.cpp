@@ -9,7 +9,7 @@
 #include "base/placeholders.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
-#include "notes/reading/cases/case_columns.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/option_help.hpp"
 #include "notes/words.hpp"

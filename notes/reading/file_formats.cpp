@@ -4,6 +4,7 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/foreign_formats.hpp"
 #include "notes/reading/markup.hpp"
 #include "notes/reading/readers.hpp"

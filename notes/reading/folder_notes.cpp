@@ -5,12 +5,11 @@
 #include "base/replace_all.hpp"
 #include "base/utf8.hpp"
 #include "notes/note_line.hpp"
-#include "notes/reading/brat.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/containers/folder_contents.hpp"
 #include "notes/reading/containers/folder_layout.hpp"
 #include "notes/reading/containers/path_names.hpp"
 #include "notes/reading/file_formats.hpp"
-#include "notes/reading/health/health_export.hpp"
 #include "notes/reading/markup.hpp"
 #include "notes/reading/sources.hpp"
 

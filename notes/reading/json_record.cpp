@@ -159,7 +159,7 @@ Status take_label_object(std::string_view json, std::size_t line, NoteSource& so
   JsonCells cells;
   for (const JsonField& field : fields) cells.add(field.name, field);
   count_short_export(cells.names, source.report);
-  return source.label_rows->add(cells.names, cells.values, line);
+  return source.clinical->add_label_row(cells.names, cells.values, line);
 }
 
 /// Gathers the fields of an object as a record.
@@ -342,13 +342,13 @@ Status FieldRecords::add_object(std::string_view json, std::size_t line) {
            catalogue.is_watched(name) || source.side_fields.wants(name);
   };
   HIPPOCRYPT_TRY(std::vector<JsonField> fields, split_json(json, is_wanted));
-  if (!has_marks) return take(std::move(fields), line, false);
+  if (!has_marks) return take_fields(std::move(fields), line, source);
   HIPPOCRYPT_TRY(fields, split_json(json));
-  return add(std::move(fields), line);
+  return annotated_->add(std::move(fields), line);
 }
 
-Status FieldRecords::take(std::vector<JsonField> fields, std::size_t line, bool has_marks) {
-  NoteSource& source = *source_;
+Status take_fields(std::vector<JsonField> fields, std::size_t line, NoteSource& source,
+                   const ReadMarks& read_marks) {
   HIPPOCRYPT_TRY(SideValues side, read_side_fields(fields, source));
   HIPPOCRYPT_TRY(const bool is_task, lift_data(fields, source));
   if (is_task) side.label.clear();  // the annotators have corrected it
@@ -356,7 +356,7 @@ Status FieldRecords::take(std::vector<JsonField> fields, std::size_t line, bool 
   HIPPOCRYPT_TRY_VOID(lift_metadata(fields, source));
   Marks marks;
   HIPPOCRYPT_TRY(const bool is_kept,
-                 has_marks ? marks_.read(fields, is_task, marks) : Result<bool>{true});
+                 read_marks ? read_marks(fields, is_task, marks) : Result<bool>{true});
   if (!is_kept) return {};
   RecordBuilder builder{source, std::move(marks), std::move(side)};
   for (JsonField& field : fields) HIPPOCRYPT_TRY_VOID(builder.add(std::move(field)));

@@ -2,37 +2,40 @@
 // JSON objects, and the rows of tables with annotations, as records.
 
 #include <cstddef>
+#include <functional>
+#include <memory>
 #include <string_view>
+#include <vector>
 
 #include "hippocrypt/result.hpp"
-#include "notes/reading/annotations/record_marks.hpp"
+#include "notes/reading/clinical_readers.hpp"
 
 namespace hippocrypt::notes {
+
+/// Moves the fields with annotations into `marks`, and returns false if the record is left out.
+/// `is_task` says that the record has its text under "data", as Label Studio's tasks do.
+using ReadMarks = std::function<Result<bool>(std::vector<JsonField>&, bool is_task, Marks& marks)>;
+
+/// Hands one record to the source. Errors: those of FieldRecords and `read_marks`.
+Status take_fields(std::vector<JsonField> fields, std::size_t line, NoteSource& source,
+                   const ReadMarks& read_marks = {});
 
 /// Hands the records of one file to a source. Errors lack file and line: malformed (no JSON object,
 /// a field given twice, no text), limit_exceeded, those of NoteSource::take.
 class FieldRecords {
  public:
-  explicit FieldRecords(NoteSource& source) : source_{&source}, marks_{source} {}
+  explicit FieldRecords(NoteSource& source)
+      : source_{&source}, annotated_{AnnotatedRecords::create(source)} {}
 
   /// Reads only the fields that the source knows a use for; others are passed over, at most 64
   /// levels deep. Missing values (null) are no fields.
   Status add_object(std::string_view json, std::size_t line);
-  /// Takes all fields of a record. Rows that hold one word each wait for the end of their text.
-  Status add(std::vector<JsonField> fields, std::size_t line);
-  /// Takes the rows that wait; the last call.
-  Status flush();
+  /// Takes the rows that wait for the end of their text; the last call.
+  Status flush() { return annotated_->flush(); }
 
  private:
-  Status take(std::vector<JsonField> fields, std::size_t line, bool has_marks);
-  Status add_word(const std::vector<JsonField>& fields, std::size_t line);
-
   NoteSource* source_;
-  RecordMarks marks_;
-  std::vector<JsonField> words_;  // the IDs of those rows, and an open list for each other field
-  std::size_t first_line_ = 0, last_line_ = 0;
-  std::string last_id_;
-  bool has_id_repeated_ = false;
+  std::unique_ptr<AnnotatedRecords> annotated_;
 };
 
 }  // namespace hippocrypt::notes

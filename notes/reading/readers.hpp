@@ -2,6 +2,7 @@
 // A reader for each format. Each hands its records to a NoteSource, fills its part of the report
 // and names file and line in every error. file_formats.cpp picks one for each file and sets
 // report.format. The files of a folder go into one NoteSource, so readers add to its counts.
+// clinical_readers.hpp has those of health formats and annotations.
 
 #include <string_view>
 
@@ -12,23 +13,7 @@ namespace hippocrypt::notes {
 
 class NoteSource;
 
-// These tell whether a file has the format. `start` is TextFile::start() after white space.
-bool begins_fhir(std::string_view start);
-bool begins_hl7(std::string_view start);
-bool begins_cda(std::string_view start);
-bool begins_naaccr(std::string_view start);
-bool begins_pubtator(std::string_view start);
-bool begins_bioc(std::string_view start);
-bool begins_conll(std::string_view start);
-
 // These read a file that stands at its start. Errors: those of read_notes.
-Status read_fhir_notes(TextFile& file, NoteSource& source);
-Status read_hl7_notes(TextFile& file, NoteSource& source);
-Status read_cda_notes(TextFile& file, NoteSource& source);
-Status read_naaccr_rows(TextFile& file, NoteSource& source);
-Status read_pubtator_notes(TextFile& file, NoteSource& source);
-Status read_bioc_notes(TextFile& file, NoteSource& source);
-Status read_conll_notes(TextFile& file, NoteSource& source);
 Status read_json_notes(TextFile& file, NoteSource& source);
 Status read_table_notes(TextFile& file, NoteSource& source);
 Status read_workbook_notes(const InputFile& file, NoteSource& source);

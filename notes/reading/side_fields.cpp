@@ -10,7 +10,7 @@
 
 namespace hippocrypt::notes {
 
-SideFields::SideFields(const FieldFinder& finder, CaseReader& cases)
+SideFields::SideFields(const FieldFinder& finder, ClinicalReader& cases)
     : finder_{&finder},
       cases_{&cases},
       is_kept_found_(finder.names().kept_fields.size()),

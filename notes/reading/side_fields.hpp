@@ -12,7 +12,7 @@
 
 #include "hippocrypt/result.hpp"
 #include "notes/note_report.hpp"
-#include "notes/reading/cases/case_reader.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/fields.hpp"
 
 namespace hippocrypt::notes {
@@ -27,7 +27,7 @@ struct SideValues {
 class SideFields {
  public:
   /// Both must outlive this.
-  SideFields(const FieldFinder& finder, CaseReader& cases);
+  SideFields(const FieldFinder& finder, ClinicalReader& cases);
 
   /// Lets a field such as "id" name the notes that have no ID. Verbatim reading always does.
   void use_plain_ids() { uses_plain_ids_ = options().note.empty(); }
@@ -43,7 +43,7 @@ class SideFields {
   void find_places(std::span<const std::string> names);
 
   const FieldFinder* finder_;
-  CaseReader* cases_;
+  ClinicalReader* cases_;
   bool uses_plain_ids_ = false, has_paths_ = false;
   std::vector<bool> is_kept_found_;
   std::vector<std::string> last_names_;  // which the places refer to

@@ -11,13 +11,10 @@
 #include "notes/case_report.hpp"
 #include "notes/note_line.hpp"
 #include "notes/prompt_pair.hpp"
-#include "notes/reading/annotations/label_fields.hpp"
-#include "notes/reading/cases/case_columns.hpp"
 #include "notes/reading/chat_messages.hpp"
 #include "notes/reading/chat_record.hpp"
 #include "notes/reading/gathering/note_rows.hpp"
 #include "notes/reading/gathering/splits.hpp"
-#include "notes/reading/health/health_export.hpp"
 #include "notes/reading/markup.hpp"
 #include "notes/reading/patient_id.hpp"
 
@@ -145,8 +142,7 @@ void NoteSource::add_side_values(SideValues side, const FieldChoice& choice, Not
   // Beside a prompt, such a field describes the question; the completion is the answer.
   if (side.label.empty() || choice[FieldRole::label] || !choice[FieldRole::text]) return;
   if (note.annotations || !note.prompt.empty()) return;
-  if (cases.label_file && !reads_by_note(options())) return;
-  auto labels = labels_in_cell(side.label, options(), report);
+  auto labels = clinical->side_labels(side.label);
   origin.is_coded |= labels.has_value();
   if (labels) note.annotate({.labels = std::move(*labels)});
   if (!note.annotations) return;
@@ -170,7 +166,7 @@ Status NoteSource::keep(Note note, NoteOrigin origin) {
   origin.line = is_whole_file ? 0 : static_cast<std::uint32_t>(note.line);
   origin.row = static_cast<std::uint32_t>(row);
   origin.record = records_++;
-  cases.take(note, origin);
+  clinical->take(note, origin);
   if (!keeps_texts && !origin.is_row && note.is_plain() && !note.patient_id.empty())
     digest_of_text(note.text).swap(note.text);
   gathered_.add(std::move(note), origin);
@@ -180,10 +176,9 @@ Status NoteSource::keep(Note note, NoteOrigin origin) {
 NoteSource::NoteSource(std::filesystem::path place, const ReadOptions& options, LabelFile* labels)
     : path{std::move(place)},
       catalogue{options, labels == nullptr},
-      cases{catalogue.finder().names(), report},
-      side_fields{catalogue.finder(), cases},
+      clinical{ClinicalReader::create(*this, options)},
+      side_fields{catalogue.finder(), *clinical},
       label_rows{labels},
-      annotations{options, report},
       option_status_{check_source_options(options)} {
   if (options.patient_pattern.empty()) return;
   pattern_ = std::make_unique<RE2>(options.patient_pattern, RE2::Quiet);

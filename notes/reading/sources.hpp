@@ -12,13 +12,13 @@
 #include <vector>
 
 #include "notes/note_file.hpp"
-#include "notes/reading/annotations/converter.hpp"
-#include "notes/reading/annotations/marks.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/field_catalogue.hpp"
+#include "notes/reading/field_names.hpp"
 #include "notes/reading/gathering/gathered_notes.hpp"
 #include "notes/reading/gathering/null_markers.hpp"
 #include "notes/reading/gathering/patient_doubts.hpp"
-#include "notes/reading/label_file.hpp"
+#include "notes/reading/marks.hpp"
 #include "notes/reading/side_fields.hpp"
 #include "notes/reading/tables/column_guess.hpp"
 #include "notes/reading/text_file.hpp"
@@ -48,7 +48,6 @@ struct FileContext {
   std::string path = {};            ///< within the folder; it may name a patient
 };
 
-class HealthExport;
 struct NoteBatches;
 
 /// A file or folder while it is read: gathers its notes, and completes what it leaves out once all
@@ -93,7 +92,7 @@ class NoteSource {
   void unify_ids() { are_ids_numbers_ = true; }
   /// Returns whether digests in place of the texts would change what finish() reports.
   bool depends_on_texts() const {
-    return annotations.depends_on_all_notes() || evidence_.holds_prose();
+    return clinical->depends_on_all_notes() || evidence_.holds_prose();
   }
   /// Returns the error with the current file and the line before it; line 0 is left out.
   Error at(std::size_t line, const Error& error) const;
@@ -113,14 +112,12 @@ class NoteSource {
   FieldCatalogue catalogue;
   FirstColumnGuess first_column;
   NoteFileReport report;
-  CaseReader cases;
+  std::unique_ptr<ClinicalReader> clinical;
   SideFields side_fields;
   LabelFile* label_rows;
-  std::size_t row = 0;      ///< of the record within its file, from 1; its reader counts
-  bool has_times = false;   ///< the start and end of this table are no offsets
-  bool keeps_texts = true;  ///< Otherwise digests replace the plain texts of known patients.
-  AnnotationConverter annotations;
-  std::unique_ptr<HealthExport> held_notes;  ///< wait for all files; finish() takes them first
+  std::size_t row = 0;             ///< of the record within its file, from 1; its reader counts
+  bool has_times = false;          ///< the start and end of this table are no offsets
+  bool keeps_texts = true;         ///< Otherwise digests replace the plain texts of known patients.
   NoteBatches* batches = nullptr;  ///< Unless it is null, notes leave whenever a batch is full.
 
  private:
@@ -170,6 +167,14 @@ class NoteSource {
   bool are_ids_numbers_ = false;
   std::uint32_t records_ = 0;
 };
+
+/// Hands the records of the source's file, archive or folder to it. Errors: those of read_notes.
+Status read_path_records(NoteSource& source);
+
+/// Returns whether the labels come from a second table.
+inline bool reads_label_file(const ReadOptions& options) {
+  return !options.label_file.empty() && !is_switched_off(options.label);
+}
 
 /// The error with the name of its file before it.
 Error in_file(const std::filesystem::path& path, const Error& error);

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "notes/reading/annotations/phrase_rows.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/readers.hpp"
 #include "notes/reading/sources.hpp"
 #include "notes/reading/tables/row_check.hpp"

@@ -5,7 +5,7 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
-#include "notes/reading/readers.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/sources.hpp"
 
 namespace notes = hippocrypt::notes;

@@ -6,7 +6,7 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
-#include "notes/reading/brat.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/readers.hpp"
 #include "notes/reading/tables/workbook.hpp"
 

@@ -5,11 +5,11 @@
 #include <optional>
 #include <utility>
 
+#include "notes/masking.hpp"
 #include "notes/prompt_pair.hpp"
 #include "notes/reading/fields.hpp"
 #include "notes/reading/gathering/splits.hpp"
 #include "notes/same_input.hpp"
-#include "privacy/deidentify/driver.hpp"
 #include "task/config/head_outputs.hpp"
 #include "task/generation/answer_prompt.hpp"
 #include "task/heads/head_sequences.hpp"
@@ -33,70 +33,26 @@ Positions positions_by_unit(const std::vector<notes::Note>& notes, notes::Split 
   return single;
 }
 
-/// Moves the note's spans to where they are in its masked prompt. One that begins or ends inside an
-/// identifier takes its whole tag, such as [NAME].
-void move_spans(notes::Note& note, std::string_view prompt, const privacy::NoteText& masked) {
-  if (note.known().mentions.empty() || masked.finding.spans.empty()) return;
-  notes::Annotations known = note.known();
-  for (notes::Mention& mention : known.mentions) {
-    const bool is_quotation = mention.quotes(prompt);
-    mention.place = notes::TextPlace{masked.moved(mention.span().begin, &privacy::Span::begin),
-                                     masked.moved(mention.span().end, &privacy::Span::end)};
-    if (is_quotation) mention.value = text_at(masked.text, mention.span());
-  }
-  note.annotate(std::move(known));
-}
-
 void drop_spans(notes::Note& note) {
   notes::Annotations known = note.known();
   known.mentions.clear();
   note.annotate(std::move(known));
 }
 
-/// Shows `visit` the texts of the note that become tokens, together or each by itself.
-Status visit_note(notes::Note& note, bool are_apart, const privacy::TextVisitor& visit) {
-  const notes::PromptPair given = notes::prompt_pair(note);
-  notes::PromptPair pair = given;
-  std::vector<std::string*> places{&pair.prompt, &pair.completion};
-  for (notes::Turn& turn : note.turns) places.push_back(&turn.text);
-  std::erase_if(places, [](const std::string* text) { return text->empty(); });
-  std::vector<privacy::NoteText> texts(places.size());
-  for (std::size_t i = 0; i < texts.size(); ++i) texts[i].text = std::move(*places[i]);
-  const std::size_t size = are_apart ? 1 : texts.size();
-  for (std::size_t i = 0; i < texts.size(); i += size) {
-    HIPPOCRYPT_TRY_VOID(visit(note.patient_id, std::span{texts}.subspan(i, size)));
-  }
-  if (are_apart && !places.empty() && places.front() == &pair.prompt)
-    move_spans(note, given.prompt, texts.front());
-  for (std::size_t i = 0; i < texts.size(); ++i) *places[i] = std::move(texts[i].text);
-  if (pair != given) notes::set_prompt_pair(note, std::move(pair));
-  return {};
-}
-
 /// Replaces what identifies patients in all texts by tags, with the names of each unit taken from
-/// all of its notes; reports their number, and other languages. Patient ids stay: they never become
-/// tokens. Errors: limit_exceeded.
+/// all of its notes; reports their number, and other languages. Errors: limit_exceeded.
 Status mask_identifiers(std::vector<notes::Note>& notes, PrivacyUnit unit,
                         const task::TaskConfig& task, DataReport& report, bool has_head = false) {
   // Such a task learns no completion, but a listed label or a quotation of the masked document.
   const bool are_apart = type_of(task).list.key != nullptr;
-  privacy::LanguageCounts languages;
-  for (const notes::Split split : {notes::Split::train, notes::Split::heldout}) {
-    for (const auto& own : positions_by_unit(notes, split, unit)) {
-      const privacy::TextTraversal texts = [&](const privacy::TextVisitor& visit) -> Status {
-        for (const std::uint32_t at : own)
-          HIPPOCRYPT_TRY_VOID(visit_note(notes[at], are_apart, visit));
-        return {};
-      };
-      HIPPOCRYPT_TRY(const auto counts, privacy::deidentify_texts({}, texts, texts));
-      report.identifiers_masked += static_cast<std::size_t>(counts.sum());
-      languages.judged += counts.languages.judged;
-      languages.foreign += counts.languages.foreign;
-    }
-  }
+  Positions units = positions_by_unit(notes, notes::Split::train, unit);
+  std::ranges::move(positions_by_unit(notes, notes::Split::heldout, unit),
+                    std::back_inserter(units));
+  HIPPOCRYPT_TRY(const auto masked, notes::mask_identifiers(notes, units, are_apart));
+  report.identifiers_masked += masked.identifiers;
   // A head learns only the places of spans. A decoder would learn their unmasked values too.
   if (!has_head || !are_apart) std::ranges::for_each(notes, drop_spans);
-  if (const auto warning = languages.warning()) report.warnings.push_back(*warning);
+  if (masked.other_languages) report.warnings.push_back(*masked.other_languages);
   return {};
 }
 

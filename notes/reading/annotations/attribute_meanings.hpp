@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "hippocrypt/result.hpp"
-#include "notes/reading/annotations/marks.hpp"
+#include "notes/reading/marks.hpp"
 
 namespace hippocrypt::notes {
 

@@ -11,8 +11,9 @@
 
 #include "base/text.hpp"
 #include "base/trim.hpp"
+#include "notes/reading/annotations/converter.hpp"
 #include "notes/reading/annotations/tokens.hpp"
-#include "notes/reading/readers.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/sources.hpp"
 #include "notes/words.hpp"
 
@@ -130,7 +131,8 @@ Status ConllDocuments::flush() {
   note.patient_id = patient_;
   note.text = join_tokens(marks.tokens, !is_first);
   if (!is_first && source_->options().label == "none") return source_->add_note(std::move(note));
-  HIPPOCRYPT_TRY(const bool is_kept, source_->annotations.convert(note, std::move(marks)));
+  HIPPOCRYPT_TRY(const bool is_kept,
+                 source_->clinical->annotations().convert(note, std::move(marks)));
   return is_kept ? source_->add_note(std::move(note)) : Status{};
 }
 
@@ -175,7 +177,8 @@ Status ConllDocuments::add_token(const ConllCells& cells, std::size_t number) {
   for (auto& column : marks_.tags) column.resize(marks_.tokens.size());
   for (std::size_t i = 0; i < behind; ++i) {
     const std::string word = lower(cells[layout_.tags.back() + 1 + i]);
-    if (word != lower(cells[layout_.token]) && source_->annotations.meanings().qualifies(word))
+    if (word != lower(cells[layout_.token]) &&
+        source_->clinical->annotations().meanings().qualifies(word))
       marks_.tags[layout_.tags.size() + i].back() = word + '=';
     ++bytes_;
   }

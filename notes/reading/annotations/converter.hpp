@@ -13,8 +13,8 @@
 #include "notes/read_options.hpp"
 #include "notes/reading/annotations/attribute_meanings.hpp"
 #include "notes/reading/annotations/kind_choice.hpp"
-#include "notes/reading/annotations/marks.hpp"
 #include "notes/reading/gathering/gathered_notes.hpp"
+#include "notes/reading/marks.hpp"
 #include "notes/suggestions.hpp"
 
 namespace hippocrypt::notes {

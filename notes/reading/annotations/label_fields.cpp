@@ -13,6 +13,7 @@
 #include "base/text.hpp"
 #include "base/trim.hpp"
 #include "notes/note_line.hpp"
+#include "notes/reading/annotations/converter.hpp"
 #include "notes/reading/annotations/python_lists.hpp"
 #include "notes/reading/annotations/tokens.hpp"
 #include "notes/reading/cases/case_columns.hpp"
@@ -264,7 +265,8 @@ Status read_label_cell(std::string_view cell, Marks& marks, NoteSource& source,
                        const std::string& question) {
   if (cell.empty()) return {};
   const JsonField field = parsed_cell({{}, JsonType::string, std::string{cell}});
-  HIPPOCRYPT_TRY(const bool has_spans, read_spans(field, source.annotations.meanings(), marks));
+  HIPPOCRYPT_TRY(const bool has_spans,
+                 read_spans(field, source.clinical->annotations().meanings(), marks));
   if (has_spans) return {};
   if (!source.options().has_first_rules()) HIPPOCRYPT_TRY_VOID(refuse_shortened(field));
   JsonField spaced = field;

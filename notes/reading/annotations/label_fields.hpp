@@ -13,8 +13,9 @@
 #include "notes/note_report.hpp"
 #include "notes/read_options.hpp"
 #include "notes/reading/annotations/attribute_meanings.hpp"
-#include "notes/reading/annotations/marks.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/json_fields.hpp"
+#include "notes/reading/marks.hpp"
 
 namespace hippocrypt::notes {
 
@@ -73,8 +74,6 @@ std::optional<std::vector<std::string>> labels_in_cell(std::string_view cell,
 /// Returns whether the column of a class says yes or no, and counts cells that say something else.
 std::optional<bool> class_in_cell(std::string_view cell, NoteFileReport& report);
 
-/// Puts a task's labels into the form in which cells are looked up, before any is read.
-void index_asked_labels(AskedLabels& asked);
 /// Without a task, a cell such as "Lung, upper lobe" waits for this call, which decides for each
 /// field whether its commas separate labels.
 void settle_commas(std::span<CaseLabels> cases, NoteFileReport& report);

@@ -12,6 +12,7 @@
 
 #include "base/utf8.hpp"
 #include "notes/note_line.hpp"
+#include "notes/reading/annotations/converter.hpp"
 #include "notes/reading/annotations/label_fields.hpp"
 #include "notes/reading/option_help.hpp"
 #include "notes/reading/sources.hpp"
@@ -125,7 +126,7 @@ Status read_task_results(const TaskJson& results, const NoteSource& source, bool
                          Marks& marks, NoteFileReport& report) {
   const std::string& control = source.options().label;
   TaskRegions regions;
-  const AttributeMeanings& meanings = source.annotations.meanings();
+  const AttributeMeanings& meanings = source.clinical->annotations().meanings();
   std::map<std::pair<TaskJson, TaskJson>, std::set<std::string>> qualifiers;  // of other controls
   for (const TaskJson& result : results) {
     if (task_member(result, "type") == "relation") {

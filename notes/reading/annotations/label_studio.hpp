@@ -6,8 +6,8 @@
 #include "hippocrypt/result.hpp"
 #include "notes/note_report.hpp"
 #include "notes/reading/annotations/attribute_meanings.hpp"
-#include "notes/reading/annotations/marks.hpp"
 #include "notes/reading/json_fields.hpp"
+#include "notes/reading/marks.hpp"
 
 namespace hippocrypt::notes {
 

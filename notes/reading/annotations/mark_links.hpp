@@ -5,7 +5,7 @@
 
 #include "notes/mention.hpp"
 #include "notes/reading/annotations/label_fields.hpp"
-#include "notes/reading/annotations/marks.hpp"
+#include "notes/reading/marks.hpp"
 
 namespace hippocrypt::notes {
 

@@ -9,7 +9,7 @@
 #include "hippocrypt/result.hpp"
 #include "notes/note_report.hpp"
 #include "notes/read_options.hpp"
-#include "notes/reading/annotations/marks.hpp"
+#include "notes/reading/marks.hpp"
 
 namespace hippocrypt::notes {
 

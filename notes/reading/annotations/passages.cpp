@@ -5,9 +5,10 @@
 #include "base/characters.hpp"
 #include "base/parse.hpp"
 #include "base/utf8.hpp"
+#include "notes/reading/annotations/converter.hpp"
 #include "notes/reading/annotations/label_fields.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/health/json_cursor.hpp"
-#include "notes/reading/readers.hpp"
 #include "notes/reading/sources.hpp"
 #include "notes/reading/xml_reader.hpp"
 
@@ -90,7 +91,8 @@ Status BiocReader::add_annotation(Element& element) {
   if (mention.pieces.empty()) mention.pieces.emplace_back();  // which is counted as broken
   element.infons.erase(kind);
   for (const auto& [key, value] : element.infons)
-    add_span_field(mention, {key, JsonType::string, value}, source_->annotations.meanings());
+    add_span_field(mention, {key, JsonType::string, value},
+                   source_->clinical->annotations().meanings());
   return document_.record.marks.add(mention);
 }
 
@@ -170,7 +172,8 @@ Status add_pubtator_line(std::string_view line, PassageDocument& document, NoteS
     Mark mention{.pieces = {{*begin, *end}}, .kind = cells[4], .quote = cells[3]};
     while (!line.empty()) {
       const std::string word{cut_at(line, '\t')};
-      if (source.annotations.meanings().qualifies(word)) mention.attributes.push_back({word});
+      if (source.clinical->annotations().meanings().qualifies(word))
+        mention.attributes.push_back({word});
     }
     return document.record.marks.add(mention);
   }

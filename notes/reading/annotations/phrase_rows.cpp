@@ -5,6 +5,7 @@
 #include "base/characters.hpp"
 #include "base/parse.hpp"
 #include "notes/fact_place.hpp"
+#include "notes/reading/annotations/converter.hpp"
 #include "notes/reading/annotations/label_fields.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/patient_id.hpp"
@@ -46,7 +47,8 @@ std::optional<Stretch> locate_phrase(std::string_view text, std::string_view phr
 bool holds_assertion(const JsonField& field, const NoteSource& source) {
   const FieldRole role = source.catalogue.finder().role_of(field.name);
   return role == FieldRole::label ||
-         (role == FieldRole::other && source.annotations.meanings().is_attribute(field.name));
+         (role == FieldRole::other &&
+          source.clinical->annotations().meanings().is_attribute(field.name));
 }
 
 std::optional<Mark> marked_phrase(const std::vector<JsonField>& fields, PhraseFields found,

@@ -8,6 +8,7 @@
 #include "base/characters.hpp"
 #include "base/parse.hpp"
 #include "base/utf8.hpp"
+#include "notes/reading/annotations/converter.hpp"
 #include "notes/reading/annotations/label_fields.hpp"
 #include "notes/reading/annotations/label_studio.hpp"
 #include "notes/reading/annotations/mark_links.hpp"
@@ -57,7 +58,8 @@ Result<std::vector<std::string>> tags_in(const JsonField& field, bool is_label, 
   const std::string name = simplified(field.name);
   std::vector<std::string> tags = words_in(field);
   const bool is_list = parsed_cell(field).is_nested(), fits = tags.size() == tokens;
-  if (!is_label && fits && is_list && source.annotations.meanings().is_attribute(field.name)) {
+  if (!is_label && fits && is_list &&
+      source.clinical->annotations().meanings().is_attribute(field.name)) {
     for (std::string& tag : tags) {
       if (tag.size() > 2 && is_token_tag(tag)) tag.erase(0, 2);
       if (!tag.empty() && !has_word("O _ -", tag)) tag.insert(0, shown(field.name) + '=');
@@ -181,7 +183,8 @@ Status RecordMarks::read_row_span(std::vector<JsonField>& fields, Marks& marks) 
       own.push_back(field);
   }
   Marks row;
-  HIPPOCRYPT_TRY(const bool is_span, read_span(own, source_->annotations.meanings(), row, true));
+  HIPPOCRYPT_TRY(const bool is_span,
+                 read_span(own, source_->clinical->annotations().meanings(), row, true));
   const Stretch place = is_span ? row.mentions.front().pieces.front() : Stretch{};
   if (!is_span || place.end > size || place.end - place.begin == size) {
     marks.is_broken |=
@@ -245,7 +248,8 @@ Result<bool> RecordMarks::read_field(const JsonField& cell, bool may_hold_spans,
   } else {
     if (!is_for_spans && !may_hold_spans) return false;
     if (field.value == "[]") return is_for_spans;
-    HIPPOCRYPT_TRY(const bool has_spans, read_spans(field, source_->annotations.meanings(), marks));
+    HIPPOCRYPT_TRY(const bool has_spans,
+                   read_spans(field, source_->clinical->annotations().meanings(), marks));
     marks.is_broken |=
         !has_spans && (is_for_spans || field.value.find("\"start\"") != field.value.npos);
     if (!has_spans) return false;
@@ -306,8 +310,8 @@ Result<bool> RecordMarks::read_flat_task(std::vector<JsonField>& fields, Marks& 
   if (marks.mentions.empty() && std::ranges::none_of(fields, has_regions)) return true;
   for (const JsonField& field : fields) {
     if (has_role(field)) continue;
-    HIPPOCRYPT_TRY_VOID(
-        refuse_choices_without_region(parsed_cell(field), source_->annotations.meanings()));
+    HIPPOCRYPT_TRY_VOID(refuse_choices_without_region(parsed_cell(field),
+                                                      source_->clinical->annotations().meanings()));
   }
   return true;
 }
@@ -375,14 +379,15 @@ Result<bool> RecordMarks::read(std::vector<JsonField>& fields, bool is_task, Mar
   // The spans of a named field must be there before their attributes are.
   for (JsonField& field : fields) {
     if (role_of(field) != FieldRole::label || !field.is_nested() || !is_kept) continue;
-    HIPPOCRYPT_TRY(const bool has_spans, read_spans(field, source_->annotations.meanings(), marks));
+    HIPPOCRYPT_TRY(const bool has_spans,
+                   read_spans(field, source_->clinical->annotations().meanings(), marks));
     if (has_spans) field.value = "[]";
   }
   for (const JsonField& field : fields) {
     if ((is_task || marks.is_done) && role_of(field) == FieldRole::text)
       HIPPOCRYPT_TRY_VOID(refuse_linked_text(field.value));
     if (!marks.mentions.empty() && !has_role(field))
-      add_detached_attributes(field, source_->annotations.meanings(), marks);
+      add_detached_attributes(field, source_->clinical->annotations().meanings(), marks);
   }
   return is_kept;
 }

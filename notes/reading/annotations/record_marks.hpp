@@ -7,29 +7,14 @@
 #include <vector>
 
 #include "hippocrypt/result.hpp"
-#include "notes/reading/annotations/marks.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/fields.hpp"
 #include "notes/reading/json_fields.hpp"
+#include "notes/reading/marks.hpp"
 
 namespace hippocrypt::notes {
 
 class NoteSource;
-
-inline constexpr std::string_view token_fields = "tokens words token word";
-
-/// Returns the error for a table that `extract` or `classify` has written.
-Error table_of_results();
-
-/// Tells by the names of its fields whether a record may have more annotations than a label. Other
-/// records take a faster path.
-class AnnotationNames {
- public:
-  void add(std::string_view name);
-  bool are_found() const { return signs_ == 3; }
-
- private:
-  int signs_ = 0;
-};
 
 /// Reads the records of one file in their order.
 class RecordMarks {

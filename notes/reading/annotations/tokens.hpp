@@ -7,13 +7,12 @@
 #include <vector>
 
 #include "notes/reading/annotations/attribute_meanings.hpp"
+#include "notes/reading/clinical_readers.hpp"
 
 namespace hippocrypt::notes {
 
 inline constexpr std::size_t max_tag_columns = 16;
 
-/// Returns whether the text is "O", "B", "I", or a kind with a prefix such as "B-".
-bool is_token_tag(std::string_view text);
 /// Returns whether byte `at` lies between two digits, or two letters of a script with spaces.
 bool is_inside_word(std::string_view text, std::size_t at);
 /// Puts a space between tokens, unless their script has none and `knows_scripts`.

@@ -5,13 +5,37 @@
 #include <nlohmann/json.hpp>
 
 #include "notes/reading/annotations/label_fields.hpp"
+#include "notes/reading/annotations/record_marks.hpp"
 #include "notes/reading/annotations/tokens.hpp"
 #include "notes/reading/json_record.hpp"
 #include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
+namespace {
 
-Status FieldRecords::add(std::vector<JsonField> fields, std::size_t line) {
+class WordRows final : public AnnotatedRecords {
+ public:
+  explicit WordRows(NoteSource& source) : source_{&source}, marks_{source} {}
+
+  Status add(std::vector<JsonField> fields, std::size_t line) override;
+  Status flush() override;
+
+ private:
+  Status add_word(const std::vector<JsonField>& fields, std::size_t line);
+  Status take(std::vector<JsonField> fields, std::size_t line) {
+    return take_fields(std::move(fields), line, *source_,
+                       std::bind_front(&RecordMarks::read, &marks_));
+  }
+
+  NoteSource* source_;
+  RecordMarks marks_;
+  std::vector<JsonField> words_;  // the IDs of those rows, and an open list for each other field
+  std::size_t first_line_ = 0, last_line_ = 0;
+  std::string last_id_;
+  bool has_id_repeated_ = false;
+};
+
+Status WordRows::add(std::vector<JsonField> fields, std::size_t line) {
   const JsonField* word = first_field(fields, token_fields);
   // A list, or a sentence with its tags, has several entries in two fields.
   const auto has_several = [](const JsonField& field) { return words_in(field).size() > 1; };
@@ -33,10 +57,10 @@ Status FieldRecords::add(std::vector<JsonField> fields, std::size_t line) {
                         std::ranges::count_if(fields, has_several) < 2);
   if (is_word) return add_word(fields, line);
   HIPPOCRYPT_TRY_VOID(flush());
-  return take(std::move(fields), line, true);
+  return take(std::move(fields), line);
 }
 
-Status FieldRecords::add_word(const std::vector<JsonField>& fields, std::size_t line) {
+Status WordRows::add_word(const std::vector<JsonField>& fields, std::size_t line) {
   static const RE2 sentence{"sent(ence)?(id|idx|index|no|nr|num|number|#)?"};
   static const RE2 document{"(doc|document|text|file|record|annotator)(id|no|name)?|pmid"};
   const bool has_blank_line =
@@ -98,9 +122,15 @@ Status FieldRecords::add_word(const std::vector<JsonField>& fields, std::size_t 
                "'sentence_id' that says where a text ends"};
 }
 
-Status FieldRecords::flush() {
+Status WordRows::flush() {
   for (JsonField& field : words_) field.value += field.type == JsonType::array ? "]" : "";
-  return words_.empty() ? Status{} : take(std::exchange(words_, {}), first_line_, true);
+  return words_.empty() ? Status{} : take(std::exchange(words_, {}), first_line_);
+}
+
+}  // namespace
+
+std::unique_ptr<AnnotatedRecords> AnnotatedRecords::create(NoteSource& source) {
+  return std::make_unique<WordRows>(source);
 }
 
 }  // namespace hippocrypt::notes

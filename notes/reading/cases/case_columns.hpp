@@ -10,15 +10,13 @@
 #include <vector>
 
 #include "notes/read_options.hpp"
+#include "notes/reading/clinical_readers.hpp"
 
 namespace hippocrypt::notes {
 
 /// Returns whether labels are read and joined as in release 0.2, which knew no cases.
 bool reads_by_note(const ReadOptions& options);
 
-/// Returns the same number for synonyms such as HADM_ID and encounter_id, and 0 for a name that is
-/// no ID of a case.
-int case_id_kind(std::string_view name);
 /// Returns the column with this name, or else the only one with a synonym of it.
 std::optional<std::size_t> place_of_case_id(std::span<const std::string> names,
                                             std::string_view name);

@@ -10,12 +10,10 @@
 
 #include "notes/reading/cases/label_columns.hpp"
 #include "notes/reading/cases/value_map.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/label_file.hpp"
 
 namespace hippocrypt::notes {
-
-inline constexpr std::string_view no_chosen_note =
-    "no note has the values that --where asks for; a value must be that of the whole cell";
 
 class CaseReader {
  public:

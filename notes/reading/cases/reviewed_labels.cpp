@@ -11,11 +11,12 @@
 #include "base/trim.hpp"
 #include "notes/case_report.hpp"
 #include "notes/case_value.hpp"
-#include "notes/reading/annotations/marks.hpp"
 #include "notes/reading/cases/case_columns.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/fields.hpp"
 #include "notes/reading/json_fields.hpp"
+#include "notes/reading/marks.hpp"
 #include "notes/reading/tables/table_opener.hpp"
 
 namespace hippocrypt::notes {
@@ -181,6 +182,25 @@ Status ReviewedLabels::apply(const ReadOptions& options, NoteFile& file) const {
   }
   for (const std::filesystem::path& path : tables) HIPPOCRYPT_TRY_VOID(join.read(path));
   return {};
+}
+
+bool names_reviews(ReadOptions options) {
+  const auto reviews = ReviewedLabels::take_from(options);
+  return reviews && !reviews->tables.empty();
+}
+
+Result<NoteFile> read_with_reviews(
+    ReadOptions options, const std::function<Result<NoteFile>(const ReadOptions&)>& read) {
+  HIPPOCRYPT_TRY(const ReviewedLabels reviews, ReviewedLabels::take_from(options));
+  Result<NoteFile> file = read(options);
+  if (reviews.tables.empty()) return file;
+  if (!file && options.label_file.empty()) {
+    ReadOptions unlabelled = options;  // --label may name columns that only the reviews have.
+    unlabelled.label = "none";
+    file = read(unlabelled);
+  }
+  if (file && !options.is_verbatim) HIPPOCRYPT_TRY_VOID(reviews.apply(options, *file));
+  return file;
 }
 
 }  // namespace hippocrypt::notes

@@ -10,7 +10,6 @@
 #include "notes/reading/gathering/note_batches.hpp"
 #include "notes/reading/gathering/note_rows.hpp"
 #include "notes/reading/gathering/splits.hpp"
-#include "notes/reading/health/health_export.hpp"
 #include "notes/reading/option_help.hpp"
 #include "notes/reading/pair_notices.hpp"
 #include "notes/reading/sources.hpp"
@@ -145,7 +144,7 @@ Error NoteSource::no_notes() {
 }
 
 Status NoteSource::name_used_fields() {
-  name_fields({.label = cases.own_label_names()});
+  name_fields({.label = clinical->own_label_names()});
   name_fields(catalogue.used());
   name_fields(report.fields);
   name_fields(side_names_);
@@ -207,7 +206,7 @@ Status NoteSource::finish_rows() {
 Status NoteSource::settle_notes(bool holds_prose, bool are_numbers) {
   HIPPOCRYPT_TRY_VOID(settle_ids(holds_prose, are_numbers));
   HIPPOCRYPT_TRY_VOID(finish_rows());
-  annotations.settle(gathered_);
+  clinical->settle_annotations(gathered_);
   return {};
 }
 
@@ -295,8 +294,8 @@ Status NoteSource::group_verbatim() {
 
 /// Notes are chosen only now, so that no choice changes an ID or a split.
 Status NoteSource::settle_cases() {
-  HIPPOCRYPT_TRY_VOID(in_file(path, cases.check()));
-  HIPPOCRYPT_TRY_VOID(cases.settle(gathered_));
+  HIPPOCRYPT_TRY_VOID(in_file(path, clinical->check_cases()));
+  HIPPOCRYPT_TRY_VOID(clinical->settle_cases(gathered_));
   if (options().where.empty()) return {};
   NumberedPatients patients{gathered_.notes};
   report.train_patients = report.heldout_patients = 0;
@@ -316,18 +315,17 @@ Result<NoteFile> NoteSource::finished_file(std::size_t notes) {
   report.notes = notes;
   report.pairs = catalogue.pair_fields();
   report.pairs.notices = notices_about_pairs(report, options());
-  cases.finish();
+  clinical->finish_cases();
   return NoteFile{std::move(gathered_.notes), std::move(report)};
 }
 
 Result<NoteFile> NoteSource::finish() {
   if (!option_status_) return in_file(path, option_status_.error());
   if (batches != nullptr && batches->has_begun()) return finish_batches();
-  if (held_notes) HIPPOCRYPT_TRY_VOID(held_notes->hand_over(*this));
-  held_notes.reset();
+  HIPPOCRYPT_TRY_VOID(clinical->hand_over());
   gathered_.close();
   HIPPOCRYPT_TRY_VOID(settle_notes(evidence_.holds_prose(), are_ids_numbers_));
-  HIPPOCRYPT_TRY_VOID(in_file(path, annotations.finish()));
+  HIPPOCRYPT_TRY_VOID(in_file(path, clinical->finish_annotations()));
   if (gathered_.notes.empty()) return no_notes();
   HIPPOCRYPT_TRY_VOID(name_used_fields());
   HIPPOCRYPT_TRY_VOID(in_file(path, choose_heldout(gathered_, options().heldout, report)));

@@ -108,7 +108,7 @@ Status count_batched_patients(NoteBatches& batches, NoteFileReport& report) {
 }  // namespace
 
 Status NoteSource::make_room(const Note& next, const NoteOrigin& origin) {
-  if (batches == nullptr || held_notes) return {};
+  if (batches == nullptr || clinical->holds_documents()) return {};
   const bool is_full = batches->held_bytes >= batches->batch_bytes;
   batches->held_bytes += sizeof(Note) + next.text.size() + next.prompt.size();
   for (const Turn& turn : next.turns) batches->held_bytes += turn.text.size();
@@ -145,11 +145,12 @@ Status NoteSource::complete_batch() {
 
 Status NoteSource::finish_batch() {
   if (batches->stop) return Error{Errc::cancelled, "interrupted"};
-  if (held_notes || annotations.depends_on_all_notes()) return give_up_batches(*batches);
+  if (clinical->holds_documents() || clinical->depends_on_all_notes())
+    return give_up_batches(*batches);
   gathered_.close();
   HIPPOCRYPT_TRY_VOID(complete_batch());
   report.has_patients = batches->assumed.value_or(batches->found).has_patients;
-  HIPPOCRYPT_TRY_VOID(cases.settle(gathered_));
+  HIPPOCRYPT_TRY_VOID(clinical->settle_cases(gathered_));
   batches->notes += gathered_.notes.size();
   batches->digests.push_back(digest_of_batch(gathered_.notes));
   if (batches->visit && !gathered_.notes.empty())
@@ -167,7 +168,7 @@ Result<NoteFile> NoteSource::finish_batches() {
   FileTraits& found = batches->found;
   report.remarks.erase(std::unique(report.remarks.begin(), report.remarks.end()),
                        report.remarks.end());
-  HIPPOCRYPT_TRY_VOID(in_file(path, annotations.finish()));
+  HIPPOCRYPT_TRY_VOID(in_file(path, clinical->finish_annotations()));
   HIPPOCRYPT_TRY_VOID(name_used_fields());
   null_markers_.add_to(report);
   gathered_ = std::move(*batches->first);  // The doubts about the patient rest on it.
@@ -182,7 +183,7 @@ Result<NoteFile> NoteSource::finish_batches() {
   }
   if (std::ranges::count(gathered_.notes, "", &Note::patient_id) == 0 && found == batches->assumed)
     HIPPOCRYPT_TRY_VOID(doubt_patients(NumberedPatients{gathered_.notes}));
-  HIPPOCRYPT_TRY_VOID(in_file(path, cases.check()));
+  HIPPOCRYPT_TRY_VOID(in_file(path, clinical->check_cases()));
   report.cases.cases = report.cases.uncoded = 0;  // A case may lie in several batches.
   return finished_file(batches->notes);
 }

@@ -4,9 +4,9 @@
 
 #include "base/text.hpp"
 #include "notes/note_line.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/health/cda_document.hpp"
 #include "notes/reading/health/health_export.hpp"
-#include "notes/reading/readers.hpp"
 #include "notes/reading/xml_reader.hpp"
 #include "notes/words.hpp"
 

@@ -7,9 +7,9 @@
 #include "base/utf8.hpp"
 #include "notes/note_line.hpp"
 #include "notes/reading/charset.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/health/fhir_patients.hpp"
 #include "notes/reading/health/health_export.hpp"
-#include "notes/reading/readers.hpp"
 #include "notes/reading/xml_reader.hpp"
 #include "notes/words.hpp"
 
@@ -279,7 +279,7 @@ bool begins_fhir(std::string_view start) {
 Status read_fhir_manifest(const InputFile& input, NoteSource& source) {
   HIPPOCRYPT_TRY(TextFile file, TextFile::open(input));
   JsonCursor json{[&file](std::string& piece) { return file.read_piece(piece); }};
-  auto& extent = source.held_notes->extent;
+  auto& extent = source.clinical->health_export().extent;
   json.members([&](std::string_view key) {
     json.elements([&] {
       std::string type, count, relation;

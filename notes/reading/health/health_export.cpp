@@ -68,10 +68,9 @@ void reduce_to_first_rules(HealthDocument& record) {
 }  // namespace
 
 HealthExport& HealthExport::begin_file(NoteSource& source) {
-  auto& held = source.held_notes;
-  if (!held) held = std::make_unique<HealthExport>(source.options().has_first_rules());
-  held->files_.push_back(source.file());
-  return *held;
+  HealthExport& held = source.clinical->health_export();
+  held.files_.push_back(source.file());
+  return held;
 }
 
 Status HealthExport::add(HealthDocument document, FhirContent content) {

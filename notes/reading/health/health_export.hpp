@@ -55,7 +55,4 @@ class HealthExport {
   std::size_t allowance_ = max_attachment_bytes;  // for copies of results
 };
 
-/// Reads what the manifest of a FHIR bulk export lists. A file of another kind changes nothing.
-Status read_fhir_manifest(const InputFile& input, NoteSource& source);
-
 }  // namespace hippocrypt::notes

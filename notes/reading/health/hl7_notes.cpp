@@ -7,10 +7,10 @@
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
 #include "notes/reading/charset.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/health/attachment.hpp"
 #include "notes/reading/health/health_export.hpp"
 #include "notes/reading/health/hl7_report.hpp"
-#include "notes/reading/readers.hpp"
 #include "notes/reading/xml_reader.hpp"
 #include "notes/words.hpp"
 

@@ -8,7 +8,7 @@
 
 #include "base/trim.hpp"
 #include "notes/origin_marks.hpp"
-#include "notes/reading/readers.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/sources.hpp"
 #include "notes/reading/xml_reader.hpp"
 
@@ -88,7 +88,7 @@ class NaaccrHandler : public XmlHandler {
       names.push_back(name);
       values.push_back(std::move(value));
     }
-    return source_.label_rows->add(names, values, line_);
+    return source_.clinical->add_label_row(names, values, line_);
   }
 
   NoteSource& source_;

@@ -9,8 +9,6 @@
 #include "base/parse.hpp"
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
-#include "notes/reading/annotations/phrase_rows.hpp"
-#include "notes/reading/annotations/tokens.hpp"
 #include "notes/reading/patient_id.hpp"
 #include "notes/reading/tables/table_opener.hpp"
 #include "notes/suggestions.hpp"
@@ -125,7 +123,7 @@ Result<FieldChoice> TableRecords::choose() {
     for (const std::string& name : columns_) catalogue.role_of(name);  // This records every name.
     return catalogue.choose(catalogue.finder().without_untrained(columns_));
   }
-  annotated_.emplace(*source_);
+  annotated_ = AnnotatedRecords::create(*source_);
   std::vector<std::string> names = columns_;
   if (phrases && !catalogue.finder().choose(names)) names[phrases->text] = "text";
   const auto tokens = std::ranges::find_if(names, is_token_column);
@@ -160,7 +158,7 @@ Status TableRecords::add(std::vector<std::string>& cells, std::size_t line,
   for (const std::string& cell : cells) find_origin_marks(cell, source.report.origins);
   if (source.label_rows != nullptr) {
     count_short_export(names, source.report);
-    return source.label_rows->add(names, cells, line);
+    return source.clinical->add_label_row(names, cells, line);
   }
   // Some programs write a blank after every separator, which offsets do not count.
   const auto is_padded = [](const std::string& cell) { return cell.starts_with(' '); };

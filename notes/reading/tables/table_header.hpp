@@ -2,10 +2,11 @@
 // What text tables and workbooks share: the row that names the columns, and rows as notes.
 
 #include <cstddef>
+#include <memory>
 #include <string>
 #include <vector>
 
-#include "notes/reading/json_record.hpp"
+#include "notes/reading/clinical_readers.hpp"
 #include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
@@ -42,7 +43,7 @@ class HeaderSearch {
   std::size_t rows_ = 0, last_end_ = 0;
 };
 
-/// Hands the rows of one table to a source. Errors: those of FieldRecords.
+/// Hands the rows of one table to a source. Errors: those of AnnotatedRecords.
 class TableRecords {
  public:
   TableRecords(const TableHeader& header, NoteSource& source)
@@ -62,7 +63,7 @@ class TableRecords {
  private:
   std::vector<std::string> columns_;
   NoteSource* source_;
-  std::optional<FieldRecords> annotated_;  // if columns have the names of annotations
+  std::unique_ptr<AnnotatedRecords> annotated_;  // if columns have the names of annotations
 };
 
 }  // namespace hippocrypt::notes

@@ -1,4 +1,4 @@
-#include "notes/reading/annotations/marks.hpp"
+#include "notes/reading/marks.hpp"
 
 namespace hippocrypt::notes {
 
