@@ -40,17 +40,7 @@ option(HIPPOCRYPT_WERROR "Treat warnings as errors" OFF)
 option(HIPPOCRYPT_BENCHMARKS "Build the benchmarks" OFF)
 option(HIPPOCRYPT_FUZZERS "Build the fuzz targets (clang only)" OFF)
 set(HIPPOCRYPT_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, e.g. address,undefined")
-set(HIPPOCRYPT_FOLDERS "base;crypto;model;notes;task;privacy;protocol;federation;net;actors;app;cli" CACHE STRING
-    "Top-level folders to build, with their tests")
-if("actors" IN_LIST HIPPOCRYPT_FOLDERS AND NOT "net" IN_LIST HIPPOCRYPT_FOLDERS)
-  list(APPEND HIPPOCRYPT_FOLDERS net)  # gateways; caches of older build folders lack it
-endif()
-if("federation" IN_LIST HIPPOCRYPT_FOLDERS AND NOT "task" IN_LIST HIPPOCRYPT_FOLDERS)
-  list(APPEND HIPPOCRYPT_FOLDERS task)  # the same
-endif()
-if("cli" IN_LIST HIPPOCRYPT_FOLDERS AND NOT "app" IN_LIST HIPPOCRYPT_FOLDERS)
-  list(APPEND HIPPOCRYPT_FOLDERS app)  # the same
-endif()
+set(HIPPOCRYPT_FOLDERS cli CACHE STRING "Top-level folders to build, with all below them and their tests")
 
 find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
@@ -93,14 +83,19 @@ pkg_check_modules(ZLIB REQUIRED IMPORTED_TARGET zlib)
 pkg_check_modules(LZMA REQUIRED IMPORTED_TARGET liblzma)
 pkg_check_modules(GUMBO REQUIRED IMPORTED_TARGET gumbo)
 
-# Ninja starts in this order, and the highest folders take longest.
-set(highest_first ${HIPPOCRYPT_FOLDERS})
-list(REVERSE highest_first)
-foreach(folder IN LISTS highest_first)
-  add_subdirectory(${folder})
+# Ninja starts in this order, and the highest folders take longest. clinical/ extends the libraries of the others.
+set(built_folders "")
+foreach(folder cli app actors federation privacy task model crypto base)
+  if(built_folders OR folder IN_LIST HIPPOCRYPT_FOLDERS)
+    list(APPEND built_folders ${folder})
+    add_subdirectory(${folder})
+  endif()
 endforeach()
+if("task" IN_LIST built_folders)
+  add_subdirectory(clinical)
+endif()
 
-if("cli" IN_LIST HIPPOCRYPT_FOLDERS)
+if("cli" IN_LIST built_folders)
   include(Install)
 endif()
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "actors/interfaces.hpp"
-#include "protocol/core/frame_service.hpp"
+#include "federation/protocol/core/frame_service.hpp"
 
 namespace hippocrypt::actors {
 

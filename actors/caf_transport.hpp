@@ -7,7 +7,7 @@
 
 #include "actors/interfaces.hpp"
 #include "actors/server_directory.hpp"
-#include "protocol/core/transport.hpp"
+#include "federation/protocol/core/transport.hpp"
 
 namespace hippocrypt::actors {
 

@@ -1,7 +1,7 @@
 #include "actors/in_process_model.hpp"
 
 #include "federation/common/needed_for_run.hpp"
-#include "protocol/in_process_transport.hpp"
+#include "federation/protocol/in_process_transport.hpp"
 
 namespace hippocrypt::actors {
 

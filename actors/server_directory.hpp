@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "protocol/core/block_range.hpp"
+#include "federation/protocol/core/block_range.hpp"
 
 namespace hippocrypt::actors {
 

@@ -9,8 +9,8 @@
 #include "federation/common/messages.hpp"
 #include "federation/common/round_messages.hpp"
 #include "federation/common/site_messages.hpp"
+#include "federation/protocol/core/messages.hpp"
 #include "hippocrypt/check.hpp"
-#include "protocol/core/messages.hpp"
 
 namespace hippocrypt::bench {
 namespace {

@@ -9,9 +9,9 @@
 #include <mutex>
 #include <thread>
 
+#include "base/net/link/endpoints.hpp"
+#include "base/net/provision/authority.hpp"
 #include "base/random.hpp"
-#include "net/link/endpoints.hpp"
-#include "net/provision/authority.hpp"
 
 namespace hippocrypt::bench {
 

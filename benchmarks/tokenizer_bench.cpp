@@ -8,7 +8,7 @@
 #include "benchmarks/alternate.hpp"
 #include "benchmarks/sections.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
-#include "notes/synth/synthesize.hpp"
+#include "task/notes/synth/synthesize.hpp"
 #include "tests/support/paths.hpp"
 
 namespace hippocrypt::bench {

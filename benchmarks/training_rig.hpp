@@ -9,11 +9,11 @@
 #include "base/phase_timer.hpp"
 #include "base/random.hpp"
 #include "benchmarks/options.hpp"
+#include "federation/protocol/client/encrypted_oracle.hpp"
+#include "federation/protocol/in_process_transport.hpp"
+#include "federation/protocol/server/deployment.hpp"
 #include "model/training/optimizer.hpp"
 #include "model/transformer/transformer.hpp"
-#include "protocol/client/encrypted_oracle.hpp"
-#include "protocol/in_process_transport.hpp"
-#include "protocol/server/deployment.hpp"
 
 namespace hippocrypt::bench {
 

@@ -1,7 +1,7 @@
 #include "benchmarks/wire_cost.hpp"
 
-#include "protocol/core/envelope.hpp"
-#include "protocol/core/messages.hpp"
+#include "federation/protocol/core/envelope.hpp"
+#include "federation/protocol/core/messages.hpp"
 
 namespace hippocrypt::bench {
 namespace {

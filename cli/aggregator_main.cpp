@@ -4,6 +4,11 @@
 
 #include <iostream>
 
+#include "app/common/interrupt.hpp"
+#include "app/common/stop_request.hpp"
+#include "app/common/text_wrap.hpp"
+#include "app/records/result/result_files.hpp"
+#include "app/settings/network/aggregator_options.hpp"
 #include "base/plain_name.hpp"
 #include "base/resident_memory.hpp"
 #include "base/text_table.hpp"
@@ -14,9 +19,6 @@
 #include "cli/support/round_console.hpp"
 #include "cli/support/service.hpp"
 #include "cli/support/version.hpp"
-#include "common/interrupt.hpp"
-#include "common/stop_request.hpp"
-#include "common/text_wrap.hpp"
 #include "federation/adapter/statement_json.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/config_warnings.hpp"
@@ -24,8 +26,6 @@
 #include "federation/report/prometheus_page.hpp"
 #include "federation/secagg/common/configured.hpp"
 #include "privacy/statement/wording.hpp"
-#include "records/result/result_files.hpp"
-#include "settings/network/aggregator_options.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -1,3 +1,10 @@
+hippocrypt_library(protocol_core HOT protocol/core LIBS crypto_core cereal::cereal)
+hippocrypt_library(protocol_client
+  VECTORIZED protocol/client/oracle_rows.cpp protocol/client/retry_tile.cpp
+  COLD protocol/client
+  LIBS protocol_core crypto_client model_core)
+hippocrypt_library(protocol_server COLD protocol LIBS protocol_core crypto_server model_core)
+
 hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/adapter_script.cpp federation/adapter/adapter_record.hpp
   hippocrypt::federation adapter_script ${PROJECT_SOURCE_DIR}/python/adapter/mentions.py
   ${PROJECT_SOURCE_DIR}/python/adapter/note_structure.py ${PROJECT_SOURCE_DIR}/python/adapter/labels.py)

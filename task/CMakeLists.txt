@@ -1,10 +1,11 @@
+# Also configurations are read with it, by parties that never see notes.
+hippocrypt_library(text_encoding COLD notes/reading/encoding.cpp LIBS base)
+hippocrypt_library(notes COLD notes LIBS text_encoding
+  PRIVATE PkgConfig::ARCHIVE PkgConfig::EXPAT PkgConfig::GUMBO PkgConfig::LZMA PkgConfig::RE2
+  PkgConfig::UTF8PROC PkgConfig::ZLIB)
+
 # Every party links this library, so it holds nothing that reads notes or tokens.
 hippocrypt_library(task_config VECTORIZED config/note_words.cpp config/word_selection.cpp
   COLD config generation/example_texts.cpp
   LIBS base PRIVATE PkgConfig::RE2 PkgConfig::UTF8PROC)
-hippocrypt_library(task HOT codes heads/assertion_pooling.cpp heads/head_loss.cpp heads/link_pairs.cpp
-  heads/case_head.cpp heads/head.cpp heads/word_head.cpp heads/mention_chain.cpp
-  heads/mention_loss.cpp
-  VECTORIZED names/context_matcher.cpp names/name_head.cpp names/name_matcher.cpp names/name_matches.cpp
-  names/name_predictor.cpp
-  COLD . LIBS task_config model_text notes PRIVATE privacy_deidentify PkgConfig::RE2 PkgConfig::UTF8PROC)
+hippocrypt_library(task COLD . LIBS task_config model_text notes PRIVATE privacy_deidentify PkgConfig::RE2 PkgConfig::UTF8PROC)

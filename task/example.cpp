@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "base/trim.hpp"
-#include "notes/case_value.hpp"
-#include "notes/prompt_pair.hpp"
 #include "task/config/annotated.hpp"
 #include "task/config/assertions.hpp"
 #include "task/config/task_type.hpp"
+#include "task/notes/case_value.hpp"
+#include "task/notes/prompt_pair.hpp"
 
 namespace hippocrypt::task {
 namespace {

@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "hippocrypt/result.hpp"
-#include "notes/fact_place.hpp"
-#include "notes/facts.hpp"
-#include "notes/note.hpp"
 #include "task/config/label_fields.hpp"
 #include "task/config/task_config.hpp"
+#include "task/notes/fact_place.hpp"
+#include "task/notes/facts.hpp"
+#include "task/notes/note.hpp"
 
 namespace hippocrypt::task {
 

@@ -6,9 +6,9 @@
 #include <optional>
 #include <span>
 #include "base/progress_listener.hpp"
-#include "notes/mention.hpp"
-#include "notes/structure.hpp"
 #include "task/example.hpp"
+#include "task/notes/mention.hpp"
+#include "task/notes/structure.hpp"
 #include "task/sequences/token_sequence.hpp"
 
 namespace hippocrypt::task {

@@ -12,11 +12,11 @@
 #include "base/text_table.hpp"
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
-#include "notes/fact_place.hpp"
 #include "task/answers/exchange.hpp"
 #include "task/config/assertions.hpp"
 #include "task/config/task_type.hpp"
 #include "task/example.hpp"
+#include "task/notes/fact_place.hpp"
 
 namespace hippocrypt::task {
 namespace {

@@ -11,8 +11,8 @@
 
 #include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
-#include "notes/note_file.hpp"
 #include "task/config/annotated.hpp"
+#include "task/notes/note_file.hpp"
 
 namespace hippocrypt::task {
 

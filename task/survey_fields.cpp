@@ -6,9 +6,9 @@
 
 #include "base/text_table.hpp"
 #include "base/utf8.hpp"
-#include "notes/case_value.hpp"
 #include "task/config/task_type.hpp"
 #include "task/example.hpp"
+#include "task/notes/case_value.hpp"
 #include "task/survey.hpp"
 
 namespace hippocrypt::task {

@@ -6,7 +6,7 @@
 
 #include "actors/gateways/sparse_log.hpp"
 #include "actors/observer.hpp"
-#include "net/identity/revoked.hpp"
+#include "base/net/identity/revoked.hpp"
 
 namespace hippocrypt::actors {
 namespace {

@@ -10,8 +10,8 @@
 
 #include "actors/gateways/link_protocol.hpp"
 #include "actors/messages.hpp"
-#include "net/link/link.hpp"
-#include "net/probe/answer.hpp"
+#include "base/net/link/link.hpp"
+#include "base/net/probe/answer.hpp"
 
 namespace hippocrypt::actors {
 

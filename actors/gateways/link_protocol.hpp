@@ -4,12 +4,12 @@
 #include <cstdint>
 
 #include "actors/frame.hpp"
-#include "net/link/link.hpp"
+#include "base/net/link/link.hpp"
 
 namespace hippocrypt::actors {
 
-/// net::Message::type; the body is a frame of protocol/core or federation/common. Numbers are part
-/// of the format.
+/// net::Message::type; the body is a frame of federation/protocol/core or federation/common.
+/// Numbers are part of the format.
 enum class LinkMessageType : std::uint16_t {
   welcome = 1,        ///< aggregator → hospital, first of all
   join = 2,           ///< hospital → aggregator
@@ -17,7 +17,7 @@ enum class LinkMessageType : std::uint16_t {
   request = 4,        ///< hospital → blind server; net::Message::id is the reply's
   reply = 5,          ///< and back
   budget_report = 6,  ///< hospital → aggregator
-  // 7 and 8 are the probes of net/probe.
+  // 7 and 8 are the probes of base/net/probe.
   /// hospital → aggregator. The other way it is a `deliver`, which a hospital that knows no
   /// witnesses passes over.
   ledger_witness = 9,

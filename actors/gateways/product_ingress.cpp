@@ -8,8 +8,8 @@
 #include "actors/blind_server.hpp"
 #include "actors/gateways/fair_queue.hpp"
 #include "actors/gateways/sparse_log.hpp"
-#include "protocol/core/error_frame.hpp"
-#include "protocol/core/messages.hpp"
+#include "federation/protocol/core/error_frame.hpp"
+#include "federation/protocol/core/messages.hpp"
 
 namespace hippocrypt::actors {
 namespace {

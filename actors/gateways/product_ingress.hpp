@@ -9,8 +9,8 @@
 #include "actors/gateways/ingress_counters.hpp"
 #include "actors/gateways/link_messages.hpp"
 #include "actors/interfaces.hpp"
+#include "federation/protocol/core/frame_service.hpp"
 #include "hippocrypt/notice.hpp"
-#include "protocol/core/frame_service.hpp"
 
 namespace hippocrypt::actors {
 

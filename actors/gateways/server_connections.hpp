@@ -10,7 +10,7 @@
 #include "actors/gateways/server_peer.hpp"
 #include "actors/gateways/server_routes.hpp"
 #include "actors/interfaces.hpp"
-#include "net/link/endpoints.hpp"
+#include "base/net/link/endpoints.hpp"
 
 namespace hippocrypt::actors {
 

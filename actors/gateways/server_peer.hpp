@@ -1,8 +1,8 @@
 #pragma once
 // How a hospital reaches one blind server, and which layers that server computes.
 
-#include "net/link/endpoints.hpp"
-#include "protocol/core/block_range.hpp"
+#include "base/net/link/endpoints.hpp"
+#include "federation/protocol/core/block_range.hpp"
 
 namespace hippocrypt::actors {
 

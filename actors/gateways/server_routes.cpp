@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "actors/gateways/link_messages.hpp"
-#include "protocol/core/error_frame.hpp"
-#include "protocol/core/messages.hpp"
-#include "protocol/core/request_block.hpp"
+#include "federation/protocol/core/error_frame.hpp"
+#include "federation/protocol/core/messages.hpp"
+#include "federation/protocol/core/request_block.hpp"
 
 namespace hippocrypt::actors {
 namespace {

@@ -11,9 +11,9 @@
 
 #include "actors/gateways/sparse_log.hpp"
 #include "actors/server_directory.hpp"
+#include "base/net/link/link.hpp"
+#include "federation/protocol/core/block_range.hpp"
 #include "hippocrypt/notice.hpp"
-#include "net/link/link.hpp"
-#include "protocol/core/block_range.hpp"
 
 namespace hippocrypt::actors {
 

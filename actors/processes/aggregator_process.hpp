@@ -7,11 +7,11 @@
 #include <optional>
 
 #include "actors/run_folder.hpp"
+#include "base/net/link/endpoints.hpp"
 #include "federation/common/crash_point.hpp"
 #include "federation/common/messages.hpp"
 #include "federation/common/site_messages.hpp"
 #include "federation/report/metrics_event.hpp"
-#include "net/link/endpoints.hpp"
 
 namespace hippocrypt::actors {
 

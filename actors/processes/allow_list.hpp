@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "actors/processes/members.hpp"
-#include "net/link/link.hpp"
+#include "base/net/link/link.hpp"
 
 namespace hippocrypt::actors {
 

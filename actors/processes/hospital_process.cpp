@@ -12,6 +12,7 @@
 #include "actors/run_observer.hpp"
 #include "base/file.hpp"
 #include "base/file_lock.hpp"
+#include "base/net/identity/revoked.hpp"
 #include "base/phase_timer.hpp"
 #include "base/plain_name.hpp"
 #include "federation/adapter/adapter_factory.hpp"
@@ -25,7 +26,6 @@
 #include "federation/common/site_messages.hpp"
 #include "federation/report/run_start.hpp"
 #include "model/files/open_weights.hpp"
-#include "net/identity/revoked.hpp"
 
 namespace hippocrypt::actors {
 namespace {

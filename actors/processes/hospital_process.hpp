@@ -7,11 +7,11 @@
 #include "actors/gateways/server_peer.hpp"
 #include "actors/run_folder.hpp"
 #include "actors/run_setup.hpp"
+#include "base/net/link/endpoints.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/common/crash_point.hpp"
-#include "net/link/endpoints.hpp"
-#include "protocol/client/server_setup.hpp"
+#include "federation/protocol/client/server_setup.hpp"
 
 namespace hippocrypt::actors {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <tuple>
 
-#include "net/identity/certificate_folder.hpp"
-#include "net/identity/revoked.hpp"
-#include "net/identity/signature.hpp"
+#include "base/net/identity/certificate_folder.hpp"
+#include "base/net/identity/revoked.hpp"
+#include "base/net/identity/signature.hpp"
 
 namespace hippocrypt::actors {
 namespace {

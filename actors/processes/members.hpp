@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "actors/secure_terms.hpp"
+#include "base/net/identity/trust_anchor.hpp"
 #include "base/shared_bytes.hpp"
-#include "net/identity/trust_anchor.hpp"
 
 namespace hippocrypt::actors {
 

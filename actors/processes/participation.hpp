@@ -15,9 +15,9 @@
 #include "actors/observer.hpp"
 #include "actors/processes/hospital_process.hpp"
 #include "actors/run_folder.hpp"
+#include "base/net/identity/trust_anchor.hpp"
 #include "federation/common/site_messages.hpp"
 #include "federation/secagg/client/identity_key.hpp"
-#include "net/identity/trust_anchor.hpp"
 
 namespace hippocrypt::actors {
 

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "actors/gateways/server_peer.hpp"
+#include "federation/protocol/core/transport.hpp"
 #include "hippocrypt/notice.hpp"
-#include "protocol/core/transport.hpp"
 
 namespace hippocrypt::actors {
 

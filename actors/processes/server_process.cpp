@@ -9,7 +9,7 @@
 #include "actors/actor_threads.hpp"
 #include "actors/blind_server.hpp"
 #include "actors/gateways/product_ingress.hpp"
-#include "net/identity/certificate_folder.hpp"
+#include "base/net/identity/certificate_folder.hpp"
 
 namespace hippocrypt::actors {
 namespace {

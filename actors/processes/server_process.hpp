@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "actors/gateways/ingress_counters.hpp"
+#include "base/net/link/endpoints.hpp"
+#include "federation/protocol/core/frame_service.hpp"
 #include "hippocrypt/notice.hpp"
-#include "net/link/endpoints.hpp"
-#include "protocol/core/frame_service.hpp"
 
 namespace hippocrypt::actors {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/file.hpp"
-#include "net/identity/revoked.hpp"
+#include "base/net/identity/revoked.hpp"
 
 namespace hippocrypt::actors {
 

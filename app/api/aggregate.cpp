@@ -3,11 +3,11 @@
 #include <atomic>
 #include <optional>
 
+#include "app/common/stop_request.hpp"
+#include "app/records/result/result_files.hpp"
+#include "app/settings/network/aggregator_options.hpp"
 #include "base/guarded_call.hpp"
-#include "common/stop_request.hpp"
 #include "federation/common/config_warnings.hpp"
-#include "records/result/result_files.hpp"
-#include "settings/network/aggregator_options.hpp"
 
 namespace hippocrypt {
 

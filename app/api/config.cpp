@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include "common/shipped_files.hpp"
-#include "settings/load_config.hpp"
-#include "settings/setting_keys.hpp"
-#include "settings/site_config.hpp"
+#include "app/common/shipped_files.hpp"
+#include "app/settings/load_config.hpp"
+#include "app/settings/setting_keys.hpp"
+#include "app/settings/site_config.hpp"
 
 namespace hippocrypt {
 

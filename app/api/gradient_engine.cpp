@@ -1,7 +1,7 @@
 #include "hippocrypt/gradient_engine.hpp"
 
-#include "common/without_exceptions.hpp"
-#include "inference/session/model_session.hpp"
+#include "app/common/without_exceptions.hpp"
+#include "app/inference/session/model_session.hpp"
 #include "model/engine/transformer_engine.hpp"
 
 namespace hippocrypt {

@@ -6,16 +6,16 @@
 #include <optional>
 #include <utility>
 
+#include "app/inference/pipeline/pipeline.hpp"
+#include "app/inference/text/conversation.hpp"
+#include "app/inference/text/text_scores.hpp"
+#include "app/inference/text/typed_prompt.hpp"
+#include "app/inference/writers/result_rows.hpp"
 #include "base/guarded_call.hpp"
 #include "base/text.hpp"
-#include "inference/pipeline/case_labels.hpp"
-#include "inference/pipeline/label_evidence.hpp"
-#include "inference/pipeline/pipeline.hpp"
-#include "inference/text/conversation.hpp"
-#include "inference/text/text_scores.hpp"
-#include "inference/text/typed_prompt.hpp"
-#include "inference/writers/result_rows.hpp"
-#include "task/labels/label_task.hpp"
+#include "clinical/classification/label_task.hpp"
+#include "clinical/pipeline/case_labels.hpp"
+#include "clinical/pipeline/label_evidence.hpp"
 
 namespace hippocrypt {
 

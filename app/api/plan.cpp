@@ -1,20 +1,20 @@
-#include "hippocrypt/plan.hpp"
 #include "app/planning/adapter_kinds.hpp"
+#include "hippocrypt/plan.hpp"
 
 #include <atomic>
 #include <sstream>
 
 #include "app/api/resolve_config.hpp"
+#include "app/common/json_output.hpp"
+#include "app/common/scratch_folder.hpp"
+#include "app/common/without_exceptions.hpp"
 #include "app/planning/encoder_plan.hpp"
 #include "app/planning/run_plan.hpp"
+#include "app/settings/document.hpp"
+#include "app/settings/load_config.hpp"
+#include "app/settings/site_config.hpp"
 #include "base/notice_texts.hpp"
-#include "common/json_output.hpp"
-#include "common/scratch_folder.hpp"
-#include "common/without_exceptions.hpp"
 #include "federation/common/config_warnings.hpp"
-#include "settings/document.hpp"
-#include "settings/load_config.hpp"
-#include "settings/site_config.hpp"
 #include "task/config/head_traits.hpp"
 
 namespace hippocrypt {

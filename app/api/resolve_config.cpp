@@ -4,14 +4,14 @@
 
 #include <algorithm>
 
+#include "app/settings/document.hpp"
+#include "app/settings/load_config.hpp"
+#include "app/settings/planned_count.hpp"
+#include "app/settings/site_config.hpp"
+#include "app/settings/suggest.hpp"
 #include "base/guarded_call.hpp"
 #include "federation/common/ledger_place.hpp"
-#include "notes/supplied_notes.hpp"
-#include "settings/document.hpp"
-#include "settings/load_config.hpp"
-#include "settings/planned_count.hpp"
-#include "settings/site_config.hpp"
-#include "settings/suggest.hpp"
+#include "task/notes/supplied_notes.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -3,15 +3,15 @@
 #include <sstream>
 
 #include "app/api/resolve_config.hpp"
+#include "app/common/json_output.hpp"
+#include "app/common/without_exceptions.hpp"
+#include "app/records/report/run_report.hpp"
+#include "app/records/runs/invocation.hpp"
+#include "app/records/runs/run_result.hpp"
+#include "app/settings/run_lookup.hpp"
 #include "app/training/start_run.hpp"
-#include "common/json_output.hpp"
-#include "common/without_exceptions.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/run_settings.hpp"
-#include "records/report/run_report.hpp"
-#include "records/runs/invocation.hpp"
-#include "records/runs/run_result.hpp"
-#include "settings/run_lookup.hpp"
 
 namespace hippocrypt {
 namespace {

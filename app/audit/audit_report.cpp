@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "app/common/json_output.hpp"
+#include "app/common/text_wrap.hpp"
 #include "base/text_table.hpp"
-#include "common/json_output.hpp"
-#include "common/text_wrap.hpp"
 #include "privacy/statement/figures.hpp"
 
 namespace hippocrypt::app {

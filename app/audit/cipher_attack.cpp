@@ -6,15 +6,15 @@
 #include <chrono>
 #include <set>
 
+#include "app/common/shipped_files.hpp"
+#include "app/inference/text/note_tokens.hpp"
 #include "base/phase_timer.hpp"
 #include "base/shuffle.hpp"
 #include "base/text_table.hpp"
-#include "common/shipped_files.hpp"
-#include "inference/text/note_tokens.hpp"
 #include "model/source/open_model.hpp"
-#include "notes/note_file.hpp"
-#include "notes/synth/synthesize.hpp"
 #include "privacy/token_cipher/attack/experiment.hpp"
+#include "task/notes/note_file.hpp"
+#include "task/notes/synth/synthesize.hpp"
 
 namespace hippocrypt::app {
 namespace {

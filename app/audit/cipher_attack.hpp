@@ -8,7 +8,7 @@
 
 #include "base/progress_listener.hpp"
 #include "hippocrypt/result.hpp"
-#include "notes/read_options.hpp"
+#include "task/notes/read_options.hpp"
 
 namespace hippocrypt::app {
 

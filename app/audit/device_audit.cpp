@@ -6,13 +6,13 @@
 
 #include "app/audit/device_checks.hpp"
 #include "app/audit/step_sensitivity.hpp"
+#include "app/common/scratch_folder.hpp"
+#include "app/common/shipped_files.hpp"
+#include "app/settings/document.hpp"
+#include "app/settings/load_config.hpp"
 #include "base/file.hpp"
-#include "common/scratch_folder.hpp"
-#include "common/shipped_files.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/open_weights.hpp"
-#include "settings/document.hpp"
-#include "settings/load_config.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -6,9 +6,9 @@
 #include <array>
 #include <span>
 
-#include "notes/supplied_notes.hpp"
 #include "task/config/label_fields.hpp"
 #include "task/config/task_type.hpp"
+#include "task/notes/supplied_notes.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -4,18 +4,18 @@
 
 #include <atomic>
 
+#include "app/common/quantities.hpp"
+#include "app/common/text_wrap.hpp"
 #include "app/compare/experiment_runs.hpp"
 #include "app/compare/own_model.hpp"
 #include "app/compare/yardstick.hpp"
+#include "app/records/report/report_data.hpp"
+#include "app/records/runs/run_result.hpp"
+#include "app/records/runs/verdict.hpp"
 #include "base/file.hpp"
 #include "base/text_table.hpp"
-#include "common/quantities.hpp"
-#include "common/text_wrap.hpp"
 #include "federation/client/backend/hidden_states.hpp"
 #include "model/files/adapter_lora.hpp"
-#include "records/report/report_data.hpp"
-#include "records/runs/run_result.hpp"
-#include "records/runs/verdict.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {

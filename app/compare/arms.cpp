@@ -7,8 +7,8 @@
 #include <sstream>
 
 #include "app/compare/comparison.hpp"
-#include "settings/document.hpp"
-#include "settings/load_config.hpp"
+#include "app/settings/document.hpp"
+#include "app/settings/load_config.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {

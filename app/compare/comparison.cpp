@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
+#include "app/common/shipped_files.hpp"
+#include "app/inference/scoring/evaluation.hpp"
+#include "app/settings/section_reader.hpp"
+#include "app/settings/suggest.hpp"
 #include "base/file.hpp"
-#include "common/shipped_files.hpp"
-#include "inference/scoring/evaluation.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/open_weights.hpp"
-#include "settings/section_reader.hpp"
-#include "settings/suggest.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {

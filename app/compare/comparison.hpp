@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "app/settings/document.hpp"
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/result.hpp"
-#include "settings/document.hpp"
 
 namespace hippocrypt::app::compare {
 

@@ -4,9 +4,9 @@
 
 #include <cmath>
 
+#include "app/records/runs/run_result.hpp"
+#include "app/settings/recipe.hpp"
 #include "federation/plan/budget_forecast.hpp"
-#include "records/runs/run_result.hpp"
-#include "settings/recipe.hpp"
 #include "task/config/asked_labels.hpp"
 
 namespace hippocrypt::app::compare {

@@ -6,9 +6,9 @@
 #include <cmath>
 #include <set>
 
+#include "app/common/text_wrap.hpp"
 #include "app/compare/statistics.hpp"
 #include "base/text_table.hpp"
-#include "common/text_wrap.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "privacy/statement/spending.hpp"

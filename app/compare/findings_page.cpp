@@ -8,10 +8,10 @@
 
 #include "app/compare/findings.hpp"
 #include "app/compare/statistics.hpp"
-#include "inference/scoring/evaluation.hpp"
-#include "records/page/svg_text.hpp"
-#include "records/report/chart_picture.hpp"
-#include "records/report/html_parts.hpp"
+#include "app/inference/scoring/evaluation.hpp"
+#include "app/records/page/svg_text.hpp"
+#include "app/records/report/chart_picture.hpp"
+#include "app/records/report/html_parts.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {

@@ -6,15 +6,15 @@
 #include <set>
 #include <stop_token>
 
+#include "app/common/scratch_folder.hpp"
 #include "app/compare/comparison.hpp"
+#include "app/inference/scoring/evaluation.hpp"
+#include "app/records/runs/run_result.hpp"
+#include "app/settings/load_config.hpp"
+#include "app/settings/run_lookup.hpp"
 #include "app/training/heldout_sample.hpp"
 #include "app/training/start_run.hpp"
-#include "common/scratch_folder.hpp"
-#include "inference/scoring/evaluation.hpp"
 #include "model/files/hospital_part.hpp"
-#include "records/runs/run_result.hpp"
-#include "settings/load_config.hpp"
-#include "settings/run_lookup.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {

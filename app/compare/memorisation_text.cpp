@@ -4,10 +4,10 @@
 
 #include <cmath>
 
+#include "app/common/json_output.hpp"
+#include "app/common/text_wrap.hpp"
 #include "app/compare/memorisation.hpp"
 #include "base/text_table.hpp"
-#include "common/json_output.hpp"
-#include "common/text_wrap.hpp"
 #include "federation/adapter/statement_json.hpp"
 #include "privacy/statement/spending.hpp"
 

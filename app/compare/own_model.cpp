@@ -2,21 +2,21 @@
 
 #include <fmt/format.h>
 
+#include "app/inference/scoring/evaluation.hpp"
 #include "app/planning/study_file.hpp"
+#include "app/records/runs/invocation.hpp"
+#include "app/records/runs/trained_notes.hpp"
+#include "app/settings/factor_file.hpp"
+#include "app/settings/run_lookup.hpp"
+#include "app/settings/shared_settings.hpp"
 #include "base/file.hpp"
 #include "base/text_table.hpp"
+#include "clinical/classification/cases.hpp"
 #include "federation/client/data/run_notes.hpp"
 #include "federation/common/settings/tables.hpp"
-#include "inference/scoring/evaluation.hpp"
 #include "model/files/hub_cache.hpp"
-#include "notes/bootstrap.hpp"
-#include "records/runs/invocation.hpp"
-#include "records/runs/trained_notes.hpp"
-#include "settings/factor_file.hpp"
-#include "settings/run_lookup.hpp"
-#include "settings/shared_settings.hpp"
 #include "task/config/head_traits.hpp"
-#include "task/labels/cases.hpp"
+#include "task/notes/bootstrap.hpp"
 #include "task/task.hpp"
 
 namespace hippocrypt::app::compare {

@@ -5,10 +5,10 @@
 #include <atomic>
 #include <span>
 
+#include "app/records/runs/own_model.hpp"
 #include "base/progress_listener.hpp"
 #include "federation/common/federation_config.hpp"
-#include "notes/note.hpp"
-#include "records/runs/own_model.hpp"
+#include "task/notes/note.hpp"
 #include "task/scoring/measure.hpp"
 
 namespace hippocrypt::app::compare {

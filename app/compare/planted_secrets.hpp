@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "inference/session/model_session.hpp"
-#include "notes/note_file.hpp"
+#include "app/inference/session/model_session.hpp"
+#include "task/notes/note_file.hpp"
 
 namespace hippocrypt::app::compare {
 

@@ -5,15 +5,15 @@
 #include <charconv>
 #include <cmath>
 
+#include "app/inference/scoring/evaluation.hpp"
 #include "base/file.hpp"
+#include "clinical/heads/trained_head.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/common/run_settings.hpp"
-#include "inference/scoring/evaluation.hpp"
 #include "model/inference/choice.hpp"
 #include "model/inference/question_file.hpp"
-#include "notes/prompt_pair.hpp"
 #include "task/heads/head.hpp"
-#include "task/heads/trained_head.hpp"
+#include "task/notes/prompt_pair.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {

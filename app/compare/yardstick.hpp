@@ -6,10 +6,10 @@
 #include <map>
 
 #include "app/compare/comparison.hpp"
+#include "app/inference/scoring/scored_notes.hpp"
+#include "app/inference/session/model_session.hpp"
 #include "base/sha256.hpp"
 #include "federation/client/data/run_notes.hpp"
-#include "inference/scoring/scored_notes.hpp"
-#include "inference/session/model_session.hpp"
 #include "model/inference/question.hpp"
 #include "task/sequences/note_sequences.hpp"
 

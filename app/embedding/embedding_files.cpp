@@ -7,10 +7,11 @@
 #include <filesystem>
 #include <vector>
 
+#include "app/common/quantities.hpp"
 #include "app/embedding/release_history.hpp"
+#include "app/records/runs/forward_accounts.hpp"
 #include "base/file.hpp"
 #include "base/matrix.hpp"
-#include "common/quantities.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/data/forward_inputs.hpp"
 #include "federation/client/data/hospital_data.hpp"
@@ -21,14 +22,13 @@
 #include "model/files/safetensors.hpp"
 #include "model/source/open_model.hpp"
 #include "model/transformer/head.hpp"
-#include "notes/report_warnings.hpp"
 #include "privacy/accounting/analytic_gaussian.hpp"
 #include "privacy/dp_forward/embedding_release.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "privacy/registry/hospital_account.hpp"
 #include "privacy/statement/dependencies.hpp"
 #include "privacy/statement/wording.hpp"
-#include "records/runs/forward_accounts.hpp"
+#include "task/notes/report_warnings.hpp"
 
 namespace hippocrypt::app {
 namespace {

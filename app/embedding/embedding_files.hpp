@@ -9,7 +9,7 @@
 
 #include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
-#include "notes/read_options.hpp"
+#include "task/notes/read_options.hpp"
 
 namespace hippocrypt::app {
 

@@ -9,10 +9,10 @@
 #include <cstring>
 #include <utility>
 
+#include "app/common/quantities.hpp"
 #include "app/hub/checksum.hpp"
 #include "base/descriptor.hpp"
 #include "base/phase_timer.hpp"
-#include "common/quantities.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -7,10 +7,10 @@
 #include <memory>
 #include <optional>
 
+#include "app/settings/network/environment_proxy.hpp"
 #include "base/file.hpp"
 #include "base/text.hpp"
 #include "model/files/hub_cache.hpp"
-#include "settings/network/environment_proxy.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -8,9 +8,9 @@
 #include <cstdlib>
 #include <thread>
 
+#include "app/common/quantities.hpp"
 #include "base/file.hpp"
 #include "base/text.hpp"
-#include "common/quantities.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/json.hpp"
 

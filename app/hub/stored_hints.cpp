@@ -8,7 +8,7 @@
 #include "base/file.hpp"
 #include "base/file_lock.hpp"
 #include "base/folder_entries.hpp"
-#include "protocol/client/hint_store.hpp"
+#include "federation/protocol/client/hint_store.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "app/records/runs/invocation.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "federation/common/run_record.hpp"
-#include "records/runs/invocation.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <set>
 
+#include "app/records/runs/invocation.hpp"
+#include "app/records/runs/trained_notes.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "federation/client/data/cohort_selection.hpp"
@@ -13,8 +15,6 @@
 #include "federation/common/run_record.hpp"
 #include "federation/plan/budget_forecast.hpp"
 #include "privacy/ledger/cohort_rows.hpp"
-#include "records/runs/invocation.hpp"
-#include "records/runs/trained_notes.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -7,11 +7,11 @@
 #include <map>
 #include <set>
 
+#include "app/records/runs/invocation.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
+#include "clinical/review/review_queue.hpp"
 #include "federation/client/backend/hidden_states.hpp"
-#include "inference/review/review_queue.hpp"
-#include "records/runs/invocation.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -7,9 +7,9 @@
 
 #include "app/patients/hospital_names.hpp"
 #include "base/text_table.hpp"
-#include "notes/reading/patient_id.hpp"
 #include "privacy/registry/account_list.hpp"
 #include "privacy/registry/hospital_account.hpp"
+#include "task/notes/reading/patient_id.hpp"
 
 namespace hippocrypt::app {
 namespace {

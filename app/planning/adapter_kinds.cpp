@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
+#include "app/common/json_output.hpp"
+#include "app/common/quantities.hpp"
+#include "app/common/text_wrap.hpp"
 #include "app/planning/run_plan.hpp"
-#include "common/json_output.hpp"
-#include "common/quantities.hpp"
-#include "common/text_wrap.hpp"
-#include "settings/load_config.hpp"
+#include "app/settings/load_config.hpp"
 #include "task/config/task_type.hpp"
 
 namespace hippocrypt::app {

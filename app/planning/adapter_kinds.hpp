@@ -7,8 +7,8 @@
 #include <span>
 #include <string>
 
+#include "app/settings/document.hpp"
 #include "federation/common/federation_config.hpp"
-#include "settings/document.hpp"
 
 namespace hippocrypt::app {
 

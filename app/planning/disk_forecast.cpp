@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include "app/common/quantities.hpp"
 #include "app/planning/verdict_forecast.hpp"
 #include "base/folder_entries.hpp"
-#include "common/quantities.hpp"
 #include "federation/client/backend/layer_pass.hpp"
 #include "federation/client/backend/run_model.hpp"
 #include "federation/client/features/feature_bounds.hpp"

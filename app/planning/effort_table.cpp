@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
+#include "app/common/json_output.hpp"
+#include "app/common/quantities.hpp"
 #include "app/planning/head_plan.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "base/text_table.hpp"
-#include "common/json_output.hpp"
-#include "common/quantities.hpp"
 #include "federation/client/training/lot_packing.hpp"
 
 namespace hippocrypt::app {

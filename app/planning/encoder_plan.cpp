@@ -4,17 +4,17 @@
 
 #include <sstream>
 
+#include "app/common/json_output.hpp"
+#include "app/common/quantities.hpp"
+#include "app/inference/session/model_session.hpp"
 #include "base/notice_texts.hpp"
 #include "base/parallel.hpp"
 #include "base/phase_timer.hpp"
 #include "base/resident_memory.hpp"
 #include "base/text_table.hpp"
-#include "common/json_output.hpp"
-#include "common/quantities.hpp"
+#include "clinical/heads/head_probabilities.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "federation/common/settings/tables.hpp"
-#include "inference/session/model_session.hpp"
-#include "task/heads/head_probabilities.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cmath>
 
+#include "app/records/report/chart.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
 #include "privacy/statement/collusion_wording.hpp"
-#include "records/report/chart.hpp"
 
 namespace hippocrypt::app {
 namespace {

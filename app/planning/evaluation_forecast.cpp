@@ -6,9 +6,9 @@
 #include <numbers>
 #include <numeric>
 
-#include "common/text_wrap.hpp"
+#include "app/common/text_wrap.hpp"
+#include "app/inference/scoring/unit_counts.hpp"
 #include "federation/evaluation/patient_counts.hpp"
-#include "inference/scoring/unit_counts.hpp"
 #include "privacy/statement/spending.hpp"
 
 namespace hippocrypt::app {

@@ -6,13 +6,13 @@
 
 #include "base/placeholders.hpp"
 #include "base/trim.hpp"
-#include "notes/note_file.hpp"
-#include "notes/report_warnings.hpp"
-#include "notes/windows.hpp"
 #include "task/config/asked_labels.hpp"
 #include "task/config/prompt_examples.hpp"
 #include "task/config/public_text.hpp"
 #include "task/example.hpp"
+#include "task/notes/note_file.hpp"
+#include "task/notes/report_warnings.hpp"
+#include "task/notes/windows.hpp"
 
 namespace hippocrypt::app {
 namespace {

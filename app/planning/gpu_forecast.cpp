@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "app/common/quantities.hpp"
 #include "app/planning/gpu_memory.hpp"
 #include "app/planning/run_plan.hpp"
-#include "common/quantities.hpp"
 
 namespace hippocrypt::app {
 namespace {

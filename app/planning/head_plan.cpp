@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "app/common/quantities.hpp"
 #include "base/text_table.hpp"
-#include "common/quantities.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "task/config/head_traits.hpp"
 

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "notes/note_file.hpp"
-#include "notes/option_table.hpp"
-#include "notes/reading/field_names.hpp"
-#include "notes/words.hpp"
+#include "task/notes/note_file.hpp"
+#include "task/notes/option_table.hpp"
+#include "task/notes/reading/field_names.hpp"
+#include "task/notes/words.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -5,14 +5,14 @@
 #include <algorithm>
 #include <array>
 
+#include "app/records/runs/invocation.hpp"
+#include "app/settings/reference.hpp"
+#include "app/settings/setting_keys.hpp"
 #include "base/file.hpp"
 #include "base/utf8.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/common/run_record.hpp"
-#include "notes/words.hpp"
-#include "records/runs/invocation.hpp"
-#include "settings/reference.hpp"
-#include "settings/setting_keys.hpp"
+#include "task/notes/words.hpp"
 
 namespace hippocrypt::app {
 namespace {

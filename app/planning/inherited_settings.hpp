@@ -10,10 +10,10 @@
 #include <string_view>
 #include <vector>
 
+#include "app/settings/document.hpp"
+#include "app/settings/shared_settings.hpp"
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/notice.hpp"
-#include "settings/document.hpp"
-#include "settings/shared_settings.hpp"
 
 namespace hippocrypt::app {
 

@@ -6,8 +6,8 @@
 #include <array>
 #include <cmath>
 
+#include "app/settings/noise_limits.hpp"
 #include "federation/secagg/common/params.hpp"
-#include "settings/noise_limits.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -3,8 +3,8 @@
 #include <array>
 #include <cmath>
 
-#include "settings/noise_limits.hpp"
-#include "settings/recipe.hpp"
+#include "app/settings/noise_limits.hpp"
+#include "app/settings/recipe.hpp"
 
 namespace hippocrypt::app {
 

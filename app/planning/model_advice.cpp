@@ -4,9 +4,9 @@
 
 #include <cmath>
 
+#include "app/settings/name_recipe.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/open_weights.hpp"
-#include "settings/name_recipe.hpp"
 #include "task/config/head_outputs.hpp"
 
 namespace hippocrypt::app {

@@ -6,15 +6,15 @@
 #include <array>
 
 #include <cmath>
+#include "app/common/quantities.hpp"
+#include "app/common/text_wrap.hpp"
+#include "app/settings/noise_limits.hpp"
+#include "app/settings/sections.hpp"
 #include "base/text_table.hpp"
-#include "common/quantities.hpp"
-#include "common/text_wrap.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/secagg/common/configured.hpp"
 #include "privacy/statement/collusion_wording.hpp"
-#include "settings/noise_limits.hpp"
-#include "settings/sections.hpp"
 
 namespace hippocrypt::app {
 namespace {

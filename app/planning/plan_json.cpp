@@ -1,5 +1,6 @@
 // A plan as programs read it.
 
+#include "app/common/json_output.hpp"
 #include "app/planning/adapter_kinds.hpp"
 #include "app/planning/effort_table.hpp"
 #include "app/planning/gpu_forecast.hpp"
@@ -7,7 +8,6 @@
 #include "app/planning/planned_budgets.hpp"
 #include "app/planning/run_plan.hpp"
 #include "base/notice_texts.hpp"
-#include "common/json_output.hpp"
 #include "federation/adapter/statement_json.hpp"
 #include "federation/common/config_warnings.hpp"
 

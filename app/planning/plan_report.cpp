@@ -4,6 +4,8 @@
 
 #include <cmath>
 
+#include "app/common/quantities.hpp"
+#include "app/common/text_wrap.hpp"
 #include "app/planning/adapter_kinds.hpp"
 #include "app/planning/effort_table.hpp"
 #include "app/planning/gpu_forecast.hpp"
@@ -12,8 +14,6 @@
 #include "app/planning/recent_timing.hpp"
 #include "app/planning/run_plan.hpp"
 #include "base/text_table.hpp"
-#include "common/quantities.hpp"
-#include "common/text_wrap.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "privacy/statement/wording.hpp"
 

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
+#include "app/common/quantities.hpp"
+#include "app/common/text_wrap.hpp"
 #include "app/planning/run_plan.hpp"
 #include "base/text_table.hpp"
-#include "common/quantities.hpp"
-#include "common/text_wrap.hpp"
 #include "privacy/statement/spending.hpp"
 #include "privacy/statement/wording.hpp"
 

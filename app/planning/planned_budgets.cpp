@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <cmath>
+#include "app/common/json_output.hpp"
+#include "app/common/quantities.hpp"
+#include "app/common/text_wrap.hpp"
 #include "base/text_table.hpp"
-#include "common/json_output.hpp"
-#include "common/quantities.hpp"
-#include "common/text_wrap.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/ledger_place.hpp"

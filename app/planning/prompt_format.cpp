@@ -2,12 +2,12 @@
 
 #include <fmt/ranges.h>
 
+#include "app/settings/factor_setting.hpp"
+#include "app/settings/recipe.hpp"
 #include "base/utc_time.hpp"
 #include "model/files/token_rows.hpp"
 #include "model/source/open_model.hpp"
 #include "model/tokenizer/chat_template.hpp"
-#include "settings/factor_setting.hpp"
-#include "settings/recipe.hpp"
 #include "task/config/task_type.hpp"
 #include "task/generation/invocation.hpp"
 

@@ -6,6 +6,8 @@
 #include <atomic>
 #include <cmath>
 
+#include "app/inference/session/model_session.hpp"
+#include "app/settings/factor_setting.hpp"
 #include "base/byte_reader.hpp"
 #include "base/flush_denormals.hpp"
 #include "base/local_cache.hpp"
@@ -19,10 +21,8 @@
 #include "federation/client/training/factor_fit.hpp"
 #include "federation/client/training/micro_batch.hpp"
 #include "federation/common/run_settings.hpp"
-#include "inference/session/model_session.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/lora/unit_gradient.hpp"
-#include "settings/factor_setting.hpp"
 
 namespace hippocrypt::app {
 namespace {

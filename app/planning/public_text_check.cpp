@@ -12,10 +12,10 @@
 #include "base/text.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/client/data/note_digest.hpp"
-#include "notes/words.hpp"
 #include "privacy/registry/text_index.hpp"
 #include "task/config/public_text.hpp"
 #include "task/example.hpp"
+#include "task/notes/words.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "app/planning/study_file.hpp"
 #include "hippocrypt/notice.hpp"
-#include "notes/note_file.hpp"
+#include "task/notes/note_file.hpp"
 
 namespace hippocrypt::app {
 

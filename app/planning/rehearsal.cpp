@@ -2,14 +2,14 @@
 
 #include <fmt/format.h>
 
+#include "app/settings/document.hpp"
+#include "app/settings/factor_file.hpp"
+#include "app/settings/load_config.hpp"
+#include "app/settings/shared_settings.hpp"
 #include "base/file.hpp"
 #include "federation/client/data/run_notes.hpp"
 #include "federation/client/state/account_check.hpp"
-#include "notes/option_table.hpp"
-#include "settings/document.hpp"
-#include "settings/factor_file.hpp"
-#include "settings/load_config.hpp"
-#include "settings/shared_settings.hpp"
+#include "task/notes/option_table.hpp"
 
 namespace hippocrypt::app {
 namespace {

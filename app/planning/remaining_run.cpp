@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/records/runs/trained_notes.hpp"
 #include "base/file.hpp"
 #include "federation/client/evaluation/private_evaluator.hpp"
 #include "federation/client/state/durable_rounds.hpp"
@@ -9,7 +10,6 @@
 #include "federation/client/state/step_journal.hpp"
 #include "federation/common/run_name.hpp"
 #include "federation/common/run_record.hpp"
-#include "records/runs/trained_notes.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <set>
 
+#include "app/records/runs/invocation.hpp"
 #include "base/file.hpp"
 #include "base/short_hashes.hpp"
 #include "federation/client/data/run_readings.hpp"
 #include "privacy/registry/account_list.hpp"
 #include "privacy/registry/account_overlap.hpp"
-#include "records/runs/invocation.hpp"
 
 namespace hippocrypt::app {
 namespace {

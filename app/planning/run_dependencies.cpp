@@ -1,9 +1,9 @@
 #include "app/planning/run_dependencies.hpp"
 
+#include "app/inference/pipeline/pipeline_models.hpp"
+#include "app/inference/scoring/count_details.hpp"
+#include "app/inference/session/model_origin.hpp"
 #include "federation/adapter/start_adapter.hpp"
-#include "inference/pipeline/pipeline_models.hpp"
-#include "inference/scoring/count_details.hpp"
-#include "inference/session/model_origin.hpp"
 
 namespace hippocrypt::app {
 

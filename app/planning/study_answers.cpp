@@ -1,10 +1,10 @@
 // Reads what the answers for a new configuration say, together with their settings.
 
 #include "app/planning/study_file.hpp"
+#include "app/settings/document.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
 #include "federation/common/ledger_place.hpp"
-#include "settings/document.hpp"
 #include "task/config/input_template.hpp"
 #include "task/config/task_type.hpp"
 

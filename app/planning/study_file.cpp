@@ -5,6 +5,11 @@
 #include <algorithm>
 
 #include "app/planning/toy_model.hpp"
+#include "app/settings/document.hpp"
+#include "app/settings/factor_setting.hpp"
+#include "app/settings/model_scales.hpp"
+#include "app/settings/recipe.hpp"
+#include "app/settings/run_lookup.hpp"
 #include "base/file.hpp"
 #include "base/plain_name.hpp"
 #include "base/text.hpp"
@@ -15,14 +20,9 @@
 #include "model/files/hub_cache.hpp"
 #include "model/files/model_sample.hpp"
 #include "model/files/open_weights.hpp"
-#include "notes/option_table.hpp"
-#include "settings/document.hpp"
-#include "settings/factor_setting.hpp"
-#include "settings/model_scales.hpp"
-#include "settings/recipe.hpp"
-#include "settings/run_lookup.hpp"
 #include "task/config/input_template.hpp"
 #include "task/config/label_fields.hpp"
+#include "task/notes/option_table.hpp"
 
 namespace hippocrypt::app {
 namespace {

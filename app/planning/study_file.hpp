@@ -6,9 +6,9 @@
 #include <string_view>
 #include <vector>
 
-#include "notes/read_options.hpp"
-#include "settings/setting_keys.hpp"
+#include "app/settings/setting_keys.hpp"
 #include "task/config/task_config.hpp"
+#include "task/notes/read_options.hpp"
 
 namespace hippocrypt::app {
 

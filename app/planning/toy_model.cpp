@@ -5,9 +5,9 @@
 #include <filesystem>
 #include <vector>
 
+#include "app/common/shipped_files.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
-#include "common/shipped_files.hpp"
 #include "model/files/hospital_part.hpp"
 
 namespace hippocrypt::app {

@@ -1,11 +1,11 @@
 #include "app/planning/verdict_forecast.hpp"
 
 #include <fmt/format.h>
-#include "common/quantities.hpp"
+#include "app/common/quantities.hpp"
+#include "app/settings/factor_setting.hpp"
 #include "model/files/hospital_part.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/transformer/kv_cache.hpp"
-#include "settings/factor_setting.hpp"
 
 namespace hippocrypt::app {
 namespace {

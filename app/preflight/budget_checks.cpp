@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
+#include "app/common/quantities.hpp"
+#include "app/inference/scoring/unit_counts.hpp"
 #include "app/planning/remaining_run.hpp"
 #include "app/planning/toy_model.hpp"
-#include "common/quantities.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/ledger_place.hpp"
-#include "inference/scoring/unit_counts.hpp"
 #include "privacy/registry/hospital_account.hpp"
 #include "privacy/statement/spending.hpp"
 

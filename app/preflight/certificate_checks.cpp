@@ -6,9 +6,9 @@
 
 #include "app/provision/show.hpp"
 #include "base/file.hpp"
+#include "base/net/identity/trust_anchor.hpp"
+#include "base/net/provision/key_pair.hpp"
 #include "federation/secagg/client/identity_key.hpp"
-#include "net/identity/trust_anchor.hpp"
-#include "net/provision/key_pair.hpp"
 
 namespace hippocrypt::app {
 namespace {

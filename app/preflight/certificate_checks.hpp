@@ -6,7 +6,7 @@
 
 #include "app/preflight/check.hpp"
 #include "app/provision/expiry.hpp"
-#include "net/identity/identity.hpp"
+#include "base/net/identity/identity.hpp"
 
 namespace hippocrypt::app {
 

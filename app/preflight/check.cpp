@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "common/json_output.hpp"
+#include "app/common/json_output.hpp"
 
 namespace hippocrypt::app {
 namespace {

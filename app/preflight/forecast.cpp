@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/settings/site_config.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/lot_packing.hpp"
@@ -12,7 +13,6 @@
 #include "federation/plan/server_traffic.hpp"
 #include "federation/server/product_server.hpp"
 #include "model/files/open_weights.hpp"
-#include "settings/site_config.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <cmath>
 
+#include "app/common/quantities.hpp"
 #include "app/provision/show.hpp"
-#include "common/quantities.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "app/preflight/check.hpp"
-#include "net/link/endpoints.hpp"
-#include "net/probe/line_probe.hpp"
+#include "base/net/link/endpoints.hpp"
+#include "base/net/probe/line_probe.hpp"
 
 namespace hippocrypt::app {
 

@@ -9,9 +9,9 @@
 #include <cerrno>
 #include <cstring>
 
+#include "app/common/quantities.hpp"
 #include "base/descriptor.hpp"
 #include "base/folder_entries.hpp"
-#include "common/quantities.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -1,6 +1,6 @@
 #include "app/preflight/model_checks.hpp"
 
-#include "protocol/core/messages.hpp"
+#include "federation/protocol/core/messages.hpp"
 
 namespace hippocrypt::app {
 namespace {

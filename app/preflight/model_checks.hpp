@@ -5,11 +5,11 @@
 #include <string>
 
 #include "app/preflight/check.hpp"
+#include "base/net/probe/line_probe.hpp"
 #include "base/sha256.hpp"
 #include "base/shared_bytes.hpp"
 #include "federation/common/federation_config.hpp"
 #include "model/core/config.hpp"
-#include "net/probe/line_probe.hpp"
 
 namespace hippocrypt::app {
 

@@ -8,6 +8,7 @@
 
 #include "actors/processes/members.hpp"
 #include "actors/processes/roster_consent.hpp"
+#include "app/inference/scoring/count_details.hpp"
 #include "app/planning/head_plan.hpp"
 #include "app/planning/placement/local_layers.hpp"
 #include "app/planning/placement/server_probe.hpp"
@@ -19,6 +20,9 @@
 #include "app/preflight/line_checks.hpp"
 #include "app/preflight/machine_checks.hpp"
 #include "app/preflight/model_checks.hpp"
+#include "app/settings/network/site_endpoints.hpp"
+#include "app/settings/network/status_request.hpp"
+#include "app/settings/site_config.hpp"
 #include "base/file_lock.hpp"
 #include "base/machine_limits.hpp"
 #include "base/notice_texts.hpp"
@@ -33,13 +37,9 @@
 #include "federation/common/federation_config.hpp"
 #include "federation/common/site_messages.hpp"
 #include "federation/server/product_server.hpp"
-#include "inference/scoring/count_details.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/source/open_model.hpp"
-#include "notes/case_report.hpp"
-#include "settings/network/site_endpoints.hpp"
-#include "settings/network/status_request.hpp"
-#include "settings/site_config.hpp"
+#include "task/notes/case_report.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -5,9 +5,9 @@
 
 #include "app/preflight/check.hpp"
 #include "app/provision/expiry.hpp"
+#include "base/net/probe/line_probe.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/site_config.hpp"
-#include "net/probe/line_probe.hpp"
 #include "privacy/statement/dependencies.hpp"
 
 namespace hippocrypt::app {

@@ -5,10 +5,10 @@
 #include <algorithm>
 
 #include "base/file.hpp"
+#include "base/net/identity/trust_anchor.hpp"
+#include "base/net/identity/x509.hpp"
+#include "base/net/provision/authority.hpp"
 #include "base/text_table.hpp"
-#include "net/identity/trust_anchor.hpp"
-#include "net/identity/x509.hpp"
-#include "net/provision/authority.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "app/provision/expiry.hpp"
+#include "base/net/identity/certificate.hpp"
 #include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
-#include "net/identity/certificate.hpp"
 
 namespace hippocrypt::app {
 

@@ -1,8 +1,8 @@
 #include "app/provision/site_request.hpp"
 
 #include "base/file.hpp"
+#include "base/net/provision/request.hpp"
 #include "federation/secagg/client/identity_key.hpp"
-#include "net/provision/request.hpp"
 
 namespace hippocrypt::app {
 namespace {

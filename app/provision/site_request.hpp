@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "base/net/identity/identity.hpp"
 #include "base/random.hpp"
 #include "hippocrypt/result.hpp"
-#include "net/identity/identity.hpp"
 
 namespace hippocrypt::app {
 

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "app/planning/study_file.hpp"
+#include "base/net/link/place.hpp"
 #include "hippocrypt/result.hpp"
-#include "net/link/place.hpp"
 
 namespace hippocrypt::app {
 

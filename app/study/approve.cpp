@@ -5,10 +5,10 @@
 #include <algorithm>
 
 #include "app/provision/show.hpp"
+#include "app/settings/site_config.hpp"
 #include "base/file.hpp"
-#include "net/identity/signature.hpp"
-#include "net/link/place.hpp"
-#include "settings/site_config.hpp"
+#include "base/net/identity/signature.hpp"
+#include "base/net/link/place.hpp"
 
 namespace hippocrypt::app {
 

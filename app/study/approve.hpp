@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "app/study/invite.hpp"
+#include "base/net/provision/authority.hpp"
 #include "federation/common/site_config.hpp"
-#include "net/provision/authority.hpp"
 
 namespace hippocrypt::app {
 

@@ -11,14 +11,14 @@
 #include "app/planning/public_factor.hpp"
 #include "app/provision/site_request.hpp"
 #include "app/provision/site_text.hpp"
+#include "app/settings/load_config.hpp"
+#include "app/settings/planned_count.hpp"
+#include "app/settings/site_config.hpp"
 #include "base/file.hpp"
+#include "base/net/provision/authority.hpp"
 #include "base/plain_name.hpp"
 #include "federation/common/run_name.hpp"
 #include "federation/common/run_settings.hpp"
-#include "net/provision/authority.hpp"
-#include "settings/load_config.hpp"
-#include "settings/planned_count.hpp"
-#include "settings/site_config.hpp"
 
 namespace hippocrypt::app {
 namespace {

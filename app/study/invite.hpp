@@ -4,10 +4,10 @@
 #include <optional>
 
 #include "app/planning/study_file.hpp"
+#include "app/settings/shared_settings.hpp"
 #include "app/study/study_files.hpp"
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/notice.hpp"
-#include "settings/shared_settings.hpp"
 
 namespace hippocrypt::app {
 

@@ -7,7 +7,11 @@
 #include <map>
 
 #include "app/planning/public_text_check.hpp"
+#include "app/settings/load_config.hpp"
+#include "app/settings/run_lookup.hpp"
+#include "app/settings/site_config.hpp"
 #include "base/folder_entries.hpp"
+#include "clinical/heads/names/name_table.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/adapter/planned_bound.hpp"
 #include "federation/common/ledger_place.hpp"
@@ -15,12 +19,8 @@
 #include "federation/common/run_record.hpp"
 #include "federation/common/settings/row.hpp"
 #include "model/files/open_weights.hpp"
-#include "settings/load_config.hpp"
-#include "settings/run_lookup.hpp"
-#include "settings/site_config.hpp"
 #include "task/config/label_changes.hpp"
 #include "task/config/name_layout.hpp"
-#include "task/names/name_table.hpp"
 
 namespace hippocrypt::app {
 namespace {

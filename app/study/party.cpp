@@ -5,10 +5,10 @@
 #include "app/provision/show.hpp"
 #include "app/provision/site_request.hpp"
 #include "app/provision/site_text.hpp"
+#include "app/settings/site_config.hpp"
 #include "base/file.hpp"
+#include "base/net/identity/signature.hpp"
 #include "base/plain_name.hpp"
-#include "net/identity/signature.hpp"
-#include "settings/site_config.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <optional>
 
+#include "app/settings/document.hpp"
 #include "app/study/study_files.hpp"
 #include "federation/common/site_config.hpp"
-#include "settings/document.hpp"
 
 namespace hippocrypt::app {
 

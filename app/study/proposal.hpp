@@ -5,11 +5,11 @@
 #include "actors/processes/study_status.hpp"
 #include "app/planning/study_file.hpp"
 #include "app/preflight/check.hpp"
+#include "app/settings/shared_settings.hpp"
 #include "app/study/party.hpp"
 #include "federation/common/federation_config.hpp"
 #include "privacy/statement/dependencies.hpp"
 #include "privacy/statement/spending.hpp"
-#include "settings/shared_settings.hpp"
 
 namespace hippocrypt::app {
 

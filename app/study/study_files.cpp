@@ -6,11 +6,11 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
+#include "app/settings/config_text.hpp"
 #include "base/file.hpp"
+#include "base/net/identity/signature.hpp"
 #include "base/utf8.hpp"
 #include "federation/common/versioned_json.hpp"
-#include "net/identity/signature.hpp"
-#include "settings/config_text.hpp"
 
 namespace hippocrypt::app {
 

@@ -7,8 +7,8 @@
 #include <variant>
 
 #include "app/provision/expiry.hpp"
-#include "net/identity/trust_anchor.hpp"
-#include "net/provision/request.hpp"
+#include "base/net/identity/trust_anchor.hpp"
+#include "base/net/provision/request.hpp"
 
 namespace hippocrypt::app {
 

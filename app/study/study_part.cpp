@@ -1,11 +1,11 @@
 #include "app/study/study_part.hpp"
 
 #include "app/planning/placement/local_layers.hpp"
+#include "app/settings/load_config.hpp"
+#include "app/settings/shared_settings.hpp"
 #include "app/study/invite.hpp"
 #include "federation/common/settings/row.hpp"
 #include "model/files/open_weights.hpp"
-#include "settings/load_config.hpp"
-#include "settings/shared_settings.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "common/quantities.hpp"
+#include "app/common/quantities.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "federation/common/run_record.hpp"
 #include "privacy/ledger/cohort_rows.hpp"

@@ -9,6 +9,7 @@
 
 #include "app/planning/remaining_run.hpp"
 #include "app/planning/toy_model.hpp"
+#include "app/records/runs/trained_notes.hpp"
 #include "app/training/account_limits.hpp"
 #include "app/training/begun_patients.hpp"
 #include "app/training/peft_notice.hpp"
@@ -20,9 +21,8 @@
 #include "federation/common/config_warnings.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "model/files/model_sample.hpp"
-#include "notes/report_warnings.hpp"
 #include "privacy/registry/overlap_record.hpp"
-#include "records/runs/trained_notes.hpp"
+#include "task/notes/report_warnings.hpp"
 
 namespace hippocrypt::app {
 namespace {

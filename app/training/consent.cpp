@@ -5,6 +5,9 @@
 #include <cmath>
 
 #include "app/planning/run_dependencies.hpp"
+#include "app/settings/load_config.hpp"
+#include "app/settings/planned_count.hpp"
+#include "app/settings/shared_settings.hpp"
 #include "base/file.hpp"
 #include "base/sha256.hpp"
 #include "federation/adapter/adapter_output.hpp"
@@ -12,9 +15,6 @@
 #include "federation/common/versioned_json.hpp"
 #include "federation/plan/budget_forecast.hpp"
 #include "privacy/statement/wording.hpp"
-#include "settings/load_config.hpp"
-#include "settings/planned_count.hpp"
-#include "settings/shared_settings.hpp"
 
 namespace hippocrypt::app {
 namespace {

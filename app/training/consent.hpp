@@ -1,10 +1,10 @@
 #pragma once
 // Holds a hospital's run to the figures in the terms that it has accepted.
 
+#include "app/settings/document.hpp"
 #include "app/training/before_charging.hpp"
 #include "federation/common/site_config.hpp"
 #include "privacy/statement/spending.hpp"
-#include "settings/document.hpp"
 
 namespace hippocrypt::app {
 

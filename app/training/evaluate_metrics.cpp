@@ -5,10 +5,10 @@
 #include <cmath>
 #include <set>
 
+#include "app/inference/session/model_flags.hpp"
 #include "base/guarded_call.hpp"
 #include "hippocrypt/model.hpp"
-#include "inference/session/model_flags.hpp"
-#include "notes/prompt_pair.hpp"
+#include "task/notes/prompt_pair.hpp"
 
 namespace hippocrypt::app {
 namespace {

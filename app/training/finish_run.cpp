@@ -5,18 +5,18 @@
 #include <algorithm>
 
 #include "actors/run_observer.hpp"
+#include "app/inference/session/adapter_source.hpp"
+#include "app/inference/session/run_checkpoint.hpp"
+#include "app/records/report/reported_view.hpp"
+#include "app/records/result/result_files.hpp"
+#include "app/records/runs/invocation.hpp"
+#include "app/records/runs/run_summary.hpp"
 #include "federation/adapter/early_end.hpp"
 #include "federation/adapter/reported_run.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
 #include "federation/client/state/step_journal.hpp"
-#include "inference/session/adapter_source.hpp"
-#include "inference/session/run_checkpoint.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/open_weights.hpp"
-#include "records/report/reported_view.hpp"
-#include "records/result/result_files.hpp"
-#include "records/runs/invocation.hpp"
-#include "records/runs/run_summary.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "app/planning/verdict_forecast.hpp"
 #include "base/sha256.hpp"
-#include "task/labels/cases.hpp"
+#include "clinical/classification/cases.hpp"
 #include "task/task.hpp"
 
 namespace hippocrypt::app {

@@ -7,7 +7,7 @@
 
 #include "federation/client/data/run_notes.hpp"
 #include "model/tokenizer/tokenizer.hpp"
-#include "notes/note.hpp"
+#include "task/notes/note.hpp"
 #include "task/task_model.hpp"
 
 namespace hippocrypt::app {

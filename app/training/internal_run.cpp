@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "app/records/runs/trained_notes.hpp"
 #include "base/file.hpp"
 #include "base/plain_name.hpp"
 #include "federation/adapter/adapter_factory.hpp"
@@ -10,7 +11,6 @@
 #include "federation/common/ledger_place.hpp"
 #include "privacy/registry/overlap_record.hpp"
 #include "privacy/registry/registry_file.hpp"
-#include "records/runs/trained_notes.hpp"
 
 namespace hippocrypt::app {
 namespace {

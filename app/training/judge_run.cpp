@@ -6,17 +6,17 @@
 #include <map>
 #include <optional>
 
+#include "app/common/without_exceptions.hpp"
+#include "app/inference/scoring/error_list.hpp"
+#include "app/inference/scoring/evaluation.hpp"
 #include "app/planning/verdict_forecast.hpp"
+#include "app/records/runs/verdict.hpp"
 #include "app/training/heldout_sample.hpp"
 #include "app/training/likely_cause.hpp"
 #include "base/allocation.hpp"
 #include "base/text_table.hpp"
-#include "common/without_exceptions.hpp"
-#include "inference/scoring/error_list.hpp"
-#include "inference/scoring/evaluation.hpp"
 #include "model/files/hospital_part.hpp"
 #include "model/transformer/prompt_store.hpp"
-#include "records/runs/verdict.hpp"
 #include "task/scoring/loss_judgement.hpp"
 
 namespace hippocrypt::app {

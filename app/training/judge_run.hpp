@@ -5,9 +5,9 @@
 #include <span>
 
 #include "actors/run_folder.hpp"
+#include "app/inference/scoring/starting_model.hpp"
 #include "app/training/run_channel.hpp"
 #include "federation/client/hospital_resources.hpp"
-#include "inference/scoring/starting_model.hpp"
 
 namespace hippocrypt::app {
 

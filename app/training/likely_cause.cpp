@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "app/planning/noise_advice.hpp"
+#include "app/records/runs/run_result.hpp"
 #include "base/file.hpp"
-#include "records/runs/run_result.hpp"
 
 namespace hippocrypt::app {
 namespace {

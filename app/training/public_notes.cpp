@@ -4,14 +4,14 @@
 
 #include <algorithm>
 
+#include "app/records/runs/trained_notes.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/common/ledger_place.hpp"
-#include "notes/origin_marks.hpp"
 #include "privacy/registry/overlap_record.hpp"
 #include "privacy/registry/tag_store.hpp"
-#include "records/runs/trained_notes.hpp"
+#include "task/notes/origin_marks.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -1,8 +1,8 @@
 #include "app/training/refusal_cause.hpp"
 
-#include "records/runs/run_summary.hpp"
-#include "settings/network/status_request.hpp"
-#include "settings/run_lookup.hpp"
+#include "app/records/runs/run_summary.hpp"
+#include "app/settings/network/status_request.hpp"
+#include "app/settings/run_lookup.hpp"
 
 namespace hippocrypt::app {
 

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "app/common/stop_request.hpp"
 #include "app/training/run_monitor.hpp"
-#include "common/stop_request.hpp"
 #include "federation/report/metrics_event.hpp"
 #include "hippocrypt/run_options.hpp"
 

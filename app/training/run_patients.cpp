@@ -3,11 +3,11 @@
 #include <fmt/core.h>
 
 #include "app/planning/public_text_check.hpp"
+#include "app/records/runs/trained_notes.hpp"
 #include "app/training/begun_patients.hpp"
 #include "base/folder_entries.hpp"
 #include "federation/client/data/withdrawn_patients.hpp"
 #include "federation/common/ledger_place.hpp"
-#include "records/runs/trained_notes.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -5,11 +5,11 @@
 #include <algorithm>
 
 #include "app/planning/remaining_run.hpp"
+#include "app/records/runs/trained_notes.hpp"
 #include "base/text_table.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "federation/common/run_record.hpp"
 #include "privacy/statement/spending.hpp"
-#include "records/runs/trained_notes.hpp"
 
 namespace hippocrypt::app {
 namespace {

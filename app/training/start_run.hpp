@@ -6,11 +6,11 @@
 #include <optional>
 
 #include "actors/run_folder.hpp"
+#include "app/records/runs/invocation.hpp"
 #include "federation/client/data/run_notes.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/site_config.hpp"
 #include "hippocrypt/run_options.hpp"
-#include "records/runs/invocation.hpp"
 #include "task/sequences/token_memo.hpp"
 
 namespace hippocrypt::app {

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "app/records/runs/run_summary.hpp"
 #include "base/file.hpp"
 #include "federation/client/backend/run_model.hpp"
 #include "federation/client/data/task_windows.hpp"
 #include "federation/client/data/text_beginning.hpp"
-#include "records/runs/run_summary.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -1,10 +1,10 @@
 #pragma once
 
-#include "notes/note_file.hpp"
+#include "task/notes/note_file.hpp"
 
 namespace hippocrypt::app {
 
-/// Is the TrainFold of inference/review/review_options.hpp. Errors: those of start_run.
+/// Is the TrainFold of app/inference/review/review_options.hpp. Errors: those of start_run.
 Result<std::filesystem::path> train_fold(const std::filesystem::path& run, notes::NoteFile notes,
                                          const std::filesystem::path& scratch);
 

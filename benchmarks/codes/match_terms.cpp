@@ -5,7 +5,7 @@
 #include <fstream>
 #include <iostream>
 
-#include "task/codes/terminology.hpp"
+#include "clinical/terms/terminology.hpp"
 
 int main(int count, char** words) {  // NOLINT(bugprone-exception-escape)
   const auto fail = [](const std::string& why) {

@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
+#include "app/inference/weights/adapter_export.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/dtype_flag.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/support/output.hpp"
-#include "inference/weights/adapter_export.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -7,7 +7,7 @@
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
-#include "notes/synth/synthesize.hpp"
+#include "task/notes/synth/synthesize.hpp"
 
 namespace hippocrypt::cli {
 namespace {

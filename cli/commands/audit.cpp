@@ -5,12 +5,12 @@
 
 #include "app/audit/device_audit.hpp"
 #include "app/audit/run_audit.hpp"
+#include "app/common/interrupt.hpp"
 #include "app/compare/memorisation.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
-#include "common/interrupt.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -10,23 +10,23 @@
 #include <optional>
 #include <thread>
 
+#include "app/common/text_wrap.hpp"
+#include "app/records/plot/cairo_plot.hpp"
+#include "app/records/plot/terminal_plot.hpp"
+#include "app/records/report/reported_view.hpp"
+#include "app/records/runs/budget_curves.hpp"
+#include "app/records/runs/forward_accounts.hpp"
+#include "app/records/runs/run_budgets.hpp"
+#include "app/records/runs/run_summary.hpp"
+#include "app/settings/run_lookup.hpp"
 #include "cli/commands/budget.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
-#include "common/text_wrap.hpp"
 #include "federation/adapter/statement_json.hpp"
 #include "federation/client/state/ledger_statement.hpp"
 #include "privacy/statement/wording.hpp"
-#include "records/plot/cairo_plot.hpp"
-#include "records/plot/terminal_plot.hpp"
-#include "records/report/reported_view.hpp"
-#include "records/runs/budget_curves.hpp"
-#include "records/runs/forward_accounts.hpp"
-#include "records/runs/run_budgets.hpp"
-#include "records/runs/run_summary.hpp"
-#include "settings/run_lookup.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "app/records/runs/run_budgets.hpp"
 #include "cli/support/app_names.hpp"
 #include "hippocrypt/result.hpp"
 #include "privacy/statement/statement.hpp"
-#include "records/runs/run_budgets.hpp"
 
 namespace hippocrypt::cli {
 

@@ -4,17 +4,17 @@
 
 #include <nlohmann/json.hpp>
 
+#include "app/common/quantities.hpp"
+#include "app/records/runs/account_history.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/budget.hpp"
 #include "cli/support/output.hpp"
-#include "common/quantities.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "federation/plan/budget_forecast.hpp"
 #include "privacy/registry/account_overlap.hpp"
 #include "privacy/statement/collusion_wording.hpp"
 #include "privacy/statement/spending.hpp"
 #include "privacy/statement/wording.hpp"
-#include "records/runs/account_history.hpp"
 
 namespace hippocrypt::cli {
 namespace {

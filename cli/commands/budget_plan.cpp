@@ -6,10 +6,10 @@
 #include <limits>
 #include <nlohmann/json.hpp>
 
+#include "app/common/quantities.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/budget.hpp"
 #include "cli/support/output.hpp"
-#include "common/quantities.hpp"
 #include "privacy/accounting/amplification.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
 #include "privacy/accounting/calibration.hpp"

@@ -8,14 +8,14 @@
 #include <map>
 #include <set>
 
+#include "app/common/quantities.hpp"
+#include "app/common/text_wrap.hpp"
 #include "base/bytes.hpp"
 #include "base/notice_texts.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/budget.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/version.hpp"
-#include "common/quantities.hpp"
-#include "common/text_wrap.hpp"
 #include "federation/adapter/statement_json.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "privacy/accounting/amplification.hpp"

@@ -6,6 +6,8 @@
 #include <fstream>
 #include <iostream>
 
+#include "app/common/shipped_files.hpp"
+#include "app/inference/text/note_tokens.hpp"
 #include "base/file.hpp"
 #include "base/text.hpp"
 #include "cli/commands/commands.hpp"
@@ -13,12 +15,10 @@
 #include "cli/support/note_flags.hpp"
 #include "cli/support/notices.hpp"
 #include "cli/support/standard_output.hpp"
-#include "common/shipped_files.hpp"
-#include "inference/text/note_tokens.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
-#include "notes/note_file.hpp"
-#include "notes/report_warnings.hpp"
 #include "privacy/token_cipher/cipher_key.hpp"
+#include "task/notes/note_file.hpp"
+#include "task/notes/report_warnings.hpp"
 
 namespace hippocrypt::cli {
 namespace {

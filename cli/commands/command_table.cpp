@@ -4,6 +4,8 @@
 #include <array>
 #include <string_view>
 
+#include "app/common/interrupt.hpp"
+#include "app/common/shipped_files.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/console/worker/worker.hpp"
@@ -12,8 +14,6 @@
 #include "cli/support/help.hpp"
 #include "cli/support/program.hpp"
 #include "cli/support/version.hpp"
-#include "common/interrupt.hpp"
-#include "common/shipped_files.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -5,9 +5,9 @@
 #include <memory>
 #include <string>
 
+#include "app/common/shipped_files.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/help.hpp"
-#include "common/shipped_files.hpp"
 
 namespace hippocrypt::cli {
 namespace {

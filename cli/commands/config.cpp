@@ -5,14 +5,14 @@
 #include <iostream>
 #include <memory>
 
+#include "app/common/shipped_files.hpp"
+#include "app/common/text_wrap.hpp"
+#include "app/settings/reference.hpp"
+#include "app/settings/schema.hpp"
+#include "app/settings/suggest.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
-#include "common/shipped_files.hpp"
-#include "common/text_wrap.hpp"
-#include "settings/reference.hpp"
-#include "settings/schema.hpp"
-#include "settings/suggest.hpp"
 
 namespace hippocrypt::cli {
 namespace {

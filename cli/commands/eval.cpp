@@ -8,6 +8,11 @@
 #include <optional>
 #include <utility>
 
+#include "app/common/interrupt.hpp"
+#include "app/inference/session/adapter_source.hpp"
+#include "app/inference/session/model_session.hpp"
+#include "app/inference/session/trained_columns.hpp"
+#include "app/inference/text/text_scores.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
@@ -17,12 +22,7 @@
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
-#include "common/interrupt.hpp"
 #include "hippocrypt/model.hpp"
-#include "inference/session/adapter_source.hpp"
-#include "inference/session/model_session.hpp"
-#include "inference/session/trained_columns.hpp"
-#include "inference/text/text_scores.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/inference/choice.hpp"
 #include "model/inference/confidence.hpp"

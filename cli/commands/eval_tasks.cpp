@@ -4,6 +4,9 @@
 #include <memory>
 #include <sstream>
 
+#include "app/inference/scoring/evaluation.hpp"
+#include "app/inference/session/trained_columns.hpp"
+#include "app/inference/writers/table_format.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
@@ -12,9 +15,6 @@
 #include "cli/support/note_flags.hpp"
 #include "cli/support/notices.hpp"
 #include "cli/support/output.hpp"
-#include "inference/scoring/evaluation.hpp"
-#include "inference/session/trained_columns.hpp"
-#include "inference/writers/table_format.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -5,16 +5,16 @@
 #include <iostream>
 #include <stop_token>
 
+#include "app/common/text_wrap.hpp"
+#include "app/records/report/reported_view.hpp"
+#include "app/records/runs/brief_summary.hpp"
+#include "app/records/runs/run_result.hpp"
+#include "app/settings/run_lookup.hpp"
 #include "app/training/finish_run.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/notices.hpp"
 #include "cli/support/output.hpp"
-#include "common/text_wrap.hpp"
 #include "hippocrypt/run.hpp"
-#include "records/report/reported_view.hpp"
-#include "records/runs/brief_summary.hpp"
-#include "records/runs/run_result.hpp"
-#include "settings/run_lookup.hpp"
 
 namespace hippocrypt::cli {
 namespace {

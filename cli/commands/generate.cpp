@@ -8,6 +8,9 @@
 #include <mutex>
 #include <optional>
 
+#include "app/common/interrupt.hpp"
+#include "app/inference/session/adapter_source.hpp"
+#include "app/inference/text/conversation.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/decoding_flags.hpp"
@@ -17,13 +20,10 @@
 #include "cli/support/line_reader.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
-#include "common/interrupt.hpp"
 #include "hippocrypt/model.hpp"
-#include "inference/session/adapter_source.hpp"
-#include "inference/text/conversation.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/inference/json_schema.hpp"
-#include "notes/origin_marks.hpp"
+#include "task/notes/origin_marks.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -5,17 +5,17 @@
 #include <algorithm>
 #include <iostream>
 
+#include "app/common/shipped_files.hpp"
 #include "app/planning/model_advice.hpp"
+#include "app/settings/run_lookup.hpp"
 #include "cli/commands/task_commands.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/terminal_user.hpp"
-#include "common/shipped_files.hpp"
+#include "clinical/heads/names/name_table.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "model/files/open_weights.hpp"
-#include "settings/run_lookup.hpp"
 #include "task/config/task_type.hpp"
-#include "task/names/name_table.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -4,11 +4,11 @@
 
 #include "app/planning/example_file.hpp"
 #include "app/planning/public_text_check.hpp"
+#include "app/settings/suggest.hpp"
 #include "cli/commands/init_answers.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/terminal_user.hpp"
 #include "model/files/open_weights.hpp"
-#include "settings/suggest.hpp"
 #include "task/config/prompt_examples.hpp"
 #include "task/config/task_type.hpp"
 

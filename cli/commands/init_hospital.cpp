@@ -5,18 +5,18 @@
 #include <algorithm>
 #include <iostream>
 
+#include "app/common/quantities.hpp"
+#include "app/settings/suggest.hpp"
 #include "app/training/account_limits.hpp"
 #include "base/plain_name.hpp"
 #include "cli/support/app_names.hpp"
 #include "cli/support/notices.hpp"
 #include "cli/support/terminal_user.hpp"
-#include "common/quantities.hpp"
 #include "federation/client/state/account_check.hpp"
-#include "notes/reading/containers/unwrap.hpp"
 #include "privacy/registry/account_list.hpp"
 #include "privacy/registry/registry_file.hpp"
 #include "privacy/statement/spending.hpp"
-#include "settings/suggest.hpp"
+#include "task/notes/reading/containers/unwrap.hpp"
 
 namespace hippocrypt::cli {
 namespace {

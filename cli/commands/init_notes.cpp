@@ -4,16 +4,16 @@
 
 #include <iostream>
 
-#include "cli/commands/init_cases.hpp"
 #include "cli/commands/init_party.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/terminal_user.hpp"
-#include "notes/reading/field_names.hpp"
-#include "notes/reading/fields.hpp"
-#include "notes/reading/pair_notices.hpp"
-#include "notes/report_warnings.hpp"
-#include "notes/same_input.hpp"
-#include "notes/suggestions.hpp"
+#include "clinical/commands/init_cases.hpp"
+#include "task/notes/reading/field_names.hpp"
+#include "task/notes/reading/fields.hpp"
+#include "task/notes/reading/pair_notices.hpp"
+#include "task/notes/report_warnings.hpp"
+#include "task/notes/same_input.hpp"
+#include "task/notes/suggestions.hpp"
 
 namespace hippocrypt::cli {
 namespace {

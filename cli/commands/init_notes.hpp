@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "app/planning/study_file.hpp"
-#include "cli/commands/init_terms.hpp"
 #include "cli/support/app_names.hpp"
+#include "clinical/commands/init_terms.hpp"
 #include "task/survey.hpp"
 
 namespace hippocrypt::cli {

@@ -1,8 +1,8 @@
 #include "cli/commands/init_partition.hpp"
 
+#include "app/common/text_wrap.hpp"
 #include "cli/commands/init_report.hpp"
 #include "cli/support/output.hpp"
-#include "common/text_wrap.hpp"
 #include "federation/client/data/run_notes.hpp"
 #include "federation/common/settings/tables.hpp"
 

@@ -9,9 +9,9 @@
 #include "app/planning/learning_advice.hpp"
 #include "app/planning/model_advice.hpp"
 #include "app/planning/prompt_format.hpp"
-#include "cli/commands/init_labels.hpp"
 #include "cli/commands/init_pairs.hpp"
 #include "cli/support/output.hpp"
+#include "clinical/commands/init_labels.hpp"
 #include "privacy/statement/clauses.hpp"
 
 namespace hippocrypt::cli {

@@ -5,14 +5,14 @@
 #include <algorithm>
 
 #include "app/planning/inherited_reading.hpp"
+#include "app/records/runs/invocation.hpp"
+#include "app/settings/run_lookup.hpp"
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "base/utf8.hpp"
 #include "cli/support/notices.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "privacy/registry/registry_file.hpp"
-#include "records/runs/invocation.hpp"
-#include "settings/run_lookup.hpp"
 #include "task/config/label_changes.hpp"
 #include "task/config/task_type.hpp"
 

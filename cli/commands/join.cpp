@@ -5,19 +5,19 @@
 #include <iostream>
 #include <memory>
 
+#include "app/common/interrupt.hpp"
+#include "app/inference/session/adapter_source.hpp"
 #include "app/preflight/site_preflight.hpp"
+#include "app/records/runs/brief_summary.hpp"
+#include "app/records/runs/invocation.hpp"
+#include "app/records/runs/run_result.hpp"
+#include "app/records/runs/run_summary.hpp"
+#include "app/settings/site_config.hpp"
 #include "app/study/party.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/run_terminal.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/service.hpp"
-#include "common/interrupt.hpp"
-#include "inference/session/adapter_source.hpp"
-#include "records/runs/brief_summary.hpp"
-#include "records/runs/invocation.hpp"
-#include "records/runs/run_result.hpp"
-#include "records/runs/run_summary.hpp"
-#include "settings/site_config.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -13,24 +13,24 @@
 #include <string_view>
 #include <vector>
 
+#include "app/common/quantities.hpp"
+#include "app/inference/writers/table_format.hpp"
 #include "app/patients/recognition.hpp"
+#include "app/records/runs/ledger_target.hpp"
+#include "app/settings/run_lookup.hpp"
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "base/utf8.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/standard_output.hpp"
-#include "common/quantities.hpp"
 #include "federation/common/collusion_fields.hpp"
-#include "inference/writers/table_format.hpp"
 #include "privacy/ledger/cohort_rows.hpp"
 #include "privacy/ledger/guarantee.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
 #include "privacy/statement/collusion_wording.hpp"
 #include "privacy/statement/spending.hpp"
-#include "records/runs/ledger_target.hpp"
-#include "settings/run_lookup.hpp"
 
 namespace hippocrypt::cli {
 namespace {

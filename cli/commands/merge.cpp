@@ -2,13 +2,13 @@
 
 #include <fmt/format.h>
 
+#include "app/common/interrupt.hpp"
+#include "app/inference/weights/adapter_export.hpp"
 #include "base/text.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/dtype_flag.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/support/output.hpp"
-#include "common/interrupt.hpp"
-#include "inference/weights/adapter_export.hpp"
 
 namespace hippocrypt::cli {
 namespace {

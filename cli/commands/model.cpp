@@ -5,7 +5,12 @@
 
 #include <iostream>
 
+#include "app/common/interrupt.hpp"
+#include "app/common/quantities.hpp"
 #include "app/hub/download.hpp"
+#include "app/inference/weights/activation_magnitudes.hpp"
+#include "app/inference/weights/hospital_part.hpp"
+#include "app/inference/weights/model_inspect.hpp"
 #include "app/study/study_part.hpp"
 #include "base/owner_only.hpp"
 #include "base/parallel.hpp"
@@ -16,19 +21,14 @@
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
-#include "common/interrupt.hpp"
-#include "common/quantities.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/backend/own_check_key.hpp"
-#include "inference/weights/activation_magnitudes.hpp"
-#include "inference/weights/hospital_part.hpp"
-#include "inference/weights/model_inspect.hpp"
+#include "federation/protocol/client/check_key_file.hpp"
 #include "model/files/home_blocks.hpp"
 #include "model/linear/composed_weights.hpp"
 #include "model/linear/smoothing.hpp"
 #include "model/source/write_model.hpp"
-#include "protocol/client/check_key_file.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -1,8 +1,8 @@
 #include "cli/commands/model_flags.hpp"
 
+#include "app/inference/session/adapter_source.hpp"
 #include "cli/support/flags.hpp"
 #include "federation/common/engine_config.hpp"
-#include "inference/session/adapter_source.hpp"
 
 namespace hippocrypt::cli {
 namespace {

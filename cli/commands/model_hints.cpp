@@ -3,6 +3,7 @@
 #include <ctime>
 #include <iostream>
 
+#include "app/common/quantities.hpp"
 #include "app/hub/stored_hints.hpp"
 #include "base/file.hpp"
 #include "base/local_cache.hpp"
@@ -10,7 +11,6 @@
 #include "cli/commands/commands.hpp"
 #include "cli/support/flags.hpp"
 #include "cli/support/output.hpp"
-#include "common/quantities.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <iostream>
 
+#include "app/inference/writers/table_format.hpp"
 #include "base/utf8.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/flags.hpp"
@@ -14,12 +15,11 @@
 #include "cli/support/output.hpp"
 #include "cli/support/standard_output.hpp"
 #include "federation/common/federation_config.hpp"
-#include "inference/writers/table_format.hpp"
-#include "notes/case_lines.hpp"
-#include "notes/case_report.hpp"
-#include "notes/note_file.hpp"
-#include "notes/report_warnings.hpp"
-#include "notes/suggestions.hpp"
+#include "task/notes/case_lines.hpp"
+#include "task/notes/case_report.hpp"
+#include "task/notes/note_file.hpp"
+#include "task/notes/report_warnings.hpp"
+#include "task/notes/suggestions.hpp"
 
 namespace hippocrypt::cli {
 namespace {

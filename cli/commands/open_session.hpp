@@ -3,9 +3,9 @@
 
 #include <memory>
 
+#include "app/common/interrupt.hpp"
+#include "app/inference/pipeline/pipeline_models.hpp"
 #include "cli/support/progress.hpp"
-#include "common/interrupt.hpp"
-#include "inference/pipeline/pipeline_models.hpp"
 
 namespace hippocrypt::cli {
 

@@ -2,10 +2,10 @@
 
 #include <iostream>
 
+#include "app/settings/site_config.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/progress.hpp"
 #include "hippocrypt/plan.hpp"
-#include "settings/site_config.hpp"
 
 namespace hippocrypt::cli {
 namespace {

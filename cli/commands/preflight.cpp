@@ -2,9 +2,9 @@
 
 #include "app/planning/placement/choice.hpp"
 #include "app/preflight/site_preflight.hpp"
+#include "app/settings/site_config.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
-#include "settings/site_config.hpp"
 
 namespace hippocrypt::cli {
 namespace {

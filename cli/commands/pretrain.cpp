@@ -17,8 +17,8 @@
 #include "model/tokenizer/tokenizer_json.hpp"
 #include "model/training/pretrain.hpp"
 #include "model/transformer/transformer.hpp"
-#include "notes/note_file.hpp"
-#include "notes/prompt_pair.hpp"
+#include "task/notes/note_file.hpp"
+#include "task/notes/prompt_pair.hpp"
 
 namespace hippocrypt::cli {
 namespace {

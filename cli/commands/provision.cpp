@@ -10,10 +10,10 @@
 #include "app/provision/show.hpp"
 #include "app/provision/site_request.hpp"
 #include "base/file.hpp"
+#include "base/net/provision/authority.hpp"
 #include "base/random.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
-#include "net/provision/authority.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -1,10 +1,10 @@
 #include "cli/commands/read_input.hpp"
 
+#include "app/inference/session/model_origin.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/notices.hpp"
 #include "federation/client/state/account_check.hpp"
-#include "inference/session/model_origin.hpp"
-#include "notes/report_warnings.hpp"
+#include "task/notes/report_warnings.hpp"
 
 namespace hippocrypt::cli {
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "notes/note_file.hpp"
 #include "privacy/statement/model_history.hpp"
+#include "task/notes/note_file.hpp"
 
 namespace hippocrypt::cli {
 

@@ -2,6 +2,7 @@
 
 #include <iostream>
 
+#include "app/records/runs/run_result.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
@@ -9,7 +10,6 @@
 #include "cli/support/version.hpp"
 #include "federation/client/state/ledger_statement.hpp"
 #include "hippocrypt/run.hpp"
-#include "records/runs/run_result.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -5,12 +5,12 @@
 
 #include <iostream>
 
+#include "app/common/interrupt.hpp"
+#include "app/settings/run_lookup.hpp"
 #include "app/training/account_limits.hpp"
 #include "base/resident_memory.hpp"
 #include "cli/support/line_reader.hpp"
 #include "cli/support/terminal_user.hpp"
-#include "common/interrupt.hpp"
-#include "settings/run_lookup.hpp"
 
 namespace hippocrypt::cli {
 

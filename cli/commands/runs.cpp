@@ -9,11 +9,16 @@
 #include <optional>
 #include <set>
 
+#include "app/common/quantities.hpp"
+#include "app/records/runs/run_budgets.hpp"
+#include "app/records/runs/run_summary.hpp"
+#include "app/records/runs/trained_notes.hpp"
+#include "app/records/runs/verdict.hpp"
+#include "app/settings/run_lookup.hpp"
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
-#include "common/quantities.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/adapter/statement_json.hpp"
 #include "federation/client/backend/hidden_states.hpp"
@@ -22,11 +27,6 @@
 #include "federation/report/metrics_reader.hpp"
 #include "privacy/statement/spending.hpp"
 #include "privacy/statement/wording.hpp"
-#include "records/runs/run_budgets.hpp"
-#include "records/runs/run_summary.hpp"
-#include "records/runs/trained_notes.hpp"
-#include "records/runs/verdict.hpp"
-#include "settings/run_lookup.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -4,14 +4,14 @@
 #include <iostream>
 #include <thread>
 
+#include "app/common/interrupt.hpp"
+#include "app/inference/serve/model_service.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/decoding_flags.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/commands/task_commands.hpp"
 #include "cli/support/notices.hpp"
 #include "cli/support/service.hpp"
-#include "common/interrupt.hpp"
-#include "inference/serve/model_service.hpp"
 
 namespace hippocrypt::cli {
 namespace {

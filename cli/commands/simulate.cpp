@@ -9,6 +9,9 @@
 #include <string>
 
 #include "app/compare/alone_comparison.hpp"
+#include "app/records/runs/brief_summary.hpp"
+#include "app/records/runs/run_result.hpp"
+#include "app/records/runs/run_summary.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
@@ -16,9 +19,6 @@
 #include "federation/client/state/account_check.hpp"
 #include "federation/secagg/common/configured.hpp"
 #include "privacy/statement/wording.hpp"
-#include "records/runs/brief_summary.hpp"
-#include "records/runs/run_result.hpp"
-#include "records/runs/run_summary.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -2,10 +2,10 @@
 
 #include <iostream>
 
+#include "app/common/stop_request.hpp"
+#include "app/settings/run_lookup.hpp"
 #include "cli/commands/commands.hpp"
-#include "common/stop_request.hpp"
 #include "federation/common/run_record.hpp"
-#include "settings/run_lookup.hpp"
 
 namespace hippocrypt::cli {
 namespace {

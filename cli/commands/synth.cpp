@@ -4,13 +4,13 @@
 
 #include <cmath>
 
+#include "app/inference/writers/table_format.hpp"
+#include "app/settings/suggest.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/standard_output.hpp"
-#include "inference/writers/table_format.hpp"
-#include "notes/note_file.hpp"
-#include "notes/synth/synthesize.hpp"
-#include "settings/suggest.hpp"
+#include "task/notes/note_file.hpp"
+#include "task/notes/synth/synthesize.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -5,6 +5,9 @@
 #include <filesystem>
 #include <iostream>
 
+#include "app/inference/scoring/heldout_scores.hpp"
+#include "app/inference/session/trained_columns.hpp"
+#include "app/inference/tables/table_checks.hpp"
 #include "base/file.hpp"
 #include "cli/commands/open_session.hpp"
 #include "cli/commands/task_commands.hpp"
@@ -13,14 +16,11 @@
 #include "cli/support/notices.hpp"
 #include "cli/support/standard_output.hpp"
 #include "cli/support/text_output.hpp"
-#include "inference/scoring/heldout_scores.hpp"
-#include "inference/session/trained_columns.hpp"
-#include "inference/tables/table_checks.hpp"
-#include "inference/tables/term_tally.hpp"
-#include "notes/report_warnings.hpp"
-#include "notes/suggestions.hpp"
-#include "notes/verbatim.hpp"
-#include "notes/words.hpp"
+#include "clinical/pipeline/term_tally.hpp"
+#include "task/notes/report_warnings.hpp"
+#include "task/notes/suggestions.hpp"
+#include "task/notes/verbatim.hpp"
+#include "task/notes/words.hpp"
 
 namespace hippocrypt::cli {
 namespace {

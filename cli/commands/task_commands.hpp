@@ -1,9 +1,9 @@
 #pragma once
 // What the commands of all tasks share.
 
+#include "app/inference/scoring/evaluation.hpp"
+#include "app/inference/tables/note_table.hpp"
 #include "cli/support/flags.hpp"
-#include "inference/scoring/evaluation.hpp"
-#include "inference/tables/note_table.hpp"
 
 namespace hippocrypt::cli {
 

@@ -6,22 +6,22 @@
 #include <iostream>
 #include <utility>
 
+#include "app/common/interrupt.hpp"
+#include "app/common/quantities.hpp"
+#include "app/common/shipped_files.hpp"
 #include "app/compare/own_model.hpp"
+#include "app/records/runs/brief_summary.hpp"
+#include "app/records/runs/run_result.hpp"
+#include "app/records/runs/run_summary.hpp"
+#include "app/settings/run_lookup.hpp"
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/run_terminal.hpp"
 #include "cli/support/output.hpp"
-#include "common/interrupt.hpp"
-#include "common/quantities.hpp"
-#include "common/shipped_files.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "privacy/statement/collusion_wording.hpp"
 #include "privacy/statement/wording.hpp"
-#include "records/runs/brief_summary.hpp"
-#include "records/runs/run_result.hpp"
-#include "records/runs/run_summary.hpp"
-#include "settings/run_lookup.hpp"
 
 namespace hippocrypt::cli {
 namespace {

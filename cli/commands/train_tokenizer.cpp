@@ -11,7 +11,7 @@
 #include "cli/support/standard_output.hpp"
 #include "model/tokenizer/bpe_trainer.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
-#include "notes/note_file.hpp"
+#include "task/notes/note_file.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iostream>
 
+#include "app/settings/run_lookup.hpp"
 #include "base/file.hpp"
 #include "base/trim.hpp"
 #include "cli/commands/commands.hpp"
@@ -12,7 +13,6 @@
 #include "cli/study/study_commands.hpp"
 #include "cli/support/output.hpp"
 #include "federation/common/ledger_place.hpp"
-#include "settings/run_lookup.hpp"
 
 namespace hippocrypt::cli {
 namespace {

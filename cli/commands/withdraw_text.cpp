@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "app/common/text_wrap.hpp"
 #include "base/text_table.hpp"
-#include "common/text_wrap.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "privacy/statement/wording.hpp"
 

@@ -5,11 +5,11 @@
 #include <array>
 #include <utility>
 
+#include "app/records/report/html_parts.hpp"
 #include "base/random.hpp"
 #include "base/sha256.hpp"
 #include "base/text.hpp"
 #include "cli/console/assets.hpp"
-#include "records/report/html_parts.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
+#include "base/net/http/exchange.hpp"
 #include "cli/console/password_check.hpp"
-#include "net/http/exchange.hpp"
 
 namespace hippocrypt::cli {
 

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "app/common/json_output.hpp"
 #include "app/planning/toy_model.hpp"
 #include "base/notice_texts.hpp"
 #include "cli/support/app_names.hpp"
-#include "common/json_output.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/config_warnings.hpp"

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "app/common/shipped_files.hpp"
+#include "app/settings/document.hpp"
+#include "app/settings/load_config.hpp"
 #include "cli/support/app_names.hpp"
-#include "common/shipped_files.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "model/files/hub_cache.hpp"
-#include "notes/words.hpp"
-#include "settings/document.hpp"
-#include "settings/load_config.hpp"
+#include "task/notes/words.hpp"
 
 namespace hippocrypt::cli {
 namespace {

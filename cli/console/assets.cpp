@@ -1,8 +1,8 @@
 #include "cli/console/assets.hpp"
 
 #include <sstream>
+#include "app/records/report/html_parts.hpp"
 #include "cli/support/app_names.hpp"
-#include "records/report/html_parts.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "net/http/router.hpp"
+#include "base/net/http/router.hpp"
 
 namespace hippocrypt::cli {
 

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
+#include "base/net/http/exchange.hpp"
 #include "cli/console/json_fields.hpp"
 #include "hippocrypt/result.hpp"
-#include "net/http/exchange.hpp"
 
 namespace hippocrypt::cli {
 

@@ -6,11 +6,11 @@
 #include <iostream>
 
 #include "base/file.hpp"
+#include "base/net/http/http_server.hpp"
+#include "base/net/link/place.hpp"
 #include "cli/console/access.hpp"
 #include "cli/console/assets.hpp"
 #include "cli/console/routes.hpp"
-#include "net/http/http_server.hpp"
-#include "net/link/place.hpp"
 
 namespace hippocrypt::cli {
 namespace {

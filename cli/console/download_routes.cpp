@@ -4,17 +4,17 @@
 #include <archive_entry.h>
 #include <ctime>
 #include <fstream>
+#include "app/common/scratch_folder.hpp"
+#include "app/common/without_exceptions.hpp"
+#include "app/records/report/run_report.hpp"
 #include "base/file.hpp"
 #include "cli/console/files.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
 #include "cli/console/statement_page.hpp"
 #include "cli/support/version.hpp"
-#include "common/scratch_folder.hpp"
-#include "common/without_exceptions.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "hippocrypt/run.hpp"
-#include "records/report/run_report.hpp"
 
 namespace hippocrypt::cli {
 namespace {

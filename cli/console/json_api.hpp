@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "base/net/http/router.hpp"
 #include "cli/console/json_fields.hpp"
 #include "hippocrypt/result.hpp"
-#include "net/http/router.hpp"
 
 namespace hippocrypt::cli {
 

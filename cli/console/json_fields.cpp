@@ -1,6 +1,6 @@
 #include "cli/console/json_fields.hpp"
 
-#include "notes/option_table.hpp"
+#include "task/notes/option_table.hpp"
 
 namespace hippocrypt::cli {
 

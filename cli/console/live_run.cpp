@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "actors/processes/study_status.hpp"
+#include "app/records/runs/verdict.hpp"
 #include "cli/console/json_fields.hpp"
 #include "cli/console/run_outcome.hpp"
 #include "federation/common/collusion_fields.hpp"
-#include "records/runs/verdict.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -8,9 +8,9 @@
 #include <string>
 
 #include <set>
+#include "app/records/runs/run_budgets.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/report/metrics_reader.hpp"
-#include "records/runs/run_budgets.hpp"
 
 namespace hippocrypt::cli {
 

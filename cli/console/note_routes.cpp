@@ -1,10 +1,10 @@
 // Uploads, and what a source of notes holds.
 
+#include "app/common/shipped_files.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
 #include "cli/console/uploads.hpp"
-#include "common/shipped_files.hpp"
-#include "notes/option_table.hpp"
+#include "task/notes/option_table.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -6,7 +6,7 @@
 #include <functional>
 #include <mutex>
 
-#include "net/http/exchange.hpp"
+#include "base/net/http/exchange.hpp"
 
 namespace hippocrypt::cli {
 

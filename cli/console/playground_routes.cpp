@@ -4,6 +4,10 @@
 #include <array>
 
 #include <set>
+#include "app/common/scratch_folder.hpp"
+#include "app/common/shipped_files.hpp"
+#include "app/inference/session/adapter_source.hpp"
+#include "app/records/report/chart.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "cli/console/child.hpp"
@@ -11,14 +15,10 @@
 #include "cli/console/routes.hpp"
 #include "cli/console/run_outcome.hpp"
 #include "cli/support/app_names.hpp"
-#include "common/scratch_folder.hpp"
-#include "common/shipped_files.hpp"
-#include "inference/session/adapter_source.hpp"
+#include "federation/protocol/core/frame.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/ollama_store.hpp"
 #include "model/files/open_weights.hpp"
-#include "protocol/core/frame.hpp"
-#include "records/report/chart.hpp"
 
 namespace hippocrypt::cli {
 namespace {

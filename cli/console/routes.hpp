@@ -6,10 +6,10 @@
 #include <memory>
 #include <mutex>
 
+#include "base/net/http/router.hpp"
 #include "cli/console/json_fields.hpp"
 #include "cli/console/live_run.hpp"
 #include "cli/console/trainings.hpp"
-#include "net/http/router.hpp"
 
 namespace hippocrypt::cli {
 

@@ -1,14 +1,14 @@
 #include "cli/console/run_outcome.hpp"
 
+#include "app/records/runs/invocation.hpp"
+#include "app/records/runs/own_model.hpp"
+#include "app/records/runs/verdict.hpp"
 #include "base/file.hpp"
 #include "cli/console/files.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/adapter/statement_json.hpp"
 #include "federation/client/state/first_adapter.hpp"
 #include "privacy/statement/wording.hpp"
-#include "records/runs/invocation.hpp"
-#include "records/runs/own_model.hpp"
-#include "records/runs/verdict.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -2,14 +2,14 @@
 
 #include <thread>
 
+#include "app/common/quantities.hpp"
+#include "app/common/stop_request.hpp"
+#include "app/records/report/chart.hpp"
 #include "base/plain_name.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/privacy_texts.hpp"
 #include "cli/console/routes.hpp"
 #include "cli/console/run_outcome.hpp"
-#include "common/quantities.hpp"
-#include "common/stop_request.hpp"
-#include "records/report/chart.hpp"
 
 namespace hippocrypt::cli {
 namespace {

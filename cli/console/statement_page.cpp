@@ -3,15 +3,15 @@
 #include <fmt/format.h>
 #include <cmath>
 #include <set>
+#include "app/common/quantities.hpp"
+#include "app/records/page/svg_text.hpp"
+#include "app/records/report/html_parts.hpp"
+#include "app/records/result/passage_formats.hpp"
 #include "cli/support/app_names.hpp"
-#include "common/quantities.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "privacy/accounting/cohort_limit.hpp"
 #include "privacy/statement/lay_summary.hpp"
 #include "privacy/statement/spending.hpp"
-#include "records/page/svg_text.hpp"
-#include "records/report/html_parts.hpp"
-#include "records/result/passage_formats.hpp"
 
 namespace hippocrypt::cli {
 namespace {

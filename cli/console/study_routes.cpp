@@ -1,6 +1,8 @@
 // The steps of a study, for its coordinator and for a hospital.
 
 #include <csignal>
+#include "app/common/scratch_folder.hpp"
+#include "app/common/shipped_files.hpp"
 #include "app/provision/show.hpp"
 #include "app/study/approve.hpp"
 #include "app/study/party.hpp"
@@ -11,8 +13,6 @@
 #include "cli/console/study_folder.hpp"
 #include "cli/console/uploads.hpp"
 #include "cli/support/app_names.hpp"
-#include "common/scratch_folder.hpp"
-#include "common/shipped_files.hpp"
 #include "federation/common/run_name.hpp"
 #include "task/config/task_type.hpp"
 

@@ -4,7 +4,9 @@
 #include <set>
 #include <string>
 
+#include "app/common/shipped_files.hpp"
 #include "app/planning/epsilon_curve.hpp"
+#include "app/settings/toml_parser.hpp"
 #include "base/file.hpp"
 #include "cli/console/account_notices.hpp"
 #include "cli/console/json_api.hpp"
@@ -12,11 +14,9 @@
 #include "cli/console/routes.hpp"
 #include "cli/console/uploads.hpp"
 #include "cli/support/app_names.hpp"
-#include "common/shipped_files.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/federation_config.hpp"
-#include "notes/option_table.hpp"
-#include "settings/toml_parser.hpp"
+#include "task/notes/option_table.hpp"
 
 namespace hippocrypt::cli {
 namespace {

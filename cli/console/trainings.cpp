@@ -1,11 +1,11 @@
 #include "cli/console/trainings.hpp"
 
+#include "app/records/runs/invocation.hpp"
 #include "base/file.hpp"
 #include "cli/console/child.hpp"
 #include "cli/support/app_names.hpp"
 #include "cli/support/exit_codes.hpp"
 #include "federation/common/run_record.hpp"
-#include "records/runs/invocation.hpp"
 
 namespace hippocrypt::cli {
 

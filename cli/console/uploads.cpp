@@ -7,12 +7,12 @@
 #include <mutex>
 
 #include <set>
+#include "app/settings/document.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "base/random.hpp"
 #include "cli/console/allowed_paths.hpp"
 #include "cli/console/files.hpp"
-#include "settings/document.hpp"
 
 namespace hippocrypt::cli {
 namespace {

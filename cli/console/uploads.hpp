@@ -5,8 +5,8 @@
 #include <string>
 
 #include <vector>
+#include "base/net/http/exchange.hpp"
 #include "hippocrypt/result.hpp"
-#include "net/http/exchange.hpp"
 
 namespace hippocrypt::cli {
 

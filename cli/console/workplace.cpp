@@ -1,13 +1,13 @@
 // Finds, follows and deletes the runs of the console's folder.
 
+#include "app/settings/run_lookup.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "base/plain_name.hpp"
 #include "cli/console/files.hpp"
 #include "cli/console/routes.hpp"
+#include "clinical/review/review_queue.hpp"
 #include "federation/common/run_name.hpp"
-#include "inference/review/review_queue.hpp"
-#include "settings/run_lookup.hpp"
 
 namespace hippocrypt::cli {
 

@@ -7,11 +7,11 @@
 #include <chrono>
 #include <cmath>
 
+#include "app/common/quantities.hpp"
 #include "base/phase_timer.hpp"
 #include "cli/demo/sample.hpp"
 #include "cli/demo/steps.hpp"
 #include "cli/support/app_names.hpp"
-#include "common/quantities.hpp"
 #include "crypto/tfhe/client/client_key.hpp"
 #include "crypto/tfhe/core/noise.hpp"
 #include "crypto/tfhe/server/bootstrap.hpp"

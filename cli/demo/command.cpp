@@ -6,10 +6,10 @@
 #include <iostream>
 #include <sstream>
 
+#include "app/common/interrupt.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/demo/steps.hpp"
 #include "cli/support/output.hpp"
-#include "common/interrupt.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -6,10 +6,10 @@
 #include <bit>
 #include <cmath>
 
+#include "app/common/quantities.hpp"
 #include "cli/demo/sample.hpp"
 #include "cli/demo/steps.hpp"
 #include "cli/support/output.hpp"
-#include "common/quantities.hpp"
 
 namespace hippocrypt::cli::demo {
 namespace {

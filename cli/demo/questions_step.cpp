@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
+#include "app/common/shipped_files.hpp"
+#include "app/inference/session/model_session.hpp"
 #include "cli/demo/steps.hpp"
 #include "cli/support/app_names.hpp"
-#include "common/shipped_files.hpp"
-#include "inference/session/model_session.hpp"
 #include "model/inference/choice.hpp"
 #include "model/inference/question_file.hpp"
 

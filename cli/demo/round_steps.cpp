@@ -4,18 +4,18 @@
 
 #include <iostream>
 
+#include "app/common/quantities.hpp"
+#include "app/common/scratch_folder.hpp"
+#include "app/common/shipped_files.hpp"
+#include "app/records/runs/run_result.hpp"
+#include "app/records/runs/run_summary.hpp"
 #include "cli/demo/steps.hpp"
 #include "cli/support/interrupt_token.hpp"
 #include "cli/support/progress.hpp"
-#include "common/quantities.hpp"
-#include "common/scratch_folder.hpp"
-#include "common/shipped_files.hpp"
 #include "hippocrypt/run.hpp"
 #include "privacy/statement/figures.hpp"
 #include "privacy/statement/spending.hpp"
 #include "privacy/statement/wording.hpp"
-#include "records/runs/run_result.hpp"
-#include "records/runs/run_summary.hpp"
 
 namespace hippocrypt::cli::demo {
 namespace {

@@ -5,9 +5,9 @@
 #include <chrono>
 #include <cmath>
 
+#include "app/common/shipped_files.hpp"
 #include "base/matrix_copy.hpp"
 #include "cli/support/app_names.hpp"
-#include "common/shipped_files.hpp"
 #include "crypto/client/tile_cipher.hpp"
 #include "crypto/core/masks.hpp"
 #include "crypto/server/product.hpp"

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "app/records/runs/run_result.hpp"
 #include "cli/support/app_names.hpp"
-#include "records/runs/run_result.hpp"
 
 namespace hippocrypt::cli::demo {
 

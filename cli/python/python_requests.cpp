@@ -2,24 +2,24 @@
 
 #include <fmt/format.h>
 
+#include "app/common/json_output.hpp"
+#include "app/inference/scoring/heldout_scores.hpp"
+#include "app/inference/session/adapter_source.hpp"
+#include "app/inference/session/trained_columns.hpp"
+#include "app/inference/writers/result_rows.hpp"
 #include "base/byte_reader.hpp"
 #include "base/sha256.hpp"
 #include "cli/support/exit_codes.hpp"
-#include "common/json_output.hpp"
-#include "inference/scoring/heldout_scores.hpp"
-#include "inference/session/adapter_source.hpp"
-#include "inference/session/trained_columns.hpp"
-#include "inference/writers/note_nlp.hpp"
-#include "inference/writers/result_rows.hpp"
+#include "clinical/registry/case_columns.hpp"
+#include "clinical/writers/note_nlp.hpp"
 #include "model/files/model_sample.hpp"
-#include "notes/reading/cases/case_columns.hpp"
-#include "notes/reading/field_names.hpp"
-#include "notes/reading/fields.hpp"
-#include "notes/reading/gathering/null_markers.hpp"
-#include "notes/reading/markup.hpp"
-#include "notes/reading/pair_notices.hpp"
 #include "task/config/input_template.hpp"
 #include "task/config/task_type.hpp"
+#include "task/notes/reading/field_names.hpp"
+#include "task/notes/reading/fields.hpp"
+#include "task/notes/reading/gathering/null_markers.hpp"
+#include "task/notes/reading/markup.hpp"
+#include "task/notes/reading/pair_notices.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "inference/pipeline/pipeline.hpp"
-#include "inference/review/review_options.hpp"
+#include "app/inference/pipeline/pipeline.hpp"
+#include "app/inference/review/review_options.hpp"
 
 namespace hippocrypt::cli {
 

@@ -3,13 +3,13 @@
 #include <iostream>
 #include <string>
 
+#include "app/common/shipped_files.hpp"
 #include "cli/commands/decoding_flags.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/commands/task_commands.hpp"
 #include "cli/python/python_requests.hpp"
 #include "cli/support/flags.hpp"
 #include "cli/support/program.hpp"
-#include "common/shipped_files.hpp"
 
 namespace hippocrypt::cli {
 namespace {

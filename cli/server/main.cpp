@@ -5,6 +5,9 @@
 #include <iostream>
 
 #include "actors/processes/server_process.hpp"
+#include "app/common/interrupt.hpp"
+#include "app/settings/network/site_endpoints.hpp"
+#include "app/settings/site_config.hpp"
 #include "base/resident_memory.hpp"
 #include "cli/server/server_page.hpp"
 #include "cli/support/flags.hpp"
@@ -12,11 +15,8 @@
 #include "cli/support/progress.hpp"
 #include "cli/support/service.hpp"
 #include "cli/support/version.hpp"
-#include "common/interrupt.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "federation/server/served_models.hpp"
-#include "settings/network/site_endpoints.hpp"
-#include "settings/site_config.hpp"
 
 namespace hippocrypt::cli {
 namespace {

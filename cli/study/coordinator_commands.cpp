@@ -6,11 +6,14 @@
 #include <iostream>
 
 #include "actors/processes/roster_consent.hpp"
+#include "app/common/text_wrap.hpp"
 #include "app/planning/adapter_kinds.hpp"
 #include "app/planning/evaluation_forecast.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "app/planning/model_advice.hpp"
 #include "app/provision/show.hpp"
+#include "app/records/runs/run_summary.hpp"
+#include "app/settings/suggest.hpp"
 #include "app/study/approve.hpp"
 #include "app/study/next_run.hpp"
 #include "app/study/terms.hpp"
@@ -18,20 +21,17 @@
 #include "base/text_table.hpp"
 #include "cli/commands/init_answers.hpp"
 #include "cli/commands/init_examples.hpp"
-#include "cli/commands/init_labels.hpp"
-#include "cli/commands/init_terms.hpp"
 #include "cli/study/study_commands.hpp"
 #include "cli/support/notices.hpp"
-#include "common/text_wrap.hpp"
+#include "clinical/commands/init_labels.hpp"
+#include "clinical/commands/init_terms.hpp"
+#include "clinical/heads/names/name_table.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "model/files/open_weights.hpp"
 #include "privacy/statement/wording.hpp"
-#include "records/runs/run_summary.hpp"
-#include "settings/suggest.hpp"
-#include "task/names/name_table.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -7,8 +7,12 @@
 #include <vector>
 
 #include "actors/processes/roster_consent.hpp"
+#include "app/common/shipped_files.hpp"
+#include "app/common/text_wrap.hpp"
 #include "app/provision/show.hpp"
 #include "app/provision/site_text.hpp"
+#include "app/records/runs/run_summary.hpp"
+#include "app/settings/suggest.hpp"
 #include "app/study/invite.hpp"
 #include "app/study/terms.hpp"
 #include "base/file.hpp"
@@ -16,11 +20,7 @@
 #include "cli/study/study_commands.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
-#include "common/shipped_files.hpp"
-#include "common/text_wrap.hpp"
 #include "federation/common/run_name.hpp"
-#include "records/runs/run_summary.hpp"
-#include "settings/suggest.hpp"
 
 namespace hippocrypt::cli {
 namespace {

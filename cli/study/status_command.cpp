@@ -3,23 +3,23 @@
 #include <fmt/format.h>
 
 #include "actors/processes/roster_consent.hpp"
+#include "app/common/quantities.hpp"
 #include "app/provision/show.hpp"
+#include "app/settings/network/status_request.hpp"
+#include "app/settings/site_config.hpp"
+#include "app/settings/suggest.hpp"
+#include "app/settings/written_changes.hpp"
 #include "app/study/invite.hpp"
 #include "app/study/proposal.hpp"
 #include "base/file.hpp"
+#include "base/net/identity/certificate_folder.hpp"
+#include "base/net/identity/revoked.hpp"
 #include "base/notice_texts.hpp"
 #include "base/text_table.hpp"
 #include "cli/study/study_commands.hpp"
 #include "cli/support/output.hpp"
-#include "common/quantities.hpp"
 #include "federation/common/run_name.hpp"
 #include "federation/common/run_record.hpp"
-#include "net/identity/certificate_folder.hpp"
-#include "net/identity/revoked.hpp"
-#include "settings/network/status_request.hpp"
-#include "settings/site_config.hpp"
-#include "settings/suggest.hpp"
-#include "settings/written_changes.hpp"
 
 namespace hippocrypt::cli {
 namespace {

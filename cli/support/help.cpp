@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
+#include "app/common/text_wrap.hpp"
+#include "app/settings/suggest.hpp"
 #include "cli/support/app_names.hpp"
 #include "cli/support/flag_order.hpp"
-#include "common/text_wrap.hpp"
-#include "settings/suggest.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "common/interrupt.hpp"
+#include "app/common/interrupt.hpp"
 
 namespace hippocrypt::cli {
 

@@ -4,7 +4,7 @@
 
 #include "cli/support/flags.hpp"
 #include "cli/support/help.hpp"
-#include "notes/option_table.hpp"
+#include "task/notes/option_table.hpp"
 
 namespace hippocrypt::cli {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "hippocrypt/result.hpp"
-#include "notes/read_options.hpp"
+#include "task/notes/read_options.hpp"
 
 namespace hippocrypt::cli {
 

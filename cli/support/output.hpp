@@ -5,10 +5,10 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "app/common/json_output.hpp"
 #include "cli/support/app_names.hpp"
 #include "cli/support/exit_codes.hpp"
 #include "cli/support/notices.hpp"
-#include "common/json_output.hpp"
 #include "hippocrypt/result.hpp"
 
 namespace hippocrypt::cli {

@@ -9,10 +9,10 @@
 #include <condition_variable>
 #include <ostream>
 
+#include "app/common/quantities.hpp"
+#include "app/common/text_wrap.hpp"
 #include "base/phase_timer.hpp"
 #include "cli/support/notices.hpp"
-#include "common/quantities.hpp"
-#include "common/text_wrap.hpp"
 #include "hippocrypt/check.hpp"
 
 namespace hippocrypt::cli {

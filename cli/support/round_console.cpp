@@ -7,10 +7,10 @@
 #include <cmath>
 #include <utility>
 
+#include "app/common/quantities.hpp"
 #include "base/text_table.hpp"
 #include "cli/support/app_names.hpp"
 #include "cli/support/notices.hpp"
-#include "common/quantities.hpp"
 #include "federation/common/collusion_fields.hpp"
 
 namespace hippocrypt::cli {

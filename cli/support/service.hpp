@@ -7,12 +7,12 @@
 #include <optional>
 #include <string>
 
+#include "base/net/http/metrics_page.hpp"
 #include "base/progress_listener.hpp"
 #include "cli/support/command_line.hpp"
 #include "cli/support/exit_codes.hpp"
 #include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
-#include "net/http/metrics_page.hpp"
 
 namespace hippocrypt::cli {
 

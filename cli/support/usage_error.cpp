@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <cctype>
 
+#include "app/settings/suggest.hpp"
 #include "cli/support/app_names.hpp"
 #include "cli/support/help.hpp"
-#include "settings/suggest.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -17,8 +17,8 @@
 #include "federation/common/crash_point.hpp"
 #include "federation/common/messages.hpp"
 #include "federation/common/run_settings.hpp"
+#include "federation/protocol/core/transport.hpp"
 #include "hippocrypt/events.hpp"
-#include "protocol/core/transport.hpp"
 
 namespace hippocrypt::federation {
 

@@ -21,10 +21,10 @@
 #include "hippocrypt/result.hpp"
 #include "model/training/schedule.hpp"
 #include "model/transformer/transformer_options.hpp"
-#include "notes/read_options.hpp"
 #include "privacy/accounting/cohort_limit.hpp"
 #include "privacy/accounting/noise_sharing.hpp"
 #include "task/config/task_type.hpp"
+#include "task/notes/read_options.hpp"
 
 namespace hippocrypt::federation {
 

@@ -26,7 +26,7 @@
 #include <vector>
 
 #include "base/byte_reader.hpp"
-#include "protocol/core/frame.hpp"
+#include "federation/protocol/core/frame.hpp"
 
 namespace hippocrypt::federation {
 

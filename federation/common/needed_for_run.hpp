@@ -2,7 +2,7 @@
 // Derives what a run asks of a blind server from its public settings.
 
 #include "federation/common/federation_config.hpp"
-#include "protocol/core/needed_products.hpp"
+#include "federation/protocol/core/needed_products.hpp"
 
 namespace hippocrypt::federation {
 

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "federation/common/engine_config.hpp"
-#include "notes/read_options.hpp"
-#include "protocol/core/block_range.hpp"
+#include "federation/protocol/core/block_range.hpp"
+#include "task/notes/read_options.hpp"
 
 namespace hippocrypt::federation {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "net/link/block.hpp"
-#include "net/link/link.hpp"
+#include "base/net/link/block.hpp"
+#include "base/net/link/link.hpp"
 
 namespace hippocrypt::federation {
 namespace {

@@ -1,5 +1,5 @@
 #pragma once
-// What frames become between two processes: net/link's block headers and acknowledgements, the
+// What frames become between two processes: base/net/link's block headers and acknowledgements, the
 // WebSocket's and TLS's own bytes. TCP and IP, and what they send again, come on top: about 3 %.
 
 #include <cstdint>

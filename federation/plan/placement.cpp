@@ -10,8 +10,8 @@
 #include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/plan/server_traffic.hpp"
+#include "federation/protocol/core/tile_size.hpp"
 #include "model/linear/packed_oracle.hpp"
-#include "protocol/core/tile_size.hpp"
 
 namespace hippocrypt::federation {
 namespace {

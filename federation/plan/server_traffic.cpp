@@ -11,11 +11,11 @@
 #include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/common/needed_for_run.hpp"
-#include "protocol/core/envelope.hpp"
-#include "protocol/core/hint_pieces.hpp"
-#include "protocol/core/messages.hpp"
-#include "protocol/core/setup_layout.hpp"
-#include "protocol/core/tile_size.hpp"
+#include "federation/protocol/core/envelope.hpp"
+#include "federation/protocol/core/hint_pieces.hpp"
+#include "federation/protocol/core/messages.hpp"
+#include "federation/protocol/core/setup_layout.hpp"
+#include "federation/protocol/core/tile_size.hpp"
 
 namespace hippocrypt::federation {
 namespace {

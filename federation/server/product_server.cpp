@@ -9,9 +9,9 @@
 #include "base/folder_entries.hpp"
 #include "base/local_cache.hpp"
 #include "base/parallel.hpp"
+#include "federation/protocol/server/deployment.hpp"
 #include "federation/server/server_device.hpp"
 #include "model/linear/packed_model.hpp"
-#include "protocol/server/deployment.hpp"
 
 namespace hippocrypt::federation {
 namespace {

@@ -9,10 +9,10 @@
 #include "base/long_work.hpp"
 #include "base/random.hpp"
 #include "federation/common/federation_config.hpp"
+#include "federation/protocol/core/block_range.hpp"
+#include "federation/protocol/core/frame_service.hpp"
+#include "federation/protocol/core/needed_products.hpp"
 #include "model/core/frozen_weights.hpp"
-#include "protocol/core/block_range.hpp"
-#include "protocol/core/frame_service.hpp"
-#include "protocol/core/needed_products.hpp"
 
 namespace hippocrypt::federation {
 

@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "federation/common/needed_for_run.hpp"
+#include "federation/protocol/server/model_table.hpp"
 #include "model/files/converted_model.hpp"
 #include "model/files/open_weights.hpp"
-#include "protocol/server/model_table.hpp"
 
 namespace hippocrypt::federation {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "federation/common/federation_config.hpp"
-#include "protocol/server/setup_sources.hpp"
+#include "federation/protocol/server/setup_sources.hpp"
 
 namespace hippocrypt::federation {
 

@@ -8,8 +8,8 @@
 #include <map>
 
 #include "base/text_table.hpp"
+#include "clinical/terms/answer_findings.hpp"
 #include "task/answers/answer_content.hpp"
-#include "task/answers/answer_findings.hpp"
 #include "task/answers/answer_task.hpp"
 #include "task/answers/answer_variety.hpp"
 #include "task/answers/new_numbers.hpp"

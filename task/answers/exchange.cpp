@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "base/trim.hpp"
-#include "notes/windows.hpp"
 #include "task/example.hpp"
+#include "task/notes/windows.hpp"
 
 namespace hippocrypt::task {
 

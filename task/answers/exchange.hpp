@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "model/tokenizer/chat.hpp"
-#include "notes/note.hpp"
 #include "task/config/task_config.hpp"
+#include "task/notes/note.hpp"
 
 namespace hippocrypt::task {
 

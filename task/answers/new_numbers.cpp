@@ -7,7 +7,7 @@
 #include <set>
 
 #include "base/text.hpp"
-#include "notes/pattern_places.hpp"
+#include "task/notes/pattern_places.hpp"
 
 namespace hippocrypt::task {
 namespace {

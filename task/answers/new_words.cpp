@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <set>
 
-#include "notes/pattern_places.hpp"
 #include "task/answers/rouge.hpp"
 #include "task/config/note_words.hpp"
+#include "task/notes/pattern_places.hpp"
 
 namespace hippocrypt::task {
 namespace {

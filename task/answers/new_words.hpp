@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "notes/fact_place.hpp"
 #include "task/answers/exchange.hpp"
+#include "task/notes/fact_place.hpp"
 
 namespace hippocrypt::task {
 

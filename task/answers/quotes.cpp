@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "base/trim.hpp"
-#include "notes/structure.hpp"
 #include "task/answers/rouge.hpp"
+#include "task/notes/structure.hpp"
 
 namespace hippocrypt::task {
 namespace {

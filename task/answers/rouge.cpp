@@ -11,7 +11,7 @@
 #include <unordered_map>
 
 #include "base/text.hpp"
-#include "notes/pattern_places.hpp"
+#include "task/notes/pattern_places.hpp"
 
 namespace hippocrypt::task {
 namespace {

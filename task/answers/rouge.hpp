@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "notes/fact_place.hpp"
+#include "task/notes/fact_place.hpp"
 
 namespace hippocrypt::task {
 

@@ -1,9 +1,9 @@
 #pragma once
 // Tells the readers of notes what a task says about labels and cases.
 
-#include "notes/read_options.hpp"
 #include "task/config/input_template.hpp"
 #include "task/config/label_fields.hpp"
+#include "task/notes/read_options.hpp"
 
 namespace hippocrypt::task {
 

@@ -1,6 +1,6 @@
 #pragma once
-// The part of a head of tags that decides assertions and links (task/heads/assertion_head.hpp,
-// task/heads/link_head.hpp).
+// The part of a head of tags that decides assertions and links (clinical/heads/assertion_head.hpp,
+// clinical/heads/link_head.hpp).
 
 #include <array>
 #include <cstddef>

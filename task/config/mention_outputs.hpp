@@ -1,5 +1,5 @@
 #pragma once
-// The outputs that a head for whole mentions has for each kind (task/heads/mention_loss.hpp).
+// The outputs that a head for whole mentions has for each kind (clinical/heads/mention_loss.hpp).
 // Stored heads and python/adapter/mentions.py depend on these numbers, so they never change.
 
 #include <array>

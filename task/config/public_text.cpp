@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "notes/origin_marks.hpp"
+#include "task/notes/origin_marks.hpp"
 
 namespace hippocrypt::task {
 

@@ -2,8 +2,8 @@
 // The words of answers, which training teaches and inference expects.
 
 #include "base/text.hpp"
-#include "notes/facts.hpp"
 #include "task/config/task_config.hpp"
+#include "task/notes/facts.hpp"
 
 namespace hippocrypt::task {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "notes/bootstrap.hpp"
+#include "task/notes/bootstrap.hpp"
 
 namespace hippocrypt::task {
 namespace {

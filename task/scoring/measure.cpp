@@ -1,6 +1,6 @@
 #include "task/scoring/measure.hpp"
 
-#include "notes/bootstrap.hpp"
+#include "task/notes/bootstrap.hpp"
 
 namespace hippocrypt::task {
 

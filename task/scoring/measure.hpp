@@ -1,8 +1,8 @@
 #pragma once
 // The one figure that says how well a model does its task on notes whose answers are known.
 
-#include "notes/bootstrap.hpp"
 #include "task/config/verdict_rule.hpp"
+#include "task/notes/bootstrap.hpp"
 #include "task/scoring/task_measure.hpp"
 #include "task/task.hpp"
 

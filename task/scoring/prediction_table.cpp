@@ -8,9 +8,9 @@
 #include "base/text.hpp"
 #include "base/text_table.hpp"
 #include "base/trim.hpp"
-#include "notes/reading/tables/table_opener.hpp"
-#include "notes/words.hpp"
 #include "task/config/task_config.hpp"
+#include "task/notes/reading/tables/table_opener.hpp"
+#include "task/notes/words.hpp"
 
 namespace hippocrypt::task {
 namespace {

@@ -7,9 +7,9 @@
 #include <span>
 
 #include "hippocrypt/notice.hpp"
-#include "notes/note.hpp"
-#include "notes/origin_marks.hpp"
-#include "notes/same_input.hpp"
+#include "task/notes/note.hpp"
+#include "task/notes/origin_marks.hpp"
+#include "task/notes/same_input.hpp"
 
 namespace hippocrypt::task {
 

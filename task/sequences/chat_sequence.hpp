@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "model/tokenizer/chat.hpp"
-#include "notes/note.hpp"
+#include "task/notes/note.hpp"
 #include "task/sequences/token_sequence.hpp"
 
 namespace hippocrypt::task {

@@ -1,9 +1,9 @@
 #include "task/sequences/note_sequences.hpp"
 
 #include <algorithm>
-#include "notes/prompt_pair.hpp"
 #include "task/config/task_type.hpp"
 #include "task/example.hpp"
+#include "task/notes/prompt_pair.hpp"
 #include "task/sequences/chat_sequence.hpp"
 
 namespace hippocrypt::task {

@@ -3,7 +3,7 @@
 
 #include <functional>
 #include <map>
-#include "notes/note.hpp"
+#include "task/notes/note.hpp"
 #include "task/sequences/text_codec.hpp"
 #include "task/sequences/token_sequence.hpp"
 

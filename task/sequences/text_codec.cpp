@@ -1,7 +1,7 @@
 #include "task/sequences/text_codec.hpp"
 
-#include "notes/windows.hpp"
 #include "task/generation/example_texts.hpp"
+#include "task/notes/windows.hpp"
 
 namespace hippocrypt::task {
 

@@ -5,8 +5,8 @@
 #include <optional>
 #include "model/files/hf_model.hpp"
 #include "model/tokenizer/chat.hpp"
-#include "notes/fact_place.hpp"
 #include "task/config/task_config.hpp"
+#include "task/notes/fact_place.hpp"
 #include "task/sequences/token_memo.hpp"
 
 namespace hippocrypt::task {

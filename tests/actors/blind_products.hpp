@@ -6,9 +6,9 @@
 
 #include <algorithm>
 
-#include "protocol/client/encrypted_oracle.hpp"
-#include "protocol/client/hint_store.hpp"
-#include "protocol/in_process_transport.hpp"
+#include "federation/protocol/client/encrypted_oracle.hpp"
+#include "federation/protocol/client/hint_store.hpp"
+#include "federation/protocol/in_process_transport.hpp"
 #include "tests/protocol/small_model.hpp"
 #include "tests/support/blind_service.hpp"
 #include "tests/support/seeded_random.hpp"

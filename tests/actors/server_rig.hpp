@@ -14,8 +14,8 @@
 #include <thread>
 #include <vector>
 
-#include "protocol/core/frame_service.hpp"
-#include "protocol/core/messages.hpp"
+#include "federation/protocol/core/frame_service.hpp"
+#include "federation/protocol/core/messages.hpp"
 
 namespace hippocrypt::actors {
 

@@ -4,13 +4,13 @@
 
 #include "app/api/resolve_config.hpp"
 #include "app/provision/site_request.hpp"
+#include "app/records/runs/invocation.hpp"
+#include "base/net/provision/authority.hpp"
 #include "federation/aggregator/strategies/saved_state.hpp"
 #include "hippocrypt/aggregate.hpp"
 #include "hippocrypt/metric.hpp"
 #include "hippocrypt/model.hpp"
 #include "hippocrypt/strategy.hpp"
-#include "net/provision/authority.hpp"
-#include "records/runs/invocation.hpp"
 #include "tests/app/api_fixture.hpp"
 #include "tests/support/open_counter.hpp"
 

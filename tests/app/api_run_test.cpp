@@ -5,8 +5,8 @@
 #include <stop_token>
 #include <thread>
 
+#include "app/common/stop_request.hpp"
 #include "app/compare/results.hpp"
-#include "common/stop_request.hpp"
 #include "hippocrypt/plan.hpp"
 #include "tests/app/study_fixture.hpp"
 #include "tests/support/errors.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // A temporary folder with a model folder, three notes files and a configuration to spoil.
 
-#include "settings/load_config.hpp"
+#include "app/settings/load_config.hpp"
 #include "tests/app/folder_test.hpp"
 
 namespace hippocrypt::app {

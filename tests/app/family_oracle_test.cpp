@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "inference/session/oracle_session.hpp"
+#include "app/inference/session/oracle_session.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/linear/plain_oracle.hpp"
 #include "model/transformer/transformer.hpp"

@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "settings/reference.hpp"
+#include "app/settings/reference.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -1,12 +1,12 @@
 // What a sound configuration gives, and the errors of whole files with the help that they offer.
 
-#include "settings/load_config.hpp"
+#include "app/settings/load_config.hpp"
 
 #include <cmath>
 #include <cstdlib>
 
-#include "settings/config_text.hpp"
-#include "settings/suggest.hpp"
+#include "app/settings/config_text.hpp"
+#include "app/settings/suggest.hpp"
 #include "tests/app/config_fixture.hpp"
 #include "tests/support/paths.hpp"
 

@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "records/result/usage_passages.hpp"
+#include "app/records/result/usage_passages.hpp"
 #include "task/generation/answer_text.hpp"
 
 namespace hippocrypt::app {

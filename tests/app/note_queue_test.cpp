@@ -1,13 +1,13 @@
 // Concurrent requests share batches and limits, and none changes another's result.
 
-#include "inference/serve/note_queue.hpp"
+#include "app/inference/serve/note_queue.hpp"
 
 #include <gtest/gtest.h>
 
 #include <future>
 #include <stdexcept>
 
-#include "inference/serve/request_gate.hpp"
+#include "app/inference/serve/request_gate.hpp"
 
 namespace hippocrypt::app::note_queue_test {
 

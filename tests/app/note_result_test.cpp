@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "inference/writers/note_nlp.hpp"
-#include "inference/writers/suggested_spans.hpp"
+#include "clinical/writers/note_nlp.hpp"
+#include "clinical/writers/suggested_spans.hpp"
 #include "task/config/assertions.hpp"
 
 namespace hippocrypt::app {

@@ -1,10 +1,10 @@
-#include "inference/session/oracle_session.hpp"
+#include "app/inference/session/oracle_session.hpp"
 
 #include <gtest/gtest.h>
 
 #include <cmath>
 
-#include "protocol/in_process_transport.hpp"
+#include "federation/protocol/in_process_transport.hpp"
 #include "tests/integration/agreement.hpp"
 #include "tests/protocol/small_model.hpp"
 #include "tests/support/oracle_session.hpp"

@@ -1,4 +1,4 @@
-#include "inference/review/review_queue.hpp"
+#include "clinical/review/review_queue.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,11 +1,11 @@
-#include "settings/run_lookup.hpp"
+#include "app/settings/run_lookup.hpp"
 
 #include <gtest/gtest.h>
 
 #include <fstream>
 
-#include "records/runs/invocation.hpp"
-#include "settings/site_config.hpp"
+#include "app/records/runs/invocation.hpp"
+#include "app/settings/site_config.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/support/temporary_folder.hpp"
 

@@ -1,6 +1,6 @@
 // What a party's own file may say, and the federation's file as a party reads it.
 
-#include "settings/site_config.hpp"
+#include "app/settings/site_config.hpp"
 
 #include <cmath>
 

@@ -1,6 +1,6 @@
 // The thresholds keep their promise on populations whose true accuracy and recall are known.
 
-#include "inference/review/thresholds.hpp"
+#include "clinical/review/thresholds.hpp"
 
 #include <gtest/gtest.h>
 

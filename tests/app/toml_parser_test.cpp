@@ -1,10 +1,10 @@
-#include "settings/toml_parser.hpp"
+#include "app/settings/toml_parser.hpp"
 
 #include <gmock/gmock.h>
 
 #include "app/planning/study_file.hpp"
-#include "settings/document.hpp"
-#include "settings/shared_settings.hpp"
+#include "app/settings/document.hpp"
+#include "app/settings/shared_settings.hpp"
 
 namespace hippocrypt::app {
 namespace {

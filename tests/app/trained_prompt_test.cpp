@@ -1,4 +1,4 @@
-#include "inference/weights/trained_prompt.hpp"
+#include "app/inference/weights/trained_prompt.hpp"
 
 #include <gtest/gtest.h>
 

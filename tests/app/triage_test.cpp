@@ -1,8 +1,8 @@
-#include "inference/review/triage.hpp"
+#include "clinical/review/triage.hpp"
 
 #include <gtest/gtest.h>
 
-#include "inference/pipeline/case_labels.hpp"
+#include "clinical/pipeline/case_labels.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::app::triage_test {

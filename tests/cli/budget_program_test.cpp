@@ -1,9 +1,9 @@
 // `hippocrypt budget` as its users meet it, on the ledgers of runs that just ended.
 
+#include "app/records/runs/run_budgets.hpp"
 #include "privacy/accounting/pld_accountant.hpp"
 #include "privacy/accounting/rdp_accountant.hpp"
 #include "privacy/ledger/ledger.hpp"
-#include "records/runs/run_budgets.hpp"
 #include "tests/cli/simulate_fixture.hpp"
 
 namespace hippocrypt::cli {

@@ -1,13 +1,13 @@
 // The reference and the schema that are made of the tables of settings.
 
-#include "settings/reference.hpp"
+#include "app/settings/reference.hpp"
 
 #include <toml++/toml.h>
 
 #include <algorithm>
 
+#include "app/settings/schema.hpp"
 #include "cli/support/app_names.hpp"
-#include "settings/schema.hpp"
 #include "tests/cli/program_runner.hpp"
 #include "tests/support/paths.hpp"
 

@@ -1,19 +1,19 @@
 // A hospital that has its own part of the model only, and hints that it streams, keeps or computes.
 
-#include "inference/weights/hospital_part.hpp"
+#include "app/inference/weights/hospital_part.hpp"
 
 #include <atomic>
 #include <fstream>
 #include <limits>
 
+#include "app/inference/session/hint_maker.hpp"
 #include "app/planning/placement/server_probe.hpp"
 #include "cli/support/app_names.hpp"
 #include "federation/client/backend/hint_keeper.hpp"
 #include "federation/client/hospital.hpp"
+#include "federation/protocol/in_process_transport.hpp"
 #include "federation/server/product_server.hpp"
-#include "inference/session/hint_maker.hpp"
 #include "model/source/write_model.hpp"
-#include "protocol/in_process_transport.hpp"
 #include "tests/cli/outcome.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/support/tiny_federation.hpp"

@@ -1,6 +1,6 @@
 // hippocrypt notes as its users meet it.
 
-#include "notes/note_file.hpp"
+#include "task/notes/note_file.hpp"
 #include "tests/cli/program_runner.hpp"
 
 namespace hippocrypt::cli {

@@ -1,13 +1,13 @@
-#include "records/plot/epsilon_plot.hpp"
+#include "app/records/plot/epsilon_plot.hpp"
 
 #include <cmath>
 #include <limits>
 #include <sstream>
 
+#include "app/records/plot/cairo_plot.hpp"
+#include "app/records/plot/terminal_plot.hpp"
 #include "base/text_table.hpp"
 #include "cli/support/app_names.hpp"
-#include "records/plot/cairo_plot.hpp"
-#include "records/plot/terminal_plot.hpp"
 #include "tests/cli/program_runner.hpp"
 
 namespace hippocrypt::cli {

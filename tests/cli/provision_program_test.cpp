@@ -2,9 +2,9 @@
 
 #include "app/provision/expiry.hpp"
 #include "base/file.hpp"
+#include "base/net/identity/trust_anchor.hpp"
 #include "cli/support/app_names.hpp"
 #include "federation/secagg/client/identity_key.hpp"
-#include "net/identity/trust_anchor.hpp"
 #include "tests/cli/program_runner.hpp"
 #include "tests/support/seeded_random.hpp"
 

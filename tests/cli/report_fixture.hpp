@@ -8,8 +8,8 @@
 #include <memory>
 #include <string>
 
+#include "app/records/report/report_data.hpp"
 #include "cli/support/app_names.hpp"
-#include "records/report/report_data.hpp"
 
 namespace hippocrypt::cli {
 

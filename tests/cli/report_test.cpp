@@ -2,11 +2,11 @@
 
 #include <limits>
 
+#include "app/common/quantities.hpp"
+#include "app/records/page/svg_text.hpp"
+#include "app/records/report/chart.hpp"
+#include "app/records/report/html_report.hpp"
 #include "cli/support/app_names.hpp"
-#include "common/quantities.hpp"
-#include "records/page/svg_text.hpp"
-#include "records/report/chart.hpp"
-#include "records/report/html_report.hpp"
 #include "tests/cli/program_runner.hpp"
 #include "tests/cli/report_fixture.hpp"
 

@@ -6,11 +6,11 @@
 #include <limits>
 #include <sstream>
 
+#include "app/common/interrupt.hpp"
 #include "base/text_table.hpp"
 #include "cli/support/exit_codes.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/version.hpp"
-#include "common/interrupt.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "notes/note_file.hpp"
+#include "task/notes/note_file.hpp"
 #include "tests/cli/program_runner.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/testing_program/seeded_entropy.hpp"

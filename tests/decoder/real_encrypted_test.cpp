@@ -4,7 +4,7 @@
 #include <array>
 #include <cmath>
 
-#include "inference/session/oracle_session.hpp"
+#include "app/inference/session/oracle_session.hpp"
 #include "model/inference/perplexity.hpp"
 #include "model/source/open_model.hpp"
 #include "tests/integration/real_model.hpp"

@@ -3,11 +3,11 @@
 #include <cstdio>
 
 #include "federation/client/backend/scale_calibration.hpp"
+#include "federation/protocol/in_process_transport.hpp"
 #include "model/inference/perplexity.hpp"
 #include "model/linear/composed_weights.hpp"
 #include "model/source/open_model.hpp"
 #include "model/transformer/decoder.hpp"
-#include "protocol/in_process_transport.hpp"
 #include "tests/decoder/real_training.hpp"
 
 namespace hippocrypt {

@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "app/inference/session/oracle_session.hpp"
 #include "federation/client/training/local_trainer.hpp"
-#include "inference/session/oracle_session.hpp"
 #include "model/files/adapter_file.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/lora/unit_gradient.hpp"

@@ -6,8 +6,8 @@
 
 #include "base/bytes.hpp"
 #include "federation/client/data/note_tagging.hpp"
-#include "notes/note_line.hpp"
 #include "task/example.hpp"
+#include "task/notes/note_line.hpp"
 
 namespace hippocrypt::federation {
 namespace {

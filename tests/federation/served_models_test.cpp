@@ -2,12 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include "federation/protocol/client/server_setup.hpp"
+#include "federation/protocol/core/messages.hpp"
+#include "federation/protocol/in_process_transport.hpp"
 #include "model/core/model_fingerprint.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/training/pretrain.hpp"
-#include "protocol/client/server_setup.hpp"
-#include "protocol/core/messages.hpp"
-#include "protocol/in_process_transport.hpp"
 #include "tests/support/errors.hpp"
 #include "tests/support/temporary_folder.hpp"
 

@@ -10,10 +10,10 @@
 
 #include "base/random.hpp"
 #include "crypto/core/params.hpp"
+#include "federation/protocol/core/messages.hpp"
+#include "federation/protocol/in_process_transport.hpp"
+#include "federation/protocol/server/product_service.hpp"
 #include "model/core/model_fingerprint.hpp"
-#include "protocol/core/messages.hpp"
-#include "protocol/in_process_transport.hpp"
-#include "protocol/server/product_service.hpp"
 #include "tests/federation/training_fixture.hpp"
 #include "tests/support/blind_service.hpp"
 

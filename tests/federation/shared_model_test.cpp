@@ -4,9 +4,9 @@
 
 #include <gtest/gtest.h>
 
+#include "federation/protocol/in_process_transport.hpp"
 #include "federation/server/product_server.hpp"
 #include "federation/server/served_models.hpp"
-#include "protocol/in_process_transport.hpp"
 #include "tests/federation/training_fixture.hpp"
 #include "tests/support/errors.hpp"
 

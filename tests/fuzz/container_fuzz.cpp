@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <sstream>
 
-#include "notes/note_file.hpp"
+#include "task/notes/note_file.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   std::istringstream pipe{std::string{reinterpret_cast<const char*>(data), size}};

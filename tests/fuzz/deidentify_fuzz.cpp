@@ -2,7 +2,7 @@
 
 #include <cstdlib>
 
-#include "privacy/deidentify/replace.hpp"
+#include "clinical/deidentify/replace.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace hippocrypt::privacy;  // NOLINT(google-build-using-namespace)

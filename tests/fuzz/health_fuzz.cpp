@@ -5,8 +5,8 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
-#include "notes/reading/clinical_readers.hpp"
-#include "notes/reading/sources.hpp"
+#include "task/notes/reading/clinical_readers.hpp"
+#include "task/notes/reading/sources.hpp"
 
 namespace notes = hippocrypt::notes;
 

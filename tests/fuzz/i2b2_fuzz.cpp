@@ -2,7 +2,7 @@
 
 #include <cstdlib>
 
-#include "privacy/deidentify/i2b2.hpp"
+#include "clinical/deidentify/i2b2.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto note = hippocrypt::privacy::parse_i2b2({reinterpret_cast<const char*>(data), size});

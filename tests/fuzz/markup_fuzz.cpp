@@ -5,8 +5,8 @@
 #include <string>
 
 #include "base/utf8.hpp"
-#include "notes/reading/charset.hpp"
-#include "notes/reading/markup.hpp"
+#include "task/notes/reading/charset.hpp"
+#include "task/notes/reading/markup.hpp"
 
 namespace {
 

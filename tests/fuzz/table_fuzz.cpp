@@ -6,9 +6,9 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
-#include "notes/reading/clinical_readers.hpp"
-#include "notes/reading/readers.hpp"
-#include "notes/reading/tables/workbook.hpp"
+#include "task/notes/reading/clinical_readers.hpp"
+#include "task/notes/reading/readers.hpp"
+#include "task/notes/reading/tables/workbook.hpp"
 
 namespace hippocrypt::notes {
 namespace {

@@ -24,7 +24,7 @@ ALLOWED = {
     "actors/gateways/hospital_gateway.cpp": "The sentence is a part of the wire format.",
     "app/compare/arms.cpp": "It removes a flag's name from the sentence, and decides nothing.",
     "cli/console/study_routes.cpp": "It searches for a path.",
-    "common/shipped_files.cpp": "It cuts the comment of an example file.",
+    "app/common/shipped_files.cpp": "It cuts the comment of an example file.",
     "federation/server/served_models.cpp": "It searches for a model's name.",
     "model/files/json.cpp": "The message is the JSON library's.",
     "python/hippocrypt/torch_worker/devices.py": "The message is PyTorch's.",

@@ -4,12 +4,12 @@
 #include <gtest/gtest.h>
 
 #include "base/random.hpp"
+#include "federation/protocol/client/encrypted_oracle.hpp"
+#include "federation/protocol/in_process_transport.hpp"
+#include "federation/protocol/server/deployment.hpp"
 #include "model/linear/plain_oracle.hpp"
 #include "model/lora/unit_gradient.hpp"
 #include "model/transformer/transformer.hpp"
-#include "protocol/client/encrypted_oracle.hpp"
-#include "protocol/in_process_transport.hpp"
-#include "protocol/server/deployment.hpp"
 #include "tests/integration/agreement.hpp"
 #include "tests/support/temporary_folder.hpp"
 

@@ -5,14 +5,14 @@
 
 #include "base/random.hpp"
 #include "federation/client/data/hospital_data.hpp"
+#include "federation/protocol/client/encrypted_oracle.hpp"
+#include "federation/protocol/in_process_transport.hpp"
+#include "federation/protocol/server/product_service.hpp"
 #include "model/core/model_fingerprint.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/lora/lora_adapter.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
 #include "model/transformer/transformer.hpp"
-#include "protocol/client/encrypted_oracle.hpp"
-#include "protocol/in_process_transport.hpp"
-#include "protocol/server/product_service.hpp"
 #include "tests/support/blind_service.hpp"
 #include "tests/support/paths.hpp"
 

@@ -6,7 +6,7 @@
 #include <map>
 
 #include "actors/simulation.hpp"
-#include "settings/load_config.hpp"
+#include "app/settings/load_config.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/testing_program/step_prf.hpp"

@@ -1,6 +1,6 @@
 // The server beneath the console: several requests a connection, bodies, answers in pieces.
 
-#include "net/http/http_server.hpp"
+#include "base/net/http/http_server.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // The metrics page as raw sockets meet it.
 
-#include "net/http/metrics_page.hpp"
+#include "base/net/http/metrics_page.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "net/http/router.hpp"
+#include "base/net/http/router.hpp"
 
 #include <gtest/gtest.h>
 

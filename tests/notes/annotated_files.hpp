@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "notes/prompt_pair.hpp"
+#include "task/notes/prompt_pair.hpp"
 #include "tests/notes/note_files.hpp"
 
 namespace hippocrypt::notes {

@@ -1,7 +1,7 @@
 // Spans and labels of doccano, Prodigy, Label Studio, CoNLL and our own files.
 
-#include "notes/note_line.hpp"
-#include "notes/reading/clinical_readers.hpp"
+#include "task/notes/note_line.hpp"
+#include "task/notes/reading/clinical_readers.hpp"
 #include "tests/notes/annotated_files.hpp"
 
 namespace hippocrypt::notes {

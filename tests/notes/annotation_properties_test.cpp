@@ -7,8 +7,8 @@
 #include "base/random.hpp"
 #include "base/replace_all.hpp"
 #include "base/utf8.hpp"
-#include "notes/reading/clinical_readers.hpp"
-#include "notes/reading/sources.hpp"
+#include "task/notes/reading/clinical_readers.hpp"
+#include "task/notes/reading/sources.hpp"
 #include "tests/notes/annotated_files.hpp"
 
 namespace hippocrypt::notes {

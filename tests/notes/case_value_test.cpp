@@ -1,4 +1,4 @@
-#include "notes/case_value.hpp"
+#include "task/notes/case_value.hpp"
 
 #include <gtest/gtest.h>
 

@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "notes/case_lines.hpp"
-#include "notes/case_report.hpp"
-#include "notes/note_stream.hpp"
-#include "notes/report_warnings.hpp"
+#include "task/notes/case_lines.hpp"
+#include "task/notes/case_report.hpp"
+#include "task/notes/note_stream.hpp"
+#include "task/notes/report_warnings.hpp"
 #include "tests/notes/note_files.hpp"
 
 namespace hippocrypt::notes {

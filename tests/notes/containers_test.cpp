@@ -5,8 +5,8 @@
 #include <sstream>
 
 #include "base/replace_all.hpp"
-#include "notes/reading/archive.hpp"
-#include "notes/reading/containers/unpack_limits.hpp"
+#include "task/notes/reading/archive.hpp"
+#include "task/notes/reading/containers/unpack_limits.hpp"
 #include "tests/notes/note_files.hpp"
 #include "tests/notes/packed_files.hpp"
 #include "tests/support/errors.hpp"

@@ -1,4 +1,4 @@
-#include "notes/deal.hpp"
+#include "task/notes/deal.hpp"
 
 #include <gtest/gtest.h>
 

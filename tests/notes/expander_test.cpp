@@ -1,10 +1,10 @@
-#include "notes/synth/expander.hpp"
+#include "task/notes/synth/expander.hpp"
 
 #include <gtest/gtest.h>
 
 #include <array>
 
-#include "notes/synth/patient_case.hpp"
+#include "task/notes/synth/patient_case.hpp"
 
 namespace hippocrypt::notes {
 namespace {

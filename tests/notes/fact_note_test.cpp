@@ -1,12 +1,12 @@
-#include "notes/synth/fact_note.hpp"
+#include "task/notes/synth/fact_note.hpp"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <set>
 
-#include "notes/fact_place.hpp"
-#include "notes/synth/synthesize.hpp"
+#include "task/notes/fact_place.hpp"
+#include "task/notes/synth/synthesize.hpp"
 #include "tests/notes/note_files.hpp"
 
 namespace hippocrypt::notes {

@@ -1,11 +1,11 @@
 // Facts of notes: as JSON, in their texts and against each other.
 
-#include "notes/facts.hpp"
+#include "task/notes/facts.hpp"
 
 #include <gtest/gtest.h>
 
-#include "notes/fact_place.hpp"
-#include "notes/fact_scores.hpp"
+#include "clinical/annotations/fact_scores.hpp"
+#include "task/notes/fact_place.hpp"
 
 namespace hippocrypt::notes {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <filesystem>
 
-#include "notes/note_file.hpp"
-#include "notes/synth/synthesize.hpp"
+#include "task/notes/note_file.hpp"
+#include "task/notes/synth/synthesize.hpp"
 #include "tests/notes/note_files.hpp"
 #include "tests/support/paths.hpp"
 

@@ -3,7 +3,7 @@
 #include <random>
 
 #include "base/utf8.hpp"
-#include "notes/reading/markup.hpp"
+#include "task/notes/reading/markup.hpp"
 #include "tests/notes/note_files.hpp"
 
 namespace hippocrypt::notes {

@@ -1,4 +1,4 @@
-#include "notes/note_file.hpp"
+#include "task/notes/note_file.hpp"
 
 #include <algorithm>
 #include <fstream>

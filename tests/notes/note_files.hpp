@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "notes/note_file.hpp"
+#include "task/notes/note_file.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::notes {

@@ -3,7 +3,7 @@
 #include <memory>
 #include <utility>
 
-#include "notes/note.hpp"
+#include "task/notes/note.hpp"
 
 namespace hippocrypt::notes {
 namespace {

@@ -1,4 +1,4 @@
-#include "notes/note_stream.hpp"
+#include "task/notes/note_stream.hpp"
 
 #include <fmt/format.h>
 

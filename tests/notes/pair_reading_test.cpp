@@ -1,7 +1,7 @@
 // Inputs with their answers: their columns, their messages and their privacy units.
 
-#include "notes/same_input.hpp"
-#include "notes/verbatim.hpp"
+#include "task/notes/same_input.hpp"
+#include "task/notes/verbatim.hpp"
 #include "tests/notes/note_files.hpp"
 
 namespace hippocrypt::notes {

@@ -1,4 +1,4 @@
-#include "notes/partition.hpp"
+#include "task/notes/partition.hpp"
 
 #include <gtest/gtest.h>
 

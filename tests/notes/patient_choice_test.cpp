@@ -4,9 +4,9 @@
 
 #include <functional>
 
-#include "notes/reading/field_names.hpp"
-#include "notes/reading/gathering/gathered_notes.hpp"
-#include "notes/supplied_notes.hpp"
+#include "task/notes/reading/field_names.hpp"
+#include "task/notes/reading/gathering/gathered_notes.hpp"
+#include "task/notes/supplied_notes.hpp"
 #include "tests/notes/note_files.hpp"
 
 namespace hippocrypt::notes {

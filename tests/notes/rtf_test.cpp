@@ -3,8 +3,8 @@
 #include <random>
 
 #include "base/utf8.hpp"
-#include "notes/reading/charset.hpp"
-#include "notes/reading/markup.hpp"
+#include "task/notes/reading/charset.hpp"
+#include "task/notes/reading/markup.hpp"
 #include "tests/notes/note_files.hpp"
 
 namespace hippocrypt::notes {

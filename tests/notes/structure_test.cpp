@@ -1,13 +1,13 @@
 // A note has the same sentences in every layout, and headings reach what stands under them.
-#include "notes/structure.hpp"
+#include "task/notes/structure.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "base/random.hpp"
-#include "notes/negation_cues.hpp"
-#include "notes/synth/assertion_notes.hpp"
-#include "notes/words.hpp"
+#include "task/notes/negation_cues.hpp"
+#include "task/notes/synth/assertion_notes.hpp"
+#include "task/notes/words.hpp"
 
 namespace hippocrypt::notes::structure_test {
 

@@ -1,4 +1,4 @@
-#include "notes/synth/synthesize.hpp"
+#include "task/notes/synth/synthesize.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "notes/reading/tables/table_opener.hpp"
+#include "task/notes/reading/tables/table_opener.hpp"
 
 #include <gtest/gtest.h>
 

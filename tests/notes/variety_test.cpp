@@ -9,7 +9,7 @@
 #include <set>
 #include <sstream>
 
-#include "notes/synth/synthesize.hpp"
+#include "task/notes/synth/synthesize.hpp"
 #include "tests/notes/note_files.hpp"
 
 namespace hippocrypt::notes {

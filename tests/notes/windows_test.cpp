@@ -1,4 +1,4 @@
-#include "notes/windows.hpp"
+#include "task/notes/windows.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // Workbooks as Excel and other programs write them. tests/terminal/tables_test.py reads whole
 // files.
 
-#include "notes/reading/tables/workbook.hpp"
+#include "task/notes/reading/tables/workbook.hpp"
 
 #include <fmt/format.h>
 

@@ -5,10 +5,10 @@
 #include <cmath>
 
 #include "crypto/core/noise.hpp"
+#include "federation/protocol/core/setup_layout.hpp"
 #include "model/linear/plain_oracle.hpp"
 #include "model/linear/residual_oracle.hpp"
 #include "model/transformer/head.hpp"
-#include "protocol/core/setup_layout.hpp"
 #include "tests/protocol/small_world.hpp"
 
 namespace hippocrypt::protocol {

@@ -1,10 +1,10 @@
 // One model whose blocks several servers hold.
 
-#include "protocol/core/block_range.hpp"
+#include "federation/protocol/core/block_range.hpp"
 
 #include <gtest/gtest.h>
 
-#include "protocol/core/request_block.hpp"
+#include "federation/protocol/core/request_block.hpp"
 #include "tests/protocol/small_world.hpp"
 
 namespace hippocrypt::protocol {

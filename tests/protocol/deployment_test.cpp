@@ -1,4 +1,4 @@
-#include "protocol/server/deployment.hpp"
+#include "federation/protocol/server/deployment.hpp"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 
 #include "base/byte_reader.hpp"
 #include "base/file.hpp"
-#include "protocol/client/hint_store.hpp"
+#include "federation/protocol/client/hint_store.hpp"
 #include "tests/protocol/small_world.hpp"
 
 namespace hippocrypt::protocol {

@@ -1,4 +1,4 @@
-#include "protocol/client/encrypted_oracle.hpp"
+#include "federation/protocol/client/encrypted_oracle.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "protocol/core/envelope.hpp"
+#include "federation/protocol/core/envelope.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "protocol/core/guarded_archive.hpp"
+#include "federation/protocol/core/guarded_archive.hpp"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 #include <sstream>
 
 #include "base/random.hpp"
-#include "protocol/core/envelope.hpp"
+#include "federation/protocol/core/envelope.hpp"
 #include "tests/support/values.hpp"
 
 namespace hippocrypt::protocol {

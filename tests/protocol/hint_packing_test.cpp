@@ -1,4 +1,4 @@
-#include "protocol/core/hint_packing.hpp"
+#include "federation/protocol/core/hint_packing.hpp"
 
 #include <gtest/gtest.h>
 

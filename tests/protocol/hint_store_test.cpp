@@ -1,6 +1,6 @@
 // A hospital's hints on disk: what is fetched, what is not fetched twice, and who gives up.
 
-#include "protocol/client/hint_store.hpp"
+#include "federation/protocol/client/hint_store.hpp"
 
 #include <gtest/gtest.h>
 #include <sys/wait.h>
@@ -11,7 +11,7 @@
 #include <fstream>
 #include <numeric>
 
-#include "protocol/client/hint_file.hpp"
+#include "federation/protocol/client/hint_file.hpp"
 #include "tests/protocol/small_world.hpp"
 
 namespace hippocrypt::protocol {

@@ -10,10 +10,10 @@
 #include <utility>
 
 #include "base/file.hpp"
-#include "protocol/client/check_key_file.hpp"
-#include "protocol/client/hint_store.hpp"
-#include "protocol/core/hint_packing.hpp"
-#include "protocol/core/setup_layout.hpp"
+#include "federation/protocol/client/check_key_file.hpp"
+#include "federation/protocol/client/hint_store.hpp"
+#include "federation/protocol/core/hint_packing.hpp"
+#include "federation/protocol/core/setup_layout.hpp"
 #include "tests/protocol/small_world.hpp"
 #include "tests/support/golden_bytes.hpp"
 #include "tests/support/paths.hpp"

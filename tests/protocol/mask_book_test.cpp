@@ -1,4 +1,4 @@
-#include "protocol/server/mask_book.hpp"
+#include "federation/protocol/server/mask_book.hpp"
 
 #include <gtest/gtest.h>
 

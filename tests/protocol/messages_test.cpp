@@ -1,10 +1,10 @@
-#include "protocol/core/messages.hpp"
+#include "federation/protocol/core/messages.hpp"
 
 #include <gtest/gtest.h>
 
 #include <limits>
 
-#include "protocol/core/setup_layout.hpp"
+#include "federation/protocol/core/setup_layout.hpp"
 #include "tests/protocol/sample_messages.hpp"
 #include "tests/support/golden_frames.hpp"
 #include "tests/support/paths.hpp"

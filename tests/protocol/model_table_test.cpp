@@ -1,4 +1,4 @@
-#include "protocol/server/model_table.hpp"
+#include "federation/protocol/server/model_table.hpp"
 
 #include <gtest/gtest.h>
 

@@ -6,7 +6,7 @@
 #include <limits>
 #include <mutex>
 
-#include "protocol/client/oracle_rows.hpp"
+#include "federation/protocol/client/oracle_rows.hpp"
 #include "tests/protocol/small_world.hpp"
 
 namespace hippocrypt::protocol {

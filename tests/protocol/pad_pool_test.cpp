@@ -1,4 +1,4 @@
-#include "protocol/client/pad_pool.hpp"
+#include "federation/protocol/client/pad_pool.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "protocol/server/product_service.hpp"
+#include "federation/protocol/server/product_service.hpp"
 
 #include <gtest/gtest.h>
 

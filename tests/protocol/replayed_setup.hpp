@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/client/server_setup.hpp"
-#include "protocol/core/transport.hpp"
+#include "federation/protocol/client/server_setup.hpp"
+#include "federation/protocol/core/transport.hpp"
 
 namespace hippocrypt::protocol {
 

@@ -1,4 +1,4 @@
-#include "protocol/core/request_block.hpp"
+#include "federation/protocol/core/request_block.hpp"
 
 #include <gtest/gtest.h>
 

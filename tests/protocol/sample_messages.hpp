@@ -1,7 +1,7 @@
 #pragma once
 // One fixed message of every type with a body, and how to decode a frame of any type.
 
-#include "protocol/core/messages.hpp"
+#include "federation/protocol/core/messages.hpp"
 
 namespace hippocrypt::protocol::test {
 

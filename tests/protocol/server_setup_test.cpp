@@ -1,11 +1,11 @@
-#include "protocol/client/server_setup.hpp"
+#include "federation/protocol/client/server_setup.hpp"
 
 #include <gtest/gtest.h>
 
 #include <cstring>
 #include <limits>
 
-#include "protocol/core/setup_layout.hpp"
+#include "federation/protocol/core/setup_layout.hpp"
 #include "tests/protocol/small_world.hpp"
 
 namespace hippocrypt::protocol {

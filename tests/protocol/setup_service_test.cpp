@@ -1,11 +1,11 @@
-#include "protocol/server/setup_service.hpp"
+#include "federation/protocol/server/setup_service.hpp"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
 #include "base/byte_reader.hpp"
-#include "protocol/core/hint_packing.hpp"
+#include "federation/protocol/core/hint_packing.hpp"
 #include "tests/protocol/small_world.hpp"
 
 namespace hippocrypt::protocol {

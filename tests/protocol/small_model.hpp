@@ -5,9 +5,9 @@
 #include <string_view>
 
 #include "base/random.hpp"
+#include "federation/protocol/server/product_service.hpp"
 #include "model/core/model_fingerprint.hpp"
 #include "model/core/weights.hpp"
-#include "protocol/server/product_service.hpp"
 #include "tests/support/blind_service.hpp"
 
 namespace hippocrypt::protocol::test {

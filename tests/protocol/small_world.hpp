@@ -9,10 +9,10 @@
 #include <mutex>
 #include <vector>
 
-#include "protocol/client/encrypted_oracle.hpp"
-#include "protocol/core/error_frame.hpp"
-#include "protocol/in_process_transport.hpp"
-#include "protocol/server/deployment.hpp"
+#include "federation/protocol/client/encrypted_oracle.hpp"
+#include "federation/protocol/core/error_frame.hpp"
+#include "federation/protocol/in_process_transport.hpp"
+#include "federation/protocol/server/deployment.hpp"
 #include "tests/protocol/replayed_setup.hpp"
 #include "tests/protocol/small_model.hpp"
 #include "tests/support/blind_service.hpp"

@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "protocol/server/product_service.hpp"
+#include "federation/protocol/server/product_service.hpp"
 
 namespace hippocrypt::test_support {
 

@@ -12,7 +12,7 @@
 #include <thread>
 #include <utility>
 
-#include "net/link/link.hpp"
+#include "base/net/link/link.hpp"
 
 namespace hippocrypt::test_support {
 

@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "protocol/core/envelope.hpp"
+#include "federation/protocol/core/envelope.hpp"
 #include "tests/support/golden_bytes.hpp"
 
 namespace hippocrypt::test_support {

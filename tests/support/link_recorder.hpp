@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "net/link/link.hpp"
+#include "base/net/link/link.hpp"
 
 namespace hippocrypt::test_support {
 

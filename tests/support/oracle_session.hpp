@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "inference/session/oracle_session.hpp"
+#include "app/inference/session/oracle_session.hpp"
 #include "tests/support/paths.hpp"
 
 namespace hippocrypt::test_support {

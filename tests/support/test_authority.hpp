@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "base/file.hpp"
-#include "net/link/endpoints.hpp"
-#include "net/provision/authority.hpp"
+#include "base/net/link/endpoints.hpp"
+#include "base/net/provision/authority.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::test_support {

@@ -15,8 +15,8 @@
 #include "model/tokenizer/bpe_trainer.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
 #include "model/training/pretrain.hpp"
-#include "notes/note_file.hpp"
-#include "notes/synth/synthesize.hpp"
+#include "task/notes/note_file.hpp"
+#include "task/notes/synth/synthesize.hpp"
 #include "tests/support/shared_fixture.hpp"
 
 namespace hippocrypt::test_support {

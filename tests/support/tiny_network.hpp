@@ -12,12 +12,12 @@
 #include <string>
 #include <vector>
 
+#include "app/inference/weights/hospital_part.hpp"
 #include "base/file.hpp"
+#include "base/net/provision/authority.hpp"
 #include "federation/client/backend/own_check_key.hpp"
 #include "federation/secagg/client/identity_key.hpp"
-#include "inference/weights/hospital_part.hpp"
 #include "model/source/write_model.hpp"
-#include "net/provision/authority.hpp"
 #include "tests/support/tiny_heads.hpp"
 
 namespace hippocrypt::test_support {

@@ -1,15 +1,15 @@
 // The head for assertions, and what tables and scores make of its decisions.
 
-#include "task/facts/assertion.hpp"
+#include "clinical/extraction/assertion.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <cmath>
 
+#include "clinical/extraction/assertion_scores.hpp"
+#include "clinical/heads/assertion_head.hpp"
 #include "task/config/assertion_outputs.hpp"
-#include "task/facts/assertion_scores.hpp"
-#include "task/heads/assertion_head.hpp"
 
 namespace hippocrypt::task {
 namespace assertion_test {

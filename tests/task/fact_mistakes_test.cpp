@@ -1,4 +1,4 @@
-#include "task/facts/fact_mistakes.hpp"
+#include "clinical/extraction/fact_mistakes.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -6,15 +6,15 @@
 #include <deque>
 #include <sstream>
 
+#include "app/inference/session/model_session.hpp"
+#include "clinical/heads/head_probabilities.hpp"
+#include "clinical/heads/tags.hpp"
+#include "clinical/heads/word_windows.hpp"
 #include "federation/client/backend/shared_model.hpp"
 #include "federation/plan/server_traffic.hpp"
 #include "federation/server/served_models.hpp"
-#include "inference/session/model_session.hpp"
 #include "model/linear/plain_oracle.hpp"
 #include "model/transformer/decoder.hpp"
-#include "task/heads/head_probabilities.hpp"
-#include "task/heads/tags.hpp"
-#include "task/heads/word_windows.hpp"
 #include "tests/protocol/small_world.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/support/temporary_folder.hpp"

@@ -6,13 +6,13 @@
 #include <cmath>
 #include <map>
 
+#include "clinical/classification/label_scores.hpp"
+#include "clinical/heads/assertion_head.hpp"
+#include "clinical/heads/head_mentions.hpp"
+#include "clinical/heads/mention_loss.hpp"
 #include "task/config/assertion_outputs.hpp"
 #include "task/config/mention_outputs.hpp"
-#include "task/heads/assertion_head.hpp"
 #include "task/heads/head.hpp"
-#include "task/heads/head_mentions.hpp"
-#include "task/heads/mention_loss.hpp"
-#include "task/labels/label_scores.hpp"
 
 namespace hippocrypt::task {
 namespace mention_head_test {

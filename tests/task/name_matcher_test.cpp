@@ -1,4 +1,4 @@
-#include "task/names/name_matcher.hpp"
+#include "clinical/heads/names/name_matcher.hpp"
 
 #include <gtest/gtest.h>
 

@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 #include <fstream>
+#include "app/inference/scoring/evaluation.hpp"
 #include "hippocrypt/run.hpp"
-#include "inference/scoring/evaluation.hpp"
 #include "model/transformer/decoder.hpp"
 #include "task/task.hpp"
 #include "tests/app/config_fixture.hpp"

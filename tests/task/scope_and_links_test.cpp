@@ -3,12 +3,12 @@
 
 #include <cmath>
 
+#include "clinical/extraction/mention_links.hpp"
+#include "clinical/heads/assertion_head.hpp"
+#include "clinical/heads/assertion_pooling.hpp"
+#include "clinical/heads/head_loss.hpp"
+#include "clinical/heads/link_head.hpp"
 #include "task/config/assertion_outputs.hpp"
-#include "task/facts/mention_links.hpp"
-#include "task/heads/assertion_head.hpp"
-#include "task/heads/assertion_pooling.hpp"
-#include "task/heads/head_loss.hpp"
-#include "task/heads/link_head.hpp"
 
 namespace hippocrypt::task::scope_and_links_test {
 

@@ -7,7 +7,7 @@
 
 #include "federation/client/data/window_draw.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
-#include "notes/prompt_pair.hpp"
+#include "task/notes/prompt_pair.hpp"
 #include "task/task.hpp"
 #include "tests/federation/training_fixture.hpp"
 

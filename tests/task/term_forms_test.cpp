@@ -5,10 +5,10 @@
 
 #include <fstream>
 
-#include "task/codes/term_stems.hpp"
-#include "task/codes/terminology.hpp"
-#include "task/labels/unlisted_values.hpp"
-#include "task/names/name_table.hpp"
+#include "clinical/classification/unlisted_values.hpp"
+#include "clinical/heads/names/name_table.hpp"
+#include "clinical/terms/term_stems.hpp"
+#include "clinical/terms/terminology.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::task {

@@ -1,13 +1,13 @@
 // A list finds its terms as people write them, joins a head's mentions, and teaches with doubt.
-#include "task/codes/term_list.hpp"
+#include "clinical/terms/term_list.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cmath>
 
+#include "clinical/heads/head_loss.hpp"
 #include "task/config/mention_outputs.hpp"
-#include "task/heads/head_loss.hpp"
 
 namespace hippocrypt::task {
 namespace {

@@ -1,5 +1,5 @@
 // Mentions get codes from tables as people save them, whatever has happened to the cache.
-#include "task/codes/terminology.hpp"
+#include "clinical/terms/terminology.hpp"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 #include <future>
 
 #include "base/file.hpp"
-#include "task/codes/index_builder.hpp"
+#include "clinical/terms/index_builder.hpp"
 #include "tests/notes/packed_files.hpp"
 #include "tests/support/errors.hpp"
 #include "tests/support/temporary_folder.hpp"

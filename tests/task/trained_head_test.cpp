@@ -1,7 +1,7 @@
 // Targets, gradients and decoding of the heads that our runs train.
 
-#include "task/heads/trained_head.hpp"
-#include "notes/prompt_pair.hpp"
+#include "clinical/heads/trained_head.hpp"
+#include "task/notes/prompt_pair.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,19 +9,19 @@
 #include <cmath>
 #include <random>
 
+#include "app/inference/scoring/unit_counts.hpp"
+#include "app/inference/session/model_session.hpp"
 #include "base/gemm/gemm.hpp"
+#include "clinical/classification/cases.hpp"
+#include "clinical/heads/head_mentions.hpp"
+#include "clinical/heads/tag_paths.hpp"
 #include "federation/client/data/participants.hpp"
 #include "federation/client/data/task_windows.hpp"
 #include "federation/client/data/window_draw.hpp"
 #include "hippocrypt/model.hpp"
-#include "inference/scoring/unit_counts.hpp"
-#include "inference/session/model_session.hpp"
 #include "task/heads/head.hpp"
-#include "task/heads/head_mentions.hpp"
 #include "task/heads/head_tasks.hpp"
 #include "task/heads/row_memo.hpp"
-#include "task/heads/tag_paths.hpp"
-#include "task/labels/cases.hpp"
 #include "tests/support/paths.hpp"
 
 namespace hippocrypt::task {

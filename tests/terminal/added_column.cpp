@@ -5,8 +5,8 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/commands/command_table.hpp"
+#include "clinical/writers/mention_columns.hpp"
 #include "hippocrypt/model.hpp"
-#include "inference/writers/mention_columns.hpp"
 
 namespace hippocrypt {
 namespace {

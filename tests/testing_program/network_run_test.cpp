@@ -2,9 +2,9 @@
 // same seeds, byte for byte, whoever is killed meanwhile.
 
 #include "app/planning/run_plan.hpp"
+#include "app/settings/site_config.hpp"
 #include "federation/report/metrics_reader.hpp"
 #include "federation/report/reported_budgets.hpp"
-#include "settings/site_config.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/testing_program/network_fixture.hpp"
 

@@ -9,8 +9,10 @@
 #include <cstdlib>
 #include <iterator>
 
+#include "app/records/result/usage_passages.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
+#include "clinical/heads/head_loss.hpp"
 #include "model/core/transpose.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/open_weights.hpp"
@@ -19,9 +21,7 @@
 #include "model/lora/unit_gradient.hpp"
 #include "model/source/write_model.hpp"
 #include "model/transformer/transformer.hpp"
-#include "records/result/usage_passages.hpp"
 #include "task/heads/head.hpp"
-#include "task/heads/head_loss.hpp"
 #include "tests/app/folder_test.hpp"
 #include "tests/model/files/head_fixture.hpp"
 #include "tests/support/paths.hpp"

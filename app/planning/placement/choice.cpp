@@ -8,6 +8,7 @@
 #include "app/planning/placement/machine_speeds.hpp"
 #include "app/planning/placement/server_probe.hpp"
 #include "app/planning/recent_timing.hpp"
+#include "app/settings/network/environment_proxy.hpp"
 #include "base/file.hpp"
 #include "base/machine_limits.hpp"
 #include "base/text.hpp"
@@ -20,7 +21,6 @@
 #include "model/files/hospital_part.hpp"
 #include "model/files/json.hpp"
 #include "model/files/open_weights.hpp"
-#include "settings/network/environment_proxy.hpp"
 
 namespace hippocrypt::app {
 namespace {

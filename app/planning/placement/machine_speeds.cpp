@@ -6,6 +6,8 @@
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/backend/own_check_key.hpp"
+#include "federation/protocol/client/encrypted_oracle.hpp"
+#include "federation/protocol/in_process_transport.hpp"
 #include "federation/server/product_server.hpp"
 #include "model/files/hospital_part.hpp"
 #include "model/linear/model_packer.hpp"
@@ -14,8 +16,6 @@
 #include "model/lora/unit_gradient.hpp"
 #include "model/training/pretrain.hpp"
 #include "model/transformer/transformer.hpp"
-#include "protocol/client/encrypted_oracle.hpp"
-#include "protocol/in_process_transport.hpp"
 
 namespace hippocrypt::app {
 namespace {

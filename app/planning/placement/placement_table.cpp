@@ -4,9 +4,9 @@
 
 #include <cmath>
 
+#include "app/common/json_output.hpp"
+#include "app/common/quantities.hpp"
 #include "base/text_table.hpp"
-#include "common/json_output.hpp"
-#include "common/quantities.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -4,12 +4,12 @@
 #include <cmath>
 
 #include "actors/processes/server_line.hpp"
+#include "app/settings/network/hospital_servers.hpp"
+#include "base/net/probe/line_probe.hpp"
+#include "federation/protocol/client/server_setup.hpp"
+#include "federation/protocol/client/tile_exchange.hpp"
 #include "model/files/hospital_part.hpp"
 #include "model/files/open_weights.hpp"
-#include "net/probe/line_probe.hpp"
-#include "protocol/client/server_setup.hpp"
-#include "protocol/client/tile_exchange.hpp"
-#include "settings/network/hospital_servers.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -1,16 +1,16 @@
 // Scores the base model and the adapter as `eval` does, and lists the adapter's errors.
 
+#include "app/common/interrupt.hpp"
+#include "app/inference/scoring/evaluation.hpp"
+#include "app/inference/scoring/starting_model.hpp"
+#include "app/records/runs/invocation.hpp"
+#include "app/records/runs/trade_tables.hpp"
+#include "app/records/runs/trained_notes.hpp"
+#include "app/settings/site_config.hpp"
 #include "cli/console/routes.hpp"
 #include "cli/console/study_folder.hpp"
 #include "cli/console/worker/works.hpp"
 #include "cli/support/app_names.hpp"
-#include "common/interrupt.hpp"
-#include "inference/scoring/evaluation.hpp"
-#include "inference/scoring/starting_model.hpp"
-#include "records/runs/invocation.hpp"
-#include "records/runs/trade_tables.hpp"
-#include "records/runs/trained_notes.hpp"
-#include "settings/site_config.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -1,19 +1,19 @@
 // Writes answers, extracts facts or classifies, for one pasted note or for a whole file.
 
+#include "app/common/interrupt.hpp"
+#include "app/inference/scoring/heldout_scores.hpp"
+#include "app/inference/session/adapter_source.hpp"
+#include "app/inference/tables/note_table.hpp"
+#include "app/inference/tables/table_checks.hpp"
+#include "app/inference/writers/result_rows.hpp"
 #include "app/training/train_fold.hpp"
 #include "base/text.hpp"
 #include "cli/console/worker/works.hpp"
 #include "cli/support/app_names.hpp"
-#include "common/interrupt.hpp"
-#include "inference/scoring/heldout_scores.hpp"
-#include "inference/session/adapter_source.hpp"
-#include "inference/tables/note_table.hpp"
-#include "inference/tables/table_checks.hpp"
-#include "inference/writers/result_rows.hpp"
-#include "notes/reading/markup.hpp"
-#include "notes/report_warnings.hpp"
-#include "notes/verbatim.hpp"
 #include "task/answers/new_words.hpp"
+#include "task/notes/reading/markup.hpp"
+#include "task/notes/report_warnings.hpp"
+#include "task/notes/verbatim.hpp"
 
 namespace hippocrypt::cli {
 namespace {

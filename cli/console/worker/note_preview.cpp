@@ -1,15 +1,15 @@
 // Shows the first rows of a source of notes, and what a choice of columns gives.
 
 #include <algorithm>
+#include "app/records/report/chart.hpp"
 #include "base/characters.hpp"
 #include "base/text.hpp"
 #include "base/text_table.hpp"
 #include "base/utf8.hpp"
 #include "cli/console/worker/works.hpp"
-#include "notes/case_report.hpp"
-#include "notes/note_file.hpp"
-#include "records/report/chart.hpp"
 #include "task/example.hpp"
+#include "task/notes/case_report.hpp"
+#include "task/notes/note_file.hpp"
 #include "task/survey.hpp"
 
 namespace hippocrypt::cli {

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <iostream>
+#include "app/common/interrupt.hpp"
 #include "app/hub/download.hpp"
 #include "cli/console/files.hpp"
 #include "cli/console/worker/works.hpp"
-#include "common/interrupt.hpp"
 
 namespace hippocrypt::cli {
 namespace {

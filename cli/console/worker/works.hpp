@@ -3,10 +3,10 @@
 
 #include <chrono>
 #include <mutex>
+#include "app/inference/scoring/scored_notes.hpp"
 #include "base/progress_listener.hpp"
 #include "cli/console/jobs.hpp"
 #include "federation/common/federation_config.hpp"
-#include "inference/scoring/scored_notes.hpp"
 
 namespace hippocrypt::cli {
 

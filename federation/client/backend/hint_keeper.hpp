@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "federation/common/site_config.hpp"
-#include "protocol/client/hint_store.hpp"
+#include "federation/protocol/client/hint_store.hpp"
 
 namespace hippocrypt::federation {
 

@@ -5,7 +5,7 @@
 #include "federation/client/backend/hidden_states.hpp"
 #include "federation/client/backend/oracle_factory.hpp"
 #include "federation/common/hint_storage.hpp"
-#include "protocol/core/needed_products.hpp"
+#include "federation/protocol/core/needed_products.hpp"
 
 namespace hippocrypt::federation {
 

@@ -2,14 +2,14 @@
 
 #include "base/byte_reader.hpp"
 #include "base/random.hpp"
+#include "federation/protocol/client/encrypted_oracle.hpp"
+#include "federation/protocol/client/server_setup.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/linear/packed_oracle.hpp"
 #include "model/linear/plain_oracle.hpp"
 #include "model/linear/residual_oracle.hpp"
 #include "model/linear/split_oracle.hpp"
 #include "model/transformer/encoding_engine.hpp"
-#include "protocol/client/encrypted_oracle.hpp"
-#include "protocol/client/server_setup.hpp"
 
 namespace hippocrypt::federation {
 namespace {

@@ -7,14 +7,14 @@
 #include "base/random.hpp"
 #include "federation/client/backend/own_check_key.hpp"
 #include "federation/common/federation_config.hpp"
+#include "federation/protocol/client/retry_tile.hpp"
+#include "federation/protocol/client/server_setup.hpp"
+#include "federation/protocol/core/transport.hpp"
 #include "hippocrypt/notice.hpp"
 #include "model/core/weights.hpp"
 #include "model/linear/channel_residuals.hpp"
 #include "model/linear/plain_oracle.hpp"
 #include "model/source/open_model.hpp"
-#include "protocol/client/retry_tile.hpp"
-#include "protocol/client/server_setup.hpp"
-#include "protocol/core/transport.hpp"
 
 namespace hippocrypt::federation {
 

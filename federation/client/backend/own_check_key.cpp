@@ -1,7 +1,7 @@
 #include "federation/client/backend/own_check_key.hpp"
 
 #include "base/parallel.hpp"
-#include "protocol/client/check_key_file.hpp"
+#include "federation/protocol/client/check_key_file.hpp"
 
 namespace hippocrypt::federation {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "federation/common/federation_config.hpp"
+#include "federation/protocol/client/check_key.hpp"
 #include "model/source/open_model.hpp"
-#include "protocol/client/check_key.hpp"
 
 namespace hippocrypt::federation {
 

@@ -7,8 +7,8 @@
 
 #include "federation/client/backend/oracle_factory.hpp"
 #include "federation/client/data/hospital_data.hpp"
+#include "federation/protocol/client/hint_store.hpp"
 #include "model/source/open_model.hpp"
-#include "protocol/client/hint_store.hpp"
 
 namespace hippocrypt::federation {
 

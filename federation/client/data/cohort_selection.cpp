@@ -10,11 +10,11 @@
 #include "federation/client/data/returning_patients.hpp"
 #include "federation/client/data/withdrawn_patients.hpp"
 #include "federation/common/ledger_place.hpp"
-#include "notes/origin_marks.hpp"
-#include "notes/reading/field_names.hpp"
-#include "notes/reading/gathering/splits.hpp"
 #include "privacy/ledger/cohort_rows.hpp"
 #include "privacy/registry/hospital_account.hpp"
+#include "task/notes/origin_marks.hpp"
+#include "task/notes/reading/field_names.hpp"
+#include "task/notes/reading/gathering/splits.hpp"
 
 namespace hippocrypt::federation {
 namespace {

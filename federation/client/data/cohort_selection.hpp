@@ -9,8 +9,8 @@
 #include "federation/client/data/run_readings.hpp"
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/notice.hpp"
-#include "notes/note_file.hpp"
 #include "privacy/registry/cohort_members.hpp"
+#include "task/notes/note_file.hpp"
 
 namespace hippocrypt::federation {
 

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "base/trim.hpp"
-#include "notes/partition.hpp"
+#include "task/notes/partition.hpp"
 
 namespace hippocrypt::federation {
 namespace {

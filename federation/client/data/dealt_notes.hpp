@@ -8,7 +8,7 @@
 #include "federation/common/federation_config.hpp"
 #include "federation/common/partition.hpp"
 #include "hippocrypt/result.hpp"
-#include "notes/note_file.hpp"
+#include "task/notes/note_file.hpp"
 
 namespace hippocrypt::federation {
 

@@ -5,15 +5,15 @@
 #include <optional>
 #include <utility>
 
-#include "notes/masking.hpp"
-#include "notes/prompt_pair.hpp"
-#include "notes/reading/fields.hpp"
-#include "notes/reading/gathering/splits.hpp"
-#include "notes/same_input.hpp"
+#include "clinical/heads/head_sequences.hpp"
 #include "task/config/head_outputs.hpp"
 #include "task/generation/answer_prompt.hpp"
-#include "task/heads/head_sequences.hpp"
 #include "task/heads/head_tasks.hpp"
+#include "task/notes/masking.hpp"
+#include "task/notes/prompt_pair.hpp"
+#include "task/notes/reading/fields.hpp"
+#include "task/notes/reading/gathering/splits.hpp"
+#include "task/notes/same_input.hpp"
 
 namespace hippocrypt::federation {
 namespace {

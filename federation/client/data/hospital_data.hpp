@@ -11,7 +11,7 @@
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
-#include "notes/note_file.hpp"
+#include "task/notes/note_file.hpp"
 #include "task/sequences/note_sequences.hpp"
 
 namespace hippocrypt::federation {

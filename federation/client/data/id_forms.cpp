@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/text.hpp"
-#include "notes/reading/patient_id.hpp"
+#include "task/notes/reading/patient_id.hpp"
 
 namespace hippocrypt::federation {
 namespace {

@@ -6,7 +6,7 @@
 #include <span>
 #include <vector>
 
-#include "notes/note.hpp"
+#include "task/notes/note.hpp"
 
 namespace hippocrypt::federation {
 

@@ -10,8 +10,8 @@
 #include "base/short_hashes.hpp"
 #include "base/sip_hash.hpp"
 #include "base/text.hpp"
-#include "notes/reading/patient_id.hpp"
 #include "privacy/registry/note_tags.hpp"
+#include "task/notes/reading/patient_id.hpp"
 
 namespace hippocrypt::federation {
 namespace {

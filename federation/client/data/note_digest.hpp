@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "notes/note.hpp"
+#include "task/notes/note.hpp"
 
 namespace hippocrypt::federation {
 

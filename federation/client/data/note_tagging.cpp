@@ -10,7 +10,7 @@
 #include "base/parallel.hpp"
 #include "base/short_hashes.hpp"
 #include "base/sort_by_hash.hpp"
-#include "notes/reading/patient_id.hpp"
+#include "task/notes/reading/patient_id.hpp"
 
 namespace hippocrypt::federation {
 namespace {

@@ -5,8 +5,8 @@
 
 #include "federation/client/data/note_digest.hpp"
 #include "federation/common/federation_config.hpp"
-#include "notes/note_file.hpp"
 #include "privacy/registry/account_overlap.hpp"
+#include "task/notes/note_file.hpp"
 
 namespace hippocrypt::federation {
 

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "federation/client/data/note_tagging.hpp"
-#include "notes/report_warnings.hpp"
+#include "task/notes/report_warnings.hpp"
 
 namespace hippocrypt::federation {
 namespace {

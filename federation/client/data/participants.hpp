@@ -9,9 +9,9 @@
 #include "federation/client/data/cohort_selection.hpp"
 #include "federation/client/data/hospital_data.hpp"
 #include "federation/common/federation_config.hpp"
-#include "notes/note_file.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
 #include "privacy/registry/account_overlap.hpp"
+#include "task/notes/note_file.hpp"
 
 namespace hippocrypt::federation {
 

@@ -7,11 +7,11 @@
 #include "base/random.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
-#include "notes/synth/synthesize.hpp"
 #include "task/config/prompt_examples.hpp"
 #include "task/config/task_type.hpp"
 #include "task/generation/answer_prompt.hpp"
 #include "task/generation/example_texts.hpp"
+#include "task/notes/synth/synthesize.hpp"
 
 namespace hippocrypt::federation {
 namespace {

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "base/file.hpp"
-#include "notes/reading/option_help.hpp"
-#include "task/labels/unlisted_values.hpp"
+#include "clinical/classification/unlisted_values.hpp"
+#include "task/notes/reading/option_help.hpp"
 
 namespace hippocrypt::federation {
 namespace {

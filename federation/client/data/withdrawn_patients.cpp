@@ -10,7 +10,7 @@
 
 #include "base/file.hpp"
 #include "federation/client/data/run_readings.hpp"
-#include "notes/reading/patient_id.hpp"
+#include "task/notes/reading/patient_id.hpp"
 
 namespace hippocrypt::federation {
 namespace {

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "federation/client/data/note_digest.hpp"
-#include "notes/note_file.hpp"
 #include "privacy/registry/withdrawal_record.hpp"
+#include "task/notes/note_file.hpp"
 
 namespace hippocrypt::federation {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cmath>
 
+#include "clinical/classification/label_task.hpp"
 #include "federation/evaluation/patient_counts.hpp"
 #include "task/config/counted_value.hpp"
-#include "task/labels/label_task.hpp"
 
 namespace hippocrypt::federation {
 

@@ -8,8 +8,8 @@
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/gradient_engine.hpp"
 #include "model/lora/lora_adapter.hpp"
-#include "notes/note_file.hpp"
 #include "privacy/dp_sgd/dp_sgd_params.hpp"
+#include "task/notes/note_file.hpp"
 
 namespace hippocrypt::federation {
 

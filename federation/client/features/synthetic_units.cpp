@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "clinical/heads/head_sequences.hpp"
 #include "federation/client/features/feature_bounds.hpp"
-#include "notes/synth/assertion_notes.hpp"
 #include "task/config/annotated.hpp"
-#include "task/heads/head_sequences.hpp"
+#include "task/notes/synth/assertion_notes.hpp"
 
 namespace hippocrypt::federation {
 namespace {

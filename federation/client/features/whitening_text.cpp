@@ -2,8 +2,8 @@
 
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/features/feature_store.hpp"
-#include "notes/synth/synthesize.hpp"
 #include "task/config/head_outputs.hpp"
+#include "task/notes/synth/synthesize.hpp"
 
 namespace hippocrypt::federation {
 namespace {

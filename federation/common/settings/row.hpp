@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "hippocrypt/result.hpp"
-#include "notes/read_options.hpp"
+#include "task/notes/read_options.hpp"
 
 namespace hippocrypt::federation::settings {
 

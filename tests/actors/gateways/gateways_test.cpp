@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <atomic>
 
+#include "base/net/probe/probe_messages.hpp"
 #include "federation/secagg/client/identity_key.hpp"
-#include "net/probe/probe_messages.hpp"
 #include "tests/actors/gateways/gateway_rig.hpp"
 #include "tests/actors/server_rig.hpp"
 #include "tests/support/link_recorder.hpp"

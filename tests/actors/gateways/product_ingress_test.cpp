@@ -8,8 +8,8 @@
 #include <map>
 
 #include "actors/actor_threads.hpp"
-#include "net/probe/probe_messages.hpp"
-#include "protocol/core/messages.hpp"
+#include "base/net/probe/probe_messages.hpp"
+#include "federation/protocol/core/messages.hpp"
 #include "tests/actors/server_rig.hpp"
 #include "tests/support/fake_link.hpp"
 #include "tests/support/link_recorder.hpp"

@@ -6,7 +6,7 @@
 #include <type_traits>
 
 #include "actors/gateways/link_messages.hpp"
-#include "protocol/core/messages.hpp"
+#include "federation/protocol/core/messages.hpp"
 #include "tests/actors/server_rig.hpp"
 
 namespace hippocrypt::actors {

@@ -1,4 +1,4 @@
-#include "settings/network/environment_proxy.hpp"
+#include "app/settings/network/environment_proxy.hpp"
 
 #include <gtest/gtest.h>
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "net/probe/answer.hpp"
+#include "base/net/probe/answer.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/test_authority.hpp"
 

@@ -1,10 +1,10 @@
-#include "app/preflight/model_checks.hpp"
 #include "app/planning/placement/server_probe.hpp"
+#include "app/preflight/model_checks.hpp"
 
 #include <gtest/gtest.h>
 
+#include "federation/protocol/core/messages.hpp"
 #include "model/files/open_weights.hpp"
-#include "protocol/core/messages.hpp"
 #include "tests/support/paths.hpp"
 
 namespace hippocrypt::app {

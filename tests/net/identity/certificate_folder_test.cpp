@@ -1,9 +1,9 @@
-#include "net/identity/certificate_folder.hpp"
+#include "base/net/identity/certificate_folder.hpp"
 
 #include <algorithm>
 #include <fstream>
 
-#include "net/identity/x509.hpp"
+#include "base/net/identity/x509.hpp"
 #include "tests/support/errors.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/test_authority.hpp"

@@ -1,4 +1,4 @@
-#include "net/identity/certificate.hpp"
+#include "base/net/identity/certificate.hpp"
 
 #include "tests/support/errors.hpp"
 #include "tests/support/temporary_folder.hpp"

@@ -1,4 +1,4 @@
-#include "net/identity/identity.hpp"
+#include "base/net/identity/identity.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,11 +1,11 @@
-#include "net/identity/subject_names.hpp"
+#include "base/net/identity/subject_names.hpp"
 
 #include <gtest/gtest.h>
 #include <openssl/x509v3.h>
 
 #include <memory>
 
-#include "net/identity/x509.hpp"
+#include "base/net/identity/x509.hpp"
 #include "tests/support/errors.hpp"
 
 namespace hippocrypt::net {

@@ -1,4 +1,4 @@
-#include "net/identity/trust_anchor.hpp"
+#include "base/net/identity/trust_anchor.hpp"
 
 #include "tests/support/errors.hpp"
 #include "tests/support/temporary_folder.hpp"

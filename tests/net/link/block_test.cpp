@@ -1,10 +1,10 @@
 // The bytes on the wire.
 
-#include "net/link/block.hpp"
+#include "base/net/link/block.hpp"
 
 #include <gtest/gtest.h>
 
-#include "net/link/hello.hpp"
+#include "base/net/link/hello.hpp"
 
 namespace hippocrypt::net {
 namespace {

@@ -8,7 +8,7 @@
 #include <memory>
 #include <vector>
 
-#include "net/link/session_core.hpp"
+#include "base/net/link/session_core.hpp"
 
 namespace hippocrypt::net {
 

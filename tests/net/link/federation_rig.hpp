@@ -7,8 +7,8 @@
 #include <string>
 
 #include "base/file.hpp"
+#include "base/net/link/endpoints.hpp"
 #include "base/random.hpp"
-#include "net/link/endpoints.hpp"
 #include "tests/support/link_recorder.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/test_authority.hpp"

@@ -11,7 +11,7 @@
 #include <optional>
 #include <string>
 
-#include "net/link/hello.hpp"
+#include "base/net/link/hello.hpp"
 #include "tests/net/link/federation_rig.hpp"
 #include "tests/net/link/relay.hpp"
 

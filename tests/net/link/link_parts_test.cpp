@@ -5,11 +5,11 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <future>
 
+#include "base/net/link/dialer.hpp"
+#include "base/net/link/proxy.hpp"
+#include "base/net/link/rate_limiter.hpp"
+#include "base/net/link/strangers.hpp"
 #include "base/secret_file.hpp"
-#include "net/link/dialer.hpp"
-#include "net/link/proxy.hpp"
-#include "net/link/rate_limiter.hpp"
-#include "net/link/strangers.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::net {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "net/link/hello.hpp"
+#include "base/net/link/hello.hpp"
 #include "tests/net/link/federation_rig.hpp"
 #include "tests/net/link/relay.hpp"
 #include "tests/support/errors.hpp"

@@ -1,6 +1,6 @@
 // The session without sockets: what both sides do when both keep the rules.
 
-#include "net/link/session_core.hpp"
+#include "base/net/link/session_core.hpp"
 
 #include "base/random.hpp"
 #include "tests/net/link/core_pair.hpp"

@@ -1,4 +1,4 @@
-#include "net/link/tls_stream.hpp"
+#include "base/net/link/tls_stream.hpp"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "net/link/tls_context.hpp"
+#include "base/net/link/tls_context.hpp"
 #include "tests/net/link/federation_rig.hpp"
 
 namespace hippocrypt::net {

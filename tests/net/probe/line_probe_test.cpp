@@ -1,10 +1,10 @@
-#include "net/probe/line_probe.hpp"
+#include "base/net/probe/line_probe.hpp"
 
 #include <gtest/gtest.h>
 
+#include "base/net/probe/answer.hpp"
+#include "base/net/probe/probe_messages.hpp"
 #include "base/phase_timer.hpp"
-#include "net/probe/answer.hpp"
-#include "net/probe/probe_messages.hpp"
 #include "tests/support/errors.hpp"
 #include "tests/support/fake_link.hpp"
 #include "tests/support/link_recorder.hpp"

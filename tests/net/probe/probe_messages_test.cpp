@@ -1,4 +1,4 @@
-#include "net/probe/probe_messages.hpp"
+#include "base/net/probe/probe_messages.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "net/provision/authority.hpp"
+#include "base/net/provision/authority.hpp"
 
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>

@@ -1,4 +1,4 @@
-#include "net/provision/key_pair.hpp"
+#include "base/net/provision/key_pair.hpp"
 
 #include <gtest/gtest.h>
 #include <openssl/evp.h>

@@ -1,11 +1,11 @@
-#include "net/provision/request.hpp"
+#include "base/net/provision/request.hpp"
 
 #include <gtest/gtest.h>
 #include <openssl/evp.h>
 #include <openssl/rsa.h>
 #include <openssl/x509.h>
 
-#include "net/provision/certificate_writer.hpp"
+#include "base/net/provision/certificate_writer.hpp"
 #include "tests/support/errors.hpp"
 #include "tests/support/seeded_random.hpp"
 

@@ -6,8 +6,8 @@
 #include <sstream>
 
 #include "base/text.hpp"
-#include "privacy/deidentify/corpus/evaluate.hpp"
-#include "privacy/deidentify/lexicon.hpp"
+#include "clinical/deidentify/corpus/evaluate.hpp"
+#include "clinical/deidentify/lexicon.hpp"
 
 namespace hippocrypt::privacy {
 namespace {

@@ -1,4 +1,4 @@
-#include "privacy/deidentify/engine.hpp"
+#include "clinical/deidentify/engine.hpp"
 
 #include "tests/privacy/deidentify/found_text.hpp"
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "privacy/deidentify/engine.hpp"
+#include "clinical/deidentify/engine.hpp"
 
 namespace hippocrypt::privacy {
 

@@ -4,7 +4,7 @@
 
 #include <ctime>
 
-#include "privacy/deidentify/engine.hpp"
+#include "clinical/deidentify/engine.hpp"
 
 namespace hippocrypt::privacy {
 namespace {

@@ -1,4 +1,4 @@
-#include "privacy/deidentify/i2b2.hpp"
+#include "clinical/deidentify/i2b2.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

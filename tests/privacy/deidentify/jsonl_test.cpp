@@ -1,4 +1,4 @@
-#include "privacy/deidentify/jsonl.hpp"
+#include "clinical/deidentify/jsonl.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include "privacy/deidentify/corpus/evaluate.hpp"
-#include "privacy/deidentify/kinds.hpp"
-#include "privacy/deidentify/replace.hpp"
+#include "clinical/deidentify/corpus/evaluate.hpp"
+#include "clinical/deidentify/kinds.hpp"
+#include "clinical/deidentify/replace.hpp"
 
 namespace hippocrypt::privacy::languages_test {
 

@@ -1,4 +1,4 @@
-#include "privacy/deidentify/normalize.hpp"
+#include "clinical/deidentify/normalize.hpp"
 
 #include <gtest/gtest.h>
 

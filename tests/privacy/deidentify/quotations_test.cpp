@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "privacy/deidentify/jsonl.hpp"
+#include "clinical/deidentify/jsonl.hpp"
 
 namespace hippocrypt::privacy {
 namespace {

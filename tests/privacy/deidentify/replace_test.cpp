@@ -1,4 +1,4 @@
-#include "privacy/deidentify/replace.hpp"
+#include "clinical/deidentify/replace.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "privacy/deidentify/validators.hpp"
+#include "clinical/deidentify/validators.hpp"
 
 #include <gtest/gtest.h>
 

@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "model/tokenizer/tokenizer_json.hpp"
-#include "notes/synth/synthesize.hpp"
 #include "privacy/token_cipher/attack/experiment.hpp"
+#include "task/notes/synth/synthesize.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/support/seeded_random.hpp"
 

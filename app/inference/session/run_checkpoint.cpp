@@ -1,0 +1,246 @@
+#include "app/inference/session/run_checkpoint.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+
+#include "app/records/report/reported_view.hpp"
+#include "app/records/runs/invocation.hpp"
+#include "app/records/runs/run_budgets.hpp"
+#include "base/file.hpp"
+#include "base/folder_entries.hpp"
+#include "base/parse.hpp"
+#include "base/text.hpp"
+#include "federation/adapter/adapter_factory.hpp"
+#include "federation/adapter/adapter_record.hpp"
+#include "federation/adapter/start_adapter.hpp"
+#include "federation/aggregator/run_journal.hpp"
+#include "federation/aggregator/run_store.hpp"
+#include "federation/client/state/account_check.hpp"
+#include "federation/client/state/checkpoint_store.hpp"
+#include "federation/client/state/ledger_statement.hpp"
+#include "federation/common/round_vector.hpp"
+#include "federation/common/run_settings.hpp"
+#include "federation/journal/journal_file.hpp"
+#include "model/files/adapter_lora.hpp"
+#include "task/config/head_outputs.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+std::optional<std::uint32_t> round_in_name(const std::filesystem::path& file) {
+  constexpr std::string_view prefix = "round_";
+  const std::string stem = file.stem().string();
+  if (file.extension() != ".bin" || !stem.starts_with(prefix)) return std::nullopt;
+  return parse_number<std::uint32_t>(stem.substr(prefix.size()));
+}
+
+/// Returns an empty path if the run has kept none.
+std::filesystem::path newest_kept_file(const std::filesystem::path& run_folder) {
+  // A number may outgrow the zeros in front of it.
+  const auto age = [](const std::filesystem::path& file) {
+    return std::pair{file.native().size(), file};
+  };
+  std::filesystem::path newest;
+  for (const char* name : {"checkpoints", "global"}) {
+    for (const auto& entry : folder_entries(run_folder / name)) {
+      if (is_run_checkpoint(entry) && age(entry) > age(newest)) newest = entry;
+    }
+  }
+  return newest;
+}
+
+/// Reads the trained values and the settings of either kind of file.
+Result<federation::Checkpoint> load_stored_state(const std::filesystem::path& file) {
+  const auto round = round_in_name(file);
+  if (!round) {
+    HIPPOCRYPT_TRY(const Bytes bytes, read_file(file, federation::max_checkpoint_bytes));
+    return federation::decode_checkpoint(bytes, file.string());
+  }
+  const auto run = run_of_checkpoint(file);
+  // The folder of a hospital that has joined has only that hospital's journal.
+  auto journal = federation::RunJournal::file_in(run);
+  if (const auto own = folder_entries(run / "hospitals"); !is_there(journal) && own.size() == 1)
+    journal = own.front() / "journal.sqlite";
+  if (!is_there(journal)) {
+    return Error{Errc::not_found,
+                 file.string() + " can only be read in its run's folder; name it there"};
+  }
+  federation::Checkpoint state;
+  HIPPOCRYPT_TRY(state.settings, federation::journal_settings(journal));
+  HIPPOCRYPT_TRY(state.values, federation::RunStore{run}.load_global(*round));
+  return state;
+}
+
+/// Returns a configuration that makes the run's first adapter again, whose frozen factors no
+/// checkpoint holds. The run's own file may have changed since.
+std::optional<federation::FederationConfig> initial_adapter_config(
+    std::map<std::string, std::string>& stored) {
+  using federation::AdapterMode;
+  federation::FederationConfig config;
+  federation::AdapterConfig& adapter = config.adapter;
+  for (const auto mode : {AdapterMode::lora, AdapterMode::rolora, AdapterMode::fed_sb}) {
+    if (stored["adapter.mode"] == to_string(mode)) adapter.mode = mode;
+  }
+  if (stored.contains("adapter.blocks")) adapter.blocks = stored["adapter.blocks"];
+  adapter.targets.clear();
+  for (std::string_view rest = stored["adapter.targets"]; !rest.empty();) {
+    adapter.targets.emplace_back(cut_at(rest, ','));
+  }
+  if (stored["aggregation.strategy"] == to_string(federation::StrategyKind::scaffold)) {
+    config.aggregation.strategy = federation::StrategyKind::scaffold;
+  }
+  const auto seed = parse_number<std::uint64_t>(stored["run.seed"]);
+  const auto rank = parse_number<std::uint32_t>(stored["adapter.rank"]);
+  const auto alpha = parse_number<double>(stored["adapter.alpha"]);
+  if (stored["adapter.mode"] != to_string(adapter.mode) || !seed || !rank || !alpha) return {};
+  config.run.seed = *seed;
+  adapter.rank = *rank;
+  adapter.alpha = *alpha;
+  config.head.layer = parse_number<std::uint32_t>(stored["head.layer"]).value_or(0);
+  config.head.rounds = parse_number<std::uint32_t>(stored["head.rounds"]).value_or(0);
+  config.run.rounds = parse_number<std::uint32_t>(stored["run.rounds"]).value_or(0);
+  config.adapter.sentence_selector = stored.contains("adapter.sentence_selector");
+  return config;
+}
+
+Result<model::LoraAdapter> first_adapter_of(const std::filesystem::path& run,
+                                            const std::map<std::string, std::string>& stored,
+                                            federation::FederationConfig settings,
+                                            const model::ModelConfig& shape) {
+  if (settings.has_head() != shape->is_encoder()) {
+    return Error{Errc::mismatch,
+                 fmt::format("the checkpoint was trained on {}; give that model with --model",
+                             settings.has_head() ? "an encoder" : "a decoder")};
+  }
+  if (stored.contains(federation::start_weights_key))
+    return model::load_lora_adapter(run / federation::start_folder, shape);
+  if (stored.contains("model.matrix_scales") || stored.contains(federation::frozen_factor_key) ||
+      stored.contains("adapter.invocation_tokens"))
+    return model::load_lora_adapter(run / federation::scaled_start_folder, shape);
+  if (settings.has_head()) {
+    HIPPOCRYPT_TRY(const auto record, federation::read_adapter_record(run));
+    if (!record || !task::takes_head(record->task))
+      return Error{Errc::malformed,
+                   run.string() + " records no task for its head; use the run's adapter"};
+    settings.task = record->task;
+  }
+  return federation::make_initial_adapter(settings, shape);
+}
+
+/// Adds what only the run's configuration tells, if that is still to be had.
+void state_bypassed_accounts(const std::filesystem::path& folder, federation::StatedRun& run) {
+  if (run.ledger != "run") return;
+  const auto config = config_of_run(folder, {});
+  for (std::size_t i = 0; config && i < config->hospitals.size(); ++i) {
+    for (federation::StatedHospital& hospital : run.hospitals) {
+      if (hospital.name != config->hospitals[i].name) continue;
+      hospital.bypassed_account = federation::bypassed_account(*config, i).has_value();
+    }
+  }
+}
+
+}  // namespace
+
+bool is_run_checkpoint(const std::filesystem::path& path) {
+  std::error_code ignored;
+  return (path.extension() == ".ckpt" || round_in_name(path)) &&
+         !std::filesystem::is_directory(path, ignored);
+}
+
+std::filesystem::path run_of_checkpoint(const std::filesystem::path& file) {
+  std::error_code ignored;
+  const auto real = std::filesystem::is_symlink(file, ignored)
+                        ? std::filesystem::weakly_canonical(file, ignored)
+                        : file;
+  return (real.parent_path() / "..").lexically_normal();
+}
+
+std::string kept_checkpoints_advice(const std::filesystem::path& run_folder) {
+  const std::filesystem::path newest = newest_kept_file(run_folder);
+  if (newest.empty()) return "; the run has kept no checkpoint";
+  return "; give one of the checkpoints that the run has kept, such as --adapter " +
+         newest.string();
+}
+
+Result<KeptModel> last_kept_model(const std::filesystem::path& run_folder,
+                                  const federation::RunRecord& record) {
+  const std::filesystem::path file = newest_kept_file(run_folder);
+  std::uint64_t steps = std::uint64_t{round_in_name(file).value_or(0)} * record.steps_per_round;
+  if (file.extension() == ".ckpt") {
+    HIPPOCRYPT_TRY(const auto state, load_stored_state(file));
+    steps = state.steps_done;
+  }
+  if (steps == 0 || record.rounds_planned == 0) {
+    return Error{Errc::not_found,
+                 run_folder.string() +
+                     " has kept no trained model; resume the run until a round is complete"};
+  }
+  const auto rounds =
+      std::min<std::uint64_t>(steps / record.steps_per_round, record.rounds_planned);
+  return KeptModel{file, static_cast<std::uint32_t>(rounds)};
+}
+
+Result<model::AdapterFolder> read_run_checkpoint(const std::filesystem::path& file,
+                                                 const model::ModelConfig& config) {
+  HIPPOCRYPT_TRY(auto state, load_stored_state(file));
+  std::map<std::string, std::string> stored;
+  for (const auto& [key, value] : state.settings) stored[key] = value;
+  if (stored.contains("task.type") &&
+      !is_there(run_of_checkpoint(file) / federation::adapter_record_file)) {
+    return Error{Errc::not_found,
+                 file.string() +
+                     " needs the task that its run's folder records; name it there, or make an "
+                     "adapter of it there with: hippocrypt adapter export"};
+  }
+  const auto settings = initial_adapter_config(stored);
+  if (!settings) {
+    return Error{
+        Errc::malformed,
+        file.string() + ": its settings do not describe an adapter; use the run's adapter"};
+  }
+  HIPPOCRYPT_TRY(auto adapter,
+                 first_adapter_of(run_of_checkpoint(file), stored, *settings, config));
+  const auto trainable = federation::trainable_of(settings->adapter.mode);
+  const auto values =
+      federation::adapter_part(settings->aggregation.strategy, std::move(state.values));
+  if (values.size() != model::trainable_count(config, adapter.config(), trainable)) {
+    return Error{Errc::mismatch, file.string() +
+                                     " was trained on a model of other shapes; give that model "
+                                     "with --model"};
+  }
+  model::scatter<float>(values, trainable, adapter);
+  return model::to_adapter_folder(adapter, "");
+}
+
+Result<federation::AdapterStatement> checkpoint_statement(const std::filesystem::path& file,
+                                                          const std::string& base_model) {
+  const auto folder = run_of_checkpoint(file);
+  if (!is_there(folder / "run.json")) return federation::AdapterStatement{{}, true};
+  HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder));
+  // The adapter of a run that has not finished may be older than the checkpoint.
+  if (record.status == federation::RunStatus::finished) {
+    HIPPOCRYPT_TRY(auto last, federation::read_statement(folder / "adapter"));
+    if (!last.charged().empty() || !last.public_runs.empty()) return last;
+  }
+  if (!has_no_ledgers(record)) HIPPOCRYPT_TRY_VOID(read_budgets(folder, record));
+  HIPPOCRYPT_TRY(auto statement, federation::read_model_statement(base_model));
+  // The plan has the base that the run was trained on, whichever one is given now.
+  if (auto plan = federation::read_run_plan(folder); plan && statement.empty()) {
+    plan->runs.pop_back();
+    statement = std::move(*plan);
+  } else if (plan && !plan->evaluations.empty() && plan->evaluations.back().id.empty()) {
+    statement.add(plan->evaluations.back());  // The base's runs have IDs, so this is the count.
+  }
+  HIPPOCRYPT_TRY(const auto origin, round_in_name(file) ? federation::read_origin(folder)
+                                                        : federation::read_start_statement(folder));
+  statement.append(origin);
+  federation::StatedRun run = federation::run_in_ledgers(record, folder);
+  state_bypassed_accounts(folder, run);
+  statement.add(std::move(run));
+  return statement;
+}
+
+}  // namespace hippocrypt::app

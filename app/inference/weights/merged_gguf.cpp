@@ -1,0 +1,91 @@
+#include "app/inference/weights/merged_gguf.hpp"
+
+#include "app/inference/weights/trained_prompt.hpp"
+#include "federation/adapter/adapter_record.hpp"
+#include "model/files/adapter_fold.hpp"
+#include "model/files/adapter_lora.hpp"
+#include "model/files/gguf/own_metadata.hpp"
+#include "model/files/gguf/save_gguf_model.hpp"
+#include "model/files/model_cache.hpp"
+#include "model/lora/lora_merge.hpp"
+#include "model/source/write_gguf_vocabulary.hpp"
+#include "task/config/exported_decoding.hpp"
+#include "task/generation/answer_prompt.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// GGUF has no keys for the presence and frequency penalties.
+void add_gguf_sampling(const Decoding& decoding, model::GgufHeader& header) {
+  header.add_number("general.sampling.temp", decoding.temperature);
+  header.add_count("general.sampling.top_k", decoding.top_k);
+  header.add_number("general.sampling.top_p", decoding.top_p);
+  header.add_number("general.sampling.min_p", decoding.min_p);
+  header.add_number("general.sampling.penalty_repeat", decoding.repetition_penalty);
+  header.add_count("general.sampling.penalty_last_n", task::llama_penalty_window);
+}
+
+Result<model::GgufHeader> merged_gguf_header(const DecoderMerge& merge, std::size_t vocab) {
+  model::GgufHeader header;
+  header.add_text(model::gguf_statement_key, federation::statement_file_text(merge.history));
+  federation::AdapterRecord record = federation::make_adapter_record(merge.task, merge.base);
+  record.base_path.clear();
+  header.add_text(model::gguf_record_key, adapter_record_text(record));
+  const task::TextCodec codec = merge.codec();
+  model::ModelText text = merge.text;
+  task::TokenIds beginning = codec.beginning();
+  header.add_text(model::gguf_base_template_key, text.chat_template);
+  if (merge.task.writes_answers()) {
+    HIPPOCRYPT_TRY(text.chat_template, trained_chat_template(codec));
+    text.special.eos = task::end_of_answer(codec);
+    if (merge.task.format == task::PromptFormat::chat) beginning = text.tokenizer.parts().prefix;
+    if (uses_own_template(codec)) beginning.clear();  // The template writes BOS itself.
+    add_gguf_sampling(merge.task.decoding, header);
+  } else {
+    text.chat_template = model::in_jinja(text.chat_template);
+  }
+  HIPPOCRYPT_TRY_VOID(add_gguf_vocabulary(text, vocab, beginning, header));
+  return header;
+}
+
+}  // namespace
+
+Status write_merged_gguf(const DecoderMerge& merge, model::GgmlType type,
+                         const std::filesystem::path& path) {
+  HIPPOCRYPT_TRY(const auto base, model::locate_model(merge.base));
+  if (std::error_code ignored; std::filesystem::equivalent(base, path, ignored))
+    return Error{Errc::invalid_config,
+                 path.string() + " is the base model; write to another place"};
+  HIPPOCRYPT_TRY(const model::ModelConfig config, model::open_config(merge.base));
+  if (!is_lora_of_projections(merge.adapter)) {  // DoRA and whole modules need the whole model.
+    HIPPOCRYPT_TRY(model::Model whole, model::open_weights(merge.base));
+    HIPPOCRYPT_TRY_VOID(fold_adapter(merge.adapter, whole));
+    return write_folded_gguf(merge, std::move(whole), type, path);
+  }
+  HIPPOCRYPT_TRY(model::GgufHeader header, merged_gguf_header(merge, config->vocab));
+  HIPPOCRYPT_TRY(const model::LoraAdapter lora, to_lora_adapter(merge.adapter, config));
+  const auto source = [&](const model::BlockSink& sink) {
+    return model::read_by_layer(base, config, 0, merge.observer, "merging",
+                                [&](model::Model& read, std::uint32_t block) {
+                                  merge_layer(lora, block, read.base);
+                                  return sink(read, block);
+                                });
+  };
+  return save_gguf_model(config, source, std::move(header), type, path);
+}
+
+Status write_folded_gguf(const DecoderMerge& merge, model::Model whole, model::GgmlType type,
+                         const std::filesystem::path& path) {
+  const model::ModelConfig config = whole.config;
+  HIPPOCRYPT_TRY(model::GgufHeader header, merged_gguf_header(merge, config->vocab));
+  const auto source = [&](const model::BlockSink& sink) -> Result<model::Model> {
+    for (std::uint32_t block = 0; block < config->blocks; ++block) {
+      HIPPOCRYPT_TRY_VOID(merge.observer.check());
+      HIPPOCRYPT_TRY_VOID(sink(whole, block));
+    }
+    return std::move(whole);
+  };
+  return save_gguf_model(config, source, std::move(header), type, path);
+}
+
+}  // namespace hippocrypt::app

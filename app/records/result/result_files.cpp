@@ -1,0 +1,114 @@
+#include "app/records/result/result_files.hpp"
+
+#include <fmt/format.h>
+
+#include "app/common/json_output.hpp"
+#include "app/records/page/html_page.hpp"
+#include "app/records/page/svg_text.hpp"
+#include "app/records/result/count_views.hpp"
+#include "base/file.hpp"
+#include "federation/common/run_record.hpp"
+#include "federation/evaluation/evaluation_file.hpp"
+#include "model/files/adapter_lora.hpp"
+#include "model/files/hub_cache.hpp"
+#include "model/files/selector_file.hpp"
+#include "privacy/statement/spending.hpp"
+#include "task/config/head_traits.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+constexpr const char* result_page_file = "result.html";
+
+Result<SharedResult> read_shared_result(const std::filesystem::path& run_folder) {
+  const auto adapter = run_folder / "adapter";
+  HIPPOCRYPT_TRY(auto evaluation, federation::load_evaluation(adapter));
+  HIPPOCRYPT_TRY(const auto run, federation::load_run_record(run_folder));
+  HIPPOCRYPT_TRY(const auto record, federation::read_adapter_record(adapter));
+  HIPPOCRYPT_TRY(const auto history, federation::read_statement(adapter));
+  HIPPOCRYPT_TRY(auto head, model::read_head_description(adapter));
+  return SharedResult{run.run,
+                      record.value_or(federation::AdapterRecord{}),
+                      history,
+                      state_model(history),
+                      std::move(evaluation),
+                      std::move(head),
+                      run.release,
+                      true,
+                      !model::invocation_of_adapter(adapter).empty(),
+                      model::has_active_selector(adapter)};
+}
+
+std::string opening_sentence(const SharedResult& result) {
+  return result.evaluation
+             ? result.evaluation->verdict()
+             : "This run had no evaluation with noise, so it has no score to publish.";
+}
+
+}  // namespace
+
+Result<std::optional<SharedResult>> load_shared_result(const std::filesystem::path& run_folder) {
+  if (!is_there(run_folder / "adapter" / federation::evaluation_file))
+    return std::optional<SharedResult>{};
+  HIPPOCRYPT_TRY(auto result, read_shared_result(run_folder));
+  return std::optional{std::move(result)};
+}
+
+std::string result_page(const SharedResult& result) {
+  const std::string title = "Result of " + result.run;
+  std::string body =
+      fmt::format("<header>\n<h1>{}</h1>\n<p class=\"notice\"><strong>{}</strong></p>\n</header>\n",
+                  markup_text(title), markup_text(opening_sentence(result)));
+  if (result.evaluation && result.evaluation->settings.counts_patients())
+    body += count_chart(*result.evaluation);
+  body += passages_html(result_sections(result));
+  return html_page(title, body, sharing_sentence(result.statement));
+}
+
+std::string model_card(const SharedResult& result) {
+  std::string text = result.is_peft_folder && head_traits(result.record.task).loads_in_peft
+                         ? "---\nlibrary_name: peft\n"
+                         : "---\n";
+  if (model::is_hub_name(result.record.base_name))
+    text += "base_model: " + nlohmann::json(result.record.base_name).dump() + '\n';
+  if (const model::HeadShape& head = result.head.shape; head.layer > 0) {
+    text += fmt::format("pipeline_tag: {}-classification\n",
+                        head.kind == model::HeadShape::Kind::tags ? "token" : "text");
+  }
+  text += fmt::format("tags: [lora, federated-learning, hippocrypt]\n---\n\n# {}\n\n{}\n\n{}\n",
+                      markdown_text(result.run), markdown_text(opening_sentence(result)),
+                      sharing_sentence(result.statement));
+  text += passages_markdown(result_sections(result));
+  if (result.release.empty()) return text;
+  return text + "\nThis was made with Hippocrypt " + markdown_text(result.release) + ".\n";
+}
+
+Status write_result_files(const std::filesystem::path& run_folder) {
+  const auto adapter = run_folder / "adapter";
+  if (!is_there(adapter)) return {};
+  HIPPOCRYPT_TRY(const auto result, read_shared_result(run_folder));
+  const Readers readers = result.history.lacks_noise() ? Readers::owner : Readers::usual;
+  HIPPOCRYPT_TRY_VOID(
+      write_file_atomically(adapter / "README.md", as_bytes(model_card(result)), readers));
+  if (!result.evaluation) return {};
+  return write_file_atomically(adapter / result_page_file, as_bytes(result_page(result)), readers);
+}
+
+std::string result_sharing_line(const std::filesystem::path& run_folder) {
+  const auto adapter = run_folder / "adapter";
+  const auto history = federation::read_statement(adapter);
+  return privacy::sharing_line(
+      history ? status_of(*history) : privacy::StatementStatus::unconfirmed,
+      (adapter / result_page_file).string());
+}
+
+std::string result_lines(const federation::EvaluationResult& evaluation,
+                         const std::filesystem::path& run_folder) {
+  const std::string sharing = result_sharing_line(run_folder);
+  if (evaluation.settings.counts_patients()) return count_lines(evaluation, sharing);
+  return fmt::format("\nJoint evaluation {}, with 95 % intervals for its noise:\n{}\n{}",
+                     privacy::cost_text(evaluation.settings.epsilon), evaluation.verdict(),
+                     sharing);
+}
+
+}  // namespace hippocrypt::app

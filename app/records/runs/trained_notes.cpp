@@ -1,0 +1,151 @@
+#include "app/records/runs/trained_notes.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "app/records/runs/run_summary.hpp"
+#include "base/file.hpp"
+#include "federation/client/data/run_notes.hpp"
+#include "federation/client/data/withdrawn_patients.hpp"
+#include "federation/client/state/checkpoint_store.hpp"
+#include "federation/journal/journal_file.hpp"
+#include "task/notes/option_table.hpp"
+#include "task/notes/report_warnings.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+constexpr const char* reading_rules_mark = "reading_rules_2";
+
+Result<notes::NoteFile> read_by_first_rules(const federation::FederationConfig& config,
+                                            std::size_t index) {
+  const auto read = [](const std::filesystem::path& path, notes::ReadOptions options) {
+    options.rules = "1";
+    return notes::read_notes(path, options);
+  };
+  federation::RunNotes run_notes{config, {.read = read}};
+  HIPPOCRYPT_TRY(notes::NoteFile file, run_notes.read(index));
+  HIPPOCRYPT_TRY_VOID(federation::choose_participants(config, index, file));
+  return file;
+}
+
+/// Returns the labels and spans of the training notes, which their fingerprint leaves out.
+std::vector<notes::Annotations> taught_annotations(const notes::NoteFile& file) {
+  std::vector<notes::Annotations> all;
+  for (const notes::Note& note : file.notes) {
+    const notes::Annotations taught{note.known().mentions, note.known().labels};
+    if (note.split == notes::Split::train && taught != notes::Annotations{}) all.push_back(taught);
+  }
+  return all;
+}
+
+std::string first_rules_advice(const federation::HospitalConfig& hospital) {
+  if (hospital.notes.empty()) return R"(add rules = "1" to notes = {path = [...]} of its group)";
+  std::string table =
+      fmt::format("path = {:?}", std::filesystem::absolute(hospital.notes).string());
+  notes::ReadOptions options = hospital.note_fields;
+  options.rules = "1";
+  for (const notes::OptionRow& row : notes::option_rows()) {
+    if (row.word != nullptr && !(options.*row.word).empty())
+      table += fmt::format(", {} = {:?}", row.key, options.*row.word);
+    if (row.list != nullptr && !(options.*row.list).empty())
+      table += fmt::format(", {} = {}", row.key, options.*row.list);
+  }
+  return R"(add rules = "1" to its notes = {...}, give `eval` --rules 1, or )"
+         "resume `train` and `simulate` with --set " +
+         shell_word(fmt::format("hospital.{}.notes={{{}}}", hospital.name, table));
+}
+
+}  // namespace
+
+// A federation keeps them in the hospital's journal, and `train` in its checkpoints.
+Result<std::vector<federation::Setting>> kept_settings(const std::filesystem::path& run_folder,
+                                                       const std::string& hospital) {
+  const auto journal = run_folder / "hospitals" / hospital / "journal.sqlite";
+  if (is_there(journal)) return federation::journal_settings(journal);
+  const federation::CheckpointStore store{run_folder / "checkpoints", 1};
+  HIPPOCRYPT_TRY(auto checkpoint, store.load_latest());
+  return std::move(checkpoint.settings);
+}
+
+Status mark_reading_rules(const std::filesystem::path& run_folder) {
+  return write_file_atomically(run_folder / reading_rules_mark, ByteView{});
+}
+
+std::string run_name_of(const std::filesystem::path& run_folder) {
+  return (run_folder / "").parent_path().filename().string();
+}
+
+std::optional<NotesChange> notes_change(const std::filesystem::path& run_folder,
+                                        const federation::FederationConfig& config,
+                                        std::size_t index, const notes::NoteFile* chosen) {
+  const federation::HospitalConfig& hospital = config.hospitals[index];
+  const auto kept = kept_settings(run_folder, hospital.name);
+  const auto has = [&kept](const federation::Setting& setting) {
+    return std::ranges::find(*kept, setting) != kept->end();
+  };
+  if (!kept || !has({"hospital.name", hospital.name})) return std::nullopt;
+  const auto began_with = [&has](const notes::NoteFile& file) {
+    return has({federation::notes_content_key, to_hex(notes::dataset_fingerprint(file.notes))});
+  };
+  const bool has_texts = chosen != nullptr && began_with(*chosen);
+  if (has_texts && (!config.task.is_declared() || is_there(run_folder / reading_rules_mark)))
+    return std::nullopt;
+  const auto earlier = read_by_first_rules(config, index);
+  if (earlier && began_with(*earlier) &&
+      (!has_texts || taught_annotations(*earlier) != taught_annotations(*chosen))) {
+    return NotesChange{fmt::format("the notes of {} are now read differently than when the run "
+                                   "began; to read them as then, {}",
+                                   hospital.name, first_rules_advice(hospital)),
+                       true};
+  }
+  if (has_texts || chosen == nullptr) return std::nullopt;
+  if (chosen->report.count_of("withdrawn") > 0) {
+    return NotesChange{.sentence = fmt::format(
+                           "{} of {} differ from those that the run began with, and the "
+                           "withdrawals on record do not explain that; restore the file, repeat "
+                           "`hippocrypt withdraw` if release 0.4.0 recorded one, end the run with "
+                           "`hippocrypt finish`",
+                           federation::notes_content_key, hospital.name),
+                       .has_withdrawals = true};
+  }
+  const std::string differ = fmt::format("{} of {} differ from those that the run began with",
+                                         federation::notes_content_key, hospital.name);
+  const std::string changes = notes::changes_of_reading(chosen->report);
+  if (changes.empty()) {
+    return NotesChange{differ +
+                       "; restore the file, its options in notes = {...}, share and "
+                       "privacy.patients"};
+  }
+  return NotesChange{fmt::format("{}, and they are now read differently ({}); {}", differ, changes,
+                                 earlier_reading_advice),
+                     true};
+}
+
+Result<std::vector<Notice>> check_evaluated_notes(const std::filesystem::path& run_folder,
+                                                  const federation::FederationConfig& config) {
+  const auto read = [](const std::filesystem::path& path, notes::ReadOptions options) {
+    options.needs_patients = false;  // A doubt must not hide a change.
+    return notes::read_notes(path, options);
+  };
+  federation::RunNotes run_notes{config, {.read = read}};
+  std::vector<Notice> warnings;
+  for (const std::size_t i : config.all_hospitals()) {
+    const federation::HospitalConfig& hospital = config.hospitals[i];
+    if (hospital.notes.empty() && hospital.deal.pool.empty()) continue;  // It is another party.
+    auto file = run_notes.read(i);
+    if (!file || !federation::choose_participants(config, i, *file)) continue;
+    const auto change = notes_change(run_folder, config, i, &*file);
+    // A withdrawal moves no other patient to the held-out side.
+    if (!change || (change->has_withdrawals && federation::keeps_withdrawals(run_folder))) continue;
+    std::string text = fmt::format("run {} may have trained on patients that are now held out: {}",
+                                   run_name_of(run_folder), change->sentence);
+    if (change->is_of_reading) return Error{Errc::mismatch, std::move(text)};
+    warnings.push_back(Notice::warning("notes_changed", std::move(text)));
+  }
+  return warnings;
+}
+
+}  // namespace hippocrypt::app

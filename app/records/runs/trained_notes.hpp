@@ -1,0 +1,56 @@
+#pragma once
+// Compares a hospital's notes, as they are read now, with those that a run has trained on.
+
+#include <cstddef>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "federation/common/federation_config.hpp"
+#include "federation/common/run_settings.hpp"
+#include "hippocrypt/notice.hpp"
+#include "hippocrypt/result.hpp"
+#include "task/notes/note_file.hpp"
+
+namespace hippocrypt::app {
+
+/// Names the options that restore the reading of earlier releases.
+inline constexpr const char* earlier_reading_advice =
+    "to read them as an earlier release did, add what applies to notes = {path = \"...\"}: rules = "
+    "\"1\", markup = "
+    "\"keep\", similar_ids = \"different\", patient = \"COLUMN\", or for a folder patient = "
+    "\"folder1\" with split = \"none\"; if nothing applies, resume with the file that `hippocrypt "
+    "notes convert` of that release writes";
+
+struct NotesChange {
+  std::string sentence;          ///< gives the cause, and how to get the run's notes back
+  bool is_of_reading = false;    ///< an earlier release read this file differently
+  bool has_withdrawals = false;  ///< They may be the only difference.
+};
+
+/// Returns the settings that a hospital began the run with. Errors: those of its journal or
+/// checkpoint.
+Result<std::vector<federation::Setting>> kept_settings(const std::filesystem::path& run_folder,
+                                                       const std::string& hospital);
+
+/// Marks a new run as one for which the reading rules default to version 2. Errors: io.
+Status mark_reading_rules(const std::filesystem::path& run_folder);
+
+/// Returns nothing if `chosen`, the notes after choose_participants, are those of the run, or if
+/// the run has kept no fingerprint for this hospital. `chosen` is null if they can no longer be
+/// read.
+std::optional<NotesChange> notes_change(const std::filesystem::path& run_folder,
+                                        const federation::FederationConfig& config,
+                                        std::size_t index, const notes::NoteFile* chosen);
+
+/// Checks that an evaluation will not take patients that the run has trained on for held-out ones.
+/// Returns a warning for each hospital whose file has changed; notes that cannot be read are left
+/// to the evaluation. Errors: mismatch (the notes are now read differently).
+Result<std::vector<Notice>> check_evaluated_notes(const std::filesystem::path& run_folder,
+                                                  const federation::FederationConfig& config);
+
+/// Returns the name of the run in a folder.
+std::string run_name_of(const std::filesystem::path& run_folder);
+
+}  // namespace hippocrypt::app

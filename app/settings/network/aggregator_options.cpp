@@ -1,0 +1,85 @@
+#include "app/settings/network/aggregator_options.hpp"
+
+#include "actors/processes/study_status.hpp"
+#include "app/settings/load_config.hpp"
+#include "app/settings/network/site_endpoints.hpp"
+#include "app/settings/planned_count.hpp"
+#include "app/settings/run_lookup.hpp"
+#include "app/settings/section_reader.hpp"
+#include "app/settings/shared_settings.hpp"
+#include "app/settings/site_config.hpp"
+#include "app/settings/written_changes.hpp"
+#include "base/plain_name.hpp"
+#include "federation/aggregator/run_journal.hpp"
+#include "federation/common/run_name.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// Keeps the recipe of a resumed run, and refuses what its journal would refuse, but in the words
+/// of the file.
+Status check_written_settings(actors::AggregatorProcessOptions& process, const Document& now) {
+  const std::string& name = process.run.empty() ? process.config.run.name : process.run;
+  const auto run = process.resume ? process.resume : federation::newest_run_of(process.runs, name);
+  if (!run) return {};
+  const auto record = federation::load_run_record(*run);
+  if (!record || (!process.resume && record->status == federation::RunStatus::finished)) return {};
+  const auto kept = federation::RunJournal::settings_in(*run);
+  if (kept) keep_begun_recipe(*kept, process.config);
+  if (!kept || check_same_settings(*kept, federation_settings(process.config))) return {};
+  const auto status = actors::load_study_status(*run);
+  const auto began = status ? parse_shared_settings(status->settings) : status.error();
+  if (!began) return {};
+  const auto changes =
+      changes_since_start(now, changed_settings(*began, shared_settings(now.root())));
+  if (!changes) return {};
+  return Error{process.resume ? Errc::mismatch : Errc::invalid_config,
+               run->string() + (process.resume ? ": " : " has not finished, and ") +
+                   changes->clause +
+                   "; restore them, or spend the hospitals' privacy budgets again on a run with a "
+                   "new name: --run NAME",
+               ErrorReason::changed_setting};
+}
+
+}  // namespace
+
+Result<actors::AggregatorProcessOptions> aggregator_options(const std::filesystem::path& site_file,
+                                                            std::span<const std::string> overrides,
+                                                            const AggregateOptions& options) {
+  if (!options.name.empty() && !is_plain_name(options.name)) {
+    return Error{Errc::invalid_config, std::string{"the run's name "} + plain_name_rule};
+  }
+  if (!options.resume.empty() && !(options.name.empty() && options.from_adapter.empty())) {
+    return Error{Errc::invalid_config,
+                 "a resumed run keeps its name and its starting adapter; leave out `name` and "
+                 "`from_adapter`"};
+  }
+  HIPPOCRYPT_TRY(const auto site,
+                 load_site_of(federation::PartyRole::aggregator, site_file, overrides));
+  actors::AggregatorProcessOptions process;
+  HIPPOCRYPT_TRY(Document settings, Document::load(site.federation, {}));
+  process.offered_settings = toml_file_text(shared_settings(settings.root()));
+  process.counts_first = !count_overrides(settings).empty();
+  const Document accepted = settings;
+  for (const std::string& text :
+       next_run_overrides(accepted, site.aggregator.runs, options.name + options.resume)) {
+    HIPPOCRYPT_TRY_VOID(settings.apply(text));
+  }
+  HIPPOCRYPT_TRY(process.config, read_federation(settings, site.role));
+  process.config.privacy.allows_not_private = options.allow_not_private;
+  process.listen = listener_options(site.tls, site.aggregator.listen);
+  process.certificates = site.aggregator.certificates;
+  process.runs = site.aggregator.runs;
+  process.run = options.name;
+  process.farewell = options.farewell;
+  if (!options.resume.empty()) {
+    HIPPOCRYPT_TRY(process.resume, find_run_in(process.runs, options.resume));
+  }
+  if (!options.from_adapter.empty()) {
+    HIPPOCRYPT_TRY(process.continues, find_adapter(process.runs, options.from_adapter));
+  }
+  HIPPOCRYPT_TRY_VOID(check_written_settings(process, accepted));
+  return process;
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,128 @@
+// Removes texts from a store, and keeps withdrawn patients out of it.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "clinical/review/case_store.hpp"
+#include "clinical/review/review_sql.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+bool is_case_of(const federation::WithdrawnPatients& withdrawn, const ReviewCase& one) {
+  if (withdrawn.empty()) return false;
+  return withdrawn.has_id(one.patient) ||
+         std::ranges::any_of(one.notes, [&withdrawn](const QueuedNote& note) {
+           return withdrawn.has_text(federation::digest_text(note.text));
+         });
+}
+
+}  // namespace
+
+std::string CaseStore::withdrawal_hash(const std::string& patient) const {
+  return to_hex(sha256(as_bytes(about_.salt + patient_key(patient))));
+}
+
+Result<bool> CaseStore::is_withdrawn(const std::string& patient) {
+  HIPPOCRYPT_TRY(const auto rows,
+                 query_integers(database_, "SELECT 1 FROM withdrawn WHERE hash = ?",
+                                withdrawal_hash(patient)));
+  return !rows.empty();
+}
+
+Status CaseStore::overwrite_free_space() {
+  // Free pages and the log also hold earlier forms of the cases, even of those that were removed.
+  HIPPOCRYPT_TRY_VOID(database_.execute("VACUUM"));
+  HIPPOCRYPT_TRY(const auto is_busy, database_.query_integer("PRAGMA wal_checkpoint(TRUNCATE)"));
+  if (is_busy == 0) return {};
+  return Error{Errc::unavailable,
+               fmt::format("another command is reading {}, so the removed texts are not yet "
+                           "overwritten; run this command again when that has ended",
+                           file_.string())};
+}
+
+Result<std::size_t> CaseStore::drop_texts() {
+  std::size_t dropped = 0;
+  const auto drop = [&]() -> Status {
+    HIPPOCRYPT_TRY(
+        const auto ids,
+        query_integers(database_, "SELECT id FROM cases WHERE state != ?", state_waiting));
+    for (const std::int64_t id : ids) {
+      HIPPOCRYPT_TRY(ReviewCase one, body_of(id));
+      if (one.is_text_dropped) continue;
+      one.drop_text();
+      HIPPOCRYPT_TRY_VOID(write(one, id));
+      ++dropped;
+    }
+    return {};
+  };
+  HIPPOCRYPT_TRY_VOID(database_.in_transaction(drop));
+  HIPPOCRYPT_TRY_VOID(overwrite_free_space());
+  return dropped;
+}
+
+Status CaseStore::add_except(const federation::WithdrawnPatients& withdrawn,
+                             std::span<ReviewCase> cases) {
+  return database_.in_transaction([&]() -> Status {
+    for (ReviewCase& one : cases) {
+      if (!is_case_of(withdrawn, one)) HIPPOCRYPT_TRY_VOID(add_one(one));
+    }
+    return {};
+  });
+}
+
+Result<std::set<std::int64_t>> CaseStore::cases_of(const federation::WithdrawnPatients& withdrawn) {
+  std::set<std::int64_t> ids;
+  std::set<std::string> patients;
+  const auto take = [&](const SqliteStatement& row) -> Status {
+    HIPPOCRYPT_TRY(const auto one, review_value<ReviewCase>(row.text(1)));
+    if (!is_case_of(withdrawn, one)) return {};
+    ids.insert(row.integer(0).value_or(0));
+    if (!one.patient.empty()) patients.insert(patient_key(one.patient));
+    return {};
+  };
+  HIPPOCRYPT_TRY_VOID(for_each_row(database_, take, "SELECT id, body FROM bodies"));
+  const auto take_of_patient = [&](const SqliteStatement& row) -> Status {
+    if (patients.contains(row.text(1).value_or(""))) ids.insert(row.integer(0).value_or(0));
+    return {};
+  };
+  HIPPOCRYPT_TRY_VOID(for_each_row(database_, take_of_patient, "SELECT id, patient FROM cases"));
+  return ids;
+}
+
+Result<std::size_t> CaseStore::erase_patients(const federation::WithdrawnPatients& withdrawn,
+                                              std::span<const std::string> ids) {
+  std::size_t erased = 0;
+  const auto erase = [&]() -> Status {
+    HIPPOCRYPT_TRY(const auto cases, cases_of(withdrawn));
+    for (const std::int64_t id : cases) {
+      HIPPOCRYPT_TRY(const auto listed,
+                     query_integers(database_, "SELECT 1 FROM cases WHERE id = ? AND state > ?", id,
+                                    state_idle));
+      erased += listed.size();
+      for (const char* table : {"decisions", "places", "keys", "bodies", "cases"}) {
+        const std::string sql = fmt::format("DELETE FROM {} WHERE id = ?", table);
+        HIPPOCRYPT_TRY_VOID(database_.run(sql.c_str(), id));
+      }
+    }
+    for (const std::string& patient : ids) {
+      HIPPOCRYPT_TRY_VOID(
+          database_.run("INSERT OR IGNORE INTO withdrawn VALUES (?)", withdrawal_hash(patient)));
+    }
+    return {};
+  };
+  HIPPOCRYPT_TRY_VOID(database_.in_transaction(erase));
+  HIPPOCRYPT_TRY_VOID(overwrite_free_space());
+  return erased;
+}
+
+Result<std::int64_t> CaseStore::count_cases_without_ids() {
+  HIPPOCRYPT_TRY(
+      const auto counts,
+      query_integers(database_, "SELECT count(*) FROM cases WHERE patient = '' AND state > ?",
+                     state_idle));
+  return counts.at(0);
+}
+
+}  // namespace hippocrypt::app

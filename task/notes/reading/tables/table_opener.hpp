@@ -1,0 +1,47 @@
+#pragma once
+// Opens every text table: finds its line ends, its separator, and the header below any titles.
+
+#include <functional>
+#include <span>
+
+#include "base/trim.hpp"
+#include "task/notes/reading/tables/text_rows.hpp"
+
+namespace hippocrypt::notes {
+
+/// The header is sought in so many rows.
+inline constexpr std::size_t most_leading_rows = 20;
+
+inline void trim_cell(std::string& cell) { cell = without_outer_spaces(cell); }
+
+struct LeadingRow {
+  std::size_t line = 0;
+  std::vector<std::string> cells = {};
+  std::string written = {};
+};
+
+/// Splits the first rows that are not blank with each separator in turn, and before that with none.
+/// The rest of the dialect comes from `given`. A row that cannot be read ends them. Errors: io.
+using TakeSplit = std::function<void(const TableDialect& dialect, std::span<LeadingRow> rows)>;
+Status try_separators(TextFile& file, TableDialect given, const TakeSplit& take,
+                      bool tries_none = true);
+
+struct OpenedTable {
+  TableDialect dialect;
+  LeadingRow header;              ///< Its cells have no outer spaces.
+  bool is_recognized = false;     ///< Otherwise `header` is only the first row, or empty.
+  std::string leading_text = {};  ///< the header and the rows above it, as they are written
+};
+
+/// Takes the first row that `is_header` accepts, with the separator that gives it the most cells.
+/// Errors: io.
+Result<OpenedTable> open_text_table(TextFile& file,
+                                    const std::function<bool(const LeadingRow&)>& is_header,
+                                    const TableDialect& given = {});
+
+/// Gives `take` the rows below the header that are not blank. Errors begin with `name` and the
+/// line: those of TextRows::next and of `take`.
+Result<Repairs> for_each_table_row(TextFile& file, const OpenedTable& table, std::string_view name,
+                                   const std::function<Status(TextRows& row)>& take);
+
+}  // namespace hippocrypt::notes
