@@ -11,131 +11,69 @@ import sys
 from collections.abc import Iterable, Iterator
 from pathlib import PurePath
 
-ENGINE = ["base", "crypto", "model", "notes", "task", "privacy", "protocol", "federation", "net",
-          "actors"]
-# The library's folders, lowest first. Each may include the engine and the folders before it, so no
-# two of them include each other. They share the namespace hippocrypt::app.
-LIBRARY = ["common", "settings", "settings/network",
-           *(f"records/{name}" for name in ("page", "plot", "result", "runs", "report")),
-           *(f"inference/{name}" for name in ("session", "text", "weights", "pipeline", "review",
-                                              "writers", "tables", "scoring", "serve")),
-           *(f"app/{name}" for name in ("hub", "deidentify", "embedding", "planning", "provision",
-                                        "preflight", "audit", "patients", "training", "compare",
-                                        "study", "api"))]
-MODEL_MATH = ["model/core", "model/linear", "model/lora", "model/transformer", "model/training"]
-# Folder -> what its files may include besides their own folder. "a" is all below a/, "a/*" only the
-# files right in a/, "a/b.hpp" that file. The blind server's side (crypto/server, protocol/server)
-# and the aggregator name no client folder: what they cannot include, they cannot decrypt.
-LAYERS: dict[str, list[str]] = {
-    "base": [],
-    "crypto/core": ["base"],
-    "crypto/client": ["base", "crypto/core"],
-    "crypto/server": ["base", "crypto/core"],
-    "crypto/server/gpu": ["base", "crypto/core", "crypto/server"],
-    "crypto/lwe/core": ["base", "crypto/core"],
-    "crypto/lwe/client": ["base", "crypto/core", "crypto/client/tile_cipher.hpp",
-                          "crypto/lwe/core"],
-    "crypto/lwe/server": ["base", "crypto/core", "crypto/server/*", "crypto/lwe/core"],
-    "crypto/tfhe/core": ["base", "crypto/core"],
-    "crypto/tfhe/client": ["base", "crypto/core", "crypto/tfhe/core"],
-    "crypto/tfhe/server": ["base", "crypto/core", "crypto/tfhe/core"],
-    "model/core": ["base"],
-    "model/linear": ["base", "model/core", "model/transformer/block.hpp",
-                     "model/transformer/head.hpp"],
-    "model/lora": ["base", "model/core"],
-    "model/transformer": ["base", "model/core", "model/lora"],
-    "model/training": ["base", *MODEL_MATH],
-    "model/files": ["base", *MODEL_MATH, "model/tokenizer/gguf_vocabulary.hpp"],
-    "model/tokenizer": ["base", "model/files/json.hpp", "model/files/mistaken_file.hpp"],
-    "model/inference": ["base", *MODEL_MATH, "model/files/json.hpp",
-                        "model/tokenizer/normalize.hpp", "model/tokenizer/tokenizer.hpp",
-                        "model/tokenizer/white_space.hpp"],
-    "model/engine": ["base", *MODEL_MATH, "model/files"],
-    "model/source": ["base", *MODEL_MATH, "model/files", "model/tokenizer"],
-    "notes": ["base"],
-    "task": ["base", "model", "notes", "task/config", "privacy/deidentify/lexicon.hpp"],
-    "task/config": ["base", "notes/origin_marks.hpp", "notes/read_options.hpp"],
-    "privacy/accounting": ["base", "privacy/ledger/dp_sgd_choices.hpp"],
-    "privacy/statement": ["base", "privacy/accounting"],
-    "privacy/ledger": ["base", "privacy/accounting", "privacy/statement"],
-    "privacy/deidentify": ["base", "notes"],
-    "privacy/registry": ["base", "privacy/accounting/collusion.hpp", "privacy/ledger",
-                         "privacy/statement"],
-    "privacy/dp_sgd": ["base", "privacy/accounting", "privacy/ledger", "privacy/statement"],
-    "privacy/audit": ["base"],
-    "privacy/audit/engine": ["base", "privacy/audit", "privacy/dp_sgd", "privacy/ledger"],
-    "privacy/token_cipher": ["base"],
-    "privacy/token_cipher/attack": ["base", "privacy/token_cipher"],
-    "privacy/dp_forward": ["base", "privacy/accounting", "privacy/ledger", "privacy/statement",
-                           "privacy/dp_sgd/discrete_gaussian.hpp",
-                           "privacy/dp_sgd/noise_grid.hpp"],
-    "protocol": ["base", "crypto/core", "protocol/core", "protocol/server"],
-    "protocol/core": ["base", "crypto/core", "crypto/lwe/core"],
-    "protocol/client": ["base", "crypto/core", "crypto/client", "crypto/lwe/core",
-                        "crypto/lwe/client", "protocol/core",
-                        "model/core/config.hpp", "model/core/linear_oracle.hpp",
-                        "model/core/frozen_weights.hpp", "model/core/weights.hpp"],
-    "protocol/server": ["base", "crypto/core", "crypto/server", "crypto/lwe/core",
-                        "crypto/lwe/server", "protocol/core", "model/core/frozen_weights.hpp",
-                        "model/core/weights.hpp"],
-    "federation/common": ["base", "crypto/core", "protocol/core", "notes/read_options.hpp",
-                          "task/config", "model/training/schedule.hpp",
-                          "model/files/open_weights.hpp", "model/lora/lora_config.hpp",
-                          "model/transformer/transformer_options.hpp",
-                          "privacy/accounting/cohort_limit.hpp",
-                          "privacy/accounting/noise_sharing.hpp",
-                          "privacy/accounting/collusion.hpp", "privacy/statement/figures.hpp",
-                          "privacy/ledger/dp_sgd_choices.hpp", "privacy/statement/clauses.hpp",
-                          "privacy/statement/spending.hpp"],
-    "federation/evaluation": ["base", "task/config", "federation/common",
-                              "privacy/statement/spending.hpp"],
-    "federation/report": ["base", "federation/common", "federation/secagg/common/signatures.hpp",
-                          "privacy/statement/figures.hpp"],
-    "federation/adapter": ["base", *MODEL_MATH, "model/files/adapter_lora.hpp", "federation/common",
-                           "model/files/hub_cache.hpp", "model/files/model_sample.hpp",
-                           "model/files/ollama_store.hpp", "model/files/open_weights.hpp",
-                           "model/files/gguf/own_metadata.hpp",
-                           "task/config", "privacy/accounting", "privacy/statement",
-                           "federation/report/reported_budgets.hpp"],
-    "federation/server": ["base", "crypto/core", "crypto/server/gpu", "protocol/core",
-                          "protocol/server", *MODEL_MATH, "model/files", "federation/common"],
-    "federation/client": ["base", "crypto/core", "protocol/core", "protocol/client", "model",
-                          "notes", "task", "privacy", "federation/common", "federation/adapter",
-                          "federation/optimizer", "federation/evaluation"],
-    "federation/plan": ["base", "crypto/core", "protocol/core", *MODEL_MATH, "privacy",
-                        "federation/common", "federation/adapter", "federation/client",
-                        "model/files/hospital_part.hpp",
-                        "federation/secagg/common", "net/link/block.hpp", "net/link/link.hpp"],
-    "federation/optimizer": ["base", *MODEL_MATH, "task/config", "federation/common",
-                             "federation/adapter", "federation/aggregator/strategies",
-                             "federation/secagg/common"],
-    "federation/journal": ["base", "federation/common"],
-    "federation/session": ["base", "protocol/core", "federation/common", "federation/journal",
-                           "federation/secagg/common", "federation/secagg/client",
-                           "privacy/dp_sgd/noise_share.hpp"],
-    "federation/aggregator": ["base", "protocol/core", "federation/common", "federation/journal",
-                              "federation/aggregator/strategies", "federation/evaluation"],
-    "federation/aggregator/strategies": ["base", "federation/common"],
-    "federation/secagg/common": ["base", "protocol/core", "federation/common"],
-    "federation/secagg/client": ["base", "protocol/core", "federation/common",
-                                 "federation/secagg/common"],
-    "federation/secagg/aggregator": ["base", "protocol/core", "federation/common",
-                                     "federation/secagg/common",
-                                     "federation/aggregator/collector.hpp"],
-    "net/http": ["base"],
-    "net/identity": ["base"],
-    "net/link": ["base", "net/identity"],
-    "net/probe": ["base", "net/identity", "net/link"],
-    "net/provision": ["base", "net/identity"],
-    "actors": ["base", "crypto", "model", "notes", "task", "privacy", "protocol", "federation"],
-    "actors/gateways": ["base", "protocol", "federation", "net/identity", "net/link", "net/probe",
-                        "actors/*"],
-    "actors/processes": ["base", "model", "protocol", "federation", "net/identity", "net/link",
-                         "actors/*", "actors/gateways"],
-    **{folder: [*ENGINE, "include", *LIBRARY[:place]] for place, folder in enumerate(LIBRARY)},
-    "records/plot": ["base", "privacy/statement/figures.hpp", "privacy/statement/spending.hpp"],
-    "cli": [*ENGINE, "include", *LIBRARY],
-    "include": [],
+from layer_table import LAYERS, LIBRARY
+
+# The core's includes of clinical/, by the file that has them. They are the only way in which two of
+# the ten folders include each other. This list may only shrink: to reach more of clinical/, widen
+# an interface such as task/notes/reading/clinical_readers.hpp.
+INTO_CLINICAL: dict[str, list[str]] = {
+    "app/api/model.cpp": [
+        "classification/label_task", "pipeline/case_labels", "pipeline/label_evidence"],
+    "app/compare/own_model.cpp": ["classification/cases"],
+    "app/compare/yardstick.cpp": ["heads/trained_head"],
+    "app/inference/pipeline/pipeline.cpp": [
+        "classification/cases", "classification/label_task", "extraction/mention_links",
+        "pipeline/case_labels"],
+    "app/inference/pipeline/pipeline_models.cpp": ["terms/term_list"],
+    "app/inference/pipeline/pipeline_models.hpp": ["pipeline/term_lists"],
+    "app/inference/scoring/count_details.cpp": ["extraction/assertion"],
+    "app/inference/scoring/error_list.cpp": ["classification/label_task"],
+    "app/inference/scoring/evaluation.cpp": [
+        "classification/cases", "extraction/link_scores", "review/answer_trade",
+        "review/answered_cases"],
+    "app/inference/scoring/evaluation_plan.cpp": ["pipeline/term_lists"],
+    "app/inference/scoring/heldout_scores.cpp": [
+        "pipeline/cross_validation", "registry/reviewed_labels"],
+    "app/inference/scoring/heldout_scores.hpp": ["review/triage"],
+    "app/inference/scoring/seen_patients.cpp": ["registry/reviewed_labels"],
+    "app/inference/scoring/unit_counts.cpp": ["classification/cases"],
+    "app/inference/scoring/unit_counts.hpp": ["pipeline/mention_coder"],
+    "app/inference/serve/model_service.cpp": ["writers/labeling_interface"],
+    "app/inference/serve/note_request.cpp": ["review/triage"],
+    "app/inference/serve/openapi.cpp": ["writers/labeling_interface"],
+    "app/inference/session/model_session.cpp": ["heads/window_batch"],
+    "app/inference/tables/note_table.cpp": [
+        "pipeline/case_labels", "review/triage", "writers/brat_folder", "writers/label_studio",
+        "writers/note_nlp", "writers/suggested_spans"],
+    "app/inference/tables/table_checks.cpp": ["writers/suggested_spans"],
+    "app/inference/tables/table_lines.cpp": ["writers/suggested_spans"],
+    "app/inference/tables/table_lines.hpp": ["writers/label_studio", "writers/note_nlp"],
+    "app/inference/tables/table_notes.cpp": ["pipeline/case_labels"],
+    "app/inference/tables/table_summary.cpp": ["extraction/assertion"],
+    "app/inference/writers/answer_columns.hpp": ["writers/label_columns"],
+    "app/inference/writers/result_rows.cpp": ["writers/link_columns"],
+    "app/inference/writers/result_rows.hpp": ["writers/label_columns"],
+    "app/patients/stored_notes.cpp": ["review/review_queue"],
+    "app/planning/encoder_plan.cpp": ["heads/head_probabilities"],
+    "app/study/next_run.cpp": ["heads/names/name_table"],
+    "app/training/heldout_sample.cpp": ["classification/cases"],
+    "cli/commands/init.cpp": ["commands/init_labels", "commands/init_terms"],
+    "cli/commands/init_answers.cpp": ["heads/names/name_table"],
+    "cli/commands/init_notes.cpp": ["commands/init_cases"],
+    "cli/commands/init_notes.hpp": ["commands/init_terms"],
+    "cli/commands/init_report.cpp": ["commands/init_labels"],
+    "cli/commands/table_flags.cpp": ["pipeline/term_tally"],
+    "cli/console/workplace.cpp": ["review/review_queue"],
+    "cli/python/python_requests.cpp": ["registry/case_columns", "writers/note_nlp"],
+    "cli/study/coordinator_commands.cpp": [
+        "commands/init_labels", "commands/init_terms", "heads/names/name_table"],
+    "federation/client/data/hospital_data.cpp": ["heads/head_sequences"],
+    "federation/client/data/value_check.cpp": ["classification/unlisted_values"],
+    "federation/client/evaluation/patient_counter.cpp": ["classification/label_task"],
+    "federation/client/features/synthetic_units.cpp": ["heads/head_sequences"],
+    "federation/client/training/feature_sources.cpp": [
+        "heads/head_loss", "heads/names/name_matches"],
+    "task/answers/answer_report.cpp": ["terms/answer_findings"],
 }
 # Public headers that count as a part of base/.
 PUBLIC_BASE = [f"include/hippocrypt/{name}.hpp"
@@ -176,7 +114,14 @@ def is_under(path: PurePath, folders: Iterable[str]) -> bool:
 def allows(rule: str, target: PurePath) -> bool:
     if rule.endswith("/*"):
         return target.parent.as_posix() == rule[:-2]
+    if rule == "base" and target.is_relative_to("base/net"):
+        return False  # Only a folder that names it may open a connection.
     return target.as_posix() == rule or target.is_relative_to(rule)
+
+
+def listed_includes(path: PurePath) -> list[str]:
+    """Returns the headers of clinical/ that a file of the core may still include."""
+    return [f"clinical/{header}.hpp" for header in INTO_CLINICAL.get(path.as_posix(), [])]
 
 
 class Checker:
@@ -184,6 +129,8 @@ class Checker:
         self.root = root
         self.violations: list[str] = []
         self.caf_headers: dict[PurePath, bool] = {}
+        # (including, included) top-level folders -> the first such include
+        self.crossings: dict[tuple[str, str], tuple[PurePath, int]] = {}
 
     def complain(self, path: PurePath, line: int, sentence: str) -> None:
         self.violations.append(f"{path}:{line}: {sentence}")
@@ -208,11 +155,15 @@ class Checker:
                 self.check_size(path, self.text(path))
         for folder in sorted(folders):
             is_layer = folder.as_posix() in LAYERS
-            # One README describes the parts of inference/, and one those of records/.
-            described = [folder, folder.parent] if folder.as_posix() in LIBRARY else [folder]
+            # One README may describe all parts of a folder of the library, or of clinical/.
+            is_part = folder.as_posix() in LIBRARY or folder.parts[0] == "clinical"
+            described = [folder, folder.parent] if is_part else [folder]
             has_readme = any((self.root / one / "README.md").is_file() for one in described)
             if is_layer and not has_readme:
                 self.complain(folder, 1, "the folder is a layer but has no README.md")
+        for (folder, other), (path, number) in self.crossings.items():
+            if folder < other and (other, folder) in self.crossings:
+                self.complain(path, number, f"{folder}/ and {other}/ include each other")
         return self.violations
 
     def text(self, path: PurePath) -> str:
@@ -223,13 +174,17 @@ class Checker:
         self.check_size(path, text)
         if layer_of(path) is None and not is_under(path, FREE):
             self.complain(path, 1, "no layer is known for this folder; add it to the table in "
-                          "scripts/check_layers.py")
+                          "scripts/layer_table.py")
         for number, line in enumerate(text.splitlines(), 1):
             match = INCLUDE.match(line)
             if match and match[1] == '"':
                 self.check_own_include(path, number, pathlib.PurePosixPath(match[2]))
             elif match:
                 self.check_foreign_include(path, number, match[2])
+        for header in INTO_CLINICAL.get(path.as_posix(), []):
+            if f'#include "clinical/{header}.hpp"' not in text:
+                self.complain(path, 1, f"{header} is no longer included; remove it from "
+                              "INTO_CLINICAL in scripts/check_layers.py")
         # Comments become blank, but keep their line ends, so that the line numbers hold.
         code = COMMENT.sub(lambda found: "\n" * found[0].count("\n"), text)
         self.check_flags(path, code)
@@ -254,7 +209,11 @@ class Checker:
             return
         if "base" in [source_layer, *LAYERS[source_layer]] and target.as_posix() in PUBLIC_BASE:
             return
-        if not any(allows(rule, target) for rule in LAYERS[source_layer]):
+        if target.as_posix() in listed_includes(path):
+            return
+        if any(allows(rule, target) for rule in LAYERS[source_layer]):
+            self.crossings.setdefault((path.parts[0], target.parts[0]), (path, number))
+        else:
             allowed = ", ".join(LAYERS[source_layer]) or "nothing"
             self.complain(path, number, f"{source_layer} may not include {target}; it may include "
                           f"{allowed}")
