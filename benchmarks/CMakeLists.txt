@@ -19,8 +19,7 @@ target_link_libraries(account-time PRIVATE hippocrypt_options federation_client)
 
 hippocrypt_sources(sources .)
 add_executable(hippocrypt-bench ${sources})
-target_link_libraries(hippocrypt-bench PRIVATE hippocrypt_options actors_hospital aggregator_process server_process
-  OpenMP::OpenMP_CXX)
+target_link_libraries(hippocrypt-bench PRIVATE hippocrypt_options federation_client federation_server OpenMP::OpenMP_CXX)
 hippocrypt_paths(hippocrypt-bench)
 if(OPENBLAS_FOUND)
   target_link_libraries(hippocrypt-bench PRIVATE PkgConfig::OPENBLAS)

@@ -1,11 +1,9 @@
 """Measures the blind server with a decoder of 1.7 billion weights; benchmarks/README.md explains it."""
 
 import argparse
-import os
 import tempfile
 from pathlib import Path
 
-import blind_mission
 from local_federation import deal
 from local_runs import ROOT, Program, read_notes, write_notes
 
@@ -19,17 +17,6 @@ def perplexity(program: Program, arguments: argparse.Namespace) -> None:
         score = done.result()
         print(f"{call} call: perplexity {score['perplexity']:.4f} on {score['tokens']} tokens, whose pass took "
               f"{score['tokens'] * score['seconds_per_token']:.1f} s; {done}")
-
-
-def mission(program: Program, arguments: argparse.Namespace) -> None:
-    adapter = blind_mission.main(program, arguments.model or LARGE)
-    import peft  # noqa: PLC0415
-    from model_files import ModelFiles  # noqa: PLC0415
-    from torch_peer import load_model  # noqa: PLC0415
-
-    tuned = peft.PeftModel.from_pretrained(load_model(ModelFiles(arguments.model or LARGE).folder), adapter)
-    trained = [value for name, value in tuned.named_parameters() if "lora_B" in name and value.any()]
-    print(f"PEFT loads the adapter, with {len(trained)} trained matrices")
 
 
 def gradient(program: Program, arguments: argparse.Namespace) -> None:
@@ -72,10 +59,10 @@ def layers(program: Program, arguments: argparse.Namespace) -> None:
 
 
 def main() -> None:
-    commands = {command.__name__: command for command in (perplexity, mission, gradient, layers)}
+    commands = {command.__name__: command for command in (perplexity, gradient, layers)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("command", choices=commands)
-    parser.add_argument("file", nargs="?", type=Path, help="a text for perplexity, or a corpus in JSON Lines")
+    parser.add_argument("file", type=Path, help="a text for perplexity, or a corpus in JSON Lines")
     parser.add_argument("--model")
     parser.add_argument("--sentences", type=int, default=5, help="in the step of `gradient`")
     parser.add_argument("--examples", type=Path, help="table of few-shot examples for `layers`")
@@ -87,10 +74,7 @@ def main() -> None:
     parser.add_argument("--build", type=Path, default=ROOT / "build/release", help="folder with the programs")
     parser.add_argument("--keep", type=Path, help="new folder that keeps all files")
     arguments = parser.parse_args()
-    if arguments.file is None and arguments.command != "mission":
-        parser.error(f"{arguments.command} needs a file")
     programs = arguments.build.resolve() / "cli"
-    os.environ["PATH"] = os.pathsep.join([str(programs), str(programs / "server"), os.environ["PATH"]])
     with tempfile.TemporaryDirectory() as temporary:
         folder = (arguments.keep or Path(temporary)).resolve()
         folder.mkdir(exist_ok=True)

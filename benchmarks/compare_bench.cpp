@@ -135,8 +135,7 @@ Section compare_section(const Options& options) {
            static_cast<double>(crypto::lwe_answer_bytes(shape.out, shape.tokens)) / outputs}));
   add_plain(sgemm, sgemm.run ? &timings[plain_at] : nullptr, section);
   add_published(section);
-  section.notes.push_back(
-      "Hints, keys and packed weights are made before; `scripts/bench hints` times the hints.");
+  section.notes.push_back("Hints, keys and packed weights are made before.");
   section.notes.push_back(
       "\"published\" is quoted from elsewhere and was not measured here; TenSEAL's machine is not "
       "stated.");

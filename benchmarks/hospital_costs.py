@@ -7,12 +7,13 @@ import dataclasses
 import itertools
 import json
 import os
+import re
 import shutil
+import subprocess
 import time
 from datetime import datetime
 from pathlib import Path
 
-from blind_mission import Party
 from local_parties import Parties, run
 from local_runs import ROOT, write_notes
 from written_answers import meqsum_rows, write_rows
@@ -27,6 +28,30 @@ class Moment:
     processor_seconds: float
     bytes_up: int
     bytes_down: int
+
+
+@dataclasses.dataclass
+class Party:
+    process: subprocess.Popen[bytes]
+    log: Path
+    private_bytes: int = 0  # the most so far, without mapped files
+    resident_bytes: int = 0
+    processor_seconds: float = 0
+
+    def look(self) -> int:
+        """Updates the figures, and returns the private memory of this moment."""
+        if self.process.poll() not in (None, 0):
+            raise SystemExit(self.log.read_text())
+        with contextlib.suppress(OSError, KeyError):  # The process may just have ended.
+            proc = Path(f"/proc/{self.process.pid}")
+            sizes = dict(re.findall(r"(\w+):\s+(\d+) kB", (proc / "status").read_text()))
+            private = 1024 * int(sizes["RssAnon"])
+            self.private_bytes = max(self.private_bytes, private)
+            self.resident_bytes = 1024 * int(sizes["VmHWM"])
+            ticks = sum(map(int, (proc / "stat").read_text().split()[13:15]))
+            self.processor_seconds = ticks / os.sysconf("SC_CLK_TCK")
+            return private
+        return 0
 
 
 def size_of(*folders: Path) -> int:

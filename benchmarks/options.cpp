@@ -61,10 +61,8 @@ Status set_value(Options& options, const std::string& name, const std::string& v
 }  // namespace
 
 const char* const usage =
-    "usage: hippocrypt-bench [product] [ntt] [client] [hints] [lora_step] [dp_step] [dp_step_135m] "
-    "[small_batch] [rounds] [tokenizer] [secagg]\n"
-    "                        [link] [compare] [bootstrap] [engine] [shape_1b] [--json] "
-    "[--threads N] [--seconds S] [--model MODEL]\n"
+    "usage: hippocrypt-bench [product] [client] [lora_step] [tokenizer] [compare] [bootstrap]\n"
+    "                        [engine] [--json] [--threads N] [--seconds S] [--model MODEL]\n"
     "                        [--hint-cache FOLDER] [--one-level] [--return-memory] [--commit "
     "HASH]\n"
     "scripts/bench --help explains them.\n";
@@ -90,11 +88,8 @@ Result<Options> parse_options(const std::vector<std::string>& arguments) {
       return refuse("'" + argument + "' is neither a benchmark nor an option");
     }
   }
-  if (options.sections.empty()) {
-    for (const char* const name : section_names) {
-      if (name != std::string{on_demand_section}) options.sections.emplace_back(name);
-    }
-  }
+  if (options.sections.empty())
+    options.sections.assign(std::begin(section_names), std::end(section_names));
   return options;
 }
 

@@ -1,7 +1,6 @@
 #include "benchmarks/shaped_model.hpp"
 
 #include <cmath>
-#include <cstdio>
 
 namespace hippocrypt::bench {
 namespace {
@@ -44,20 +43,6 @@ model::ModelLiteral small_shape() {
   return literal;
 }
 
-model::ModelLiteral billion_shape() {
-  model::ModelLiteral literal;
-  literal.vocab = 128256;
-  literal.hidden = 2048;
-  literal.blocks = 16;
-  literal.heads = 32;
-  literal.kv_heads = 8;
-  literal.head_dim = 64;
-  literal.ffn = 8192;
-  literal.max_context = 2048;
-  literal.tied_head = true;
-  return literal;
-}
-
 model::BaseWeights random_base(const model::ModelConfig& config) {
   model::BaseWeights base = model::zero_base_weights<float>(config);
   std::uint64_t seed = 1;
@@ -77,18 +62,6 @@ model::ClientWeights random_client(const model::ModelConfig& config) {
   for (auto& gains : client.ffn_norm) std::fill(gains.begin(), gains.end(), 1.0F);
   std::fill(client.final_norm.begin(), client.final_norm.end(), 1.0F);
   return client;
-}
-
-std::size_t peak_resident_bytes() {
-  std::FILE* const status = std::fopen("/proc/self/status", "r");
-  if (status == nullptr) return 0;
-  char line[256];
-  std::size_t kibibytes = 0;
-  while (std::fgets(line, sizeof line, status) != nullptr) {
-    if (std::sscanf(line, "VmHWM: %zu kB", &kibibytes) == 1) break;
-  }
-  std::fclose(status);
-  return kibibytes * 1024;
 }
 
 }  // namespace hippocrypt::bench

@@ -31,11 +31,8 @@ class TrainingRig {
   TrainingRig& operator=(const TrainingRig&) = delete;
 
   const model::ModelConfig& config() const { return config_; }
-  const protocol::ServerSetup& setup() const { return *setup_; }
   protocol::EncryptedOracle& oracle() { return *oracle_; }
   const model::ClientWeights& client() const { return client_; }
-  /// Seconds of every phase so far.
-  std::map<std::string, double, std::less<>> phase_seconds() const { return timer_->seconds(); }
 
   /// Random tokens in sequences of `length`, every token predicted.
   model::Batch batch(std::size_t sequences, std::size_t length) const;

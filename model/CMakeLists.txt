@@ -6,8 +6,8 @@ hippocrypt_library(model_files
 # All that knows text. A blind server links none of it.
 hippocrypt_library(model_text
   VECTORIZED inference/logits.cpp inference/pass_scheduler.cpp inference/sequence_writer.cpp inference/token_filter.cpp
-  HOT tokenizer/added_tokens.cpp tokenizer/ascii_words.cpp tokenizer/bpe_trainer.cpp tokenizer/encoder.cpp
-      tokenizer/merge_table.cpp tokenizer/pieces tokenizer/pretokenizer.cpp tokenizer/token_index.cpp
+  HOT tokenizer/added_tokens.cpp tokenizer/bpe_trainer.cpp tokenizer/encoder.cpp
+      tokenizer/merge_table.cpp tokenizer/pieces tokenizer/token_index.cpp
       tokenizer/expression_splitter.cpp tokenizer/tokenizer.cpp
   COLD tokenizer inference source engine
   LIBS model_files PRIVATE PkgConfig::PCRE2 PkgConfig::UTF8PROC)

@@ -10,7 +10,8 @@
 #include "app/compare/statistics.hpp"
 #include "app/inference/scoring/evaluation.hpp"
 #include "app/records/page/svg_text.hpp"
-#include "app/records/report/chart_picture.hpp"
+#include "app/records/plot/cairo_plot.hpp"
+#include "app/records/report/chart.hpp"
 #include "app/records/report/html_parts.hpp"
 
 namespace hippocrypt::app::compare {
@@ -87,7 +88,9 @@ Result<std::vector<std::string>> write_findings_plots(const Findings& findings,
   for (const MeasureValues& taken : findings.results.measures) {
     if (!taken.measure.is_random()) continue;
     keys.emplace_back(taken.measure.key);
-    HIPPOCRYPT_TRY_VOID(write_chart_pictures(measure_chart(findings, taken), folder / keys.back()));
+    const LineChart chart = measure_chart(findings, taken);
+    HIPPOCRYPT_TRY_VOID(write_svg(chart, folder / (keys.back() + ".svg")));
+    HIPPOCRYPT_TRY_VOID(write_png(chart, folder / (keys.back() + ".png")));
   }
   return keys;
 }

@@ -114,8 +114,8 @@ Status write_pictures(const RunView& view, const BudgetFlags& flags) {
   constexpr std::size_t most_in_legend = 7;
   const EpsilonPlot plot =
       view.plot.curves.size() > most_in_legend ? with_few_curves(view.plot) : view.plot;
-  if (!flags.png.empty()) HIPPOCRYPT_TRY_VOID(write_png(plot, flags.png));
-  if (!flags.svg.empty()) HIPPOCRYPT_TRY_VOID(write_svg(plot, flags.svg));
+  if (!flags.png.empty()) HIPPOCRYPT_TRY_VOID(write_png(epsilon_chart(plot), flags.png));
+  if (!flags.svg.empty()) HIPPOCRYPT_TRY_VOID(write_svg(epsilon_chart(plot), flags.svg));
   return {};
 }
 

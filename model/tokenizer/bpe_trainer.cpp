@@ -8,7 +8,7 @@
 #include <unordered_set>
 
 #include "model/tokenizer/byte_alphabet.hpp"
-#include "model/tokenizer/pretokenizer.hpp"
+#include "model/tokenizer/expression_splitter.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -154,17 +154,16 @@ class Trainer {
 Result<std::map<std::string_view, std::int64_t>> count_words(
     std::span<const std::string_view> texts) {
   std::map<std::string_view, std::int64_t> counts;
-  const Pretokenizer pretokenizer;
+  const auto splitter = ExpressionSplitter::of_pattern(SplitPattern::gpt2);
   for (const std::string_view text : texts) {
     if (text.size() > max_text_bytes) {
       return Error{Errc::limit_exceeded, "a training text of " + std::to_string(text.size()) +
                                              " bytes; the limit is " +
                                              std::to_string(max_text_bytes) + ", so divide it"};
     }
-    HIPPOCRYPT_TRY(const auto words, pretokenizer.words(text));
-    for (const std::string_view word : words) {
+    HIPPOCRYPT_TRY_VOID(splitter.split(text, [&counts](std::string_view word) {
       if (word.size() > 1 && word.size() <= max_training_word_bytes) ++counts[word];
-    }
+    }));
   }
   return counts;
 }

@@ -187,10 +187,7 @@ Status Tokenizer::Encoder::append_byte_level(std::string_view text, std::size_t 
     append_word(word);
     if (locates_) locate_bytes(word, offset + static_cast<std::size_t>(word.data() - text.data()));
   };
-  if (tables_.splitter) return tables_.splitter->split(text, take);
-  Pretokenizer::Words words{*tables_.pretokenizer, text};
-  while (const auto word = words.next()) take(*word);
-  return words.status();
+  return tables_.splitter->split(text, take);
 }
 
 void Tokenizer::Encoder::append_sentencepiece(std::string_view text, std::size_t offset) {

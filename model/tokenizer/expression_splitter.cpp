@@ -126,6 +126,10 @@ Result<ExpressionSplitter> ExpressionSplitter::create(std::span<const SplitStep>
   return splitter;
 }
 
+ExpressionSplitter ExpressionSplitter::of_pattern(SplitPattern pattern) {
+  return create(std::array{SplitStep{std::string{word_regex(pattern)}}}).value();
+}
+
 Status ExpressionSplitter::split(std::string_view text, const WordSink& take) const {
   Matcher matcher{*this, text.size(), take};
   while (!text.empty()) {

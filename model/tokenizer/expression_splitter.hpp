@@ -1,6 +1,6 @@
 #pragma once
-// Divides text into words by the expressions of a tokenizer's own file. They are outside input, so
-// their work is counted, and limited in proportion to the text.
+// Divides text into words by regular expressions. Those of a tokenizer's own file are outside
+// input, so their work is counted, and limited in proportion to the text.
 
 #include <functional>
 #include <memory>
@@ -17,6 +17,7 @@ class ExpressionSplitter {
 
   /// Errors: unsupported (an expression is invalid or too large, or there are too many).
   static Result<ExpressionSplitter> create(std::span<const SplitStep> steps);
+  static ExpressionSplitter of_pattern(SplitPattern pattern);
 
   /// Passes on views of `text`. Bytes that are not UTF-8 form words of their own. Errors:
   /// limit_exceeded.

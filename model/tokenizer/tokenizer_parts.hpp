@@ -8,9 +8,10 @@
 #include <string>
 #include <vector>
 
+#include "hippocrypt/result.hpp"
 #include "model/tokenizer/merge_table.hpp"
 #include "model/tokenizer/pieces/piece_settings.hpp"
-#include "model/tokenizer/pretokenizer.hpp"
+#include "model/tokenizer/split_pattern.hpp"
 
 namespace hippocrypt::model {
 

@@ -74,7 +74,7 @@ Status Tokenizer::Tables::index_bpe() {
   if (!parts.split_steps.empty()) {
     HIPPOCRYPT_TRY(splitter, ExpressionSplitter::create(parts.split_steps));
   } else if (parts.kind == TokenizerKind::byte_level) {
-    pretokenizer.emplace(parts.split);
+    splitter = ExpressionSplitter::of_pattern(parts.split);
   }
   return {};
 }

@@ -54,8 +54,7 @@ struct Tokenizer::Tables {
   MergeTable merges;
   /// Tokens that their own text becomes when it is merged, or when it is not to be.
   std::vector<bool> stands_alone;
-  std::optional<Pretokenizer> pretokenizer;    ///< byte_level
-  std::optional<ExpressionSplitter> splitter;  ///< takes its place if there are split_steps
+  std::optional<ExpressionSplitter> splitter;  ///< byte_level
   TokenId space = no_token;                    ///< sentencepiece
   /// sentencepiece: no token has a space after another character, so that what is between can be
   /// merged word by word.

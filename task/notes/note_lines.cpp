@@ -121,7 +121,7 @@ void drop_lone_markers(std::span<NoteLine> lines, std::span<const LineFit> fits)
 }
 
 /// Returns whether `next` continues the item that reaches from `first` to `last`. The widths were
-/// chosen on development splits (benchmarks/layouts.py).
+/// chosen on development splits.
 bool continues_item(const NoteLine& first, const NoteLine& last, const NoteLine& next, LineFit fit,
                     bool is_fixed, StructureRules rules) {
   if (last.paragraph != next.paragraph || next.has_marker()) return false;

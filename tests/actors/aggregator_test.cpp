@@ -7,7 +7,7 @@
 
 #include "actors/actor_threads.hpp"
 #include "actors/observer.hpp"
-#include "benchmarks/stand_ins.hpp"
+#include "tests/actors/stand_ins.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::actors {
@@ -31,7 +31,7 @@ struct Ending {
 std::shared_ptr<AggregatorSpec> spec_of(const std::vector<std::string>& hospitals,
                                         const std::filesystem::path& folder,
                                         const caf::scoped_actor& observer) {
-  auto spec = bench::plain_aggregator(hospitals, 2, folder, observer);
+  auto spec = stand_ins::plain_aggregator(hospitals, 2, folder, observer);
   spec->adapter_fingerprint = fingerprint;
   return spec;
 }

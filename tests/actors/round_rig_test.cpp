@@ -1,14 +1,14 @@
-// The benchmark of rounds in which nobody trains, on a small scale: every round closes, with the
+// Rounds in which nobody trains: every round closes, with the
 // files that it leaves.
 
-#include "benchmarks/round_rig.hpp"
+#include "tests/actors/round_rig.hpp"
 
 #include <gtest/gtest.h>
 
 #include "federation/aggregator/run_store.hpp"
 #include "tests/support/temporary_folder.hpp"
 
-namespace hippocrypt::bench {
+namespace hippocrypt::stand_ins {
 namespace {
 
 void expect_rounds(bool masked) {
@@ -31,4 +31,4 @@ TEST(RoundRigTest, EveryRoundClosesWithTheMeanOfTheUpdates) { expect_rounds(fals
 TEST(RoundRigTest, EveryRoundOfMaskedUpdatesDoesToo) { expect_rounds(true); }
 
 }  // namespace
-}  // namespace hippocrypt::bench
+}  // namespace hippocrypt::stand_ins

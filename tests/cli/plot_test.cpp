@@ -83,8 +83,8 @@ TEST(TerminalPlot, SurvivesEmptyAndInfiniteCurves) {
 
 TEST(CairoPlot, WritesPngAndSvg) {
   const test_support::TemporaryFolder folder;
-  ASSERT_TRUE(write_png(sample(), folder.path() / "e.png").has_value());
-  ASSERT_TRUE(write_svg(sample(), folder.path() / "e.svg").has_value());
+  ASSERT_TRUE(write_png(epsilon_chart(sample()), folder.path() / "e.png").has_value());
+  ASSERT_TRUE(write_svg(epsilon_chart(sample()), folder.path() / "e.svg").has_value());
   const std::string png = read_bytes(folder.path() / "e.png");
   EXPECT_EQ(png.substr(0, 8), "\x89PNG\r\n\x1a\n");
   EXPECT_EQ(png.substr(16, 8), std::string("\0\0\x06\x40\0\0\x03\x84", 8));  // 1600 x 900
@@ -93,13 +93,13 @@ TEST(CairoPlot, WritesPngAndSvg) {
   // More of a curve is another picture.
   EpsilonPlot longer = sample();
   longer.curves[0].epsilon.back() = 4.5;
-  ASSERT_TRUE(write_png(longer, folder.path() / "f.png").has_value());
+  ASSERT_TRUE(write_png(epsilon_chart(longer), folder.path() / "f.png").has_value());
   EXPECT_NE(read_bytes(folder.path() / "f.png"), png);
 }
 
 TEST(CairoPlot, NamesTheFileThatItCannotWrite) {
-  for (const Status& status :
-       {write_png(sample(), "/nowhere/e.png"), write_svg(sample(), "/nowhere/e.svg")}) {
+  for (const Status& status : {write_png(epsilon_chart(sample()), "/nowhere/e.png"),
+                               write_svg(epsilon_chart(sample()), "/nowhere/e.svg")}) {
     ASSERT_FALSE(status.has_value());
     EXPECT_EQ(status.error().code, Errc::io);
     EXPECT_NE(status.error().detail.find("/nowhere/e."), std::string::npos);

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <set>
 #include <utility>
 
 #include <fmt/core.h>
 #include "base/text_table.hpp"
+#include "privacy/statement/figures.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -56,6 +58,16 @@ AxisScale axis_scale(double value, int ticks) {
   return {step * std::ceil(value / step * (1.0 - 1e-9)), step};
 }
 
+AxisRange axis_range(double low, double high, int ticks) {
+  if (!(high > low)) {
+    const double margin = low == 0 ? 1 : 0.05 * std::abs(low);
+    low -= margin;
+    high += margin;
+  }
+  const double step = tick_step(high - low, ticks);
+  return {step * std::floor(low / step + 1e-9), step * std::ceil(high / step - 1e-9), step};
+}
+
 AxisScale epsilon_scale(const EpsilonPlot& plot, int ticks) {
   double largest = 0.0;
   for (const EpsilonCurve& curve : plot.curves) {
@@ -98,5 +110,35 @@ double value_at(const std::vector<double>& values, double rounds) {
 }
 
 std::string tick_text(double value) { return fmt::format("{:.6g}", value); }
+
+LineChart epsilon_chart(const EpsilonPlot& plot) {
+  LineChart chart{plot.title, "rounds on the data set, all runs", "epsilon spent", {}};
+  chart.from_zero = true;
+  chart.caption = plot.caption;
+  chart.bound_name = "RDP bound alone";
+  const auto from_start = [](const std::vector<double>& values) {
+    std::vector<Point> points{{0, 0}};
+    for (const double value : values) points.push_back({static_cast<double>(points.size()), value});
+    return points;
+  };
+  std::set<std::pair<std::size_t, std::string>> begun;  // Hospitals' runs often begin together.
+  for (const EpsilonCurve& curve : plot.curves) {
+    const std::string figure =
+        curve.epsilon.empty()
+            ? std::string{"nothing spent"}
+            : fmt::format("{}, RDP {}", privacy::epsilon_text(curve.epsilon.back(), 2),
+                          privacy::epsilon_text(curve.rdp.back(), 2));
+    chart.series.push_back(
+        {curve.hospital, from_start(curve.epsilon), figure, from_start(curve.rdp)});
+    for (const RunBoundary& one : curve.boundaries) begun.emplace(one.rounds_before, one.run);
+  }
+  for (const auto& [rounds, run] : begun) chart.marks.push_back({static_cast<double>(rounds), run});
+  const double top = epsilon_scale(plot, 6).top;
+  for (const double budget : budgets_of(plot)) {
+    chart.levels.push_back({budget > top ? std::numeric_limits<double>::infinity() : budget,
+                            fmt::format("budget {:g}{}", budget, budget > top ? " (above)" : "")});
+  }
+  return chart;
+}
 
 }  // namespace hippocrypt::app

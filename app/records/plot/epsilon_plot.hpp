@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "app/records/plot/line_chart.hpp"
+
 namespace hippocrypt::app {
 
 /// Where a run's rounds end and another's begin.
@@ -32,6 +34,9 @@ struct EpsilonPlot {
 
 /// Returns the plot with equal curves as one, and with at most the five highest.
 EpsilonPlot with_few_curves(EpsilonPlot plot);
+
+/// Returns the chart that a picture of the plot shows.
+LineChart epsilon_chart(const EpsilonPlot& plot);
 
 /// Ticks at multiples of `step` from 0 to `top`.
 struct AxisScale {

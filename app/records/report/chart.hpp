@@ -6,35 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "app/records/plot/line_chart.hpp"
+
 namespace hippocrypt::app {
-
-struct Point {
-  double x = 0, y = 0;  ///< y not finite: a gap
-  double margin = 0;    ///< of an interval to both sides of y
-};
-
-struct ChartSeries {
-  std::string name;
-  std::vector<Point> points;
-};
-
-/// A dashed horizontal line.
-struct ChartLevel {
-  double value;
-  std::string label;
-};
-
-struct LineChart {
-  std::string title;  ///< read out, and shown when pointed at
-  std::string x_label, y_label;
-  std::vector<ChartSeries> series;
-  std::vector<ChartLevel> levels = {};
-  std::string level_name = "budget";  ///< in the legend
-  bool from_zero = false;
-  std::vector<std::string> x_names = {};  ///< of x = 0, 1, …, in place of these numbers
-  bool is_joined = true;                  ///< false: points without a line
-  bool is_wide = false;                   ///< It takes a whole row, as a chart with x_names does.
-};
 
 /// Lines with a legend. Equal series become one. Above eight, they are thin and alike, and their
 /// mean is drawn over them. Without a finite point: a sentence instead of a chart.
@@ -83,12 +57,5 @@ struct GridChart {
 };
 /// Columns beyond 300 are put together, the worst of each group showing.
 std::string grid_chart(const GridChart& chart);
-
-/// Ticks of an axis that is not bound to begin at 0.
-struct AxisRange {
-  double low, high, step;
-};
-/// At steps of 1, 2 or 5 times a power of ten, about `ticks` of them.
-AxisRange axis_range(double low, double high, int ticks);
 
 }  // namespace hippocrypt::app

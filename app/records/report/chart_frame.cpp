@@ -6,19 +6,8 @@
 #include <cmath>
 
 #include "app/records/page/svg_text.hpp"
-#include "app/records/plot/epsilon_plot.hpp"
 
 namespace hippocrypt::app {
-
-AxisRange axis_range(double low, double high, int ticks) {
-  if (!(high > low)) {
-    const double margin = low == 0 ? 1 : 0.05 * std::abs(low);
-    low -= margin;
-    high += margin;
-  }
-  const double step = tick_step(high - low, ticks);
-  return {step * std::floor(low / step + 1e-9), step * std::ceil(high / step - 1e-9), step};
-}
 
 std::string tick_label(double value, double step) {
   const int digits = std::clamp(static_cast<int>(-std::floor(std::log10(step) + 1e-9)), 0, 6);

@@ -15,7 +15,7 @@
 #include "actors/gateways/aggregator_gateway.hpp"
 #include "actors/gateways/hospital_gateway.hpp"
 #include "actors/observer.hpp"
-#include "benchmarks/stand_ins.hpp"
+#include "tests/actors/stand_ins.hpp"
 #include "tests/support/event_line.hpp"
 #include "tests/support/fake_link.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -65,7 +65,7 @@ class Gate {
 };
 
 /// In the place of the worker that trains: its update depends on hospital, round and start.
-inline bench::StandIn scripted_worker(std::size_t index, const std::shared_ptr<Gate>& gate) {
+inline stand_ins::StandIn scripted_worker(std::size_t index, const std::shared_ptr<Gate>& gate) {
   const std::string& name = rig_hospitals[index];
   const auto train = [=](const federation::RoundStart& start) {
     gate->pass(name, start.round);
@@ -139,7 +139,7 @@ class GatewayRig {
  public:
   /// `grace_s`: longer than a busy machine may hold up a heartbeat.
   explicit GatewayRig(double grace_s = 25) : observer{system_}, far_observer{system_} {
-    auto spec = bench::plain_aggregator(rig_hospitals, rig_values, folder_.path(), observer);
+    auto spec = stand_ins::plain_aggregator(rig_hospitals, rig_values, folder_.path(), observer);
     spec->coordinator.rules.quorum = 2;
     spec->coordinator.rules.grace_s = grace_s;
     spec->chunk_bytes = 1024;
@@ -162,8 +162,8 @@ class GatewayRig {
     federation::FederationConfig config;
     config.rounds.chunk_kib = 1;
     config.rounds.heartbeat_s = 0.1;
-    auto spec = bench::stand_in_hospital(rig_hospitals, index, scripted_worker(index, gate),
-                                         far_observer, config);
+    auto spec = stand_ins::stand_in_hospital(rig_hospitals, index, scripted_worker(index, gate),
+                                             far_observer, config);
     spec->aggregator = to;
     hospitals_.push_back(system_.spawn(hospital_client, std::move(spec)));
   }

@@ -16,8 +16,7 @@ std::vector<std::pair<std::string, std::string>> naive_merges(const std::vector<
                                                               std::size_t count) {
   std::vector<std::vector<std::string>> words;
   for (const std::string& text : texts) {
-    const auto split = Pretokenizer{}.words(text);
-    for (const std::string_view word : *split) {
+    for (const std::string_view word : words_by_pattern(text)) {
       auto& symbols = words.emplace_back();
       for (const char c : word) symbols.emplace_back(1, c);
     }

@@ -27,12 +27,18 @@ TEST(ExpressionSplitterTest, EachStepDividesTheWordsOfTheLast) {
   EXPECT_EQ(words_by({letters}, "x\xFF\xFEy").value(), (Words{"x", "\xFF\xFE", "y"}));
 }
 
-TEST(ExpressionSplitterTest, AgreesWithTheBuiltInPatterns) {
-  for (const auto pattern : {SplitPattern::gpt2, SplitPattern::llama3, SplitPattern::qwen2}) {
-    for (const std::string& text : sample_texts()) {
-      EXPECT_EQ(words_by({{std::string{published_regex(pattern)}}}, text).value(),
-                Pretokenizer{pattern}.words(text).value());
-    }
+TEST(ExpressionSplitterTest, OneExpressionGivesTheWordsOfSmolLmsTwoSteps) {
+  const std::vector<SplitStep> published{{R"(\p{N})"},
+                                         {std::string{published_regex(SplitPattern::smollm)}}};
+  const auto two_steps = ExpressionSplitter::create(published).value();
+  const std::string_view letters = "s' \n\t1.E";
+  for (std::size_t code = 0; code < 32768; ++code) {
+    std::string text;
+    for (std::size_t rest = code; text.size() < 5; rest /= letters.size())
+      text += letters[rest % letters.size()];
+    Words words;
+    ASSERT_TRUE(two_steps.split(text, [&](std::string_view word) { words.push_back(word); }));
+    ASSERT_EQ(words_by_pattern(text, SplitPattern::smollm), words) << text;
   }
 }
 

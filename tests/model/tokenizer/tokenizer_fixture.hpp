@@ -10,6 +10,7 @@
 #include "base/random.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/tokenizer/bpe_trainer.hpp"
+#include "model/tokenizer/expression_splitter.hpp"
 #include "model/tokenizer/tokenizer.hpp"
 #include "tests/model/files/file_fixture.hpp"
 
@@ -69,6 +70,21 @@ inline std::vector<std::string> tokens_of(const Tokenizer& tokenizer, std::strin
 /// Steps of a tokenizer.json, one after the other.
 inline Json sequence(const char* members, Json list) {
   return {{"type", "Sequence"}, {members, std::move(list)}};
+}
+
+inline std::vector<std::string_view> words_by_pattern(std::string_view text,
+                                                      SplitPattern pattern = SplitPattern::gpt2) {
+  static const std::array splitters{ExpressionSplitter::of_pattern(SplitPattern::gpt2),
+                                    ExpressionSplitter::of_pattern(SplitPattern::llama3),
+                                    ExpressionSplitter::of_pattern(SplitPattern::qwen2),
+                                    ExpressionSplitter::of_pattern(SplitPattern::smollm)};
+  std::vector<std::string_view> words;
+  const Status status =
+      splitters.at(static_cast<std::size_t>(pattern)).split(text, [&](std::string_view word) {
+        words.push_back(word);
+      });
+  EXPECT_TRUE(status.has_value());
+  return words;
 }
 
 }  // namespace hippocrypt::model

@@ -39,8 +39,7 @@ std::vector<std::string> naive_merge(std::string_view word, const TokenizerParts
 
 std::vector<std::string> naive_encode(std::string_view text, const TokenizerParts& parts) {
   std::vector<std::string> out;
-  const auto words = Pretokenizer{}.words(text);
-  for (const std::string_view word : *words) {
+  for (const std::string_view word : words_by_pattern(text)) {
     for (auto& symbol : naive_merge(word, parts)) out.push_back(std::move(symbol));
   }
   return out;

@@ -1,13 +1,13 @@
 #pragma once
 // Rounds of a federation in which nobody trains: the real aggregator actor with its coordinator and
 // its files, and hospitals with their real sessions and files, which answer every round at once
-// with the same update. What such a round takes is what the framework costs.
+// with the same update.
 
 #include <cstddef>
 #include <filesystem>
 #include <vector>
 
-namespace hippocrypt::bench {
+namespace hippocrypt::stand_ins {
 
 struct RoundRigOptions {
   std::size_t hospitals = 8;
@@ -20,8 +20,4 @@ struct RoundRigOptions {
 /// Seconds from one round's end to the next, one a round but the first.
 std::vector<double> time_rounds(const RoundRigOptions& options);
 
-/// Seconds of writing `bytes` to a file in `folder` and flushing them to the disk, `times` times.
-std::vector<double> time_durable_writes(const std::filesystem::path& folder, std::size_t bytes,
-                                        std::size_t times);
-
-}  // namespace hippocrypt::bench
+}  // namespace hippocrypt::stand_ins

@@ -13,7 +13,7 @@
 #include "federation/aggregator/plain_collector.hpp"
 #include "federation/aggregator/strategies/fed_avg.hpp"
 
-namespace hippocrypt::bench {
+namespace hippocrypt::stand_ins {
 
 /// Averages updates of `values` values in the clear, from zeros on, for three rounds that need all
 /// hospitals.
@@ -79,4 +79,4 @@ inline std::shared_ptr<actors::HospitalSpec> stand_in_hospital(
   return spec;
 }
 
-}  // namespace hippocrypt::bench
+}  // namespace hippocrypt::stand_ins

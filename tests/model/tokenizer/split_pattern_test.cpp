@@ -1,5 +1,5 @@
 #define PCRE2_CODE_UNIT_WIDTH 8
-#include "model/tokenizer/pretokenizer.hpp"
+#include "model/tokenizer/split_pattern.hpp"
 
 #include <gtest/gtest.h>
 #include <pcre2.h>
@@ -15,49 +15,43 @@ namespace {
 
 using Words = std::vector<std::string_view>;
 
-TEST(Pretokenizer, DividesAsGpt2Does) {
-  const Pretokenizer split;
-  EXPECT_EQ(*split.words(""), Words{});
-  EXPECT_EQ(*split.words("Hello world"), (Words{"Hello", " world"}));
-  EXPECT_EQ(*split.words("they're  not 12.5%!"),
+TEST(SplitPatternTest, DividesAsGpt2Does) {
+  EXPECT_EQ(words_by_pattern(""), Words{});
+  EXPECT_EQ(words_by_pattern("Hello world"), (Words{"Hello", " world"}));
+  EXPECT_EQ(words_by_pattern("they're  not 12.5%!"),
             (Words{"they", "'re", " ", " not", " 12", ".", "5", "%!"}));
-  EXPECT_EQ(*split.words("IT'S it's"), (Words{"IT", "'", "S", " it", "'s"}));
-  EXPECT_EQ(*split.words("a\n\n b  "), (Words{"a", "\n\n", " b", "  "}));
-  EXPECT_EQ(*split.words("x\t\ty"), (Words{"x", "\t", "\t", "y"}));
-  EXPECT_EQ(*split.words("\u4e2d\u6587\u00b2 \u0663"),
+  EXPECT_EQ(words_by_pattern("IT'S it's"), (Words{"IT", "'", "S", " it", "'s"}));
+  EXPECT_EQ(words_by_pattern("a\n\n b  "), (Words{"a", "\n\n", " b", "  "}));
+  EXPECT_EQ(words_by_pattern("x\t\ty"), (Words{"x", "\t", "\t", "y"}));
+  EXPECT_EQ(words_by_pattern("\u4e2d\u6587\u00b2 \u0663"),
             (Words{"\u4e2d\u6587", "\u00b2", " \u0663"}));
 }
 
-TEST(Pretokenizer, TakesUnicodesWhiteSpace) {
-  const Pretokenizer split;
+TEST(SplitPatternTest, TakesUnicodesWhiteSpace) {
   for (const char* space : {"\u0085", "\u00a0", "\u1680", "\u2003", "\u2028", "\u202f", "\u3000"}) {
     const std::string text = std::string{"a"} + space + "b";
-    EXPECT_EQ(*split.words(text), (Words{"a", space, "b"}));
+    EXPECT_EQ(words_by_pattern(text), (Words{"a", space, "b"}));
   }
   // No white space since Unicode 6.3, though PCRE2's \s has it.
-  EXPECT_EQ(*split.words("a \u180e!"), (Words{"a", " \u180e!"}));
+  EXPECT_EQ(words_by_pattern("a \u180e!"), (Words{"a", " \u180e!"}));
 }
 
-TEST(Pretokenizer, GivesBytesThatAreNotUtf8WordsOfTheirOwn) {
-  const Pretokenizer split;
-  EXPECT_EQ(*split.words("ab\xFF\xFE cd"), (Words{"ab", "\xFF\xFE", " cd"}));
-  EXPECT_EQ(*split.words("\x80"), (Words{"\x80"}));
-  EXPECT_EQ(*split.words("caf\xC3"), (Words{"caf", "\xC3"}));
-  EXPECT_EQ(*split.words("  \xED\xA0\x80x"), (Words{"  ", "\xED\xA0\x80", "x"}));
+TEST(SplitPatternTest, GivesBytesThatAreNotUtf8WordsOfTheirOwn) {
+  EXPECT_EQ(words_by_pattern("ab\xFF\xFE cd"), (Words{"ab", "\xFF\xFE", " cd"}));
+  EXPECT_EQ(words_by_pattern("\x80"), (Words{"\x80"}));
+  EXPECT_EQ(words_by_pattern("caf\xC3"), (Words{"caf", "\xC3"}));
+  EXPECT_EQ(words_by_pattern("  \xED\xA0\x80x"), (Words{"  ", "\xED\xA0\x80", "x"}));
 }
 
-TEST(Pretokenizer, WordsJoinUpToTheText) {
-  const Pretokenizer split;
+TEST(SplitPatternTest, WordsJoinUpToTheText) {
   SeededSequence random{29, "joins"};
   for (int round = 0; round < 300; ++round) {
     std::string text;
     for (std::size_t i = random.below(80); i > 0; --i) {
       text += static_cast<char>(random.below(2) == 0 ? random.below(256) : 32 + random.below(3));
     }
-    const auto words = split.words(text);
-    ASSERT_TRUE(words.has_value());
     std::string joined;
-    for (const auto word : *words) {
+    for (const auto word : words_by_pattern(text)) {
       EXPECT_FALSE(word.empty());
       joined += word;
     }
@@ -65,10 +59,16 @@ TEST(Pretokenizer, WordsJoinUpToTheText) {
   }
 }
 
-TEST(Pretokenizer, StopsAtItsLimits) {
-  const Pretokenizer split{SplitPattern::gpt2, {.steps = 1, .depth = 1}};
-  expect_error(split.words("white  \u3000 space"), Errc::limit_exceeded, "shorten the text");
-  EXPECT_TRUE(split.words("white   space").has_value());  // ASCII needs no pattern
+TEST(SplitPatternTest, TakesLongRunsOfAnyCharacter) {
+  using enum SplitPattern;
+  for (const SplitPattern pattern : {gpt2, llama3, qwen2, smollm}) {
+    for (const char* unit : {" ", "\n", " \n", "a", "1", ".", "'s", "\u3000"}) {
+      std::string text;
+      while (text.size() < 100'000) text += unit;
+      text += 'x';
+      EXPECT_EQ(words_by_pattern(text, pattern).back().back(), 'x') << to_string(pattern);
+    }
+  }
 }
 
 /// PCRE2's own check, as an independent opinion.

@@ -1,7 +1,4 @@
-#include "benchmarks/round_rig.hpp"
-
-#include <fcntl.h>
-#include <unistd.h>
+#include "tests/actors/round_rig.hpp"
 
 #include <caf/all.hpp>
 #include <chrono>
@@ -14,12 +11,12 @@
 #include "actors/observer.hpp"
 #include "base/phase_timer.hpp"
 #include "base/random.hpp"
-#include "benchmarks/stand_ins.hpp"
 #include "federation/client/state/round_state.hpp"
 #include "federation/secagg/aggregator/secagg_collector.hpp"
 #include "hippocrypt/check.hpp"
+#include "tests/actors/stand_ins.hpp"
 
-namespace hippocrypt::bench {
+namespace hippocrypt::stand_ins {
 namespace {
 
 using actors::deliver_atom;
@@ -142,21 +139,4 @@ std::vector<double> time_rounds(const RoundRigOptions& options) {
   return durations;
 }
 
-std::vector<double> time_durable_writes(const std::filesystem::path& folder, std::size_t bytes,
-                                        std::size_t times) {
-  const Bytes block(bytes, 1);
-  const auto path = folder / "raw.bin";
-  std::vector<double> durations;
-  for (std::size_t i = 0; i < times; ++i) {
-    const auto begin = Clock::now();
-    const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    HIPPOCRYPT_CHECK(file >= 0);
-    HIPPOCRYPT_CHECK(::write(file, block.data(), block.size()) ==
-                     static_cast<ssize_t>(block.size()));
-    HIPPOCRYPT_CHECK(::fdatasync(file) == 0 && ::close(file) == 0);
-    durations.push_back(seconds_since(begin));
-  }
-  return durations;
-}
-
-}  // namespace hippocrypt::bench
+}  // namespace hippocrypt::stand_ins
