@@ -7,7 +7,7 @@ hippocrypt_extend(task
   HOT terms heads/assertion_pooling.cpp heads/case_head.cpp heads/head.cpp heads/head_loss.cpp heads/link_pairs.cpp
       heads/mention_chain.cpp heads/mention_loss.cpp heads/word_head.cpp
   COLD classification extraction heads)
-hippocrypt_extend(app_hospital COLD deidentify/files pipeline review writers)
+hippocrypt_extend(app_hospital COLD deidentify/files drafting pipeline review writers)
 hippocrypt_extend(cli_console COLD commands/review_routes.cpp)
 hippocrypt_extend(cli_hospital COLD commands)
 

@@ -21,6 +21,8 @@ INTO_CLINICAL: dict[str, list[str]] = {
         "classification/label_task", "pipeline/case_labels", "pipeline/label_evidence"],
     "app/compare/own_model.cpp": ["classification/cases"],
     "app/compare/yardstick.cpp": ["heads/trained_head"],
+    "app/drafting/notes_survey.hpp": ["drafting/terms"],
+    "app/drafting/task_choice.cpp": ["drafting/labels"],
     "app/inference/pipeline/pipeline.cpp": [
         "classification/cases", "classification/label_task", "extraction/mention_links",
         "pipeline/case_labels"],
@@ -57,16 +59,10 @@ INTO_CLINICAL: dict[str, list[str]] = {
     "app/planning/encoder_plan.cpp": ["heads/head_probabilities"],
     "app/study/next_run.cpp": ["heads/names/name_table"],
     "app/training/heldout_sample.cpp": ["classification/cases"],
-    "cli/commands/init.cpp": ["commands/init_labels", "commands/init_terms"],
-    "cli/commands/init_answers.cpp": ["heads/names/name_table"],
-    "cli/commands/init_notes.cpp": ["commands/init_cases"],
-    "cli/commands/init_notes.hpp": ["commands/init_terms"],
-    "cli/commands/init_report.cpp": ["commands/init_labels"],
+    "cli/commands/init_report.cpp": ["drafting/labels"],
     "cli/commands/table_flags.cpp": ["pipeline/term_tally"],
     "cli/console/workplace.cpp": ["review/review_queue"],
     "cli/python/python_requests.cpp": ["registry/case_columns", "writers/note_nlp"],
-    "cli/study/coordinator_commands.cpp": [
-        "commands/init_labels", "commands/init_terms", "heads/names/name_table"],
     "federation/client/data/hospital_data.cpp": ["heads/head_sequences"],
     "federation/client/data/value_check.cpp": ["classification/unlisted_values"],
     "federation/client/evaluation/patient_counter.cpp": ["classification/label_task"],
@@ -161,9 +157,9 @@ class Checker:
             has_readme = any((self.root / one / "README.md").is_file() for one in described)
             if is_layer and not has_readme:
                 self.complain(folder, 1, "the folder is a layer but has no README.md")
-        for (folder, other), (path, number) in self.crossings.items():
-            if folder < other and (other, folder) in self.crossings:
-                self.complain(path, number, f"{folder}/ and {other}/ include each other")
+        for (one, other), (path, number) in self.crossings.items():
+            if one < other and (other, one) in self.crossings:
+                self.complain(path, number, f"{one}/ and {other}/ include each other")
         return self.violations
 
     def text(self, path: PurePath) -> str:

@@ -9,7 +9,7 @@ LIBRARY = [f"app/{name}" for name in (
     *(f"inference/{name}" for name in ("session", "text", "weights", "pipeline", "review",
                                        "writers", "tables", "scoring", "serve")),
     "hub", "embedding", "planning", "provision", "preflight", "audit", "patients", "training",
-    "compare", "study", "api")]
+    "drafting", "compare", "study", "api")]
 CLINICAL_READERS = ["clinical/annotations", "clinical/formats", "clinical/registry"]
 CLINICAL_TASKS = ["clinical/classification", "clinical/extraction", "clinical/heads",
                   "clinical/terms"]
@@ -135,6 +135,6 @@ LAYERS: dict[str, list[str]] = {
     **{folder: ["base", "model", "task", *CLINICAL_READERS, *CLINICAL_TASKS,
                 "clinical/deidentify/lexicon.hpp"] for folder in CLINICAL_TASKS},
     **{f"clinical/{name}": [*ENGINE, "include", "app", "clinical"]
-       for name in ("deidentify/files", "pipeline", "review", "writers")},
+       for name in ("deidentify/files", "drafting", "pipeline", "review", "writers")},
     "clinical/commands": [*ENGINE, "include", "app", "clinical", "cli"],
 }

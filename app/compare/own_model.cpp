@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "app/inference/scoring/evaluation.hpp"
-#include "app/planning/study_file.hpp"
+#include "app/planning/notes_source.hpp"
 #include "app/records/runs/invocation.hpp"
 #include "app/records/runs/trained_notes.hpp"
 #include "app/settings/factor_file.hpp"

@@ -34,7 +34,8 @@ bool still_applies(const notes::OptionRow& row, const NotesSource& earlier,
     const std::string first = value.substr(0, value.find(','));
     return export_has_column(next, first.substr(first.find('=') + 1));
   }
-  return row.word != &notes::ReadOptions::rules;  // They are only for resuming an old run.
+  // Held-out files belong to their export, and the rules are only for resuming an old run.
+  return !notes::has_word("validation_file test_file rules", row.key);
 }
 
 std::string flag_words(const notes::OptionRow& row, const notes::ReadOptions& options) {
@@ -66,7 +67,9 @@ std::vector<Notice> inherit_reading(const NotesSource& earlier, NotesSource& nex
     if (is_kept && row.word != nullptr) own.*row.word = earlier.fields.*row.word;
     if (is_kept && row.list != nullptr) own.*row.list = earlier.fields.*row.list;
   }
-  if (own.value_map == "none") own.value_map.clear();
+  for (const auto file : notes::file_options) {
+    if (own.*file == "none") (own.*file).clear();
+  }
   std::vector<Notice> notices;
   if (!kept.empty()) {
     notices.push_back(

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "app/planning/study_file.hpp"
+#include "app/planning/notes_source.hpp"
 #include "hippocrypt/notice.hpp"
 
 namespace hippocrypt::app {

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <vector>
 
-#include "app/planning/study_file.hpp"
+#include "app/planning/notes_source.hpp"
 #include "hippocrypt/notice.hpp"
 #include "task/notes/note_file.hpp"
 

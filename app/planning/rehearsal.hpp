@@ -2,8 +2,6 @@
 // Turns a configuration for real notes into a simulation on public or synthetic ones, which has the
 // same noise and charges no privacy account.
 
-#include "app/planning/study_file.hpp"
-
 namespace hippocrypt::app {
 
 struct Rehearsal {

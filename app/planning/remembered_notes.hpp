@@ -8,8 +8,7 @@
 #include <string>
 #include <string_view>
 #include <vector>
-
-#include "app/planning/study_file.hpp"
+#include "app/planning/notes_source.hpp"
 
 namespace hippocrypt::app {
 

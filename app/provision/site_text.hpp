@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "app/planning/study_file.hpp"
+#include "app/planning/notes_source.hpp"
 #include "base/net/link/place.hpp"
 #include "hippocrypt/result.hpp"
 

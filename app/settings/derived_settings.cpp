@@ -37,11 +37,12 @@ class Derivation {
     patient_tokens();
     HIPPOCRYPT_TRY_VOID(derive_answer_bound(document_, config_));
     const bool is_by_note = config_.privacy.unit == federation::PrivacyUnit::note;
-    const auto lacks_patients = [](const federation::HospitalConfig& hospital) {
-      return lower(hospital.note_fields.patient) == "none";
+    // A study's file names no notes, so each hospital checks this for its own.
+    const auto has_patients = [](const federation::HospitalConfig& hospital) {
+      return !hospital.notes.empty() && lower(hospital.note_fields.patient) != "none";
     };
     if (config_.privacy.patients > 0 && is_by_note &&
-        !std::ranges::all_of(config_.hospitals, lacks_patients)) {
+        std::ranges::any_of(config_.hospitals, has_patients)) {
       return document_.problem("privacy.patients",
                                "is for privacy.unit = \"patient\"; with notes as units set "
                                "expected_lot, train_tiles and accumulate instead");

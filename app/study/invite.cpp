@@ -5,10 +5,9 @@
 #include <algorithm>
 
 #include "actors/processes/members.hpp"
+#include "app/drafting/draft.hpp"
 #include "app/planning/model_advice.hpp"
 #include "app/planning/placement/server_probe.hpp"
-#include "app/planning/prompt_format.hpp"
-#include "app/planning/public_factor.hpp"
 #include "app/provision/site_request.hpp"
 #include "app/provision/site_text.hpp"
 #include "app/settings/load_config.hpp"
@@ -90,33 +89,6 @@ Status write_aggregator(const CoordinatorFolder& folder, const net::Authority& a
   party.port = place.port;
   HIPPOCRYPT_TRY(const std::string site, site_text(party, folder.site_file(), {}, {}));
   return write_file_atomically(folder.site_file(), as_bytes(site));
-}
-
-Result<Document> first_settings(const CoordinatorFolder& folder, NewStudy study) {
-  std::vector<HospitalName> names;
-  names.reserve(study.hospitals.size());
-  for (const std::string& name : study.hospitals) names.push_back({name, {}});
-  study.model = absolute_model(study.model);
-  if (!study.start.empty()) study.start = std::filesystem::absolute(study.start);
-  std::vector<std::string> overrides;
-  if (study.setting("run.name").empty()) overrides.push_back("run.name=" + toml_string(study.name));
-  const auto settings_of_study = [&] {
-    return Document::parse(study_text(study, std::vector<NotesSource>(names.size()), names),
-                           folder.aggregator() / federation_file_name, overrides);
-  };
-  HIPPOCRYPT_TRY(Document document, settings_of_study());
-  // Half leaves the held-out patients room for later runs. Beside a list, they may be plain.
-  const double half = document.root()["privacy"]["epsilon"].value_or(0.0) / 2;
-  if (half > 0 && study.task.terms->empty() && document.find("evaluation.epsilon") == nullptr) {
-    study.settings.push_back(fmt::format("evaluation.epsilon={}", half));
-    HIPPOCRYPT_TRY(document, settings_of_study());
-  }
-  if (!count_overrides(document).empty() && study.setting("privacy.budget").empty()) {
-    HIPPOCRYPT_TRY(const auto count, read_planned_count(document, {"privacy.budget=inf"}));
-    if (const double both = count.evaluation.counting.training.epsilon; both > 0)
-      HIPPOCRYPT_TRY_VOID(document.apply(fmt::format("privacy.budget={}", both)));
-  }
-  return document;
 }
 
 /// Hospitals that stay keep their sections.
@@ -202,7 +174,7 @@ Result<Invitation> CoordinatorFolder::invitation() const {
 }
 
 Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, WallTime now,
-                             const OnNotice& note) {
+                             const Dialogue& user) {
   if (!is_plain_name(study.name)) {
     return Error{Errc::invalid_config,
                  "'" + study.name + "' is not a name; use letters, digits, '-', '_' and '.'"};
@@ -211,21 +183,16 @@ Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, Wa
   HIPPOCRYPT_TRY(invitation.aggregator, checked_address(study.aggregator));
   if (!study.server.empty()) {
     HIPPOCRYPT_TRY(invitation.server, checked_address(study.server));
-  } else if (study.oracle == "auto") {
+  } else if (study.oracle.empty() || study.oracle == "auto") {
     study.oracle = "plain-int8";
   }
-  HIPPOCRYPT_TRY_VOID(choose_prompt_format(study, note));
-  HIPPOCRYPT_TRY(Document document, first_settings(folder, study));
-  HIPPOCRYPT_TRY(auto drafted, read_federation(document, federation::PartyRole::hospital));
-  if (lacks_invocation(drafted, study)) {
-    HIPPOCRYPT_TRY_VOID(add_invocation(drafted, study));
-    HIPPOCRYPT_TRY(document, first_settings(folder, study));
-    HIPPOCRYPT_TRY(drafted, read_federation(document, federation::PartyRole::hospital));
-  }
-  if (wants_public_factor(drafted, study)) {
-    add_public_factor(drafted, study, note);
-    HIPPOCRYPT_TRY(document, first_settings(folder, study));
-  }
+  study.invites_server = !study.server.empty();
+  study.output = folder.aggregator() / federation_file_name;
+  if (study.setting("run.name").empty())
+    study.settings.push_back("run.name=" + toml_string(study.name));
+  NotesSurvey none;
+  HIPPOCRYPT_TRY(const Draft draft, draft_config(study, user, none));
+  const Document& document = draft.document;
   HIPPOCRYPT_TRY(auto config, fill_invitation(document, invitation));
   SystemRandom random;
   HIPPOCRYPT_TRY(const auto authority,
@@ -292,10 +259,6 @@ Result<toml::table> invited_settings(const Invitation& invitation) {
                      "', because other files of a study are; choose another name"};
   }
   return settings;
-}
-
-std::string absolute_model(const std::string& spec) {
-  return is_there(spec) ? std::filesystem::absolute(spec).lexically_normal().string() : spec;
 }
 
 Result<std::string> study_model_fingerprint(federation::FederationConfig config) {

@@ -3,7 +3,8 @@
 
 #include <optional>
 
-#include "app/planning/study_file.hpp"
+#include "app/drafting/dialogue.hpp"
+#include "app/drafting/draft_options.hpp"
 #include "app/settings/shared_settings.hpp"
 #include "app/study/study_files.hpp"
 #include "federation/common/federation_config.hpp"
@@ -25,9 +26,10 @@ struct CoordinatorFolder {
   Result<Invitation> invitation() const;
 };
 
-struct NewStudy : StudyAnswers {
+struct NewStudy : DraftOptions {
+  NewStudy() { is_study = true; }
+
   std::string name;
-  std::vector<std::string> hospitals;
   std::string aggregator, server;  ///< HOST or HOST:PORT; there may be no blind server
   unsigned days = 1825;            ///< of the authority
 };
@@ -39,9 +41,9 @@ struct Invited {
   std::vector<SettingChange> changes = {};  ///< since the invitation before
 };
 
-/// Checks everything before it writes anything. Errors: invalid_config, io, those of the model.
+/// Checks everything before it writes anything. Errors: invalid_config, io, those of draft_config.
 Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, WallTime now,
-                             const OnNotice& note);
+                             const Dialogue& user);
 
 /// Applies `overrides`, replaces the hospitals if any are given, and writes a new invitation.
 /// Errors: those of create_study, invalid_config (the run has begun with other settings).
@@ -60,8 +62,6 @@ bool asks_for_shared_noise(const toml::table& settings);
 /// parse_shared_settings.
 Result<toml::table> invited_settings(const Invitation& invitation);
 
-/// Returns a model or a path so that it means the same from any folder.
-std::string absolute_model(const std::string& spec);
 /// Hashes the model's frozen matrices and its head. Errors: those of the model's files.
 Result<std::string> study_model_fingerprint(federation::FederationConfig config);
 

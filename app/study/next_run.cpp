@@ -6,6 +6,7 @@
 #include <cmath>
 #include <map>
 
+#include "app/drafting/draft_options.hpp"
 #include "app/planning/public_text_check.hpp"
 #include "app/settings/load_config.hpp"
 #include "app/settings/run_lookup.hpp"
@@ -89,7 +90,7 @@ Result<std::vector<std::string>> next_run_settings(const CoordinatorFolder& fold
   constexpr std::string_view start_key = "adapter.start=";
   for (std::string& setting : overrides) {
     if (!setting.starts_with(start_key)) continue;
-    StudyAnswers given;
+    DraftOptions given;
     given.settings = {setting};
     if (const auto start = find_adapter(site.aggregator.runs, given.setting("adapter.start"))) {
       setting = std::string{start_key} +

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "actors/processes/roster_consent.hpp"
+#include "app/drafting/draft_options.hpp"
 #include "app/planning/inherited_reading.hpp"
 #include "app/preflight/site_preflight.hpp"
 #include "app/provision/site_request.hpp"
@@ -29,10 +30,11 @@ namespace hippocrypt::app {
 namespace {
 
 NotesSource absolute_notes(NotesSource notes) {
-  for (std::string* path : {&notes.path, &notes.fields.label_file, &notes.fields.value_map}) {
-    if (!path->empty() && *path != "none")
-      *path = std::filesystem::absolute(*path).lexically_normal();
-  }
+  const auto make_absolute = [](std::string& path) {
+    if (!path.empty() && path != "none") path = std::filesystem::absolute(path).lexically_normal();
+  };
+  make_absolute(notes.path);
+  for (const auto file : notes::file_options) make_absolute(notes.fields.*file);
   return notes;
 }
 

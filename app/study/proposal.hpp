@@ -3,7 +3,7 @@
 // was reviewed.
 
 #include "actors/processes/study_status.hpp"
-#include "app/planning/study_file.hpp"
+#include "app/planning/notes_source.hpp"
 #include "app/preflight/check.hpp"
 #include "app/settings/shared_settings.hpp"
 #include "app/study/party.hpp"

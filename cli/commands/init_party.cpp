@@ -6,7 +6,7 @@
 
 #include "base/file.hpp"
 #include "base/plain_name.hpp"
-#include "base/trim.hpp"
+#include "cli/commands/draft_flags.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -50,15 +50,6 @@ Status init_party(PartyFlags flags, std::string output, NotesSource notes,
   HIPPOCRYPT_TRY_VOID(write_file_atomically(output, as_bytes(text)));
   say_next(flags, output);
   return {};
-}
-
-Result<std::string> ask(const Question& question) {
-  std::cerr << question.text << "\n> " << std::flush;
-  std::string answer;
-  if (std::getline(std::cin, answer)) return std::string{without_outer_spaces(answer)};
-  std::cerr << '\n';
-  return Error{Errc::invalid_config,
-               fmt::format("there is no answer to read; give {}", question.flag)};
 }
 
 void add_party_flags(CLI::App& command, PartyFlags& flags) {

@@ -1,5 +1,5 @@
 #pragma once
-// The parts of `init`: how it asks, and with --role the file of one party of a real federation.
+// The part of `init` that writes, with --role, the file of one party of a real federation.
 
 #include <string>
 
@@ -9,14 +9,6 @@
 #include "hippocrypt/result.hpp"
 
 namespace hippocrypt::cli {
-
-struct Question {
-  const char* flag;  ///< that answers it too
-  const char* text;
-};
-
-/// An answer without the blanks around it. Errors: invalid_config (there is nobody to ask).
-Result<std::string> ask(const Question& question);
 
 /// Writes `output`, or NAME-OF-THE-ROLE.toml where that is empty, and says what comes next. What is
 /// open is asked. `notes` and `model` as the user gave them; empty: what stands in for them.

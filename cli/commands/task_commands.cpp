@@ -31,6 +31,15 @@ void add_classification_flags(CLI::App& command, task::TaskConfig& flags) {
       ->check(CLI::PositiveNumber);
 }
 
+void add_term_flags(CLI::App& command, std::vector<std::string>& lists,
+                    std::vector<std::string>& skipped, const char* purpose) {
+  const std::string help =
+      fmt::format("{}: a terminology, or one term on each line; repeatable", purpose);
+  add_repeatable(command, "--terms", lists, help.c_str())->type_name("[KIND=]PATH");
+  add_repeatable(command, "--skip-term", skipped, "Term to leave out of the list; repeatable")
+      ->type_name("TERM");
+}
+
 void add_eval_extraction(CLI::App& eval, int& exit_code) {
   CLI::App& command = *eval.add_subcommand(
       "extraction", "Measure information extraction: precision, recall and F1");
@@ -132,15 +141,6 @@ void add_assertion_flag(CLI::App& command, std::string& run) {
       .add_option("--assertion", run,
                   "Second model that decides whether each mention is negated, past and so on")
       ->type_name("RUN");
-}
-
-void add_term_flags(CLI::App& command, std::vector<std::string>& lists,
-                    std::vector<std::string>& skipped, const char* purpose) {
-  const std::string help =
-      fmt::format("{}: a terminology, or one term on each line; repeatable", purpose);
-  add_repeatable(command, "--terms", lists, help.c_str())->type_name("[KIND=]PATH");
-  add_repeatable(command, "--skip-term", skipped, "Term to leave out of the list; repeatable")
-      ->type_name("TERM");
 }
 
 void add_mention_flags(CLI::App& command, ModelOptions& options) {

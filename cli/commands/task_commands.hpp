@@ -14,8 +14,6 @@ struct TableFlags {
 };
 
 void add_assertion_flag(CLI::App& command, std::string& run);
-void add_term_flags(CLI::App& command, std::vector<std::string>& lists,
-                    std::vector<std::string>& skipped, const char* purpose);
 /// Adds --assertion and the flags of terms and codes.
 void add_mention_flags(CLI::App& command, ModelOptions& options);
 

@@ -9,6 +9,7 @@
 #include "cli/support/app_names.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "model/files/hub_cache.hpp"
+#include "task/notes/option_table.hpp"
 #include "task/notes/words.hpp"
 
 namespace hippocrypt::cli {
@@ -46,12 +47,18 @@ Error path_refusal(const fs::path& path, Purpose purpose) {
           path.string() + " is not among the files that this console may use; " + remedy};
 }
 
+bool names_file(std::string_view key) {
+  return notes::has_word("path notes start", key) ||
+         std::ranges::any_of(notes::option_rows(), [key](const notes::OptionRow& row) {
+           return row.key == key && std::ranges::count(notes::file_options, row.word) > 0;
+         });
+}
+
 /// Adds every string under a key that names a file, however deep it is.
 void gather_inputs(const toml::node& node, bool is_input, std::vector<std::string>& inputs) {
   if (const auto* table = node.as_table()) {
     for (const auto& [key, value] : *table) {
-      gather_inputs(value, notes::has_word("path notes label_file value_map start", key.str()),
-                    inputs);
+      gather_inputs(value, names_file(key.str()), inputs);
     }
   } else if (const auto* array = node.as_array()) {
     for (const toml::node& value : *array) gather_inputs(value, is_input, inputs);

@@ -2,6 +2,7 @@
 
 #include <fstream>
 #include "base/file.hpp"
+#include "cli/console/draft_requests.hpp"
 #include "cli/console/files.hpp"
 #include "cli/console/jobs.hpp"
 #include "cli/console/json_api.hpp"
@@ -63,10 +64,8 @@ Result<Json> job_request(const Json& body, const Workplace& workplace) {
   // The list of errors quotes the notes, so the request must be allowed to read them.
   HIPPOCRYPT_TRY(const auto config, config_of_adapter(text_in(request, "adapter")));
   for (const app::NoteFileSpec& source : app::note_sources(config)) {
-    HIPPOCRYPT_TRY_VOID(allowed_notes({{"path", source.path},
-                                       {"label_file", source.fields.label_file},
-                                       {"value_map", source.fields.value_map}},
-                                      workplace.paths()));
+    HIPPOCRYPT_TRY_VOID(allowed_notes({{"path", source.path}}, workplace.paths()));
+    HIPPOCRYPT_TRY_VOID(check_reading_files(source.fields, workplace.paths()));
   }
   return request;
 }

@@ -1,6 +1,7 @@
 // Uploads, and what a source of notes holds.
 
 #include "app/common/shipped_files.hpp"
+#include "cli/console/draft_requests.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
 #include "cli/console/uploads.hpp"
@@ -46,8 +47,7 @@ Result<Json> allowed_notes(const Json& body, const AllowedPaths& paths) {
   const std::string path = text_in(body, "path");
   if (path.empty()) return Error{Errc::invalid_config, "no notes are named; choose a file"};
   HIPPOCRYPT_TRY_VOID(paths.check(path, AllowedPaths::Purpose::notes));
-  for (const char* table : {"label_file", "value_map"})
-    HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, table), AllowedPaths::Purpose::notes));
+  HIPPOCRYPT_TRY_VOID(check_reading_files(reading_in(body), paths));
   Json source{{"path", app::own_or_shipped(path)}};
   for (const notes::OptionRow& row : notes::option_rows()) {
     if (body.contains(row.key)) source[row.key] = body[row.key];

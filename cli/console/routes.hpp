@@ -56,9 +56,6 @@ class Workplace {
 /// own.
 bool is_federated(const std::filesystem::path& run_folder);
 
-/// Returns the flags of `init` or `study create` for a form's answers. Errors: invalid_config.
-Result<std::vector<std::string>> init_flags_of(const Json& body, const AllowedPaths& paths);
-
 /// Returns {path, reading options} of a request, if it may read those notes. Errors:
 /// invalid_config.
 Result<Json> allowed_notes(const Json& body, const AllowedPaths& paths);

@@ -8,6 +8,7 @@
 #include "app/study/party.hpp"
 #include "base/file.hpp"
 #include "base/plain_name.hpp"
+#include "cli/console/draft_requests.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
 #include "cli/console/study_folder.hpp"
@@ -33,9 +34,8 @@ struct StudyStep {
 
 /// Runs `study create` or `study update` with the flags that both take, and returns its warnings.
 Result<Json> write_study_invitation(const StudyStep& step, std::vector<std::string> arguments) {
-  HIPPOCRYPT_TRY(const auto flags, init_flags_of(step.body, step.workplace.paths()));
+  HIPPOCRYPT_TRY(const auto flags, draft_flags_of(step.body, step.workplace, true));
   arguments.insert(arguments.end(), flags.begin(), flags.end());
-  add_flag(arguments, "--budget", step.text("budget"));
   return remarks_of(arguments, step.exchange, "advice", "study_advice");
 }
 

@@ -1,6 +1,5 @@
 // A new training: notes, a configuration and what it will cost.
 
-#include <algorithm>
 #include <set>
 #include <string>
 
@@ -9,6 +8,7 @@
 #include "app/settings/toml_parser.hpp"
 #include "base/file.hpp"
 #include "cli/console/account_notices.hpp"
+#include "cli/console/draft_requests.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/privacy_texts.hpp"
 #include "cli/console/routes.hpp"
@@ -16,22 +16,9 @@
 #include "cli/support/app_names.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/federation_config.hpp"
-#include "task/notes/option_table.hpp"
 
 namespace hippocrypt::cli {
 namespace {
-
-Status add_reading_flags(std::vector<std::string>& flags, const Json& body,
-                         const AllowedPaths& paths) {
-  for (const char* table : {"label_file", "value_map"})
-    HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, table), AllowedPaths::Purpose::notes));
-  for (const notes::OptionRow& row : notes::option_rows()) {
-    const auto values =
-        row.list != nullptr ? texts_in(body, row.key) : std::vector{text_in(body, row.key)};
-    for (const std::string& value : values) add_flag(flags, "--" + row.flag(), value);
-  }
-  return {};
-}
 
 Result<Json> check_chosen_notes(const net::HttpCall& call, const Json& body,
                                 const AllowedPaths& paths) {
@@ -67,13 +54,7 @@ class Drafts {
   /// earlier draft is replaced. Errors: those of init and plan.
   Result<Json> write(const net::HttpCall& call, const Json& body, const Workplace& workplace) {
     const AllowedPaths& paths = workplace.paths();
-    HIPPOCRYPT_TRY(auto arguments, init_flags_of(body, paths));
-    if (!text_in(body, "start").empty()) {
-      HIPPOCRYPT_TRY(const auto adapter, workplace.adapter_of(text_in(body, "start")));
-      add_flag(arguments, "--start", adapter.string());
-    }
-    if (is_set(body, "internal")) arguments.emplace_back("--internal");
-    if (is_set(body, "accept_found")) arguments.emplace_back("--accept-found");
+    HIPPOCRYPT_TRY(auto arguments, draft_flags_of(body, workplace, false));
     const std::string file = reserve(text_in(body, "name"), text_in(body, "replaces"));
     arguments.insert(arguments.begin(), {"init", "--output=" + file});
     HIPPOCRYPT_TRY(Json draft, remarks_of(arguments, call.exchange, "task", "task_summary"));
@@ -121,42 +102,6 @@ class Drafts {
 
 }  // namespace
 
-Result<std::vector<std::string>> init_flags_of(const Json& body, const AllowedPaths& paths) {
-  std::vector<std::string> flags;
-  HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "model"), AllowedPaths::Purpose::model));
-  HIPPOCRYPT_TRY_VOID(add_reading_flags(flags, body, paths));
-  for (const char* key : {"names", "examples"})
-    HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, key), AllowedPaths::Purpose::notes));
-  for (const char* key : {"model", "names", "epsilon", "patients", "effort", "rounds", "oracle",
-                          "task", "instruction", "examples"}) {
-    add_flag(flags, "--" + std::string{key}, text_in(body, key));
-  }
-  for (const std::string& path : texts_in(body, "notes")) {
-    HIPPOCRYPT_TRY_VOID(paths.check(path, AllowedPaths::Purpose::notes));
-    add_flag(flags, "--notes", path);
-  }
-  if (const std::string list = text_in(body, "terms"); !list.empty()) {
-    HIPPOCRYPT_TRY_VOID(paths.check(list, AllowedPaths::Purpose::notes));
-    std::string kind = text_in(body, "term_kind");
-    std::erase_if(kind, [](char c) { return c == '=' || c == '/'; });  // It must add no other path.
-    add_flag(flags, "--terms", kind + '=' + list);
-    for (const std::string& term : texts_in(body, "skipped_terms"))
-      add_flag(flags, "--skip-term", term);
-  }
-  for (const std::string& name : texts_in(body, "hospitals")) add_flag(flags, "--hospital", name);
-  for (const std::string& setting : texts_in(body, "settings")) {
-    HIPPOCRYPT_TRY_VOID(paths.check_setting(setting));
-    add_flag(flags, "--set", setting);
-  }
-  if (const std::string noise = text_in(body, "noise"); !noise.empty())
-    add_flag(flags, "--set", "privacy.noise=" + noise);
-  if (is_set(body, "activated")) flags.emplace_back("--activated");
-  if (is_set(body, "practice")) flags.emplace_back("--practice");
-  const auto has_lines = [](const std::string& flag) { return flag.find('\n') != flag.npos; };
-  if (std::none_of(flags.begin(), flags.end(), has_lines)) return flags;
-  return Error{Errc::invalid_config, "an answer holds a line break; give each on one line"};
-}
-
 void add_training_routes(net::HttpRouter& router, Workplace& workplace) {
   const auto drafts = std::make_shared<Drafts>();
   const AllowedPaths& paths = workplace.paths();
@@ -167,6 +112,10 @@ void add_training_routes(net::HttpRouter& router, Workplace& workplace) {
     HIPPOCRYPT_TRY(const std::string schema, output_of({"config", "schema"}, call.exchange));
     return Json::parse(schema, nullptr, false);
   });
+  add_json(router, "GET", "/api/drafts/options",
+           [](const auto&, const Json&) { return draft_options_json(); });
+  add_json(router, "POST", "/api/drafts/sources",
+           [](const auto&, const Json& body) { return sources_json(texts_in(body, "notes")); });
   add_json(router, "POST", "/api/drafts", [&workplace, drafts](const auto& call, const Json& body) {
     return drafts->write(call, body, workplace);
   });

@@ -19,18 +19,12 @@
 #include "app/study/terms.hpp"
 #include "base/file.hpp"
 #include "base/text_table.hpp"
-#include "cli/commands/init_answers.hpp"
-#include "cli/commands/init_examples.hpp"
+#include "cli/commands/draft_flags.hpp"
 #include "cli/study/study_commands.hpp"
 #include "cli/support/notices.hpp"
-#include "clinical/commands/init_labels.hpp"
-#include "clinical/commands/init_terms.hpp"
-#include "clinical/heads/names/name_table.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/adapter/start_adapter.hpp"
-#include "federation/client/features/feature_bounds.hpp"
 #include "federation/common/config_warnings.hpp"
-#include "model/files/open_weights.hpp"
 #include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::cli {
@@ -39,41 +33,13 @@ namespace {
 struct CoordinatorFlags {
   CoordinatorFolder folder;
   NewStudy study;
-  std::string task_type, budget, run, hospital, noise;
+  std::string run, hospital;
   std::vector<std::string> requests;
   unsigned days = 400;
-  bool yes = false, counts = false;
-
-  std::vector<std::string> settings() const {
-    std::vector<std::string> all = study.settings;
-    if (!budget.empty()) all.push_back("privacy.budget=" + budget);
-    if (!noise.empty()) all.push_back("privacy.noise=" + noise);
-    if (counts) all.emplace_back("evaluation.count_first=true");
-    if (!run.empty()) all.push_back("run.name=" + toml_string(run));
-    return all;
-  }
+  bool yes = false;
 };
 
-Status ask_for_task(NewStudy& study, std::string type) {
-  if (type.empty()) type = implied_type(study.given_task(type));
-  const std::string question = "What the model learns: " + word_list(task::type_names(), "or");
-  while (type != "none" && !study.given_task(type).is_declared()) {
-    HIPPOCRYPT_TRY(type, ask({"--task", question.c_str()}));
-  }
-  task::TaskConfig given = study.given_task(type);
-  HIPPOCRYPT_TRY_VOID(add_listed_terms(study, false, given));
-  if (!given.terms->empty()) study.task = given;
-  const task::ValueList& list = type_of(given).list;
-  if (list.key != nullptr && (given.*list.values).empty()) {
-    HIPPOCRYPT_TRY_VOID(
-        ask_if_open((study.task.*list.values).emplace_back(), fmt::format("--{}", list.key).c_str(),
-                    fmt::format("{}, with commas between them", list.title).c_str()));
-  }
-  study.task = study.given_task(type);
-  return {};
-}
-
-Status ask_for_study(NewStudy& study, const std::string& task_type) {
+Status ask_for_parties(NewStudy& study) {
   HIPPOCRYPT_TRY_VOID(
       ask_if_open(study.name, "the study's name", "Name of the study, such as heart"));
   while (study.hospitals.empty()) {
@@ -85,29 +51,8 @@ Status ask_for_study(NewStudy& study, const std::string& task_type) {
         study.hospitals.push_back(CLI::detail::trim_copy(name));
     }
   }
-  HIPPOCRYPT_TRY_VOID(
-      ask_if_open(study.aggregator, "--aggregator",
-                  "Address at which the hospitals reach the aggregator: HOST or HOST:PORT"));
-  const bool is_interview = study.model.empty();
-  if (study.given_task(task_type).labels.empty()) {
-    study.task.fields = study.given_task(task_type).fields;
-    for (const std::string& file : study.name_tables)
-      HIPPOCRYPT_TRY_VOID(task::add_labels_of_file(file, study.task, study.publishes_task()));
-  }
-  const bool has_labels = !study.given_task(task_type).labels.empty();
-  HIPPOCRYPT_TRY_VOID(
-      settle_model(study, has_labels && study.server.empty() && can_do_without_encoder(study)));
-  HIPPOCRYPT_TRY_VOID(ask_for_task(study, task_type));
-  use_newest_matching(study);
-  HIPPOCRYPT_TRY_VOID(read_label_names(study));
-  HIPPOCRYPT_TRY_VOID(check_model_for_task(study.model, study.task));
-  HIPPOCRYPT_TRY_VOID(ask_for_privacy(study));
-  HIPPOCRYPT_TRY_VOID(settle_examples(study, {}, is_interview));
-  if (study.server.empty() || study.oracle.starts_with("plain")) return {};
-  const bool is_encoder = model::is_encoder(study.model);
-  const bool pads = (is_encoder || choose_last_layers(study) || study.is_activated) &&
-                    study.setting(federation::token_bound_key(is_encoder)).empty();
-  return pads ? ask_for_token_bound(study) : Status{};
+  return ask_if_open(study.aggregator, "--aggregator",
+                     "Address at which the hospitals reach the aggregator: HOST or HOST:PORT");
 }
 
 void print_advice(const std::string& text) {
@@ -170,10 +115,9 @@ Status run_study_create(const CoordinatorFlags& flags) {
                                            "study update`, or choose another place with --folder"};
   }
   NewStudy study = flags.study;
-  study.settings = flags.settings();
-  HIPPOCRYPT_TRY_VOID(ask_for_study(study, flags.task_type));
+  HIPPOCRYPT_TRY_VOID(ask_for_parties(study));
   HIPPOCRYPT_TRY(const Invited invited,
-                 create_study(flags.folder, study, WallTime::clock::now(), print_notice));
+                 create_study(flags.folder, study, WallTime::clock::now(), terminal_dialogue()));
   if (const std::string advice = model_advice(invited.config); !advice.empty())
     print_advice(advice);
   if (const std::string offer = adapter_kind_offer(invited.config); !offer.empty())
@@ -189,7 +133,8 @@ Status run_study_create(const CoordinatorFlags& flags) {
 
 Status run_study_update(const CoordinatorFlags& flags) {
   const NewStudy& study = flags.study;
-  std::vector<std::string> given = flags.settings();
+  std::vector<std::string> given = study.all_settings();
+  if (!flags.run.empty()) given.push_back("run.name=" + toml_string(flags.run));
   if (!study.epsilon.empty()) given.push_back("privacy.epsilon=" + study.epsilon);
   if (!study.cohorts.empty()) given.push_back(list_setting("privacy.cohorts", study.cohorts));
   const LabelAdditions additions{study.task.labels, study.name_tables};
@@ -278,24 +223,6 @@ CoordinatorFlags& set_coordinator_work(CLI::App& command, Status (*work)(const C
   return flags;
 }
 
-void add_membership_flags(CLI::App& command, CoordinatorFlags& flags) {
-  command
-      .add_option("--hospital", flags.study.hospitals,
-                  "Names of all hospitals; each is also the name of its privacy account")
-      ->delimiter(',');
-  command.add_option("--budget", flags.budget,
-                     "Limit on a hospital's epsilon over all runs on a cohort; default: its "
-                     "account's limit, or else the run's epsilon");
-  command
-      .add_option("--noise", flags.noise,
-                  "Who adds the noise: each hospital all of it (own, the default of a new study), "
-                  "or a share, relying on the others (shared)")
-      ->check(CLI::IsMember({"own", "shared"}));
-  command.add_flag(
-      "--count", flags.counts,
-      "Count the annotated patients privately before training; one consent covers both");
-}
-
 }  // namespace
 
 void add_study_create(CLI::App& study, int& exit_code) {
@@ -303,15 +230,13 @@ void add_study_create(CLI::App& study, int& exit_code) {
       "create", "Create the authority, the aggregator's folder and the invitation");
   auto& flags = set_coordinator_work(command, run_study_create, exit_code);
   command.add_option("name,--name", flags.study.name, "Name of the study and of its first run");
-  add_membership_flags(command, flags);
   command.add_option(
       "--aggregator", flags.study.aggregator,
       "Address at which the hospitals reach the aggregator; the default port is 443");
   command.add_option("--server", flags.study.server, "Address of a blind server to invite");
   add_defaulted(command, "--days", flags.study.days, "Validity of the authority in days")
       ->check(CLI::Range(1U, net::max_life_days));
-  add_run_answer_flags(command, flags.study);
-  add_task_answer_flags(command, flags.study, flags.task_type, false);
+  add_draft_flags(command, flags.study);
 }
 
 void add_study_update(CLI::App& study, int& exit_code) {
@@ -319,8 +244,7 @@ void add_study_update(CLI::App& study, int& exit_code) {
       "update", "Change settings or hospitals for a later run, and write a new invitation");
   auto& flags = set_coordinator_work(command, run_study_update, exit_code);
   command.add_option("--run", flags.run, "Name of the next run")->type_name("NAME");
-  add_membership_flags(command, flags);
-  add_cohort_flag(command, flags.study);
+  add_draft_flags(command, flags.study, {"hospitals", "count", "budget", "noise", "cohorts"});
   command.add_option("--epsilon", flags.study.epsilon,
                      "Privacy budget (epsilon) of the next run; default: as before");
   command

@@ -2,7 +2,7 @@
 
 #include "base/text.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/commands/init_party.hpp"
+#include "cli/commands/draft_flags.hpp"
 #include "cli/study/study_commands.hpp"
 #include "cli/support/terminal_user.hpp"
 

@@ -35,7 +35,8 @@ struct Partition {
   std::string table() const;
 };
 
-/// Warns of each setting for skew that has nothing to act on.
+/// Warns of values that differ only in spelling, and of each setting for skew that has nothing to
+/// act on.
 std::vector<Notice> partition_warnings(const std::vector<Partition>& partitions);
 
 /// Errors: io.

@@ -85,6 +85,7 @@ def simulate(config: str | Path | None = None, *, notes: HospitalNotes | None = 
     `config` is a TOML file or the name of an example; `settings` replace those in it, as {"run.rounds": 2} does.
     Without it, give `notes`, model=, epsilon= and patients=, a public upper bound on the patients of a hospital.
     name= names that run, and other keywords are flags of `hippocrypt init`, such as labels=[...] and effort="quick".
+    With hospitals=, partition_by= or dirichlet=, `notes` is one table, which is divided among simulated hospitals.
     `notes` replace the notes of its hospitals: a DataFrame with a column "hospital", or {name: DataFrame or path}.
     DataFrames and Parquet are copied to `runs`/.notes, readable only by you, to resume and audit the run.
     `read_options` say how `notes` are read, as {"patient": "PATNR", "similar_ids": "same"} does.

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import warnings
 from pathlib import Path
+from typing import Mapping, cast
 
-from hippocrypt._notes import HospitalNotes, NoteFiles, ReadOptions, mark_of
+from hippocrypt._notes import HospitalNotes, NoteFiles, Notes, ReadOptions, is_frame, mark_of
 from hippocrypt._program import HippocryptError, HippocryptWarning, call, depth_of_caller, with_keywords
 from hippocrypt._rows import names_of
 from hippocrypt._run import Run
@@ -24,6 +25,8 @@ WRITTEN_BY_INIT = ("run.name", "run.rounds", "hospital.", "secagg.enabled", "pri
 OWN_FOLDERS = ("privacy.ledger_home", "training.cache", "server.hint_cache", "evaluation.terminology",
                "evaluation.assertion")
 FOLDERS_OR_NAMES = ("model.path", "adapter.start")
+PARTITION = ("hospitals", "partition_by", "dirichlet")
+SPLIT_FILES = ("validation_file", "test_file")
 
 
 def configuration(config: str | Path | None, study: Settings, settings: Settings | None,  # noqa: PLR0913
@@ -35,7 +38,10 @@ def configuration(config: str | Path | None, study: Settings, settings: Settings
                 *files.flags(notes, hospital, several=several, read_options=read_options)]
     if config is not None:
         raise TypeError(f"unexpected keyword {next(iter(study))}= beside a configuration; change that with settings=")
-    is_optional = {"patients": study.get("internal"), "model": study.get("effort") == "quick"}
+    divides = any(study.get(key) is not None for key in PARTITION)
+    is_optional = {"patients": study.get("internal") or study.get("start") or divides,
+                   "model": study.get("effort") == "quick" or study.get("start"),
+                   "epsilon": study.get("internal") or study.get("start")}
     missing = [f"{key}= ({what})" for key, what in REQUIRED.items()
                if {**study, "notes": notes}.get(key) is None and not is_optional.get(key)]
     if missing or notes is None:
@@ -44,22 +50,49 @@ def configuration(config: str | Path | None, study: Settings, settings: Settings
     settings = {"run.name": answers.pop("name", None) or "study", **with_absolute_paths(settings or {})}
     named = answers.pop("hospital", hospital)
     file = files.new_config()
+    for key in SPLIT_FILES:
+        if answers.get(key) is not None:
+            answers[key] = files.path_of(cast("Notes", answers[key]))
     words = [f"--kinds={kind}" for kind in names_of(answers.pop("kinds", None))] + words_of(answers)
     words += words_of({"label_name" if key == "label_names" else key: one for key, one in (read_options or {}).items()})
-    for name, path in files.paths(notes, None if named is None else str(named), several).items():
-        # `init` would call the account after a copy's random name, and so open a new one for each DataFrame.
-        needs_name = name is None and path.parent == file.parent and not mark_of(path).exists()
-        if needs_name and not answers.get("practice"):
-            warnings.warn(HippocryptWarning("the privacy account is called 'hospital'; name yours with hospital=, so "
-                                            "that all runs on its patients share one account", "name_assumed"),
-                          stacklevel=depth_of_caller())
-        words += words_of({"notes": path, "hospital": "hospital" if needs_name else name})
+    if divides:
+        words += words_of({"notes": [files.path_of(one) for one in listed(notes)], "hospital": named})
+    else:
+        words += notes_flags(files, notes, named, several=several, is_practice=bool(answers.get("practice")))
     later = {key: settings.pop(key) for key in list(settings) if key.startswith(WRITTEN_BY_INIT)}
     try:
         call("init", f"--output={file}", *words, *flags_of(settings), text=True)
     except HippocryptError as error:
         raise HippocryptError(with_keywords(str(error)), error.exit_code, code=error.code) from None
     return [file, *flags_of(later)]
+
+
+def listed(notes: HospitalNotes) -> list[Notes]:
+    if isinstance(notes, Mapping):
+        return list(notes.values())
+    return list(notes) if isinstance(notes, (list, tuple)) else [cast("Notes", notes)]
+
+
+def notes_flags(files: NoteFiles, notes: HospitalNotes, named: object, *, several: bool,
+                is_practice: bool) -> list[str]:
+    """Returns the flags --notes and --hospital. `init` finds out which files of a list are one hospital's splits."""
+    if isinstance(notes, (list, tuple)):
+        if any(map(is_frame, notes)):
+            raise TypeError("a list of notes holds paths; pass DataFrames as {hospital: notes}, or as test_file=")
+        paths = [files.path_of(one, keeps_name=True) for one in notes]
+        if named is None and not is_practice and any(map(files.is_copy, paths)):
+            raise ValueError("name the privacy account of these Parquet files with hospital=")
+        return words_of({"notes": paths, "hospital": named})
+    words: list[str] = []
+    for name, path in files.paths(notes, None if named is None else str(named), several).items():
+        # `init` would call the account after a copy's random name, and so open a new one for each DataFrame.
+        needs_name = name is None and files.is_copy(path) and not mark_of(path).exists()
+        if needs_name and not is_practice:
+            warnings.warn(HippocryptWarning("the privacy account is called 'hospital'; name yours with hospital=, so "
+                                            "that all runs on its patients share one account", "name_assumed"),
+                          stacklevel=depth_of_caller())
+        words += words_of({"notes": path, "hospital": "hospital" if needs_name else name})
+    return words
 
 
 def plain_answer(value: object) -> object:

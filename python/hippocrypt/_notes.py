@@ -7,9 +7,8 @@ import json
 import os
 import shutil
 import sys
-import tempfile
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Iterable, Iterator, Mapping, Union
+from typing import TYPE_CHECKING, Any, Iterable, Iterator, List, Mapping, Union
 
 from hippocrypt._parquet import parquet_lines, parquet_parts
 from hippocrypt._settings import flags_of, plain_scalar
@@ -19,8 +18,9 @@ if TYPE_CHECKING:
 
 #: a DataFrame, or the path of a file or folder
 Notes = Union["pandas.DataFrame", str, Path]
-#: the same for one hospital, a DataFrame with a column "hospital", or notes by the hospital's name
-HospitalNotes = Union[Notes, Mapping[str, Notes]]
+#: the same for one hospital, a DataFrame with a column "hospital", notes by the hospital's name, or for a new
+#: configuration a list of paths, as `init --notes` takes it
+HospitalNotes = Union[Notes, Mapping[str, Notes], List[Union[str, Path]]]
 #: the keys that `notes = {path = ...}` has in a configuration, such as {"patient": "PATNR", "sheet": "2024"}
 ReadOptions = Mapping[str, object]
 
@@ -77,28 +77,32 @@ class NoteFiles:
         self._written.append(self._folder / f"study-{os.urandom(6).hex()}.toml")
         return self._written[-1]
 
-    def path_of(self, notes: Notes) -> Path:
-        """Returns a path at which the program can read the notes."""
+    def is_copy(self, path: Path) -> bool:
+        return path.parent == self._folder
+
+    def path_of(self, notes: Notes, *, keeps_name: bool = False) -> Path:
+        """Returns a path at which the program can read the notes. A name such as test.parquet tells their split."""
         if isinstance(notes, (str, os.PathLike)):
             path = Path(notes).absolute()  # The program would start at the configuration's folder.
             parts = parquet_parts(path)
-            return self._store(parquet_lines(path, parts)) if parts else path
+            return self._store(parquet_lines(path, parts), f"{path.stem}-" if keeps_name else "") if parts else path
         if not is_frame(notes):
             raise TypeError(f"notes must be a pandas DataFrame or a path, not {type(notes).__name__}")
         return self._store(lines_of(checked_frame(notes)))
 
-    def _store(self, rows: Iterable[bytes]) -> Path:
+    def _store(self, rows: Iterable[bytes], stem: str = "") -> Path:
         self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
         (self._folder / ".gitignore").write_text("*\n", encoding="utf-8")
         earlier = sorted(self._folder.glob("*.jsonl"))
-        descriptor, name = tempfile.mkstemp(dir=self._folder, prefix="notes-", suffix=".jsonl")
-        file = Path(name)
+        file = self._folder / f"notes-{stem}{os.urandom(6).hex()}.jsonl"
+        descriptor = os.open(file, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
         self._written.append(file)
         with os.fdopen(descriptor, "wb") as lines:
             lines.writelines(rows)
             lines.flush()
             os.fsync(descriptor)
-        if same := next((other for other in earlier if filecmp.cmp(file, other, shallow=False)), None):
+        alike = (other for other in earlier if other.name.startswith(f"notes-{stem}"))
+        if same := next((other for other in alike if filecmp.cmp(file, other, shallow=False)), None):
             file.unlink()
             return same
         marked = (other for other in earlier if mark_of(other).exists() and share_a_row(file, other))

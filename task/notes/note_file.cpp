@@ -41,6 +41,31 @@ Status read_input_records(const InputFile& file, NoteSource& source) {
   return read_unwrapped(input, file.size().value_or(0), source);
 }
 
+/// Reads the source's path as the training split, and then the held-out files of its options.
+Status read_with_split_files(const ReadRecords& read_records, NoteSource& source) {
+  const ReadOptions& options = source.options();
+  if (!options.has_split_files()) return read_records(source);
+  if (is_switched_off(options.split)) {
+    return Error{Errc::invalid_config,
+                 "split = none ignores all splits, so the notes of test_file and validation_file "
+                 "would be trained on; leave out one of these settings"};
+  }
+  const std::filesystem::path training = source.path;
+  source.split_of_path = "train";
+  source.begin_file({});
+  HIPPOCRYPT_TRY_VOID(read_records(source));
+  for (const auto& [split, path] :
+       {std::pair{"dev", options.validation_file}, {"test", options.test_file}}) {
+    if (path.empty()) continue;
+    source.path = path;
+    source.split_of_path = split;
+    source.begin_file({});
+    HIPPOCRYPT_TRY_VOID(read_path_records(source));
+  }
+  source.path = training;
+  return {};
+}
+
 Result<NoteFile> gather_unreviewed(const std::filesystem::path& name, ReadOptions options,
                                    FileNames file_names, const ReadRecords& read_records,
                                    bool may_be_empty, NoteBatches* batches) {
@@ -51,7 +76,7 @@ Result<NoteFile> gather_unreviewed(const std::filesystem::path& name, ReadOption
   source.file_names = file_names;
   source.batches = batches;
   HIPPOCRYPT_TRY_VOID(source.clinical->read_side_tables(options));
-  const Status read = read_records(source);
+  const Status read = read_with_split_files(read_records, source);
   Result<NoteFile> finished = read ? source.finish() : Result<NoteFile>{read.error()};
   if (!finished && may_be_empty && source.is_empty) return NoteFile{};
   HIPPOCRYPT_TRY(NoteFile file, std::move(finished));

@@ -76,8 +76,10 @@ struct ReadOptions {
   std::vector<std::string> not_recorded = {};
   std::string value_map = {};  ///< a table that gives the file's spellings the task's values
   std::string answer = {};     ///< holds the answer that a decoder learns to write for `text`
-  AskedLabels asked = {};      ///< the caller sets it, never the user
-  PairReading pairs = {};      ///< likewise
+  /// Further files with the same fields, whose notes are held out as the splits "dev" and "test".
+  std::string validation_file = {}, test_file = {};
+  AskedLabels asked = {};  ///< the caller sets it, never the user
+  PairReading pairs = {};  ///< likewise
 
   /// False where no guarantee rests on the patient: doubts about it are then remarks, not errors.
   /// The caller sets it, never the user.
@@ -90,12 +92,16 @@ struct ReadOptions {
   /// Returns whether the notes are wanted as an earlier release read them, to resume or recognise
   /// one of its runs.
   bool has_first_rules() const { return rules == "1"; }
+  bool has_split_files() const { return !validation_file.empty() || !test_file.empty(); }
 
   bool operator==(const ReadOptions&) const = default;
 };
 
 /// These options name further files.
-inline constexpr std::array file_options{&ReadOptions::label_file, &ReadOptions::value_map};
+inline constexpr std::array file_options{&ReadOptions::label_file, &ReadOptions::value_map,
+                                         &ReadOptions::validation_file, &ReadOptions::test_file};
+inline constexpr std::array split_file_options{&ReadOptions::validation_file,
+                                               &ReadOptions::test_file};
 
 /// Returns options that read pairs as a new run will, unless they ask for the first rules.
 inline ReadOptions as_in_new_run(ReadOptions options) {

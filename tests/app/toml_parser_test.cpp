@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "app/planning/study_file.hpp"
+#include "app/drafting/draft_options.hpp"
 #include "app/settings/document.hpp"
 #include "app/settings/shared_settings.hpp"
 
@@ -57,7 +57,7 @@ TEST(TomlLimits, OverridesHaveThemToo) {
   EXPECT_THAT(document.apply(setting).error().detail, ::testing::HasSubstr("too many parts"));
   ASSERT_TRUE(document.apply("run.name=" + table));
   EXPECT_TRUE(document.find("run.name")->is_string());
-  StudyAnswers answers;
+  DraftOptions answers;
   answers.settings = {"run.name=" + table};
   EXPECT_EQ(answers.setting("run.name"), table);
 }

@@ -11,7 +11,7 @@ from typing import Any
 from unittest import mock
 
 SCRIPT = pathlib.Path(__file__).resolve().parents[2] / "scripts" / "check_layers.py"
-MOST_INTO_CLINICAL = 67  # Lower it when the list shrinks, and never raise it.
+MOST_INTO_CLINICAL = 61  # Lower it when the list shrinks, and never raise it.
 
 SOUND = {
     "base/CMakeLists.txt": "# -ffast-math is not used here\n",

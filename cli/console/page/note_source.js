@@ -9,6 +9,7 @@ export const practiceNotes = "data/hospitals/lakeview.jsonl";
 export const isInvented = (source) => source.path === practiceNotes;
 
 const columnLabels = { text: "Column with the text", patient: "Column with the patient ID", label: "Column with the label", answer: "Column with the answer to write" };
+const typed = "\n"; // This choice, which is no column's name, opens a box.
 const withoutColumn = { patient: "None: protect each note on its own", label: "None" };
 
 /** Offers an upload, the earlier uploads and a path. Calls `chosen` and `deleted` with a path. */
@@ -95,10 +96,10 @@ function previewTable({ header, rows, annotated }, path) {
 /** Returns the reading options that a message names as its remedy, each with an example of its value. */
 const optionsIn = (sentence) => new Map([...sentence.matchAll(/notes = \{path = "\.\.\.", (\w+) = \[?["'](.*?)["']\]?\}/g)].map((match) => match.slice(1)));
 
-/** Shows one source. `reading` holds its reading options, which several sources may share. */
+/** Shows one source. `reading` holds its reading options, which several sources may share, and `files` its held-out files. */
 export class NoteSource {
-  constructor(path, reading, { isInference = false, changed, removed }) {
-    Object.assign(this, { path, reading, isInference, changed, columns: [], found: null, asked: new Map(), turn: 0, registry: element("div") });
+  constructor(path, reading, { isInference = false, files = {}, changed, removed }) {
+    Object.assign(this, { path, reading, files, isInference, changed, columns: [], found: null, asked: new Map(), turn: 0, registry: element("div") });
     [this.rows, this.choices, this.more, this.summary] = [element("div"), fields(), fields(), element("div", { "aria-live": "polite" })];
     this.view = element("section", { class: "card" },
       element("div", { class: "title" }, element("h3", { class: "user-text" }, path), button("Remove", removed, { "aria-label": `Remove ${path}` })),
@@ -106,7 +107,7 @@ export class NoteSource {
   }
 
   get request() {
-    return { ...this.reading, path: this.path };
+    return { ...this.reading, ...this.files, path: this.path };
   }
 
   get asksAboutUncoded() {
@@ -119,8 +120,8 @@ export class NoteSource {
 
   /** Reads the notes again if the options have changed, and calls `changed` before and after. */
   async refresh() {
-    if (this.read === JSON.stringify(this.reading)) return;
-    this.read = JSON.stringify(this.reading);
+    if (this.read === JSON.stringify(this.request)) return;
+    this.read = JSON.stringify(this.request);
     const turn = ++this.turn;
     [this.found, this.isReading] = [null, true];
     fill(this.summary, busy("Reading ..."));
@@ -151,7 +152,7 @@ export class NoteSource {
     for (const [key, example] of optionsIn(found.question ?? "")) this.asked.set(key, example);
     const isMain = ({ key }) => this.asked.has(key) || (key in columnLabels && this.columnsFor(key).length > 0);
     const focused = this.view.contains(document.activeElement) && document.activeElement.name;
-    fill(this.rows, previewTable(preview, this.path));
+    fill(this.rows, Object.values(this.files).map((file) => hint(named(file), " is held out, as a split of these notes.")), previewTable(preview, this.path));
     fill(this.choices, options.filter(isMain).map((option) => this.optionField(option)));
     fill(this.registry, registryView(this, found, (changes) => {
       Object.assign(this.reading, changes);
@@ -183,13 +184,18 @@ export class NoteSource {
     const value = [this.reading[key] ?? ""].flat().join(", ");
     const offered = isColumn ? this.columnsFor(key) : choices;
     const label = columnLabels[key] ?? help;
-    if (offered.length === 0) {
-      return field(label, textBox(key, { value, placeholder: this.asked.get(key), onchange: (event) => set(event.target.value.trim()) }));
-    }
+    const box = () => textBox(key, { value, placeholder: this.asked.get(key), onchange: (event) => set(event.target.value.trim()) });
+    if (offered.length === 0) return field(label, box());
     const recognised = !value && this.found?.fields[key];
     const none = isColumn && !["text", "answer"].includes(key) ? [["none", (!this.isInference && withoutColumn[key]) || "None"]] : [];
     const foreign = value && value !== "none" && !offered.includes(value) ? [value] : [];
-    return field(label, select(key, [["", recognised ? `${recognised} (recognised)` : "Not chosen"], ...offered, ...foreign, ...none], value, set));
+    const list = select(key, [["", recognised ? `${recognised} (recognised)` : "Not chosen"], ...offered, ...foreign, ...none, ...(isColumn ? [[typed, "Type it ..."]] : [])], value, (chosen) => {
+      if (chosen !== typed) return set(chosen);
+      const input = box();
+      list.replaceWith(input);
+      input.focus();
+    });
+    return field(label, list, key === "answer" && help);
   }
 }
 

@@ -3,6 +3,7 @@
 import { action, card, checkbox, choice, confirmed, element, field, fields, fill, fold, hint, listIn, paragraph, part, row, select, textBox, warning } from "./elements.js";
 import { isActive } from "./jobs.js";
 import { modelAdvice, modelChoice } from "./model_choice.js";
+import { optionFields } from "./options.js";
 import { settingsForm } from "./settings.js";
 import { afterTicking, fileLink, fingerprint, heading, processView, step, studyFile } from "./study_parts.js";
 import { tasks } from "./tasks.js";
@@ -47,6 +48,7 @@ export function creationForm(created) {
   choice(checkbox({ name: "activated", onchange: (event) => (answers.activated = event.target.checked) }),
     "Train a decoder's adapter as an activated LoRA: steps are faster, but it cannot be merged or run in Ollama"),
   privacyFields(answers), noiseChoice(answers, () => {}),
+  fold("More options", optionFields("study", (flag) => !["--kinds", "--labels"].includes(flag), answers)),
   settingsForm(settings, () => {}, ["privacy.noise", "head.tokens"]), failures, row(create));
 }
 

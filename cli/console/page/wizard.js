@@ -1,16 +1,17 @@
 // A new training in four steps. Each shows at once what it leads to.
 
 import { hospitalQuestion } from "./accounts.js";
-import { button, choice, element, fill, hint, paragraph, part, problem, row } from "./elements.js";
+import { button, checkbox, choice, element, fill, hint, paragraph, part, problem, row } from "./elements.js";
 import { labelNames, promptExamples } from "./public_tables.js";
 import { modelAdvice, modelChoice } from "./model_choice.js";
 import { isInvented, NoteSource, practiceNotes, sourcePicker } from "./note_source.js";
+import { optionFields } from "./options.js";
 import { withRegistry } from "./registry.js";
-import { get } from "./server.js";
+import { get, post } from "./server.js";
 import { tasks } from "./tasks.js";
 import { termFields } from "./term_list.js";
 import { costStep } from "./wizard_cost.js";
-import { privacyStep } from "./wizard_privacy.js";
+import { isPractice, partitionFlags, privacyStep } from "./wizard_privacy.js";
 import { instructionField } from "./written_answers.js";
 
 /** An empty `answers.task` leaves the task to the program, which recognises the same one as is shown here. */
@@ -34,9 +35,32 @@ function taskQuestion(answers, summaries, changed) {
       onchange: () => choose(task) }), title, !isPossible(task) && element("span", { class: "soft" }, ` (needs ${needs})`))), list, instruction);
 }
 
+/** Only practice notes can be divided among simulated hospitals. */
+function practiceQuestion(answers, changed) {
+  const box = checkbox({ name: "practice", checked: isPractice(answers), disabled: answers.notes.every(isInvented), onchange: () => {
+    answers.practice = box.checked;
+    changed();
+  } });
+  return [choice(box, "Practice: these notes are synthetic or public, so no privacy account is charged"),
+    isPractice(answers) && answers.notes.length === 1 && element("fieldset", {}, element("legend", {}, "Divide the table among simulated hospitals (optional)"),
+      optionFields("run", (flag) => partitionFlags.includes(flag), answers.partition))];
+}
+
+/** Moves files such as test.csv to the notes whose splits they are, and calls `drop` with their paths. */
+async function joinSplits(answers, drop) {
+  const asked = answers.notes.flatMap(({ path, files }) => [path, ...Object.values(files ?? {})]);
+  if (asked.length < 2) return;
+  for (const { path, files } of (await post("/api/drafts/sources", { notes: asked })).sources) {
+    const training = answers.notes.find((notes) => notes.path === path);
+    if (!training) continue;
+    Object.assign(training.files, files);
+    Object.values(files).forEach(drop);
+  }
+}
+
 function notesStep(answers, allow, { accounts }) {
   const sources = new Map();
-  const [cards, remarks, task] = [element("div"), element("div"), part()];
+  const [cards, remarks, practice, task] = [element("div"), element("div"), part(), part()];
   const judge = () => {
     const all = [...sources.values()];
     for (const source of all) source.refresh();
@@ -50,7 +74,9 @@ function notesStep(answers, allow, { accounts }) {
       }))),
       isRepeated && problem("Two sources name the same hospital. Remove one, or merge them into one file."));
     task.draw(areRead && all.map((source) => source.found), (summaries) => summaries && taskQuestion(answers, summaries, judge));
-    const areNamed = !isRepeated && names.length === all.length;
+    practice.draw([all.length, isPractice(answers), answers.notes.every(isInvented)], () => all.length > 0 && practiceQuestion(answers, judge));
+    for (const question of cards.querySelectorAll("[data-hospital]")) question.hidden = isPractice(answers);
+    const areNamed = !isRepeated && (names.length === all.length || isPractice(answers));
     const lacksList = areRead && answers.task === "extraction" && !answers.list.path
       && all.every(({ found }) => found.task !== "extraction" && found.kinds.distinct === 0);
     allow(areNamed && !lacksList && (all.some((source) => source.isReading) ? null : areRead));
@@ -59,27 +85,29 @@ function notesStep(answers, allow, { accounts }) {
     sources.get(path)?.view.remove();
     sources.delete(path);
     answers.notes = answers.notes.filter((notes) => notes.path !== path);
-    if (sources.size === 0) answers.reading = {};
+    if (sources.size === 0) Object.assign(answers, { reading: {}, practice: false, partition: {} });
     judge();
   };
   const show = (notes) => {
-    const source = new NoteSource(notes.path, answers.reading, { changed: judge, removed: () => drop(notes.path) });
-    if (!isInvented(notes)) source.view.append(hospitalQuestion(notes, accounts, judge));
+    const source = new NoteSource(notes.path, answers.reading, { files: notes.files, changed: judge, removed: () => drop(notes.path) });
+    if (!isInvented(notes)) source.view.append(element("div", { "data-hospital": true }, hospitalQuestion(notes, accounts, judge)));
     sources.set(notes.path, source);
     cards.append(source.view);
     judge();
   };
   const add = (path) => {
     if (sources.has(path)) return;
-    answers.notes.push({ path, hospital: path === practiceNotes ? "lakeview" : "" });
+    answers.practice = false; // The user has not declared these notes synthetic.
+    answers.notes.push({ path, hospital: path === practiceNotes ? "lakeview" : "", files: {} });
     show(answers.notes.at(-1));
+    joinSplits(answers, drop).catch((error) => fill(remarks, problem(error)));
   };
   answers.notes.forEach(show);
   const picker = sourcePicker(add, drop, true);
   picker.firstChild.append(button("Use synthetic notes", () => add(practiceNotes)));
   return [element("h2", {}, "Which notes?"),
-    paragraph("Choose an export of your system: a table (CSV, TSV, Excel), JSON, FHIR, HL7 v2, C-CDA, annotations, an archive or a folder of texts. One source is one hospital. The notes stay on this machine."),
-    picker, cards, remarks, task.place];
+    paragraph("Choose an export of your system: a table (CSV, TSV, Excel), JSON, FHIR, HL7 v2, C-CDA, annotations, an archive or a folder of texts. One source is one hospital, and files such as train.csv and test.csv are its splits. The notes stay on this machine."),
+    picker, cards, remarks, practice.place, task.place];
 }
 
 function modelStep(answers, allow) {
@@ -134,7 +162,7 @@ function nextButton(form, advance, need) {
 /** `start` names a run whose adapter is trained further. The page's history entry keeps the answers across a reload. */
 export async function showWizard(content, start = "") {
   const [{ adapters }, { accounts }] = await Promise.all([get("/api/models"), get("/api/accounts").catch((error) => ({ accounts: error }))]);
-  const answers = { notes: [], reading: {}, task: "", list: { path: "", kind: "", skipped: "" }, start, model: adapters.find(({ run }) => run === start)?.model ?? "",
+  const answers = { notes: [], reading: {}, partition: {}, options: {}, task: "", list: { path: "", kind: "", skipped: "" }, start, model: adapters.find(({ run }) => run === start)?.model ?? "",
     epsilon: "", patients: "", effort: "standard", rounds: "", oracle: "plain-int8", budget: "", name: "", draft: null, settings: {}, ...history.state };
   const go = (index, isUnseen = false) => {
     const form = element("div");

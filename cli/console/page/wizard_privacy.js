@@ -2,31 +2,38 @@
 
 import { busy, button, checkbox, choice, element, facts, field, fields, fill, fold, hint, number, paragraph, problem, select, table, textBox, warning } from "./elements.js";
 import { isInvented } from "./note_source.js";
+import { optionFields } from "./options.js";
 import { picture } from "./picture.js";
 import { post } from "./server.js";
 import { settingsForm } from "./settings.js";
 import { termRequest } from "./term_list.js";
 
 /** Returns the answers that decide what is found in the notes. A confirmation holds while they stay the same. */
-const foundFrom = (answers) => JSON.stringify([answers.notes.map(({ path }) => path), answers.reading, answers.task, answers.list.path,
+const foundFrom = (answers) => JSON.stringify([answers.notes.map(({ path }) => path), answers.reading, answers.task, answers.list.path, answers.options,
   Object.entries(answers.settings).filter(([key]) => key.startsWith("task."))]);
 
 export const tokenBoundHint = "For an encoder with a blind server: a public upper bound on a hospital's training tokens, about twice its words. "
   + "The traffic is padded to it. If empty, real notes are padded to the most that their patients may have.";
 
-const mayShareNoise = (answers) => answers.notes.length >= 3;
+export const isPractice = (answers) => Boolean(answers.practice) || answers.notes.every(isInvented);
+export const partitionFlags = ["--hospitals", "--partition-by", "--dirichlet"];
+const askedBefore = ["--practice", "--internal", "--accept-found", "--backend", "--terms", "--skip-term", "--names", ...partitionFlags];
+const isDivided = (answers) => isPractice(answers) && answers.notes.length === 1 && Object.values(answers.partition).some(Boolean);
 
-const isInternal = (answers) => Boolean(answers.internal) && answers.notes.length === 1;
+const mayShareNoise = (answers) => answers.notes.length >= 3 || (isDivided(answers) && answers.partition.hospitals !== "2");
+
+const isInternal = (answers) => Boolean(answers.internal) && answers.notes.length === 1 && !isDivided(answers);
 
 const request = (answers) => ({
-  ...answers.reading, ...termRequest(answers), name: answers.name || "training", replaces: answers.draft?.file ?? "", model: answers.model, start: answers.start, names: answers.names ?? "",
-  notes: answers.notes.map((source) => source.path), hospitals: answers.notes.map((source) => source.hospital), task: answers.task,
+  ...answers.reading, ...answers.options, ...termRequest(answers), name: answers.name || "training", replaces: answers.draft?.file ?? "", model: answers.model, start: answers.start, names: answers.names ?? "",
+  notes: answers.notes.flatMap(({ path, files }) => [path, ...Object.values(files ?? {})]), task: answers.task,
+  ...(isDivided(answers) ? answers.partition : { hospitals: answers.notes.every(({ hospital }) => hospital) ? answers.notes.map(({ hospital }) => hospital) : [] }),
   instruction: (answers.task || answers.recognised) === "generation" ? answers.instruction : "", examples: answers.examples ?? "",
   internal: isInternal(answers), epsilon: isInternal(answers) ? "" : answers.epsilon, patients: answers.patients, effort: answers.effort, rounds: answers.rounds, oracle: answers.oracle, activated: Boolean(answers.activated),
-  noise: mayShareNoise(answers) ? answers.noise : "", practice: answers.notes.every(isInvented), accept_found: answers.accepted === foundFrom(answers),
+  noise: mayShareNoise(answers) ? answers.noise : "", practice: isPractice(answers), accept_found: answers.accepted === foundFrom(answers),
   settings: Object.entries({ ...answers.settings, "privacy.budget": answers.budget }).filter(([, value]) => value !== "").map(([key, value]) => `${key}=${value}`)
     // Confirming the labels is no consent to take a bound on the tokens from the notes.
-    .concat(answers.notes.every(isInvented) ? [] : ["head.tokens="]),
+    .concat(isPractice(answers) ? [] : ["head.tokens="]),
 });
 
 /** Writes the configuration anew. One after the other, for each takes the place of the one before. */
@@ -94,15 +101,16 @@ export function privacyStep(answers, allow) {
     changed();
   };
   const changed = () => {
-    const isComplete = Boolean((answers.epsilon || isInternal(answers)) && answers.patients);
+    const isComplete = Boolean((answers.epsilon || isInternal(answers)) && (answers.patients || isDivided(answers)));
     allow(isComplete ? null : false);
     fill(result, isComplete && busy("Computing the noise ..."));
     ++latest;
     if (isComplete) setTimeout(draft, 400, latest);
   };
   changed();
-  return [element("h2", {}, "How much privacy?"), privacyFields(answers, changed), answers.notes.length === 1 && internalChoice(answers, changed),
+  return [element("h2", {}, "How much privacy?"), privacyFields(answers, changed), answers.notes.length === 1 && !isDivided(answers) && internalChoice(answers, changed),
     mayShareNoise(answers) && noiseChoice(answers, changed),
+    fold("More options", optionFields("run", (flag) => !askedBefore.includes(flag), answers.options, changed)),
     settingsForm(answers.settings, changed, ["privacy.noise"]), result];
 }
 

@@ -1,5 +1,7 @@
 // Shows the first rows of a source of notes, and what a choice of columns gives.
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include "app/records/report/chart.hpp"
 #include "base/characters.hpp"
@@ -186,6 +188,10 @@ Result<Json> summary_work(const Json& request) {
                {"cases", case_summary(*file)},
                {"losses", describe_losses(report)},
                {"remarks", describe(report, notes::FileNames::shown)}};
+  if (!report.pairs.answer.empty()) {
+    summary["fields"]["text"] = fmt::to_string(fmt::join(report.pairs.inputs, ", "));
+    summary["fields"]["answer"] = report.pairs.answer;
+  }
   summary.update(annotation_summary(*file, options));
   return summary;
 }

@@ -234,7 +234,7 @@ Status check_privacy_unit(const notes::NoteFileReport& report, const std::string
                name +
                    ": no field names the patient, so patients cannot be protected as a whole; "
                    "name it with notes = {path = \"...\", patient = \"NAME\"}, or set "
-                   "privacy.unit = \"note\""};
+                   "privacy.unit = \"note\", which in a study only its coordinator can do"};
 }
 
 Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string& name,

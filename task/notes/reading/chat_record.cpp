@@ -135,16 +135,31 @@ void compose_pair(const FieldChoice& choice, ChatContext context, Record& record
   if (note.prompt.empty() && options.asked.reads_inputs) note.text.clear();
 }
 
+/// Replaces an answer that is one message of the assistant, as in preference data, by its words.
+Status unwrap_answer(std::string& answer, NoteSource& source) {
+  if (!after_spaces(answer).starts_with('{')) return {};
+  const std::string list = '[' + answer + ']';
+  if (!begins_with_message(list)) return {};
+  HIPPOCRYPT_TRY(std::vector<Turn> turns, read_messages(list, source));
+  if (turns.size() == 1 && turns.front().role == Role::assistant)
+    answer = std::move(turns.front().text);
+  return {};
+}
+
 }  // namespace
 
 Status read_nested_pair(const FieldChoice& choice, std::size_t first_nested, Record& record,
                         NoteSource& source) {
+  const bool has_second_rules = source.options().pairs.has_second_rules;
+  for (const auto answer : {choice[FieldRole::completion], choice[FieldRole::output]}) {
+    if (answer && *answer >= first_nested && has_second_rules)
+      HIPPOCRYPT_TRY_VOID(unwrap_answer(record.values[*answer], source));
+  }
   const auto prompt = choice[FieldRole::prompt], completion = choice[FieldRole::completion];
   const auto has_messages = [&](std::optional<std::size_t> place) {
     return place && *place >= first_nested && begins_with_message(record.values[*place]);
   };
   if (!prompt || (!has_messages(prompt) && !has_messages(completion))) return {};
-  const bool has_second_rules = source.options().pairs.has_second_rules;
   for (const auto place : {prompt, completion}) {
     if (!place) continue;
     std::string& value = record.values[*place];

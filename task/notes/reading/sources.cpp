@@ -193,6 +193,7 @@ NoteSource::~NoteSource() = default;
 
 void NoteSource::begin_file(FileContext file) {
   file_ = std::move(file);
+  if (file_.split.empty()) file_.split = split_of_path;
   is_file_listed_ = false;
   row = 0;
   has_times = false;

@@ -107,7 +107,8 @@ class NoteSource {
   Result<NoteFile> finish();
 
   std::filesystem::path path;
-  bool is_empty = false;  ///< reading has failed only because there is no record
+  std::string split_of_path;  ///< of its notes that give none; empty unless other files follow
+  bool is_empty = false;      ///< reading has failed only because there is no record
   FileNames file_names = FileNames::hidden;
   FieldCatalogue catalogue;
   FirstColumnGuess first_column;

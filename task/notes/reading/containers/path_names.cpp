@@ -34,22 +34,6 @@ constexpr std::string_view category_words =
     "reports shard site station summaries summary surgery true unit unknown unsup visit visits "
     "ward wards xray year yes ";
 
-/// "MTS-TrainingSet2" has the words "mts", "training", "set" and "2".
-std::vector<std::string> words_of_path_part(std::string_view name) {
-  std::vector<std::string> words;
-  char before = ' ';
-  for (const char c : name) {
-    if (is_alnum(c)) {
-      const bool begins =
-          !is_alnum(before) || is_digit(c) != is_digit(before) || (is_upper(c) && is_lower(before));
-      if (begins) words.emplace_back();
-      words.back().push_back(to_lower(c));
-    }
-    before = c;
-  }
-  return words;
-}
-
 /// Returns one spelling for each split, and nothing for other words.
 std::string split_of_name_word(std::string word) {
   if (word == "testa") return "dev";  // as in the CoNLL-2003 corpus
@@ -75,6 +59,21 @@ bool is_category_word(std::string_view word) {
 }
 
 }  // namespace
+
+std::vector<std::string> words_of_path_part(std::string_view name) {
+  std::vector<std::string> words;
+  char before = ' ';
+  for (const char c : name) {
+    if (is_alnum(c)) {
+      const bool begins =
+          !is_alnum(before) || is_digit(c) != is_digit(before) || (is_upper(c) && is_lower(before));
+      if (begins) words.emplace_back();
+      words.back().push_back(to_lower(c));
+    }
+    before = c;
+  }
+  return words;
+}
 
 bool is_auxiliary_file(std::string_view file_name) {
   const std::string name = lower(file_name);

@@ -3,8 +3,12 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace hippocrypt::notes {
+
+/// "MTS-TrainingSet2" has the words "mts", "training", "set" and "2".
+std::vector<std::string> words_of_path_part(std::string_view name);
 
 /// Returns whether a file describes or accompanies notes, as a README or a stylesheet does.
 bool is_auxiliary_file(std::string_view file_name);

@@ -1,0 +1,160 @@
+#include "app/drafting/draft.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "app/drafting/split_files.hpp"
+#include "app/drafting/start.hpp"
+#include "app/drafting/steps.hpp"
+#include "app/settings/load_config.hpp"
+#include "app/settings/planned_count.hpp"
+#include "model/files/open_weights.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+bool declines_token_bound(const std::string& setting) {
+  return setting == "head.tokens=" || setting == "training.max_hospital_tokens=";
+}
+
+/// Returns whether the options name a blind server, or leave the choice to one that is invited.
+bool plans_for_server(const DraftOptions& options) {
+  return options.invites_server ? !options.oracle.starts_with("plain")
+                                : options.oracle == "encrypted";
+}
+
+/// Chooses an adapter on the last quarter of a decoder's layers and keeps the hidden states below
+/// it, so that each note crosses the blind server once. Returns false, and changes nothing, for a
+/// shallow model or if the options decide any of that themselves.
+bool send_notes_once(DraftOptions& options, const Dialogue& user) {
+  constexpr std::size_t least_layers = 8;
+  const auto shape = model::open_config(options.model);
+  if (!shape || (*shape)->is_encoder() || (*shape)->blocks < least_layers || !options.start.empty())
+    return false;
+  for (const std::string& setting : options.settings) {
+    for (const char* key : {"adapter.blocks", "adapter.start", "training.hidden_states", "engine.",
+                            "privacy.dp_forward", "encryption.blind_head", "encryption.oracle",
+                            "encryption.backend", "encryption.local_layers"}) {
+      if (setting.starts_with(key)) return false;
+    }
+  }
+  const std::size_t layers = (*shape)->blocks / 4;
+  options.settings.push_back(fmt::format("adapter.blocks=\"last:{}\"", layers));
+  options.settings.emplace_back("training.hidden_states=\"keep\"");
+  if (options.oracle == "encrypted")
+    options.settings.push_back(fmt::format("encryption.local_layers={}", layers));
+  user.note(Notice::info(
+      "last_layers",
+      fmt::format("adapter.blocks = last:{}, so that each note crosses the blind server once; an "
+                  "adapter on all layers (--set adapter.blocks=all) may learn more, with far more "
+                  "traffic",
+                  layers)));
+  return true;
+}
+
+/// Makes a study's paths mean the same from any folder, and gives it a private evaluation.
+void add_study_defaults(DraftOptions& options) {
+  options.model = absolute_model(options.model);
+  if (!options.start.empty()) options.start = std::filesystem::absolute(options.start);
+  // Half leaves the held-out patients room for later runs. Beside a list, they may be plain.
+  const auto parsed = parse_toml("epsilon = " + options.epsilon);
+  const double half = parsed ? (*parsed)["epsilon"].value_or(0.0) / 2 : 0;
+  if (half > 0 && !options.is_without_noise() && options.task.terms->empty() &&
+      options.setting("evaluation.epsilon").empty())
+    options.settings.push_back(fmt::format("evaluation.epsilon={}", half));
+}
+
+/// Makes the text for the options as they are, and reads it as its file will be read.
+Result<Draft> draft_of(const DraftOptions& options, const std::vector<NotesSource>& sources,
+                       const std::vector<HospitalName>& names) {
+  std::string text = draft_text(options, sources, names);
+  HIPPOCRYPT_TRY(Document document, Document::parse(text, options.output, {}));
+  if (options.is_study && !count_overrides(document).empty() &&
+      options.setting("privacy.budget").empty()) {
+    HIPPOCRYPT_TRY(const auto count, read_planned_count(document, {"privacy.budget=inf"}));
+    if (const double both = count.evaluation.counting.training.epsilon; both > 0)
+      HIPPOCRYPT_TRY_VOID(document.apply(fmt::format("privacy.budget={}", both)));
+  }
+  HIPPOCRYPT_TRY(auto config, options.is_study
+                                  ? read_federation(document, federation::PartyRole::hospital)
+                                  : read_config(document));
+  return Draft{std::move(text), std::move(document), std::move(config)};
+}
+
+/// Leaves out a task that only the notes have suggested, if the other settings do not allow it.
+Result<Draft> first_draft(DraftOptions& options, const Inheritance& inherited,
+                          const Redraft& redraft, NotesSurvey& survey) {
+  Result<Draft> draft = redraft();
+  const task::TaskConfig& task = options.task;
+  if (!draft && survey.has_suggested_task && task.fields.empty() && !task.has_examples() &&
+      !model::is_encoder(options.model)) {
+    survey.remark = "The file declares no task, because its other settings do not allow " +
+                    std::string{task.type} + ": " + draft.error().detail;
+    options.task = {};
+    draft = redraft();
+  }
+  if (draft || !inherited.has_settings) return draft;
+  return draft.error().with_detail(draft.error().detail +
+                                   "; `--set KEY=` leaves out a setting of the start");
+}
+
+/// Adds the settings that depend on what the recipe has derived.
+Result<Draft> add_measured_settings(DraftOptions& options, Draft draft, bool sends_once,
+                                    bool wants_token_bound, const Redraft& redraft,
+                                    const Dialogue& user) {
+  const federation::FederationConfig& config = draft.config;
+  if (options.is_activated && !config.adapter.is_activated()) {
+    HIPPOCRYPT_TRY_VOID(add_invocation(config, options));
+    HIPPOCRYPT_TRY(draft, redraft());
+  }
+  const bool pads = config.head.rounds > 0 || sends_once || config.adapter.is_activated();
+  if (wants_token_bound && pads && config.token_bound() == 0 && config.encryption.uses_server() &&
+      (options.oracle != "auto" || options.invites_server)) {
+    HIPPOCRYPT_TRY_VOID(add_token_bound(config, options, user));
+    HIPPOCRYPT_TRY(draft, redraft());
+  }
+  if (!wants_public_factor(config, options)) return draft;
+  add_public_factor(config, options, user.note);
+  return redraft();
+}
+
+}  // namespace
+
+Result<Draft> draft_config(DraftOptions options, const Dialogue& user, NotesSurvey& survey) {
+  options.settings = options.all_settings();
+  HIPPOCRYPT_TRY_VOID(join_split_files(options, user.note));
+  HIPPOCRYPT_TRY_VOID(check_partition(options));
+  const bool wants_token_bound = std::ranges::none_of(options.settings, declines_token_bound);
+  inherit_model(options, user);
+  const Inheritance inherited = inherit_settings(options, user);
+  std::erase_if(options.settings, declines_token_bound);
+  if (options.effort.empty()) options.effort = "standard";
+  if (options.oracle.empty()) options.oracle = "auto";
+
+  const bool is_interview = options.model.empty();
+  HIPPOCRYPT_TRY(const auto sources, choose_task(options, inherited, user, survey));
+  HIPPOCRYPT_TRY(auto names, name_hospitals(sources, options, user));
+  warn_of_trained_splits(sources, names, user.note);
+  inherit_hospital_settings(inherited, names);
+  // Only a blind server would learn anything about an internal run.
+  const bool derives_patients = options.patients.empty() &&
+                                (options.partition.is_asked() ||
+                                 (options.is_internal && !options.oracle.starts_with("encrypted")));
+  if (derives_patients) options.patients = std::to_string(survey.most_patients);
+  HIPPOCRYPT_TRY_VOID(ask_for_privacy(options, user));
+  HIPPOCRYPT_TRY_VOID(settle_examples(
+      options, options.is_study ? std::vector<NotesSource>{} : sources, is_interview, user));
+  const bool sends_once = plans_for_server(options) && send_notes_once(options, user);
+  if (options.is_study) add_study_defaults(options);
+
+  const Redraft redraft = [&] { return draft_of(options, sources, names); };
+  HIPPOCRYPT_TRY(Draft draft, first_draft(options, inherited, redraft, survey));
+  HIPPOCRYPT_TRY(
+      draft, settle_partition(options, derives_patients, std::move(draft), redraft, user, survey));
+  HIPPOCRYPT_TRY(draft, inherit_task_settings(options, inherited, std::move(draft), redraft, user));
+  return add_measured_settings(options, std::move(draft), sends_once, wants_token_bound, redraft,
+                               user);
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,116 @@
+#include "app/drafting/draft_options.hpp"
+
+#include <fmt/format.h>
+
+#include "app/settings/document.hpp"
+#include "app/settings/run_lookup.hpp"
+#include "base/file.hpp"
+#include "base/text.hpp"
+#include "base/trim.hpp"
+#include "federation/adapter/adapter_record.hpp"
+#include "federation/common/ledger_place.hpp"
+#include "federation/common/run_settings.hpp"
+#include "task/config/input_template.hpp"
+#include "task/config/task_type.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// Replaces `list` by the TOML list `setting`. Without one, it divides a lone entry at its commas.
+void complete_list(std::vector<std::string>& list, const std::string& setting) {
+  if (setting.starts_with('[') && is_toml_value(setting)) {
+    const toml::table parsed = parse_toml("x = " + setting).value();
+    list.clear();
+    for (const toml::node& entry : *parsed["x"].as_array()) {
+      list.push_back(entry.value_or(value_text(entry)));
+    }
+  } else if (list.size() == 1) {
+    const std::string joined = list.front();
+    list.clear();
+    for (std::string_view rest = joined; !rest.empty();) {
+      list.emplace_back(without_outer_spaces(cut_at(rest, ',')));
+    }
+  }
+}
+
+}  // namespace
+
+std::vector<std::string> DraftOptions::all_settings() const {
+  std::vector<std::string> all = settings;
+  if (!budget.empty()) all.push_back("privacy.budget=" + budget);
+  if (!noise.empty()) all.push_back("privacy.noise=" + noise);
+  if (counts_first) all.emplace_back("evaluation.count_first=true");
+  return all;
+}
+
+std::string DraftOptions::setting(const std::string& key) const {
+  std::string value;
+  for (const std::string& one : settings) {
+    if (one.starts_with(key + '=')) value = one.substr(key.size() + 1);
+  }
+  const auto parsed = parse_toml("x = " + value);
+  return parsed ? (*parsed)["x"].value_or(value) : value;
+}
+
+bool DraftOptions::is_without_noise() const {
+  const std::string word = lower(epsilon);
+  return word == "inf" || word == "+inf" || word == "infinity";
+}
+
+std::filesystem::path DraftOptions::charged_home() const {
+  if (!charges_account()) return {};
+  const std::string chosen = setting("privacy.ledger_home");
+  if (!chosen.empty()) return std::filesystem::path{output}.parent_path() / chosen;
+  const auto home = federation::ledger_home({});
+  return home ? *home : std::filesystem::path{};
+}
+
+task::TaskConfig DraftOptions::given_task(std::string_view type) const {
+  task::TaskConfig given = task;
+  const std::string set_type = setting("task.type");
+  if (const auto* named = task::find_type(set_type.empty() ? type : set_type))
+    given.type = named->name;
+  if (!term_lists.empty() && !given.is_declared()) given.type = task::extraction_type().name;
+  complete_list(given.kinds, setting("task.kinds"));
+  complete_list(given.assertions, setting("task.assertions"));
+  complete_list(given.links, setting("task.links"));
+  complete_list(given.labels, setting("task.labels"));
+  complete_list(given.label_names, setting("task.label_names"));
+  complete_list(given.fields, setting("task.fields"));
+  complete_list(given.multi_label_fields, setting("task.multi_label_fields"));
+  for (const auto& [key, texts] : {std::pair{"task.example_inputs", &given.example_inputs},
+                                   {"task.example_answers", &given.example_answers}}) {
+    if (!setting(key).empty()) complete_list(*texts, setting(key));
+  }
+  given.multi_label |= setting("task.multi_label") == "true";
+  given.instruction = task::typed_template(given.instruction);
+  if (!setting("task.instruction").empty()) given.instruction = setting("task.instruction");
+  given.prompt_template = task::typed_template(given.prompt_template);
+  if (!setting("task.template").empty()) given.prompt_template = setting("task.template");
+  if (!setting("task.input").empty()) given.input = setting("task.input");
+  const bool has_columns = task::names_only_columns(given.prompt_template);
+  if ((has_columns || !given.input.empty()) && implied_type(given).empty())
+    given.type = task::generation_type().name;
+  if (has_columns && implied_type(given) == task::generation_type().name) split_template(given);
+  return given;
+}
+
+std::string list_setting(const char* key, std::vector<std::string> values) {
+  namespace rows = federation::settings;
+  return fmt::format("{}={}", key, value_text(rows::Field{rows::Values{&values}}));
+}
+
+std::string absolute_model(const std::string& spec) {
+  return is_there(spec) ? std::filesystem::absolute(spec).lexically_normal().string() : spec;
+}
+
+task::TaskConfig task_of_start(const DraftOptions& options) {
+  const std::string start =
+      options.start.empty() ? options.setting("adapter.start") : options.start;
+  if (start.empty()) return {};
+  const auto run = find_run(start);
+  const auto record = federation::read_adapter_record(run ? *run : std::filesystem::path{start});
+  return record && *record ? (*record)->task : task::TaskConfig{};
+}
+
+}  // namespace hippocrypt::app

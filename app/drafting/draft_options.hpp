@@ -1,0 +1,85 @@
+#pragma once
+// Holds what a user may say about a new configuration. option_table.cpp names each option.
+
+#include <filesystem>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "app/planning/notes_source.hpp"
+#include "task/config/task_config.hpp"
+
+namespace hippocrypt::app {
+
+struct HospitalName {
+  std::string name;
+  std::string title;                    ///< as the user wrote it, if that is no plain name
+  std::vector<std::string> lines = {};  ///< further ones for its section
+};
+
+/// Says how one table is divided among simulated hospitals.
+struct PartitionOptions {
+  std::size_t hospitals = 0;  ///< 0: one for each value of the column
+  std::string column, dirichlet;
+
+  bool is_asked() const { return hospitals > 0 || !column.empty() || !dirichlet.empty(); }
+};
+
+/// Holds the options as the user wrote them, and an empty one is open. Reading the draft says what
+/// is wrong with one.
+struct DraftOptions {
+  std::string output = "study.toml";  ///< Paths in the file are relative to its folder.
+  bool is_study = false;              ///< The notes are at the hospitals, and not on this machine.
+  bool invites_server = false;        ///< The study has a blind server.
+
+  std::vector<std::string> notes;
+  std::vector<std::string> hospitals;  ///< one for each of `notes`, or none
+  notes::ReadOptions fields;           ///< of all notes
+  PartitionOptions partition;
+  bool accepts_found = false;
+
+  std::string model, epsilon, patients, budget, noise, rounds, effort, oracle;
+  std::string start;  ///< an adapter or a run
+  std::vector<std::string> cohorts;
+  bool is_practice = false, is_internal = false, counts_first = false;
+  bool is_activated = false;          ///< The adapter acts only on answers.
+  std::vector<std::string> settings;  ///< KEY=VALUE
+
+  std::string task_type;
+  task::TaskConfig task;
+  std::vector<std::string> name_tables;                ///< files with the names of labels
+  std::vector<std::string> term_lists, skipped_terms;  ///< as in ModelOptions
+  std::string example_file;
+
+  // The steps of drafting fill these in.
+  std::vector<NotesSource> with_splits;  ///< `notes` with their held-out files, or empty
+  std::vector<std::string> frozen_factor;
+  bool measures_model = true;  ///< The file records the scale of its weights, and its tokenizer.
+
+  /// Returns `settings`, followed by those for which another option stands.
+  std::vector<std::string> all_settings() const;
+  /// Returns the text that the last of `settings` gives `key`; empty if none does.
+  std::string setting(const std::string& key) const;
+  bool names_labels() const { return !fields.label.empty() || !fields.label_file.empty(); }
+  bool is_without_noise() const;
+  /// Returns whether the task's text may reach others, as it does with any model that has noise.
+  bool publishes_task() const { return !is_internal && !is_without_noise(); }
+  bool charges_account() const {
+    return !is_practice && !is_internal && setting("privacy.ledger") != "run";
+  }
+  /// Returns the ledger home that the new file will charge; empty if it charges no account.
+  std::filesystem::path charged_home() const;
+  /// Returns what `type`, `task` and `settings` together say of the task.
+  task::TaskConfig given_task(std::string_view type) const;
+};
+
+/// Returns "KEY=[...]", as --set takes it.
+std::string list_setting(const char* key, std::vector<std::string> values);
+
+/// Returns a model or a path so that it means the same from any folder.
+std::string absolute_model(const std::string& spec);
+
+/// Returns the task of the adapter that the run continues; undeclared if there is none.
+task::TaskConfig task_of_start(const DraftOptions& options);
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,135 @@
+// Finds out whose notes they are. A hospital's name is also the name of its privacy account, so the
+// same patients must get the same name in every configuration.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "app/drafting/steps.hpp"
+#include "base/plain_name.hpp"
+#include "privacy/registry/account_list.hpp"
+#include "privacy/registry/registry_file.hpp"
+#include "privacy/statement/spending.hpp"
+#include "task/notes/reading/containers/unwrap.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+using HospitalNames = std::vector<HospitalName>;
+
+bool is_taken(const std::string& name, const HospitalNames& earlier) {
+  return std::any_of(earlier.begin(), earlier.end(),
+                     [&name](const HospitalName& other) { return other.name == name; });
+}
+
+/// Returns the hospital that the notes' mark names; empty if they have none.
+std::string marked_hospital(const NotesSource& source) {
+  const auto marker = privacy::NotesMarker::read(source.path);
+  return marker && *marker ? (*marker)->hospital : std::string{};
+}
+
+/// Errors: invalid_config (no name, or that of an earlier hospital).
+Result<HospitalName> chosen_name(const std::string& text, const HospitalNames& earlier) {
+  if (text.empty()) return Error{Errc::invalid_config, "a hospital needs a name, such as st-anna"};
+  HospitalName chosen{text, {}};
+  if (!is_plain_name(text)) chosen = {plain_name_of(text), text};
+  if (!is_taken(chosen.name, earlier)) return chosen;
+  return Error{Errc::invalid_config,
+               fmt::format("two sources of notes would have the account '{}'; merge the notes of "
+                           "one hospital, and give different hospitals names that differ in their "
+                           "ASCII letters or digits",
+                           chosen.name)};
+}
+
+HospitalName name_of_file(const NotesSource& source, const HospitalNames& earlier) {
+  const std::filesystem::path path{source.path};
+  // An export names the same account whether it is compressed or not.
+  const std::filesystem::path unpacked{notes::without_container_endings(source.path)};
+  std::string stem = unpacked.stem().string();
+  if (stem.empty()) stem = path.parent_path().filename().string();
+  const std::string wanted = plain_name_of(stem);
+  std::string name = wanted;
+  for (int i = 2; is_taken(name, earlier); ++i) name = fmt::format("{}-{}", wanted, i);
+  return {name, wanted == stem ? std::string{} : stem};
+}
+
+/// Asks until the answer is a name. Errors: those of ask.
+Result<HospitalName> ask_for_hospital(const NotesSource& source, const HospitalNames& earlier,
+                                      const Dialogue& user) {
+  const std::string marked = marked_hospital(source);
+  const std::string question = fmt::format(
+      "Which hospital does {} belong to? Use the same name for every export of its patients{}",
+      source.path, marked.empty() ? "" : " (empty: " + marked + ")");
+  for (;;) {
+    HIPPOCRYPT_TRY(const std::string answer, user.ask({"--hospital", question.c_str()}));
+    auto chosen = chosen_name(answer.empty() ? marked : answer, earlier);
+    if (chosen) return chosen;
+    user.explain(chosen.error().detail + '\n');
+  }
+}
+
+HospitalName assume_hospital(const NotesSource& source, const HospitalNames& earlier,
+                             const Dialogue& user) {
+  HospitalName assumed = name_of_file(source, earlier);
+  const std::string marked = marked_hospital(source);
+  if (marked == assumed.name) return assumed;
+  if (!marked.empty() && !is_taken(marked, earlier)) return {marked, {}};
+  user.note(Notice::warning(
+      "name_assumed",
+      fmt::format(
+          "the hospital and its privacy account are called '{}', after the file; name it with "
+          "--hospital, so that all exports of its patients share one account",
+          assumed.name)));
+  return assumed;
+}
+
+}  // namespace
+
+Result<std::vector<HospitalName>> name_hospitals(const std::vector<NotesSource>& sources,
+                                                 const DraftOptions& options,
+                                                 const Dialogue& user) {
+  const std::vector<std::string>& given = options.hospitals;
+  HospitalNames names;
+  if (options.is_study) {  // Its parties have these names in their certificates too.
+    for (const std::string& name : given) names.push_back({name, {}});
+    return names;
+  }
+  if (!given.empty() && given.size() != sources.size()) {
+    return Error{Errc::invalid_config,
+                 fmt::format("give --hospital once for each source of notes, in the same order; "
+                             "there are {} of the first and {} of the second",
+                             given.size(), sources.size())};
+  }
+  const std::filesystem::path home = options.charged_home();
+  const bool asks = given.empty() && !home.empty() && user.has_person;
+  if (asks) offer_accounts(home, user);
+  for (const NotesSource& source : sources) {
+    HospitalName next;
+    if (!given.empty()) {
+      HIPPOCRYPT_TRY(next, chosen_name(given[names.size()], names));
+    } else if (asks) {
+      HIPPOCRYPT_TRY(next, ask_for_hospital(source, names, user));
+    } else {
+      next = home.empty() ? name_of_file(source, names) : assume_hospital(source, names, user);
+    }
+    names.push_back(std::move(next));
+  }
+  return names;
+}
+
+void offer_accounts(const std::filesystem::path& home, const Dialogue& user) {
+  const auto accounts = privacy::list_accounts(home);
+  if (!accounts) user.note(Notice::warning("accounts_unreadable", accounts.error().detail));
+  if (!accounts || accounts->empty()) return;
+  user.explain("These hospitals have a privacy account in " + home.string() + ":\n");
+  for (const privacy::AccountSummary& account : *accounts) {
+    user.explain(fmt::format("  {} ({}{})\n", account.hospital,
+                             privacy::spent_text({account.epsilon, account.collusion}),
+                             account.cohorts > 1
+                                 ? fmt::format(" in the cohort {}, the costliest of {}",
+                                               account.costliest_cohort, account.cohorts)
+                                 : ""));
+  }
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,153 @@
+// Chooses the model and the task from the options and the notes.
+
+#include <fmt/format.h>
+
+#include "app/drafting/start.hpp"
+#include "app/drafting/steps.hpp"
+#include "app/planning/model_advice.hpp"
+#include "base/utf8.hpp"
+#include "clinical/drafting/labels.hpp"
+#include "model/files/open_weights.hpp"
+#include "task/config/asked_labels.hpp"
+#include "task/config/task_type.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+constexpr const char* way_to_annotations =
+    "annotate some in Label Studio, doccano or brat, and give the export as --notes (`hippocrypt "
+    "extract` and `classify` write suggestions with --format label-studio; see "
+    "docs/how-to/annotation.md), or start from a list of terms with --terms FILE";
+
+/// Errors: invalid_config (the task or the model needs annotations, and the notes have none).
+Status check_annotations(const DraftOptions& options, task::TaskConfig given,
+                         const task::TaskSurvey& survey) {
+  given.type = task::implied_type(given);
+  if (given.writes_answers() && !survey.has_pairs())
+    return Error{Errc::invalid_config, task::generation_type().no_answers};
+  const bool are_needed =
+      given.is_declared() ? task::type_of(given).has_answers : model::is_encoder(options.model);
+  if (!are_needed || !given.terms->empty() || !survey.lacks_annotations()) return {};
+  const std::string& column = survey.label_column();
+  return Error{Errc::invalid_config,
+               fmt::format("the notes have no annotations, which {} needs; {}, or name a column of "
+                           "labels with --label {} or a table of them with --label-file",
+                           given.is_declared() ? given.type : "an encoder", way_to_annotations,
+                           column.empty() ? "NAME" : shown(column))};
+}
+
+/// Takes no model if the notes turn out to have labels.
+Status settle_model_by_notes(DraftOptions& options, const task::TaskConfig& given,
+                             const task::TaskSurvey& survey, const Dialogue& user) {
+  const auto proposal = survey.propose(given, options.names_labels(), false);
+  if (!proposal && options.model.empty()) return proposal.error();
+  return settle_model(
+      options, proposal && !proposal->task.labels.empty() && options.task_type != "none", user);
+}
+
+bool learns_whole_texts(const DraftOptions& options, const task::TaskConfig& of_start) {
+  return options.setting("training.loss") == "all" || of_start.type == task::text_type().name;
+}
+
+/// Reads the notes as their task will, which the options or else the notes themselves give.
+Result<std::vector<NotesSource>> survey_for_task(DraftOptions& options,
+                                                 const task::TaskConfig& of_start,
+                                                 task::TaskConfig& given, const Dialogue& user,
+                                                 NotesSurvey& survey) {
+  if (options.task_type == "none") return survey_notes(options, user, survey);
+  // Only the template of the start may tell which columns hold the input.
+  if (!of_start.input.empty() && task::implied_type(given).empty()) given.type = of_start.type;
+  const std::string type = task::implied_type(given);
+  if (type == task::generation_type().name)
+    read_as_pairs(options, of_start, options.notes, given, options.fields);
+  HIPPOCRYPT_TRY(auto sources, survey_notes(options, user, survey));
+  if (!type.empty() || !survey.has_pairs() || learns_whole_texts(options, of_start)) return sources;
+  if (const auto found = survey.propose(given, options.names_labels(), false);
+      found && found->task.writes_answers())
+    HIPPOCRYPT_TRY_VOID(survey_as_pairs(options, of_start, sources, given, user, survey));
+  return sources;
+}
+
+/// Returns the task that the options and the notes give together. Errors: invalid_config.
+Result<task::TaskProposal> propose_task(const DraftOptions& options, const task::TaskConfig& given,
+                                        const task::TaskConfig& of_start,
+                                        const task::TaskSurvey& survey, const Dialogue& user) {
+  if (options.task_type == "none") return task::TaskProposal{};
+  HIPPOCRYPT_TRY_VOID(check_annotations(options, given, survey));
+  // A continued head keeps its outputs, so the prefixes of its kinds do not become assertions.
+  const bool learns_assertions = model::is_encoder(options.model) && of_start.kinds.empty() &&
+                                 options.setting("task.assertions") != "[]";
+  HIPPOCRYPT_TRY(auto proposal, survey.propose(given, options.names_labels(), learns_assertions));
+  if (survey.lacks_annotations() && !given.is_declared() && proposal.remark.empty()) {
+    proposal.remark = fmt::format(
+        "The notes have no annotations, so the model only learns to write such text. For answers, "
+        "name their column with --answer. For facts or "
+        "labels, {}.",
+        way_to_annotations);
+  }
+  if (learns_whole_texts(options, of_start) && proposal.task.writes_answers() &&
+      task::implied_type(given).empty())
+    proposal.task = {.type = task::text_type().name, .prompt_template = given.prompt_template};
+  if (options.setting("task.multi_label") == "false") proposal.task.multi_label = given.multi_label;
+  if (options.charges_account()) {
+    HIPPOCRYPT_TRY(const std::string left_out, survey.leave_out_rare(proposal.task, given));
+    if (!left_out.empty()) user.note(Notice::warning("rare_values", left_out));
+  }
+  if (given.labels.empty()) inherit_labels(of_start, proposal.task, user);
+  if (options.accepts_found || !options.charges_account()) return proposal;
+  HIPPOCRYPT_TRY_VOID(confirm_found_settings(proposal.task, given, of_start, user));
+  return proposal;
+}
+
+Result<std::vector<NotesSource>> choose_by_notes(DraftOptions& options,
+                                                 const Inheritance& inherited, const Dialogue& user,
+                                                 NotesSurvey& survey) {
+  task::TaskConfig given = options.given_task(options.task_type);
+  const task::TaskConfig of_start = task_of_start(options);
+  notes::ReadOptions& fields = options.fields;
+  if (!fields.answer.empty() && !options.names_labels() && task::implied_type(given).empty())
+    given.type = task::generation_type().name;
+  inherit_fields(options, inherited, given);
+  fields.asked = {given.labels, given.fields, options.setting("task.case"), given.multi_label};
+  const bool notes_decide =
+      can_do_without_encoder(options) && !options.notes.empty() && options.term_lists.empty();
+  if (!notes_decide) HIPPOCRYPT_TRY_VOID(settle_model(options, false, user));
+  const bool may_publish = options.accepts_found || !options.charges_account();
+  HIPPOCRYPT_TRY(survey.matches.list, add_listed_terms(options, may_publish, user.note, given));
+  read_for_list(given, fields);
+  HIPPOCRYPT_TRY(auto sources, survey_for_task(options, of_start, given, user, survey));
+  if (notes_decide) HIPPOCRYPT_TRY_VOID(settle_model_by_notes(options, given, survey, user));
+  HIPPOCRYPT_TRY_VOID(survey.matches.summary());
+  inherit_mention_details(of_start, given);
+  HIPPOCRYPT_TRY(auto proposal, propose_task(options, given, of_start, survey, user));
+  survey.has_suggested_task = proposal.task.is_declared() && given == task::TaskConfig{};
+  survey.remark = std::move(proposal.remark);
+  options.task = std::move(proposal.task);
+  record_reading(sources, survey, options.task);
+  return sources;
+}
+
+/// The sources have no paths, because each hospital names its own notes.
+Result<std::vector<NotesSource>> choose_for_study(DraftOptions& options, const Dialogue& user) {
+  HIPPOCRYPT_TRY_VOID(read_labels_of_tables(options));
+  const bool has_labels = !options.given_task(options.task_type).labels.empty();
+  HIPPOCRYPT_TRY_VOID(settle_model(options, has_labels && can_do_without_encoder(options), user));
+  HIPPOCRYPT_TRY_VOID(ask_for_task(options, user));
+  return std::vector<NotesSource>(options.hospitals.size(), NotesSource{"", options.fields});
+}
+
+}  // namespace
+
+Result<std::vector<NotesSource>> choose_task(DraftOptions& options, const Inheritance& inherited,
+                                             const Dialogue& user, NotesSurvey& survey) {
+  HIPPOCRYPT_TRY(auto sources, options.is_study
+                                   ? choose_for_study(options, user)
+                                   : choose_by_notes(options, inherited, user, survey));
+  HIPPOCRYPT_TRY_VOID(check_model_for_task(options.model, options.task, survey.quoted_share()));
+  HIPPOCRYPT_TRY_VOID(choose_prompt_format(options, user.note));
+  use_newest_matching(options);
+  HIPPOCRYPT_TRY_VOID(read_label_names(options, user));
+  return sources;
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,26 @@
+#pragma once
+// What a new configuration adds to a list of labels, and what is said about that list.
+
+#include "app/drafting/notes_survey.hpp"
+#include "federation/common/federation_config.hpp"
+
+namespace hippocrypt::app {
+
+/// Takes the labels from the tables of --names, unless the options list them. A study has no notes
+/// in which to find them. Errors: those of add_labels_of_file.
+Status read_labels_of_tables(DraftOptions& options);
+
+/// Unless the options or their start ask for older rules, lets a head read values in their context,
+/// and gives each named field with one value the value for "none". The only field gets it if the
+/// options say that an uncoded case has none.
+void use_newest_matching(DraftOptions& options);
+
+/// Adds the tables of --names to the task. Errors: those of add_names_of_file.
+Status read_label_names(DraftOptions& options, const Dialogue& user);
+
+/// Warns of labels that cannot be told apart and of codes for "not recorded", and says which
+/// targets the held-out patients can support.
+void report_labels(const federation::FederationConfig& config, const NotesSurvey& survey,
+                   const Dialogue& user);
+
+}  // namespace hippocrypt::app
