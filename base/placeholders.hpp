@@ -44,4 +44,19 @@ inline std::vector<std::string> columns_in_template(std::string_view form) {
   return names;
 }
 
+/// Returns the names in a template, or else the text itself as the name of one column.
+inline std::vector<std::string> columns_named_by(const std::string& text) {
+  std::vector<std::string> names;
+  for (const Placeholder& one : find_placeholders(text)) names.push_back(one.name);
+  return names.empty() ? std::vector{text} : names;
+}
+
+/// Returns a template as it was typed on one line, with a line break for each "\n".
+inline std::string typed_template(std::string form) {
+  for (auto at = form.find("\\n"); at != form.npos; at = form.find("\\n", at)) {
+    form.replace(at, 2, "\n");
+  }
+  return form;
+}
+
 }  // namespace hippocrypt

@@ -5,6 +5,7 @@
 #include "app/settings/document.hpp"
 #include "app/settings/run_lookup.hpp"
 #include "base/file.hpp"
+#include "base/placeholders.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
 #include "federation/adapter/adapter_record.hpp"
@@ -83,9 +84,9 @@ task::TaskConfig DraftOptions::given_task(std::string_view type) const {
     if (!setting(key).empty()) complete_list(*texts, setting(key));
   }
   given.multi_label |= setting("task.multi_label") == "true";
-  given.instruction = task::typed_template(given.instruction);
+  given.instruction = typed_template(given.instruction);
   if (!setting("task.instruction").empty()) given.instruction = setting("task.instruction");
-  given.prompt_template = task::typed_template(given.prompt_template);
+  given.prompt_template = typed_template(given.prompt_template);
   if (!setting("task.template").empty()) given.prompt_template = setting("task.template");
   if (!setting("task.input").empty()) given.input = setting("task.input");
   const bool has_columns = task::names_only_columns(given.prompt_template);

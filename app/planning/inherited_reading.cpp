@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/placeholders.hpp"
 #include "task/notes/note_file.hpp"
 #include "task/notes/option_table.hpp"
 #include "task/notes/reading/field_names.hpp"
@@ -16,7 +17,9 @@ bool export_has_column(const NotesSource& next, const std::string& name) {
   // Folders and health formats have fields, but no columns to look for.
   const std::vector<std::string> names = notes::columns_of_notes(next.path, {}).names;
   return notes::is_switched_off(name) || names.empty() ||
-         notes::place_of_field(names, name).has_value();
+         std::ranges::all_of(columns_named_by(name), [&names](const std::string& column) {
+           return notes::place_of_field(names, column).has_value();
+         });
 }
 
 /// Returns whether an option of the earlier export still has a meaning for the next.
@@ -25,7 +28,8 @@ bool still_applies(const notes::OptionRow& row, const NotesSource& earlier,
   const std::filesystem::path before{earlier.path}, now{next.path};
   if (row.word == nullptr || before == now) return true;
   const std::string& value = earlier.fields.*row.word;
-  if (notes::has_word("text answer patient note split line", row.key))
+  if (row.word == &notes::ReadOptions::answer) return export_has_column(next, value);
+  if (notes::has_word("text patient note split line", row.key))
     return export_has_column(next, value.substr(0, value.find('=')));
   if (notes::has_word("sheet quotes", row.key)) return before.extension() == now.extension();
   if (notes::has_word("label case within date", row.key)) {

@@ -171,7 +171,7 @@ Result<federation::FederationConfig> with_own_hospital(federation::FederationCon
   own.notes = site.hospital.notes;
   std::vector<std::string> annotated = std::move(own.note_fields.annotated);
   own.note_fields = site.hospital.note_fields;
-  read_for_task(config.task, own.note_fields);
+  read_for_training(config.task, own.note_fields);
   if (own.note_fields.annotated.empty()) own.note_fields.annotated = std::move(annotated);
   if (const std::string fault = annotated_fault(config, own); !fault.empty())
     return Error{Errc::invalid_config, "hospital.notes: " + fault};

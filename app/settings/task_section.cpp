@@ -288,7 +288,7 @@ std::string annotated_fault(const federation::FederationConfig& config,
 Status derive_from_task(const Document& document, federation::FederationConfig& config) {
   const task::TaskConfig& task = config.task;
   federation::TrainingConfig& training = config.training;
-  for (auto& hospital : config.hospitals) read_for_task(task, hospital.note_fields);
+  for (auto& hospital : config.hospitals) read_for_training(task, hospital.note_fields);
   if (!task.is_declared()) return {};
   // A file of `init` may be run with another recipe or model, which reads no structure.
   if (task.tagging != task::Tagging::mentions) config.task.structure = 1;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/placeholders.hpp"
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
 #include "clinical/classification/label_task.hpp"

@@ -1,6 +1,7 @@
 #pragma once
 // Tells the readers of notes what a task says about labels and cases.
 
+#include "base/placeholders.hpp"
 #include "task/config/input_template.hpp"
 #include "task/config/label_fields.hpp"
 #include "task/notes/read_options.hpp"
@@ -22,6 +23,13 @@ inline void read_for_task(const TaskConfig& task, notes::ReadOptions& options) {
                    task.case_field.empty()};
   if (!task.reads_context())
     options.asked.unknown_blanks = task.multi_label ? task.fields : task.multi_label_fields;
+}
+
+/// A composed answer is part of the task, unless a hospital names other columns for it.
+inline void read_for_training(const TaskConfig& task, notes::ReadOptions& options) {
+  read_for_task(task, options);
+  if (options.answer.empty() && !find_placeholders(task.answer_column).empty())
+    options.answer = task.answer_column;
 }
 
 }  // namespace hippocrypt::task

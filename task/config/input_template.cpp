@@ -35,8 +35,11 @@ PublicTextFault reading_fault(const TaskConfig& task) {
   if (task.input_columns.size() > most_columns ||
       !std::ranges::all_of(task.input_columns, is_task_value))
     return {"input_columns", fmt::format("must list at most {} names of columns", most_columns)};
-  if (!task.answer_column.empty() && !is_task_value(task.answer_column))
-    return {"answer_column", "must be the name of a column"};
+  const std::string& answer = task.answer_column;
+  if (!answer.empty() &&
+      (answer.size() > most_template_bytes || valid_utf8_prefix(answer) != answer.size() ||
+       !std::ranges::all_of(columns_named_by(answer), is_task_value)))
+    return {"answer_column", "must be the name of a column, or a template of such names"};
   if (!task.chat_date.empty() && !parse_iso_date(task.chat_date))
     return {"chat_date", "must be a date such as 2027-01-31"};
   return {};

@@ -46,11 +46,4 @@ bool is_template(std::string_view form) {
   return place != form.npos && place == form.rfind(text_placeholder);
 }
 
-std::string typed_template(std::string form) {
-  for (auto at = form.find("\\n"); at != form.npos; at = form.find("\\n", at)) {
-    form.replace(at, 2, "\n");
-  }
-  return form;
-}
-
 }  // namespace hippocrypt::task

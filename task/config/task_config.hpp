@@ -128,9 +128,6 @@ std::string_view template_of(const TaskConfig& task);
 /// Returns whether `form` holds text_placeholder exactly once.
 bool is_template(std::string_view form);
 
-/// Returns a template from a command line, where a backslash and an n stand for a line break.
-std::string typed_template(std::string form);
-
 /// Returns the prompt for one window of a document.
 inline std::string prompt_of(const TaskConfig& task, std::string_view window) {
   std::string prompt{template_of(task)};

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "base/placeholders.hpp"
 #include "task/notes/case_report.hpp"
 #include "task/notes/reading/clinical_readers.hpp"
 #include "task/notes/reading/containers/unwrap.hpp"
@@ -215,8 +216,11 @@ std::vector<std::string> names_in_first_record(const std::filesystem::path& path
 bool has_column(const std::filesystem::path& path, ReadOptions options, const std::string& name) {
   std::error_code failure;
   if (!std::filesystem::is_regular_file(path, failure)) return false;  // A pipe is read only once.
-  options.patient = name;  // A reader recognises the header by a name that has a role.
-  return place_of_field(names_in_first_record(path, options), name).has_value();
+  const std::vector<std::string> wanted = columns_named_by(name);
+  options.patient = wanted.front();  // A reader recognises the header by a name that has a role.
+  const std::vector<std::string> names = names_in_first_record(path, options);
+  return std::ranges::all_of(
+      wanted, [&names](const std::string& one) { return place_of_field(names, one).has_value(); });
 }
 
 NoteColumns columns_of_notes(const std::filesystem::path& path, ReadOptions options) {

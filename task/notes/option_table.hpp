@@ -35,7 +35,9 @@ inline const std::vector<OptionRow>& option_rows() {
   using Options = ReadOptions;
   static const std::vector<OptionRow> rows{
       {"text", "COLUMN", "Column or field that holds the note text", &Options::text},
-      {"answer", "COLUMN", "Column or field that holds the answer to write for the text",
+      {"answer", "COLUMN",
+       "Column or field that holds the answer to write for the text, or several, as in "
+       "'{diagnosis}; {plan}'",
        &Options::answer},
       {"patient", "COLUMN",
        "Column with the patient ID, or NOTES=TABLE with a label file; in a folder: folder1, "

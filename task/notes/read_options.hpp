@@ -75,7 +75,8 @@ struct ReadOptions {
   /// What means "unknown" in a field: "FIELD=VALUE", "FIELD=" for its blanks, or any field's VALUE.
   std::vector<std::string> not_recorded = {};
   std::string value_map = {};  ///< a table that gives the file's spellings the task's values
-  std::string answer = {};     ///< holds the answer that a decoder learns to write for `text`
+  /// Holds the answer that a decoder learns to write for `text`, or is a template of such fields.
+  std::string answer = {};
   /// Further files with the same fields, whose notes are held out as the splits "dev" and "test".
   std::string validation_file = {}, test_file = {};
   AskedLabels asked = {};  ///< the caller sets it, never the user

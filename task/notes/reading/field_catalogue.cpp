@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/placeholders.hpp"
 #include "base/utf8.hpp"
 
 namespace hippocrypt::notes {
@@ -39,8 +40,9 @@ Result<FieldChoice> FieldCatalogue::choose(const std::vector<std::string>& names
 Error FieldCatalogue::explain(const std::vector<std::string>& names, const Error& error) {
   const auto is_text = [this](const auto& name) { return role_of(name) >= FieldRole::text; };
   const bool has_text = std::ranges::count_if(names, is_text) > 0;  // This records every name.
-  if (!finder_.names().pairs.input.empty()) return error;
-  if (has_text && (finder_.names().answer.empty() || !last_names_.empty())) return error;
+  const ReadOptions& options = finder_.names();
+  if (!options.pairs.input.empty() || !find_placeholders(options.answer).empty()) return error;
+  if (has_text && (options.answer.empty() || !last_names_.empty())) return error;
   std::vector<std::string> all = ignored();
   if (!has_text) std::erase_if(all, is_text);
   const auto again = finder_.choose(all);
@@ -97,7 +99,8 @@ PairReport FieldCatalogue::pair_fields() const {
     if (2 * records > pairs_) report.usual_inputs.push_back(name);
   }
   for (const auto& [name, records] : answer_counts_) {
-    if (2 * records > pairs_) report.answer = name;
+    if (2 * records > pairs_)
+      report.answer = finder_.is_answer_part(name) ? finder_.names().answer : name;
   }
   return report;
 }

@@ -196,7 +196,7 @@ std::string list_names(std::span<const std::string> names, std::size_t most) {
 
 bool FieldChoice::uses(std::size_t place) const {
   return std::find(places_.begin(), places_.end(), place) != places_.end() ||
-         std::ranges::count(parts, place) > 0;
+         std::ranges::count(parts, place) + std::ranges::count(answer_parts, place) > 0;
 }
 
 std::vector<std::size_t> FieldChoice::inputs() const {
@@ -219,6 +219,8 @@ FieldFinder::FieldFinder(ReadOptions names, bool needs_text)
   for (std::string* name : {&names_.patient, &names_.note})
     name->resize(std::min(name->find('='), name->size()));
   if (is_switched_off(names_.answer) || !needs_text_) names_.answer.clear();
+  for (const Placeholder& one : find_placeholders(names_.answer))
+    answer_columns_.push_back(one.name);
   if (names_.text.empty()) return;
   text_form_ = form_of(usual_role(names_.text));
   if (text_form_ == FieldRole::other) text_form_ = FieldRole::text;
@@ -236,6 +238,7 @@ FieldRole FieldFinder::role_of(std::string_view name) const {
                   (is_whole(text_form_) || form_of(role) != text_form_);
   is_other |= !names_.answer.empty() && !is_named(names_.text) &&
               (role == FieldRole::output || role == FieldRole::completion);
+  is_other |= role >= FieldRole::label && is_answer_part(name);
   for (const NamedRole& named : named_roles) {
     const std::string& given = names_.*named.option;
     if (is_named(given)) return named.role;
@@ -301,7 +304,11 @@ Status FieldFinder::choose_named_pair(FieldChoice& choice,
   if (input && (usual == FieldRole::output || usual == FieldRole::completion))
     others[*input] = of_input.text = "(the input)";
   HIPPOCRYPT_TRY(choice, FieldFinder{of_input}.choose_usual(others));
-  if (!answer) return no_text(names, {.text = names_.answer});
+  if (!answer) {
+    const Error missing = no_text(names, {.text = names_.answer});
+    if (names_.answer.find(',') == std::string::npos) return missing;
+    return missing.with_detail(missing.detail + "; join several columns as in '{first}; {second}'");
+  }
   for (const auto role : {FieldRole::text, FieldRole::messages}) {
     if (choice[role]) choice.set(FieldRole::prompt, choice[role]);
     choice.set(role, {});

@@ -66,6 +66,7 @@ class FieldChoice {
 
   /// Has a place for each placeholder of PairReading::input; empty: the input is not composed.
   std::vector<std::size_t> parts = {};
+  std::vector<std::size_t> answer_parts = {};  ///< likewise, for ReadOptions::answer
 
  private:
   std::array<std::optional<std::size_t>, field_role_count> places_;
@@ -95,6 +96,8 @@ class FieldFinder {
   bool is_weak_column(std::string_view name) const;
   /// Returns whether the template of the input names this field.
   bool is_in_template(std::string_view name) const;
+  /// Returns whether the answer is a template that names this field.
+  bool is_answer_part(std::string_view name) const;
   bool is_trained_column(std::string_view name) const;
   /// Returns whether `choose` must see this field even if it has no role.
   bool wants(std::string_view name) const;
@@ -105,6 +108,9 @@ class FieldFinder {
 
  private:
   // These are in input_columns.cpp, as is `choose`.
+  Result<FieldChoice> choose_input(std::vector<std::string> names) const;
+  /// Returns the places of the answer's columns, and leaves one field of that name in `names`.
+  Result<std::vector<std::size_t>> join_answer_parts(std::vector<std::string>& names) const;
   bool has_trained_input(std::span<const std::string> names) const;
   Result<FieldChoice> choose_trained(std::vector<std::string> names) const;
   Result<FieldChoice> choose_composed(std::vector<std::string> names) const;
@@ -126,7 +132,7 @@ class FieldFinder {
 
   ReadOptions names_;
   bool needs_text_;
-  std::vector<std::string> template_columns_;
+  std::vector<std::string> template_columns_, answer_columns_;
   FieldRole text_form_ = FieldRole::other;  // of the text that the caller names; other: of none
 };
 

@@ -1,4 +1,4 @@
-// Chooses the columns of an input where a template names them, or a model was trained on them.
+// Chooses the columns that a template names, or on which a model was trained.
 
 #include <fmt/format.h>
 #include <algorithm>
@@ -33,6 +33,13 @@ bool is_whole_input_name(std::string_view name) {
          is_abstract_name(name);
 }
 
+Error missing_column(const std::string& name) {
+  return {Errc::malformed,
+          fmt::format("the template names the column '{}', which is missing here; add it, even if "
+                      "it is empty, or correct its name",
+                      shown(name))};
+}
+
 }  // namespace
 
 bool is_input_name(std::string_view name) {
@@ -45,14 +52,18 @@ bool FieldFinder::is_in_template(std::string_view name) const {
   return !template_columns_.empty() && place_of_field(template_columns_, name);
 }
 
+bool FieldFinder::is_answer_part(std::string_view name) const {
+  return !answer_columns_.empty() && place_of_field(answer_columns_, name);
+}
+
 bool FieldFinder::is_trained_column(std::string_view name) const {
   const std::vector<std::string>& trained = names_.pairs.trained_columns;
   return !trained.empty() && place_of_field(trained, name);
 }
 
 bool FieldFinder::wants(std::string_view name) const {
-  return is_pair_name(name) || is_in_template(name) || is_trained_column(name) ||
-         is_column_of_generate(name);
+  return is_pair_name(name) || is_in_template(name) || is_answer_part(name) ||
+         is_trained_column(name) || is_column_of_generate(name);
 }
 
 bool FieldFinder::has_trained_input(std::span<const std::string> names) const {
@@ -66,7 +77,8 @@ bool FieldFinder::has_trained_input(std::span<const std::string> names) const {
 std::vector<std::string> FieldFinder::without_untrained(std::vector<std::string> header) const {
   if (!template_columns_.empty() || !has_trained_input(header)) return header;
   for (std::string& name : header) {
-    if (is_whole_input_name(name) || is_answer_role(role_of(name))) continue;
+    if (is_whole_input_name(name) || is_answer_role(role_of(name)) || is_answer_part(name))
+      continue;
     if (is_input_name(name) && !is_trained_column(name)) name.clear();
   }
   return header;
@@ -116,10 +128,7 @@ Result<FieldChoice> FieldFinder::choose_composed(std::vector<std::string> names)
       HIPPOCRYPT_TRY(place, place_of_text(names));
     }
     if (!place) {
-      return Error{Errc::malformed,
-                   fmt::format("the template names the column '{}', which is missing here; add it, "
-                               "even if it is empty, or correct its name",
-                               shown(one.name))};
+      return missing_column(one.name);
     }
     if (simplified(names[*place]) == simplified(names_.answer)) {
       return Error{
@@ -146,20 +155,49 @@ Result<FieldChoice> FieldFinder::choose_composed(std::vector<std::string> names)
                    how_to_set("answer", "NAME")};
 }
 
+Result<std::vector<std::size_t>> FieldFinder::join_answer_parts(
+    std::vector<std::string>& names) const {
+  std::vector<std::size_t> parts;
+  if (answer_columns_.empty() || place_of_field(names, names_.answer)) return parts;
+  for (const std::string& column : answer_columns_) {
+    const auto place = place_of_field(names, column);
+    if (!place) return missing_column(column);
+    const FieldRole role = role_of(column);
+    if (is_in_template(column) || simplified(column) == simplified(names_.text) ||
+        role == FieldRole::patient || role == FieldRole::note || role == FieldRole::split) {
+      return Error{Errc::malformed,
+                   fmt::format("the answer names the column '{}', which holds the input, an ID or "
+                               "the split; name only the columns of the answer",
+                               shown(column))};
+    }
+    parts.push_back(*place);
+  }
+  for (const std::size_t place : parts) names[place].clear();
+  names[parts.back()] = names_.answer;  // The composed answer will replace the value of this field.
+  return parts;
+}
+
 Result<FieldChoice> FieldFinder::choose(std::span<const std::string> names) const {
   std::vector<std::string> usable{names.begin(), names.end()};
+  HIPPOCRYPT_TRY(auto answer_parts, join_answer_parts(usable));
+  HIPPOCRYPT_TRY(FieldChoice choice, choose_input(std::move(usable)));
+  choice.answer_parts = std::move(answer_parts);
+  return choice;
+}
+
+Result<FieldChoice> FieldFinder::choose_input(std::vector<std::string> names) const {
   const bool may_skip_ids = names_.pairs.has_second_rules || names_.is_verbatim;
   if (may_skip_ids && names_.text.empty() && names_.note.empty() &&
       std::ranges::any_of(names, is_column_of_generate))
-    std::ranges::replace(usable, std::string{"note"}, std::string{"note (an ID)"});
+    std::ranges::replace(names, std::string{"note"}, std::string{"note (an ID)"});
   if (template_columns_.empty())
-    return has_trained_input(usable) ? choose_trained(std::move(usable)) : choose_usual(usable);
+    return has_trained_input(names) ? choose_trained(std::move(names)) : choose_usual(names);
   // A model may also be asked with texts that are composed already.
   const bool has_parts =
       std::ranges::any_of(names, [this](const auto& name) { return is_in_template(name); });
   if (names_.is_verbatim && !has_parts && (!names_.text.empty() || place_of_field(names, "text")))
-    return choose_usual(usable);
-  return choose_composed(std::move(usable));
+    return choose_usual(names);
+  return choose_composed(std::move(names));
 }
 
 }  // namespace hippocrypt::notes

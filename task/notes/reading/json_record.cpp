@@ -238,7 +238,8 @@ Status RecordBuilder::add(JsonField field) {
   const FieldFinder& finder = source_->catalogue.finder();
   const bool is_of_pair = role == FieldRole::other
                               ? finder.wants(field.name)
-                              : role != FieldRole::patient && finder.is_in_template(field.name);
+                              : role != FieldRole::patient && (finder.is_in_template(field.name) ||
+                                                               finder.is_answer_part(field.name));
   if (role == FieldRole::other && !is_of_pair && !source_->catalogue.is_watched(field.name))
     return {};
   const bool is_repeated = std::ranges::find(record_.names, field.name) != record_.names.end() ||

@@ -217,27 +217,25 @@ void NoteSource::name_fields(const FieldNames& names) {
   }
 }
 
-Status NoteSource::compose_input(const FieldChoice& choice, Record& record, bool are_cells) {
-  const auto prompt = choice[FieldRole::prompt];
-  if (choice.parts.empty() || !prompt) return {};
-  const std::string& form = options().pairs.input;
-  std::string input;
+Status NoteSource::compose(const std::string& form, const std::vector<std::size_t>& parts,
+                           std::size_t place, Record& record, bool are_cells) {
+  std::string text;
   std::size_t copied = 0, part = 0;
   bool has_value = false;
   for (const Placeholder& one : find_placeholders(form)) {
-    std::string value = record.values[choice.parts[part++]];
+    std::string value = record.values[parts[part++]];
     if (are_cells) null_markers_.clear(value, ValueKind::part);
     if (options().markup != "keep") HIPPOCRYPT_TRY_VOID(convert_markup(value, report));
     has_value |= !is_blank(value);
-    input.append(form, copied, one.begin - copied).append(without_outer_spaces(value));
+    text.append(form, copied, one.begin - copied).append(without_outer_spaces(value));
     copied = one.end;
-    if (input.size() > max_note_line_bytes) {
+    if (text.size() > max_note_line_bytes) {
       return Error{Errc::limit_exceeded,
-                   fmt::format("the composed input has more than {} MiB; shorten its columns",
+                   fmt::format("a composed text has more than {} MiB; shorten its columns",
                                max_note_line_bytes >> 20)};
     }
   }
-  record.values[*prompt] = has_value ? input.append(form, copied) : std::string{};
+  record.values[place] = has_value ? text.append(form, copied) : std::string{};
   return {};
 }
 
@@ -247,7 +245,14 @@ Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t l
   const auto& names = record.names.empty() ? catalogue.last_names() : record.names;
   if (options().asked.reads_inputs || options().pairs.has_second_rules)
     catalogue.count_pair(choice, names);
-  HIPPOCRYPT_TRY_VOID(compose_input(choice, record, origin.is_cell));
+  if (const auto prompt = choice[FieldRole::prompt]; prompt && !choice.parts.empty()) {
+    HIPPOCRYPT_TRY_VOID(
+        compose(options().pairs.input, choice.parts, *prompt, record, origin.is_cell));
+  }
+  if (const auto& parts = choice.answer_parts; !parts.empty()) {
+    HIPPOCRYPT_TRY_VOID(
+        compose(typed_template(options().answer), parts, parts.back(), record, origin.is_cell));
+  }
   // JSON has a null of its own, so there a part that reads "NULL" is meant.
   for (const auto role :
        {FieldRole::text, FieldRole::prompt, FieldRole::completion, FieldRole::instruction,

@@ -124,8 +124,10 @@ class NoteSource {
  private:
   /// Settles the note's IDs and split. Returns false if it has nothing to learn, and counts that.
   Result<bool> prepare(Note& note, std::string split_word, NoteOrigin& origin);
-  /// Fills in PairReading::input, and makes that the prompt. It is blank if all its columns are.
-  Status compose_input(const FieldChoice& choice, Record& record, bool are_cells);
+  /// Fills in a template with the values at `parts`, and stores it at `place`. It is blank if all
+  /// of them are.
+  Status compose(const std::string& form, const std::vector<std::size_t>& parts, std::size_t place,
+                 Record& record, bool are_cells);
   Status keep(Note note, NoteOrigin origin);
   void add_side_values(SideValues side, const FieldChoice& choice, Note& note, NoteOrigin& origin);
   Status apply_pattern(std::string& patient) const;
