@@ -35,6 +35,9 @@ DraftOptionRows rows_of_study(DraftOptions& options) {
            "Names of all hospitals; each is also the name of its privacy account"},
           {"count", "--count", &options.counts_first, "",
            "Count the annotated patients privately before training; one consent covers both"},
+          {"answer", "--answer", &options.fields.answer, "COLUMN",
+           "Column with the answer to write, or several, as in '{diagnosis}; {plan}'; a hospital "
+           "may name its own"},
           {"patient",
            "--patient",
            &options.fields.patient,

@@ -5,6 +5,7 @@
 #include "app/drafting/start.hpp"
 #include "app/drafting/steps.hpp"
 #include "app/planning/model_advice.hpp"
+#include "base/placeholders.hpp"
 #include "base/utf8.hpp"
 #include "clinical/drafting/labels.hpp"
 #include "model/files/open_weights.hpp"
@@ -129,6 +130,11 @@ Result<std::vector<NotesSource>> choose_by_notes(DraftOptions& options,
 
 /// The sources have no paths, because each hospital names its own notes.
 Result<std::vector<NotesSource>> choose_for_study(DraftOptions& options, const Dialogue& user) {
+  if (const std::string& answer = options.fields.answer; !answer.empty()) {
+    if (options.task_type.empty()) options.task_type = task::generation_type().name;
+    // The hospitals read their notes by a template, while a plain name is only a record.
+    options.task.answer_column = find_placeholders(answer).empty() ? '{' + answer + '}' : answer;
+  }
   HIPPOCRYPT_TRY_VOID(read_labels_of_tables(options));
   const bool has_labels = !options.given_task(options.task_type).labels.empty();
   HIPPOCRYPT_TRY_VOID(settle_model(options, has_labels && can_do_without_encoder(options), user));
