@@ -7,6 +7,7 @@
 #include "federation/client/backend/run_model.hpp"
 #include "federation/client/data/task_windows.hpp"
 #include "federation/client/data/text_beginning.hpp"
+#include "federation/common/setting_spellings.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -63,6 +64,8 @@ Result<TrainingStart> training_start(const TrainOptions& options,
   if (const auto& notes = options.resources.notes)
     notes->restore_fingerprints(options.hospital, settings);
   if (options.resume) HIPPOCRYPT_TRY_VOID(check_checkpoint(options, state, settings));
+  // The journal of steps is bound to the spelling with which the run began.
+  federation::adopt_spellings(state.settings, settings);
   state.settings = std::move(settings);
   return TrainingStart{std::move(state), std::move(plan)};
 }
