@@ -89,5 +89,12 @@ TEST_F(ReleasedProgramTest, AFederationThatWasKilledGoesOn) {
   EXPECT_GT(budget_of("killed").at("epsilon").get<double>(), before);
 }
 
+TEST_F(ReleasedProgramTest, ItsConfigurationBeginsANewRunOnItsAccounts) {
+  RunningProgram child{folder(), {"simulate", "study.toml", "--set", "privacy.budget=1000"}};
+  ASSERT_TRUE(child.wait_for_line("3 contributed"));
+  child.interrupt();
+  EXPECT_EQ(child.wait().exit_code, 130);
+}
+
 }  // namespace
 }  // namespace hippocrypt::cli

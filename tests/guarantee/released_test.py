@@ -3,29 +3,17 @@
 import csv
 import io
 import json
-import os
 import re
 import shutil
 import time
 import unittest
 
-from program import SOURCE, ProgramTest
+from released_samples import SampleTest
 
-SAMPLES = SOURCE.parent / "shared/released"
 JOB = ("extract", "note.csv", "--run=heads", "--format=omop")
 
 
-class ReleasedTest(ProgramTest):
-    def copy_sample(self, release: str) -> None:
-        if not SAMPLES.is_dir() and os.environ.get("CI") != "true":
-            self.skipTest("the data of the releases is not here")
-        shutil.copytree(SAMPLES / release, self.folder, dirs_exist_ok=True, copy_function=shutil.copyfile)
-        for path in (self.folder, *self.folder.rglob("*")):
-            path.chmod(0o700 if path.is_dir() else 0o600)
-        for path in self.folder.glob("runs/**/*.json"):
-            path.write_text(path.read_text().replace("/srv/study", str(self.folder)))
-        self.environment["HIPPOCRYPT_HOME"] = str(self.folder / "home")
-
+class ReleasedTest(SampleTest):
     def test_its_runs_open_and_its_nightly_job_goes_on(self) -> None:
         self.copy_sample("1c0d2f77")
         runs = json.loads(self.succeed("runs", "--runs=runs", "--json"))["runs"]

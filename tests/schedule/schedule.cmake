@@ -13,7 +13,7 @@ string(JOIN "|" everyday
   "^Terminal\\.(generation|entrances)$"  # training a decoder to write answers, and asking it
   "^Console\\.api$" "^Packaging\\.model$" "^Torch\\.checkpoints$" "^RealModel\\.GivesTheLogits")  # other folders
 # These play long histories of many runs, and are `long` although they test the guarantee.
-set(histories "^Guarantee\\.(histories|origins|headlines|cohorts|years|empty_cohort)$")
+set(histories "^Guarantee\\.(histories|origins|headlines|cohorts|years|empty_cohort|released_runs)$")
 
 # Ledgers and journals are synced at every step, so on a disk most tests would mainly wait. They work in memory if there
 # are 4 GiB of room, and programs may be run from there.

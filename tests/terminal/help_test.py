@@ -15,7 +15,7 @@ from program import MODEL, PROGRAM, SOURCE, ProgramTest
 GROUPS = ["Simulate a federation", "Run a real one", "Inspect the privacy budget", "More training", "Inference", "Runs",
           "Privacy", "Deployment", "Data", "Models", "Help", "Research"]
 OTHER_PROGRAMS = [PROGRAM.parent / "server/hippocrypt-server", PROGRAM.parent / "hippocrypt-aggregator"]
-OFFERED = SOURCE.parent / "shared/released/522d9b0/offered.txt"
+RELEASES = SOURCE.parent / "shared/released"
 NOTES = SOURCE / "data/hospitals/st-anna.jsonl"
 # Words that readers would not search for, each with the one to write.
 REPLACED = {
@@ -186,16 +186,18 @@ class HelpTest(ProgramTest):
             self.assertEqual(done.returncode, 2)
             self.assertIn(f"did you mean '--metrics-port'? See {program.name} --help", done.stderr)
 
-    def test_everything_that_the_release_offered_is_still_offered(self) -> None:
-        if not OFFERED.is_file() and os.environ.get("CI") != "true":
-            self.skipTest(f"{OFFERED} is absent")
+    def test_everything_that_a_release_offered_is_still_offered(self) -> None:
+        if not RELEASES.is_dir() and os.environ.get("CI") != "true":
+            self.skipTest(f"{RELEASES} is absent")
         offered = set(helps())
         for command, text in helps().items():
             offered |= {f"{command} {name}" for names in flag_lists(text) for name in names}
         for flags in ([], ["--site"]):
             schema = json.loads(self.succeed("config", "schema", *flags))
             offered |= {f"setting {key}" for key, _ in settings_in(schema)}
-        self.assertEqual(set(OFFERED.read_text(encoding="utf-8").splitlines()) - offered, set())
+        lists = [file.read_text(encoding="utf-8").splitlines() for file in RELEASES.glob("*/offered.txt")]
+        self.assertGreaterEqual(len(lists), 7)
+        self.assertEqual(set().union(*lists) - offered, set())
 
 
 class SettingsTest(ProgramTest):

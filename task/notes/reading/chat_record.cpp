@@ -163,6 +163,11 @@ Status read_nested_pair(const FieldChoice& choice, std::size_t first_nested, Rec
   for (const auto place : {prompt, completion}) {
     if (!place) continue;
     std::string& value = record.values[*place];
+    // A field of messages that stands for the prompt has been read already.
+    if (has_second_rules && place == prompt && value.empty() && !record.turns.empty()) {
+      mark_as_prompt(record.turns, source);
+      continue;
+    }
     if (has_messages(place)) {
       HIPPOCRYPT_TRY(std::vector<Turn> turns, read_messages(value, source));
       if (place == prompt) mark_as_prompt(turns, source);

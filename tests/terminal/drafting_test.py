@@ -1,0 +1,174 @@
+"""`init`, `study create`, the console and Python draft the same configuration from the same options."""
+
+import csv
+import json
+import os
+import sys
+import tomllib
+import unittest
+import warnings
+from pathlib import Path
+from typing import Any
+from unittest import mock
+
+from program import MODEL, PROGRAM, SOURCE, ProgramTest
+
+sys.path[:0] = [str(SOURCE / "python"), str(SOURCE / "tests/console")]
+from console import Console  # noqa: E402
+from hippocrypt._config import configuration  # noqa: E402
+from hippocrypt._notes import NoteFiles  # noqa: E402
+
+PARTS = ["eye", "skin", "ear", "knee"]
+ANSWER = "{part}; {advice}"
+SMALL = {"adapter.blocks": "last:1", "adapter.frozen_factor": [], "training.max_note_tokens": 48,
+         "task.max_answer_tokens": 12, "privacy.sampling_rate": 1}
+SETTINGS = [f"{key}={value}" for key, value in SMALL.items()]
+RUN = {"model": str(MODEL), "epsilon": "6", "effort": "quick", "rounds": "2", "answer": ANSWER, "practice": True}
+Config = dict[str, Any]
+
+
+def flags_of(options: Config) -> list[str]:
+    flags = [f"--set={one}" for one in SETTINGS]
+    for key, value in options.items():
+        flag = "--" + key.replace("_", "-")
+        flags += [flag] if value is True else [f"{flag}={one}" for one in (value if isinstance(value, list) else [value])]
+    return flags
+
+
+class DraftingTest(ProgramTest):
+    def write_table(self, name: str, patients: range, columns: tuple[str, ...] = ("mrn", "text", "part", "advice")) -> str:
+        with (self.folder / name).open("w", newline="") as file:
+            table = csv.DictWriter(file, columns, extrasaction="ignore")
+            table.writeheader()
+            table.writerows({"mrn": f"p{at}", "text": f"Visit {at} for a sore {PARTS[at % 4]}.", "part": PARTS[at % 4],
+                             "advice": f"rest {at % 3} days", "site": ["North", "NORTH", "7", "7.0"][at % 4]}
+                            for at in patients)
+        return str(self.folder / name)
+
+    def read(self, file: str | Path) -> Config:
+        config = tomllib.loads((self.folder / file).read_text())
+        del config["run"]["name"]
+        return config
+
+    def by_init(self, options: Config) -> Config:
+        (self.folder / "study.toml").unlink(missing_ok=True)
+        self.succeed("init", *flags_of(options))
+        return self.read("study.toml")
+
+    def by_python(self, notes: Any, options: Config) -> Config:  # noqa: ANN401
+        variables = self.environment | {"HIPPOCRYPT_PROGRAM": str(PROGRAM)}
+        with mock.patch.dict(os.environ, variables), NoteFiles(self.folder / "runs") as files, warnings.catch_warnings():
+            warnings.simplefilter("ignore")
+            return self.read(str(configuration(None, options, SMALL, files, notes, several=True)[0]))
+
+    def console(self) -> Console:
+        console = Console(PROGRAM, folder=self.folder, environment=self.environment)
+        self.addCleanup(console.close)
+        return console
+
+    def by_wizard(self, options: Config) -> Config:
+        return self.read(self.console().ask("/api/drafts", options | {"settings": SETTINGS})["file"])
+
+    def test_four_entrances_draft_one_configuration(self) -> None:
+        names = ["north", "south", "east"]
+        notes = [self.write_table(f"{name}.csv", range(40 * at, 40 * at + 40), ("text", "part", "advice"))
+                 for at, name in enumerate(names)]
+        options = RUN | {"patients": "50", "patient": "none", "instruction": "Name the part.", "budget": "9",
+                         "noise": "own", "oracle": "plain-int8"}
+        expected = self.by_init(options | {"notes": notes, "hospital": names})
+        self.assertEqual((expected["task"]["answer_column"], expected["privacy"]["unit"], expected["privacy"]["ledger"]),
+                         (ANSWER, "note", "run"))
+        self.assertEqual(self.by_python(dict(zip(names, notes, strict=True)), options), expected)
+        self.assertEqual(self.by_wizard(options | {"notes": notes, "hospitals": names}), expected)
+
+        self.succeed("study", "create", "ward", "--folder=centre", "--aggregator=localhost:8443",
+                     *flags_of(options | {"hospital": names}))
+        self.console().ask("/api/study/create", options | {"name": "ward", "aggregator": "localhost:8443",
+                                                          "hospitals": names, "settings": SETTINGS})
+        study = self.read("centre/aggregator/federation.toml")
+        self.assertEqual(self.read("aggregator/federation.toml"), study)
+        # A study has a private evaluation, and only its hospitals know their notes and the columns of the input.
+        self.assertEqual(study.pop("evaluation"), {"epsilon": 3, "content": True})
+        expected["hospital"] = [{"name": name} for name in names]
+        del expected["task"]["input_columns"]
+        self.assertEqual(study, expected)
+
+        self.succeed("study", "accept", "centre/ward.invitation", "--folder=north", "--name=north", "--notes", notes[0],
+                     "--patient=none", "--model", MODEL, "--practice", "--yes")
+        self.write_table("other.csv", range(40), ("text", "advice"))
+        self.assertIn("the column 'part', which is missing", self.refusal(
+            "study", "accept", "centre/ward.invitation", "--folder=south", "--name=south", "--notes=other.csv",
+            "--patient=none", "--model", MODEL, "--practice", "--yes"))
+
+    def test_three_entrances_divide_a_table_and_hold_out_its_test_file(self) -> None:
+        notes = [self.write_table("train.csv", range(90)), self.write_table("test.csv", range(100, 112))]
+        options = RUN | {"hospitals": 3, "partition_by": "part", "dirichlet": "0.5"}
+        expected = self.by_init(options | {"notes": notes})
+        (group,) = expected["group"]
+        self.assertEqual((group["count"], group["notes"]), (3, {"path": notes[0], "test_file": notes[1], "answer": ANSWER}))
+        self.assertEqual(self.by_python(notes, options), expected)
+        self.assertEqual(self.by_wizard(options | {"notes": notes}), expected)
+        self.succeed("simulate", "study.toml", "--set=run.rounds=1", "--set=run.steps_per_round=1")
+        (parts,) = json.loads((self.folder / "runs/study/partition.json").read_text())["groups"]
+        self.assertEqual([sum(one["heldout"] for one in parts["hospitals"]),
+                          sum(sum(one["patients"].values()) for one in parts["hospitals"])], [12, 90])
+
+    def test_each_held_out_file_joins_its_own_hospital(self) -> None:
+        names = ["north-train", "south-train", "south-test", "north_val", "north-test"]
+        notes = [self.write_table(f"{name}.csv", range(40 * at, 40 * at + 40)) for at, name in enumerate(names)]
+        config = self.by_init(RUN | {"notes": notes, "hospital": ["north", "south"], "patients": 50, "heldout": "test"})
+        self.assertEqual([[one["notes"].get(key) for key in ("path", "validation_file", "test_file")]
+                          for one in config["hospital"]], [[notes[0], notes[3], notes[4]], [notes[1], None, notes[2]]])
+
+    def test_a_test_file_that_is_trained_on_or_shares_a_patient_is_named(self) -> None:
+        notes = [self.write_table("train.csv", range(40)), self.write_table("test.csv", range(39, 60))]
+        options = RUN | {"notes": notes, "patients": 50}
+        self.assertRegex(self.refusal("init", *flags_of(options)), r"train\.csv.*test\.csv|test\.csv.*train\.csv")
+        said = self.start("init", *flags_of(options | {"hospital": ["a", "b"]})).communicate()[1]
+        self.assertIn("test.csv becomes the hospital b and is trained on", " ".join(said.split()))
+
+    def test_values_that_differ_only_in_spelling_are_named(self) -> None:
+        notes = self.write_table("all.csv", range(80), ("mrn", "text", "part", "advice", "site"))
+        said = self.start("init", *flags_of(RUN | {"notes": notes, "partition_by": "site"})).communicate()[1]
+        self.assertRegex(" ".join(said.split()), r"('7(\.0)?'( and |; )){2}('(NORTH|North)'( and | )){2}of the column site")
+
+    def converted(self, name: str, *flags: str) -> list[Config]:
+        self.succeed("notes", "convert", name, *flags, "-o", f"{name}.out.jsonl")
+        return [json.loads(line) for line in (self.folder / f"{name}.out.jsonl").read_text().splitlines()]
+
+    def write_records(self, name: str, records: list[Config]) -> str:
+        (self.folder / name).write_text("".join(
+            json.dumps({"patient_id": f"p{at}"} | record) + "\n" for at, record in enumerate(records)))
+        return name
+
+    def test_an_answer_is_composed_of_its_columns(self) -> None:
+        records = [{"text": "A fall.", "label": "hip", "grade": 2}, {"text": "A burn.", "label": "hand", "grade": None},
+                   {"text": "Not coded.", "label": "", "grade": None}]
+        (self.folder / "a.csv").write_text("patient_id,Label,text,grade\np0,hip,A fall.,2\np1,hand,A burn.,NULL\n"
+                                           "p2,,Not coded.,\n")
+        for name in (self.write_records("a.jsonl", records), "a.csv"):
+            pairs = [(one["prompt"], one["completion"]) for one in self.converted(name, r"--answer={label}\n[{grade}]")]
+            self.assertEqual(pairs, [("A fall.", "hip\n[2]"), ("A burn.", "hand\n[]")], name)
+        for answer, cause in (("{label} {side}", "'side', which is missing"), ("{label} {patient_id}", "an ID"),
+                              ("label,grade", "'{first}; {second}'")):
+            self.assertIn(cause, self.refusal("notes", "check", "a.csv", f"--answer={answer}"))
+
+    def test_an_answer_that_is_a_message_is_read_as_its_words(self) -> None:
+        question, answer = {"role": "user", "content": "Where to?"}, {"role": "assistant", "content": "Eye clinic."}
+        shapes = [{"messages": [question], "chosen": answer}, {"messages": [question], "chosen": [answer]},
+                  {"prompt": [question], "chosen": answer}]
+        for at, shape in enumerate(shapes):
+            (first, _) = self.converted(self.write_records(f"{at}.jsonl", [shape] * 2), "--answer=chosen")
+            self.assertEqual(first["messages"], [question, answer], shape)
+        (first, _) = self.converted(self.write_records("plain.jsonl", [{"prompt": "Where to?", "chosen": answer}] * 2),
+                                    "--answer=chosen")
+        self.assertEqual(first["completion"], "Eye clinic.")
+
+    def test_the_console_tells_the_answer_from_the_text(self) -> None:
+        (self.folder / "pairs.csv").write_text("patient_id,prompt,completion\np1,Where to?,Home.\np2,And now?,Ward.\n")
+        found = self.console().ask("/api/notes/summary", {"path": "pairs.csv"})["fields"]
+        self.assertEqual((found["text"], found["answer"]), ("prompt", "completion"))
+
+
+if __name__ == "__main__":
+    unittest.main()
