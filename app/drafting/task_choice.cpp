@@ -134,6 +134,12 @@ Result<std::vector<NotesSource>> choose_for_study(DraftOptions& options, const D
     if (options.task_type.empty()) options.task_type = task::generation_type().name;
     // The hospitals read their notes by a template, while a plain name is only a record.
     options.task.answer_column = find_placeholders(answer).empty() ? '{' + answer + '}' : answer;
+    if (find_placeholders(options.task.answer_column).empty()) {
+      return Error{Errc::invalid_config,
+                   fmt::format("a study cannot name the column '{}', because of its characters; "
+                               "let each hospital give --answer when it accepts the study",
+                               shown(answer))};
+    }
   }
   HIPPOCRYPT_TRY_VOID(read_labels_of_tables(options));
   const bool has_labels = !options.given_task(options.task_type).labels.empty();

@@ -70,7 +70,7 @@ def configuration(config: str | Path | None, study: Settings, settings: Settings
 def listed(notes: HospitalNotes) -> list[Notes]:
     if isinstance(notes, Mapping):
         return list(notes.values())
-    return list(notes) if isinstance(notes, (list, tuple)) else [cast("Notes", notes)]
+    return list(notes) if isinstance(notes, (list, tuple)) else [notes]
 
 
 def notes_flags(files: NoteFiles, notes: HospitalNotes, named: object, *, several: bool,

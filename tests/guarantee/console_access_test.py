@@ -145,6 +145,9 @@ class PathsTest(ConsoleTest):
                            ("/api/plan", {"config": "../outside.toml"}),
                            ("/api/drafts", draft | {"notes": [outside]}),
                            ("/api/drafts", draft | {"label_file": outside}),
+                           ("/api/drafts", draft | {"test_file": outside}),
+                           ("/api/drafts", draft | {"names": ["own.csv", outside]}),
+                           ("/api/notes/summary", {"path": "own.csv", "validation_file": outside}),
                            ("/api/notes/check", {"path": "own.csv", "label_file": outside}),
                            ("/api/drafts", draft | {"settings": ["training.cache=../cache"]})):
             with self.subTest(request=path, body=body):

@@ -62,7 +62,8 @@ class ReleasedRunsTest(SampleTest):
     def check_study(self, run: str) -> None:
         for party, words in (("lakeview", ("budget", run, "--statement")),
                              ("lakeview", ("preflight", "site.toml", "--offline")),
-                             ("coordinator", ("study", "status")), ("coordinator", ("study", "update", "--run=second"))):
+                             ("coordinator", ("study", "status")),
+                             ("coordinator", ("study", "update", "--run=second"))):
             self.output_of(self.start_at(party, PROGRAM, *words))
         self.assertIn("second", (self.folder / "coordinator/aggregator/federation.toml").read_text())
 

@@ -10,7 +10,7 @@ string(JOIN "|" everyday
   "^Guarantee\\." "^House\\."
   "^Released" "^Terminal\\.(adapter_record|help)$" "^Study\\.consent$"  # samples of released formats and commands
   "^Terminal\\.(main_job|trained_heads|extract|classify|model_at_work)$" "^Study\\.planned_count$"  # the main job
-  "^Terminal\\.(generation|entrances)$"  # training a decoder to write answers, and asking it
+  "^Terminal\\.(drafting|generation|entrances)$"  # training a decoder to write answers, and asking it
   "^Console\\.api$" "^Packaging\\.model$" "^Torch\\.checkpoints$" "^RealModel\\.GivesTheLogits")  # other folders
 # These play long histories of many runs, and are `long` although they test the guarantee.
 set(histories "^Guarantee\\.(histories|origins|headlines|cohorts|years|empty_cohort|released_runs)$")

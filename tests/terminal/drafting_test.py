@@ -31,12 +31,14 @@ def flags_of(options: Config) -> list[str]:
     flags = [f"--set={one}" for one in SETTINGS]
     for key, value in options.items():
         flag = "--" + key.replace("_", "-")
-        flags += [flag] if value is True else [f"{flag}={one}" for one in (value if isinstance(value, list) else [value])]
+        values = value if isinstance(value, list) else [value]
+        flags += [flag] if value is True else [f"{flag}={one}" for one in values]
     return flags
 
 
 class DraftingTest(ProgramTest):
-    def write_table(self, name: str, patients: range, columns: tuple[str, ...] = ("mrn", "text", "part", "advice")) -> str:
+    def write_table(self, name: str, patients: range,
+                    columns: tuple[str, ...] = ("mrn", "text", "part", "advice")) -> str:
         with (self.folder / name).open("w", newline="") as file:
             table = csv.DictWriter(file, columns, extrasaction="ignore")
             table.writeheader()
@@ -57,8 +59,8 @@ class DraftingTest(ProgramTest):
 
     def by_python(self, notes: Any, options: Config) -> Config:  # noqa: ANN401
         variables = self.environment | {"HIPPOCRYPT_PROGRAM": str(PROGRAM)}
-        with mock.patch.dict(os.environ, variables), NoteFiles(self.folder / "runs") as files, warnings.catch_warnings():
-            warnings.simplefilter("ignore")
+        self.enterContext(warnings.catch_warnings(action="ignore"))
+        with mock.patch.dict(os.environ, variables), NoteFiles(self.folder / "runs") as files:
             return self.read(str(configuration(None, options, SMALL, files, notes, several=True)[0]))
 
     def console(self) -> Console:
@@ -76,8 +78,8 @@ class DraftingTest(ProgramTest):
         options = RUN | {"patients": "50", "patient": "none", "instruction": "Name the part.", "budget": "9",
                          "noise": "own", "oracle": "plain-int8"}
         expected = self.by_init(options | {"notes": notes, "hospital": names})
-        self.assertEqual((expected["task"]["answer_column"], expected["privacy"]["unit"], expected["privacy"]["ledger"]),
-                         (ANSWER, "note", "run"))
+        self.assertEqual(expected["task"]["answer_column"], ANSWER)
+        self.assertEqual((expected["privacy"]["unit"], expected["privacy"]["ledger"]), ("note", "run"))
         self.assertEqual(self.by_python(dict(zip(names, notes, strict=True)), options), expected)
         self.assertEqual(self.by_wizard(options | {"notes": notes, "hospitals": names}), expected)
 
@@ -105,7 +107,8 @@ class DraftingTest(ProgramTest):
         options = RUN | {"hospitals": 3, "partition_by": "part", "dirichlet": "0.5"}
         expected = self.by_init(options | {"notes": notes})
         (group,) = expected["group"]
-        self.assertEqual((group["count"], group["notes"]), (3, {"path": notes[0], "test_file": notes[1], "answer": ANSWER}))
+        self.assertEqual((group["count"], group["notes"]),
+                         (3, {"path": notes[0], "test_file": notes[1], "answer": ANSWER}))
         self.assertEqual(self.by_python(notes, options), expected)
         self.assertEqual(self.by_wizard(options | {"notes": notes}), expected)
         self.succeed("simulate", "study.toml", "--set=run.rounds=1", "--set=run.steps_per_round=1")
@@ -130,7 +133,8 @@ class DraftingTest(ProgramTest):
     def test_values_that_differ_only_in_spelling_are_named(self) -> None:
         notes = self.write_table("all.csv", range(80), ("mrn", "text", "part", "advice", "site"))
         said = self.start("init", *flags_of(RUN | {"notes": notes, "partition_by": "site"})).communicate()[1]
-        self.assertRegex(" ".join(said.split()), r"('7(\.0)?'( and |; )){2}('(NORTH|North)'( and | )){2}of the column site")
+        self.assertRegex(" ".join(said.split()),
+                         r"('7(\.0)?'( and |; )){2}('(NORTH|North)'( and | )){2}of the column site")
 
     def converted(self, name: str, *flags: str) -> list[Config]:
         self.succeed("notes", "convert", name, *flags, "-o", f"{name}.out.jsonl")
@@ -142,8 +146,9 @@ class DraftingTest(ProgramTest):
         return name
 
     def test_an_answer_is_composed_of_its_columns(self) -> None:
-        records = [{"text": "A fall.", "label": "hip", "grade": 2}, {"text": "A burn.", "label": "hand", "grade": None},
-                   {"text": "Not coded.", "label": "", "grade": None}]
+        records: list[Config] = [{"text": "A fall.", "label": "hip", "grade": 2},
+                                 {"text": "A burn.", "label": "hand", "grade": None},
+                                 {"text": "Not coded.", "label": "", "grade": None}]
         (self.folder / "a.csv").write_text("patient_id,Label,text,grade\np0,hip,A fall.,2\np1,hand,A burn.,NULL\n"
                                            "p2,,Not coded.,\n")
         for name in (self.write_records("a.jsonl", records), "a.csv"):
@@ -152,11 +157,14 @@ class DraftingTest(ProgramTest):
         for answer, cause in (("{label} {side}", "'side', which is missing"), ("{label} {patient_id}", "an ID"),
                               ("label,grade", "'{first}; {second}'")):
             self.assertIn(cause, self.refusal("notes", "check", "a.csv", f"--answer={answer}"))
+        (self.folder / "b.csv").write_text("patient_id,text,site,T (final)\np0,A fall.,hip,2\n")
+        self.assertIn("cannot name the column 'T (final)'",
+                      self.refusal("notes", "check", "b.csv", "--answer={site} {T (final)}"))
 
     def test_an_answer_that_is_a_message_is_read_as_its_words(self) -> None:
         question, answer = {"role": "user", "content": "Where to?"}, {"role": "assistant", "content": "Eye clinic."}
-        shapes = [{"messages": [question], "chosen": answer}, {"messages": [question], "chosen": [answer]},
-                  {"prompt": [question], "chosen": answer}]
+        shapes: list[Config] = [{"messages": [question], "chosen": answer},
+                                {"messages": [question], "chosen": [answer]}, {"prompt": [question], "chosen": answer}]
         for at, shape in enumerate(shapes):
             (first, _) = self.converted(self.write_records(f"{at}.jsonl", [shape] * 2), "--answer=chosen")
             self.assertEqual(first["messages"], [question, answer], shape)

@@ -15,7 +15,7 @@ function optionField({ key, flag, help, choices, is_list: isList, is_switch: isS
   if (isSwitch) return choice(checkbox({ name: key, checked: Boolean(chosen[key]), onchange: ({ target }) => set(target.checked) }), help);
   const input = choices.length > 0 ? select(key, ["", ...choices], chosen[key], set)
     : textBox(key, { value: [chosen[key] ?? ""].flat().join(", "), onchange: ({ target }) => set(isList ? listIn(target.value) : target.value.trim()) });
-  return field(flag.slice(2), input, help);
+  return field(flag[2].toUpperCase() + flag.slice(3).replaceAll("-", " "), input, help);
 }
 
 /** Shows the options of a "run" or a "study" whose flags pass `isShown`. It changes `chosen`, and calls `changed`. */

@@ -110,8 +110,8 @@ export function privacyStep(answers, allow) {
   changed();
   return [element("h2", {}, "How much privacy?"), privacyFields(answers, changed), answers.notes.length === 1 && !isDivided(answers) && internalChoice(answers, changed),
     mayShareNoise(answers) && noiseChoice(answers, changed),
-    fold("More options", optionFields("run", (flag) => !askedBefore.includes(flag), answers.options, changed)),
-    settingsForm(answers.settings, changed, ["privacy.noise"]), result];
+    settingsForm(answers.settings, changed, ["privacy.noise"]),
+    fold("More options", optionFields("run", (flag) => !askedBefore.includes(flag), answers.options, changed)), result];
 }
 
 const withCode = (text) => text.split("`").map((piece, i) => (i % 2 === 1 ? element("code", {}, piece) : piece));

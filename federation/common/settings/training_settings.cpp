@@ -155,7 +155,8 @@ SettingRows settings_of(task::TaskConfig& config) {
        "writes those of the training notes",
        "none"},
       {"answer_column", text(config.answer_column), Use::result_if_set,
-       "`generation` only: the column in which `eval` looks for the answers of other notes",
+       "`generation` only: the column in which `eval` looks for the answers of other notes. A "
+       "template such as `{diagnosis}; {plan}` also composes the answers for training",
        "none"},
       {"example_inputs", Values{&config.example_inputs}, Use::result_if_set,
        "decoders only: the inputs of up to 16 invented, public [few-shot "

@@ -67,8 +67,10 @@ void FieldCatalogue::remember_used(const std::vector<std::string>& names) {
     for (const auto role :
          {FieldRole::text, FieldRole::prompt, FieldRole::completion, FieldRole::instruction,
           FieldRole::input, FieldRole::output, FieldRole::messages}) {
-      keep(used_.text, role, ", ");
+      const auto& parts = last_choice_.answer_parts;
+      if (parts.empty() || last_choice_[role] != parts.back()) keep(used_.text, role, ", ");
     }
+    for (const std::size_t place : last_choice_.answer_parts) used_.text += ", " + names[place];
   }
   for (const NamedRole& named : named_roles) {
     if ((used_.*named.used).empty()) keep(used_.*named.used, named.role, "");

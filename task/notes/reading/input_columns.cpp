@@ -159,6 +159,14 @@ Result<std::vector<std::size_t>> FieldFinder::join_answer_parts(
     std::vector<std::string>& names) const {
   std::vector<std::size_t> parts;
   if (answer_columns_.empty() || place_of_field(names, names_.answer)) return parts;
+  for (const std::string& name : names) {
+    if (name.empty() || is_answer_part(name) || names_.answer.find('{' + name + '}') == name.npos)
+      continue;
+    return Error{Errc::malformed,
+                 fmt::format("a template cannot name the column '{}'; rename it with letters, "
+                             "digits, spaces, '_', '-' and '.', beginning with a letter",
+                             shown(name))};
+  }
   for (const std::string& column : answer_columns_) {
     const auto place = place_of_field(names, column);
     if (!place) return missing_column(column);
