@@ -121,7 +121,8 @@ Result<Draft> add_measured_settings(DraftOptions& options, Draft draft, bool sen
 
 }  // namespace
 
-Result<Draft> draft_config(DraftOptions options, const Dialogue& user, NotesSurvey& survey) {
+Result<Draft> draft_config(const DraftOptions& given, const Dialogue& user, NotesSurvey& survey) {
+  DraftOptions options = given;
   options.settings = options.all_settings();
   HIPPOCRYPT_TRY_VOID(join_split_files(options, user.note));
   HIPPOCRYPT_TRY_VOID(check_partition(options));

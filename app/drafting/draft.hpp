@@ -19,10 +19,10 @@ struct Draft {
   federation::FederationConfig config;
 };
 
-/// Completes `options` from their start, the notes and the answers to questions, and adds what it
-/// finds in the notes to `survey`. It writes no file. Errors: invalid_config; those of the notes,
-/// the model and `user.ask`.
-Result<Draft> draft_config(DraftOptions options, const Dialogue& user, NotesSurvey& survey);
+/// Completes the `given` options from their start, the notes and the answers to questions, and adds
+/// what it finds in the notes to `survey`. It writes no file. Errors: invalid_config; those of the
+/// notes, the model and `user.ask`.
+Result<Draft> draft_config(const DraftOptions& given, const Dialogue& user, NotesSurvey& survey);
 
 /// Lists the accounts of the ledger home, if there are any, before a hospital's name is asked for.
 void offer_accounts(const std::filesystem::path& home, const Dialogue& user);

@@ -34,7 +34,7 @@ constexpr Colour ink{0.13, 0.13, 0.13}, faint{0.86, 0.86, 0.86}, grey{0.13, 0.13
 
 struct Pen {
   Colour colour;
-  double thickness;
+  double thickness = 1;
   double dash = 0;  ///< the length of dashes and of their gaps; 0: a solid line
 };
 
