@@ -34,7 +34,7 @@ class EverydayTest(unittest.TestCase):
 
     def test_of_the_guarantee_only_the_long_histories_are_left_out(self) -> None:
         left_out = [name for name, labels in self.tests.items() if {"long", "tests/guarantee"} <= set(labels)]
-        histories = ("histories", "origins", "headlines", "cohorts", "years", "empty_cohort")
+        histories = ("histories", "origins", "headlines", "cohorts", "years", "empty_cohort", "released_runs")
         self.assertCountEqual(left_out, [f"Guarantee.{name}" for name in histories])
 
     def test_what_reads_a_released_sample_always_runs(self) -> None:

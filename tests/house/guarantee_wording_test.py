@@ -47,7 +47,7 @@ CELLS = {
     "tables and plots of what ledgers have spent or will spend": (
         "app/planning/planned_budgets.cpp cli/commands/budget_accounts.cpp cli/commands/budget_statement.cpp "
         "cli/console/statement_page.cpp "
-        "app/records/plot/cairo_plot.cpp app/records/plot/terminal_plot.cpp app/records/runs/forward_accounts.cpp "
+        "app/records/plot/epsilon_plot.cpp app/records/plot/terminal_plot.cpp app/records/runs/forward_accounts.cpp "
         "app/records/runs/run_budgets.cpp app/common/quantities.cpp app/common/quantities.hpp"),
     "a table of planned statements": "app/planning/noise_advice.cpp",
     "the calculator and the audit": "cli/commands/budget_plan.cpp app/audit/audit_report.cpp",

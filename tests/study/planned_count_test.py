@@ -20,6 +20,8 @@ class PlannedCountTest(StudyTest):
         self.aggregator().ends()
         said, *_ = (process.ends() for process in running)
         said = TOY_WARNING.sub("", said)
+        # Only a hospital that starts faster than the aggregator says this.
+        said = re.sub(r".*: the aggregator at \S+ cannot be reached.*\n(  .*\n)*", "", said)
         self.assertLessEqual(len(said.splitlines()), 25, said)
         self.assertLessEqual(max(map(len, said.splitlines())), 120, said)
         return said
