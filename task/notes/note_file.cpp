@@ -46,11 +46,6 @@ Status read_input_records(const InputFile& file, NoteSource& source) {
 Status read_with_split_files(const ReadRecords& read_records, NoteSource& source) {
   const ReadOptions& options = source.options();
   if (!options.has_split_files()) return read_records(source);
-  if (is_switched_off(options.split)) {
-    return Error{Errc::invalid_config,
-                 "split = none ignores all splits, so the notes of test_file and validation_file "
-                 "would be trained on; leave out one of these settings"};
-  }
   const std::filesystem::path training = source.path;
   source.split_of_path = "train";
   source.begin_file({});

@@ -130,6 +130,16 @@ class DraftingTest(ProgramTest):
         said = self.start("init", *flags_of(options | {"hospital": ["a", "b"]})).communicate()[1]
         self.assertIn("test.csv becomes the hospital b and is trained on", " ".join(said.split()))
 
+    def test_an_example_may_not_repeat_a_note_of_the_test_file(self) -> None:
+        note = "She fell from the ladder in her garden on Tuesday, and has not been able to lift her left arm since."
+        notes = [self.write_table("train.csv", range(40)), self.write_table("test.csv", range(40, 50))]
+        with (self.folder / "test.csv").open("a") as file:
+            file.write(f'p50,"{note}",arm,rest\n')
+        (self.folder / "examples.csv").write_text(f'input,answer\n"{note}",arm; sling\n')
+        options = RUN | {"notes": notes, "patients": 50, "examples": "examples.csv", "hospital": "north"}
+        del options["practice"]
+        self.assertRegex(self.refusal("init", *flags_of(options)), "example 1 .*note")
+
     def test_values_that_differ_only_in_spelling_are_named(self) -> None:
         notes = self.write_table("all.csv", range(80), ("mrn", "text", "part", "advice", "site"))
         said = self.start("init", *flags_of(RUN | {"notes": notes, "partition_by": "site"})).communicate()[1]

@@ -106,7 +106,8 @@ Result<bool> NoteSource::finish_text(Note& note) {
 Result<bool> NoteSource::prepare(Note& note, std::string split_word, NoteOrigin& origin) {
   HIPPOCRYPT_TRY_VOID(option_status_);
   null_markers_.clear(split_word, ValueKind::id);
-  if (is_blank(split_word)) split_word = is_switched_off(options().split) ? "" : file_.split;
+  if (is_blank(split_word))
+    split_word = is_switched_off(options().split) ? split_of_path : file_.split;
   const auto split = read_split(split_word);
   if (!split && !options().is_verbatim) {
     return Error{Errc::malformed, "the split must be 'train' or 'heldout', or 'dev' or 'test'"};
