@@ -55,8 +55,8 @@ def configuration(config: str | Path | None, study: Settings, settings: Settings
             answers[key] = files.path_of(cast("Notes", answers[key]))
     words = [f"--kinds={kind}" for kind in names_of(answers.pop("kinds", None))] + words_of(answers)
     words += words_of({"label_name" if key == "label_names" else key: one for key, one in (read_options or {}).items()})
-    if divides:
-        words += words_of({"notes": [files.path_of(one) for one in listed(notes)], "hospital": named})
+    if divides and not isinstance(notes, (list, tuple, Mapping)):  # A column "hospital" stays in the table.
+        words += words_of({"notes": files.path_of(notes), "hospital": named})
     else:
         words += notes_flags(files, notes, named, several=several, is_practice=bool(answers.get("practice")))
     later = {key: settings.pop(key) for key in list(settings) if key.startswith(WRITTEN_BY_INIT)}
@@ -65,12 +65,6 @@ def configuration(config: str | Path | None, study: Settings, settings: Settings
     except HippocryptError as error:
         raise HippocryptError(with_keywords(str(error)), error.exit_code, code=error.code) from None
     return [file, *flags_of(later)]
-
-
-def listed(notes: HospitalNotes) -> list[Notes]:
-    if isinstance(notes, Mapping):
-        return list(notes.values())
-    return list(notes) if isinstance(notes, (list, tuple)) else [notes]
 
 
 def notes_flags(files: NoteFiles, notes: HospitalNotes, named: object, *, several: bool,
