@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 #include <vector>
+#include "base/replace_all.hpp"
 #include "base/text.hpp"
 
 namespace hippocrypt {
@@ -52,11 +53,6 @@ inline std::vector<std::string> columns_named_by(const std::string& text) {
 }
 
 /// Returns a template as it was typed on one line, with a line break for each "\n".
-inline std::string typed_template(std::string form) {
-  for (auto at = form.find("\\n"); at != form.npos; at = form.find("\\n", at)) {
-    form.replace(at, 2, "\n");
-  }
-  return form;
-}
+inline std::string typed_template(std::string_view form) { return replace_all(form, "\\n", "\n"); }
 
 }  // namespace hippocrypt

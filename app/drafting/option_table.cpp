@@ -31,8 +31,14 @@ DraftOptionRows rows_of_own_notes(DraftOptions& options) {
 }
 
 DraftOptionRows rows_of_study(DraftOptions& options) {
-  return {{"hospitals", "--hospital", &options.hospitals, "NAME",
-           "Names of all hospitals; each is also the name of its privacy account"},
+  return {{"hospitals",
+           "--hospital",
+           &options.hospitals,
+           "NAME",
+           "Names of all hospitals; each is also the name of its privacy account",
+           {},
+           false,
+           true},
           {"count", "--count", &options.counts_first, "",
            "Count the annotated patients privately before training; one consent covers both"},
           {"answer", "--answer", &options.fields.answer, "COLUMN",
@@ -86,6 +92,7 @@ DraftOptionRows rows_of_run(DraftOptions& options) {
        "Cohort of patients to use, which has a budget of its own, such as 2025; patients who were "
        "never used join the last one; repeatable",
        {},
+       true,
        true},
       {"rounds", "--rounds", &options.rounds, "N",
        "Number of training rounds; default: by --effort"},

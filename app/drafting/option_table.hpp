@@ -19,6 +19,7 @@ struct DraftOption {
   std::string help;
   std::vector<std::string> choices = {};  ///< empty: any text
   bool takes_one = false;  ///< Each flag gives a list one value, so that an argument may follow.
+  bool splits_at_commas = false;  ///< One flag may give several values of the list.
 
   bool is_list() const { return std::holds_alternative<std::vector<std::string>*>(value); }
 };

@@ -37,7 +37,7 @@ class Derivation {
     patient_tokens();
     HIPPOCRYPT_TRY_VOID(derive_answer_bound(document_, config_));
     const bool is_by_note = config_.privacy.unit == federation::PrivacyUnit::note;
-    // A study's file names no notes, so each hospital checks this for its own.
+    // A study's file names no notes, and its terms tell each hospital the unit.
     const auto has_patients = [](const federation::HospitalConfig& hospital) {
       return !hospital.notes.empty() && lower(hospital.note_fields.patient) != "none";
     };

@@ -28,10 +28,9 @@ void add_draft_flags(CLI::App& command, DraftOptions& options,
       option->check(CLI::IsMember(row.choices));
     }
     if (row.takes_one) option->allow_extra_args(false);
-    // The names of a study's hospitals and of cohorts have no commas of their own.
-    const std::string name = option->get_name();
-    if (name == "--cohort" || (name == "--hospital" && options.is_study)) option->delimiter(',');
-    if (name == "--hospitals") option->check(CLI::Range(2U, federation::most_hospitals));
+    if (row.splits_at_commas) option->delimiter(',');
+    if (option->get_name() == "--hospitals")
+      option->check(CLI::Range(2U, federation::most_hospitals));
   }
 }
 
