@@ -32,7 +32,7 @@ federation::CoordinatorConfig coordinator_config(const FederationConfig& config,
   coordinator.rules = config.rounds;
   coordinator.shares_noise = config.shares_noise();
   constexpr double week_s = 7 * 24 * 3600;
-  if (config.has_head()) coordinator.preparation_ends = week_s;
+  if (config.uses_features()) coordinator.preparation_ends = week_s;
   const auto hospitals = static_cast<std::uint32_t>(config.hospitals.size());
   least = std::max(least, federation::fewest_contributors(config.aggregation));
   coordinator.rules.quorum =
@@ -110,9 +110,9 @@ Result<std::shared_ptr<AggregatorSpec>> make_aggregator_spec(const AggregatorPar
   spec->coordinator = coordinator_config(config, least);
   spec->coordinator.withdrawn_return = parts.hospitals_return;
   HIPPOCRYPT_TRY(spec->strategy, strategy_of(config, parts.adapter));
-  if (config.head.selection_rounds > 0) {
-    spec->strategy =
-        std::make_unique<federation::SelectingStrategy>(std::move(spec->strategy), config);
+  if (config.head.selection_rounds > 0 || config.trains_output()) {
+    spec->strategy = std::make_unique<federation::SelectingStrategy>(
+        std::move(spec->strategy), config, parts.adapter.config());
   }
   HIPPOCRYPT_TRY(auto values, start_values(parts));
   spec->initial = federation::round_vector(config.aggregation.strategy, std::move(values));

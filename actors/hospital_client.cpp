@@ -92,7 +92,7 @@ void on_ready(ClientSelf self, HospitalReady& ready) {
   state.session.emplace(std::move(parts));
   self->send(state.spec.aggregator, join_atom::value, caf::actor_cast<HospitalActor>(self),
              frame_of(*ready.join));
-  if (!state.spec.options.config->has_head()) self->send(self, tick_atom::value);
+  if (!state.spec.options.config->uses_features()) self->send(self, tick_atom::value);
 }
 
 void on_whole(ClientSelf self, ByteView frame) {
@@ -156,7 +156,7 @@ HospitalClientActor::behavior_type hospital_client(ClientSelf self,
   self->set_down_handler([self](const caf::down_msg& down) { self->quit(down.reason); });
   start_worker(self);
   // Heartbeats make the aggregator wait while the features are computed.
-  if (state.spec.options.config->has_head()) self->send(self, tick_atom::value);
+  if (state.spec.options.config->uses_features()) self->send(self, tick_atom::value);
   return {
       [self](deliver_atom, const Frame& frame) { on_frame(self, frame); },
       [](join_atom) {},

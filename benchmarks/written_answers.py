@@ -194,6 +194,7 @@ def main() -> None:
     parser.add_argument("--repeats", type=int, default=3, help="timed runs of each peer")
     parser.add_argument("--examples", type=Path, help="table of few-shot examples")
     parser.add_argument("--all-layers", action="store_true", help="instead of the last 7")
+    parser.add_argument("--recipe-adapter", action="store_true", help="let the recipe choose the kind of adapter")
     parser.add_argument("--activated", action="store_true", help="train an activated LoRA")
     parser.add_argument("--seed", help="of the run; the noise is always fresh")
     parser.add_argument("--model", default=MODEL)
@@ -212,7 +213,8 @@ def main() -> None:
         peers(program, corpora, flags.repeats)
     else:
         is_blind = flags.encrypted or flags.command == "mission"
-        layers = ("--set=adapter.blocks=all",) if flags.all_layers else () if is_blind else LAST_LAYERS
+        usual_layers = () if is_blind or flags.recipe_adapter else LAST_LAYERS
+        layers = ("--set=adapter.blocks=all",) if flags.all_layers else usual_layers
         commands[flags.command](program, corpora, *choices, *layers, f"--model={flags.model}",
                                 f"--epsilon={flags.epsilon}", f"--effort={flags.effort}",
                                 f"--backend={'encrypted' if is_blind else 'plain-int8'}")

@@ -10,10 +10,10 @@ hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/adapter_script.cpp federation/adapt
   ${PROJECT_SOURCE_DIR}/python/adapter/note_structure.py ${PROJECT_SOURCE_DIR}/python/adapter/labels.py)
 hippocrypt_library(federation_common
   VECTORIZED aggregator/strategies/updates.cpp secagg/common/fixed_point.cpp secagg/common/mask.cpp
-             secagg/common/shamir.cpp
+             secagg/common/shamir.cpp optimizer/second_moments.cpp optimizer/output_updates.cpp
   COLD adapter aggregator/strategies common evaluation optimizer report secagg/common
        ${CMAKE_CURRENT_BINARY_DIR}/adapter_script.cpp
-  LIBS protocol_core model_files privacy_accounting task_config PRIVATE PkgConfig::RE2)
+  LIBS protocol_core model_files privacy_accounting task_config PRIVATE Eigen3::Eigen PkgConfig::RE2)
 hippocrypt_library(federation_journal COLD journal LIBS base_sqlite federation_common)
 hippocrypt_library(federation_aggregator
   VECTORIZED secagg/aggregator/masked_sum.cpp
@@ -21,7 +21,8 @@ hippocrypt_library(federation_aggregator
   LIBS federation_journal)
 hippocrypt_library(federation_server COLD server LIBS federation_common protocol_server crypto_gpu)
 hippocrypt_library(federation_client
-  VECTORIZED client/features/packed_rows.cpp client/features/whitening.cpp
+  VECTORIZED client/features/packed_rows.cpp client/features/whitening.cpp client/features/answer_features.cpp
+             client/training/output_gradients.cpp
   HOT client/data/note_digest.cpp client/data/note_tagging.cpp
   COLD client plan secagg/client session
   LIBS federation_journal task privacy privacy_deidentify protocol_client PRIVATE Eigen3::Eigen PkgConfig::RE2)

@@ -1,5 +1,6 @@
 #include "hippocrypt/run.hpp"
 
+#include <algorithm>
 #include <sstream>
 
 #include "app/api/resolve_config.hpp"
@@ -33,9 +34,21 @@ Result<app::RunRequest> request_of(app::RunKind kind, const Config& config,
   return request;
 }
 
+/// A gradient engine of the caller's trains only LoRA, so the recipe must not choose otherwise.
+Result<app::RunRequest> request_for_options(app::RunKind kind, Config config,
+                                            const RunOptions& options) {
+  constexpr const char* key = "head.output_tokens";
+  HIPPOCRYPT_TRY(auto request, request_of(kind, config, options.note_sources, options.resume));
+  if (!options.engine || request.site ||
+      std::ranges::count(request.config.derived, key, &federation::DerivedSetting::key) == 0)
+    return request;
+  HIPPOCRYPT_TRY_VOID(config.set(key, 0));
+  return request_of(kind, config, options.note_sources, options.resume);
+}
+
 Result<Run> run_to_end(app::RunKind kind, const Config& config, const RunOptions& options) {
   return app::without_exceptions([&]() -> Result<Run> {
-    HIPPOCRYPT_TRY(auto request, request_of(kind, config, options.note_sources, options.resume));
+    HIPPOCRYPT_TRY(auto request, request_for_options(kind, config, options));
     const bool counts_first = request.site && !request.site->federation_overrides.empty();
     auto result = app::start_run(std::move(request), options);
     if (counts_first && options.resume.empty() && !result &&

@@ -116,7 +116,7 @@ class RunAudit {
     HIPPOCRYPT_TRY(const auto ledger, privacy::Ledger::open_to_read(folder_ / hospital.ledger));
     for (const auto& row : ledger.rows()) {
       const bool is_ours = row.entry.run == record_.run && row.entry.hospital == hospital.name;
-      if (is_ours && row.entry.mechanism == privacy::Mechanism::poisson_sampled_gaussian) {
+      if (is_ours && is_dp_sgd(row.entry)) {
         rows.push_back(row);
       }
     }

@@ -5,6 +5,7 @@
 
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/client/features/answer_features.hpp"
 #include "federation/client/inputs/computed_input.hpp"
 
 namespace hippocrypt::app {
@@ -32,6 +33,18 @@ void mark_first_halves_as_input(std::vector<federation::DataUnit>& units) {
   for (federation::DataUnit& unit : units) {
     for (federation::TokenSequence& sequence : unit.sequences)
       federation::take_as_input(sequence, (sequence.size() - 1) / 2);
+  }
+}
+
+/// Selects every second token, with rows of this size. Above 0, it also is that of the whitening.
+void fill_output_adapter(double size, SeededSequence& random, model::LoraAdapter& adapter) {
+  const model::OutputLayout layout = adapter.config().output();
+  const std::span<float> values = adapter.output().values();
+  for (std::size_t slot = 0; slot < layout.slots; ++slot)
+    layout.slots_in(values)[slot] = static_cast<float>(2 * slot + 1);
+  if (size == 0) return;
+  for (const std::span<float> part : {layout.rows_in(values), layout.whitening_in(values)}) {
+    for (float& value : part) value = static_cast<float>((2 * random.uniform() - 1) * size);
   }
 }
 
@@ -83,6 +96,7 @@ std::vector<ProbeAdapter> StepProbe::phases() const {
   std::vector<ProbeAdapter> honest;
   const std::uint64_t selection = federation::TrainingPhases::of(*config_).selection_steps;
   if (selection > 0) honest.push_back({.size = 0});
+  if (config_->trains_output()) honest.push_back({.size = 0, .step = selection - 1});
   if (config_->head_steps() > selection) honest.push_back({.size = 0, .step = selection});
   if (config_->trains_lora()) honest.push_back({.step = config_->head_steps()});
   return honest;
@@ -92,6 +106,10 @@ Result<StepSum> StepProbe::sum(const ProbeAdapter& adapter,
                                std::vector<federation::DataUnit> units) {
   HIPPOCRYPT_TRY_VOID(stopped(options_));
   if (config_->adapter.is_activated()) mark_first_halves_as_input(units);
+  for (federation::DataUnit& unit : units) {
+    if (config_->trains_output())
+      std::ranges::for_each(unit.sequences, federation::mark_answer_rows);
+  }
   HIPPOCRYPT_TRY(const auto site, site_of(std::move(units)));
   if (adapter.step < config_->head_steps() || config_->adapter.is_activated()) {
     HIPPOCRYPT_TRY_VOID(
@@ -151,6 +169,7 @@ std::vector<float> StepProbe::values_of(const ProbeAdapter& probe) const {
     for (float& value : part->values())
       value = static_cast<float>((2 * random.uniform() - 1) * probe.head);
   }
+  if (config_->trains_output()) fill_output_adapter(probe.head, random, adapter);
   return federation::gather_values(adapter, federation::trainable_of(config_->adapter.mode),
                                    model_.config);
 }

@@ -28,11 +28,13 @@ void cut_rows(federation::TokenSequence& note) {
 
 /// Returns the beginnings of the first notes of some patients. Their lengths differ, so that every
 /// token changes its place when one of them is left out.
-std::vector<federation::DataUnit> probe_units(const std::vector<federation::DataUnit>& all) {
+std::vector<federation::DataUnit> probe_units(const std::vector<federation::DataUnit>& all,
+                                              bool has_head) {
   const std::size_t count = std::min(most_probe_units, all.size());
   std::vector<federation::DataUnit> units;
   for (std::size_t i = 0; i < count; ++i) {
     federation::TokenSequence note = all[i * all.size() / count].sequences.front();
+    if (!has_head) note.rows.clear();  // Those of an output adapter follow from the learned tokens.
     note.tokens.resize(std::min(note.size(), probe_tokens - 1 - i));
     note.learned.assign(note.size(), note.rows.empty());
     note.learned.front() = false;
@@ -81,7 +83,7 @@ Result<std::vector<ProbeAdapter>> adapters_of_phase(StepProbe& probe, const Prob
                                                     const ProbeAdapter& honest) {
   const std::uint64_t step = honest.step;
   std::vector<ProbeAdapter> adapters{honest};
-  if (probe.config().has_head()) {
+  if (probe.config().uses_features()) {
     for (const double head : {huge_size, double{federation::max_adapter_value}})
       adapters.push_back({.size = honest.size, .head = head, .step = step});
   }
@@ -106,7 +108,7 @@ Result<Distances> largest_distances(StepProbe& probe, const ProbeUnits& units) {
 
 Result<privacy::audit::CheckResult> check_step_sensitivity(StepProbe& probe) {
   const std::string name = "step sensitivity";
-  const ProbeUnits units = probe_units(probe.units());
+  const ProbeUnits units = probe_units(probe.units(), probe.config().has_head());
   if (units.size() < 2) {
     return Error{Errc::out_of_range, "the sensitivity of a step needs at least two patients"};
   }
@@ -120,7 +122,8 @@ Result<privacy::audit::CheckResult> check_step_sensitivity(StepProbe& probe) {
       fmt::format("one patient moves a step by at most {:.6f} clip norms, {:.1g} of it through the "
                   "others; {} adapters{}, the last overflowing for {} of {} patients",
                   found->moved, found->by_others, found->adapters,
-                  std::array{"", "", " in both phases", " in all phases"}.at(probe.phases().size()),
+                  std::array{"", "", " in both phases", " in all phases"}.at(
+                      std::min<std::size_t>(probe.phases().size(), 3)),
                   found->overflowed, units.size())};
 }
 

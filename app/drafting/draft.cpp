@@ -82,6 +82,12 @@ Result<Draft> draft_of(const DraftOptions& options, const std::vector<NotesSourc
   return Draft{std::move(text), std::move(document), std::move(config)};
 }
 
+/// Each note then crosses a blind server once, whatever the layers.
+bool trains_output_adapter(const Redraft& redraft) {
+  const Result<Draft> draft = redraft();
+  return draft && draft->config.trains_output();
+}
+
 /// Leaves out a task that only the notes have suggested, if the other settings do not allow it.
 Result<Draft> first_draft(DraftOptions& options, const Inheritance& inherited,
                           const Redraft& redraft, NotesSurvey& survey) {
@@ -146,10 +152,11 @@ Result<Draft> draft_config(const DraftOptions& given, const Dialogue& user, Note
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(options, user));
   HIPPOCRYPT_TRY_VOID(settle_examples(
       options, options.is_study ? std::vector<NotesSource>{} : sources, is_interview, user));
-  const bool sends_once = plans_for_server(options) && send_notes_once(options, user);
+  const Redraft redraft = [&] { return draft_of(options, sources, names); };
+  const bool sends_once = plans_for_server(options) && !trains_output_adapter(redraft) &&
+                          send_notes_once(options, user);
   if (options.is_study) add_study_defaults(options);
 
-  const Redraft redraft = [&] { return draft_of(options, sources, names); };
   HIPPOCRYPT_TRY(Draft draft, first_draft(options, inherited, redraft, survey));
   HIPPOCRYPT_TRY(
       draft, settle_partition(options, derives_patients, std::move(draft), redraft, user, survey));

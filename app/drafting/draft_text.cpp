@@ -9,6 +9,7 @@
 #include "app/settings/document.hpp"
 #include "app/settings/factor_setting.hpp"
 #include "app/settings/model_scales.hpp"
+#include "app/settings/output_recipe.hpp"
 #include "app/settings/recipe.hpp"
 #include "base/file.hpp"
 #include "base/text.hpp"
@@ -175,7 +176,7 @@ std::string weight_scale_line(const DraftOptions& options) {
 std::uint32_t recipe_for(const DraftOptions& options) {
   if (model::is_encoder(options.model))
     return options.task.labels.empty() ? 3 : name_feature_recipe;
-  if (type_of(options.task).has_free_answers) return generation_recipe;
+  if (type_of(options.task).has_free_answers) return output_adapter_recipe;
   return has_answer_rules(options.task) ? answer_recipe : 3;
 }
 

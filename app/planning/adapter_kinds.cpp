@@ -36,7 +36,7 @@ std::uint64_t steps_of_kind(const RunPlan& plan, bool is_activated) {
 }  // namespace
 
 bool has_both_kinds(const federation::FederationConfig& config) {
-  return !config.has_head() && type_of(config.task).has_answers && !config.dp_forward &&
+  return !config.uses_features() && type_of(config.task).has_answers && !config.dp_forward &&
          config.training.loss == federation::LossTokens::completion &&
          config.adapter.start.empty() && !config.evaluation.only &&
          !config.encryption.engine.is_external();

@@ -9,6 +9,7 @@
 #include <ctime>
 #include <limits>
 #include <memory>
+#include <numeric>
 #include <vector>
 
 #include "actors/in_process_model.hpp"
@@ -105,7 +106,8 @@ class Bench {
     fixed_units_ = SIZE_MAX;
     plan.data.heldout.clear();
     config.encryption.eval_tiles = 0;
-    config.head.tokens = federation::stored_tokens(plan.data.train);
+    (config.has_head() ? config.head.tokens : config.training.max_hospital_tokens) =
+        federation::stored_tokens(plan.data.train);
     config.evaluation.only = false;
     return open_site(std::move(config), std::move(plan));
   }
@@ -122,7 +124,7 @@ class Bench {
     HIPPOCRYPT_TRY_VOID(hospital->prepare_scale(*oracle_));
     const auto tokens = static_cast<double>(
         is_padded ? sent_feature_tokens(hospital->config(), local_.model->config)
-                  : hospital->config().head.tokens);
+                  : hospital->config().token_bound());
     const Stopwatch features;
     HIPPOCRYPT_TRY_VOID(hospital->prepare_states(*oracle_, {}));
     out_.token_seconds = features.seconds() / tokens;
@@ -132,18 +134,28 @@ class Bench {
     return options_.config.trains_lora() ? Status{} : measure_idle(options_.config);
   }
 
+  /// Gives an output adapter as many tokens as it can have, and returns its first step on the rows.
+  static std::uint64_t fill_output_slots(federation::LocalSite& hospital, std::span<float> values) {
+    const model::OutputLayout layout = hospital.model().adapter.config().output();
+    const std::span<float> slots = layout.slots_in(values.last(layout.size()));
+    std::iota(slots.begin(), slots.end(), 1.0F);
+    return hospital.model().phases.selection_steps;
+  }
+
   /// Only the work on the units grows with the batch. The first step also fills the caches.
   Status time_head_step(federation::LocalSite& hospital) {
     std::vector<float> values = hospital.start_values();
-    HIPPOCRYPT_TRY_VOID(take_step(hospital, 0, values));
+    const std::uint64_t timed =
+        hospital.config().trains_output() ? fill_output_slots(hospital, values) : 0;
+    HIPPOCRYPT_TRY_VOID(take_step(hospital, timed, values));
     const std::atomic<bool> never{false};
     double work = 0;
     const Stopwatch step;
     HIPPOCRYPT_TRY_VOID(hospital.trainer().take_steps(
-        {1, 0, 1}, values, never, [&work](const auto& report) { work = report.work.count(); }));
+        {1, timed, 1}, values, never, [&work](const auto& report) { work = report.work.count(); }));
     const double batch = options_.plan.params.sampling_rate *
                          static_cast<double>(federation::stored_tokens(options_.plan.data.train));
-    const double share = static_cast<double>(hospital.config().head.tokens) / batch;
+    const double share = static_cast<double>(hospital.config().token_bound()) / batch;
     out_.step_seconds = out_.head_seconds = step.seconds() - work + work / share;
     out_.step_processor_seconds = out_.head_processor_seconds =
         out_.head_seconds * step.processor() / step.seconds();

@@ -46,7 +46,7 @@ DiskForecast forecast_disk(const federation::FederationConfig& config,
   DiskForecast out{.model = model_disk_bytes(config, shape),
                    .hints = stored.hint_bytes,
                    .run = adapter_copies * stored.trained_values * sizeof(float)};
-  if (config.has_head()) {
+  if (config.uses_features()) {
     out.states = federation::feature_file_bytes(stored.feature_rows, shape);
     return out;
   }

@@ -25,7 +25,7 @@ double epochs_of(const FederationConfig& config) {
 /// Scales the time of the planned steps. A blind server computes a step's whole token capacity.
 std::optional<double> effort_seconds(const RunPlan& plan, const FederationConfig& other) {
   if (!plan.calibration) return std::nullopt;
-  if (plan.config.has_head())
+  if (plan.config.uses_features())
     return plan.seconds_beside_rounds() + phase_seconds(plan, other).sum();
   const auto work = [&plan](const FederationConfig& config) {
     if (!plan.config.encryption.uses_server()) return epochs_of(config);

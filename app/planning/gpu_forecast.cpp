@@ -22,7 +22,7 @@ struct GpuForecast {
 std::optional<GpuForecast> forecast_gpu(const RunPlan& plan) {
   double steps = 0;
   for (const auto& hospital : plan.hospitals) steps += static_cast<double>(hospital.budget.steps);
-  if (steps == 0 || plan.config.has_head() || plan.config.encryption.engine.is_external())
+  if (steps == 0 || plan.config.uses_features() || plan.config.encryption.engine.is_external())
     return std::nullopt;
   const StepWork& work = plan.work;
   const auto values = static_cast<double>(plan.values);

@@ -13,6 +13,10 @@ namespace {
 /// Where no LoRA step was timed, one is assumed to cost so many forward passes.
 constexpr double forward_passes_of_step = 3;
 
+bool computes_features(const federation::FederationConfig& config) {
+  return config.trains_output() || head_traits(config.task).encoder_share > 0;
+}
+
 double lora_step_tokens(const RunPlan& plan, const federation::FederationConfig& config) {
   if (plan.config.encryption.uses_server()) return static_cast<double>(step_tokens(config));
   return plan.work.tokens * config.privacy.sampling_rate / plan.config.privacy.sampling_rate;
@@ -23,7 +27,7 @@ double lora_step_tokens(const RunPlan& plan, const federation::FederationConfig&
 PhaseSeconds phase_seconds(const RunPlan& plan, const federation::FederationConfig& config) {
   const Calibration& timed = plan.calibration.value();
   const federation::FederationConfig& own = plan.config;
-  const double depth = static_cast<double>(config.head.layer) / own.head.layer;
+  const double depth = own.has_head() ? static_cast<double>(config.head.layer) / own.head.layer : 1;
   const double forward = plan.seconds_for_all(timed.token_seconds, timed.token_processor_seconds);
   const double head = plan.seconds_for_all(timed.head_seconds, timed.head_processor_seconds) *
                       config.privacy.sampling_rate / own.privacy.sampling_rate;
@@ -39,7 +43,7 @@ PhaseSeconds phase_seconds(const RunPlan& plan, const federation::FederationConf
 void count_features(const federation::FederationConfig& config,
                     const federation::HospitalData& data, std::size_t hospitals,
                     FeatureWork& work) {
-  if (config.head.rounds == 0 || head_traits(config.task).encoder_share == 0) return;
+  if (config.head.rounds == 0 || !computes_features(config)) return;
   double tokens = 0, rows = 0;
   const auto add = [&](const std::vector<task::TokenSequence>& windows, double share) {
     for (const task::TokenSequence& window : windows) {
@@ -56,7 +60,7 @@ void count_features(const federation::FederationConfig& config,
 
 std::string head_plan_text(const RunPlan& plan) {
   const federation::FederationConfig& config = plan.config;
-  if (!config.has_head()) return {};
+  if (!config.uses_features()) return {};
   const auto size = [](std::uint64_t bytes) { return bytes_text(static_cast<double>(bytes)); };
   const PhaseSeconds seconds = plan.calibration ? phase_seconds(plan, config) : PhaseSeconds{};
   TextTable table{{{"phase"},
@@ -68,12 +72,14 @@ std::string head_plan_text(const RunPlan& plan) {
     table.add_row({phase, work, bytes > 0 ? size(bytes) : "none",
                    plan.calibration ? duration_text(time) : "-"});
   };
-  const bool has_features = head_traits(config.task).encoder_share > 0;
+  const bool has_features = computes_features(config);
   if (has_features)
-    add(fmt::format("features of layer {}", config.head.layer),
+    add(config.has_head() ? fmt::format("features of layer {}", config.head.layer)
+                          : "hidden states",
         fmt::format("{:.0f} tokens, once", plan.features.tokens), plan.server.preparation.both(),
         seconds.features);
-  add("head", fmt::format("{} steps", config.head_steps()), 0, seconds.head);
+  add(config.has_head() ? "head" : "output adapter", fmt::format("{} steps", config.head_steps()),
+      0, seconds.head);
   if (config.trains_lora())
     add("LoRA", fmt::format("{} steps", config.lora_steps()),
         plan.server.step.both() * config.lora_steps(), seconds.lora);
@@ -86,7 +92,7 @@ std::string head_plan_text(const RunPlan& plan) {
 
 nlohmann::ordered_json head_plan_json(const RunPlan& plan) {
   const federation::FederationConfig& config = plan.config;
-  if (!config.has_head()) return nullptr;
+  if (!config.uses_features()) return nullptr;
   nlohmann::ordered_json seconds;
   if (plan.calibration) {
     const PhaseSeconds phases = phase_seconds(plan, config);

@@ -43,7 +43,7 @@ std::string remedies(const FederationConfig& config) {
     text += fmt::format(" With {1} noise, about {0:.0f} hospitals of this size are enough.",
                         hospitals, to_string(config.privacy.noise));
   }
-  if (!config.has_head() && config.training.effort != federation::Effort::thorough) {
+  if (!config.uses_features() && config.training.effort != federation::Effort::thorough) {
     text += "\n- More training.effort lowers the noise, and takes longer.";
   }
   text += noise_limits(config).remedy;

@@ -79,13 +79,13 @@ double RunPlan::seconds_beside_rounds() const {
   const double evaluation =
       seconds_for_all(calibration->evaluation_seconds, calibration->evaluation_processor_seconds);
   return calibration->set_up_seconds + calibration->site_seconds * std::max(1.0, sites / cores) +
-         ((config.has_head() ? 1 : 2) + computed_evaluations()) * evaluation;
+         ((config.uses_features() ? 1 : 2) + computed_evaluations()) * evaluation;
 }
 
 double RunPlan::run_seconds() const {
   std::uint32_t rounds = 0;
   for (const auto& hospital : hospitals) rounds = std::max(rounds, hospital.budget.rounds);
-  if (config.has_head()) {
+  if (config.uses_features()) {
     federation::FederationConfig allowed = config;
     allowed.run.rounds = rounds;
     allowed.head.rounds = std::min(rounds, config.head.rounds);

@@ -67,7 +67,7 @@ Result<SiteForecast> forecast_hospital(const SiteFile& site, const FederationCon
   out.memory_bytes = memory.hospital_process();
   // The model is there already, and the run itself checks the space for its hidden states.
   out.disk_bytes = journal_bytes + kept_adapters * values * value_bytes + server.kept_hint_bytes;
-  if (config.has_head()) out.disk_bytes += federation::feature_file_bytes(feature_rows, shape);
+  if (config.uses_features()) out.disk_bytes += federation::feature_file_bytes(feature_rows, shape);
   out.aggregator = needs(federation::on_link(aggregator.round, aggregator.round_frames), 1, config);
   const auto products = federation::products_on_link(server, config.run.steps_per_round);
   for (const auto& each : site.hospital.servers) {

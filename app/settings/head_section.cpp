@@ -4,6 +4,7 @@
 
 #include "app/settings/head_recipe.hpp"
 #include "app/settings/name_recipe.hpp"
+#include "app/settings/output_recipe.hpp"
 #include "app/settings/sections.hpp"
 #include "model/files/open_weights.hpp"
 #include "task/config/head_outputs.hpp"
@@ -17,9 +18,12 @@ Result<federation::HeadConfig> read_head(const Document& document,
   HIPPOCRYPT_TRY_VOID(read_section(document, "head", settings_of(head)));
   const auto shape = model::open_config(config.model.path.string());
   if (!shape) return document.problem("model.path", shape.error().detail);
+  if (!(*shape)->is_encoder() && head.layer == 0 && head.tokens == 0) return head;
+  if ((*shape)->is_encoder() && head.output_tokens > 0)
+    return document.problem("head.output_tokens", "needs a decoder as model.path; leave it out");
   if (!(*shape)->is_encoder() || !task::takes_head(config.task)) {
     return document.problem_at_first(
-        {"head.layer", "head.rounds", "head.learning_rate", "head"},
+        {"head.layer", "head.tokens", "head.rounds", "head.learning_rate", "head"},
         "a head needs an encoder as model.path, and extraction or classification as task.type; "
         "change these, or leave [head] out");
   }
@@ -31,12 +35,14 @@ Result<federation::HeadConfig> read_head(const Document& document,
 
 Status check_head(const Document& document, const federation::FederationConfig& config) {
   HIPPOCRYPT_TRY_VOID(check_name_features(document, config));
-  if (!config.has_head()) return {};
+  if (!config.has_head()) HIPPOCRYPT_TRY_VOID(check_output_adapter(document, config));
+  if (!config.uses_features()) return {};
   if (config.head.rounds > config.run.rounds) {
     return document.problem(
         "head.rounds", fmt::format("is more than run.rounds ({}), which includes them; lower it",
                                    config.run.rounds));
   }
+  if (!config.has_head()) return {};
   if (config.adapter.last_blocks() > config.head.layer) {
     return document.problem(
         "adapter.blocks",

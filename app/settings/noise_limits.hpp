@@ -43,6 +43,7 @@ inline NoiseLimits noise_limits(const federation::FederationConfig& config) {
   if (config.has_head())
     return {1, 6.5, "four English corpora",
             config.task.labels.empty() ? MeasuredTask{} : measured_labels};
+  if (config.trains_output()) return {1, 3, "three corpora with short answers"};
   if (config.task.writes_answers() && config.task.has_examples() && trains_on_kept_states(config))
     return {2, 20, "one corpus with answers of one sentence"};
   return {1.5, 9, "how a decoder learned to extract facts from one corpus"};

@@ -10,6 +10,7 @@
 #include "app/settings/head_recipe.hpp"
 #include "app/settings/model_scales.hpp"
 #include "app/settings/open_settings.hpp"
+#include "app/settings/output_recipe.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/lora/lora_config.hpp"
 #include "task/config/head_outputs.hpp"
@@ -119,6 +120,7 @@ class DecoderRecipe : OpenSettings {
 
   /// If the file has longer rounds, there are fewer of them.
   void take_steps(std::uint32_t per_round, const char* reason) {
+    if (config_.trains_output()) return;  // The file has given the rounds of both.
     federation::RunConfig& run = config_.run;
     set("run.steps_per_round", run.steps_per_round, per_round, reason);
     const std::uint32_t steps = effort_.rounds * per_round;
@@ -299,8 +301,9 @@ Status apply_recipe(const Document& document, FederationConfig& config) {
   settle_frozen_factor(document, config);
   if (has_head) {
     apply_head_recipe(document, *shape, config);
-  } else if (version > 0) {
-    DecoderRecipe{document, config}.apply();
+  } else {
+    apply_output_recipe(document, config);
+    if (version > 0 && config.trains_lora()) DecoderRecipe{document, config}.apply();
   }
   if (version < 2 || !config.trains_lora()) config.model.matrix_scales.clear();
   if (version > 0 && config.trains_lora()) LoraRecipe{document, config}.apply();
@@ -326,7 +329,9 @@ void fit_learning_rate(FederationConfig& config, std::size_t hospitals) {
       row.value = fmt::format("{}", rate);
       row.reason = reason + further_reasons;
     };
-    if (row.key == "head.learning_rate") {
+    if (row.key == "head.learning_rate" && config.trains_output()) {
+      fit(config.head.learning_rate, output_step_size(config, hospitals), " and the steps");
+    } else if (row.key == "head.learning_rate") {
       fit(config.head.learning_rate, head_step_size(config, hospitals), ", the steps and the task");
     }
     const bool is_fixed = config.has_head() && !federation::is_private(config.privacy);

@@ -103,8 +103,9 @@ Reference::Reference() {
        federation::settings_of(config_.task)},
       {"head", false,
        "An encoder answers extraction and classification with a linear head "
-       "([recipe.md](explanation/recipe.md)). `[adapter]` and\nthe optimizer of `[training]` then "
-       "apply to the rounds after `head.rounds`.",
+       "([recipe.md](explanation/recipe.md)), and a decoder\ncan have an output adapter. "
+       "`[adapter]` and the optimizer of `[training]` then apply to the rounds after "
+       "`head.rounds`.",
        settings_of(config_.head)},
       {"adapter", false, "", settings_of(config_.adapter)},
       {"training", false, "", settings_of(config_.training)},

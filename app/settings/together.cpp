@@ -38,7 +38,7 @@ Status check_tiles(const Document& document, std::uint64_t tile_tokens,
 
 Status check_warmup(const Document& document, const federation::FederationConfig& config) {
   if (config.training.warmup_steps <= config.lora_steps()) return {};
-  if (config.has_head()) {
+  if (config.uses_features()) {
     return document.problem(
         "training.warmup_steps",
         fmt::format("is more than the {} steps that follow head.rounds; lower it",

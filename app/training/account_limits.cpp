@@ -7,6 +7,7 @@
 
 #include "app/common/quantities.hpp"
 #include "federation/common/ledger_place.hpp"
+#include "federation/common/output_rounds.hpp"
 #include "federation/common/run_record.hpp"
 #include "privacy/ledger/cohort_rows.hpp"
 #include "privacy/registry/cohort_members.hpp"
@@ -94,7 +95,9 @@ std::vector<std::string> cohorts_to_name(const federation::FederationConfig& con
 bool reaches_learning(const federation::FederationConfig& config,
                       const federation::BudgetForecast& forecast) {
   if (config.evaluation.only) return forecast.evaluations > 0 || forecast.covers_evaluations();
-  return forecast.covers_run() || forecast.last_round > 2 * config.head.selection_rounds;
+  const std::uint32_t selection =
+      config.head.selection_rounds + federation::OutputRounds::of(config).before_rows();
+  return forecast.covers_run() || forecast.last_round > 2 * selection;
 }
 
 Error hopeless_run(const federation::FederationConfig& config, std::size_t hospital,

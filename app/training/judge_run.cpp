@@ -46,8 +46,9 @@ std::string heldout_count(std::uint64_t count, bool are_windows) {
 task::Judgement judge_loss(const FinishedRun& run, const Verdict& loss, const task::ScoreGain& gain,
                            const std::string& basis) {
   task::TrainingGains gains{.task_measure = count_layout(run.config.task).kind};
-  // Clipped gradients make a head overconfident, so its loss can rise while its answers improve.
-  const bool misleads = run.config.has_head() && gain.is_worse();
+  // Clipped gradients make a head or an output adapter overconfident, so its loss can rise while
+  // its answers improve.
+  const bool misleads = run.config.uses_features() && gain.is_worse();
   if (!misleads && !began_with_new_head(run) && !run.start.is_lost) gains.over_start = gain;
   const char* verb = gain.is_better() ? "fell" : "rose";
   return {outcome_of(gains), fmt::format("the {} {} from {:.4f} ({}) to {:.4f} on {}{}",

@@ -111,7 +111,7 @@ class SoloRun {
 
   /// This can take minutes, so a new run that ends here says how it ended.
   Status prepare() {
-    if (config_.has_head() && !options_.resume) {
+    if (config_.uses_features() && !options_.resume) {
       // A checkpoint lets the run resume with the features that it has computed so far.
       state_.values = site_.start_values();
       state_.loss_before = events::unknown;
@@ -119,7 +119,7 @@ class SoloRun {
       HIPPOCRYPT_TRY_VOID(keep());
     }
     Status prepared = hospital_.prepare({note_, [this] { return options_.stop->load(); }});
-    if (!prepared && config_.has_head() && prepared.error().code == Errc::cancelled)
+    if (!prepared && config_.uses_features() && prepared.error().code == Errc::cancelled)
       return explained(prepared.error());
     if (prepared || options_.resume) return prepared;
     record_.status = federation::RunStatus::failed;

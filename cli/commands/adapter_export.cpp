@@ -21,17 +21,19 @@ struct ExportFlags {
 Status export_and_print(const ExportFlags& flags) {
   HIPPOCRYPT_TRY(const auto dtype, parse_dtype(flags.dtype));
   HIPPOCRYPT_TRY(const auto exported, export_adapter(flags.source, flags.to, dtype));
-  const auto& [paths, architecture, rank, alpha, tensors, head_layer] = exported;
+  const auto& [paths, architecture, rank, alpha, tensors, head_layer, output_tokens] = exported;
   std::string content =
       head_layer > 0 ? fmt::format("head on layer {}", head_layer) : "adapter for " + architecture;
   if (tensors > 0)
     content += fmt::format(", rank {}, alpha {:g}, {} tensors", rank, alpha, tensors);
+  if (output_tokens > 0) content += fmt::format(", output rows for {} tokens", output_tokens);
   print_either(flags.json,
                {{"paths", paths},
                 {"architecture", architecture},
                 {"rank", rank},
                 {"alpha", alpha},
-                {"tensors", tensors}},
+                {"tensors", tensors},
+                {"output_tokens", output_tokens}},
                fmt::format("{}: {}\n", fmt::join(paths, ", "), content));
   return {};
 }

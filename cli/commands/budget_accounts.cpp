@@ -84,8 +84,11 @@ std::string account_round_table(const std::vector<AccountHistory>& accounts) {
       for (const privacy::BudgetReportRow& row : cohort.report.rows) {
         auto second = cohort.report.collusion;
         if (second) second->epsilon = row.collusion_epsilon;
+        std::string round = std::to_string(row.round);
+        if (row.mechanism != privacy::Mechanism::poisson_sampled_gaussian)
+          round = fmt::format("({}) {}", row.phase(), round);
         table.add_row(
-            {cohort.report.cohort, account.hospital, row.run, std::to_string(row.round),
+            {cohort.report.cohort, account.hospital, row.run, round,
              privacy::spent_cell({row.epsilon, second}),
              limit_cell(row.limit, row.limit_delta, cohort.report.delta),
              row.limit_delta == cohort.report.delta ? left_cell(row.limit, row.epsilon) : "-"});

@@ -41,14 +41,16 @@ Status merge(const MergeFlags& flags) {
   HIPPOCRYPT_TRY(app::MergeTarget to, merge_target_of(flags));
   to.is_stopped = [&stop = install_interrupt_handler()] { return stop.load(); };
   HIPPOCRYPT_TRY(const auto merged, merge_adapter(flags.source, to));
-  const auto& [rank, blocks, matrices, text_files, head_layer, gguf] = merged;
+  const auto& [rank, blocks, matrices, text_files, head_layer, gguf, output_tokens] = merged;
   std::string dtype = flags.dtype;
   if (dtype.empty()) dtype = to.is_gguf_file() ? "f16" : "f32";
   const std::string copy =
       gguf.empty() || to.is_gguf_file() ? "" : gguf + ": the same model for llama.cpp and Ollama\n";
   std::vector<std::string> changes;
   if (head_layer > 0) changes.push_back(fmt::format("head on layer {}", head_layer));
-  if (head_layer == 0 || matrices > 0)
+  if (output_tokens > 0)
+    changes.push_back(fmt::format("output rows added for {} tokens", output_tokens));
+  if (changes.empty() || matrices > 0)
     changes.push_back(
         fmt::format("rank {} added to {} matrices of {} layers", rank, matrices, blocks));
   print_either(flags.json,
@@ -57,6 +59,7 @@ Status merge(const MergeFlags& flags) {
                 {"gguf", gguf},
                 {"blocks", blocks},
                 {"matrices", blocks * matrices},
+                {"output_tokens", output_tokens},
                 {"text_files", text_files}},
                fmt::format("{}: {}, weights as {}; {}\n", flags.out, fmt::join(changes, ", "),
                            dtype, fmt::join(text_files, ", ")) +

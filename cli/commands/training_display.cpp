@@ -13,7 +13,8 @@ LoraPhase LoraPhase::of(const federation::FederationConfig& config) {
   if (config.head.rounds == 0 || !config.trains_lora()) return {};
   // The backward pass of a layer with its gradients takes 1.7 times as long as the forward pass.
   const auto last = static_cast<double>(config.adapter.last_blocks());
-  const double adapted = last == 0 ? 1 : std::min(1.0, last / config.head.layer);
+  const double adapted =
+      last == 0 || !config.has_head() ? 1 : std::min(1.0, last / config.head.layer);
   return {config.head.rounds + 1, static_cast<double>(config.lora_steps()),
           config.privacy.sampling_rate,
           config.privacy.expected_lot * config.training.patient_step_tokens(), 1 + 1.7 * adapted};

@@ -50,6 +50,42 @@ model::LoraTarget encoder_counterpart(const model::ModelConfig& encoder, model::
   return static_cast<model::LoraTarget>(indices.at(static_cast<std::size_t>(target)));
 }
 
+/// Gives `literal` the output adapter that the run trains, or else that of its start, if any.
+Status add_output_adapter(const FederationConfig& config, const model::ModelConfig& model_config,
+                          model::LoraLiteral& literal) {
+  if (!config.adapter.start.empty()) {
+    HIPPOCRYPT_TRY(const auto start, model::load_lora_adapter(config.adapter.start, model_config));
+    literal.output_slots = start.config().output().slots;
+  }
+  if (!config.trains_output()) return {};
+  literal.output_slots = std::max<std::size_t>(literal.output_slots, config.head.output_tokens);
+  literal.trains_output = true;
+  literal.has_selector = config.adapter.sentence_selector;
+  return {};
+}
+
+/// Returns `loaded` in the shape `wanted`, which differs only by more room for an output adapter or
+/// by a sentence selector. Errors: mismatch (it has less room).
+Result<model::LoraAdapter> with_output_of(const model::LoraAdapter& loaded,
+                                          const model::LoraConfig& wanted,
+                                          const model::ModelConfig& model_config) {
+  const model::OutputRows output = output_rows_of(&loaded);
+  if (output.tokens.size() > wanted.output().slots) {
+    return Error{Errc::mismatch,
+                 "the adapter changes the logits of more tokens than this run can keep; keep its "
+                 "run's head.output_tokens, or begin a new run from it with adapter.start"};
+  }
+  model::LoraAdapter adapter{model_config, wanted};
+  for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
+    for (std::size_t i = 0; i < adapter.shapes().size(); ++i)
+      adapter.at(block, i) = loaded.at(block, i);
+  }
+  std::ranges::copy(loaded.head().values(), adapter.head().data());
+  wanted.output().initialize(adapter.output().values());
+  wanted.output().write(output, adapter.output().values());
+  return adapter;
+}
+
 /// A run that trains only a head carries the LoRA of its start, if any, unchanged.
 Result<model::LoraLiteral> configured_lora(const FederationConfig& config,
                                            const model::ModelConfig& model_config) {
@@ -128,6 +164,7 @@ Result<model::LoraAdapter> make_initial_adapter(const FederationConfig& config,
   }
   HIPPOCRYPT_TRY(model::LoraLiteral literal, configured_lora(config, model_config));
   if (config.has_head()) literal.head = head_shape_of(config.task, config.head.layer);
+  if (!config.has_head()) HIPPOCRYPT_TRY_VOID(add_output_adapter(config, model_config, literal));
   HIPPOCRYPT_TRY(const auto lora, model::LoraConfig::create(literal, model_config));
   if (config.adapter.mode == AdapterMode::fed_sb) {
     HIPPOCRYPT_TRY_VOID(check_basis(lora, model_config));
@@ -142,6 +179,17 @@ Result<model::LoraAdapter> make_initial_adapter(const FederationConfig& config,
   if (!config.adapter.frozen_factor->empty())
     HIPPOCRYPT_TRY_VOID(load_frozen_factor(*config.adapter.frozen_factor, adapter));
   return adapter;
+}
+
+Result<model::LoraAdapter> with_output_of_run(model::LoraAdapter loaded,
+                                              const FederationConfig& config,
+                                              const model::ModelConfig& model_config) {
+  if (!config.trains_output()) return loaded;
+  model::LoraLiteral literal = loaded.config().literal();
+  literal.output_slots = std::max<std::size_t>(literal.output_slots, config.head.output_tokens);
+  literal.trains_output = true;
+  HIPPOCRYPT_TRY(const auto wanted, model::LoraConfig::create(std::move(literal), model_config));
+  return with_output_of(loaded, wanted, model_config);
 }
 
 std::vector<float> gather_values(const model::LoraAdapter& adapter, model::Trainable trainable,
@@ -175,6 +223,10 @@ Result<std::vector<float>> values_of_file(const model::LoraAdapter& loaded,
     return Error{Errc::mismatch,
                  "the adapter has a sentence selector, which this run would lose; set "
                  "adapter.sentence_selector = true"};
+  }
+  if (loaded.config().has_output() || start.config().has_output()) {
+    HIPPOCRYPT_TRY(const auto fitted, with_output_of(loaded, start.config(), model_config));
+    return gather_values(fitted, trainable_of(mode), model_config);
   }
   if (mode != AdapterMode::fed_sb) {
     std::vector<float> values = gather_values(loaded, trainable_of(mode), model_config);

@@ -31,6 +31,12 @@ Result<std::vector<model::LoraTarget>> adapter_targets(const AdapterConfig& conf
 Result<model::LoraAdapter> make_initial_adapter(const FederationConfig& config,
                                                 const model::ModelConfig& model_config);
 
+/// Gives a run's first adapter, which was loaded from a file, the room that the run's output
+/// adapter has while it is trained. Errors: those of LoraConfig::create.
+Result<model::LoraAdapter> with_output_of_run(model::LoraAdapter loaded,
+                                              const FederationConfig& config,
+                                              const model::ModelConfig& model_config);
+
 /// The trained values in flat order.
 std::vector<float> gather_values(const model::LoraAdapter& adapter, model::Trainable trainable,
                                  const model::ModelConfig& model_config);

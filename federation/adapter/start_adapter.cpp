@@ -77,6 +77,7 @@ std::string start_hash_of(const model::LoraAdapter& start) {
   }
   if (start.head().size() > 0) hash.add_field(raw_bytes(start.head().values()));
   if (start.names().size() > 0) hash.add_field(raw_bytes(start.names().values()));
+  if (start.output().size() > 0) hash.add_field(raw_bytes(start.output().values()));
   return to_hex(hash.finish());
 }
 
@@ -98,6 +99,7 @@ Status begin_with_start(const FederationConfig& run, const model::ModelConfig& m
   model::take_over_update(start, adapter);
   take_over_head(start, adapter);
   if (own.has_selector() && wanted.has_selector()) adapter.head() = start.head();
+  wanted.output().write(output_rows_of(&start), adapter.output().values());
   return take_over_names(run, config.start, start, adapter);
 }
 

@@ -24,7 +24,7 @@ namespace hippocrypt::federation {
 namespace {
 
 bool reads_features_only(LocalSite& site) {
-  return site.model().features && !site.config().trains_lora();
+  return site.model().has_features() && !site.config().trains_lora();
 }
 
 struct Opened {
@@ -182,7 +182,7 @@ Status Hospital::prepare(const Watcher& watcher) {
   site_->random().seek("constant time", 0, 0, 0);
   LocalModel& local = site_->model();
   const std::size_t heldout = eval_capacity(site_->config().encryption);
-  const Seconds stored = local.features ? time_stored_batch(local, heldout) : Seconds{};
+  const Seconds stored = local.has_features() ? time_stored_batch(local, heldout) : Seconds{};
   HIPPOCRYPT_TRY(const Seconds full_batch, reads_features_only(*site_)
                                                ? Result<Seconds>{stored}
                                                : time_full_batch(local, watcher));
@@ -191,11 +191,11 @@ Status Hospital::prepare(const Watcher& watcher) {
                           !reads_features_only(*site_);
   site_->trainer().use_constant_time({full_batch * (may_repeat ? 3 : 1), *interrupt_},
                                      {stored, *interrupt_});
-  watcher.note(
-      Notice::info("constant_time",
-                   fmt::format("with privacy.constant_time every step{} takes {:.3g} s",
-                               local.features && site_->config().trains_lora() ? " of LoRA" : "",
-                               step_time().count())));
+  watcher.note(Notice::info(
+      "constant_time",
+      fmt::format("with privacy.constant_time every step{} takes {:.3g} s",
+                  local.has_features() && site_->config().trains_lora() ? " of LoRA" : "",
+                  step_time().count())));
   return {};
 }
 

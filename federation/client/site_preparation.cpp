@@ -128,18 +128,21 @@ std::filesystem::path LocalSite::features_folder() const {
 
 Status LocalSite::prepare_features(HospitalOracle& oracle, const model::LoraAdapter& first,
                                    const Watcher& watcher) {
-  if (!config().has_head() || config().head.rounds == 0 || config().evaluation.only) return {};
+  if (config().head.rounds == 0 || config().evaluation.only) return {};
   if (model_->has_features_for(first)) return {};
-  HIPPOCRYPT_TRY(
-      model_->features,
-      FeatureStore::open({config(), model_config_, *weights_, oracle, first, trainer_->units(),
-                          heldout_, public_text_, features_folder(), options_.threads, synthetic_},
-                         watcher));
+  FeatureSource source{
+      config(), model_config_, *weights_,         oracle,           first,     trainer_->units(),
+      heldout_, public_text_,  features_folder(), options_.threads, synthetic_};
+  if (config().trains_output()) {
+    HIPPOCRYPT_TRY(model_->answers, AnswerFeatures::open(std::move(source), watcher));
+  } else {
+    HIPPOCRYPT_TRY(model_->features, FeatureStore::open(std::move(source), watcher));
+  }
   return {};
 }
 
 void LocalSite::delete_cached_inputs() {
-  if (config().has_head() && !features_folder().empty()) remove_features(features_folder());
+  if (config().uses_features() && !features_folder().empty()) remove_features(features_folder());
   std::error_code ignored;  // A file that stays is encrypted, and only takes space.
   if (config().training.reuse_hidden_states) return;
   if (states_) std::filesystem::remove(states_file_, ignored);
@@ -147,7 +150,7 @@ void LocalSite::delete_cached_inputs() {
 }
 
 Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher) {
-  if (config().has_head()) {
+  if (config().uses_features()) {
     HIPPOCRYPT_TRY(const auto first, first_values());
     return prepare_features(oracle, trainer_->adapter_of(first), watcher);
   }

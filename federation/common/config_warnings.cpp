@@ -55,8 +55,10 @@ std::vector<Notice> setting_warnings(const FederationConfig& config) {
         "HIPPOCRYPT_HOME to an empty folder"));
   }
   if (const auto keys = unused_lora_settings(config); !keys.empty()) {
+    const std::string trained = config.has_head() ? "a head" : "an output adapter";
     warnings.push_back(Notice::warning(
-        "no_lora_rounds", "this run trains only a head, so it ignores " + word_list(keys, "and") +
+        "no_lora_rounds", "this run trains only " + trained + ", so it ignores " +
+                              word_list(keys, "and") +
                               "; use the settings of [head], or set head.rounds below run.rounds"));
   }
   if (std::ranges::count(config.derived, frozen_factor_key, &DerivedSetting::key) > 0) {

@@ -86,8 +86,9 @@ struct ModelSource {
   std::string tokenizer = {};  ///< the digest that its tokenizer should have; empty: any
 };
 
-/// Describes the linear head on an encoder. The run's first rounds train it on stored features, and
-/// any later rounds train LoRA, to which [adapter] and the optimizer of [training] apply.
+/// Describes the linear head on an encoder, or a decoder's output adapter. The run's first rounds
+/// train it on stored features, and any later rounds train LoRA, to which [adapter] and the
+/// optimizer of [training] apply.
 struct HeadConfig {
   std::uint32_t layer = 0;   ///< So many of the encoder's layers run; 0: the run has no head.
   std::uint32_t rounds = 0;  ///< It is at most run.rounds.
@@ -95,6 +96,8 @@ struct HeadConfig {
   double learning_rate = 0;
   std::uint64_t tokens = 0;  ///< No hospital trains on more; a public number; 0: not given.
   std::uint32_t selection_rounds = 0;  ///< The first so many of `rounds` select words.
+  /// The output adapter changes the logits of at most so many tokens; 0: the run trains none.
+  std::uint32_t output_tokens = 0;
 };
 
 struct AdapterConfig {
@@ -303,8 +306,11 @@ struct FederationConfig {
   /// Returns how the noise of a step is divided among the hospitals.
   hippocrypt::privacy::NoiseSharing noise_sharing() const;
   bool has_head() const { return head.layer > 0; }
-  /// Returns whether any round trains LoRA, as all rounds of a run without a head do.
-  bool trains_lora() const { return !has_head() || head.rounds < run.rounds; }
+  bool trains_output() const { return head.output_tokens > 0; }
+  /// Returns whether the settings of [head] apply, to an encoder's head or to an output adapter.
+  bool uses_features() const { return has_head() || trains_output(); }
+  /// Returns whether any round trains LoRA, as all rounds of a run without those do.
+  bool trains_lora() const { return !uses_features() || head.rounds < run.rounds; }
   /// Returns how many of a model's layers the run computes.
   std::size_t layers_used(std::size_t model_blocks) const {
     return has_head() ? head.layer : model_blocks;

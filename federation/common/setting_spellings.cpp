@@ -21,6 +21,7 @@ bool trains_lora(const std::vector<Setting>& settings) {
   config.run.rounds = stored_count(settings, "run.rounds");
   config.head.layer = stored_count(settings, "head.layer");
   config.head.rounds = stored_count(settings, "head.rounds");
+  config.head.output_tokens = stored_count(settings, "head.output_tokens");
   return config.trains_lora();
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/gemm/gemm.hpp"
+#include "federation/optimizer/output_updates.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -77,9 +78,14 @@ void AdapterOptimizer::step(std::uint64_t step, std::vector<float> gradient,
     std::visit([&](auto& kind) { kind.step(moved, gradient, rate); }, kind_);
   };
   model::scatter<float>(values, phases_.trainable, *adapter_);
-  if (phase_.word_slice) {
-    const auto share =
-        static_cast<float>(1 / (clip_ * static_cast<double>(phases_.steps_per_round)));
+  const auto share = static_cast<float>(1 / (clip_ * static_cast<double>(phases_.steps_per_round)));
+  if (phase_.output == OutputPhase::rows) {
+    std::vector<float> change(gradient.size());
+    descend(change, rate_at(step) / clip_);
+    move_output_rows(change, phases_.head_rate, *adapter_);
+  } else if (phase_.output != OutputPhase::none) {
+    add_to_table(phase_.output, gradient, share, *adapter_);
+  } else if (phase_.word_slice) {
     for (std::size_t i = 0; float& value : adapter_->names().values().last(gradient.size()))
       value += share * gradient[i++];
   } else if (phase_.is_head_alone()) {

@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/optimizer/output_updates.hpp"
 #include "model/lora/unit_gradient.hpp"
 #include "task/config/word_selection.hpp"
 
@@ -15,6 +16,7 @@ constexpr double head_momentum = 0.8;
 }  // namespace
 
 std::vector<std::size_t> Phase::layers(const model::LoraAdapter& adapter) const {
+  if (output != OutputPhase::none) return {released_values(output, adapter)};
   if (word_slice) return {adapter.config().head().scratch_values};
   if (is_head_alone()) return {adapter.head().size() + name_gradients};
   std::vector<std::size_t> sizes = model::layer_sizes(adapter, factors);
@@ -42,23 +44,30 @@ TrainingPhases TrainingPhases::of(const FederationConfig& config) {
   const std::uint64_t round = config.run.steps_per_round;
   TrainingPhases phases{trainable_of(config.adapter.mode), config.run.rounds * round,
                         config.adapter.mode == AdapterMode::rolora ? round : 0};
-  if (config.adapter.sentence_selector) phases.later = model::FlatPart::all;
-  if (!config.has_head()) return phases;
-  phases.taught_rows = task::taught_outputs(config.task, config.annotated_anywhere());
+  if (config.adapter.sentence_selector) phases.later = model::FlatPart::lora_and_head;
+  if (!config.uses_features()) return phases;
   phases.head_steps = std::min(config.head.rounds, config.run.rounds) * round;
   phases.lora_steps -= phases.head_steps;
   phases.head_rate = config.head.learning_rate;
+  phases.steps_per_round = round;
+  if (config.trains_output()) {
+    phases.output = OutputRounds::of(config);
+    phases.selection_steps = phases.output.before_rows() * round;
+    return phases;
+  }
+  phases.taught_rows = task::taught_outputs(config.task, config.annotated_anywhere());
   phases.names = task::NameLayout{config.task};
   phases.selection_steps = std::min(config.head.selection_rounds * round, phases.head_steps);
-  phases.steps_per_round = round;
   const bool stays_fixed =
       phases.names.weights() > 0 ||
       ((is_private(config.privacy) || config.privacy.keeps_start) && config.head.rounds > 0);
-  if (!stays_fixed) phases.later = model::FlatPart::all;
+  if (!stays_fixed) phases.later = model::FlatPart::lora_and_head;
   return phases;
 }
 
 Phase TrainingPhases::at(std::uint64_t step) const {
+  if (const OutputPhase own = output.at(step / steps_per_round); own != OutputPhase::none)
+    return {.factors = trainable, .part = model::FlatPart::head, .output = own};
   if (step < selection_steps)
     return {trainable, model::FlatPart::head, 0,
             static_cast<std::uint32_t>(step / steps_per_round)};
@@ -79,12 +88,15 @@ void TrainingPhases::clear_fixed_rows(std::uint64_t step, const Matrix& head,
   }
 }
 
-void finish_selection(const FederationConfig& config, std::uint64_t step, std::size_t hospitals,
-                      std::span<float> values) {
+void finish_selection(const FederationConfig& config, const model::LoraConfig& shape,
+                      std::uint64_t step, std::size_t hospitals, std::span<float> values) {
   const std::uint64_t steps = config.run.steps_per_round, round = step / steps;
-  if (round >= std::min(config.head.selection_rounds, config.head.rounds) ||
-      (step + 1) % steps != 0)
-    return;
+  if ((step + 1) % steps != 0) return;
+  if (config.trains_output()) {
+    const model::OutputLayout layout = shape.output();
+    finish_output_round(OutputRounds::of(config), round, layout, values.last(layout.size()));
+  }
+  if (round >= std::min(config.head.selection_rounds, config.head.rounds)) return;
   const auto sums = static_cast<double>(hospitals * steps);
   const double own_noise = config.noise_sharing().share_multiplier(config.privacy.noise_multiplier);
   const task::NameLayout names{config.task};

@@ -1,5 +1,6 @@
 #pragma once
-// Selects words at the aggregator. That only post-processes a sum which every hospital has noised.
+// Selects words, or an output adapter's tokens, at the aggregator. That only post-processes a sum
+// which has noise.
 
 #include <memory>
 
@@ -8,16 +9,18 @@
 
 namespace hippocrypt::federation {
 
-/// Does what `inner` does, and then selects the words of a round that has filled the table.
+/// Does what `inner` does, and then finish_selection().
 class SelectingStrategy final : public Strategy {
  public:
-  SelectingStrategy(std::unique_ptr<Strategy> inner, FederationConfig config)
-      : inner_{std::move(inner)}, config_{std::move(config)} {}
+  SelectingStrategy(std::unique_ptr<Strategy> inner, FederationConfig config,
+                    model::LoraConfig shape)
+      : inner_{std::move(inner)}, config_{std::move(config)}, shape_{std::move(shape)} {}
 
   Result<std::vector<float>> apply(std::span<const float> global,
                                    const Contributions& contributions) override {
     HIPPOCRYPT_TRY(std::vector<float> next, inner_->apply(global, contributions));
-    finish_selection(config_, std::uint64_t{contributions.round} * config_.run.steps_per_round - 1,
+    finish_selection(config_, shape_,
+                     std::uint64_t{contributions.round} * config_.run.steps_per_round - 1,
                      contributions.hospitals.size(), next);
     return next;
   }
@@ -28,6 +31,7 @@ class SelectingStrategy final : public Strategy {
  private:
   std::unique_ptr<Strategy> inner_;
   FederationConfig config_;
+  model::LoraConfig shape_;
 };
 
 }  // namespace hippocrypt::federation

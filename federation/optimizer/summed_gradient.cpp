@@ -31,7 +31,7 @@ class SummedGradient final : public Strategy {
     const std::uint64_t step = contributions.round - 1;
     const std::size_t width = adapter_->head().cols();
     const Phase phase = optimizer_.phases().at(step);
-    if (phase.is_head_alone() && !phase.word_slice && whitening_.size() != width * width) {
+    if (phase.has_public_whitening() && !phase.word_slice && whitening_.size() != width * width) {
       return Error{Errc::unavailable,
                    "the head's whitening matrix was lost with a skipped round, and comes again in "
                    "the next round that is a power of two"};

@@ -169,7 +169,7 @@ MemoryForecast forecast_memory(const FederationConfig& config, const model::Mode
       out.working +=
           16 * word * model_config->blocks * config.adapter.rank * (shape.in + shape.out);
     }
-    if (config.has_head()) out.working += feature_work_bytes(config, model_config);
+    if (config.uses_features()) out.working += feature_work_bytes(config, model_config);
     out.features =
         std::min(feature_bytes(feature_rows, model_config), feature_memory_limit(config));
     return out;
@@ -223,7 +223,7 @@ MemoryForecast forecast_memory(const FederationConfig& config, const model::Mode
   const std::size_t at_once =
       encryption.uses_server() ? 1 : parallel_micro_batches(config, model_config, threads);
   out.working += std::max(config.trains_lora() ? at_once * a_token * pass_tokens * word : 0,
-                          config.has_head() ? feature_work_bytes(config, model_config) : 0);
+                          config.uses_features() ? feature_work_bytes(config, model_config) : 0);
   if (steps_ask_server(config, model_config)) {
     out.working += sent;
   } else if (by_layer) {

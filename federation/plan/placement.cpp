@@ -71,7 +71,7 @@ class SimulatedClock {
 
     const double held_out = static_cast<double>(eval_capacity(config_.encryption)) *
                             (server_blocks > skipped ? 1 : fill_);
-    const double evaluations = config_.has_head() ? (config_.trains_lora() ? 1 : 0) : 2;
+    const double evaluations = config_.uses_features() ? (config_.trains_lora() ? 1 : 0) : 2;
     double once = evaluations * forward(skipped, layers(), held_out) +
                   held_out * given_.speeds.head + preparation(skipped) + inputs(skipped);
     const auto traffic = server_traffic(config_, shape_, given_.hints);

@@ -291,12 +291,14 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
   }
   out.setup = hints.setup();
   out.kept_hint_bytes = hints.kept_bytes();
+  HIPPOCRYPT_TRY(const std::size_t prefix, prefix_tokens_of(config));
+  if (config.trains_output() && prefix > 0)
+    out.preparation += counter.count({.end = blocks, .tokens = prefix, .is_padded = false}).both();
   if (!config.trains_lora()) return out;
   out.step = pass.both() * room.passes;
   out.step_hints = pass.hints * room.passes;
   out.step_frames = pass.frames * room.passes;
   out.evaluation = look.both();
-  HIPPOCRYPT_TRY(const std::size_t prefix, prefix_tokens_of(config));
   if (prefix == 0) return out;
   const Pass frozen = counter.count({.end = skipped, .tokens = prefix, .is_padded = false});
   out.preparation += by_layer ? frozen.products : frozen.both();

@@ -31,6 +31,10 @@ struct LoraValues {
   bool trains_b = true;                   ///< whether it has values for B
   std::vector<LoraMatrix> matrices = {};  ///< layer by layer
   bool is_activated = false;  ///< whether it acts only after WeightedTokens::input_tokens
+  /// An output adapter adds a row to that of each of these tokens in the output matrix (lm_head).
+  /// The rows are frozen, so a gradient has no values for them.
+  std::vector<std::uint32_t> output_tokens = {};
+  std::span<const float> output_rows = {};  ///< (output_tokens, hidden size), row-major
 
   /// Returns the length of a gradient. For each matrix it holds A and then B, if they are trained.
   std::size_t gradient_size() const {

@@ -19,23 +19,27 @@ Json adapter_request(const LoraValues& adapter) {
           {"scale", adapter.scale},
           {"trains_a", adapter.trains_a},
           {"trains_b", adapter.trains_b},
+          {"output_tokens", adapter.output_tokens},
           {"matrices", std::move(matrices)}};
 }
 
-/// Makes `values` hold all factors, and returns whether that has changed them.
+/// Makes `values` hold all factors and the output adapter's rows, and returns whether that has
+/// changed them.
 bool update_factors(const LoraValues& adapter, std::vector<float>& values) {
+  std::vector<std::span<const float>> parts;
+  for (const LoraMatrix& matrix : adapter.matrices) parts.insert(parts.end(), {matrix.a, matrix.b});
+  if (!adapter.output_rows.empty()) parts.push_back(adapter.output_rows);
   std::size_t size = 0;
-  for (const LoraMatrix& matrix : adapter.matrices) size += matrix.a.size() + matrix.b.size();
+  for (const std::span<const float> part : parts) size += part.size();
   values.resize(size);
   bool is_changed = false;
   float* place = values.data();
-  for (const LoraMatrix& matrix : adapter.matrices) {
-    for (const auto factor : {std::as_bytes(matrix.a), std::as_bytes(matrix.b)}) {
-      is_changed = is_changed || std::memcmp(std::as_bytes(std::span{place, 1}).data(),
-                                             factor.data(), factor.size()) != 0;
-      if (is_changed) std::memcpy(place, factor.data(), factor.size());
-      place += factor.size() / sizeof(float);
-    }
+  for (const std::span<const float> part : parts) {
+    const auto bytes = std::as_bytes(part);
+    is_changed = is_changed || std::memcmp(std::as_bytes(std::span{place, 1}).data(), bytes.data(),
+                                           bytes.size()) != 0;
+    if (is_changed) std::memcpy(place, bytes.data(), bytes.size());
+    place += part.size();
   }
   return is_changed;
 }

@@ -16,11 +16,12 @@
 #include "model/files/hospital_part.hpp"
 #include "model/files/json.hpp"
 #include "model/files/open_weights.hpp"
+#include "model/transformer/answer_states.hpp"
 
 namespace hippocrypt::model {
 namespace {
 
-constexpr int worker_protocol = 3;
+constexpr int worker_protocol = 4;
 constexpr std::size_t greeting_bytes = 8192, most_notice_bytes = 500;
 
 Json sequence_json(const WeightedTokens& sequence) {
@@ -92,6 +93,24 @@ class TorchEngine final : public DecodingEngine {
     for (std::vector<float>& answer : answers) HIPPOCRYPT_TRY_VOID(worker_->receive(answer));
     for (std::size_t i = 0; i < next.size(); ++i) next[i].cache->commit(std::move(longer[i]));
     return answers;
+  }
+
+  Status answer_states(const LoraValues& adapter, const WeightedTokens& sequence,
+                       std::span<float> rows) override {
+    Json request = sequence_json(sequence);
+    request["kind"] = "answer_states";
+    request["likeliest"] = PredictionSummary::likeliest;
+    const std::lock_guard lock{mutex_};
+    HIPPOCRYPT_TRY_VOID(ask(adapter, request));
+    return worker_->receive(rows);
+  }
+
+  Status output_matrix_rows(std::span<const std::uint32_t> tokens, std::span<float> rows) override {
+    const Json request{{"kind", "output_rows"},
+                       {"tokens", std::vector<std::uint32_t>{tokens.begin(), tokens.end()}}};
+    const std::lock_guard lock{mutex_};
+    HIPPOCRYPT_TRY_VOID(worker_->send(json_text(request, JsonLayout::compact)));
+    return worker_->receive(rows);
   }
 
   void detach_prefix(const std::vector<std::uint32_t>& tokens) override {

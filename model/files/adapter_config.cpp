@@ -135,6 +135,12 @@ Status read_invocation(const JsonObject& config, AdapterFileConfig& out) {
   return {};
 }
 
+Json pattern_json(const std::map<std::string, double>& pattern) {
+  Json object = Json::object();
+  for (const auto& [module, value] : pattern) object[module] = number_json(value);
+  return object;
+}
+
 }  // namespace
 
 Result<AdapterFileConfig> parse_adapter_config(std::string_view text, const std::string& source) {
@@ -163,7 +169,7 @@ Result<AdapterFileConfig> parse_adapter_config(std::string_view text, const std:
 
 std::string render_adapter_config(const AdapterFileConfig& config) {
   Json object{
-      {"alpha_pattern", Json::object()},
+      {"alpha_pattern", pattern_json(config.alpha_pattern)},
       {"auto_mapping", nullptr},
       {"base_model_name_or_path", config.base_model},
       {"bias", "none"},
@@ -178,7 +184,7 @@ std::string render_adapter_config(const AdapterFileConfig& config) {
       {"modules_to_save", nullptr},
       {"peft_type", "LORA"},
       {"r", config.rank},
-      {"rank_pattern", Json::object()},
+      {"rank_pattern", pattern_json(config.rank_pattern)},
       {"revision", config.base_revision.empty() ? Json(nullptr) : Json(config.base_revision)},
       {"target_modules", config.target_modules},
       {"task_type", "CAUSAL_LM"},

@@ -36,6 +36,21 @@ AdapterFileConfig with_pinned_targets(const AdapterFolder& adapter) {
   return config;
 }
 
+/// Gives lm_head the rank of its tokens, and a scale of 1.
+AdapterFileConfig with_output_target(AdapterFileConfig config, const AdapterFolder& adapter) {
+  if (!adapter.output) return config;
+  const std::size_t tokens = adapter.output->rows.tokens.size();
+  config.target_modules.emplace_back(output_module);
+  if (adapter.tensors.empty()) {
+    config.rank = tokens;
+    config.alpha = static_cast<double>(tokens);
+    return config;
+  }
+  config.rank_pattern[output_module] = static_cast<double>(tokens);
+  config.alpha_pattern[output_module] = static_cast<double>(tokens);
+  return config;
+}
+
 }  // namespace
 
 Status write_adapter_tensors(const AdapterFolder& adapter, const std::filesystem::path& folder) {
@@ -53,6 +68,18 @@ Status write_adapter_tensors(const AdapterFolder& adapter, const std::filesystem
   }
   for (const WholeTensor& tensor : adapter.whole)
     tensors.push_back({"base_model.model." + tensor.name, tensor.shape, tensor.values});
+  Matrix selection;
+  if (adapter.output) {
+    const auto& [output, vocab] = *adapter.output;
+    const std::string stem = output_tensor_stem;
+    selection = token_selection(output, vocab);
+    tensors.push_back(
+        {stem + ".lora_A.weight", {output.rows.rows(), output.rows.cols()}, output.rows.values()});
+    tensors.push_back({stem + ".lora_B.weight",
+                       {vocab, selection.cols()},
+                       selection.values(),
+                       TensorDtype::bf16});
+  }
   HIPPOCRYPT_TRY(const TensorMetadata metadata, selector_metadata(adapter.selector));
   return write_safetensors(folder / "adapter_model.safetensors", std::move(tensors),
                            TensorDtype::f32, metadata);
@@ -62,11 +89,18 @@ Status write_adapter_folder(const AdapterFolder& adapter, const std::filesystem:
   if (adapter.classifier) return write_head_adapter(adapter, folder);
   HIPPOCRYPT_TRY_VOID(write_adapter_tensors(adapter, folder));
   HIPPOCRYPT_TRY_VOID(write_head_description({}, folder));
-  const std::string config = render_adapter_config(with_pinned_targets(adapter));
+  const std::string config =
+      render_adapter_config(with_output_target(with_pinned_targets(adapter), adapter));
   return write_file_atomically(folder / "adapter_config.json", as_bytes(config));
 }
 
 Status check_adapter_fits(const AdapterFolder& adapter, const ModelConfig& config) {
+  if (adapter.output && (adapter.output->vocab != config->vocab ||
+                         adapter.output->rows.rows.cols() != config->hidden)) {
+    return Error{Errc::mismatch,
+                 "the adapter's matrices for lm_head do not fit the model's; use the base model "
+                 "that it was trained on"};
+  }
   for (const AdapterTensor& tensor : adapter.tensors) {
     HIPPOCRYPT_TRY(const LoraTarget target, lora_target_named(config->modules(), tensor.module));
     const LoraTargetShape shape = lora_target_shape(config, target);

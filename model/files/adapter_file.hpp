@@ -14,6 +14,7 @@
 #include "base/matrix.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/core/config.hpp"
+#include "model/files/output_adapter_file.hpp"
 #include "model/files/safetensors.hpp"
 #include "model/lora/lora_config.hpp"
 
@@ -85,6 +86,8 @@ struct AdapterFolder {
   std::vector<WholeTensor> whole = {};
   std::optional<TrainedHead> classifier = {};  ///< of an encoder
   std::vector<float> selector = {};            ///< the weights of a decoder's SentenceSelector
+  /// An output adapter takes the place of `head`. Its rank and scale are not those of `config`.
+  std::optional<StoredOutput> output = {};
 };
 
 /// Writes the two files, each atomically; creates the folder. Order of the tensors does not matter.

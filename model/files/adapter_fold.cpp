@@ -16,19 +16,10 @@ bool changes_head_alone(const AdapterFolder& adapter) {
   const auto& copied = adapter.config.copied_modules;
   const bool copies_embedding =
       std::find(copied.begin(), copied.end(), "embed_tokens") != copied.end();
-  return adapter.head ||
+  return adapter.head || adapter.output ||
          std::any_of(adapter.whole.begin(), adapter.whole.end(), [&](const auto& t) {
            return t.name == head_name || (copies_embedding && t.name == embedding_name);
          });
-}
-
-/// Gives the model an output head of its own, which is still that of the embedding.
-Status untie_head(Model& model) {
-  ModelLiteral literal = model.config.literal();
-  literal.tied_head = false;
-  HIPPOCRYPT_TRY(model.config, ModelConfig::create(std::move(literal)));
-  model.client.head = model.client.embedding;
-  return {};
 }
 
 Status put_whole_tensor(const WholeTensor& tensor, Model& model) {
@@ -88,6 +79,14 @@ Status fold_projections(const AdapterFolder& adapter, Model& model) {
 
 }  // namespace
 
+Status untie_head(Model& model) {
+  ModelLiteral literal = model.config.literal();
+  literal.tied_head = false;
+  HIPPOCRYPT_TRY(model.config, ModelConfig::create(std::move(literal)));
+  model.client.head = model.client.embedding;
+  return {};
+}
+
 Status check_mergeable(const AdapterFolder& adapter) {
   if (adapter.config.invocation.empty()) return {};
   return Error{
@@ -108,6 +107,10 @@ Status fold_adapter(const AdapterFolder& adapter, Model& model) {
   if (adapter.head) {
     const double scale = adapter.config.alpha / static_cast<double>(adapter.config.rank);
     HIPPOCRYPT_TRY_VOID(fold_head(*adapter.head, scale, model.client.head));
+  }
+  if (adapter.output) {
+    HIPPOCRYPT_TRY_VOID(check_adapter_fits(adapter, model.config));
+    merge_output_rows(adapter.output->rows, model.client.head.view());
   }
   if (adapter.tensors.empty()) return {};
   return fold_projections(adapter, model);

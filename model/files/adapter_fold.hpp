@@ -7,6 +7,9 @@
 
 namespace hippocrypt::model {
 
+/// Gives a model with tied embeddings an output head of its own, which is a copy of them.
+Status untie_head(Model& model);
+
 /// Errors: unsupported (an activated LoRA).
 Status check_mergeable(const AdapterFolder& adapter);
 

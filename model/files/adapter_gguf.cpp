@@ -10,6 +10,7 @@
 #include "model/files/gguf/gguf_names.hpp"
 #include "model/files/gguf/gguf_writer.hpp"
 #include "model/files/gguf/own_metadata.hpp"
+#include "model/files/output_adapter_file.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -69,6 +70,14 @@ Status write_adapter_gguf(const LoraAdapter& adapter, const ModelConfig& model,
       tensors.push_back({stem + ".weight.lora_a", &factors.a});
       tensors.push_back({stem + ".weight.lora_b", b});
     }
+  }
+  const OutputRows output = output_rows_of(&adapter);
+  // llama.cpp multiplies by alpha / rank, with one alpha for all matrices and the rank of each.
+  const double inverse_scale = static_cast<double>(output.tokens.size()) / adapter.config().alpha();
+  const Matrix selection = token_selection(output, model->vocab, static_cast<float>(inverse_scale));
+  if (!output.empty()) {
+    tensors.push_back({"output.weight.lora_a", &output.rows});
+    tensors.push_back({"output.weight.lora_b", &selection});
   }
   return write_gguf(options, adapter.config(), tensors, path);
 }

@@ -24,6 +24,14 @@ std::string_view layers_to_pin(const ModelLiteral& model, const std::string& spe
   return may_have_vision ? plain_layers : std::string_view{};
 }
 
+/// LoRA needs a rank of at least 1, so an adapter without any token gets a row of zeros.
+StoredOutput stored_output_of(const LoraAdapter& adapter) {
+  const OutputLayout layout = adapter.config().output();
+  OutputRows output = output_rows_of(&adapter);
+  if (output.empty()) output = {{0}, Matrix{1, layout.hidden}};
+  return {std::move(output), layout.vocab};
+}
+
 }  // namespace
 
 AdapterFolder to_adapter_folder(const LoraAdapter& adapter, std::string base_model) {
@@ -46,6 +54,7 @@ AdapterFolder to_adapter_folder(const LoraAdapter& adapter, std::string base_mod
   std::sort(out.config.target_modules.begin(), out.config.target_modules.end());
   if (adapter.config().has_selector())
     out.selector.assign(adapter.head().values().begin(), adapter.head().values().end());
+  if (adapter.config().has_output()) out.output = stored_output_of(adapter);
   if (!adapter.config().has_head()) return out;
   const HeadShape& shape = adapter.config().head();
   const auto names = adapter.names().values().first(shape.name_values);
@@ -58,6 +67,7 @@ Result<LoraAdapter> to_lora_adapter(const AdapterFolder& folder, const ModelConf
   LoraLiteral literal{folder.config.rank, folder.config.alpha, {}};
   literal.invocation = folder.config.invocation;
   literal.has_selector = !folder.selector.empty();
+  if (folder.output) literal.output_slots = folder.output->rows.tokens.size();
   if (folder.classifier) literal.head = folder.classifier->shape;
   for (const std::string& module : folder.config.target_modules) {
     HIPPOCRYPT_TRY(const LoraTarget target, lora_target_named(model->modules(), module));
@@ -69,6 +79,7 @@ Result<LoraAdapter> to_lora_adapter(const AdapterFolder& folder, const ModelConf
   HIPPOCRYPT_TRY_VOID(check_adapter_fits(folder, model));
   LoraAdapter out{model, config};
   std::ranges::copy(folder.selector, out.head().data());
+  if (folder.output) config.output().write(folder.output->rows, out.output().values());
   if (folder.classifier) {
     if (folder.classifier->values.size() != out.head().size())
       return Error{Errc::mismatch, "the adapter's head belongs to a model of another width"};

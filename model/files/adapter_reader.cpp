@@ -22,7 +22,7 @@
 namespace hippocrypt::model {
 namespace {
 
-constexpr std::string_view head_path = "lm_head";
+constexpr std::string_view head_path = output_module;
 
 /// An adapted module: a projection of a block, or the output head.
 struct AdaptedPlace {
@@ -181,8 +181,13 @@ Status read_adapted(SafetensorsFile& file, const FileContents& contents, Adapter
   std::size_t i = 0;
   for (const auto& [place, names] : contents.adapted) {
     const double own = scale_of(config, alphas[i], ranks[i]);
-    HIPPOCRYPT_TRY(AdapterTensor tensor,
-                   read_module(file, place, names, static_cast<std::size_t>(ranks[i++])));
+    const auto rank = static_cast<std::size_t>(ranks[i++]);
+    if (place.module == head_path && !names.a.empty() && !names.b.empty() &&
+        !config.has_magnitudes) {
+      HIPPOCRYPT_TRY(out.output, read_output_adapter(file, names.a, names.b, own));
+      if (out.output && out.output->rows.tokens.size() == rank) continue;
+    }
+    HIPPOCRYPT_TRY(AdapterTensor tensor, read_module(file, place, names, rank));
     if (config.has_magnitudes && tensor.magnitude.empty()) {
       return Error{Errc::malformed, file.source() + ": use_dora is set, but " + path_of(place) +
                                         " has no lora_magnitude_vector"};

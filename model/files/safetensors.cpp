@@ -236,7 +236,8 @@ Status write_safetensors(const std::filesystem::path& path, std::vector<NamedTen
   HIPPOCRYPT_TRY_VOID(file.append(little_endian(header.size())));
   HIPPOCRYPT_TRY_VOID(file.append(as_bytes(header)));
   for (const NamedTensor& tensor : tensors) {
-    HIPPOCRYPT_TRY_VOID(append_values(file, {path.string(), tensor.name}, tensor.values, dtype));
+    HIPPOCRYPT_TRY_VOID(append_values(file, {path.string(), tensor.name}, tensor.values,
+                                      tensor.dtype.value_or(dtype)));
   }
   return file.commit();
 }

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -100,6 +101,7 @@ struct NamedTensor {
   std::string name;
   std::vector<std::uint64_t> shape;
   std::span<const float> values;
+  std::optional<TensorDtype> dtype = {};  ///< It takes the place of the file's.
 };
 
 /// Writes the tensors as `dtype` (not other), rounded to the nearest where it is narrower, ordered

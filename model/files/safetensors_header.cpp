@@ -151,7 +151,6 @@ Result<SafetensorsHeader> parse_safetensors_header(std::string_view text, std::u
 
 std::string render_safetensors_header(std::span<const NamedTensor> tensors, TensorDtype dtype,
                                       const TensorMetadata& metadata) {
-  const std::string dtype_name{std::ranges::find(dtype_sizes, dtype, &DtypeSize::dtype)->name};
   Json header = Json::object();
   header[metadata_key] = {{"format", "pt"}};
   for (const auto& [key, text] : metadata) header[metadata_key][key] = text;
@@ -161,7 +160,9 @@ std::string render_safetensors_header(std::span<const NamedTensor> tensors, Tens
     for (const std::uint64_t extent : tensor.shape) values *= extent;
     HIPPOCRYPT_CHECK(values == tensor.values.size(), tensor.name);
     HIPPOCRYPT_CHECK(!header.contains(tensor.name), tensor.name);
-    const std::uint64_t end = at + values * value_bytes(dtype);
+    const TensorDtype own = tensor.dtype.value_or(dtype);
+    const std::string dtype_name{std::ranges::find(dtype_sizes, own, &DtypeSize::dtype)->name};
+    const std::uint64_t end = at + values * value_bytes(own);
     header[tensor.name] = {
         {"dtype", dtype_name}, {"shape", tensor.shape}, {"data_offsets", Json::array({at, end})}};
     at = end;

@@ -109,7 +109,9 @@ void for_each_trained(Adapter& adapter, Trainable trainable, FlatPart part, cons
     if (trains_core(trainable)) body(factors.core);
   });
   if (part != FlatPart::lora) body(adapter.head());
-  if (part == FlatPart::all) body(adapter.names());
+  if (part != FlatPart::all) return;
+  body(adapter.names());
+  body(adapter.output());
 }
 
 }  // namespace
@@ -125,6 +127,7 @@ LoraAdapterT<T>::LoraAdapterT(const ModelConfig& model, const LoraConfig& lora) 
   }
   factors_.assign(lora.layers_of(model), block);
   if (lora.has_selector()) head_ = MatrixT<T>{1, SentenceSelector::size};
+  if (lora.has_output()) output_ = MatrixT<T>{1, lora.output().size()};
   if (!lora.has_head()) return;
   head_ = MatrixT<T>{lora.head().outputs.size(), model->hidden + 1};
   names_ = MatrixT<T>{1, lora.head().name_values + lora.head().scratch_values};
@@ -135,9 +138,15 @@ SentenceSelector selector_of(const LoraAdapter& adapter) {
   return SentenceSelector{adapter.head().values()};
 }
 
+OutputRows output_rows_of(const LoraAdapter* adapter) {
+  if (adapter == nullptr || !adapter->config().has_output()) return {};
+  return adapter->config().output().read(adapter->output().values());
+}
+
 LoraAdapter initial_adapter(const ModelConfig& model, const LoraConfig& lora, LoraInit init,
                             std::uint64_t seed) {
   LoraAdapter adapter{model, lora};
+  lora.output().initialize(adapter.output().values());
   SeededSequence random{seed, "lora initial A"};
   const auto draw = init == LoraInit::kaiming_uniform ? draw_uniform : draw_orthonormal;
   for_each_adapted(adapter, [&](LoraAdapter::Factors& factors) { draw(random, factors.a); });
@@ -181,9 +190,11 @@ std::size_t trainable_count(const ModelConfig& model, const LoraConfig& lora, Tr
                 ((trains_b(trainable) ? shape.out : 0) + (trains_a(trainable) ? shape.in : 0) +
                  (trains_core(trainable) ? lora.rank() : 0));
   }
-  return (lora.layers_of(model) - lora.first_block()) * of_block +
-         (part == FlatPart::all ? of_head + lora.head().name_values + lora.head().scratch_values
-                                : 0);
+  const std::size_t of_lora = (lora.layers_of(model) - lora.first_block()) * of_block;
+  if (part == FlatPart::lora) return of_lora;
+  if (part == FlatPart::lora_and_head) return of_lora + of_head;
+  return of_lora + of_head + lora.head().name_values + lora.head().scratch_values +
+         lora.output().size();
 }
 
 template <class T>

@@ -26,8 +26,9 @@ constexpr bool trains_b(Trainable trainable) {
 }
 constexpr bool trains_core(Trainable trainable) { return trainable == Trainable::core; }
 
-/// Selects a part of the flat form, which holds the values of LoRA and then those of the head.
-enum class FlatPart : std::uint8_t { all, lora, head };
+/// Selects a part of the flat form, which holds the values of LoRA, those of the head, and then
+/// names() and output().
+enum class FlatPart : std::uint8_t { all, lora, head, lora_and_head };
 
 /// How A starts; B always starts at zero, so that a new adapter changes nothing.
 enum class LoraInit : std::uint8_t {
@@ -70,12 +71,16 @@ class LoraAdapterT {
   /// Returns (1, name_values + scratch_values) of the head's shape. Only FlatPart::all has them.
   const MatrixT<T>& names() const { return names_; }
   MatrixT<T>& names() { return names_; }
+  /// Returns the values of the output adapter, in the layout config().output(). Only FlatPart::all
+  /// has them.
+  const MatrixT<T>& output() const { return output_; }
+  MatrixT<T>& output() { return output_; }
 
  private:
   LoraConfig config_;
   std::vector<LoraTargetShape> shapes_;
   std::vector<std::vector<Factors>> factors_;
-  MatrixT<T> head_, names_;
+  MatrixT<T> head_, names_, output_;
 };
 using LoraAdapter = LoraAdapterT<float>;
 
@@ -85,6 +90,9 @@ extern template class LoraAdapterT<std::complex<double>>;
 
 /// Returns a view of the adapter's sentence selector, which is never active if it has none.
 SentenceSelector selector_of(const LoraAdapter& adapter);
+
+/// Returns a copy of the adapter's output adapter, which is empty if it has none or is null.
+OutputRows output_rows_of(const LoraAdapter* adapter);
 
 /// A and the basis drawn from the seed (not secret: every hospital draws the same ones), B = 0. A
 /// basis needs a rank of at most every target's outputs, which the caller has checked.
@@ -106,7 +114,8 @@ void for_each_adapted(Adapter& adapter, const Body& body) {
 }
 
 /// Length of the flat form: for block, for target in enum order: [A row-major, if trained], then [B
-/// row-major, if trained]; or the core, row-major. The head follows, row-major, then names().
+/// row-major, if trained]; or the core, row-major. The head follows, row-major, then names()
+/// and output().
 std::size_t trainable_count(const ModelConfig& model, const LoraConfig& lora, Trainable trainable,
                             FlatPart part = FlatPart::all);
 /// adapter → flat; flat must have trainable_count values.

@@ -131,7 +131,15 @@ Result<LoraConfig> LoraConfig::create(LoraLiteral literal, const ModelConfig& mo
   if (has_head && literal.targets.empty()) {  // The settings of LoRA then mean nothing.
     return LoraConfig{{1, 1.0, {}, 0, std::move(literal.head)}, model};
   }
-  if (literal.targets.empty()) {
+  if (literal.output_slots > 0 && (model->is_encoder() || !literal.invocation.empty())) {
+    return Error{Errc::out_of_range,
+                 "an output adapter needs a decoder, and cannot be part of an activated LoRA"};
+  }
+  if (literal.output_slots > 0 && literal.targets.empty()) {
+    literal.rank = 1;
+    literal.alpha = 1;
+    literal.first_block = 0;
+  } else if (literal.targets.empty()) {
     return Error{Errc::out_of_range, "LoRA needs at least one target"};
   }
   if (literal.first_block >= (has_head ? literal.head.layer : model->blocks)) {
@@ -178,6 +186,7 @@ Hash256 LoraConfig::fingerprint() const {
   if (is_activated()) hash.add_field("activated");
   for (const std::uint32_t token : invocation()) hash.add_u64(token);
   if (has_selector()) hash.add_field("sentence selector");
+  if (has_output()) hash.add_field("output adapter").add_u64(literal_.output_slots);
   if (has_head()) {
     hash.add_field("head").add_u64(head().layer).add_u64(static_cast<std::uint64_t>(head().kind));
     for (const std::string& output : head().outputs) hash.add_field(output);

@@ -11,6 +11,7 @@
 #include "base/sha256.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/core/config.hpp"
+#include "model/lora/output_adapter.hpp"
 
 namespace hippocrypt::model {
 
@@ -83,6 +84,9 @@ struct LoraLiteral {
   /// from their last occurrence in a prompt on.
   std::vector<std::uint32_t> invocation = {};
   bool has_selector = false;  ///< A decoder's adapter may hold a SentenceSelector.
+  /// Above 0, it has an output adapter for at most so many tokens, and `targets` may be empty.
+  std::size_t output_slots = 0;
+  bool trains_output = false;  ///< The adapter then also holds what that training needs.
 };
 
 /// Checked and immutable; targets are in enum order.
@@ -103,6 +107,10 @@ class LoraConfig {
   bool is_activated() const { return !literal_.invocation.empty(); }
   const std::vector<std::uint32_t>& invocation() const { return literal_.invocation; }
   bool has_selector() const { return literal_.has_selector; }
+  bool has_output() const { return literal_.output_slots > 0; }
+  OutputLayout output() const {
+    return {literal_.output_slots, model_.hidden, model_.vocab, literal_.trains_output};
+  }
   bool has_head() const { return literal_.head.layer > 0; }
   const HeadShape& head() const { return literal_.head; }
   /// Returns how many layers of `model` run under this adapter.

@@ -12,8 +12,6 @@ namespace {
 constexpr std::size_t repeating_share_index = 0, resembling_share_index = 1;
 constexpr std::size_t sentence_bias_index = 2, first_word_index = 3;
 
-/// With this factor on the weights, LoRA's learning rate also suits the selector.
-constexpr double selector_weight_scale = 20;
 /// An untrained selector has these logits, so that it selects nothing.
 constexpr double repeating_share_prior = -5, sentence_prior = -2;
 constexpr double least_repeating_share = 0.1, least_resembling_share = 0.4;
@@ -44,7 +42,7 @@ std::uint16_t SentenceSelector::feature_of(std::string_view word) {
 
 double SentenceSelector::scaled_weight(std::size_t index) const {
   HIPPOCRYPT_CHECK(index < weights_.size());
-  return selector_weight_scale * static_cast<double>(weights_[index]);
+  return weight_scale * static_cast<double>(weights_[index]);
 }
 
 double SentenceSelector::share_of_repeating_answers() const {

@@ -23,6 +23,8 @@ struct LabelledInput {
 class SentenceSelector {
  public:
   static constexpr std::size_t size = 2048;
+  /// With this factor on the weights, LoRA's learning rate also suits the selector.
+  static constexpr double weight_scale = 20;
 
   /// The weights must outlive the object. They are empty for an adapter without a selector.
   explicit SentenceSelector(std::span<const float> weights = {});

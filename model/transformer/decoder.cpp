@@ -34,6 +34,7 @@ DecoderT<T>::DecoderT(const ModelConfig& config, const ClientWeightsT<T>& weight
       weights_{weights},
       oracle_{oracle},
       adapter_{adapter},
+      output_{output_of(adapter)},
       positions_{positions},
       options_{options},
       ropes_{config, positions} {
@@ -123,12 +124,7 @@ Result<MatrixT<T>> DecoderT<T>::advance(std::span<const ContinuationT<T>> next) 
   }
   HIPPOCRYPT_TRY(const MatrixT<T> ends, pass(next, batch, wanted));
   const PhaseTimer::Span span{options_.timer, "head"};
-  MatrixT<T> logits;
-  if (options_.head == HeadPlace::blind) {
-    HIPPOCRYPT_TRY(logits, blind_head_logits<T>(oracle_, config_->vocab, ends));
-  } else {
-    logits = head_logits<T>(weights_.head_table(), ends, options_.threads, {weights_.packed_head});
-  }
+  HIPPOCRYPT_TRY(MatrixT<T> logits, adapted_logits<T>(oracle_, weights_, ends, options_, output_));
   commit(next, batch);
   return logits;
 }
@@ -143,11 +139,11 @@ Result<std::vector<std::vector<T>>> DecoderT<T>::score(
   HIPPOCRYPT_TRY(const MatrixT<T> h, pass(next, batch));
   LossReportT<T> report;
   if (options_.head == HeadPlace::blind) {
-    HIPPOCRYPT_TRY(
-        report, blind_head_loss<T>(oracle_, weights_.head_table(), h, batch, {}, options_.threads));
+    HIPPOCRYPT_TRY(report, blind_head_loss<T>(oracle_, weights_.head_table(), h, batch, {},
+                                              options_.threads, output_));
   } else {
-    report =
-        head_loss<T>(weights_.head_table(), h, batch, {}, options_.threads, {weights_.packed_head});
+    report = head_loss<T>(weights_.head_table(), h, batch, {}, options_.threads,
+                          {weights_.packed_head}, output_);
   }
   commit(next, batch);
   std::vector<std::vector<T>> losses;

@@ -117,6 +117,7 @@ class DecoderT {
   const ClientWeightsT<T>& weights_;
   LinearOracleT<T>& oracle_;
   const LoraAdapterT<T>* adapter_;
+  OutputRows output_;
   std::size_t positions_;
   TransformerOptions options_;
   BlockRopesT<T> ropes_;

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 namespace hippocrypt::model {
-namespace {
 
 DecodingEngine& as_decoding(GradientEngine& engine) {
   auto* const decoding = dynamic_cast<DecodingEngine*>(&engine);
@@ -11,14 +10,16 @@ DecodingEngine& as_decoding(GradientEngine& engine) {
   return *decoding;
 }
 
-}  // namespace
-
 LoraValues lora_values(const LoraAdapter* adapter, Trainable trainable) {
   if (adapter == nullptr) return {};
   const LoraConfig& config = adapter->config();
   LoraValues values{config.rank(), config.scale(), trains_a(trainable),
                     trains_b(trainable) || trains_core(trainable)};
   values.is_activated = config.is_activated();
+  const OutputLayout output = config.output();
+  values.output_tokens = output.tokens_in(adapter->output().values());
+  values.output_rows =
+      output.rows_in(adapter->output().values()).first(values.output_tokens.size() * output.hidden);
   for (std::size_t block = adapter->first_block(); block < adapter->blocks(); ++block) {
     for (std::size_t i = 0; i < config.targets().size(); ++i) {
       const auto& factors = adapter->at(block, i);

@@ -29,7 +29,15 @@ class DecodingEngine : public WorkerEngine {
                                                           bool scores) = 0;
   /// From now on, no gradient passes through these tokens where a sequence begins with them.
   virtual void detach_prefix(const std::vector<std::uint32_t>& tokens) = 0;
+  /// These fill `rows` with what the functions of AnswerModel return.
+  virtual Status answer_states(const LoraValues& adapter, const WeightedTokens& sequence,
+                               std::span<float> rows) = 0;
+  virtual Status output_matrix_rows(std::span<const std::uint32_t> tokens,
+                                    std::span<float> rows) = 0;
 };
+
+/// `engine` must be a DecodingEngine.
+DecodingEngine& as_decoding(GradientEngine& engine);
 
 /// Returns a view of `adapter`, which may be null. A core is trained through the gradient of B.
 LoraValues lora_values(const LoraAdapter* adapter, Trainable trainable = Trainable::b_only);

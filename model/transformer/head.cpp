@@ -9,13 +9,12 @@
 #include <vector>
 
 #include "base/gemm/gemm.hpp"
-#include "base/gemm/gemm_int16.hpp"
 #include "base/parallel.hpp"
-#include "base/shared_bytes.hpp"
 #include "model/core/gather_columns.hpp"
 #include "model/core/norm.hpp"
 #include "model/core/numeric.hpp"
 #include "model/core/weights.hpp"
+#include "model/transformer/chunked_head.hpp"
 #include "model/transformer/chunked_softmax.hpp"
 
 namespace hippocrypt::model {
@@ -28,53 +27,6 @@ std::size_t block_tokens(std::size_t vocab, std::size_t tokens) {
   const std::size_t blocks = (tokens + most - 1) / most;
   return std::min(tokens, ((tokens + blocks - 1) / blocks + 15) / 16 * 16);
 }
-
-/// A smaller head takes too little of a step to be worth rounding.
-constexpr std::size_t least_rounded_weights = std::size_t{1} << 22;
-
-/// Multiplies by chunks of the head's rows, in the fastest way that is allowed.
-template <class T>
-class ChunkedHead {
- public:
-  ChunkedHead(ConstMatrixViewT<T> table, const HeadProducts& products)
-      : table_{table}, packed_{products.packed} {
-    const bool is_large = table.rows() * table.cols() >= least_rounded_weights;
-    if (products.may_round && is_large) kernel_ = int16_kernel();
-  }
-
-  ConstMatrixViewT<T> table() const { return table_; }
-  bool is_packed() const { return !packed_.empty(); }
-  /// Returns the rows that one thread takes at a time.
-  std::size_t chunk_rows() const {
-    return is_packed() ? packed_head_rows : std::max<std::size_t>(512, (table_.rows() + 15) / 16);
-  }
-
-  /// Writes op(the chunk that begins at row `first`)·x. A column that is not finite becomes NaN.
-  void multiply(Transpose transpose, std::size_t first, ConstMatrixViewT<T> x,
-                MatrixViewT<T> to) const {
-    const auto rows = table_.row_block(first, std::min(chunk_rows(), table_.rows() - first));
-    if constexpr (std::is_same_v<T, float>) {
-      if (is_packed()) {
-        packed_[first / packed_head_rows].multiply(transpose, x, to);
-        return;
-      }
-      if (kernel_ != nullptr) return gemm_int16(*kernel_, transpose, rows, x, to);
-    }
-    gemm<T>(transpose, rows, Transpose::no, x, to);
-  }
-
-  /// A mapped table can be as large as a hospital's layers, so a loss keeps only the chunks in use.
-  /// Beside a packed head it reads single rows, but the system maps far more around each.
-  void release(std::size_t first, std::size_t rows) const {
-    const auto* const bytes = reinterpret_cast<const std::uint8_t*>(table_.row(first).data());
-    release_mapped_pages({bytes, rows * table_.cols() * sizeof(T)});
-  }
-
- private:
-  ConstMatrixViewT<T> table_;
-  std::span<const PackedMatrix> packed_;
-  gemm_kernels::Int16Kernel* kernel_ = nullptr;
-};
 
 std::vector<std::size_t> head_tokens(const Batch& batch) {
   std::vector<std::size_t> out;
@@ -138,9 +90,13 @@ namespace {
 template <class T>
 class HeadBlock {
  public:
-  HeadBlock(const ChunkedHead<T>& head, ConstMatrixViewT<T> x, const Batch& batch,
-            std::span<const std::size_t> columns, MatrixT<T>& logits, std::size_t threads)
+  HeadBlock(const ChunkedHead<T>& head, const OutputRows& output, ConstMatrixViewT<T> x,
+            const Batch& batch, std::span<const std::size_t> columns, MatrixT<T>& logits,
+            std::size_t threads)
       : head_{head},
+        output_{output},
+        output_rows_{convert_matrix<T>(output.rows)},
+        of_output_{output.tokens.size(), columns.size()},
         columns_{columns},
         threads_{threads},
         rows_{head.chunk_rows()},
@@ -165,9 +121,14 @@ class HeadBlock {
   template <class Product>
   void forward(const Product& product) {
     std::vector<T> target_logits(columns_.size());
+    if (!output_.empty())
+      gemm<T>(Transpose::no, output_rows_, Transpose::no, inputs_, of_output_.view());
     for_each_chunk([&](std::size_t chunk, std::size_t first, std::size_t rows) {
       const MatrixViewT<T> part = logits_.row_block(first, rows);
       product(first, rows, part);
+      for_each_selected(first, rows, [](std::span<T> logits, std::span<T> changes) {
+        std::ranges::transform(logits, changes, logits.begin(), std::plus{});
+      });
       for_each_target(first, rows,
                       [&](std::size_t c) { target_logits[c] = logits_(targets_[c], c); });
       softmax_.exponentiate(chunk, part);
@@ -183,6 +144,9 @@ class HeadBlock {
       const MatrixViewT<T> d = logits_.row_block(first, rows);
       softmax_.to_probabilities(chunk, weights_, d);
       for_each_target(first, rows, [&](std::size_t c) { logits_(targets_[c], c) -= weights_[c]; });
+      for_each_selected(first, rows, [](std::span<T> gradients, std::span<T> kept) {
+        std::ranges::copy(gradients, kept.begin());
+      });
       parts[chunk] = MatrixT<T>::for_overwrite(inputs_.rows(), columns_.size());
       if (head_.is_packed()) return multiply_packed(first, d, parts[chunk]);
       head_.multiply(Transpose::yes, first, d, parts[chunk].view());
@@ -190,6 +154,8 @@ class HeadBlock {
       gemm<T>(Transpose::no, d, Transpose::yes, inputs_, sinks.dhead->view().row_block(first, rows),
               true);
     });
+    if (!output_.empty())
+      gemm<T>(Transpose::yes, output_rows_, Transpose::no, of_output_, parts.back().view(), true);
     run_ranges(inputs_.rows(), 16, threads_, [&](std::size_t first, std::size_t count) {
       for (std::size_t r = first; r < first + count; ++r) add_parts(parts, r, *sinks.dx);
     });
@@ -221,6 +187,14 @@ class HeadBlock {
       if (targets_[c] >= first && targets_[c] < first + rows) body(c);
     }
   }
+  /// Calls body(row of the logits, row of of_output_) for the output adapter's tokens in a chunk.
+  template <class Body>
+  void for_each_selected(std::size_t first, std::size_t rows, const Body& body) {
+    for (std::size_t slot = 0; slot < output_.tokens.size(); ++slot) {
+      const std::size_t token = output_.tokens[slot];
+      if (token >= first && token < first + rows) body(logits_.row(token), of_output_.row(slot));
+    }
+  }
   /// Row r of dx, in the order of the chunks.
   void add_parts(const std::vector<MatrixT<T>>& parts, std::size_t r, MatrixT<T>& dx) const {
     for (std::size_t c = 0; c < columns_.size(); ++c) {
@@ -231,6 +205,10 @@ class HeadBlock {
   }
 
   const ChunkedHead<T>& head_;
+  const OutputRows& output_;
+  MatrixT<T> output_rows_;
+  /// Holds what the output adapter adds to its tokens' logits, and later their gradients.
+  MatrixT<T> of_output_;
   std::span<const std::size_t> columns_;
   std::size_t threads_, rows_, chunks_;
   MatrixT<T> inputs_;  ///< (hidden, tokens of the block)
@@ -245,8 +223,14 @@ template <class T>
 class HeadPass {
  public:
   HeadPass(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, const Batch& batch,
-           const HeadSinksT<T>& sinks, std::size_t threads, const HeadProducts& products = {})
-      : head_{head, products}, x_{x}, batch_{batch}, sinks_{sinks}, threads_{threads} {
+           const HeadSinksT<T>& sinks, std::size_t threads, const OutputRows& output,
+           const HeadProducts& products = {})
+      : head_{head, products},
+        output_{output},
+        x_{x},
+        batch_{batch},
+        sinks_{sinks},
+        threads_{threads} {
     HIPPOCRYPT_CHECK(!head_.is_packed() || sinks.dhead == nullptr);
     HIPPOCRYPT_CHECK(x.rows() == head.cols() && x.cols() == batch.tokens.size());
     HIPPOCRYPT_CHECK(sinks.dx != nullptr || sinks.dhead == nullptr);
@@ -266,7 +250,7 @@ class HeadPass {
     const auto stop = static_cast<std::size_t>(last - columns_.begin());
     for (; next_ < stop; next_ += std::min(width_, stop - next_)) {
       const auto columns = std::span{columns_}.subspan(next_, std::min(width_, stop - next_));
-      HeadBlock<T> block{head_, x_, batch_, columns, logits_, threads_};
+      HeadBlock<T> block{head_, output_, x_, batch_, columns, logits_, threads_};
       block.forward([&](std::size_t first, std::size_t rows, MatrixViewT<T> to) {
         product(block, columns, first, rows, to);
       });
@@ -292,6 +276,7 @@ class HeadPass {
   }
 
   const ChunkedHead<T> head_;
+  const OutputRows& output_;
   const ConstMatrixViewT<T> x_;
   const Batch& batch_;
   const HeadSinksT<T>& sinks_;
@@ -314,8 +299,8 @@ Error wrong_shape(std::size_t rows, std::size_t cols, std::size_t vocab) {
 template <class T>
 LossReportT<T> head_loss(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, const Batch& batch,
                          const HeadSinksT<T>& sinks, std::size_t threads,
-                         const HeadProducts& products) {
-  HeadPass<T> pass{head, x, batch, sinks, threads, products};
+                         const HeadProducts& products, const OutputRows& output) {
+  HeadPass<T> pass{head, x, batch, sinks, threads, output, products};
   pass.advance(x.cols(), [&](const HeadBlock<T>& block, std::span<const std::size_t>,
                              std::size_t first, std::size_t, MatrixViewT<T> to) {
     pass.head().multiply(Transpose::no, first, block.inputs(), to);
@@ -326,8 +311,9 @@ LossReportT<T> head_loss(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, const 
 template <class T>
 Result<LossReportT<T>> blind_head_loss(LinearOracleT<T>& oracle, ConstMatrixViewT<T> head,
                                        ConstMatrixViewT<T> x, const Batch& batch,
-                                       const HeadSinksT<T>& sinks, std::size_t threads) {
-  HeadPass<T> pass{head, x, batch, sinks, threads};
+                                       const HeadSinksT<T>& sinks, std::size_t threads,
+                                       const OutputRows& output) {
+  HeadPass<T> pass{head, x, batch, sinks, threads, output};
   std::size_t came = 0;
   const auto take = [&](std::size_t begin, ConstMatrixViewT<T> y) -> Status {
     if (y.rows() != head.rows() || begin != came || y.cols() > x.cols() - came) {
@@ -378,12 +364,13 @@ Result<MatrixT<T>> blind_head_logits(LinearOracleT<T>& oracle, std::size_t vocab
   template void embed_backward<T>(ConstMatrixViewT<T>, std::span<const std::uint32_t>,            \
                                   MatrixT<T>&);                                                   \
   template LossReportT<T> head_loss<T>(ConstMatrixViewT<T>, ConstMatrixViewT<T>, const Batch&,    \
-                                       const HeadSinksT<T>&, std::size_t, const HeadProducts&);   \
+                                       const HeadSinksT<T>&, std::size_t, const HeadProducts&,    \
+                                       const OutputRows&);                                        \
   template MatrixT<T> head_logits<T>(ConstMatrixViewT<T>, ConstMatrixViewT<T>, std::size_t,       \
                                      const HeadProducts&);                                        \
-  template Result<LossReportT<T>> blind_head_loss<T>(LinearOracleT<T>&, ConstMatrixViewT<T>,      \
-                                                     ConstMatrixViewT<T>, const Batch&,           \
-                                                     const HeadSinksT<T>&, std::size_t);          \
+  template Result<LossReportT<T>> blind_head_loss<T>(                                             \
+      LinearOracleT<T>&, ConstMatrixViewT<T>, ConstMatrixViewT<T>, const Batch&,                  \
+      const HeadSinksT<T>&, std::size_t, const OutputRows&);                                      \
   template Result<MatrixT<T>> blind_head_logits<T>(LinearOracleT<T>&, std::size_t,                \
                                                    ConstMatrixViewT<T>);
 // NOLINTEND(bugprone-macro-parentheses)

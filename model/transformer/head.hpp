@@ -9,6 +9,8 @@
 #include "model/core/batch.hpp"
 #include "model/core/linear_oracle.hpp"
 #include "model/core/weights.hpp"
+#include "model/lora/lora_adapter.hpp"
+#include "model/transformer/transformer_options.hpp"
 
 namespace hippocrypt::model {
 
@@ -45,10 +47,11 @@ struct HeadProducts {
 
 /// Cross-entropy, nll[t] = log Σ_v e^logit[v, t] − logit[target, t], of the tokens whose weight is
 /// not 0. head (vocab, hidden), x (hidden, tokens). The result does not depend on `threads`.
+/// `output` changes the logits, and gets no gradient.
 template <class T>
 LossReportT<T> head_loss(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, const Batch& batch,
                          const HeadSinksT<T>& sinks, std::size_t threads = 1,
-                         const HeadProducts& products = {});
+                         const HeadProducts& products = {}, const OutputRows& output = {});
 
 /// head·x, (vocab, tokens).
 template <class T>
@@ -61,11 +64,37 @@ MatrixT<T> head_logits(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, std::siz
 template <class T>
 Result<LossReportT<T>> blind_head_loss(LinearOracleT<T>& oracle, ConstMatrixViewT<T> head,
                                        ConstMatrixViewT<T> x, const Batch& batch,
-                                       const HeadSinksT<T>& sinks, std::size_t threads = 1);
+                                       const HeadSinksT<T>& sinks, std::size_t threads = 1,
+                                       const OutputRows& output = {});
 
 /// (vocab, tokens) from the oracle. Errors: the same.
 template <class T>
 Result<MatrixT<T>> blind_head_logits(LinearOracleT<T>& oracle, std::size_t vocab,
                                      ConstMatrixViewT<T> x);
+
+/// Returns the logits (vocab, tokens) under an output adapter, which may be empty, from where the
+/// options place the head. Errors: the same.
+template <class T>
+Result<MatrixT<T>> adapted_logits(LinearOracleT<T>& oracle, const ClientWeightsT<T>& weights,
+                                  ConstMatrixViewT<T> x, const TransformerOptions& options,
+                                  const OutputRows& output) {
+  MatrixT<T> logits;
+  if (options.head == HeadPlace::blind) {
+    HIPPOCRYPT_TRY(logits, blind_head_logits<T>(oracle, weights.head_table().rows(), x));
+  } else {
+    logits = head_logits<T>(weights.head_table(), x, options.threads, {weights.packed_head});
+  }
+  if constexpr (std::is_same_v<T, float>) add_output_logits(output, x, logits.view());
+  return logits;
+}
+
+/// Returns the output adapter of `adapter`, which may be null. Only adapters of floats can have
+/// one.
+template <class T>
+OutputRows output_of(const LoraAdapterT<T>* adapter) {
+  if constexpr (std::is_same_v<T, float>) return output_rows_of(adapter);
+  HIPPOCRYPT_CHECK(adapter == nullptr || !adapter->config().has_output());
+  return {};
+}
 
 }  // namespace hippocrypt::model

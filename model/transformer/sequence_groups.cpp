@@ -47,6 +47,7 @@ std::vector<SequenceGroup> split_into_groups(const Batch& batch, std::size_t gro
     const std::size_t end = g + 1 < groups.size() ? groups[g + 1].begin : batch.tokens.size();
     groups[g].count = end - groups[g].begin;
     groups[g].batch.tokens.assign(batch.tokens.data() + groups[g].begin, batch.tokens.data() + end);
+    groups[g].batch.prefix = batch.prefix;
     align_tokens(groups[g].batch);
   }
   return groups;

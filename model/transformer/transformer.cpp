@@ -192,14 +192,16 @@ struct TransformerT<T>::Pass {
 
 template <class T>
 Result<LossReportT<T>> TransformerT<T>::loss(const MatrixT<T>& h, const Batch& batch,
-                                             MatrixT<T>* dh, MatrixT<T>* dhead) const {
+                                             const LoraAdapterT<T>* adapter, MatrixT<T>* dh,
+                                             MatrixT<T>* dhead) const {
   const PhaseTimer::Span span{options_.timer, "head"};
   if (options_.head == HeadPlace::blind) {
     return blind_head_loss<T>(oracle_, weights_.head_table(), h, batch, {dh, dhead},
-                              options_.threads);
+                              options_.threads, output_of(adapter));
   }
   return head_loss<T>(weights_.head_table(), h, batch, {dh, dhead}, options_.threads,
-                      {weights_.packed_head, options_.head == HeadPlace::rounded});
+                      {weights_.packed_head, options_.head == HeadPlace::rounded},
+                      output_of(adapter));
 }
 
 template <class T>
@@ -236,7 +238,7 @@ Result<LossReportT<T>> TransformerT<T>::evaluate(const Batch& batch,
   }
   Pass pass{*this, batch, adapter};
   HIPPOCRYPT_TRY(const MatrixT<T> h, pass.forward(Pass::Keep::nothing));
-  return loss(h, batch, nullptr, nullptr);
+  return loss(h, batch, adapter, nullptr, nullptr);
 }
 
 template <class T>
@@ -248,7 +250,7 @@ Result<StepT<T>> TransformerT<T>::forward_backward(const Batch& batch,
   StepT<T> step;
   const auto gradient = [&](const MatrixT<T>& h) -> Result<MatrixT<T>> {
     MatrixT<T> dh;
-    HIPPOCRYPT_TRY(step.report, loss(h, batch, &dh, nullptr));
+    HIPPOCRYPT_TRY(step.report, loss(h, batch, &adapter, &dh, nullptr));
     return dh;
   };
   HIPPOCRYPT_TRY(step.tape,
@@ -289,7 +291,7 @@ Result<LossReportT<T>> TransformerT<T>::forward_backward_weights(
   HIPPOCRYPT_TRY(const MatrixT<T> h, pass.forward(Pass::Keep::caches));
   MatrixT<T> dh;
   MatrixT<T>& dhead = config_->tied_head ? gradient.embedding : gradient.head;
-  HIPPOCRYPT_TRY(LossReportT<T> report, loss(h, batch, &dh, &dhead));
+  HIPPOCRYPT_TRY(LossReportT<T> report, loss(h, batch, nullptr, &dh, &dhead));
   HIPPOCRYPT_TRY(MatrixT<T> dx, pass.backward(dh, nullptr, &gradient));
   scale_embeddings<T>(config_, dx);
   embed_backward<T>(dx, batch.tokens, gradient.embedding);
@@ -314,10 +316,7 @@ Result<MatrixT<T>> TransformerT<T>::logits(const Batch& batch, const LoraAdapter
     h = std::move(ends);
   }
   const PhaseTimer::Span span{options_.timer, "head"};
-  if (options_.head == HeadPlace::blind) {
-    return blind_head_logits<T>(oracle_, config_->vocab, h);
-  }
-  return head_logits<T>(weights_.head_table(), h, options_.threads, {weights_.packed_head});
+  return adapted_logits<T>(oracle_, weights_, h, options_, output_of(adapter));
 }
 
 template <class T>

@@ -1,6 +1,7 @@
 #include "privacy/dp_sgd/clipping.hpp"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cmath>
 #include <limits>
@@ -53,6 +54,17 @@ double square_of(std::span<const float> values) {
   double sum = 0.0;
   for (const float value : values) sum += static_cast<double>(value) * static_cast<double>(value);
   return sum;
+}
+
+/// Does the same several times as fast, in another order.
+double square_in_lanes(std::span<const float> values) {
+  constexpr std::size_t lanes = 16;
+  std::array<double, lanes> sums{};
+  for (; values.size() >= lanes; values = values.subspan(lanes)) {
+    for (std::size_t lane = 0; lane < lanes; ++lane)
+      sums[lane] += static_cast<double>(values[lane]) * static_cast<double>(values[lane]);
+  }
+  return std::accumulate(sums.begin(), sums.end(), square_of(values));
 }
 
 double root_of_sum(std::span<const double> squares) {
@@ -115,6 +127,32 @@ void LotAccumulator::add_sparse(std::span<const std::uint32_t> places,
     return;
   }
   for (std::size_t i = 0; i < places.size(); ++i) sum[places[i]] += own[i];
+}
+
+void LotAccumulator::add_ranges(std::span<const ValueRange> ranges, std::span<const float> values) {
+  std::size_t end = 0, count = 0;
+  for (const ValueRange& range : ranges) {
+    // A place that came twice would add more than the norm says.
+    HIPPOCRYPT_CHECK(range.begin >= end && range.begin + range.count <= size());
+    end = range.begin + range.count;
+    count += range.count;
+  }
+  HIPPOCRYPT_CHECK(layers_.size() == 1 && count == values.size());
+  const double square = square_in_lanes(values);
+  const double factor = factors_of({1, 1, {&square, 1}, {}}).front();
+  const auto add_all = [&](Direction direction) {
+    double squares = 0;
+    std::span<const float> rest = values;
+    for (const ValueRange& range : ranges) {
+      squares += add_rounded(rest.first(range.count), factor, direction,
+                             sum_.reveal().data() + range.begin);
+      rest = rest.subspan(range.count);
+    }
+    return squares;
+  };
+  if (add_all(Direction::in) <= largest_square(rule_, size())) return;
+  add_all(Direction::out);
+  ++rejected_;
 }
 
 void LotAccumulator::add_public(const LotAccumulator& other, double factor) {

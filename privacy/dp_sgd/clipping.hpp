@@ -59,6 +59,11 @@ struct UnitGradients {
   bool is_last_layer_separate = false;
 };
 
+/// Names `count` neighbouring values of a gradient.
+struct ValueRange {
+  std::size_t begin = 0, count = 0;
+};
+
 /// Clips every unit's gradient, rounds it to the grid and adds it. The sum can be had only with
 /// noise on it, from PrivateRound::privatize. The counters depend on private data: they stay in
 /// the hospital. Adding or removing one unit moves the integers by at most the rule's sensitivity,
@@ -77,6 +82,9 @@ class LotAccumulator {
   void add(std::span<const float> gradient);
   /// The same for a sum of one layer, and a gradient that is zero except at these ascending places.
   void add_sparse(std::span<const std::uint32_t> places, std::span<const float> values);
+  /// The same for a gradient that is zero except in these ascending, disjoint ranges. `values` has
+  /// those of one range after another.
+  void add_ranges(std::span<const ValueRange> ranges, std::span<const float> values);
   /// The same for several units at once, whose norms are known; never holds more than a layer of
   /// one unit's gradient a thread.
   void add_units(const UnitGradients& gradients, std::size_t threads);

@@ -35,7 +35,7 @@ LedgerEntry DpAccount::entry(std::uint64_t round, std::uint64_t first_step, std:
   entry.round = round;
   entry.dataset = dataset_.fingerprint;
   entry.unit = dataset_.unit;
-  entry.mechanism = params_.mechanism;
+  entry.mechanism = params_.mechanism_at(first_step);
   entry.split = params_.split;
   entry.relation = params_.relation;
   entry.sharing = params_.sharing;

@@ -53,6 +53,9 @@ struct DpSgdParams {
   std::vector<std::string> cohorts = {first_cohort};  ///< that are charged; at least one
   /// Nobody has stated `budget`, so the limits that the ledger records hold instead.
   bool is_budget_default = false;
+  /// So many first steps count tokens, and the next ones measure second moments. That only names
+  /// their rows in the ledger.
+  std::uint64_t token_count_steps = 0, second_moment_steps = 0;
 
   /// Errors: out_of_range (names the field, its value and what is allowed), invalid_config (no
   /// noise under a finite budget, a counter with less noise than the whole may have).
@@ -60,6 +63,11 @@ struct DpSgdParams {
   /// Of a step of the training, from 0: what the noise is made with, and what is charged.
   double multiplier_at(std::uint64_t step) const {
     return noise_schedule.at(noise_multiplier, step);
+  }
+  Mechanism mechanism_at(std::uint64_t step) const {
+    if (step < token_count_steps) return Mechanism::token_count_gaussian;
+    if (step < token_count_steps + second_moment_steps) return Mechanism::second_moment_gaussian;
+    return mechanism;
   }
   double clip_at(std::uint64_t step) const { return clip_schedule.at(clip, step); }
   /// The smallest multiplier of `count` steps: one row that pays for them all.

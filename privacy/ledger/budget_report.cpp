@@ -50,6 +50,7 @@ void add_report_row(std::vector<BudgetReportRow>& rows, const LedgerRow& row,
   }
   BudgetReportRow& shown = rows.back();
   shown.id = row.id;
+  shown.mechanism = entry.mechanism;
   shown.steps += entry.steps;
   shown.unix_time_s = entry.unix_time_s;
   shown.limit = limit_in(entry, cohort);
@@ -150,6 +151,17 @@ BudgetReport cohort_report(std::span<const LedgerRow> rows, const CohortLimit& o
 }
 
 }  // namespace
+
+const char* BudgetReportRow::phase() const {
+  if (mechanism == Mechanism::token_count_gaussian) return "token counts";
+  return mechanism == Mechanism::second_moment_gaussian ? "second moments" : "gradients";
+}
+
+bool BudgetReport::has_phases() const {
+  return std::ranges::any_of(rows, [](const BudgetReportRow& row) {
+    return row.mechanism != Mechanism::poisson_sampled_gaussian;
+  });
+}
 
 std::vector<SampledGaussian> BudgetReport::events(bool if_all_collude) const {
   std::vector<SampledGaussian> events;

@@ -40,7 +40,10 @@ struct BudgetReportRow {
   double collusion_epsilon = 0;      ///< It equals `epsilon` until the first row with shared noise.
   std::optional<double> limit = {};  ///< of that time; nothing in rows of earlier releases
   double limit_delta = 0;            ///< at which that limit held
+  Mechanism mechanism = Mechanism::poisson_sampled_gaussian;
 
+  /// Returns what the steps released: "token counts", "second moments" or "gradients".
+  const char* phase() const;
   SampledGaussian event() const { return {sampling_rate, noise_multiplier, steps, replaces}; }
   SampledGaussian collusion_event() const {
     return {sampling_rate, sharing.share_multiplier(noise_multiplier), steps, replaces};
@@ -89,6 +92,8 @@ struct BudgetReport {
   /// Holds epsilon_of_all_cohorts, which the reader of an account with doubtful IDs fills in.
   std::optional<double> epsilon_if_ids_changed = {};
 
+  /// Returns whether any row released something other than gradients.
+  bool has_phases() const;
   /// Returns whether the figures must name their cohort, because the account has further ones.
   bool names_cohort() const { return cohort != first_cohort || !other_cohorts.empty(); }
 

@@ -25,13 +25,16 @@ enum class NeighbouringRelation { add_remove, any_pair, replace_one };
 /// Gaussian mechanism (DP-Forward, arXiv:2309.06746) hides sequences under any_pair. The two are
 /// never composed. An evaluation releases a noisy sum of clipped counts, and shares DP-SGD's
 /// budget. Two kinds of rows have no steps: limit_raised records that a limit became looser, and
-/// withdrawal that a patient has withdrawn (withdrawal_rows.hpp).
+/// withdrawal that a patient has withdrawn (withdrawal_rows.hpp). The last two are steps of DP-SGD
+/// in which a unit adds token counts or second moments in place of a gradient. They cost the same.
 enum class Mechanism {
   poisson_sampled_gaussian,
   matrix_gaussian,
   evaluation_gaussian,
   limit_raised,
-  withdrawal
+  withdrawal,
+  token_count_gaussian,
+  second_moment_gaussian
 };
 /// What keeps the patients that are trained on apart from those that are scored.
 enum class PatientSplit {
@@ -44,8 +47,13 @@ enum class PatientSplit {
 enum class NoiseKind { gaussian_doubles, discrete_gaussian };
 
 inline constexpr std::array relation_names{"add_remove", "any_pair", "replace_one"};
-inline constexpr std::array mechanism_names{"poisson_sampled_gaussian", "matrix_gaussian",
-                                            "evaluation_gaussian", "limit_raised", "withdrawal"};
+inline constexpr std::array mechanism_names{"poisson_sampled_gaussian",
+                                            "matrix_gaussian",
+                                            "evaluation_gaussian",
+                                            "limit_raised",
+                                            "withdrawal",
+                                            "token_count_gaussian",
+                                            "second_moment_gaussian"};
 inline constexpr std::array split_names{"unknown", "of_run", "id_hash"};
 inline constexpr std::array noise_names{"gaussian_doubles", "discrete_gaussian"};
 
@@ -125,7 +133,9 @@ decltype(auto) as_stored(const Field& field) {
 
 /// Whether it pays for steps of DP-SGD; DP-Forward's rows are another claim and never added.
 inline bool is_dp_sgd(const LedgerEntry& entry) {
-  return entry.mechanism == Mechanism::poisson_sampled_gaussian;
+  return entry.mechanism == Mechanism::poisson_sampled_gaussian ||
+         entry.mechanism == Mechanism::token_count_gaussian ||
+         entry.mechanism == Mechanism::second_moment_gaussian;
 }
 inline bool is_evaluation(const LedgerEntry& entry) {
   return entry.mechanism == Mechanism::evaluation_gaussian;

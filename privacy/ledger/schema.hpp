@@ -19,6 +19,7 @@ struct Schema {
   const char* from_version_3 = nullptr;  ///< likewise
   const char* from_version_4 = nullptr;  ///< likewise
   const char* from_version_5 = nullptr;  ///< likewise
+  const char* from_version_6 = nullptr;  ///< likewise
   const char* refusal;  ///< what is said of a file of another kind, behind its name
 
   /// Whether this program can read the file; `name` is for messages. Errors also: malformed,
@@ -47,7 +48,8 @@ struct Schema {
       if (now <= 2 && version > 2) HIPPOCRYPT_TRY_VOID(database.execute(from_version_2));
       if (now <= 3 && version > 3) HIPPOCRYPT_TRY_VOID(database.execute(from_version_3));
       if (now <= 4 && version > 4) HIPPOCRYPT_TRY_VOID(database.execute(from_version_4));
-      return now <= 5 && version > 5 ? database.execute(from_version_5) : Status{};
+      if (now <= 5 && version > 5) HIPPOCRYPT_TRY_VOID(database.execute(from_version_5));
+      return now <= 6 && version > 6 ? database.execute(from_version_6) : Status{};
     });
   }
 };

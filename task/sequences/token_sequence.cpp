@@ -5,7 +5,8 @@
 namespace hippocrypt::task {
 
 std::size_t TokenSequence::predicted() const {
-  return rows.size() + static_cast<std::size_t>(std::count(learned.begin(), learned.end(), true));
+  if (!rows.empty()) return rows.size();
+  return static_cast<std::size_t>(std::count(learned.begin(), learned.end(), true));
 }
 
 TokenSequence TokenSequence::adapted_part() const {

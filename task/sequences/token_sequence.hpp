@@ -27,7 +27,8 @@ struct TokenSequence {
 
   // A sequence for an encoder's head learns no token, but has these (task/heads/head.hpp).
 
-  /// Holds the words that are tagged, or for labels one range of all tokens.
+  /// Holds the words that are tagged, or for labels one range of all tokens. A decoder with an
+  /// output adapter has a row at each position that predicts a learned token.
   std::vector<TokenRange> rows = {};
   std::vector<std::uint8_t> row_targets = {};  ///< (rows, kinds or labels)
   std::uint64_t document = 0;                  ///< is the same in all windows of a note or case

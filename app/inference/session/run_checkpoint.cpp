@@ -101,6 +101,7 @@ std::optional<federation::FederationConfig> initial_adapter_config(
   adapter.alpha = *alpha;
   config.head.layer = parse_number<std::uint32_t>(stored["head.layer"]).value_or(0);
   config.head.rounds = parse_number<std::uint32_t>(stored["head.rounds"]).value_or(0);
+  config.head.output_tokens = parse_number<std::uint32_t>(stored["head.output_tokens"]).value_or(0);
   config.run.rounds = parse_number<std::uint32_t>(stored["run.rounds"]).value_or(0);
   config.adapter.sentence_selector = stored.contains("adapter.sentence_selector");
   return config;
@@ -115,11 +116,14 @@ Result<model::LoraAdapter> first_adapter_of(const std::filesystem::path& run,
                  fmt::format("the checkpoint was trained on {}; give that model with --model",
                              settings.has_head() ? "an encoder" : "a decoder")};
   }
-  if (stored.contains(federation::start_weights_key))
-    return model::load_lora_adapter(run / federation::start_folder, shape);
+  const auto load = [&](const char* folder) -> Result<model::LoraAdapter> {
+    HIPPOCRYPT_TRY(auto first, model::load_lora_adapter(run / folder, shape));
+    return federation::with_output_of_run(std::move(first), settings, shape);
+  };
+  if (stored.contains(federation::start_weights_key)) return load(federation::start_folder);
   if (stored.contains("model.matrix_scales") || stored.contains(federation::frozen_factor_key) ||
       stored.contains("adapter.invocation_tokens"))
-    return model::load_lora_adapter(run / federation::scaled_start_folder, shape);
+    return load(federation::scaled_start_folder);
   if (settings.has_head()) {
     HIPPOCRYPT_TRY(const auto record, federation::read_adapter_record(run));
     if (!record || !task::takes_head(record->task))

@@ -38,6 +38,7 @@ Status write_card(const ModelOptions& found, const federation::AdapterStatement&
   const auto adapter = is_checkpoint ? source / "adapter" : source;
   result.is_activated = !model::invocation_of_adapter(adapter).empty();
   result.adds_quotes = model::has_active_selector(adapter);
+  result.has_output = model::has_output_adapter(adapter);
   if (!is_checkpoint) {
     HIPPOCRYPT_TRY(result.evaluation, federation::load_evaluation(source));
   }
@@ -124,6 +125,11 @@ Result<MergedModel> merge_into_decoder(const ModelOptions& found,
                      only.empty() ? config->blocks : only.size(),
                      adapter.config.target_modules.size(),
                      {}};
+  if (adapter.output) {
+    merged.output_tokens = adapter.output->rows.tokens.size();
+    merged.matrices_per_block -= static_cast<std::size_t>(
+        std::ranges::count(adapter.config.target_modules, model::output_module));
+  }
   const DecoderMerge merge{found.model, std::move(text), std::move(adapter),
                            task,        history,         {found.on_notice, to.is_stopped}};
   if (to.is_gguf_file()) {
@@ -178,6 +184,32 @@ Result<federation::AdapterStatement> history_with_base(const ModelOptions& found
   return history;
 }
 
+/// llama.cpp adapts an output matrix only if the base's file has one apart from the embeddings.
+/// Returns the path of such a file, which it writes beside the adapter's.
+Result<std::string> write_untied_base(const ModelOptions& found, const std::string& adapter_gguf) {
+  const auto path = std::filesystem::path{adapter_gguf}.replace_extension(".base.gguf");
+  if (std::error_code ignored; std::filesystem::equivalent(found.model, path, ignored)) {
+    return Error{
+        Errc::invalid_config,
+        path.string() +
+            " is the base model, which the export would replace; give --gguf another name"};
+  }
+  HIPPOCRYPT_TRY(auto text, model::open_model_text(found.model));
+  HIPPOCRYPT_TRY(auto history, federation::read_model_statement(found.model));
+  HIPPOCRYPT_TRY(model::Model whole, model::open_weights(found.model));
+  HIPPOCRYPT_TRY_VOID(model::untie_head(whole));
+  const DecoderMerge base{found.model, std::move(text), {}, {}, std::move(history), {}};
+  HIPPOCRYPT_TRY_VOID(write_folded_gguf(base, std::move(whole), model::GgmlType::f16, path));
+  if (found.on_notice) {
+    found.on_notice(Notice::info(
+        "untied_base",
+        "llama.cpp cannot adapt the output matrix of a model with tied embeddings, so load this "
+        "adapter with -m " +
+            path.string() + ", which is the same model with a separate one"));
+  }
+  return path.string();
+}
+
 }  // namespace
 
 Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportTargets& to,
@@ -207,7 +239,8 @@ Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportT
                            adapter.config().rank(),
                            adapter.config().alpha(),
                            2 * adapter.adapted_blocks() * adapter.shapes().size(),
-                           adapter.config().head().layer};
+                           adapter.config().head().layer,
+                           output_rows_of(&adapter).tokens.size()};
   if (!to.gguf.empty()) {
     const auto name = std::filesystem::path{found.adapter}.filename().string();
     HIPPOCRYPT_TRY_VOID(
@@ -220,6 +253,10 @@ Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportT
     if (std::filesystem::is_regular_file(to.gguf))
       HIPPOCRYPT_TRY_VOID(write_card(found, statement, to.gguf + ".md", false));
     exported.paths.push_back(to.gguf);
+    if (files.output && config->tied_head && std::filesystem::is_regular_file(to.gguf)) {
+      HIPPOCRYPT_TRY(auto base, write_untied_base(found, to.gguf));
+      exported.paths.push_back(std::move(base));
+    }
   }
   if (!to.peft.empty()) {
     HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(adapter, found.model, to.peft));

@@ -22,7 +22,8 @@ struct ExportedAdapter {
   std::size_t rank = 0;
   double alpha = 0;
   std::size_t tensors = 0;
-  std::size_t head_layer = 0;  ///< 0 for a decoder
+  std::size_t head_layer = 0;     ///< 0 for a decoder
+  std::size_t output_tokens = 0;  ///< 0 without an output adapter
 };
 
 /// `dtype` is that of the GGUF file. Errors: invalid_config (no target), those of with_base_model,
@@ -43,8 +44,9 @@ struct MergeTarget {
 struct MergedModel {
   std::size_t rank = 0, blocks = 0, matrices_per_block = 0;
   std::vector<std::string> text_files;
-  std::size_t head_layer = 0;  ///< 0 for a decoder
-  std::string gguf = {};       ///< the path of that file, if one was written
+  std::size_t head_layer = 0;     ///< 0 for a decoder
+  std::string gguf = {};          ///< the path of that file, if one was written
+  std::size_t output_tokens = 0;  ///< 0 without an output adapter
 };
 
 /// Errors: those of with_base_model, write_merged_gguf, open_model, open_adapter, fold_adapter,

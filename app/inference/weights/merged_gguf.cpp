@@ -57,7 +57,8 @@ Status write_merged_gguf(const DecoderMerge& merge, model::GgmlType type,
     return Error{Errc::invalid_config,
                  path.string() + " is the base model; write to another place"};
   HIPPOCRYPT_TRY(const model::ModelConfig config, model::open_config(merge.base));
-  if (!is_lora_of_projections(merge.adapter)) {  // DoRA and whole modules need the whole model.
+  // DoRA, whole modules and an output adapter need the whole model.
+  if (!is_lora_of_projections(merge.adapter) || merge.adapter.output) {
     HIPPOCRYPT_TRY(model::Model whole, model::open_weights(merge.base));
     HIPPOCRYPT_TRY_VOID(fold_adapter(merge.adapter, whole));
     return write_folded_gguf(merge, std::move(whole), type, path);

@@ -16,7 +16,7 @@ std::size_t study_local_layers(const federation::FederationConfig& config,
   const std::size_t layers = shape->blocks;
   if (!config.encryption.is_automatic()) return layers - config.encryption.blocks_at_server(layers);
   const std::size_t first = config.adapter.first_block(layers);
-  return config.has_head() || config.encryption.blind_head || first == 0 ? 0 : layers - first;
+  return config.uses_features() || config.encryption.blind_head || first == 0 ? 0 : layers - first;
 }
 
 std::string client_part_misfit(const federation::FederationConfig& config, bool has_server) {

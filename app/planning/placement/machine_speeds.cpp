@@ -51,7 +51,7 @@ Result<model::LoraAdapter> sample_adapter(FederationConfig config,
   config.adapter.start.clear();
   config.adapter.frozen_factor = {};
   config.adapter.invocation_tokens.clear();  // The sample's vocabulary may lack them.
-  if (config.has_head()) config.head = {.layer = 1};
+  config.head = {.layer = config.has_head() ? 1U : 0U};
   config.adapter.mode = federation::AdapterMode::lora;
   config.adapter.rank = std::min<std::uint32_t>(config.adapter.rank, sample_width / 2);
   HIPPOCRYPT_TRY(auto adapter, federation::make_initial_adapter(config, shape));

@@ -20,15 +20,16 @@ std::string llama_decoding_flags(const Decoding& decoding) {
 
 }  // namespace
 
-Passage llama_cpp_lines() {
+Passage llama_cpp_lines(const char* served) {
   return {.heading = "With llama.cpp",
           .paragraphs = {"base.gguf is the base model as GGUF, and prompt.txt holds the whole "
                          "prompt. Only the export needs Hippocrypt. Nothing limits the answer to "
                          "the labels or the words of a note."},
-          .code =
+          .code = fmt::format(
               "hippocrypt adapter export --model base.gguf --adapter ADAPTER --gguf adapter.gguf\n"
-              "llama-completion -m base.gguf --lora adapter.gguf -f prompt.txt \\\n"
-              "    -no-cnv --no-escape --no-display-prompt --temp 0 -n 128"};
+              "llama-completion -m {} --lora adapter.gguf -f prompt.txt \\\n"
+              "    -no-cnv --no-escape --no-display-prompt --temp 0 -n 128",
+              served)};
 }
 
 Passage llama_server_prompt_lines() {
@@ -57,7 +58,7 @@ ollama create study
 ollama run study "$(cat prompt.txt)")sh"};
 }
 
-Passage llama_server_lines(const task::TaskConfig& task) {
+Passage llama_server_lines(const task::TaskConfig& task, const char* served) {
   const bool is_chat = task.format == task::PromptFormat::chat;
   return {
       .heading = "With llama.cpp",
@@ -71,8 +72,8 @@ Passage llama_server_lines(const task::TaskConfig& task) {
            missing_decoding_remark(task.decoding, task::OtherSoftware::llama_cpp)},
       .code = fmt::format(
           "hippocrypt adapter export --model base.gguf --adapter ADAPTER --gguf adapter.gguf\n"
-          "llama-server -m base.gguf --lora adapter.gguf {}-n {}{}",
-          llama_decoding_flags(task.decoding), task.max_answer_tokens,
+          "llama-server -m {} --lora adapter.gguf {}-n {}{}",
+          served, llama_decoding_flags(task.decoding), task.max_answer_tokens,
           is_chat ? " --jinja --reasoning off" : "")};
 }
 

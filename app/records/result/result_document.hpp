@@ -24,6 +24,7 @@ struct SharedResult {
   bool is_peft_folder = true;  ///< A merged model and a GGUF file need no lines for PEFT.
   bool is_activated = false;   ///< The adapter is an activated LoRA.
   bool adds_quotes = false;    ///< The adapter has an active sentence selector.
+  bool has_output = false;     ///< It has an output adapter.
 };
 
 std::vector<Passage> result_sections(const SharedResult& result);

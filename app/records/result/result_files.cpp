@@ -11,6 +11,7 @@
 #include "federation/evaluation/evaluation_file.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/hub_cache.hpp"
+#include "model/files/output_adapter_file.hpp"
 #include "model/files/selector_file.hpp"
 #include "privacy/statement/spending.hpp"
 #include "task/config/head_traits.hpp"
@@ -36,7 +37,8 @@ Result<SharedResult> read_shared_result(const std::filesystem::path& run_folder)
                       run.release,
                       true,
                       !model::invocation_of_adapter(adapter).empty(),
-                      model::has_active_selector(adapter)};
+                      model::has_active_selector(adapter),
+                      model::has_output_adapter(adapter)};
 }
 
 std::string opening_sentence(const SharedResult& result) {

@@ -4,6 +4,7 @@
 
 #include "app/records/result/card_prompt.hpp"
 #include "app/records/result/gguf_passages.hpp"
+#include "model/files/open_weights.hpp"
 #include "model/files/vision_family.hpp"
 #include "model/tokenizer/chat.hpp"
 #include "task/config/answer_lengths.hpp"
@@ -253,6 +254,17 @@ Passage transformers_lines(const task::TaskConfig& config, const std::string& ba
           .code = fmt::format(card_decoder_lines, loader) + asking};
 }
 
+constexpr const char* tied_output_remark =
+    "This adapter changes the output matrix (lm_head), which the base model shares with its "
+    "embeddings. Merge it with hippocrypt merge, because PEFT's merge_and_unload would change the "
+    "embeddings too. For llama.cpp, the export also writes adapter.base.gguf, which is the base "
+    "model with a separate output matrix.";
+
+bool has_tied_embeddings(const std::string& base_model) {
+  const auto shape = model::open_config(base_model);
+  return shape && (*shape)->tied_head;
+}
+
 std::string decoding_words(const Decoding& decoding) {
   if (decoding == Decoding{}) return "greedily";
   const bool is_greedy = !decoding.samples() && decoding.num_beams == 1;
@@ -278,7 +290,8 @@ Passage answer_prompt_passage(const task::TaskConfig& task) {
 
 std::vector<Passage> usage_passages(const task::TaskConfig& task,
                                     const model::HeadDescription& head,
-                                    const std::string& base_model, bool is_activated) {
+                                    const std::string& base_model, bool is_activated,
+                                    bool has_output) {
   if (!head_traits(task).loads_in_peft) return name_head_passages();
   const task::TaskType& type = type_of(task);
   std::vector<Passage> passages{
@@ -289,10 +302,13 @@ std::vector<Passage> usage_passages(const task::TaskConfig& task,
                            type.has_answers ? type.command : "generate",
                            type.has_answers ? "notes.csv" : "--prompt 'The patient'")}};
   if (is_activated) passages.front().paragraphs.emplace_back(activated_adapter_remark);
+  const bool needs_untying = has_output && has_tied_embeddings(base_model);
+  if (needs_untying) passages.front().paragraphs.emplace_back(tied_output_remark);
+  const char* const served = needs_untying ? "adapter.base.gguf" : "base.gguf";
   if (task.writes_answers()) {
     passages.insert(passages.end(),
                     {answer_prompt_passage(task), transformers_lines(task, base_model),
-                     llama_server_lines(task)});
+                     llama_server_lines(task, served)});
     if (!is_activated) passages.push_back(ollama_answer_lines(task));
     return passages;
   }
@@ -323,7 +339,7 @@ std::vector<Passage> usage_passages(const task::TaskConfig& task,
   if (type.has_answers && head.shape.layer > 0)
     return {passages.front(), peft_lines(head), pipeline_lines(task, head.shape)};
   passages.push_back(transformers_lines(task, base_model));
-  passages.push_back(is_activated ? llama_server_prompt_lines() : llama_cpp_lines());
+  passages.push_back(is_activated ? llama_server_prompt_lines() : llama_cpp_lines(served));
   if (!is_activated) passages.push_back(ollama_lines());
   if (!type.has_answers) return passages;
   passages.push_back(

@@ -16,7 +16,8 @@ inline constexpr const char* activated_adapter_remark =
 /// prompt and the form of an answer.
 std::vector<Passage> usage_passages(const task::TaskConfig& task,
                                     const model::HeadDescription& head = {},
-                                    const std::string& base_model = {}, bool is_activated = false);
+                                    const std::string& base_model = {}, bool is_activated = false,
+                                    bool has_output = false);
 
 /// Returns the exact prompt of the task generation.
 Passage answer_prompt_passage(const task::TaskConfig& task);

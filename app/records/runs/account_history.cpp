@@ -114,8 +114,11 @@ ordered_json cohort_json(const CohortHistory& cohort) {
   json["runs"] = json["rounds"] = json["raises"] = ordered_json::array();
   for (const AccountRun& run : cohort.runs) json["runs"].push_back(account_run_json(run, report));
   for (const privacy::BudgetReportRow& row : report.rows) {
-    ordered_json round{
-        {"run", row.run}, {"round", row.round}, {"steps", row.steps}, {"epsilon", row.epsilon}};
+    ordered_json round{{"run", row.run},
+                       {"round", row.round},
+                       {"steps", row.steps},
+                       {"epsilon", row.epsilon},
+                       {"phase", row.phase()}};
     if (report.collusion) round["collusion_epsilon"] = row.collusion_epsilon;
     add_limit(round, row.limit, row.limit_delta, row.epsilon, report.delta);
     json["rounds"].push_back(std::move(round));

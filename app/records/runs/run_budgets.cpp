@@ -220,6 +220,7 @@ ordered_json to_json(double delta, const std::vector<HospitalBudget>& budgets) {
                         {"epsilon_rdp", row.rdp},
                         {"epsilon_pld", or_null(row.pld)},
                         {"run", row.run},
+                        {"phase", row.phase()},
                         {"limit", or_null(row.limit)}});
       if (report.collusion) rounds.back()["collusion_epsilon"] = row.collusion_epsilon;
       federation::write_sharing(rounds.back(), row.sharing);
@@ -275,6 +276,9 @@ std::string round_table(const std::vector<HospitalBudget>& budgets) {
                                          {"left", Align::right}};
   const bool is_shared = worst_collusion(budgets).has_value();
   if (is_shared) columns.push_back({privacy::collusion_heading, Align::right});
+  const bool has_phases =
+      std::ranges::any_of(budgets, [](const auto& one) { return one.report.has_phases(); });
+  if (has_phases) columns.push_back({"phase"});
   TextTable table{std::move(columns)};
   for (const auto& [name, report, last, head] : budgets) {
     for (const auto& row : report.rows) {
@@ -290,6 +294,7 @@ std::string round_table(const std::vector<HospitalBudget>& budgets) {
           row.limit ? budget_figure(*row.limit) : "-",
           row.limit ? budget_figure(left_of(*row.limit, row.epsilon)) : "-"};
       if (is_shared) cells.push_back(epsilon_text(row.collusion_epsilon));
+      if (has_phases) cells.emplace_back(row.phase());
       table.add_row(std::move(cells));
     }
   }

@@ -63,7 +63,7 @@ std::size_t hidden_state_passes(const FederationConfig& config) {
 }
 
 std::size_t skipped_blocks(const FederationConfig& config, const model::ModelConfig& shape) {
-  if (config.encryption.engine.is_external() || config.has_head()) return 0;
+  if (config.encryption.engine.is_external() || config.uses_features()) return 0;
   if (config.adapter.is_activated()) return config.adapter.first_block(shape->blocks);
   const StateKeeping keeping = config.training.hidden_states;
   const bool is_watched = config.encryption.uses_server();

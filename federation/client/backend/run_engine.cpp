@@ -40,6 +40,11 @@ Status check_engine(const FederationConfig& config) {
                  "a gradient engine of your own cannot train an encoder; use the built-in engine "
                  "or the PyTorch engine"};
   }
+  if (config.trains_output() && config.encryption.engine.type == EngineKind::supplied) {
+    return Error{Errc::unsupported,
+                 "a gradient engine of your own cannot train an output adapter; set "
+                 "head.output_tokens = 0, or use the built-in engine or the PyTorch engine"};
+  }
   if (!config.encryption.engine.is_external()) {
     const auto shape = model::open_config(config.model.path.string());
     if (!shape || !(*shape)->is_foreign()) return {};  // Opening the model reports other errors.

@@ -38,10 +38,11 @@ std::uint64_t round_token_bound(std::uint64_t tokens) {
 }
 
 std::size_t feature_unit_tokens(const FederationConfig& config) {
-  const bool pads_units =
-      config.privacy.constant_time || (config.encryption.uses_server() && config.head.tokens == 0);
+  const bool pads_units = config.privacy.constant_time ||
+                          (config.encryption.uses_server() && config.token_bound() == 0);
+  // The time of an output adapter's step grows with the square of a unit's tokens.
   return std::max<std::size_t>(config.training.max_patient_tokens,
-                               pads_units ? 0 : most_feature_unit_tokens);
+                               pads_units || config.trains_output() ? 0 : most_feature_unit_tokens);
 }
 
 std::uint64_t feature_token_bound(const FederationConfig& config) {
@@ -72,6 +73,7 @@ std::size_t whitening_tokens(const model::ModelConfig& shape) {
 }
 
 std::size_t public_feature_passes(const FederationConfig& config) {
+  if (config.trains_output()) return 0;
   return synthetic_assertions_of(config).empty() ? 1 : 2;
 }
 
@@ -90,7 +92,8 @@ double needed_feature_share(const FederationConfig& config) {
   const double rate = config.privacy.sampling_rate,
                steps = static_cast<double>(config.head_steps());
   const bool is_watched = config.encryption.uses_server() || config.privacy.constant_time;
-  return is_watched || rate * steps >= 1 ? 1 : 1 - std::pow(1 - rate, steps);
+  return is_watched || config.trains_output() || rate * steps >= 1 ? 1
+                                                                   : 1 - std::pow(1 - rate, steps);
 }
 
 std::uint64_t assumed_feature_tokens(const FederationConfig& config) {
@@ -142,10 +145,11 @@ Status check_token_bound(const FederationConfig& config, std::uint64_t tokens) {
 
 std::optional<Notice> padding_warning(const FederationConfig& config,
                                       std::span<const DataUnit> units) {
-  if (config.head.rounds == 0 || !config.encryption.uses_server() || config.head.tokens > 0)
+  if (config.head.rounds == 0 || !config.encryption.uses_server() || config.token_bound() > 0)
     return {};
   FederationConfig bounded = config;
-  bounded.head.tokens = round_token_bound(stored_tokens(units));
+  bounded.head.tokens = bounded.training.max_hospital_tokens =
+      round_token_bound(stored_tokens(units));
   const double gain =
       static_cast<double>(feature_passes(config)) / static_cast<double>(feature_passes(bounded));
   if (gain < 1.5) return {};
@@ -154,8 +158,8 @@ std::optional<Notice> padding_warning(const FederationConfig& config,
       fmt::format(
           "every patient is padded to training.max_patient_tokens for the blind server; a public "
           "bound on each hospital's "
-          "tokens, such as head.tokens = {}, would cut the traffic for the features {:.1f}-fold",
-          bounded.head.tokens, gain));
+          "tokens, such as {} = {}, would cut the traffic for the features {:.1f}-fold",
+          token_bound_key(config.has_head()), bounded.token_bound(), gain));
 }
 
 }  // namespace hippocrypt::federation

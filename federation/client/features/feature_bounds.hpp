@@ -3,6 +3,7 @@
 
 #include "federation/common/federation_config.hpp"
 #include "model/core/config.hpp"
+#include "model/transformer/answer_states.hpp"
 
 namespace hippocrypt::federation {
 
@@ -51,13 +52,19 @@ std::uint64_t assumed_feature_tokens(const FederationConfig& config);
 /// Returns the bytes above which a hospital reads its features from disk in every step.
 std::uint64_t feature_memory_limit(const FederationConfig& config);
 
-/// Returns the bytes of so many stored rows.
-inline std::uint64_t feature_bytes(std::uint64_t rows, const model::ModelConfig& shape) {
-  return rows * shape->hidden * sizeof(std::uint16_t);
+/// Returns the 16-bit values of a stored row. A decoder's row has floats after its hidden state.
+inline std::size_t feature_width(const model::ModelConfig& shape) {
+  return shape->hidden + (shape->is_encoder() ? 0 : 2 * model::PredictionSummary::size);
 }
 
-/// Returns about the size of their file, which also holds the whitening.
+/// Returns the bytes of so many stored rows.
+inline std::uint64_t feature_bytes(std::uint64_t rows, const model::ModelConfig& shape) {
+  return rows * feature_width(shape) * sizeof(std::uint16_t);
+}
+
+/// Returns about the size of their file, which for an encoder also holds the whitening.
 inline std::uint64_t feature_file_bytes(std::uint64_t rows, const model::ModelConfig& shape) {
+  if (!shape->is_encoder()) return feature_bytes(rows, shape);
   return feature_bytes(rows, shape) + 2 * sizeof(float) * (shape->hidden + 1) * (shape->hidden + 1);
 }
 

@@ -83,8 +83,10 @@ Hash256 feature_origin(const FeatureSource& source) {
   Sha256 hash;
   hash.add_field("hippocrypt features 1").add_field(source.shape.fingerprint());
   hash.add_u64(source.config.head.layer).add_field(lora_update_hash(source.adapter));
-  const task::HeadLayout layout = task::head_layout(source.config.task);
-  hash.add_u64(layout.scores_mentions() ? 2 : std::uint64_t{layout.has_tags()});
+  if (source.config.has_head()) {
+    const task::HeadLayout layout = task::head_layout(source.config.task);
+    hash.add_u64(layout.scores_mentions() ? 2 : std::uint64_t{layout.has_tags()});
+  }
   if (source.adapter.names().size() > 0) hash.add_field("names");
   for (const TokenSequence& sequence : source.public_text)
     hash.add_field(raw_bytes(sequence.tokens));

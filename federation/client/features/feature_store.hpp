@@ -23,7 +23,9 @@ struct FeatureSource {
   model::LoraAdapter adapter;       ///< Its LoRA part is applied, and its head is ignored.
   std::span<const DataUnit> units;  ///< as bound_feature_units() has left them
   std::span<const TokenSequence> heldout;
-  std::span<const TokenSequence> public_text;  ///< from whitening_text()
+  /// It is whitening_text() for an encoder. For a decoder, it is the task's examples, if it has
+  /// any.
+  std::span<const TokenSequence> public_text;
   /// The hospital's private folder in the run. If it is empty, nothing is kept for a restart.
   std::filesystem::path folder = {};
   std::size_t threads = 1;

@@ -42,7 +42,10 @@ ClippedSum unread_sum(const LocalModel& local, Phase phase) {
 }  // namespace
 
 Status try_engine(LocalModel& local) {
-  if (local.backend.engine() == nullptr) return {};
+  // Computing the hidden states of an output adapter is a trial of its own.
+  if (local.backend.engine() == nullptr ||
+      (local.config.trains_output() && !local.config.trains_lora()))
+    return {};
   ClippedSum sum = unread_sum(local, local.phases.whole());
   // While a patient's later sequences are computed, the sum of the earlier ones takes memory too.
   DataUnit unit = dummy_unit(local.longest_sequence() + shortest_unit, local);
@@ -59,20 +62,28 @@ Seconds time_stored_batch(LocalModel& local, std::size_t tokens) {
   const SampledBatch sample{std::vector<std::size_t>(16 * local.threads)};
   const auto time = [&](const Phase& phase) {
     ClippedSum sum = unread_sum(local, phase);
-    return stored_feature_source(local, phase)->time(sample, sum, {}).value();
+    const auto source =
+        local.answers ? output_adapter_source(local, phase) : stored_feature_source(local, phase);
+    return source->time(sample, sum, {}).value();
   };
+  const double samples = std::ceil(units / static_cast<double>(sample.indices.size()));
+  if (local.answers) {
+    return samples *
+           std::max(time({.part = model::FlatPart::head, .output = OutputPhase::second_moments}),
+                    time({.part = model::FlatPart::head, .output = OutputPhase::rows}));
+  }
   const task::NameLayout& names = local.phases.names;
   Seconds took = time({.part = model::FlatPart::head, .name_gradients = names.gradients()});
   // No word may be selected yet. A slice has twice as many as can be, so it stands in for them too.
   if (names.slots > 0) took += time({.part = model::FlatPart::head, .word_slice = 0});
-  return std::ceil(units / static_cast<double>(sample.indices.size())) * took;
+  return samples * took;
 }
 
 Result<Seconds> time_full_batch(LocalModel& local, const Watcher& watcher) {
   const Phase phase = local.phases.whole();
   ClippedSum sum = unread_sum(local, phase);
   // Products with a factor of zeros are skipped. Every step writes its own values over these.
-  local.load(std::vector<float>(sum.size() + local.adapter.names().size(), 1e-4F));
+  local.load(std::vector<float>(local.flat_size(), 1e-4F));
   return gradient_source(local, phase)->time({.units = costliest_units(local)}, sum, watcher);
 }
 

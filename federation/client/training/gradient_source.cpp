@@ -46,6 +46,7 @@ Result<Seconds> GradientSource::time(const SampledBatch& dummies, ClippedSum& su
 }
 
 std::unique_ptr<GradientSource> gradient_source(LocalModel& local, Phase phase) {
+  if (phase.output != OutputPhase::none) return output_adapter_source(local, phase);
   if (phase.is_head_alone()) {
     if (local.features_apply()) return stored_feature_source(local, phase);
     return fresh_feature_source(local, phase);

@@ -67,6 +67,8 @@ class MicroBatchSource : public GradientSource {
 /// These train a head alone, from stored features or by running the encoder forwards.
 std::unique_ptr<GradientSource> stored_feature_source(LocalModel& local, Phase phase);
 std::unique_ptr<MicroBatchSource> fresh_feature_source(LocalModel& local, Phase phase);
+/// This serves the three phases of an output adapter, from stored hidden states.
+std::unique_ptr<GradientSource> output_adapter_source(LocalModel& local, Phase phase);
 /// These take the loss of a decoder's tokens or of an encoder's head back to LoRA.
 std::unique_ptr<MicroBatchSource> decoder_source(LocalModel& local, Phase phase);
 std::unique_ptr<MicroBatchSource> encoder_source(LocalModel& local, Phase phase);

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 
 #include "base/flush_denormals.hpp"
 #include "federation/client/features/feature_encoder.hpp"
+#include "federation/client/training/output_gradients.hpp"
 #include "model/transformer/external_engine.hpp"
 
 namespace hippocrypt::federation {
@@ -42,6 +44,19 @@ LossSum sum_document_losses(LocalModel& local, Matrix logits,
     count_loss(local, loss, rows, sum);
     row += rows;
     sequences = {next, sequences.end()};
+  }
+  return sum;
+}
+
+Result<LossSum> sum_answer_losses(LocalModel& local, std::span<const TokenSequence> heldout) {
+  HIPPOCRYPT_TRY(const AnswerRows rows, local.answers->heldout_rows());
+  HIPPOCRYPT_TRY(const auto output, LoadedOutput::of(local.adapter, local.answers->base_model()));
+  LossSum sum{.of_tokens = output.losses(rows)};
+  auto first = sum.of_tokens.begin();
+  for (const TokenSequence& sequence : heldout) {
+    const auto end = first + static_cast<std::ptrdiff_t>(sequence.predicted());
+    count_loss(local, std::accumulate(first, end, 0.0), sequence.predicted(), sum);
+    first = end;
   }
   return sum;
 }
@@ -131,7 +146,7 @@ double LocalModel::gradient_weight(const std::vector<TokenSequence>& sequences, 
   return share * share;
 }
 
-std::vector<float> LocalModel::selector_gradient(const std::vector<TokenSequence>& sequences,
+std::vector<float> LocalModel::selector_gradient(std::span<const TokenSequence> sequences,
                                                  double clip) const {
   if (!adapter.config().has_selector()) return {};
   std::vector<float> gradient(model::SentenceSelector::size);
@@ -207,6 +222,10 @@ Result<std::optional<LossSum>> LocalModel::stored_heldout_loss(
   load(values);
   if (!features_apply()) return std::optional<LossSum>{};
   const FloatMode mode = flush_denormals();
+  if (answers) {
+    HIPPOCRYPT_TRY(const LossSum sum, sum_answer_losses(*this, heldout));
+    return std::optional{sum};
+  }
   HIPPOCRYPT_TRY(const task::HeadRows rows, features->heldout_rows());
   return std::optional{sum_document_losses(*this, whitened_head().logits(rows), heldout)};
 }

@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "federation/client/backend/hidden_states.hpp"
+#include "federation/client/features/answer_features.hpp"
 #include "federation/client/features/feature_store.hpp"
 #include "federation/client/inputs/input_cache.hpp"
 #include "federation/client/training/head_gradients.hpp"
@@ -55,7 +56,8 @@ struct LocalModel {
   /// Unless it is empty, it replaces the embeddings of a batch that begins with these sequences: by
   /// DP-Forward's noisy ones, or by stored hidden states. It is not thread-safe.
   std::function<Status(model::Batch&, const HiddenStates::Sequences&)> inputs = {};
-  std::unique_ptr<FeatureStore> features = {};  ///< Steps that train the head alone need them.
+  std::unique_ptr<FeatureStore> features = {};   ///< Steps that train the head alone need them.
+  std::unique_ptr<AnswerFeatures> answers = {};  ///< Those of an output adapter need these.
   /// With it, the steps of an activated adapter compute only answers. Without it, as in an external
   /// engine, they compute whole sequences.
   std::unique_ptr<InputCache> input_cache = {};
@@ -71,13 +73,18 @@ struct LocalModel {
   std::vector<float> prefix_values = {};
 
   void load(std::span<const float> values) { model::scatter(values, phases.trainable, adapter); }
-  bool has_features_for(const model::LoraAdapter& other) const {
-    return features && features->is_for(other);
+  /// Returns the length of the adapter's flat form.
+  std::size_t flat_size() const {
+    return phases.whole().size(adapter) + adapter.names().size() + adapter.output().size();
   }
-  /// Returns whether the stored features stand in for the encoder under the current adapter. It
+  bool has_features() const { return features || answers; }
+  bool has_features_for(const model::LoraAdapter& other) const {
+    return features ? features->is_for(other) : answers && answers->is_for(other);
+  }
+  /// Returns whether the stored features stand in for the model under the current adapter. It
   /// depends on public values only. A run without LoRA steps ignores changes to the LoRA values.
   bool features_apply() const {
-    return features && (!config.trains_lora() || features->is_for(adapter));
+    return has_features() && (!config.trains_lora() || has_features_for(adapter));
   }
   const Whitening& whitening() const;
   WhitenedHead whitened_head() const;
@@ -99,8 +106,7 @@ struct LocalModel {
   /// Returns the weight of a unit's clipped gradient, from its loss as pack() weighs it.
   double gradient_weight(const std::vector<TokenSequence>& sequences, double loss) const;
   /// Returns a unit's gradient for the sentence selector, or nothing if the adapter has none.
-  std::vector<float> selector_gradient(const std::vector<TokenSequence>& sequences,
-                                       double clip) const;
+  std::vector<float> selector_gradient(std::span<const TokenSequence> sequences, double clip) const;
   /// Fills a micro-batch up to the size that a blind server sees.
   void add_dummies(MicroBatch& batch) const;
   /// Applies `inputs`, if there are any.

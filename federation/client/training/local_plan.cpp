@@ -10,6 +10,7 @@
 #include "federation/client/data/value_check.hpp"
 #include "federation/client/data/window_draw.hpp"
 #include "federation/client/evaluation/counting_plan.hpp"
+#include "federation/client/features/answer_features.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/features/feature_store.hpp"
 #include "federation/client/features/synthetic_units.hpp"
@@ -17,6 +18,7 @@
 #include "federation/client/training/capped_noise.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/common/activated_run.hpp"
+#include "federation/common/output_rounds.hpp"
 #include "federation/common/shared_noise.hpp"
 #include "privacy/accounting/overflow.hpp"
 #include "task/config/task_type.hpp"
@@ -71,6 +73,12 @@ Result<privacy::DpSgdParams> dp_params(const FederationConfig& config, std::size
                  privacy::overflow_probability(tokens, params.sampling_rate, limits));
   HIPPOCRYPT_TRY(params.overflow_probability, overflow_of(params, bound.probability, steps));
   return params;
+}
+
+std::size_t sequence_count(const std::vector<DataUnit>& units) {
+  std::size_t count = 0;
+  for (const DataUnit& unit : units) count += unit.sequences.size();
+  return count;
 }
 
 std::vector<Notice> annotation_notices(const FederationConfig& config, const HospitalNotes& own) {
@@ -129,6 +137,9 @@ privacy::DpSgdParams configured_params(const FederationConfig& config, std::size
   params.sharing = config.noise_sharing();
   params.share_log2_sigma = share_log2_sigma(config);
   params.collusion_budget = config.collusion_budget_of(config.hospitals[index]);
+  const OutputRounds output = OutputRounds::of(config);
+  params.token_count_steps = std::uint64_t{output.counts} * config.run.steps_per_round;
+  params.second_moment_steps = std::uint64_t{output.moments()} * config.run.steps_per_round;
   if (!is_capped) return params;
   params.relation = privacy::NeighbouringRelation::replace_one;
   params.noise_multiplier = capped_noise_multiplier(config);
@@ -180,6 +191,14 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
     HIPPOCRYPT_TRY_VOID(bound_feature_units(config, data.train));
     HIPPOCRYPT_TRY(public_text, whitening_text(config, codec, model_config));
     HIPPOCRYPT_TRY(synthetic, synthetic_units(config, codec, model_config));
+  } else if (config.trains_output()) {
+    const std::size_t before = sequence_count(data.train);
+    HIPPOCRYPT_TRY_VOID(bound_feature_units(config, data.train));
+    if (!type_of(config.task).has_windows)
+      data.report.dropped_notes += before - sequence_count(data.train);
+    for (DataUnit& unit : data.train) std::ranges::for_each(unit.sequences, mark_answer_rows);
+    std::ranges::for_each(data.heldout, mark_answer_rows);
+    if (!data.prefix.empty()) public_text.push_back({data.prefix, {}});
   } else if (config.dp_forward || config.training.hidden_states == StateKeeping::keep ||
              sends_inputs(config)) {
     // These prepare every sequence in advance, within a public bound for each patient.

@@ -32,8 +32,7 @@ LocalTrainer::LocalTrainer(LocalModel& local, AdapterOptimizer optimizer,
       engine_{engine},
       before_batch_{std::move(before_batch)},
       unit_tokens_{token_counts(units_)},
-      drift_{local.config.aggregation,
-             local.phases.whole().size(local.adapter) + local.adapter.names().size()} {}
+      drift_{local.config.aggregation, local.flat_size()} {}
 
 Result<ClippedSum> LocalTrainer::sum_batch(privacy::PrivateRound& round, std::uint64_t index,
                                            StepReport& report) {
@@ -177,10 +176,10 @@ Status LocalTrainer::replay(std::uint64_t step, std::span<const float> update,
     return Error{Errc::mismatch, "the journal's update does not have the adapter's size"};
   }
   std::span<const float> whitening;
-  if (local_.phases.at(step).is_head_alone()) whitening = local_.whitening().matrix.values();
+  if (local_.phases.at(step).has_public_whitening()) whitening = local_.whitening().matrix.values();
   optimizer_.step(step, {update.begin(), update.end()}, values, whitening,
                   std::bind_front(&DriftCorrection::correct, &drift_));
-  if (!has_aggregator_) finish_selection(local_.config, step, 1, values);
+  if (!has_aggregator_) finish_selection(local_.config, local_.adapter.config(), step, 1, values);
   ++steps_done_;
   return {};
 }

@@ -208,7 +208,8 @@ SettingRows settings_of(HeadConfig& config) {
        "the layer whose output the head reads, counted from 1; higher layers are not computed",
        "derived"},
       {"rounds", whole(config.rounds, {0, count.high}), Use::result_if_set,
-       "the first rounds of `run.rounds`, which train only the head; the others train LoRA",
+       "the first rounds of `run.rounds`, which train only the head or the output adapter; the "
+       "others train LoRA",
        "derived"},
       {"learning_rate", real(config.learning_rate, zero_or_more), Use::result_if_set,
        "peak learning rate of the head, for SGD with momentum on whitened features, and for "
@@ -218,6 +219,10 @@ SettingRows settings_of(HeadConfig& config) {
        "public upper bound on a hospital's training tokens, from which the traffic to a blind "
        "server is derived",
        "`patients` × `max_patient_tokens`"},
+      {"output_tokens", whole(config.output_tokens, {0, 4096}), Use::result_if_set,
+       "for a decoder: the most tokens whose logits its [output adapter](how-to/output-adapter.md) "
+       "changes; 0 trains LoRA alone",
+       "derived"},
   };
 }
 
@@ -258,7 +263,7 @@ SettingRows settings_of(AdapterConfig& config) {
 
 SettingRows settings_of(TrainingConfig& config) {
   return {
-      {"recipe", whole(config.recipe, {0, 6}), Use::other,
+      {"recipe", whole(config.recipe, {0, 7}), Use::other,
        "version of the [recipe](explanation/recipe.md), which derives the steps, the batch size "
        "and the learning rate and then replaces the defaults of these tables. `init` writes the "
        "newest that has rules for the task; 0 is none",

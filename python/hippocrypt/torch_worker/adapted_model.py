@@ -7,7 +7,7 @@ on another patient.
 from __future__ import annotations
 
 import inspect
-from functools import partial
+from functools import cached_property, partial
 from typing import Any
 
 import peft
@@ -15,6 +15,7 @@ import torch
 
 from hippocrypt.torch_worker.backward import flat_gradient
 from hippocrypt.torch_worker.kernels import token_losses
+from hippocrypt.torch_worker.output_matrix import OutputMatrix
 
 
 def input_mask(sequence: dict[str, Any], first: int = 0) -> list[bool]:
@@ -34,8 +35,16 @@ class AdaptedModel:
         self._prefix_tokens = 0
         self._is_input: torch.Tensor | None = None
 
+    @cached_property
+    def output(self) -> OutputMatrix:
+        """Is attached when it is first needed, so a model without an output adapter stays as it is."""
+        probe = torch.arange(4, device=self._device)
+        with torch.no_grad():
+            return OutputMatrix(self._model, lambda: self.forward(probe, probe, use_cache=False)[0])
+
     def set_adapter(self, adapter: dict[str, Any], values: torch.Tensor) -> None:
         rank, matrices = adapter["rank"], adapter["matrices"]
+        output = self.output if adapter["output_tokens"] or "output" in vars(self) else None
         layout = (rank, adapter["scale"], matrices)
         if layout != self._layout:
             self._attach(rank, adapter["scale"], [name for name, _, _ in matrices])
@@ -55,6 +64,8 @@ class AdaptedModel:
                 rest = rest[size:]
                 if is_trained:
                     self._trained.append(factor.weight)
+        if output is not None:
+            output.set_adapter(adapter["output_tokens"], rest)
 
     def gradient(self, sequences: list[dict[str, Any]]) -> torch.Tensor:
         """Returns one patient's gradient, followed by the weighted loss."""
@@ -76,6 +87,13 @@ class AdaptedModel:
             return losses
         logits, _ = self.forward(tokens, learned, input_mask(sequence), use_cache=False)
         return losses.index_put((learned,), token_losses(logits, tokens[learned + 1]))
+
+    def answer_states(self, sequence: dict[str, Any]) -> torch.Tensor:
+        """Returns what training an output adapter needs at each position that has a weight."""
+        tokens = torch.tensor(sequence["tokens"], device=self._device)
+        learned = torch.tensor([t for t, weight in enumerate(sequence["weights"]) if weight], device=self._device)
+        return self.output.answer_states(lambda: self.forward(tokens, learned, use_cache=False)[0], learned,
+                                         tokens[learned + 1], sequence["likeliest"])
 
     def forward(self, tokens: torch.Tensor, places: torch.Tensor, is_input: list[bool] | None = None,
                 **options: object) -> tuple[torch.Tensor, dict[str, Any]]:

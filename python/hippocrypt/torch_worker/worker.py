@@ -19,7 +19,7 @@ from hippocrypt.torch_worker.encoder import AdaptedEncoder, receive_encoder, sen
 from hippocrypt.torch_worker.kernels import choose_kernels
 from hippocrypt.torch_worker.loading import load_model
 
-PROTOCOL = 3
+PROTOCOL = 4
 GREETING_BYTES = 8192
 
 
@@ -77,10 +77,14 @@ def infer(channel: Channel, model: AdaptedModel, decoder: Decoder, request: dict
     with torch.no_grad():
         if request["kind"] == "losses":
             channel.answer(model.losses(request))
-            return
-        decoder.keep(request["kept"])
-        for answer in decoder.advance(request["sequences"], request["scores"]):
-            channel.answer(answer)
+        elif request["kind"] == "answer_states":
+            channel.answer(model.answer_states(request))
+        elif request["kind"] == "output_rows":
+            channel.answer(model.output.base_rows(request["tokens"]))
+        else:
+            decoder.keep(request["kept"])
+            for answer in decoder.advance(request["sequences"], request["scores"]):
+                channel.answer(answer)
 
 
 def answer_for_decoder(channel: Channel, model: AdaptedModel, decoder: Decoder, request: dict[str, Any],
