@@ -23,10 +23,10 @@ constexpr double output_sampling_rate = 0.25;
 /// With less than this product of patients and epsilon, too few tokens stand out from the noise.
 constexpr double least_patients_times_epsilon = 8000;
 
-/// All steps together may add noise of about this size to a logit, and of less where the noise of
-/// their mean gradient exceeds `small_output_noise`.
-constexpr double most_logit_noise = 3, small_output_noise = 0.006;
-constexpr double largest_output_step = 600;
+/// All steps together may add noise of about this size to a logit, which the momentum multiplies by
+/// five. They add less where the noise of their summed gradients exceeds `small_output_noise`.
+constexpr double most_logit_noise = 0.6, small_output_noise = 0.006;
+constexpr double largest_output_step = 120;
 
 /// Returns the first setting that rules an output adapter out, or null.
 const char* obstacle_to_output(const FederationConfig& config) {

@@ -14,7 +14,7 @@ using model::OutputLayout;
 /// The class of all other tokens occurs in every context, and its row must keep up with all others.
 constexpr float other_tokens_rate = 3;
 /// The selector's logits take this share of the rows' rate, up to the largest that is stable.
-constexpr double selector_rate_share = 1.0 / 3, largest_selector_rate = 20;
+constexpr double selector_rate_share = 1.0 / 3, largest_selector_rate = 4;
 
 bool is_filled(std::span<const float> table) {
   return std::ranges::any_of(table, [](float cell) { return cell != 0; });

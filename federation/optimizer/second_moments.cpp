@@ -18,6 +18,7 @@ constexpr double length_share = 0.1;
 constexpr double radians_per_log = 0.4;
 /// A full whitening has 0.5. It would also magnify directions that tell no tokens apart.
 constexpr double whitening_power = 0.4;
+constexpr double least_eigenvalue_share = 0.1;
 /// An entry above the diagonal stands for two.
 constexpr float off_diagonal_weight = std::numbers::sqrt2_v<float>;
 
@@ -40,7 +41,8 @@ Eigen::ArrayXd denoised_spectrum(const Eigen::ArrayXd& measured, double edge) {
     floor = std::max(measured.head(small).mean(), edge / 50);
     small = std::max<Eigen::Index>((measured <= floor + edge).count(), 1);
   }
-  floor = std::max(floor, 1e-6 * measured.abs().maxCoeff());
+  // Without noise, few patients leave directions empty, which must not be magnified without limit.
+  floor = std::max(floor, least_eigenvalue_share * measured.mean());
   // Noise moves a large eigenvalue x to x + edge² / 4x (Benaych-Georges and Nadakuditi 2011).
   const Eigen::ArrayXd above = measured - floor;
   const Eigen::ArrayXd spike = (above + (above.square() - edge * edge).max(0).sqrt()) / 2;

@@ -12,15 +12,7 @@
 #include "model/lora/unit_gradient.hpp"
 #include "model/training/pretrain.hpp"
 #include "model/transformer/transformer.hpp"
-
-namespace hippocrypt::privacy {
-struct LotAccumulatorTestPeer {
-  static std::vector<std::int64_t> integers(const LotAccumulator& lot) {
-    const auto values = lot.sum_.reveal();
-    return {values.begin(), values.end()};
-  }
-};
-}  // namespace hippocrypt::privacy
+#include "tests/support/accumulator_peer.hpp"
 
 namespace hippocrypt::federation {
 namespace {

@@ -1,6 +1,7 @@
 """A tiny chat model, and invented inputs with answers that it learns within seconds."""
 
 import csv
+import itertools
 import json
 import shutil
 from pathlib import Path
@@ -28,3 +29,12 @@ def write_pairs(file: Path) -> None:
         table.writerow(["patient_id", "split", "complaint", "advice"])
         for at, (sign, answer) in enumerate(list(ANSWERS.items()) * 5):
             table.writerow([f"p{at}", "train" if at < 3 else "heldout", f"She has a {sign}", answer])
+
+
+def write_many_pairs(file: Path, patients: int) -> None:
+    """Writes enough training patients for a run with noise, and 15 held-out ones."""
+    with file.open("w", newline="") as out:
+        table = csv.writer(out)
+        table.writerow(["patient_id", "split", "complaint", "advice"])
+        for at, (sign, answer) in zip(range(patients + 15), itertools.cycle(ANSWERS.items())):
+            table.writerow([f"p{at}", "train" if at < patients else "heldout", f"She has a {sign}", answer])

@@ -98,7 +98,7 @@ TEST_F(LedgerUpgradeTest, AReleasedLedgerKeepsItsHashesAndTakesSharedRows) {
   EXPECT_FALSE(guarantee_of(ledger.rows().first(4), 1e-5).collusion);
   // Earlier releases refuse any version above 3.
   EXPECT_EQ(SqliteDatabase::open(path_, {}).value().query_integer("PRAGMA user_version").value(),
-            6);
+            7);
   force_sql("UPDATE entries SET contributors = 3 WHERE id = 1");
   EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 1 "}));
 }
@@ -134,6 +134,20 @@ TEST_F(LedgerUpgradeTest, AWithdrawalChargesNothingAndCannotMoveToAnotherPatient
   EXPECT_EQ(withdrawal_times(open_or_die().rows()).back(), 77);
   force_sql("UPDATE entries SET dataset = zeroblob(32) WHERE id = 2");
   EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 2 "}));
+}
+
+TEST_F(LedgerUpgradeTest, AllPhasesOfAnOutputAdapterAreChargedAlikeAndKeepTheirNames) {
+  load_sample("ledger_7.sql");
+  {
+    const Ledger ledger = open_or_die();
+    EXPECT_EQ(ledger.rows()[0].entry.mechanism, Mechanism::token_count_gaussian);
+    EXPECT_EQ(ledger.rows()[1].entry.mechanism, Mechanism::second_moment_gaussian);
+    std::vector<LedgerRow> as_gradients{ledger.rows().begin(), ledger.rows().end()};
+    for (LedgerRow& row : as_gradients) row.entry.mechanism = Mechanism::poisson_sampled_gaussian;
+    EXPECT_EQ(guarantee_of(ledger.rows(), 1e-5).epsilon, guarantee_of(as_gradients, 1e-5).epsilon);
+  }
+  force_sql("UPDATE entries SET mechanism = 'poisson_sampled_gaussian' WHERE id = 1");
+  EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 1 "}));
 }
 
 TEST_F(LedgerUpgradeTest, AnOldRowCannotLeaveTheFirstCohort) {

@@ -1,0 +1,113 @@
+#!/usr/bin/env python3
+"""Measures private fine-tuning on NEISS's coded emergency visits; README.md describes the commands."""
+
+import argparse
+import collections
+import os
+from pathlib import Path
+
+from local_runs import ROOT, Note, Program, TrainingRun
+from measured_run import measure
+from written_answers import MODEL, read_rows, write_rows
+
+INSTRUCTION = "Code the visit as: diagnosis; body part; product."
+COLUMNS = ("--text=input", "--answer=answer", "--patient=id")
+#: A run's own verdict needs a few held-out visits. The scores come from the whole development split.
+VERDICT_VISITS = 8
+
+
+class Visits:
+    def __init__(self, program: Program, flags: argparse.Namespace) -> None:
+        rows = read_rows(flags.corpora / "neiss/pairs.csv")
+        self.program, self.flags = program, flags
+        self.training = [row for row in rows if row["split"] == "train"][:flags.visits]
+        self.development = [row for row in rows if row["split"] == "development"][::flags.every]
+
+    def train(self, name: str, rows: list[Note], *flags: object, command: str = "train") -> TrainingRun:
+        Path(f"{name}.toml").unlink(missing_ok=True)
+        self.program.run("init", f"--output={name}.toml", "--notes", write_rows(Path(f"{name}.csv"), rows), *COLUMNS,
+                         f"--model={self.flags.model}", f"--instruction={INSTRUCTION}", f"--effort={self.flags.effort}",
+                         "--examples", self.flags.corpora / "neiss/examples.csv", "--set=task.max_answer_tokens=48",
+                         *flags, *(f"--set={one}" for one in self.flags.set))
+        run = self.program.train(command, f"{name}.toml")
+        print(f"{name}: {run.process}; the adapter is {run.folder / 'adapter'}", flush=True)
+        return run
+
+    def print_score(self, name: str, adapter: Path) -> None:
+        table = Path(f"{name}-answers.csv")
+        table.unlink(missing_ok=True)
+        inputs = write_rows(Path("inputs.csv"), [{"input": row["input"]} for row in self.development])
+        self.program.run("generate", inputs, "--adapter", adapter, "-o", table)
+        exact = sum(written["answer"] == row["answer"]
+                    for written, row in zip(read_rows(table), self.development, strict=True))
+        print(f"{name}: {100 * exact / len(self.development):.1f} % of {len(self.development)} answers are exact",
+              flush=True)
+
+
+def one_hospital(visits: Visits) -> None:
+    bound = -(-len(visits.training) // 100) * 100
+    backend = "encrypted" if visits.flags.encrypted else "plain-int8"
+    run = visits.train("one", visits.training + visits.development[:VERDICT_VISITS], "--practice",
+                       f"--epsilon={visits.flags.epsilon}", f"--patients={bound}", f"--backend={backend}")
+    steps = run.times("step")
+    print(f"the first step ended after {steps[0]:.0f} s, and the others took {steps[-1] - steps[0]:.0f} s")
+    visits.print_score("one", run.folder / "adapter")
+
+
+def hospitals(visits: Visits) -> None:
+    """Gives each hospital one held-out visit, which is a copy, so that all training visits stay."""
+    sizes = collections.Counter(row["hospital"] for row in visits.training)
+    heldout = [visits.development[0] | {"id": f"held-{name}", "hospital": name} for name in sizes]
+    run = visits.train("study", visits.training + heldout, "--practice", f"--epsilon={visits.flags.epsilon}",
+                       f"--patients={max(sizes.values())}", f"--hospitals={len(sizes)}", "--partition-by=hospital",
+                       "--backend=plain-int8", "--set=privacy.noise=shared", command="simulate")
+    visits.print_score("study", run.folder / "adapter")
+
+
+def alone(visits: Visits) -> None:
+    """Trains without noise at the largest hospital and a median one, or with --start at the largest."""
+    sizes = collections.Counter(row["hospital"] for row in visits.training).most_common()
+    start = ("--start", visits.flags.start) if visits.flags.start else ()
+    for hospital, size in sizes[:1] if start else (sizes[0], sizes[len(sizes) // 2]):
+        rows = [row for row in visits.training if row["hospital"] == hospital]
+        run = visits.train(f"alone-{size}", rows + visits.development[:VERDICT_VISITS], "--internal", *start,
+                           "--backend=plain-int8")
+        visits.print_score(f"alone-{size}", run.folder / "adapter")
+
+
+def llama_speed(visits: Visits) -> None:
+    """Prints how fast llama.cpp reads a prompt of 512 tokens with the same model in Q8_0."""
+    from gguf_files import write_q8_0  # noqa: PLC0415 (only this command needs PyTorch)
+    from model_files import ModelFiles  # noqa: PLC0415
+
+    write_q8_0(Path("q8_0.gguf"), ModelFiles(visits.flags.model))
+    (peer,) = measure("llama-bench", "-m", "q8_0.gguf", "-p", 512, "-n", 0, "-r", 5, "-ngl", 0,
+                      "-t", len(os.sched_getaffinity(0)), "-o", "json").result()
+    print(f"llama.cpp, build {peer['build_number']}: {peer['avg_ts']:.0f} tokens/s")
+
+
+def main() -> None:
+    commands = {"one": one_hospital, "hospitals": hospitals, "alone": alone, "llama": llama_speed}
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("command", choices=commands)
+    parser.add_argument("corpora", type=lambda path: Path(path).resolve(), help="folder with neiss/")
+    parser.add_argument("work", type=Path, help="folder for the runs")
+    parser.add_argument("--program", type=Path, default=ROOT / "build/release/cli/hippocrypt")
+    parser.add_argument("--model", default=MODEL)
+    parser.add_argument("--epsilon", default="8")
+    parser.add_argument("--effort", default="standard")
+    parser.add_argument("--visits", type=int, help="train on only so many")
+    parser.add_argument("--every", type=int, default=1, help="score only every n-th development visit")
+    parser.add_argument("--encrypted", action="store_true", help="read the visits through a blind server")
+    parser.add_argument("--start", type=lambda path: Path(path).resolve(), help="adapter from which `alone` starts")
+    parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="a further setting")
+    flags = parser.parse_args()
+    program = Program(flags.program.resolve(), flags.work.resolve())
+    program.folder.mkdir(parents=True, exist_ok=True)
+    os.chdir(program.folder)
+    program.run("model", "download", flags.model)
+    commands[flags.command](Visits(program, flags))
+
+
+if __name__ == "__main__":
+    main()
