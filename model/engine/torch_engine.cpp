@@ -15,6 +15,7 @@
 #include "model/files/gguf/gguf_file.hpp"
 #include "model/files/hospital_part.hpp"
 #include "model/files/json.hpp"
+#include "model/files/model_cache.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/transformer/answer_states.hpp"
 
@@ -31,8 +32,10 @@ Json sequence_json(const WeightedTokens& sequence) {
 
 class TorchEngine final : public DecodingEngine {
  public:
-  TorchEngine(std::unique_ptr<WorkerProcess> worker, std::size_t vocab)
-      : worker_{std::move(worker)}, vocab_{vocab} {}
+  TorchEngine(std::unique_ptr<WorkerProcess> worker, std::size_t vocab, const Hash256& identity)
+      : worker_{std::move(worker)}, vocab_{vocab}, identity_{identity} {}
+
+  Hash256 identity() const override { return identity_; }
 
   Status gradients(const LoraValues& adapter, std::span<const PatientTokens> patients,
                    const Sink& sink) override {
@@ -151,6 +154,7 @@ class TorchEngine final : public DecodingEngine {
   mutable std::mutex mutex_;
   std::unique_ptr<WorkerProcess> worker_;
   std::size_t vocab_;
+  Hash256 identity_;
   SentAdapter sent_;
   std::vector<std::uint32_t> prefix_;
   std::map<std::uint64_t, std::weak_ptr<const ExternalCache>> caches_;
@@ -219,8 +223,11 @@ Result<std::shared_ptr<WorkerEngine>> start_torch_engine(const TorchOptions& opt
     return make_torch_encoder(std::move(worker), config->hidden, identity);
   }
   HIPPOCRYPT_TRY_VOID(hear_greeting(*worker, options));
+  Sha256 identity;
+  add_weight_file_stamps(std::filesystem::absolute(path, ignored),
+                         identity.add_field(options.precision));
   return std::shared_ptr<WorkerEngine>{
-      std::make_shared<TorchEngine>(std::move(worker), config->vocab)};
+      std::make_shared<TorchEngine>(std::move(worker), config->vocab, identity.finish())};
 }
 
 }  // namespace hippocrypt::model

@@ -37,18 +37,9 @@ std::set<std::filesystem::path> weight_files(const std::filesystem::path& place)
 }
 
 FormHeader header_for(const std::filesystem::path& place, CachedForm& form) {
-  Sha256& hash = form.source;
-  for (const std::filesystem::path& file : weight_files(place)) {
-    struct stat facts {};
-    ::stat(file.c_str(), &facts);  // A file that cannot be read fails when it is converted.
-    // The time of the last change of status cannot be set back, as that of the content can.
-    const std::array<std::int64_t, 5> stamp{facts.st_size, facts.st_mtim.tv_sec,
-                                            facts.st_mtim.tv_nsec, facts.st_ctim.tv_sec,
-                                            facts.st_ctim.tv_nsec};
-    hash.add_field(file.string()).add_field(raw_bytes(stamp));
-  }
+  add_weight_file_stamps(place, form.source);
   FormHeader header{};
-  std::ranges::copy(hash.finish(),
+  std::ranges::copy(form.source.finish(),
                     std::ranges::copy(raw_bytes(form.magic_and_version), header.begin()).out);
   return header;
 }
@@ -172,6 +163,18 @@ class CacheEntry {
 };
 
 }  // namespace
+
+void add_weight_file_stamps(const std::filesystem::path& place, Sha256& hash) {
+  for (const std::filesystem::path& file : weight_files(place)) {
+    struct stat facts {};
+    ::stat(file.c_str(), &facts);  // A file that cannot be read fails when it is converted.
+    // The time of the last change of status cannot be set back, as that of the content can.
+    const std::array<std::int64_t, 5> stamp{facts.st_size, facts.st_mtim.tv_sec,
+                                            facts.st_mtim.tv_nsec, facts.st_ctim.tv_sec,
+                                            facts.st_ctim.tv_nsec};
+    hash.add_field(file.string()).add_field(raw_bytes(stamp));
+  }
+}
 
 Result<SharedBytes> open_cached_form(const std::filesystem::path& place, CachedForm form,
                                      const std::filesystem::path& cache,

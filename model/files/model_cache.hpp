@@ -30,6 +30,9 @@ struct CachedForm {
   std::function<Status(const ByteSink&)> write;
 };
 
+/// Adds the names, sizes and times of the weight files of the model at `place`.
+void add_weight_file_stamps(const std::filesystem::path& place, Sha256& hash);
+
 /// Maps a form of the model at `place`. It is made first if it is missing, outdated or damaged, and
 /// in memory, with a warning, if `cache` cannot be written. Errors: those of form.write;
 /// limit_exceeded (memory), cancelled.

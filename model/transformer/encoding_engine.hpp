@@ -37,8 +37,6 @@ class EncodingEngine : public WorkerEngine {
                           std::span<const std::vector<SequenceSpan>> units,
                           const Matrix& state_gradient,
                           const std::function<void(std::span<const float>)>& sink) = 0;
-  /// Identifies the weights and their precision.
-  virtual Hash256 identity() const = 0;
 
   Status gradients(const LoraValues&, std::span<const PatientTokens>, const Sink&) final {
     return predicts_no_tokens();

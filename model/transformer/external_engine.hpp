@@ -17,6 +17,8 @@ class WorkerEngine : public GradientEngine {
  public:
   /// Returns the error that has ended the engine, if any.
   virtual Status status() const = 0;
+  /// Identifies the weights and their precision.
+  virtual Hash256 identity() const = 0;
 };
 
 /// An engine that can also continue sequences.

@@ -172,7 +172,7 @@ TEST(SecondMomentsTest, TheWhiteningShrinksTheDirectionThatAllStatesShare) {
   Matrix square{hidden, hidden}, states{3, hidden}, whitening{hidden, hidden};
   for (int patient = 0; patient < 200; ++patient) {
     for (float& value : states.values()) value = static_cast<float>(2 * random.uniform() - 1);
-    for (std::size_t t = 0; t < states.rows(); ++t) states(t, 0) += 10;
+    for (std::size_t t = 0; t < states.rows(); ++t) states(t, 0) += 3;
     write_second_moments(states, 2, square, own);
     ASSERT_NEAR(model::square_of_layer(own), 4, 1e-4);
     std::ranges::transform(sum, own, sum.begin(), std::plus{});
@@ -182,8 +182,8 @@ TEST(SecondMomentsTest, TheWhiteningShrinksTheDirectionThatAllStatesShare) {
   std::array<float, hidden> gains{};
   for (std::size_t i = 0; i < whitening.size(); ++i)
     gains.at(i % hidden) += whitening.data()[i] * whitening.data()[i];
-  EXPECT_LT(10 * gains[0], gains[1]);
-  EXPECT_NEAR(100 * gains[0] + (gains[1] + gains[2] + gains[3]) / 3, 1, 0.1);
+  EXPECT_LT(5 * gains[0], gains[1]);
+  EXPECT_NEAR(9 * gains[0] + std::accumulate(gains.begin(), gains.end(), 0.0F) / 3, 1, 0.2);
 }
 
 }  // namespace

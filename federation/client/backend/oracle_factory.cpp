@@ -9,7 +9,7 @@
 #include "model/linear/plain_oracle.hpp"
 #include "model/linear/residual_oracle.hpp"
 #include "model/linear/split_oracle.hpp"
-#include "model/transformer/encoding_engine.hpp"
+#include "model/transformer/external_engine.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -56,7 +56,9 @@ class EngineBackend final : public HospitalOracle, model::LinearOracle {
     return worker != nullptr ? worker->status() : Status{};
   }
   void identify(Sha256& hash) const override {
-    hash.add_field(model::as_encoding(*engine_).identity());
+    const auto* const worker = dynamic_cast<const model::WorkerEngine*>(engine_.get());
+    HIPPOCRYPT_CHECK(worker != nullptr, "only a worker's results are stored");
+    hash.add_field(worker->identity());
   }
 
  private:
