@@ -65,9 +65,8 @@ model::AnswerModel AnswerFeatures::base_model() const {
 }
 
 Status AnswerFeatures::compute_prefix() {
+  if (prefix_ || source().public_text.empty()) return {};
   const model::AnswerModel base = base_model();
-  // An external engine computes whole sequences.
-  if (prefix_ || source().public_text.empty() || base.oracle.engine() != nullptr) return {};
   const model::Transformer transformer{base.config, base.weights, base.oracle, base.options};
   HIPPOCRYPT_TRY(auto computed, transformer.extend_prefix({source().public_text.front().tokens},
                                                           &source().adapter, base.config->blocks));
