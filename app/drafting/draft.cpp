@@ -83,7 +83,8 @@ Result<Draft> draft_of(const DraftOptions& options, const std::vector<NotesSourc
 }
 
 /// Each note then crosses a blind server once, whatever the layers.
-bool trains_output_adapter(const Redraft& redraft) {
+bool trains_output_adapter(const DraftOptions& options, const Redraft& redraft) {
+  if (options.is_activated) return false;  // Its tokens are added to the draft later.
   const Result<Draft> draft = redraft();
   return draft && draft->config.trains_output();
 }
@@ -153,7 +154,7 @@ Result<Draft> draft_config(const DraftOptions& given, const Dialogue& user, Note
   HIPPOCRYPT_TRY_VOID(settle_examples(
       options, options.is_study ? std::vector<NotesSource>{} : sources, is_interview, user));
   const Redraft redraft = [&] { return draft_of(options, sources, names); };
-  const bool sends_once = plans_for_server(options) && !trains_output_adapter(redraft) &&
+  const bool sends_once = plans_for_server(options) && !trains_output_adapter(options, redraft) &&
                           send_notes_once(options, user);
   if (options.is_study) add_study_defaults(options);
 

@@ -39,6 +39,10 @@ Status check_model_for_task(const std::string& model, const task::TaskConfig& ta
 }
 
 std::string model_advice(const federation::FederationConfig& config, double quoted_share) {
+  if (config.trains_output() && !config.trains_lora() && !config.evaluation.only) {
+    return "This run trains an output adapter, so each note passes through the model only once;\n"
+           "head.output_tokens = 0 trains LoRA instead.\n";
+  }
   if (!task::takes_head(config.task) || config.evaluation.only) return {};
   const double unquoted = unquoted_percent(config.task, quoted_share);
   if (!config.has_head()) {

@@ -30,8 +30,8 @@ class OutputAdapterTest(ProgramTest):
     def init(self, *flags: str | Path, name: str = "study") -> None:
         self.succeed("init", *PAIRS, f"--output={name}.toml", *flags)
 
-    def json_of(self, *arguments: str | Path) -> Any:
-        return json.loads(self.succeed(*arguments, "--json"))
+    def json_of(self, *arguments: str | Path) -> dict[str, Any]:
+        return dict(json.loads(self.succeed(*arguments, "--json")))
 
     def record(self, run: str = "study") -> dict[str, Any]:
         return dict(json.loads((self.folder / "runs" / run / "run.json").read_text()))
