@@ -72,7 +72,7 @@ class UnitAdder {
     std::vector<std::uint32_t> tokens{targets.begin(), targets.end()};
     std::erase_if(tokens, [this](std::uint32_t token) { return output_.is_selected(token); });
     std::ranges::sort(tokens);
-    tokens.erase(std::ranges::unique(tokens).begin(), tokens.end());
+    tokens.erase(std::unique(tokens.begin(), tokens.end()), tokens.end());
     gradient_ = {};
     for (const std::uint32_t token : tokens) {
       gradient_.ranges.push_back({token, 1});
