@@ -72,7 +72,8 @@ class Content(ProgramTest):
                                           (90000, "effort=standard", "96"), (6000, "effort=thorough", "90"),
                                           (6000, "effort=quick", "16"), (6000, "recipe=5", "24")):
             plan = json.loads(self.succeed("plan", "study.toml", "--no-calibration", "--json",
-                                           f"--set=privacy.patients={patients}", f"--set=training.{setting}"))
+                                           "--set=head.output_tokens=0", f"--set=privacy.patients={patients}",
+                                           f"--set=training.{setting}"))
             derived = {row["key"]: row["value"] for row in plan["derived"]}
             self.assertEqual(derived["run.rounds"], rounds, (patients, setting))
 

@@ -37,8 +37,8 @@ def tiny(family: str = "llama", **options: object) -> torch.nn.Module:
 def adapted(base: torch.nn.Module) -> AdaptedModel:
     model = AdaptedModel(base, CPU)
     matrices = [[f"model.layers.{layer}.self_attn.q_proj", 64, 64] for layer in range(2)]
-    model.set_adapter({"rank": 2, "scale": 1, "trains_a": True, "trains_b": True, "matrices": matrices},
-                      torch.arange(512).sin() / 10)
+    model.set_adapter({"rank": 2, "scale": 1, "trains_a": True, "trains_b": True, "matrices": matrices,
+                       "output_tokens": []}, torch.arange(512).sin() / 10)
     return model
 
 
