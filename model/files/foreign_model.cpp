@@ -97,6 +97,20 @@ std::string stem_in_file(const SafetensorsFile& file, std::string path) {
   return prefix + path;
 }
 
+/// Reads an output adapter, if the file has one, and takes its rank and alpha out of the patterns.
+Status read_foreign_output(SafetensorsFile& file, AdapterFolder& adapter) {
+  const std::string stem = output_tensor_stem;
+  const std::string a = stem + ".lora_A.weight", b = stem + ".lora_B.weight";
+  if (!file.contains(a) || !file.contains(b)) return {};
+  AdapterFileConfig& config = adapter.config;
+  const auto rank = config.rank_pattern.extract(output_module);
+  const auto alpha = config.alpha_pattern.extract(output_module);
+  const double scale = (alpha ? alpha.mapped() : config.alpha) /
+                       (rank ? rank.mapped() : static_cast<double>(config.rank));
+  HIPPOCRYPT_TRY(adapter.output, read_output_adapter(file, a, b, scale));
+  return {};
+}
+
 }  // namespace
 
 bool is_causal_model(const JsonObject& config) {
@@ -189,8 +203,9 @@ Result<AdapterFolder> read_adapter_for(const ModelConfig& model,
                                                   default_adapter_limit_bytes));
   HIPPOCRYPT_TRY_VOID(read_listed_factors(file, layout, model->blocks, adapter));
   HIPPOCRYPT_TRY(adapter.selector, read_selector(file));
-  if (2 * adapter.tensors.size() == file.tensors().size() && config.has_plain_scale())
-    return adapter;
+  HIPPOCRYPT_TRY_VOID(read_foreign_output(file, adapter));
+  const std::size_t modules = adapter.tensors.size() + (adapter.output ? 1 : 0);
+  if (2 * modules == file.tensors().size() && config.has_plain_scale()) return adapter;
   return Error{Errc::unsupported,
                fmt::format("{}: the adapter is not plain LoRA of this model's layers; {}",
                            folder.string(), merge_with_peft)};

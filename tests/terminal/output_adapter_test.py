@@ -96,9 +96,12 @@ class OutputAdapterTest(ProgramTest):
                 self.assertTrue((self.folder / "runs" / noise / "adapter/evaluation.json").exists())
                 self.assertEqual(self.stored_states(), [])
 
-    def test_a_client_part_sends_the_planned_traffic_once_whatever_the_notes(self) -> None:
+    def test_a_blind_server_sees_the_planned_traffic_whatever_the_notes(self) -> None:
+        # The examples' products have a random number of exact checks unless they fill a tile.
+        example = " ".join(8 * ["Well again today."])
         self.init(*SMALL, "--practice", "--hospital=a", "--backend=encrypted", "--set=encryption.tile_tokens=64",
-                  "--set=training.max_note_tokens=96", "--set=training.max_hospital_tokens=5000")
+                  "--set=training.max_note_tokens=96", "--set=training.max_hospital_tokens=5000",
+                  f'--set=task.example_inputs=["{example}"]', '--set=task.example_answers=["rest"]')
         plan = self.json_of("plan", "study.toml", "--no-calibration")["server"]
         self.assertEqual(plan["step"]["up"], 0)
         table = (self.folder / "pairs.csv").read_text()

@@ -49,6 +49,12 @@ class Gpt2Test(TorchTest):
         again = self.result("train", "study.toml", *TORCH, *settings, *flags("adapter.start=study", "run.rounds=1"))
         self.assertAlmostEqual(again["loss_before"], run["loss_after"], delta=1e-3)
 
+        output = flags(f"model.path={NAME}", "run.rounds=8", "run.steps_per_round=1", "head.output_tokens=8",
+                       "head.learning_rate=1", "privacy.sampling_rate=1")
+        rows = self.result("train", "study.toml", *TORCH, *output, "--set=run.name=rows")
+        self.assertLess(rows["loss_after"], rows["loss_before"])
+        self.assertTrue(self.succeed("generate", "--run=rows", *generate[3:], *TORCH).strip())
+
 
 if __name__ == "__main__":
     unittest.main()
