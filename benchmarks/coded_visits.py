@@ -6,7 +6,8 @@ import collections
 import os
 from pathlib import Path
 
-from local_runs import ROOT, Note, Program, TrainingRun
+from local_parties import Parties
+from local_runs import ROOT, Note, Program, TrainingRun, write_notes
 from measured_run import measure
 from written_answers import MODEL, read_rows, write_rows
 
@@ -23,13 +24,21 @@ class Visits:
         self.training = [row for row in rows if row["split"] == "train"][:flags.visits]
         self.development = [row for row in rows if row["split"] == "development"][::flags.every]
 
-    def train(self, name: str, rows: list[Note], *flags: object, command: str = "train") -> TrainingRun:
-        Path(f"{name}.toml").unlink(missing_ok=True)
-        self.program.run("init", f"--output={name}.toml", "--notes", write_rows(Path(f"{name}.csv"), rows), *COLUMNS,
+    def configure(self, name: str, rows: list[Note], *flags: object) -> Path:
+        config = Path(f"{name}.toml")
+        config.unlink(missing_ok=True)
+        self.program.run("init", "--output", config, "--notes", write_rows(Path(f"{name}.csv"), rows), *COLUMNS,
                          f"--model={self.flags.model}", f"--instruction={INSTRUCTION}", f"--effort={self.flags.effort}",
                          "--examples", self.flags.corpora / "neiss/examples.csv", "--set=task.max_answer_tokens=48",
                          *flags, *(f"--set={one}" for one in self.flags.set))
-        run = self.program.train(command, f"{name}.toml")
+        return config
+
+    def private_flags(self) -> tuple[str, ...]:
+        """Returns the flags for all training visits at one hospital."""
+        return "--practice", f"--epsilon={self.flags.epsilon}", f"--patients={-(-len(self.training) // 100) * 100}"
+
+    def train(self, name: str, rows: list[Note], *flags: object, command: str = "train") -> TrainingRun:
+        run = self.program.train(command, self.configure(name, rows, *flags))
         print(f"{name}: {run.process}; the adapter is {run.folder / 'adapter'}", flush=True)
         return run
 
@@ -37,21 +46,43 @@ class Visits:
         table = Path(f"{name}-answers.csv")
         table.unlink(missing_ok=True)
         inputs = write_rows(Path("inputs.csv"), [{"input": row["input"]} for row in self.development])
-        self.program.run("generate", inputs, "--adapter", adapter, "-o", table)
-        exact = sum(written["answer"] == row["answer"]
-                    for written, row in zip(read_rows(table), self.development, strict=True))
+        self.program.run("generate", inputs, "--model", self.flags.model, "--adapter", adapter, "-o", table)
+        self.print_exact(name, [row["answer"] for row in read_rows(table)])
+
+    def print_exact(self, name: str, answers: list[str]) -> None:
+        exact = sum(answer == row["answer"] for answer, row in zip(answers, self.development, strict=True))
         print(f"{name}: {100 * exact / len(self.development):.1f} % of {len(self.development)} answers are exact",
               flush=True)
 
 
 def one_hospital(visits: Visits) -> None:
-    bound = -(-len(visits.training) // 100) * 100
-    backend = "encrypted" if visits.flags.encrypted else "plain-int8"
-    run = visits.train("one", visits.training + visits.development[:VERDICT_VISITS], "--practice",
-                       f"--epsilon={visits.flags.epsilon}", f"--patients={bound}", f"--backend={backend}")
+    run = visits.train("one", visits.training + visits.development[:VERDICT_VISITS], *visits.private_flags(),
+                       "--backend=plain-int8")
     steps = run.times("step")
     print(f"the first step ended after {steps[0]:.0f} s, and the others took {steps[-1] - steps[0]:.0f} s")
     visits.print_score("one", run.folder / "adapter")
+
+
+def blind(visits: Visits) -> None:
+    """Trains as `one` does, at a hospital that has only a client part, with a server and an aggregator over TLS."""
+    programs = visits.program.path.parent
+    os.environ["PATH"] = os.pathsep.join([str(programs), str(programs / "server"), os.environ["PATH"]])
+    os.environ.update(HIPPOCRYPT_HOME=str(visits.program.folder / "ledgers"), OMP_WAIT_POLICY="passive")
+    rows = visits.training + visits.development[:1]
+    settings = visits.configure("blind", rows, *visits.private_flags(), "--backend=encrypted",
+                                "--set=secagg.enabled=false").read_text().split("[[hospital]]")[0]
+    parties, part = Parties(visits.program.folder / "parties"), visits.program.folder / "part"
+    print(visits.program.run("model", "client-part", visits.flags.model, part, "--study=blind.toml").output)
+    for party in ("st-anna", "server", "aggregator"):
+        (parties.folder / party / "federation.toml").write_text(
+            settings.replace(f'"{visits.flags.model}"', f'"{part}"') + '[[hospital]]\nname = "st-anna"\n')
+    write_notes(parties.site.parent / "notes.jsonl",
+                ({"patient_id": row["id"], "input": row["input"], "answer": row["answer"],
+                  "split": "train" if row["split"] == "train" else "heldout"} for row in rows))
+    with parties.server(visits.flags.model), parties.aggregator():
+        hospital = visits.program.run("join", parties.site)
+    print(f"the hospital: {hospital}; {parties.line.bytes / 1e9:.1f} GB of traffic", flush=True)
+    visits.print_score("blind", next(parties.site.parent.glob("state/*/adapter")))
 
 
 def hospitals(visits: Visits) -> None:
@@ -86,8 +117,17 @@ def llama_speed(visits: Visits) -> None:
     print(f"llama.cpp, build {peer['build_number']}: {peer['avg_ts']:.0f} tokens/s")
 
 
+def opacus_peer(visits: Visits) -> None:
+    from coded_visits_opacus import OpacusPeer, Trial  # noqa: PLC0415 (only this command needs Opacus)
+
+    flags, peer = visits.flags, OpacusPeer(visits.flags.model, INSTRUCTION)
+    peer.train(visits.training, Trial(float(flags.epsilon), flags.batch_size, flags.learning_rate, 60 * flags.minutes))
+    visits.print_exact("Opacus", peer.answers(visits.development))
+
+
 def main() -> None:
-    commands = {"one": one_hospital, "hospitals": hospitals, "alone": alone, "llama": llama_speed}
+    commands = {"one": one_hospital, "blind": blind, "hospitals": hospitals, "alone": alone, "llama": llama_speed,
+                "opacus": opacus_peer}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("command", choices=commands)
     parser.add_argument("corpora", type=lambda path: Path(path).resolve(), help="folder with neiss/")
@@ -98,9 +138,11 @@ def main() -> None:
     parser.add_argument("--effort", default="standard")
     parser.add_argument("--visits", type=int, help="train on only so many")
     parser.add_argument("--every", type=int, default=1, help="score only every n-th development visit")
-    parser.add_argument("--encrypted", action="store_true", help="read the visits through a blind server")
     parser.add_argument("--start", type=lambda path: Path(path).resolve(), help="adapter from which `alone` starts")
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="a further setting")
+    parser.add_argument("--minutes", type=float, default=8, help="processor time for the steps of Opacus")
+    parser.add_argument("--batch-size", type=int, default=128, help="expected size of a batch in Opacus")
+    parser.add_argument("--learning-rate", type=float, default=3e-3, help="of Adam in Opacus")
     flags = parser.parse_args()
     program = Program(flags.program.resolve(), flags.work.resolve())
     program.folder.mkdir(parents=True, exist_ok=True)
