@@ -70,11 +70,21 @@ Result<federation::AdapterStatement> final_statement(const ModelOptions& kept,
   return statement;
 }
 
+void warn_of_untrained_output(const model::LoraAdapter& adapter, const OnNotice& note) {
+  const model::OutputRows output = output_rows_of(&adapter);
+  const auto is_zero = [](float value) { return value == 0; };
+  if (!note || output.empty() || !std::ranges::all_of(output.rows.values(), is_zero)) return;
+  note(Notice::warning("untrained_output",
+                       "the run stopped before its first gradient step, so its output adapter "
+                       "changes no answer; only a new run can train one"));
+}
+
 Status write_kept_adapter(const ModelOptions& kept, const federation::AdapterStatement& statement,
                           const std::filesystem::path& target) {
   HIPPOCRYPT_TRY(const auto shape, model::open_config(kept.model));
   HIPPOCRYPT_TRY(const auto files, open_adapter(kept));
   HIPPOCRYPT_TRY(const auto adapter, model::expect_lora_adapter(files, kept.adapter, shape));
+  warn_of_untrained_output(adapter, kept.on_notice);
   HIPPOCRYPT_TRY_VOID(copy_adapter_record(kept, target));
   HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(adapter, kept.model, target));
   return federation::write_statement(statement, target);

@@ -52,6 +52,14 @@ class OutputAdapterTest(ProgramTest):
     def stored_states(self) -> list[Path]:
         return list(self.folder.glob("**/features.sealed"))
 
+    def interrupt(self, name: str, after_round: int) -> None:
+        process = self.start("train", "study.toml", f"--set=run.name={name}")
+        metrics = self.folder / "runs" / name / "metrics.jsonl"
+        while process.poll() is None and not (metrics.exists() and f'"round":{after_round}' in metrics.read_text()):
+            time.sleep(0.005)
+        process.send_signal(signal.SIGINT)
+        process.communicate()
+
     def test_three_phases_learn_the_answers_under_one_epsilon(self) -> None:
         self.init(*SMALL, LOCAL, "--hospital=a")
         self.succeed("train", "study.toml", "--first-use")
@@ -116,17 +124,18 @@ class OutputAdapterTest(ProgramTest):
         self.init(*SMALL, LOCAL, "--practice", "--hospital=a", "--set=head.rounds=120")
         for name, ending in (("resumed", ("train", "study.toml", "--resume")), ("finished", ("finish",))):
             with self.subTest(name):
-                process = self.start("train", "study.toml", f"--set=run.name={name}")
-                metrics = self.folder / "runs" / name / "metrics.jsonl"
-                while process.poll() is None and not (metrics.exists() and '"round":70' in metrics.read_text()):
-                    time.sleep(0.005)
-                process.send_signal(signal.SIGINT)
-                process.communicate()
+                self.interrupt(name, after_round=70)
                 if self.record(name)["status"] != "finished":  # A busy machine may miss the moment.
                     self.assertEqual(len(self.stored_states()), 1)
                     self.succeed(*ending, name)
                 self.assertEqual(self.stored_states(), [])
                 self.assertEqual(self.answers("--run", name), list(ANSWERS.values()))
+
+    def test_finish_warns_of_a_run_that_took_no_gradient_step(self) -> None:
+        self.init(*SMALL, LOCAL, "--practice", "--hospital=a", "--set=head.rounds=4000")
+        self.interrupt("early", after_round=3)
+        _, messages = self.start("finish", "early").communicate()
+        self.assertEqual("changes no answer" in " ".join(messages.split()), self.record("early")["rounds"] <= 800)
 
     def test_the_audit_finds_no_patient_in_another_contribution(self) -> None:
         self.init(*SMALL, LOCAL, "--practice", "--hospital=a")
