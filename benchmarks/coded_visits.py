@@ -120,9 +120,13 @@ def llama_speed(visits: Visits) -> None:
 def opacus_peer(visits: Visits) -> None:
     from coded_visits_opacus import OpacusPeer, Trial  # noqa: PLC0415 (only this command needs Opacus)
 
-    flags, peer = visits.flags, OpacusPeer(visits.flags.model, INSTRUCTION)
+    flags = visits.flags
+    examples = read_rows(flags.corpora / "neiss/examples.csv") if flags.few_shot else []
+    peer = OpacusPeer(flags.model, INSTRUCTION, examples)
     peer.train(visits.training, Trial(float(flags.epsilon), flags.batch_size, flags.learning_rate, 60 * flags.minutes))
-    visits.print_exact("Opacus", peer.answers(visits.development))
+    answers = peer.answers(visits.development)
+    write_rows(Path("opacus-answers.csv"), [{"answer": answer} for answer in answers])
+    visits.print_exact("Opacus", answers)
 
 
 def main() -> None:
@@ -143,6 +147,7 @@ def main() -> None:
     parser.add_argument("--minutes", type=float, default=8, help="processor time for the steps of Opacus")
     parser.add_argument("--batch-size", type=int, default=128, help="expected size of a batch in Opacus")
     parser.add_argument("--learning-rate", type=float, default=3e-3, help="of Adam in Opacus")
+    parser.add_argument("--few-shot", action="store_true", help="put the examples into the prompts of Opacus")
     flags = parser.parse_args()
     program = Program(flags.program.resolve(), flags.work.resolve())
     program.folder.mkdir(parents=True, exist_ok=True)

@@ -25,18 +25,19 @@ class Trial:
 
 
 class OpacusPeer:
-    """Trains both factors of rank 8 on all matrices. The prompt has no examples, which every visit would pay for."""
+    """Trains both factors of rank 8 on all matrices. Every visit pays for the examples in its prompt."""
 
-    def __init__(self, model: str, instruction: str) -> None:
+    def __init__(self, model: str, instruction: str, examples: list[Note]) -> None:
         keep_freed_memory()
         warnings.filterwarnings("ignore", "Full backward hook")  # The embedding is frozen.
-        self._files, self._instruction = ModelFiles(model), instruction
+        self._files = ModelFiles(model)
+        self._prefix = instruction + "".join(f"\nVisit: {row['input']}\nCodes: {row['answer']}" for row in examples)
         self._tokenizer = transformers.AutoTokenizer.from_pretrained(self._files.folder, padding_side="left")
         self._model = add_adapter(load_model(self._files.folder)).train()
         self._hooks = opacus.GradSampleModule(self._model, loss_reduction="sum")
 
     def _prompt(self, row: Note) -> list[int]:
-        return self._files.encode(f"{self._instruction}\nVisit: {row['input']}\nCodes:")
+        return self._files.encode(f"{self._prefix}\nVisit: {row['input']}\nCodes:")
 
     def _sentence(self, row: Note) -> Sentence:
         answer = [*self._files.encode(f" {row['answer']}"), self._files.end]
@@ -87,7 +88,8 @@ class OpacusPeer:
         for first in range(0, len(rows), 64):
             batch = self._tokenizer.pad({"input_ids": list(map(self._prompt, rows[first:first + 64]))},
                                         return_tensors="pt")
-            with torch.inference_mode(), torch.autocast("cpu", torch.bfloat16):
-                output = model.generate(**batch, do_sample=False, max_new_tokens=ANSWER_TOKENS)
+            with torch.inference_mode():
+                output = model.generate(**batch, do_sample=False, max_new_tokens=ANSWER_TOKENS,
+                                        eos_token_id=[self._files.end, *self._files.encode("\n")])
             answers += self._tokenizer.batch_decode(output[:, batch["input_ids"].shape[1]:], skip_special_tokens=True)
         return [answer.strip() for answer in answers]
