@@ -161,6 +161,15 @@ def opacus_peer(visits: Visits) -> None:
     visits.print_exact("Opacus", answers)
 
 
+def open_visits(flags: argparse.Namespace) -> Visits:
+    """Enters the work folder, and downloads the model."""
+    program = Program(flags.program.resolve(), flags.work.resolve())
+    program.folder.mkdir(parents=True, exist_ok=True)
+    os.chdir(program.folder)
+    program.run("model", "download", flags.model)
+    return Visits(program, flags)
+
+
 def main() -> None:
     commands = {"one": one_hospital, "blind": blind, "hospitals": hospitals, "alone": alone,
                 "diagnoses": diagnoses, "llama": llama_speed, "opacus": opacus_peer}
@@ -175,11 +184,7 @@ def main() -> None:
     parser.add_argument("--learning-rate", type=float, default=3e-3, help="of Adam in Opacus")
     parser.add_argument("--few-shot", action="store_true", help="put the examples into the prompts of Opacus")
     flags = parser.parse_args()
-    program = Program(flags.program.resolve(), flags.work.resolve())
-    program.folder.mkdir(parents=True, exist_ok=True)
-    os.chdir(program.folder)
-    program.run("model", "download", flags.model)
-    commands[flags.command](Visits(program, flags))
+    commands[flags.command](open_visits(flags))
 
 
 if __name__ == "__main__":

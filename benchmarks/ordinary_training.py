@@ -3,12 +3,20 @@
 
 import argparse
 import json
-import os
 import statistics
 from pathlib import Path
 
-from coded_visits import ANSWER_TOKENS, COLUMNS, INSTRUCTION, KEEP_LAST, VERDICT_VISITS, Visits, add_visit_arguments
-from local_runs import Note, Program, TrainingRun
+from coded_visits import (
+    ANSWER_TOKENS,
+    COLUMNS,
+    INSTRUCTION,
+    KEEP_LAST,
+    VERDICT_VISITS,
+    Visits,
+    add_visit_arguments,
+    open_visits,
+)
+from local_runs import Note, TrainingRun
 from written_answers import write_rows
 
 EPOCHS, BATCH_SIZE, LEARNING_RATE = 3, 8, 1e-3
@@ -72,11 +80,7 @@ def main() -> None:
     parser.add_argument("command", choices=commands)
     add_visit_arguments(parser)
     flags = parser.parse_args()
-    program = Program(flags.program.resolve(), flags.work.resolve())
-    program.folder.mkdir(parents=True, exist_ok=True)
-    os.chdir(program.folder)
-    program.run("model", "download", flags.model)
-    commands[flags.command](Visits(program, flags))
+    commands[flags.command](open_visits(flags))
 
 
 if __name__ == "__main__":
