@@ -62,15 +62,18 @@ LineChart measure_chart(const Findings& findings, const MeasureValues& taken) {
   return chart;
 }
 
-/// Has each arm's held-out loss as a mean over the seeds.
+/// Has each arm's held-out loss as a mean over the seeds. Rounds of different arms may differ in
+/// length, so the axis counts epochs.
 LineChart curves_chart(const Findings& findings) {
-  LineChart chart{"Held-out loss by round, for each arm", "finished rounds", "held-out loss", {}};
+  LineChart chart{"Held-out loss by epoch, for each arm", "epochs", "held-out loss", {}};
   chart.is_wide = true;
   chart.series_noun = "arms";
   for (std::size_t i = 0; i < findings.arms.all.size(); ++i) {
-    chart.series.push_back(
-        {findings.arms.all[i].name,
-         curve_points(mean_curve(findings.results.curves[i]), &RoundLosses::heldout)});
+    const Arm& arm = findings.arms.all[i];
+    const double round_epochs = arm.config.run.steps_per_round * arm.config.privacy.sampling_rate;
+    auto points = curve_points(mean_curve(findings.results.curves[i]), &RoundLosses::heldout);
+    for (Point& point : points) point.x *= round_epochs;
+    chart.series.push_back({arm.name, std::move(points)});
   }
   return chart;
 }

@@ -97,11 +97,12 @@ void accept_shipped(CLI::App& app) {
 
 /// Leaves the flags of `init` that the main jobs do not need to --help-all.
 void shorten_init_help(CLI::App& init) {
-  constexpr std::array main_flags{
-      "--output",    "--notes",        "--hospital",    "--model",    "--epsilon",   "--patients",
-      "--practice",  "--task",         "--instruction", "--examples", "--internal",  "--terms",
-      "--names",     "--effort",       "--start",       "--backend",  "--activated", "--help",
-      "--hospitals", "--partition-by", "--dirichlet"};
+  constexpr std::array main_flags{"--output",      "--notes",    "--hospital",   "--model",
+                                  "--epsilon",     "--patients", "--practice",   "--task",
+                                  "--instruction", "--examples", "--internal",   "--terms",
+                                  "--names",       "--effort",   "--start",      "--backend",
+                                  "--activated",   "--help",     "--hospitals",  "--partition-by",
+                                  "--dirichlet",   "--epochs",   "--batch-size", "--learning-rate"};
   for (CLI::Option* option : init.get_options()) {
     if (option->get_group().empty() || option->get_group() == note_flags_heading) continue;
     if (std::ranges::count(main_flags, option->get_name()) == 0) option->group(more_flags_heading);

@@ -182,9 +182,16 @@ class ChartPainter {
     draw_legend_entry(pen, series.name, series.detail);
   }
 
-  void draw_legend_entry(const Pen& pen, const std::string& name, const std::string& detail = {}) {
+  /// A long name without a detail continues on the detail's line.
+  void draw_legend_entry(const Pen& pen, std::string name, std::string detail = {}) {
+    constexpr std::size_t name_bytes = 30, detail_bytes = 42;
+    const std::size_t space = std::min(name.rfind(" (", name_bytes), name.rfind(' ', name_bytes));
+    if (detail.empty() && name.size() > name_bytes && space != std::string::npos) {
+      detail = shown(name.substr(space + 1), detail_bytes);
+      name.resize(space);
+    }
     line(pen, legend_x, legend_y_, legend_x + 34, legend_y_);
-    text(legend_x + 46, legend_y_ + 8, font - 3, start, shown(name, 30));
+    text(legend_x + 46, legend_y_ + 8, font - 3, start, shown(name, name_bytes));
     if (!detail.empty()) legend_y_ += 24;
     text(legend_x + 46, legend_y_ + 8, small_font, start, detail);
     legend_y_ += 44;
