@@ -8,6 +8,7 @@
 #include "app/planning/learning_advice.hpp"
 #include "base/text_table.hpp"
 #include "federation/client/training/lot_packing.hpp"
+#include "federation/common/training_size.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -19,7 +20,7 @@ std::uint64_t all_steps(const FederationConfig& config) {
 }
 
 double epochs_of(const FederationConfig& config) {
-  return static_cast<double>(all_steps(config)) * config.privacy.sampling_rate;
+  return federation::TrainingSize::of(config).value_or(federation::TrainingSize{}).epochs;
 }
 
 /// Scales the time of the planned steps. A blind server computes a step's whole token capacity.

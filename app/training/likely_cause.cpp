@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "app/planning/noise_advice.hpp"
+#include "app/records/runs/learning_curve.hpp"
 #include "app/records/runs/run_result.hpp"
 #include "base/file.hpp"
 
@@ -22,20 +23,18 @@ constexpr std::uint64_t least_useful_steps = 20;
 struct LossCurves {
   double first = events::unknown, last = events::unknown;  ///< training loss at either end
   bool has_rejected = false;                               ///< a gradient was not finite
-  std::map<std::uint32_t, double> heldout;                 ///< by finished rounds
+  std::vector<Point> heldout;                              ///< by finished rounds
 };
 
-LossCurves loss_curves_of(const std::filesystem::path& folder) {
+LossCurves loss_curves_of(const actors::RunResult& run) {
   LossCurves curves;
-  const auto metrics = read_run_metrics(folder);
+  const auto metrics = read_run_metrics(run.run_folder);
   if (!metrics) return curves;
+  curves.heldout = curve_points(learning_curve(*metrics, run.record), &RoundLosses::heldout);
   std::map<std::pair<std::uint32_t, std::uint32_t>, std::vector<double>> steps;
   for (const auto& line : metrics->lines) {
     if (const auto* step = std::get_if<events::Step>(&line.event)) {
       if (std::isfinite(step->loss)) steps[{step->round, step->step}].push_back(step->loss);
-    } else if (const auto* round = std::get_if<events::Round>(&line.event)) {
-      if (std::isfinite(round->heldout_loss))
-        curves.heldout[round->round - 1] = round->heldout_loss;
     } else if (const auto* interval = std::get_if<events::LogInterval>(&line.event)) {
       curves.has_rejected = curves.has_rejected || interval->rejected_units > 0;
     }
@@ -58,12 +57,14 @@ LossCurves loss_curves_of(const std::filesystem::path& folder) {
 /// Names the best round, and the best checkpoint that is still there.
 std::string overfitting_remedy(const LossCurves& curves, const actors::RunResult& run,
                                double loss_before) {
-  if (curves.heldout.size() < 2) {
+  if (curves.heldout.size() <= 2) {  // The start and the end are always measured.
     return "train for fewer steps, and set simulation.evaluate_every = 1 to see when to stop";
   }
   std::string best = "no evaluated round was better than the start, so train for fewer steps", kept;
   double lowest = loss_before, lowest_kept = loss_before;
-  for (const auto& [rounds, loss] : curves.heldout) {
+  for (const Point& point : curves.heldout) {
+    const auto rounds = static_cast<std::uint32_t>(point.x);
+    const double loss = point.y;
     if (rounds == 0) continue;
     if (loss < lowest) {
       lowest = loss;
@@ -93,7 +94,7 @@ const char* shared_noise_remedy(const federation::FederationConfig& config) {
 
 std::string likely_cause(const federation::FederationConfig& config, const actors::RunResult& run,
                          double loss_before, double loss_after) {
-  const LossCurves curves = loss_curves_of(run.run_folder);
+  const LossCurves curves = loss_curves_of(run);
   const std::string course = fmt::format("from {:.2f} to {:.2f}", curves.first, curves.last);
   const bool has_fallen =
       curves.last < (1 - clear_loss_change) * std::min(curves.first, loss_after);

@@ -2,8 +2,9 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <cmath>
+
+#include "base/parse.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -11,9 +12,7 @@ namespace {
 double number_in(const events::RunStart& start, const std::string& key, double otherwise) {
   const auto found = start.settings.find(key);
   if (found == start.settings.end()) return otherwise;
-  const std::string& text = found->second;
-  std::from_chars(text.data(), text.data() + text.size(), otherwise);
-  return otherwise;
+  return parse_number<double>(found->second).value_or(otherwise);
 }
 
 /// Keeps two significant digits of a small number, and all of a large one's whole part.

@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <cmath>
 #include <limits>
 
 #include "base/file.hpp"
+#include "base/parse.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
 
 namespace hippocrypt::federation {
@@ -39,7 +39,7 @@ Result<BestModel> BestModel::open(const FederationConfig& config,
   best.round_ = static_cast<std::uint32_t>(kept.steps_done / best.steps_per_round_);
   best.values_ = std::move(kept.values);
   for (const auto& [hospital, loss] : kept.settings)
-    std::from_chars(loss.data(), loss.data() + loss.size(), best.losses_[hospital]);
+    best.losses_[hospital] = parse_number<double>(loss).value_or(HUGE_VAL);
   return best;
 }
 
