@@ -76,13 +76,13 @@ Status add_account_uses(const WithdrawalScope& scope, const std::string& account
   const std::filesystem::path& home = scope.request.home;
   HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(home));
   const auto members = privacy::CohortMembers::read(home, account, registry.key);
-  if (scope.ids_at(account).empty()) {
+  if (!scope.names.contains(account)) {
     // The damage of another hospital's account stops no withdrawal.
     for (std::size_t i = 0; members && i < uses.size(); ++i) {
       const auto is_member = [&members](auto id) {
         return members->standing_of(id).cohort != nullptr;
       };
-      if (std::ranges::any_of(scope.patients[i].given, is_member))
+      if (std::ranges::any_of(scope.patients[i], is_member))
         uses[i].other_hospitals.insert(account);
     }
     return {};
@@ -93,10 +93,8 @@ Status add_account_uses(const WithdrawalScope& scope, const std::string& account
   AccountReader reader{
       {.hospital = account, .are_ids_in_doubt = is_in_doubt}, std::move(rows), *members};
   for (std::size_t i = 0; i < uses.size(); ++i) {
-    const auto ids = scope.patients[i].ids.find(account);
-    if (ids == scope.patients[i].ids.end()) continue;
-    uses[i].accounts.push_back(reader.use_of(ids->second));
-    uses[i].had_withdrawn |= has_any_tag(members->withdrawn(), ids->second);
+    uses[i].accounts.push_back(reader.use_of(scope.patients[i]));
+    uses[i].had_withdrawn |= has_any_tag(members->withdrawn(), scope.patients[i]);
   }
   return {};
 }
@@ -108,12 +106,11 @@ Result<bool> add_reader(const WithdrawalScope& scope, const KnownRun& run,
   HIPPOCRYPT_TRY(const auto read, federation::patients_of_run(scope.request.home, run.about));
   bool may_have_read = !run.about.has_ids && scope.concerns(run);
   for (std::size_t i = 0; i < uses.size(); ++i) {
-    const PatientTrace& patient = scope.patients[i];
-    const auto ids = patient.ids.find(run.about.hospital);
-    if (ids != patient.ids.end() && has_any_tag(read, ids->second)) {
+    if (!has_any_tag(read, scope.patients[i])) continue;
+    if (scope.concerns(run)) {
       uses[i].read_by.insert(run.about.run);
       may_have_read = true;
-    } else if (!scope.names.contains(run.about.hospital) && has_any_tag(read, patient.given)) {
+    } else {
       uses[i].other_hospitals.insert(run.about.hospital);
     }
   }
@@ -170,7 +167,7 @@ Result<PatientUses> find_uses(const WithdrawalScope& scope) {
     HIPPOCRYPT_TRY_VOID(add_account_uses(scope, account, uses.patients));
   for (std::size_t i = 0; i < scope.patients.size(); ++i) {
     PatientUse& use = uses.patients[i];
-    if (use.accounts.empty()) use.had_withdrawn = has_any_tag(withdrawn, scope.patients[i].given);
+    if (use.accounts.empty()) use.had_withdrawn = has_any_tag(withdrawn, scope.patients[i]);
   }
   for (const KnownRun& run : scope.runs) {
     HIPPOCRYPT_TRY(const bool may_have_read, add_reader(scope, run, uses.patients));

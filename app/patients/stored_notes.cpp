@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
 #include <set>
 
 #include "app/records/runs/invocation.hpp"
@@ -34,18 +33,15 @@ class Eraser {
   Eraser(const WithdrawalScope& scope, const privacy::RegistryFile& registry)
       : scope_{scope}, registry_{registry} {}
 
-  void add_queue(const std::filesystem::path& file, const std::string& hospital) {
-    queues_.emplace_back(file, hospital);
-  }
+  void add_queue(const std::filesystem::path& file) { queues_.push_back(file); }
 
   void add_queues_of(const std::string& hospital) {
-    for (const auto& file : stores_of_hospital(scope_.request.home, hospital))
-      add_queue(file, hospital);
+    for (const auto& file : stores_of_hospital(scope_.request.home, hospital)) add_queue(file);
     const auto recorded = federation::recorded_queues(scope_.request.home, hospital);
     if (!recorded) return erased_.failures.push_back(recorded.error());
     for (const auto& file : *recorded) {
       if (is_there(file)) {
-        add_queue(file, hospital);
+        add_queue(file);
       } else {
         erased_.queues_not_found.push_back(file);
       }
@@ -53,18 +49,17 @@ class Eraser {
   }
 
   void add_run(const KnownRun& run) {
-    const std::string& hospital = run.about.hospital;
     folders_.insert(run.folder);
     std::error_code failure;
     for (std::filesystem::recursive_directory_iterator at{run.folder, failure}, end;
          !failure && at != end; at.increment(failure)) {
       if (is_made_from_notes(at->path())) files_.insert(at->path());
-      if (at->path().filename() == review_file_name) add_queue(at->path(), hospital);
+      if (at->path().filename() == review_file_name) add_queue(at->path());
     }
     if (failure) erased_.failures.push_back(refused(run.folder, "searched", failure));
     add_hidden_states(run);
     // The copy may hold only what a ledger holds, or it would always look newer than the home.
-    privacy::KeyedTags ids = scope_.ids_at(hospital);
+    privacy::KeyedTags ids = scope_.ids();
     std::erase_if(ids, [this](std::uint64_t id) { return !privacy::has_tag(recorded_, id); });
     const Status kept = federation::keep_withdrawals(run.folder, registry_, std::move(ids));
     if (!kept) erased_.failures.push_back(kept.error());
@@ -81,8 +76,8 @@ class Eraser {
       if (std::filesystem::remove_all(file, failure) > 0 && !failure) erased_.files.push_back(file);
       if (failure) erased_.failures.push_back(refused(file, "deleted", failure));
     }
-    for (const auto& [file, hospital] : queues_) {
-      const Status done = erase_from_queue(file, hospital);
+    for (const auto& file : queues_) {
+      const Status done = erase_from_queue(file);
       if (!done) erased_.failures.push_back(done.error());
     }
     erased_.queues = stores_.size();
@@ -102,31 +97,25 @@ class Eraser {
     }
   }
 
-  Status erase_from_queue(const std::filesystem::path& file, const std::string& hospital) {
+  Status erase_from_queue(const std::filesystem::path& file) {
     Result<ReviewQueue> opened = ReviewQueue::open(file);
     if (!opened && opened.error().code == Errc::not_found) return {};  // Its store was deleted.
     HIPPOCRYPT_TRY(ReviewQueue queue, std::move(opened));
-    const privacy::KeyedTags ids = scope_.ids_at(hospital);
-    if (!stores_[queue.file()].insert(ids).second) return {};
-    const bool has_same_ids = scope_.names.contains(hospital);
-    const federation::WithdrawnPatients withdrawn{registry_.key, ids, scope_.texts(),
-                                                  scope_.id_patterns};
+    if (!stores_.insert(queue.file()).second) return {};
+    const federation::WithdrawnPatients withdrawn{registry_.key, scope_.ids(), scope_.id_patterns};
     HIPPOCRYPT_TRY(const std::size_t cases,
-                   queue.erase_patients(withdrawn, has_same_ids ? scope_.request.patients
-                                                                : std::span<const std::string>{}));
+                   queue.erase_patients(withdrawn, scope_.request.patients));
     erased_.review_cases += cases;
     HIPPOCRYPT_TRY(const std::int64_t unnamed, queue.count_cases_without_ids());
-    if (has_same_ids && unnamed > 0) erased_.queues_without_ids.push_back(queue.file());
+    if (unnamed > 0) erased_.queues_without_ids.push_back(queue.file());
     return {};
   }
 
   const WithdrawalScope& scope_;
   const privacy::RegistryFile& registry_;
   privacy::KeyedTags recorded_;
-  std::set<std::filesystem::path> folders_, files_;
-  std::vector<std::pair<std::filesystem::path, std::string>> queues_;  ///< with their hospitals
-  /// Holds the lists of IDs that were erased from each store.
-  std::map<std::filesystem::path, std::set<privacy::KeyedTags>> stores_;
+  std::set<std::filesystem::path> folders_, files_, stores_;
+  std::vector<std::filesystem::path> queues_;
   Erasure erased_;
 };
 
@@ -136,16 +125,8 @@ Result<Erasure> erase_stored_notes(const WithdrawalScope& scope,
                                    const std::vector<std::filesystem::path>& queues) {
   HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(scope.request.home));
   Eraser eraser{scope, registry};
-  for (const auto& file : queues) eraser.add_queue(file, scope.request.hospital);
+  for (const auto& file : queues) eraser.add_queue(file);
   for (const std::string& name : scope.names) eraser.add_queues_of(name);
-  // A queue under any other name may have one of the patients' distinctive notes.
-  if (!scope.texts().empty()) {
-    std::set<std::string> others{scope.other_names.begin(), scope.other_names.end()};
-    for (std::string& name : hospitals_with_stores(scope.request.home)) {
-      if (!scope.names.contains(name)) others.insert(std::move(name));
-    }
-    for (const std::string& name : others) eraser.add_queues_of(name);
-  }
   return eraser.erase();
 }
 

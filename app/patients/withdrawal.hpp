@@ -1,9 +1,8 @@
 #pragma once
-// A patient withdraws: the ledger home records it, and later runs leave them out. What was already
+// A patient withdraws: the ledger home records it, and runs leave them out. What was already
 // charged and published stays.
 
 #include <filesystem>
-#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -20,29 +19,19 @@ struct Withdrawal {
   std::vector<std::filesystem::path> places = {};  ///< further folders of runs to search
 };
 
-/// Holds what the ledger home recognises one patient by, as keyed hashes.
-struct PatientTrace {
-  /// Holds the patient's IDs under each hospital's name: the given one, what a patient_pattern
-  /// finds in it, and those under which their distinctive notes were read.
-  std::map<std::string, privacy::KeyedTags> ids = {};
-  privacy::KeyedTags given = {};  ///< the first two kinds
-  privacy::KeyedTags texts = {};
-};
-
 /// Says whom and what a withdrawal concerns.
 struct WithdrawalScope {
   Withdrawal request;                ///< Its hospital is filled in.
   std::set<std::string> names = {};  ///< those of names_of_hospital
-  std::vector<std::string> other_names = {};
-  std::vector<PatientTrace> patients = {};
+  /// Holds for each patient the keyed hashes of the given ID, and of what patterns find in it.
+  std::vector<privacy::KeyedTags> patients = {};
   std::vector<KnownRun> runs = {};  ///< of all names
   std::vector<std::string> id_patterns = {};
 
-  /// Returns the IDs of all patients under this name, in ascending order.
-  privacy::KeyedTags ids_at(const std::string& name) const;
-  privacy::KeyedTags texts() const;
+  /// Returns the IDs of all patients, in ascending order.
+  privacy::KeyedTags ids() const;
   /// Returns whether the run's hospital may have any of the patients.
-  bool concerns(const KnownRun& run) const;
+  bool concerns(const KnownRun& run) const { return names.contains(run.about.hospital); }
 };
 
 /// Changes nothing, except that it gives a new ledger home its key. Errors: invalid_config (the

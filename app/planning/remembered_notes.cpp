@@ -27,7 +27,7 @@ std::vector<federation::TextDigest> digests_of_parts(std::string_view text) {
   for (auto begin = boundaries.begin(); begin != boundaries.end(); ++begin) {
     for (auto end = std::next(begin); end != boundaries.end(); ++end) {
       const auto digest = federation::digest_text(text.substr(*begin, *end - *begin));
-      if (digest.kind != federation::TextKind::fragment) digests.push_back(digest);
+      if (!digest.is_short) digests.push_back(digest);
     }
   }
   return digests;
@@ -53,7 +53,7 @@ Result<std::vector<RememberedNote>> find_remembered_notes(const std::filesystem:
     // Releases up to 0.4.0 kept only these tags, and a hospital without an account has none.
     const auto earlier = privacy::read_tags(privacy::tags_file(home, name));
     const auto is_note = [&](const federation::TextDigest& part) {
-      const privacy::TextOwners known = index.find(keys.text(part.tag, part.is_distinctive()));
+      const privacy::TextOwners known = index.find(keys.text(part.tag));
       if (known.is_stock || !known.owners.empty()) return !known.is_stock;
       return earlier &&
              privacy::has_tag(earlier->likely, privacy::tag_of(earlier_key.of(part.tag)));

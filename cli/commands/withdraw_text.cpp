@@ -77,11 +77,9 @@ std::string recorded_text(const WithdrawalOutcome& outcome) {
         request.hospital);
   }
   return app::wrap_text(fmt::format(
-      "{}Later runs with the ledger home {} leave out notes under these IDs{}. They cannot "
-      "recognise other notes of the patients under other IDs, or without IDs.",
-      text, request.home.string(),
-      outcome.scope.texts().empty() ? ""
-                                    : ", and the patients' distinctive notes that are on record"));
+      "{}Runs with the ledger home {} leave out notes under these IDs. They cannot recognise the "
+      "patients under other IDs, or without IDs.",
+      text, request.home.string()));
 }
 
 nlohmann::ordered_json account_use_json(const app::AccountUse& use) {
@@ -122,8 +120,7 @@ std::string uses_text(const app::WithdrawalScope& scope, const app::PatientUses&
              "patient; delete them and train them again",
              uses.runs_without_noise) +
          list_sentence(
-             "These runs are under way and have already read their notes; end them with "
-             "`hippocrypt stop RUN`, and run this command again",
+             "These runs are under way; they leave these patients out from their next step on",
              names_of_runs(scope, &app::KnownRun::is_running)) +
          list_sentence(
              "These runs have not finished; when they resume, they continue without these "
@@ -147,8 +144,8 @@ std::string outcome_text(const WithdrawalOutcome& outcome) {
       "command again with --review",
       path_texts(erased.queues_not_found));
   text += list_sentence(
-      "These review queues have cases without patient IDs, which were erased only if they are a "
-      "distinctive note on record; search them in the console, or delete them",
+      "These review queues have cases without patient IDs, which were not erased; search them in "
+      "the console, or delete them",
       path_texts(erased.queues_without_ids));
   for (const Error& failure : erased.failures)
     text += app::wrap_text("Not done: " + failure.detail + '.');

@@ -8,17 +8,6 @@
 #include "clinical/review/review_sql.hpp"
 
 namespace hippocrypt::app {
-namespace {
-
-bool is_case_of(const federation::WithdrawnPatients& withdrawn, const ReviewCase& one) {
-  if (withdrawn.empty()) return false;
-  return withdrawn.has_id(one.patient) ||
-         std::ranges::any_of(one.notes, [&withdrawn](const QueuedNote& note) {
-           return withdrawn.has_text(federation::digest_text(note.text));
-         });
-}
-
-}  // namespace
 
 std::string CaseStore::withdrawal_hash(const std::string& patient) const {
   return to_hex(sha256(as_bytes(about_.salt + patient_key(patient))));
@@ -66,7 +55,7 @@ Status CaseStore::add_except(const federation::WithdrawnPatients& withdrawn,
                              std::span<ReviewCase> cases) {
   return database_.in_transaction([&]() -> Status {
     for (ReviewCase& one : cases) {
-      if (!is_case_of(withdrawn, one)) HIPPOCRYPT_TRY_VOID(add_one(one));
+      if (!withdrawn.has_id(one.patient)) HIPPOCRYPT_TRY_VOID(add_one(one));
     }
     return {};
   });
@@ -77,7 +66,7 @@ Result<std::set<std::int64_t>> CaseStore::cases_of(const federation::WithdrawnPa
   std::set<std::string> patients;
   const auto take = [&](const SqliteStatement& row) -> Status {
     HIPPOCRYPT_TRY(const auto one, review_value<ReviewCase>(row.text(1)));
-    if (!is_case_of(withdrawn, one)) return {};
+    if (!withdrawn.has_id(one.patient)) return {};
     ids.insert(row.integer(0).value_or(0));
     if (!one.patient.empty()) patients.insert(patient_key(one.patient));
     return {};

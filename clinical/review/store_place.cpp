@@ -136,13 +136,6 @@ std::vector<std::filesystem::path> stores_of_hospital(const std::filesystem::pat
   return files;
 }
 
-std::vector<std::string> hospitals_with_stores(const std::filesystem::path& home) {
-  std::vector<std::string> names;
-  for (const auto& folder : folder_entries(home / stores_folder))
-    names.push_back(folder.filename().string());
-  return names;
-}
-
 bool are_related(std::span<const ReviewField> first, std::span<const ReviewField> second) {
   std::size_t common = 0;
   for (const ReviewField& field : first) {

@@ -15,7 +15,6 @@ bool is_review_file_of_run(const std::filesystem::path& file);
 /// Returns the stores of a hospital, one for each task.
 std::vector<std::filesystem::path> stores_of_hospital(const std::filesystem::path& home,
                                                       const std::string& hospital);
-std::vector<std::string> hospitals_with_stores(const std::filesystem::path& home);
 
 /// Returns whether most fields of one task are the other's too, by name and by their values.
 bool are_related(std::span<const ReviewField> first, std::span<const ReviewField> second);

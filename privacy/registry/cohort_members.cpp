@@ -186,10 +186,6 @@ Status CohortMembers::add(const std::string& cohort, NoteTags tags, const RunPat
     tags.likely.push_back(data_set_tag(dataset, std::nullopt));
   }
   tags.settle();
-  return store(cohort, tags);
-}
-
-Status CohortMembers::store(const std::string& cohort, const NoteTags& tags) {
   NoteTags& members = cohorts_[cohort];
   NoteTags all = members.joined(tags);
   if (all == members) return {};
@@ -198,18 +194,7 @@ Status CohortMembers::store(const std::string& cohort, const NoteTags& tags) {
   return {};
 }
 
-Status CohortMembers::enrol_renamed(const RunPatients& run) {
-  for (const CohortPatients& own : run.renamed) {
-    NoteTags tags{keys_.patients(own.patients), {}};
-    std::erase_if(tags.certain, [this](auto id) { return standing_of(id).cohort != nullptr; });
-    tags.settle();
-    HIPPOCRYPT_TRY_VOID(store(own.cohort, tags));
-  }
-  return {};
-}
-
 Status CohortMembers::enrol(const RunPatients& run) {
-  HIPPOCRYPT_TRY_VOID(enrol_renamed(run));
   std::vector<NoteTags> lists;
   for (const CohortPatients& own : run.cohorts) {
     NoteTags& tags = lists.emplace_back(NoteTags{keys_.patients(own.patients), {}});

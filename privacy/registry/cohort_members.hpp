@@ -37,9 +37,7 @@ struct CohortPatients {
 struct RunPatients {
   std::vector<CohortPatients> cohorts = {};  ///< in the run's order; new patients are in the last
   IdRule rule = {};
-  Hash256 fingerprint{};  ///< of the training notes, without a key
-  /// Holds the new IDs of patients who were recognised by a note, in the cohorts that they stay in.
-  std::vector<CohortPatients> renamed = {};
+  Hash256 fingerprint{};          ///< of the training notes, without a key
   bool are_ids_in_doubt = false;  ///< Some of those who join may be in another cohort.
 };
 
@@ -94,12 +92,10 @@ class CohortMembers {
  private:
   CohortMembers(std::filesystem::path home, std::string hospital, const HomeKey& key);
   Status read_withdrawn();
-  Status enrol_renamed(const RunPatients& run);
   bool holds_patients_of(const LedgerEntry& entry, const std::string& cohort,
                          std::optional<std::uint64_t> rule) const;
   bool split_record_has(const LedgerRow& row, const std::optional<IdRule>& rule) const;
   Status add(const std::string& cohort, NoteTags tags, const RunPatients& run);
-  Status store(const std::string& cohort, const NoteTags& tags);
 
   std::filesystem::path home_;
   std::string hospital_;

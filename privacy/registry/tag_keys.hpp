@@ -21,12 +21,9 @@ class TagKeys {
 
   std::uint64_t patient(std::uint64_t tag) const { return patients_.of(little_endian(tag)); }
 
-  /// The lowest bit of the result keeps `is_distinctive`, which depends on the text alone.
-  std::uint64_t text(std::uint64_t tag, bool is_distinctive) const {
-    return (texts_.of(little_endian(tag)) & ~std::uint64_t{1}) | (is_distinctive ? 1U : 0U);
-  }
-
-  static bool is_distinctive(std::uint64_t keyed_text) { return (keyed_text & 1U) != 0; }
+  /// Release 0.5.0 stored a flag in the lowest bit of a text's tag, which is therefore not used.
+  static constexpr std::uint64_t text_mask = ~std::uint64_t{1};
+  std::uint64_t text(std::uint64_t tag) const { return texts_.of(little_endian(tag)) & text_mask; }
 
   /// Calls `work(keys, i)` for every i below `count` on all cores, each with keys of its own.
   template <class Work>

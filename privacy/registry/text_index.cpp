@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 #include "base/byte_reader.hpp"
 #include "base/file.hpp"
@@ -19,32 +20,22 @@ constexpr std::string_view index_magic = "HPCRTEXT";
 constexpr std::uint64_t index_version = 1;
 constexpr std::size_t most_index_bytes = std::size_t{1} << 31;
 
-// These stand in the place of a patient.
+// These stand in the place of a patient. Only release 0.5.0 wrote the second.
 constexpr std::uint64_t stock_mark = 0, shared_mark = 1;
 
 std::filesystem::path index_file(const std::filesystem::path& home, const std::string& name) {
   return readings_folder(home, name) / "texts.index";
 }
 
-/// Returns the entries at the beginning that have the same text.
-std::span<const OwnedText> first_text_of(std::span<const OwnedText> entries) {
-  std::size_t count = 1;
-  while (count < entries.size() && entries[count].text == entries.front().text) ++count;
-  return entries.first(count);
-}
-
-template <class Visit>
-void for_each_text(std::span<const OwnedText> entries, const Visit& visit) {
-  while (!entries.empty()) {
-    const std::span<const OwnedText> same = first_text_of(entries);
-    visit(same);
-    entries = entries.subspan(same.size());
-  }
+/// Removes the entries at the beginning that have this text, and returns them.
+std::span<const OwnedText> take_text(std::span<const OwnedText>& entries, std::uint64_t text) {
+  std::size_t count = 0;
+  while (count < entries.size() && entries[count].text == text) ++count;
+  return std::exchange(entries, entries.subspan(count)).first(count);
 }
 
 TextOwners owners_in(std::span<const OwnedText> same) {
-  if (same.front().patient == stock_mark) return {.is_stock = true};
-  if (same.front().patient == shared_mark) return {.owners = same.subspan(1), .is_shared = true};
+  if (!same.empty() && same.front().patient == stock_mark) return {.is_stock = true};
   return {.owners = same};
 }
 
@@ -60,6 +51,8 @@ Result<std::vector<OwnedText>> parse_index(ByteView bytes, const std::string& na
   std::vector<OwnedText> entries(count);
   for (std::size_t i = 0; i < entries.size(); ++i) entries[i] = {hashes[2 * i], hashes[2 * i + 1]};
   if (!std::ranges::is_sorted(entries)) return Error{Errc::malformed, name};
+  std::erase_if(entries, [](const OwnedText& one) { return one.patient == shared_mark; });
+  for (OwnedText& one : entries) one.text &= TagKeys::text_mask;
   return entries;
 }
 
@@ -80,14 +73,14 @@ TextIndex::TextIndex(std::vector<OwnedText> texts) {
   sort_by_hash(texts, &OwnedText::text);
   texts.erase(std::unique(texts.begin(), texts.end()), texts.end());
   entries_.reserve(texts.size());
-  for_each_text(texts, [this](std::span<const OwnedText> same) {
+  for (std::span<const OwnedText> rest = texts; !rest.empty();) {
+    const auto same = take_text(rest, rest.front().text);
     if (same.size() >= stock_phrase_patients) {
       entries_.push_back({same.front().text, stock_mark});
-      return;
+    } else {
+      entries_.insert(entries_.end(), same.begin(), same.end());
     }
-    if (same.size() > 1) entries_.push_back({same.front().text, shared_mark});
-    entries_.insert(entries_.end(), same.begin(), same.end());
-  });
+  }
 }
 
 Result<TextIndex> TextIndex::read(const std::filesystem::path& home, const std::string& name) {
@@ -121,42 +114,25 @@ Status TextIndex::add_to(const std::filesystem::path& home, const std::string& n
 
 TextOwners TextIndex::find(std::uint64_t text) const {
   const std::span all{entries_};
-  const std::span rest = all.subspan(lower_bound_of_hash(all, text, &OwnedText::text));
-  if (rest.empty() || rest.front().text != text) return {};
-  return owners_in(first_text_of(rest));
+  auto rest = all.subspan(lower_bound_of_hash(all, text, &OwnedText::text));
+  return owners_in(take_text(rest, text));
 }
 
-std::vector<OwnedText> TextIndex::own_texts_of(std::span<const std::uint64_t> patients) const {
-  std::vector<OwnedText> own;
-  for_each_text(entries_, [&](std::span<const OwnedText> same) {
-    const TextOwners found = owners_in(same);
-    if (found.is_shared || !TagKeys::is_distinctive(same.front().text)) return;
-    for (const OwnedText& one : found.owners) {
-      if (has_tag(patients, one.patient)) own.push_back(one);
-    }
-  });
-  return own;
+void TextIndex::for_each_text_with(const TextIndex& other, const Visit& visit) const {
+  std::span<const OwnedText> own = entries_, others = other.entries_;
+  const auto next = [](auto rest) { return rest.empty() ? UINT64_MAX : rest.front().text; };
+  while (!own.empty() || !others.empty()) {
+    const std::uint64_t text = std::min(next(own), next(others));
+    visit(owners_in(take_text(own, text)), owners_in(take_text(others, text)));
+  }
 }
 
 bool TextIndex::has_patients_of(const TextIndex& other) const {
-  constexpr std::size_t fewest_ordinary_texts = 3;
+  constexpr std::size_t fewest_texts = 3;
   std::vector<OwnedText> both;
   std::ranges::set_intersection(entries_, other.entries_, std::back_inserter(both));
-  std::erase_if(both, [](const OwnedText& one) { return one.patient <= shared_mark; });
-  return both.size() >= fewest_ordinary_texts ||
-         std::ranges::any_of(both, TagKeys::is_distinctive, &OwnedText::text);
-}
-
-double TextIndex::chance_of_match() const {
-  std::size_t repeated = 0, all = 0;
-  for_each_text(entries_, [&](std::span<const OwnedText> same) {
-    const TextOwners found = owners_in(same);
-    std::size_t patients = found.is_shared ? 2 : 1;
-    if (found.is_stock) patients = stock_phrase_patients;
-    all += patients;
-    if (patients > 1 && !TagKeys::is_distinctive(same.front().text)) repeated += patients;
-  });
-  return all == 0 ? 0 : static_cast<double>(repeated) / static_cast<double>(all);
+  std::erase_if(both, [](const OwnedText& one) { return one.patient == stock_mark; });
+  return both.size() >= fewest_texts;
 }
 
 }  // namespace hippocrypt::privacy

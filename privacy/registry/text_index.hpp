@@ -6,6 +6,7 @@
 #include <compare>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <span>
 #include <string>
 #include <vector>
@@ -27,7 +28,6 @@ struct OwnedText {
 struct TextOwners {
   std::span<const OwnedText> owners = {};  ///< is empty for an unknown text and for a stock phrase
   bool is_stock = false;
-  bool is_shared = false;  ///< Two patients of one export had the text.
 };
 
 std::filesystem::path readings_folder(const std::filesystem::path& home, const std::string& name);
@@ -46,18 +46,16 @@ class TextIndex {
   /// read().
   Status add_to(const std::filesystem::path& home, const std::string& name) const;
 
+  bool empty() const { return entries_.empty(); }
   TextOwners find(std::uint64_t text) const;
-  /// Returns the distinctive texts that these patients had, and that no other patient had in the
-  /// same export. `patients` must be ascending.
-  std::vector<OwnedText> own_texts_of(std::span<const std::uint64_t> patients) const;
+  /// Calls `visit` for each text that this index or the other has, with its owners in each.
+  using Visit = std::function<void(TextOwners own, TextOwners other)>;
+  void for_each_text_with(const TextIndex& other, const Visit& visit) const;
   /// Returns whether both have the same notes under the same IDs, beyond chance.
   bool has_patients_of(const TextIndex& other) const;
-  /// Estimates the chance that a further patient's text is one of the known texts that are neither
-  /// distinctive nor stock phrases. It is Good and Turing's estimate, from the texts that repeat.
-  double chance_of_match() const;
 
  private:
-  /// It is ascending. The patients of a text follow its marks, and a stock phrase has none.
+  /// It is ascending. A stock phrase has a mark in place of its patients.
   std::vector<OwnedText> entries_;
 };
 

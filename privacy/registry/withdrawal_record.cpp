@@ -15,8 +15,8 @@ std::filesystem::path withdrawn_folder(const std::filesystem::path& home) {
   return home / "withdrawn";
 }
 
-std::filesystem::path withdrawn_texts_file(const std::filesystem::path& home) {
-  return withdrawn_folder(home) / "texts" / "all.tags";
+std::filesystem::path stamp_file(const std::filesystem::path& home) {
+  return withdrawn_folder(home) / "stamp";
 }
 
 bool has_account(const std::filesystem::path& home, const std::string& hospital) {
@@ -94,10 +94,6 @@ Result<KeyedTags> withdrawn_anywhere(const std::filesystem::path& home) {
   return all;
 }
 
-Result<KeyedTags> withdrawn_texts(const std::filesystem::path& home) {
-  return tags_in(withdrawn_texts_file(home));
-}
-
 Result<WithdrawalHistory> withdrawal_history(const std::filesystem::path& home,
                                              const std::string& hospital) {
   const auto file = ledger_of_withdrawals(home, hospital);
@@ -128,7 +124,9 @@ Status record_withdrawn_ids(const std::filesystem::path& home, RegistryFile& reg
       std::erase_if(ids, [&known](std::uint64_t id) { return !known.insert(id).second; });
       std::ranges::move(withdrawal_entries(ledger.rows(), stamp, ids), std::back_inserter(entries));
     }
-    return ledger.charge_all(entries);
+    HIPPOCRYPT_TRY_VOID(ledger.charge_all(entries));
+    const std::string next_stamp = to_hex(sha256(as_bytes(withdrawal_stamp(home))));
+    return write_file_atomically(stamp_file(home), as_bytes(next_stamp));
   };
   // A run that is enrolling its patients holds the same lock.
   HIPPOCRYPT_TRY_VOID(registry.database.in_transaction(append));
@@ -137,8 +135,9 @@ Status record_withdrawn_ids(const std::filesystem::path& home, RegistryFile& reg
       {registry.id, stamp.hospital, ledger.rows().size(), ledger.head_hash()});
 }
 
-Status record_withdrawn_texts(const std::filesystem::path& home, const KeyedTags& texts) {
-  return texts.empty() ? Status{} : add_tags(withdrawn_texts_file(home), {texts, {}});
+std::string withdrawal_stamp(const std::filesystem::path& home) {
+  const auto stamp = read_text_file(stamp_file(home), 1U << 10);
+  return stamp ? *stamp : "";
 }
 
 }  // namespace hippocrypt::privacy

@@ -31,8 +31,6 @@ Result<KeyedTags> withdrawn_from_account(const std::filesystem::path& home,
 Result<KeyedTags> withdrawn_without_account(const std::filesystem::path& home);
 /// Returns the IDs of both kinds, from all accounts.
 Result<KeyedTags> withdrawn_anywhere(const std::filesystem::path& home);
-/// Returns the distinctive texts of all patients who have withdrawn.
-Result<KeyedTags> withdrawn_texts(const std::filesystem::path& home);
 
 /// Returns the withdrawals of an account, or with an empty name those without an account.
 Result<WithdrawalHistory> withdrawal_history(const std::filesystem::path& home,
@@ -45,6 +43,8 @@ Result<WithdrawalHistory> withdrawal_history(const std::filesystem::path& home,
 /// Appends a row for each patient who has an ID that the ledger lacks. It is durable on return.
 Status record_withdrawn_ids(const std::filesystem::path& home, RegistryFile& registry,
                             const WithdrawalStamp& stamp, std::span<const KeyedTags> patients);
-Status record_withdrawn_texts(const std::filesystem::path& home, const KeyedTags& texts);
+
+/// Returns a text that changes after every withdrawal, so that a run can look for one at each step.
+std::string withdrawal_stamp(const std::filesystem::path& home);
 
 }  // namespace hippocrypt::privacy

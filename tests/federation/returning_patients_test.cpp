@@ -1,7 +1,9 @@
-// Which notes keep a patient in their cohort, and what one further patient cannot change.
+// Only an ID moves a patient, and equal texts raise a doubt only if chance does not explain them.
 #include <fmt/core.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
+#include <random>
 
 #include "federation/client/data/cohort_selection.hpp"
 #include "privacy/registry/hospital_account.hpp"
@@ -11,10 +13,6 @@ namespace hippocrypt::federation {
 namespace {
 
 using Notes = std::vector<notes::Note>;
-
-constexpr const char* distinctive = "The jar 4711 holds a tumour of the left lung, of 30 mm.";
-constexpr const char* wordy =
-    "The keeper of the lighthouse has had a purple tongue ever since the last regatta.";
 
 /// Returns patients with IDs from `first` on, each with a note that nobody else has.
 Notes patients_from(int first, int count = 100) {
@@ -27,6 +25,21 @@ Notes patients_from(int first, int count = 100) {
 
 Notes with_text(Notes all, std::initializer_list<int> patients, const std::string& text) {
   for (const int id : patients) all.push_back({std::to_string(id), text, "", text});
+  return all;
+}
+
+/// Gives the first patients the texts of those from `earlier` on, with other white space.
+Notes with_returned(Notes all, int earlier, int count) {
+  const Notes returned = patients_from(earlier, count);
+  for (std::size_t i = 0; i < returned.size(); ++i) all[i].text = ' ' + returned[i].text;
+  return all;
+}
+
+/// Returns patients who each draw one of so many texts.
+Notes templated(int first, int count, std::uint32_t texts, std::mt19937& random) {
+  Notes all = patients_from(first, count);
+  for (notes::Note& note : all)
+    note.text = fmt::format("Sinus rhythm, QTc 410 ms, finding number {}.", random() % texts);
   return all;
 }
 
@@ -63,58 +76,56 @@ class ReturningPatientsTest : public testing::Test {
   test_support::TemporaryFolder folder_;
 };
 
-TEST_F(ReturningPatientsTest, ADistinctiveNoteKeepsItsPatientInTheirCohortForGood) {
-  read_for("one", with_text(patients_from(1000), {1000}, distinctive));
-  const std::string spaced = std::string{" "} + distinctive + '\n';
-  const Outcome second = read_for("two", with_text(patients_from(2000), {2000}, spaced));
-  EXPECT_THAT(second.left_out, testing::ElementsAre("2000"));
-  EXPECT_FALSE(second.is_in_doubt);
-  const Outcome third = read_for("three", with_text(patients_from(3000), {2000}, "A later note."));
-  EXPECT_THAT(third.left_out, testing::ElementsAre("2000"));
-}
-
-TEST_F(ReturningPatientsTest, AStockPhraseOfEitherYearIdentifiesNobody) {
-  const std::string other = std::string{distinctive} + " Signed.";
-  read_for("one", with_text(with_text(patients_from(1000), {1000, 1001, 1002}, distinctive), {1003},
-                            other));
-  const Outcome second = read_for(
-      "two",
-      with_text(with_text(patients_from(2000), {2000}, distinctive), {2001, 2002, 2003}, other));
-  EXPECT_THAT(second.left_out, testing::IsEmpty());
-  EXPECT_FALSE(second.is_in_doubt);
-}
-
-TEST_F(ReturningPatientsTest, AFurtherPatientWithACopyOfANoteMovesNobody) {
-  read_for("one", with_text(patients_from(1000), {1000, 1500}, distinctive));
-  EXPECT_THAT(read_for("two", with_text(patients_from(2000), {2000, 2500}, distinctive)).left_out,
-              testing::ElementsAre("2000", "2500"));
-}
-
-TEST_F(ReturningPatientsTest, OnePatientWithManyKnownNotesNeitherStopsTheRunNorRaisesADoubt) {
+TEST_F(ReturningPatientsTest, AKnownIdMovesItsPatientAndAKnownTextNobody) {
   read_for("one", patients_from(1000));
-  Notes second = patients_from(2000, 20);
-  for (const notes::Note& old : patients_from(1000)) second = with_text(second, {2000}, old.text);
-  const Outcome outcome = read_for("two", second);
-  EXPECT_THAT(outcome.left_out, testing::ElementsAre("2000"));
-  EXPECT_FALSE(outcome.is_refused || outcome.is_in_doubt);
+  const Outcome second =
+      read_for("two", with_text(with_returned(patients_from(2000), 1000, 1), {1050}, "New."));
+  EXPECT_THAT(second.left_out, testing::ElementsAre("1050"));
+  EXPECT_FALSE(second.is_in_doubt);
 }
 
-TEST_F(ReturningPatientsTest, ANoteThatMayBeATemplateRaisesADoubtUnlessSuchNotesRepeat) {
-  read_for("one", with_text(patients_from(1000), {1000}, wordy));
-  const Outcome rare = read_for("two", with_text(patients_from(2000), {2000}, wordy));
-  EXPECT_THAT(rare.left_out, testing::IsEmpty());
-  EXPECT_TRUE(rare.is_in_doubt);
-  read_for("one",
-           with_text(with_text(patients_from(1000), {1000}, wordy), {1001, 1002}, "No change."),
-           "other");
-  EXPECT_FALSE(read_for("two", with_text(patients_from(2000), {2000}, wordy), "other").is_in_doubt);
+TEST_F(ReturningPatientsTest, ATenthOfKnownTextsRaisesADoubtAndAFifthStopsTheRun) {
+  for (const int returned : {20, 40}) {
+    const std::string home = std::to_string(returned);
+    read_for("one", patients_from(1000, 200), home);
+    const Outcome second =
+        read_for("two", with_returned(patients_from(2000, 200), 1000, returned), home);
+    EXPECT_THAT(second.left_out, testing::IsEmpty());
+    EXPECT_TRUE(second.is_in_doubt);
+    EXPECT_EQ(second.is_refused, returned == 40);
+  }
 }
 
-TEST_F(ReturningPatientsTest, ARecordWithTheNotesOfTwoCohortsIsLeftOutAndRaisesADoubt) {
-  read_for("one", with_text(patients_from(1000), {1000}, distinctive));
+TEST_F(ReturningPatientsTest, TemplatesRaiseNoDoubtWhateverTheirNumberAndTheSizeOfTheYears) {
+  std::mt19937 random{1};
+  for (const std::uint32_t texts : {10U, 300U, 3000U, 30000U}) {
+    for (const auto& [first, second] : {std::pair{500, 500}, {900, 60}, {60, 900}}) {
+      const std::string home = fmt::format("{}-{}", texts, first);
+      read_for("one", templated(1000, first, texts, random), home);
+      EXPECT_FALSE(read_for("two", templated(2000, second, texts, random), home).is_in_doubt)
+          << home;
+    }
+  }
+}
+
+TEST_F(ReturningPatientsTest, OnePatientWithManyKnownNotesMovesNobodyAndRaisesNoDoubt) {
+  Notes with_copies = patients_from(2000);
+  for (const notes::Note& old : patients_from(1000))
+    with_copies = with_text(with_copies, {2000}, old.text);
+  for (const bool is_first : {false, true}) {
+    const std::string home = is_first ? "first" : "second";
+    read_for("one", is_first ? with_copies : patients_from(1000), home);
+    const Outcome outcome = read_for("two", is_first ? patients_from(1000) : with_copies, home);
+    EXPECT_THAT(outcome.left_out, testing::IsEmpty());
+    EXPECT_FALSE(outcome.is_refused || outcome.is_in_doubt);
+  }
+}
+
+TEST_F(ReturningPatientsTest, ManyRecordsWithTheNotesOfTwoCohortsRaiseADoubt) {
+  read_for("one", patients_from(1000));
   read_for("two", patients_from(2000));
-  const Outcome merged = read_for("two", with_text(patients_from(2000), {2000}, distinctive));
-  EXPECT_THAT(merged.left_out, testing::ElementsAre("2000"));
+  const Outcome merged = read_for("two", with_returned(patients_from(2000), 1000, 15));
+  EXPECT_THAT(merged.left_out, testing::IsEmpty());
   EXPECT_TRUE(merged.is_in_doubt);
 }
 

@@ -96,7 +96,7 @@ class PatientHistory(FrontEndTest):
         self.export = self.write_export(name, notes)
         self.init_year(name, self.export)
         said = self.said("train", f"{name}.toml")
-        used = fresh + active[renamed:renamed + unnoticed]
+        used = fresh + active[:renamed + unnoticed]
         self.assertEqual(int(re.findall(r"(\d+) patients", said)[0]), len(used), said)
         self.assertIn(f"anna, cohort {name}: this run takes its epsilon from 0.0000", said)
         for person in used:
@@ -106,10 +106,7 @@ class PatientHistory(FrontEndTest):
         self.exported = {person.number for person, _ in notes}
 
     def train_with_changed_ids(self) -> None:
-        self.train_year(renamed=8, unnoticed=3)
-
-    def train_with_one_merged_record(self) -> None:
-        self.train_year(renamed=1)
+        self.train_year(renamed=14, unnoticed=3)
 
     def train_with_ids_of_another_form(self) -> None:
         before = self.rows()
@@ -199,7 +196,7 @@ class PatientHistory(FrontEndTest):
 
     def play(self) -> None:
         self.environment["OMP_NUM_THREADS"] = "1"
-        events = [self.train_internally, self.withdraw, self.train_with_one_merged_record, self.restore_backup,
+        events = [self.train_internally, self.withdraw, self.train_year, self.restore_backup,
                   self.train_with_changed_ids, self.train_with_ids_of_another_form, self.use_another_home]
         self.dice.shuffle(events)
         for event in (self.train_year, *events, self.train_internally, self.withdraw):

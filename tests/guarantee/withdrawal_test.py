@@ -63,7 +63,7 @@ class Places(WithdrawalTest):
         self.assertIn("scored, but not quoted", self.succeed(*evaluate))
         self.assertEqual(self.files_with(f'"{patient}"'), [])
 
-    def test_a_note_is_recognised_under_another_id_and_another_hospital_keeps_its_patient(self) -> None:
+    def test_a_patient_is_known_only_by_an_id_of_their_hospital(self) -> None:
         write_export(self.folder / "north", range(100))
         write_export(self.folder / "south", range(100))
         for name in ("", "-registry"):
@@ -76,19 +76,19 @@ class Places(WithdrawalTest):
             self.queue(run, run)
         said = self.withdraw("P17", "--hospital=north")
         self.assertIn("The same ID is on record at south", said)
-        self.assertIn("train them again: masked.", said)
+        self.assertTrue(self.files_with("Specimen 17 of north"))
+        self.assertIn("train them again: masked.", self.withdraw("Q17", "--hospital=masked"))
         self.assertEqual(self.files_with("Specimen 17 of north"), [])
         self.assertTrue(self.files_with("Specimen 17 of south"))
         self.assertRegex(self.train("again", "masked", "--internal"), r"have withdrawn: 1\b")
         self.assertNotIn("withdrawn", self.finish("train", "south.toml", "--set=privacy.budget=20"))
 
-    def test_a_queue_without_ids_loses_the_known_notes_and_is_named(self) -> None:
+    def test_a_queue_without_ids_is_named(self) -> None:
         write_export(self.folder / "one", range(100))
         self.train("first", "one", "--hospital=anna", *PRIVATE)
         self.queue("first", "one", "--patient=none")
         self.assertIn("have cases without patient IDs", self.withdraw("P17"))
-        self.assertEqual(self.files_with("Specimen 17 of"), [])
-        self.assertTrue(self.files_with("Specimen 18 of"))
+        self.assertTrue(self.files_with("Specimen 17 of"))
 
     def test_what_cannot_be_erased_is_reported_and_the_rest_is_done(self) -> None:
         write_export(self.folder / "one", range(100))

@@ -114,7 +114,7 @@ Result<std::vector<bool>> withdrawn_documents(const PipelineModels& models,
   HIPPOCRYPT_TRY(const auto withdrawn, withdrawn_for_run(run));
   std::set<std::string_view> patients;
   for (std::size_t i = 0; i < notes.size() && !withdrawn.empty(); ++i) {
-    if (withdrawn.has_note(notes[i]) || (!keys.empty() && withdrawn.has_id(keys[i].first)))
+    if (withdrawn.has_id(notes[i].patient_id) || (!keys.empty() && withdrawn.has_id(keys[i].first)))
       patients.insert(notes[i].patient_id);
   }
   std::vector<bool> found;

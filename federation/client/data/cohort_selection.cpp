@@ -8,7 +8,6 @@
 #include "base/short_hashes.hpp"
 #include "federation/client/data/note_tagging.hpp"
 #include "federation/client/data/returning_patients.hpp"
-#include "federation/client/data/withdrawn_patients.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "privacy/ledger/cohort_rows.hpp"
 #include "privacy/registry/hospital_account.hpp"
@@ -22,9 +21,6 @@ namespace {
 constexpr notes::Finding other_cohort_finding{
     "other_cohorts", "notes left out, as their patients are in cohorts that the run does not name",
     true};
-constexpr notes::Finding renamed_finding{
-    "renamed_patients",
-    "notes left out, as another cohort has a note of their patients under another ID", true};
 constexpr notes::Finding withdrawn_finding{
     "withdrawn", "notes left out, as their patients have withdrawn", true};
 
@@ -45,12 +41,6 @@ privacy::IdRule id_rule_of(const notes::NoteFileReport& report, const notes::Rea
   privacy::IdRule rule{privacy::tag_of(hash.finish())};
   if (!tells_spellings_apart) rule.of_split = id_rule_tag(report, options);
   return rule;
-}
-
-privacy::PatientTags& patients_of_cohort(std::vector<privacy::CohortPatients>& all,
-                                         const std::string& cohort) {
-  const auto found = std::ranges::find(all, cohort, &privacy::CohortPatients::cohort);
-  return (found == all.end() ? all.emplace_back(privacy::CohortPatients{cohort}) : *found).patients;
 }
 
 /// Decides for each note of a file whether it stays, and in which cohort.
@@ -110,9 +100,10 @@ class CohortSelector {
   }
 
   void leave_out_withdrawn() {
-    if (withdrawn_.empty()) return;
-    const std::vector<bool> has_withdrawn = withdrawn_.among(file_, selected_.digests);
-    leave_out([&](std::size_t i) { return has_withdrawn[i] ? &withdrawn_finding : nullptr; });
+    if (withdrawn_.empty() || !file_.report.has_patients) return;
+    leave_out([this](std::size_t i) {
+      return withdrawn_.has_id(file_.notes[i].patient_id) ? &withdrawn_finding : nullptr;
+    });
   }
 
   Status warn_of_unknown_ids(const IdForms& forms) {
@@ -124,9 +115,8 @@ class CohortSelector {
     if (file_.report.has_patients && !are_new_id_forms(forms, known)) return {};
     selected_.check.warnings.push_back(Notice::warning(
         "withdrawals_unchecked",
-        fmt::format("{} {}, so this run cannot leave out the patients who have withdrawn, except "
-                    "for distinctive notes that an earlier run has read; give the patients their "
-                    "IDs, or remove those who have withdrawn from the export",
+        fmt::format("{} {}, so this run cannot leave out the patients who have withdrawn; give "
+                    "the patients their IDs, or remove those who have withdrawn from the export",
                     hospital_.notes_name(),
                     file_.report.has_patients ? "has IDs of another form than all earlier exports"
                                               : "is read without patient IDs")));
@@ -155,16 +145,21 @@ class CohortSelector {
     Standings standings = members.standings(patients_in(selected_.digests));
     if (listed_.back() != first_ && members.needs_split_record(rows, run.rule))
       HIPPOCRYPT_TRY_VOID(find_in_split_record(registry.key, standings));
-    const std::vector<std::string> earlier = earlier_cohorts(rows);
-    const ComparedExport compared{selected_.digests, standings,
-                                  earlier.size() == 1 ? earlier.front() : ""};
-    HIPPOCRYPT_TRY(const ReturningPatients returning,
-                   find_returning_patients(home_, hospital_.name, registry.key, members, compared));
-    HIPPOCRYPT_TRY_VOID(judge_ids(returning, members, earlier, forms));
+    HIPPOCRYPT_TRY_VOID(
+        judge_ids(registry.key, members, count_new_ids(standings), earlier_cohorts(rows), forms));
     leave_out([&](std::size_t i) {
-      return place_patient(selected_.digests[i].patient, standings[i].cohort, returning);
+      return place_patient(selected_.digests[i].patient, standings[i].cohort);
     });
     return {};
+  }
+
+  std::size_t count_new_ids(const Standings& standings) const {
+    privacy::PatientTags ids;
+    for (std::size_t i = 0; i < standings.size(); ++i) {
+      if (standings[i].cohort == nullptr) ids.push_back(selected_.digests[i].patient);
+    }
+    privacy::settle_tags(ids);
+    return ids.size();
   }
 
   std::vector<std::string> earlier_cohorts(std::span<const privacy::LedgerRow> rows) const {
@@ -182,20 +177,12 @@ class CohortSelector {
   }
 
   /// Adds the patient to their cohort, or returns why they are left out. `of_id` may be null.
-  const notes::Finding* place_patient(std::uint64_t patient, const std::string* of_id,
-                                      const ReturningPatients& returning) {
-    privacy::RunPatients& run = selected_.patients;
-    const std::string* cohort = of_id != nullptr ? of_id : &listed_.back();
-    if (const auto found = returning.cohorts.find(patient); found != returning.cohorts.end()) {
-      const std::set<std::string>& of_notes = found->second;
-      if (of_id == nullptr) cohort = &*of_notes.rbegin();
-      if (of_id == nullptr && !cohort->empty())
-        patients_of_cohort(run.renamed, *cohort).push_back(patient);
-      if (!std::ranges::all_of(of_notes, [this](const auto& one) { return is_listed(one); }))
-        return &renamed_finding;
-    }
-    if (!is_listed(*cohort)) return &other_cohort_finding;
-    patients_of_cohort(run.cohorts, *cohort).push_back(patient);
+  const notes::Finding* place_patient(std::uint64_t patient, const std::string* of_id) {
+    auto& cohorts = selected_.patients.cohorts;
+    const auto own = std::ranges::find(cohorts, of_id != nullptr ? *of_id : listed_.back(),
+                                       &privacy::CohortPatients::cohort);
+    if (own == cohorts.end()) return &other_cohort_finding;
+    own->patients.push_back(patient);
     return nullptr;
   }
 
@@ -211,13 +198,15 @@ class CohortSelector {
   }
 
   /// Changed IDs matter only if they could hide a withdrawal, or a patient of another cohort.
-  Status judge_ids(const ReturningPatients& returning, const privacy::CohortMembers& members,
-                   const std::vector<std::string>& earlier, const IdForms& forms) {
+  Status judge_ids(const privacy::HomeKey& key, const privacy::CohortMembers& members,
+                   std::size_t new_ids, const std::vector<std::string>& earlier,
+                   const IdForms& forms) {
     HIPPOCRYPT_TRY(const IdForms known_forms, recorded_id_forms(home_, hospital_.name));
-    const bool has_new_form =
-        returning.new_ids >= fewest_changed_ids && are_new_id_forms(forms, known_forms);
-    const IdStability stability =
-        has_new_form ? IdStability::changed : stability_of_ids(returning, members.size());
+    const bool has_new_form = new_ids >= fewest_changed_ids && are_new_id_forms(forms, known_forms);
+    HIPPOCRYPT_TRY(const IdStability stability,
+                   has_new_form ? Result<IdStability>{IdStability::changed}
+                                : stability_of_ids(home_, hospital_.name, key, members,
+                                                   selected_.digests, new_ids));
     if (stability == IdStability::stable) return {};
     const std::string cause =
         has_new_form
@@ -233,8 +222,8 @@ class CohortSelector {
     if (!members.withdrawn().empty()) {
       selected_.check.warnings.push_back(Notice::warning(
           "withdrawals_unchecked",
-          cause + ", so a patient who has withdrawn is left out only if they have their earlier ID "
-                  "or a distinctive note that an earlier run has read"));
+          cause +
+              ", so a patient who has withdrawn is left out only if they have their earlier ID"));
     }
     if (stability == IdStability::changed &&
         (has_unlisted_cohort || !members.withdrawn().empty())) {
@@ -284,6 +273,12 @@ privacy::RunPatients patients_of_file(const notes::NoteFile& file,
   return {{{cohort, std::move(tags)}}, id_rule_of(file.report, options)};
 }
 
+Result<WithdrawnPatients> withdrawn_for(const FederationConfig& config, std::size_t hospital,
+                                        const std::filesystem::path& home) {
+  if (config.privacy.ledger != LedgerPlace::dataset) return WithdrawnPatients::of_home(home);
+  return WithdrawnPatients::of_account(home, config.hospitals[hospital].name);
+}
+
 Result<SelectedPatients> select_cohorts(const FederationConfig& config, std::size_t hospital,
                                         notes::NoteFile& file) {
   const HospitalConfig& own = config.hospitals[hospital];
@@ -297,8 +292,7 @@ Result<SelectedPatients> select_cohorts(const FederationConfig& config, std::siz
                  "they cannot be used with similar_ids = \"different\"; give such patients clearly "
                  "different IDs"};
   }
-  HIPPOCRYPT_TRY(auto withdrawn, has_account ? WithdrawnPatients::of_account(*home, own.name)
-                                             : WithdrawnPatients::of_home(*home));
+  HIPPOCRYPT_TRY(auto withdrawn, withdrawn_for(config, hospital, *home));
   const bool is_real = has_real_notes(config, own, file.report);
   if (!is_real && withdrawn.empty()) return SelectedPatients{};
   return CohortSelector{config, hospital, file, *home, std::move(withdrawn)}.select(is_real);

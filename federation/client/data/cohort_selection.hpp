@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "federation/client/data/run_readings.hpp"
+#include "federation/client/data/withdrawn_patients.hpp"
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/notice.hpp"
 #include "privacy/registry/cohort_members.hpp"
@@ -30,6 +31,10 @@ struct SelectedPatients {
 /// Returns all patients of the file as those of one cohort; none if it names no patients.
 privacy::RunPatients patients_of_file(const notes::NoteFile& file,
                                       const notes::ReadOptions& options, const std::string& cohort);
+
+/// Returns those whom the hospital must leave out. Errors: those of the ledger home's files.
+Result<WithdrawnPatients> withdrawn_for(const FederationConfig& config, std::size_t hospital,
+                                        const std::filesystem::path& home);
 
 /// Removes the notes of the patients that the run may not use. A run without an account keeps all
 /// cohorts, and leaves out those who have withdrawn anywhere in the ledger home. It writes nothing.

@@ -9,7 +9,6 @@
 #include "base/parallel.hpp"
 #include "base/short_hashes.hpp"
 #include "base/sip_hash.hpp"
-#include "base/text.hpp"
 #include "privacy/registry/note_tags.hpp"
 #include "task/notes/reading/patient_id.hpp"
 
@@ -48,21 +47,6 @@ std::string_view without_white_space(std::string_view text) {
   return {bytes, kept};
 }
 
-/// The "1." and "2)" of a list are no numbers.
-bool has_number(std::string_view text) {
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const std::string_view rest = text.substr(i + 1);
-    if (is_digit(text[i]) && !rest.starts_with('.') && !rest.starts_with(')')) return true;
-  }
-  return false;
-}
-
-TextKind kind_of_text(std::string_view text) {
-  if (text.size() < 32) return TextKind::fragment;
-  if (text.size() >= 400 || has_number(text)) return TextKind::distinctive;
-  return text.size() < 64 ? TextKind::brief : TextKind::wordy;
-}
-
 std::string_view input_of_note(const notes::Note& note) {
   if (note.turns.empty()) return note.prompt.empty() ? note.text : note.prompt;
   const auto question = std::ranges::find(note.turns, notes::Role::user, &notes::Turn::role);
@@ -80,7 +64,7 @@ std::uint64_t patient_id_tag(std::string_view id) {
 
 TextDigest digest_text(std::string_view text) {
   const std::string_view bare = without_white_space(text);
-  return {privacy::tag_of(sha256_without_allocation(as_bytes(bare))), kind_of_text(bare)};
+  return {privacy::tag_of(sha256_without_allocation(as_bytes(bare))), bare.size() < 32};
 }
 
 NoteDigest digest_note(const notes::Note& note) {

@@ -12,20 +12,9 @@
 
 namespace hippocrypt::federation {
 
-/// Says how well a text identifies its patient, unless it is a stock phrase. White space does not
-/// count towards a length.
-enum class TextKind : std::uint8_t {
-  fragment,    ///< has fewer than 32 bytes
-  brief,       ///< has fewer than 64 bytes, and no number
-  wordy,       ///< has fewer than 400 bytes, and no number
-  distinctive  ///< is any other
-};
-
 struct TextDigest {
   std::uint64_t tag = 0;  ///< is the same for texts that differ only in white space
-  TextKind kind = TextKind::fragment;
-
-  bool is_distinctive() const { return kind == TextKind::distinctive; }
+  bool is_short = true;   ///< It has fewer than 32 bytes, without white space.
 };
 
 struct NoteDigest {

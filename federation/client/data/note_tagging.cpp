@@ -60,7 +60,7 @@ std::vector<TaggedText> tagged_notes(std::span<const notes::Note> notes,
                   scoped_id_tag(note.patient_id, id_scope),
                   &note,
                   note.split,
-                  whole.kind == TextKind::fragment};
+                  whole.is_short};
     }
   };
   run_ranges(notes.size(), notes_in_piece, machine_threads(), tag);

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
-#include <optional>
+#include <set>
 
 #include "base/file.hpp"
 #include "base/short_hashes.hpp"
@@ -12,135 +12,108 @@
 namespace hippocrypt::federation {
 namespace {
 
-constexpr std::size_t fewest_doubtful_patients = 3;
+/// Exports of different people raise a doubt with at most about this probability.
+constexpr double false_doubt_rate = 1e-3;
 
-/// Compares each note of an export with those that the account remembers.
-class NoteMatcher {
+/// Returns the probability of at least `successes` in `trials`, each with a `chance` below 1.
+double binomial_tail(std::size_t successes, std::size_t trials, double chance) {
+  double tail = 0, log_term = static_cast<double>(trials) * std::log(chance);
+  for (std::size_t k = trials; k >= successes && k > 0; --k) {
+    tail += std::exp(log_term);
+    log_term += std::log(static_cast<double>(k) / static_cast<double>(trials - k + 1) *
+                         (1 - chance) / chance);
+  }
+  return successes == 0 ? 1 : tail;
+}
+
+/// Counts the pairs of patients who have a text that nobody else has. A patient's text is known if
+/// the account has it and their ID, and otherwise new. Between different people, chance alone
+/// decides whether a pair is mixed, with a known and a new text, so the other pairs are the
+/// control.
+class TextPairs {
  public:
-  NoteMatcher(const privacy::HomeKey& key, const privacy::CohortMembers& members,
-              const ComparedExport& compared, privacy::TextIndex known, privacy::NoteTags earlier)
-      : keys_{key},
-        earlier_key_{key.for_note_tags()},
-        members_{members},
-        compared_{compared},
-        known_{std::move(known)},
-        earlier_{std::move(earlier)} {}
+  explicit TextPairs(const privacy::CohortMembers& members) : members_{members} {}
 
-  ReturningPatients match_all() {
-    // Few notes have a match, so all cores look for those first.
-    std::vector<std::uint8_t> has_match(compared_.notes.size());
-    keys_.for_each_index(has_match.size(), [&](const privacy::TagKeys& keys, std::size_t i) {
-      compared_.notes[i].for_each_text([&](const TextDigest& text) {
-        if (!other_cohorts_of(keys, compared_.standings[i].cohort, text).empty()) has_match[i] = 1;
-      });
-    });
-    privacy::PatientTags new_ids;
-    for (std::size_t i = 0; i < compared_.notes.size(); ++i) {
-      const NoteDigest& note = compared_.notes[i];
-      const std::string* own = compared_.standings[i].cohort;
-      if (own == nullptr) new_ids.push_back(note.patient);
-      if (has_match[i] == 0) continue;
-      note.for_each_text([&](const TextDigest& text) { match(note.patient, own, text); });
+  void add(privacy::TextOwners stored, privacy::TextOwners present) {
+    if (stored.is_stock || present.is_stock) return;
+    owners_.clear();
+    for (const privacy::OwnedText& one : stored.owners) {
+      if (cohort_of(one.patient) != nullptr) owners_.push_back(one.patient);
     }
-    const std::size_t notes_of_new_ids = new_ids.size();
-    privacy::settle_tags(new_ids);
-    found_.new_ids = new_ids.size();
-    for (const auto& [patient, cohorts] : found_.cohorts) {
-      const bool has_new_id = privacy::has_tag(new_ids, patient);
-      if (has_new_id) ++found_.renamed;
-      found_.has_merged |= !has_new_id || cohorts.size() - cohorts.count({}) > 1;
-      ordinary_matches_.erase(patient);
+    const std::size_t known = owners_.size();
+    for (const privacy::OwnedText& one : present.owners) {
+      if (std::ranges::count(owners_, one.patient) == 0) owners_.push_back(one.patient);
     }
-    if (exceeds_chance(notes_of_new_ids)) found_.suspected = ordinary_matches_.size();
-    return std::move(found_);
+    if (owners_.size() > 2) return;
+    known_texts_ += known;
+    new_texts_ += owners_.size() - known;
+    if (owners_.size() < 2) return;
+    if (known == 1 && cohort_of(owners_[0]) != cohort_of(owners_[1])) {
+      add_mixed(owners_[0], owners_[1]);
+    } else {
+      unmixed_.emplace(owners_[0], owners_[1]);
+    }
+  }
+
+  void add_mixed(std::uint64_t known_patient, std::uint64_t new_patient) {
+    known_patients_.insert(known_patient);
+    new_patients_.insert(new_patient);
+  }
+  void count_at_least(std::size_t known_texts) {
+    known_texts_ = std::max(known_texts_, known_texts);
+  }
+
+  /// Counts the mixed pairs so that one patient with many known texts adds only one.
+  std::size_t mixed() const { return std::min(known_patients_.size(), new_patients_.size()); }
+
+  bool exceed_chance() const {
+    if (mixed() == 0 || known_texts_ == 0 || new_texts_ == 0) return false;
+    const double share =
+        static_cast<double>(known_texts_) / static_cast<double>(known_texts_ + new_texts_);
+    return binomial_tail(mixed(), mixed() + unmixed_.size(), 2 * share * (1 - share)) <
+           false_doubt_rate;
   }
 
  private:
-  /// Returns the cohorts that have the text, apart from `own`, which is that of the ID or null.
-  std::set<std::string> other_cohorts_of(const privacy::TagKeys& keys, const std::string* own,
-                                         const TextDigest& text) const {
-    std::set<std::string> cohorts;
-    if (own != nullptr && !text.is_distinctive()) return cohorts;
-    const privacy::TextOwners known = known_.find(keys.text(text.tag, text.is_distinctive()));
-    if (known.is_stock) return cohorts;
-    for (const privacy::OwnedText& owner : known.owners) {
-      const std::string* cohort = members_.standing_of(owner.patient).cohort;
-      if (cohort != nullptr && (own == nullptr || *cohort != *own)) cohorts.insert(*cohort);
-    }
-    if (cohorts.empty() && own == nullptr && is_earlier_note(text))
-      cohorts.insert(compared_.cohort_of_earlier_notes);
-    return cohorts;
+  const std::string* cohort_of(std::uint64_t patient) const {
+    return members_.standing_of(patient).cohort;
   }
 
-  void match(std::uint64_t patient, const std::string* own, const TextDigest& text) {
-    std::set<std::string> cohorts = other_cohorts_of(keys_, own, text);
-    if (cohorts.empty() || present().find(keys_.text(text.tag, text.is_distinctive())).is_stock)
-      return;
-    if (text.is_distinctive()) {
-      found_.cohorts[patient].merge(cohorts);
-    } else {
-      ordinary_matches_[patient] |= text.kind == TextKind::wordy;
-    }
-  }
-
-  bool is_earlier_note(const TextDigest& text) const {
-    return privacy::has_tag(earlier_.likely, privacy::tag_of(earlier_key_.of(text.tag)));
-  }
-
-  /// Most exports have no match, and never need this index.
-  const privacy::TextIndex& present() {
-    if (!present_) present_ = index_of_notes(keys_, compared_.notes);
-    return *present_;
-  }
-
-  /// The margin is twice the expected number of matches, plus three standard deviations.
-  bool exceeds_chance(std::size_t notes) {
-    const auto is_wordy = [](const auto& match) { return match.second; };
-    if (ordinary_matches_.size() < fewest_doubtful_patients &&
-        std::ranges::none_of(ordinary_matches_, is_wordy))
-      return false;
-    const double expected = static_cast<double>(notes) *
-                            std::max(known_.chance_of_match(), present().chance_of_match());
-    return static_cast<double>(ordinary_matches_.size()) > 2 * expected + 3 * std::sqrt(expected);
-  }
-
-  const privacy::TagKeys keys_;
-  const NumberHmac earlier_key_;
   const privacy::CohortMembers& members_;
-  const ComparedExport& compared_;
-  const privacy::TextIndex known_;
-  const privacy::NoteTags earlier_;  ///< has the texts of all releases, but not their patients
-  std::optional<privacy::TextIndex> present_;
-  /// Holds the patients with a known text that is not distinctive, and whether any is wordy.
-  std::unordered_map<std::uint64_t, bool> ordinary_matches_;
-  ReturningPatients found_;
+  std::vector<std::uint64_t> owners_;  ///< of one text, the known ones first
+  std::size_t known_texts_ = 0, new_texts_ = 0;
+  std::set<std::uint64_t> known_patients_, new_patients_;  ///< of the mixed pairs
+  std::set<std::pair<std::uint64_t, std::uint64_t>> unmixed_;
 };
 
 }  // namespace
 
-Result<ReturningPatients> find_returning_patients(const std::filesystem::path& home,
-                                                  const std::string& hospital,
-                                                  const privacy::HomeKey& key,
-                                                  const privacy::CohortMembers& members,
-                                                  const ComparedExport& compared) {
-  HIPPOCRYPT_TRY(auto known, privacy::TextIndex::read(home, hospital));
-  privacy::NoteTags earlier;
-  if (const auto file = privacy::tags_file(home, hospital); is_there(file)) {
-    HIPPOCRYPT_TRY(earlier, privacy::read_tags(file));
+Result<IdStability> stability_of_ids(const std::filesystem::path& home, const std::string& hospital,
+                                     const privacy::HomeKey& key,
+                                     const privacy::CohortMembers& members,
+                                     std::span<const NoteDigest> notes, std::size_t new_ids) {
+  HIPPOCRYPT_TRY(const auto stored, privacy::TextIndex::read(home, hospital));
+  const privacy::TagKeys keys{key};
+  const privacy::TextIndex present = index_of_notes(keys, notes);
+  TextPairs pairs{members};
+  stored.for_each_text_with(present, std::bind_front(&TextPairs::add, &pairs));
+  // Releases up to 0.4.0 kept the texts without their patients, so each text stands for one.
+  if (const auto file = privacy::tags_file(home, hospital); stored.empty() && is_there(file)) {
+    HIPPOCRYPT_TRY(const privacy::NoteTags earlier, privacy::read_tags(file));
+    pairs.count_at_least(earlier.likely.size());
+    const NumberHmac earlier_key{key.for_note_tags()};
+    for (const NoteDigest& note : notes) {
+      const std::uint64_t text = privacy::tag_of(earlier_key.of(note.whole.tag));
+      const std::uint64_t patient = keys.patient(note.patient);
+      if (privacy::has_tag(earlier.likely, text) && members.standing_of(patient).cohort == nullptr)
+        pairs.add_mixed(text, patient);
+    }
   }
-  return NoteMatcher{key, members, compared, std::move(known), std::move(earlier)}.match_all();
-}
-
-IdStability stability_of_ids(const ReturningPatients& found, std::size_t known_patients) {
-  const std::size_t compared =
-      known_patients == 0 ? found.new_ids : std::min(found.new_ids, known_patients);
-  const std::size_t returned = found.renamed + found.suspected;
-  if (returned >= fewest_changed_ids && 5 * returned >= compared) return IdStability::changed;
-  // Where many have returned with an old note, others will have returned without one.
-  const bool has_many_renamed = found.renamed >= fewest_doubtful_patients &&
-                                20 * found.renamed >= compared && found.new_ids > found.renamed;
-  return has_many_renamed || found.suspected > 0 || found.has_merged ? IdStability::doubtful
-                                                                     : IdStability::stable;
+  if (!pairs.exceed_chance()) return IdStability::stable;
+  const std::size_t compared = members.size() == 0 ? new_ids : std::min(new_ids, members.size());
+  const bool has_changed =
+      std::min(pairs.mixed(), new_ids) >= fewest_changed_ids && 5 * pairs.mixed() >= compared;
+  return has_changed ? IdStability::changed : IdStability::doubtful;
 }
 
 }  // namespace hippocrypt::federation

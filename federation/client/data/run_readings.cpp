@@ -66,7 +66,7 @@ privacy::TextIndex index_of_notes(const privacy::TagKeys& keys, std::span<const 
   keys.for_each_index(texts.size(), [&](const privacy::TagKeys& own, std::size_t i) {
     const NoteDigest& note = notes[i / texts_of_note];
     const TextDigest text = i % texts_of_note == 0 ? note.whole : note.input.value_or(note.whole);
-    texts[i] = {own.text(text.tag, text.is_distinctive()), own.patient(note.patient)};
+    texts[i] = {own.text(text.tag), own.patient(note.patient)};
   });
   return privacy::TextIndex{std::move(texts)};
 }

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <list>
 #include <set>
-#include <unordered_set>
 
 #include "base/file.hpp"
 #include "federation/client/data/run_readings.hpp"
@@ -23,19 +22,16 @@ std::optional<std::string_view> inner_id(const RE2& pattern, std::string_view id
   return found;
 }
 
-Result<WithdrawnPatients> with_texts_and_patterns(const std::filesystem::path& home,
-                                                  const privacy::HomeKey& key,
-                                                  privacy::KeyedTags ids,
-                                                  const std::vector<std::string>& names) {
-  HIPPOCRYPT_TRY(auto texts, privacy::withdrawn_texts(home));
-  if (ids.empty() && texts.empty()) return WithdrawnPatients{};
+Result<WithdrawnPatients> with_patterns(const std::filesystem::path& home,
+                                        const privacy::HomeKey& key, privacy::KeyedTags ids,
+                                        const std::vector<std::string>& names) {
+  if (ids.empty()) return WithdrawnPatients{};
   std::set<std::string> patterns;
   for (const std::string& name : names) {
     HIPPOCRYPT_TRY(const auto runs, recorded_runs(home, name));
     for (const RecordedRun& run : runs) patterns.insert(run.id_pattern);
   }
-  return WithdrawnPatients{
-      key, std::move(ids), std::move(texts), {patterns.begin(), patterns.end()}};
+  return WithdrawnPatients{key, std::move(ids), {patterns.begin(), patterns.end()}};
 }
 
 /// The file has the IDs as its certain tags, and the ledger home as its likely one.
@@ -51,7 +47,7 @@ std::uint64_t tag_of_home(const privacy::RegistryFile& registry) {
 
 struct WithdrawnPatients::State {
   privacy::TagKeys keys;
-  privacy::KeyedTags ids, texts;
+  privacy::KeyedTags ids;
   std::list<RE2> patterns = {};
 
   bool has_exact_id(std::string_view id) const {
@@ -60,12 +56,9 @@ struct WithdrawnPatients::State {
 };
 
 WithdrawnPatients::WithdrawnPatients(const privacy::HomeKey& key, privacy::KeyedTags ids,
-                                     privacy::KeyedTags texts,
                                      const std::vector<std::string>& id_patterns) {
   privacy::settle_tags(ids);
-  privacy::settle_tags(texts);
-  auto state =
-      std::make_shared<State>(State{privacy::TagKeys{key}, std::move(ids), std::move(texts)});
+  auto state = std::make_shared<State>(State{privacy::TagKeys{key}, std::move(ids)});
   for (const std::string& pattern : id_patterns) {
     if (!pattern.empty()) state->patterns.emplace_back(pattern, RE2::Quiet);
   }
@@ -81,15 +74,14 @@ Result<WithdrawnPatients> WithdrawnPatients::of_account(const std::filesystem::p
   }
   HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(home));
   HIPPOCRYPT_TRY(const auto members, privacy::CohortMembers::read(home, hospital, registry.key));
-  return with_texts_and_patterns(home, registry.key, members.withdrawn(), {hospital});
+  return with_patterns(home, registry.key, members.withdrawn(), {hospital});
 }
 
 Result<WithdrawnPatients> WithdrawnPatients::of_home(const std::filesystem::path& home) {
   if (!privacy::may_have_withdrawals(home)) return WithdrawnPatients{};
   HIPPOCRYPT_TRY(const auto registry, privacy::RegistryFile::open(home));
   HIPPOCRYPT_TRY(auto ids, privacy::withdrawn_anywhere(home));
-  return with_texts_and_patterns(home, registry.key, std::move(ids),
-                                 privacy::names_with_readings(home));
+  return with_patterns(home, registry.key, std::move(ids), privacy::names_with_readings(home));
 }
 
 bool WithdrawnPatients::has_id(std::string_view id) const {
@@ -98,40 +90,6 @@ bool WithdrawnPatients::has_id(std::string_view id) const {
            const auto found = inner_id(pattern, id);
            return found && state_->has_exact_id(*found);
          });
-}
-
-bool WithdrawnPatients::has_text(const TextDigest& text) const {
-  return !empty() && text.is_distinctive() &&
-         privacy::has_tag(state_->texts, state_->keys.text(text.tag, true));
-}
-
-bool WithdrawnPatients::has_note(const notes::Note& note) const {
-  if (empty()) return false;
-  bool is_found = has_id(note.patient_id);
-  digest_note(note).for_each_text([&](const TextDigest& text) { is_found |= has_text(text); });
-  return is_found;
-}
-
-std::vector<bool> WithdrawnPatients::among(const notes::NoteFile& file,
-                                           std::span<const NoteDigest> digests) const {
-  std::vector<bool> found(digests.size());
-  if (empty()) return found;
-  std::unordered_set<std::uint64_t> patients;
-  std::vector<NoteDigest> with_known_text;
-  for (std::size_t i = 0; i < digests.size(); ++i) {
-    if (file.report.has_patients && has_id(file.notes[i].patient_id))
-      patients.insert(digests[i].patient);
-    digests[i].for_each_text([&](const TextDigest& text) {
-      if (has_text(text)) with_known_text.push_back({digests[i].patient, text});
-    });
-  }
-  const privacy::TextIndex present = index_of_notes(state_->keys, with_known_text);
-  for (const NoteDigest& note : with_known_text) {
-    if (!present.find(state_->keys.text(note.whole.tag, true)).is_stock)
-      patients.insert(note.patient);
-  }
-  for (std::size_t i = 0; i < digests.size(); ++i) found[i] = patients.contains(digests[i].patient);
-  return found;
 }
 
 std::optional<std::string> id_within(const std::string& pattern, std::string_view id) {

@@ -10,20 +10,18 @@
 #include <string_view>
 #include <vector>
 
-#include "federation/client/data/note_digest.hpp"
 #include "privacy/registry/withdrawal_record.hpp"
-#include "task/notes/note_file.hpp"
 
 namespace hippocrypt::federation {
 
-/// Recognises a patient by their ID, or by a distinctive note that a run has read. Copies share
-/// their state, and only one thread at a time may use them.
+/// Recognises a patient by their ID. Copies share their state, and only one thread at a time may
+/// use them.
 class WithdrawnPatients {
  public:
   /// Nobody has withdrawn.
   WithdrawnPatients() = default;
   /// An ID also counts as what any of the `id_patterns` finds in it.
-  WithdrawnPatients(const privacy::HomeKey& key, privacy::KeyedTags ids, privacy::KeyedTags texts,
+  WithdrawnPatients(const privacy::HomeKey& key, privacy::KeyedTags ids,
                     const std::vector<std::string>& id_patterns);
 
   /// Returns those who count for the account of this name, which need not have begun. Errors: those
@@ -35,11 +33,6 @@ class WithdrawnPatients {
 
   bool empty() const { return state_ == nullptr; }
   bool has_id(std::string_view id) const;
-  bool has_text(const TextDigest& text) const;
-  bool has_note(const notes::Note& note) const;
-  /// Returns for each note whether its patient has withdrawn. A stock phrase of this export
-  /// identifies nobody.
-  std::vector<bool> among(const notes::NoteFile& file, std::span<const NoteDigest> digests) const;
 
  private:
   struct State;
