@@ -49,6 +49,15 @@ void report_gone(Self self) {
   self->state.gone.clear();
 }
 
+void tell_times(Self self, const events::Round& round, const std::map<std::string, double>& times) {
+  for (const auto& [name, seconds] : times) {
+    const auto absent = round.absent.find(name);
+    const std::string status = absent == round.absent.end() ? "contributed" : absent->second.cause;
+    tell(self->state.spec.observer,
+         Event{events::Hospital{name, round.round, status, {}, seconds}});
+  }
+}
+
 /// The observer completes it by what only it knows.
 void tell_round(Self self, const federation::RoundClosed& closed) {
   auto& state = self->state;
@@ -57,6 +66,7 @@ void tell_round(Self self, const federation::RoundClosed& closed) {
   round.resident_bytes = resident_bytes();
   round.bytes_up = std::exchange(state.bytes_up, 0);
   round.bytes_down = std::exchange(state.bytes_down, 0);
+  if (state.spec.tells_times) tell_times(self, round, closed.seconds);
   tell(state.spec.observer, federation::metrics::Event{std::move(round)});
 }
 
@@ -201,6 +211,8 @@ void on_update(Self self, federation::Update update) {
   const bool before_joining =
       update.round == 0 && update.status == federation::UpdateStatus::failed;
   if (before_joining) return withdraw(self, update.hospital, "its own log says why");
+  if (update.round == 0 && update.status == federation::UpdateStatus::sat_out)
+    return self->state.coordinator->on_short_budget(update.hospital);
   run_effects(self, self->state.coordinator->on_update(std::move(update), now_of(self)));
 }
 

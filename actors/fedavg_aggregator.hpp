@@ -35,6 +35,7 @@ struct AggregatorSpec {
   /// Hospitals whose actor ends are started again: they are awaited for a grace period.
   bool hospitals_return = false;
   bool lost_links_return = false;  ///< the same where only the connection is gone
+  bool tells_times = false;  ///< The observer cannot hear from the hospitals how long they took.
   federation::CrashHook on_point;
   TakeShutOut take_shut_out;  ///< may be empty
 };

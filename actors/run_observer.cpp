@@ -72,7 +72,7 @@ Status RunObserver::keep_adapter(const federation::FederationConfig& config,
   const auto folder = run_folder_ / "adapter";
   HIPPOCRYPT_TRY(auto statement, federation::read_origin(run_folder_));
   add_planned_count(config, statement);
-  statement.add(ended_early(std::move(run), record_));
+  statement.add(std::move(run));
   HIPPOCRYPT_TRY_VOID(write_adapter(config, std::move(start), *final_, statement, folder));
   record_.adapter = folder.string();
   return {};

@@ -72,6 +72,8 @@ class RunObserver {
   const HeldoutSizes& heldout_sizes() const { return heldout_sizes_; }
   /// Why the aggregator stopped early, or empty.
   const std::string& aggregator_failure() const { return aggregator_failure_; }
+  std::uint32_t rounds() const { return record_.rounds; }
+  bool are_budgets_spent() const { return are_budgets_spent_; }
 
  private:
   struct Heldout {
@@ -85,12 +87,12 @@ class RunObserver {
   void take(const federation::FinalEvaluation& final) { evaluation_ = final.document; }
   void take(const federation::RunOrigin& origin);
   void take(const HeldoutSize& size) { heldout_sizes_[size.hospital] = size; }
+  void take(const Error& error) { are_budgets_spent_ = error.code == Errc::budget_exhausted; }
   // For others to act on.
   void take(const federation::RunEnded&) {}
   void take(const federation::Welcome&) {}
   void take(const federation::BudgetStatement&) {}
   void take(const MeasuredAdapter&) {}
-  void take(const Error&) {}
   void tell(const federation::metrics::Event& event);
   /// The mean over the round's hospitals; their steps are forgotten.
   double take_mean_loss();
@@ -107,7 +109,7 @@ class RunObserver {
   std::optional<std::vector<float>> final_;
   Bytes evaluation_;
   std::string aggregator_failure_;
-  bool is_aggregator_lost_ = false;
+  bool is_aggregator_lost_ = false, are_budgets_spent_ = false;
 };
 
 }  // namespace hippocrypt::actors

@@ -105,11 +105,12 @@ Status check_somebody_could_spend(const federation::RunRecord& record) {
 }
 
 /// How far a run that was stopped has come, and how it goes on.
-std::string way_on(const SimulationResult& result) {
-  return fmt::format(
-      "after {} of {} rounds; they are kept in {}, continue with: hippocrypt simulate --resume {}",
-      result.record.rounds, result.record.rounds_planned, result.run_folder.string(),
-      shell_word(result.run_folder.string()));
+std::string way_on(const SimulationResult& result, bool can_resume = true) {
+  return fmt::format("after {} of {} rounds; they are kept in {}, {} {}", result.record.rounds,
+                     result.record.rounds_planned, result.run_folder.string(),
+                     can_resume ? "continue with: hippocrypt simulate --resume"
+                                : "keep their model with: hippocrypt finish",
+                     shell_word(result.run_folder.string()));
 }
 
 /// Returns nothing unless the held-out losses choose the result. Errors: those of BestModel::open.
@@ -149,7 +150,7 @@ Status conclude(const SimulationOptions& options, const SharedStart& start, RunO
   if (!observer.final_adapter()) HIPPOCRYPT_TRY_VOID(check_somebody_could_spend(record));
   if (!observer.aggregator_failure().empty()) {
     return Error{Errc::unavailable, "the run stopped because " + observer.aggregator_failure() +
-                                        ", " + way_on(result)};
+                                        ", " + way_on(result, !observer.are_budgets_spent())};
   }
   const std::uint32_t rounds_held = record.rounds;
   HIPPOCRYPT_TRY_VOID(observer.keep_evaluation(options.config));

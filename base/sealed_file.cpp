@@ -8,6 +8,7 @@
 #include <cstring>
 
 #include "base/aead.hpp"
+#include "base/file.hpp"
 #include "base/random.hpp"
 
 namespace hippocrypt {
@@ -54,8 +55,7 @@ void SealedFile::derive_key(ByteView secret, ByteView salt) {
 Result<std::unique_ptr<SealedFile>> SealedFile::start(const std::filesystem::path& folder,
                                                       const std::filesystem::path& name,
                                                       ByteView secret) {
-  std::error_code ignored;  // making the file fails too, and says why
-  std::filesystem::create_directories(folder, ignored);
+  static_cast<void>(create_private_folder(folder));  // Making the file fails too, and says why.
   std::string fresh = (folder / ".sealed-XXXXXX").string();
   const std::filesystem::path path = folder / name;
   std::unique_ptr<SealedFile> made{new SealedFile{::mkostemp(fresh.data(), O_CLOEXEC), path}};

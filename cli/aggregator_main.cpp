@@ -7,6 +7,7 @@
 #include "app/common/interrupt.hpp"
 #include "app/common/stop_request.hpp"
 #include "app/common/text_wrap.hpp"
+#include "app/records/result/paid_rounds.hpp"
 #include "app/records/result/result_files.hpp"
 #include "app/settings/network/aggregator_options.hpp"
 #include "base/plain_name.hpp"
@@ -69,6 +70,8 @@ Status print(const actors::RunResult& result, const AggregatorFlags& flags) {
       has_rounds ? fmt::format(", {} of {} rounds", record.rounds, record.rounds_planned) : "",
       record.seconds, has_rounds ? "adapter: " + record.adapter + '\n' : "",
       result.run_folder.string());
+  if (const auto metrics = federation::metrics::read_metrics(result.run_folder / "metrics.jsonl"))
+    std::cout << rounds_entry(record, paid_rounds(record, {}, *metrics));
   if (model) std::cout << wrap_text(without_controls(headline(*model)), "privacy: ");
   std::cout << (evaluation ? result_lines(*evaluation, result.run_folder)
                            : "(losses and ledgers are with the hospitals; evaluation.epsilon gives "

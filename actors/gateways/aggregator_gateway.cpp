@@ -37,7 +37,13 @@ void send(GatewaySelf self, net::Lane lane, LinkMessageType type, const Frame& f
 /// In the lane of the signs of life, so that none of them overtakes it.
 void send_join(GatewaySelf self) {
   const auto& state = self->state;
-  if (state.join) send(self, net::Lane::control, LinkMessageType::join, *state.join);
+  if (!state.join) return;
+  if (state.spec.is_short_of_budget) {
+    const federation::Update skip{
+        state.spec.hospital, 0, 0, federation::UpdateStatus::sat_out, {}, {}};
+    send(self, net::Lane::control, LinkMessageType::deliver, frame_of(skip));
+  }
+  send(self, net::Lane::control, LinkMessageType::join, *state.join);
 }
 
 /// It takes the lane of updates, so the aggregator has it before the first of them.

@@ -30,7 +30,8 @@ struct AggregatorGatewaySpec {
   /// Hears notes; every Welcome, whether to go on after it is the observer's to decide; and the
   /// run's end where the hospital has not joined yet.
   caf::actor observer;
-  std::string hospital;  ///< whose the notes are
+  std::string hospital;             ///< whose the notes are
+  bool is_short_of_budget = false;  ///< Every join then follows an update that skips round 0.
   /// Whether the hospital's ledger goes on from the witness that the aggregator has kept. If not,
   /// nothing more of the aggregator gets through to the hospital, and the session ends. Empty:
   /// nobody asks.

@@ -93,6 +93,7 @@ class Aggregation {
                                                     run.journal, terms.get(), observer_, true,
                                                     options.on_point, options.continues}));
     spec->coordinator.has_ended_early = federation::early_end_of(result.run_folder).has_value();
+    spec->tells_times = true;
     allowed_ = std::make_shared<AllowList>(start.members);
     spec->take_shut_out = [allowed = allowed_] { return allowed->take_shut_out(); };
     aggregator_ = system_.spawn(fedavg_aggregator, std::move(spec));
@@ -252,9 +253,6 @@ class Watch {
   }
   /// Statements on budgets have been checked by the gateway of their hospital.
   void hear(const Heard& heard) {
-    if (const auto* error = std::get_if<Error>(&heard)) {
-      is_spent_ = error->code == Errc::budget_exhausted;
-    }
     const auto* statement = std::get_if<federation::BudgetStatement>(&heard);
     if (statement == nullptr) return observer_.hear(heard);
     if (options_.on_statement) options_.on_statement(*statement);
@@ -281,14 +279,13 @@ class Watch {
   Ending fail() {
     aggregation_.ingress().stop(observer_.aggregator_failure());
     wait_for_leave();
-    return is_spent_ ? Ending::spent : Ending::failed;
+    return observer_.are_budgets_spent() ? Ending::spent : Ending::failed;
   }
 
   caf::scoped_actor& self_;
   const AggregatorProcessOptions& options_;
   const federation::RunRecord& record_;
   federation::BudgetKeeper budgets_;
-  bool is_spent_ = false;
   std::set<std::string> has_lost_;  ///< hospitals of which a statement was not kept; said once
   Aggregation& aggregation_;
   RunObserver& observer_;

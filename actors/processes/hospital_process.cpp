@@ -118,14 +118,14 @@ Result<RunResult> open_own_run(const Own& own, const std::string& run) {
   return RunResult{folder, std::move(record)};
 }
 
-Error stopped(const federation::RunEnded& end, bool is_spent = false) {
-  if (is_spent) {
-    return {Errc::budget_exhausted,
-            "the run stopped: " + end.reason +
-                "; this hospital's privacy budget allows no other round, and `hippocrypt finish "
-                "RUN` keeps the model of the last completed one"};
-  }
-  return {Errc::unavailable, "the run stopped: " + end.reason + "; the same command continues it"};
+/// A hospital cannot know whether the others will be able to continue.
+Error stopped(const federation::RunEnded& end, bool is_spent = false, bool has_rounds = false) {
+  std::string text = "the run stopped: " + end.reason +
+                     (is_spent ? "; this hospital pays for no further round"
+                               : "; the same command continues it once the aggregator does");
+  if (has_rounds)
+    text += ", and `hippocrypt finish RUN` keeps the model of the last completed round";
+  return {is_spent ? Errc::budget_exhausted : Errc::unavailable, std::move(text)};
 }
 
 /// Whether the hospital's budget did not allow the round that this is about; `before` for all else.
@@ -177,7 +177,7 @@ Status take_part(const Own& own, const Welcome& first, Participation& participat
           outcome = check_welcome(own, *again);
         }
       } else if (const auto* ended = std::get_if<federation::RunEnded>(&heard)) {
-        outcome = stopped(*ended, is_spent);
+        outcome = stopped(*ended, is_spent, observer.rounds() > 0);
       } else if (const auto* error = std::get_if<Error>(&heard)) {
         cause = *error;  // the aggregator is yet to hear that
         if (participation.is_shut_out()) outcome = *error;

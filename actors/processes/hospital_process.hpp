@@ -36,6 +36,7 @@ struct HospitalProcessOptions : RunSetup {
   federation::CrashHook on_point;
   privacy::ModelHistory inherited;  ///< from the models that this hospital uses
   Status may_begin;  ///< Its error refuses a run that this hospital has not begun yet.
+  bool is_short_of_budget = false;  ///< It cannot pay for all rounds, which the aggregator is told.
 };
 
 /// Takes part until the run is over. The folder of the run, folder/RUN, is laid out as a

@@ -53,8 +53,9 @@ Participation::Participation(caf::actor_system& system, const Own& own)
     auto report = answer_origin(own.options, document);
     return report ? report : refusal->keep(report.error()).error();
   };
-  gateway_ = spawn_aggregator_gateway(system_, {observer_, own.hospital.name, check,
-                                                own.options.connected, is_shut_out_, check_origin});
+  gateway_ = spawn_aggregator_gateway(
+      system_, {observer_, own.hospital.name, own.options.is_short_of_budget, check,
+                own.options.connected, is_shut_out_, check_origin});
 }
 
 Participation::~Participation() {

@@ -12,6 +12,7 @@
 #include "app/planning/placement/local_layers.hpp"
 #include "app/settings/load_config.hpp"
 #include "app/settings/planned_count.hpp"
+#include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/common/settings/row.hpp"
 #include "model/files/open_weights.hpp"
@@ -165,6 +166,17 @@ struct OpenBounds {
   }
 };
 
+/// What is measured goes into the file, and would outlast a change to a public base model.
+void exclude_private_weights(DraftOptions& options, const OnNotice& note) {
+  if (options.is_internal || !federation::has_statement(options.model)) return;
+  const auto history = federation::read_model_statement(options.model);
+  if (history && !history->lacks_noise()) return;
+  options.measures_weights = false;
+  note(Notice::warning("random_factor",
+                       options.model + " was trained without noise, so neither LoRA's frozen "
+                                       "factor nor the scale of its weights is measured on it"));
+}
+
 /// Adds the settings that depend on what the recipe has derived.
 Result<Draft> add_measured_settings(DraftOptions& options, Draft draft, OpenBounds open,
                                     const Redraft& redraft, const Dialogue& user) {
@@ -219,6 +231,7 @@ Result<Draft> draft_config(const DraftOptions& given, const Dialogue& user, Note
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(options, user));
   HIPPOCRYPT_TRY_VOID(settle_examples(
       options, options.is_study ? std::vector<NotesSource>{} : sources, is_interview, user));
+  exclude_private_weights(options, user.note);
   const Redraft redraft = [&] { return draft_of(options, sources, names); };
   if (options.plans_for_server() && !trains_output_adapter(options, redraft))
     send_notes_once(options, user);

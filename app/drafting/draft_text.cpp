@@ -158,6 +158,7 @@ std::string task_section(const DraftOptions& options, const std::vector<NotesSou
 }
 
 std::string weight_scale_line(const DraftOptions& options) {
+  if (!options.measures_weights) return {};
   const std::optional<double> scale = measure_weight_scale(options.model);
   if (!scale || !options.setting("model.weight_scale").empty()) return {};
   std::string text =

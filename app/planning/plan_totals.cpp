@@ -8,6 +8,7 @@
 #include "federation/aggregator/strategies/strategy_table.hpp"
 #include "federation/client/training/simulation_workers.hpp"
 #include "federation/common/quorum.hpp"
+#include "federation/secagg/common/configured.hpp"
 
 namespace hippocrypt::app {
 
@@ -98,10 +99,11 @@ double RunPlan::run_seconds() const {
   return seconds_beside_rounds() + rounds * round_seconds();
 }
 
-std::uint32_t RunPlan::quorum() const {
+std::uint32_t quorum_of_run(const federation::FederationConfig& config) {
   const auto sites = static_cast<std::uint32_t>(config.hospitals.size());
-  const std::uint32_t least = std::max(secagg ? secagg->smallest_sum() : 1,
-                                       federation::fewest_contributors(config.aggregation));
+  std::uint32_t least = federation::fewest_contributors(config.aggregation);
+  if (const auto secagg = federation::secagg::params_of(config); secagg && config.masks_sums())
+    least = std::max(least, secagg->smallest_sum());
   return std::min(sites, federation::quorum_of(config.rounds.quorum, sites, least));
 }
 

@@ -29,6 +29,9 @@
 
 namespace hippocrypt::app {
 
+/// Returns the fewest contributors of a round that counts.
+std::uint32_t quorum_of_run(const federation::FederationConfig& config);
+
 /// Which command the run is planned for.
 enum class PlannedFor : std::uint8_t {
   train,     ///< one hospital, on all processors, without an aggregator
@@ -116,7 +119,7 @@ struct RunPlan {
   double run_seconds() const;
 
   /// Fewest contributors of a round that counts.
-  std::uint32_t quorum() const;
+  std::uint32_t quorum() const { return quorum_of_run(config); }
 
   /// Every hospital's budget allows every round.
   bool budgets_suffice() const;

@@ -44,10 +44,10 @@ Check judge_budget(federation::RunNotes& notes, std::size_t hospital,
     return failed(name,
                   fmt::format("{}, and the rest covers no round of this run; {}", spent, remedy));
   }
-  return warning(name, fmt::format("{}, and the rest covers only {} of {} rounds, so the hospital "
-                                   "will {} the others; {}",
-                                   spent, forecast->rounds, forecast->rounds_wanted,
-                                   config.shares_noise() ? "send only noise in" : "skip", remedy));
+  return warning(name,
+                 fmt::format("{}, and the rest covers only {} of {} rounds, so the run begins "
+                             "only if enough other hospitals can pay for all; {}",
+                             spent, forecast->rounds, forecast->rounds_wanted, remedy));
 }
 
 }  // namespace

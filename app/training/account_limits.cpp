@@ -6,8 +6,9 @@
 #include <cmath>
 
 #include "app/common/quantities.hpp"
+#include "app/planning/run_plan.hpp"
 #include "federation/common/ledger_place.hpp"
-#include "federation/common/output_rounds.hpp"
+#include "federation/common/quorum.hpp"
 #include "federation/common/run_record.hpp"
 #include "privacy/ledger/cohort_rows.hpp"
 #include "privacy/registry/cohort_members.hpp"
@@ -57,6 +58,34 @@ void take_recorded_limit(const federation::FederationConfig& config,
   hospital.account_limit = std::ranges::max(limits, {}, &privacy::CohortLimit::limit).limit;
 }
 
+bool reaches_end(const federation::FederationConfig& config,
+                 const federation::BudgetForecast& forecast) {
+  if (config.evaluation.only) return forecast.evaluations > 0 || forecast.covers_evaluations();
+  return forecast.covers_run();
+}
+
+Error hopeless_run(const federation::FederationConfig& config, std::size_t hospital,
+                   const federation::BudgetForecast& forecast) {
+  const char* key = forecast.short_collusion_budget ? "collusion_budget" : "budget";
+  const bool is_untouched = forecast.before.epsilon == 0;
+  const privacy::Spending spent{forecast.before.epsilon, forecast.collusion_before,
+                                forecast.budget};
+  return {
+      Errc::budget_exhausted,
+      fmt::format(
+          "{} has {}, and what is left of its {} covers {}, so the run does not start "
+          "and nothing is charged; {}lower privacy.epsilon, or state a higher "
+          "privacy.{}",
+          privacy::spending_subject(config.hospitals[hospital].name, forecast.cohorts),
+          privacy::spent_text(spent), key,
+          config.evaluation.only ? "no evaluation"
+          : forecast.rounds > 0
+              ? fmt::format("only {} of {} rounds", forecast.rounds, forecast.rounds_wanted)
+              : "no round",
+          is_untouched ? "" : "name a cohort for new patients (`init --cohort`, privacy.cohorts), ",
+          key)};
+}
+
 }  // namespace
 
 std::vector<Notice> take_account_limits(federation::FederationConfig& config,
@@ -92,33 +121,21 @@ std::vector<std::string> cohorts_to_name(const federation::FederationConfig& con
                                                                  : config.named_cohorts();
 }
 
-bool reaches_learning(const federation::FederationConfig& config,
-                      const federation::BudgetForecast& forecast) {
-  if (config.evaluation.only) return forecast.evaluations > 0 || forecast.covers_evaluations();
-  const std::uint32_t selection =
-      config.head.selection_rounds + federation::OutputRounds::of(config).before_rows();
-  return forecast.covers_run() || forecast.last_round > 2 * selection;
-}
-
-Error hopeless_run(const federation::FederationConfig& config, std::size_t hospital,
-                   const federation::BudgetForecast& forecast) {
-  const char* key = forecast.short_collusion_budget ? "collusion_budget" : "budget";
-  const bool is_untouched = forecast.before.epsilon == 0;
-  const privacy::Spending spent{forecast.before.epsilon, forecast.collusion_before,
-                                forecast.budget};
-  return {
-      Errc::budget_exhausted,
-      fmt::format(
-          "{} has {}, and what is left of its {} covers {}, so the run does not start "
-          "and nothing is charged; {}lower privacy.epsilon, or state a higher "
-          "privacy.{}",
-          privacy::spending_subject(config.hospitals[hospital].name, forecast.cohorts),
-          privacy::spent_text(spent), key,
-          config.evaluation.only ? "no evaluation"
-          : forecast.rounds > 0  ? "little more than the rounds that select words"
-                                 : "no round",
-          is_untouched ? "" : "name a cohort for new patients (`init --cohort`, privacy.cohorts), ",
-          key)};
+Status check_budgets_reach_end(const federation::FederationConfig& config, std::size_t hospitals,
+                               const std::map<std::size_t, federation::BudgetForecast>& forecasts) {
+  const auto is_short = [&config](const auto& one) { return !reaches_end(config, one.second); };
+  const auto first = std::ranges::find_if(forecasts, is_short);
+  if (first == forecasts.end()) return {};
+  const auto able =
+      static_cast<std::size_t>(std::ranges::count_if(forecasts, std::not_fn(is_short)));
+  const std::size_t needed = federation::fewest_with_budget(
+      hospitals, std::min<std::size_t>(hospitals, quorum_of_run(config)), config.shares_noise());
+  if (able >= needed) return {};
+  const Error error = hopeless_run(config, first->first, first->second);
+  if (hospitals == 1) return error;
+  return error.with_detail(
+      fmt::format("the run needs {} hospitals to its end, and only {} can pay for that: {}", needed,
+                  able, error.detail));
 }
 
 Status check_account_of_start(const federation::FederationConfig& config, std::size_t hospital,

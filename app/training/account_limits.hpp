@@ -2,6 +2,7 @@
 // What the limits of hospitals' accounts mean for a run that is about to begin.
 
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <span>
 #include <vector>
@@ -22,14 +23,10 @@ std::vector<Notice> take_account_limits(federation::FederationConfig& config,
 /// Returns the run's cohorts, or nothing if the accounts have no other than the first.
 std::vector<std::string> cohorts_to_name(const federation::FederationConfig& config);
 
-/// Returns whether the budget covers more rounds of learning than of selecting words, and so at
-/// least one. A run that only evaluates or counts needs one evaluation instead.
-bool reaches_learning(const federation::FederationConfig& config,
-                      const federation::BudgetForecast& forecast);
-
-/// Returns the refusal of a run that does not, with the code budget_exhausted.
-Error hopeless_run(const federation::FederationConfig& config, std::size_t hospital,
-                   const federation::BudgetForecast& forecast);
+/// Refuses a run of so many hospitals if too few of their forecasts cover every round, or one
+/// evaluation if it only evaluates or counts. Errors: budget_exhausted.
+Status check_budgets_reach_end(const federation::FederationConfig& config, std::size_t hospitals,
+                               const std::map<std::size_t, federation::BudgetForecast>& forecasts);
 
 /// Refuses cohorts if the model descends from a run that charged this hospital on another account,
 /// whose patients this one would take for new. Errors: mismatch.

@@ -27,12 +27,11 @@
 namespace hippocrypt::app {
 namespace {
 
-/// Refuses a new run in which no hospital's budget reaches a step of learning. A hospital that
-/// joins cannot know that of the others.
+/// Refuses a new run that too few budgets can take to its end. A hospital that joins leaves that to
+/// the aggregator, which hears of the others.
 Result<HospitalForecasts> say_spending(const IntendedRun& run, RunChannel& channel) {
   HospitalForecasts forecasts;
   if (run.config.privacy.ledger == federation::LedgerPlace::run) return forecasts;
-  std::vector<Error> hopeless;
   std::vector<Notice> notices;
   for (std::size_t i = 0; i < run.hospitals.size() && !channel.stop(); ++i) {
     channel.monitor().show("forecasting the privacy budget");
@@ -41,8 +40,6 @@ Result<HospitalForecasts> say_spending(const IntendedRun& run, RunChannel& chann
     if (!forecast) continue;  // The run meets the same error, and reports it.
     forecasts.emplace(run.hospitals[i], *forecast);
     const std::string& name = run.config.hospitals[run.hospitals[i]].name;
-    if (!reaches_learning(run.config, *forecast))
-      hopeless.push_back(hopeless_run(run.config, run.hospitals[i], *forecast));
     std::ranges::move(raise_notices(name, *forecast), std::back_inserter(notices));
     notices.push_back(
         Notice::info("budget_forecast", federation::spending_sentence(name, *forecast)));
@@ -56,9 +53,8 @@ Result<HospitalForecasts> say_spending(const IntendedRun& run, RunChannel& chann
                     forecast->short_collusion_budget ? "collusion_budget" : "budget", name,
                     forecast->rounds, forecast->rounds_wanted)));
   }
-  if (!run.resumed && !run.is_joining && !hopeless.empty() &&
-      hopeless.size() == run.hospitals.size())
-    return hopeless.front();
+  if (!run.resumed && !run.is_joining && !channel.stop())
+    HIPPOCRYPT_TRY_VOID(check_budgets_reach_end(run.config, run.hospitals.size(), forecasts));
   for (const Notice& notice : notices) channel.note(notice);
   return forecasts;
 }

@@ -15,6 +15,12 @@ namespace {
 
 constexpr std::size_t most_metric_name_bytes = 100;
 
+struct MetricOutcome {
+  std::string name;
+  double value = 0;
+  std::string warning = {};  ///< a whole sentence on why there is no value; empty: there is one
+};
+
 /// What all metrics of one hospital and adapter share.
 struct MetricInputs {
   Model model;
@@ -48,25 +54,6 @@ Result<double> value_of_metric(Metric& metric, MetricInputs& inputs) {
   return Error{Errc::not_finite, "it returned NaN or infinity"};
 }
 
-}  // namespace
-
-Status check_metrics(std::span<const std::shared_ptr<Metric>> metrics) {
-  std::set<std::string> names;
-  for (const auto& metric : metrics) {
-    if (!metric) return Error{Errc::invalid_config, "a metric is a null pointer; remove it"};
-    HIPPOCRYPT_TRY(const std::string name, name_of_metric(*metric));
-    if (name.empty() || name != shown(name, most_metric_name_bytes)) {
-      return Error{Errc::invalid_config,
-                   fmt::format("a metric is named '{}'; give it one line of 1 to {} bytes of UTF-8",
-                               shown(name), most_metric_name_bytes)};
-    }
-    if (names.insert(name).second) continue;
-    return Error{Errc::invalid_config,
-                 fmt::format("two metrics are named '{}'; give each its own name", name)};
-  }
-  return {};
-}
-
 std::vector<MetricOutcome> evaluate_metrics(std::span<const std::shared_ptr<Metric>> metrics,
                                             const federation::FederationConfig& config,
                                             federation::RunNotes& notes, std::size_t hospital,
@@ -88,6 +75,48 @@ std::vector<MetricOutcome> evaluate_metrics(std::span<const std::shared_ptr<Metr
     }
   }
   return outcomes;
+}
+
+}  // namespace
+
+Status check_metrics(std::span<const std::shared_ptr<Metric>> metrics) {
+  std::set<std::string> names;
+  for (const auto& metric : metrics) {
+    if (!metric) return Error{Errc::invalid_config, "a metric is a null pointer; remove it"};
+    HIPPOCRYPT_TRY(const std::string name, name_of_metric(*metric));
+    if (name.empty() || name != shown(name, most_metric_name_bytes)) {
+      return Error{Errc::invalid_config,
+                   fmt::format("a metric is named '{}'; give it one line of 1 to {} bytes of UTF-8",
+                               shown(name), most_metric_name_bytes)};
+    }
+    if (names.insert(name).second) continue;
+    return Error{Errc::invalid_config,
+                 fmt::format("two metrics are named '{}'; give each its own name", name)};
+  }
+  return {};
+}
+
+void tell_metrics(std::span<const std::shared_ptr<Metric>> metrics, const FinishedRun& run,
+                  RunChannel& channel) {
+  channel.attach(run.result.run_folder);
+  channel.monitor().show("evaluating metrics");
+  const auto tell = [&](std::size_t hospital, std::uint32_t round, const auto& adapter) {
+    if (channel.stop()) return;
+    const std::string& name = run.config.hospitals[hospital].name;
+    for (const MetricOutcome& outcome :
+         evaluate_metrics(metrics, run.config, *run.resources.notes, hospital, adapter)) {
+      if (outcome.warning.empty()) {
+        channel.tell(events::MetricValue{name, round, outcome.name, outcome.value});
+      } else {
+        channel.tell(federation::metrics::event_of(Notice::warning("not_measured", outcome.warning),
+                                                   name, round));
+      }
+    }
+  };
+  for (const std::size_t hospital : run.hospitals) {
+    if (!run.start.is_lost) tell(hospital, 0, run.start.adapter);
+    tell(hospital, run.result.record.rounds, run.result.run_folder / "adapter");
+  }
 }
 
 }  // namespace hippocrypt::app

@@ -13,8 +13,8 @@
 #include "app/records/runs/run_summary.hpp"
 #include "federation/adapter/early_end.hpp"
 #include "federation/adapter/reported_run.hpp"
-#include "federation/client/features/feature_store.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
+#include "federation/client/state/run_leftovers.hpp"
 #include "federation/client/state/step_journal.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/open_weights.hpp"
@@ -65,7 +65,6 @@ Result<federation::AdapterStatement> final_statement(const ModelOptions& kept,
   }
   federation::StatedRun& own = statement.runs.back();
   if (has_no_ledgers(record)) own = federation::with_reports(std::move(own), record, folder);
-  own = federation::ended_early(std::move(own), record);
   take_ledger_figures(own, record);
   return statement;
 }
@@ -115,11 +114,11 @@ Status finish_run(const std::filesystem::path& run_folder, const OnNotice& note)
   HIPPOCRYPT_TRY_VOID(write_kept_adapter(kept, statement, run_folder / "adapter"));
   if (has_no_ledgers(record))
     HIPPOCRYPT_TRY_VOID(federation::mark_early_end(run_folder, record.rounds));
-  for (const federation::HospitalRecord& hospital : record.hospitals)
-    federation::remove_features(run_folder / "hospitals" / hospital.name);
   record.adapter = (run_folder / "adapter").string();
   record.status = federation::RunStatus::finished;
   HIPPOCRYPT_TRY_VOID(actors::RunObserver(run_folder, record, {}).end({}));
+  for (const federation::HospitalRecord& hospital : record.hospitals)
+    federation::delete_leftovers(run_folder / "hospitals" / hospital.name);
   return write_result_files(run_folder);
 }
 

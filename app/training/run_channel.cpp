@@ -7,7 +7,7 @@
 namespace hippocrypt::app {
 
 RunChannel::RunChannel(const RunOptions& options)
-    : options_{options}, on_token_{options.stop, [this] { stop_ = true; }} {}
+    : options_{options}, on_token_{options.stop, [this] { cancel(); }} {}
 
 void RunChannel::tell(const Event& event) {
   const std::lock_guard lock{mutex_};
@@ -29,7 +29,13 @@ void RunChannel::tell(const Event& event) {
   } catch (...) {  // It must not unwind the engine, which has yet to save the run.
   }
   callback_failure_ = Error{Errc::cancelled, "RunOptions::on_event has thrown: " + cause};
-  stop_ = true;
+  cancel();
+}
+
+bool RunChannel::resume() {
+  stop_ = false;
+  if (is_cancelled_) stop_ = true;
+  return !stop_;
 }
 
 bool RunChannel::confirm(const std::string& question) const {
@@ -39,7 +45,7 @@ bool RunChannel::confirm(const std::string& question) const {
 void RunChannel::attach(const std::filesystem::path& folder) {
   const std::lock_guard lock{mutex_};
   folder_ = folder;
-  stop_requests_.emplace(folder, [this] { stop_ = true; });
+  stop_requests_.emplace(folder, [this] { cancel(); });
 }
 
 Status RunChannel::close() {

@@ -8,6 +8,7 @@
 #include <optional>
 #include <stop_token>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "app/common/stop_request.hpp"
@@ -32,9 +33,17 @@ class RunChannel {
   /// Returns whether the caller agrees, as one who cannot be asked does.
   bool confirm(const std::string& question) const;
   RunMonitor& monitor() { return options_.monitor != nullptr ? *options_.monitor : silent_; }
+  /// Calls RunMonitor::prepare once, however often the run resumes.
+  Status prepare_monitor(const federation::FederationConfig& config) {
+    return std::exchange(is_prepared_, true) ? Status{} : monitor().prepare(config);
+  }
 
   /// Is set by the stop token, by `hippocrypt stop` and by an exception in the event callback.
   const std::atomic<bool>& stop() const { return stop_; }
+  /// Stops the engine, so that the run can resume in this process.
+  void pause() { stop_ = true; }
+  /// Undoes pause(), and returns whether the run may continue.
+  bool resume();
 
   /// Names the run's folder, which this process has claimed.
   void attach(const std::filesystem::path& folder);
@@ -44,10 +53,12 @@ class RunChannel {
 
  private:
   void write_waiting();
+  void cancel() { stop_ = is_cancelled_ = true; }
 
   const RunOptions& options_;
   RunMonitor silent_;
-  std::atomic<bool> stop_{false};
+  bool is_prepared_ = false;
+  std::atomic<bool> stop_{false}, is_cancelled_{false};
   std::stop_callback<std::function<void()>> on_token_;
   std::optional<StopRequests> stop_requests_;
   std::mutex mutex_;  // guards all below, and the event callback

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <thread>
 
 #include "actors/processes/hospital_process.hpp"
 #include "actors/simulation.hpp"
@@ -28,6 +29,7 @@
 #include "app/training/consent.hpp"
 #include "app/training/evaluate_metrics.hpp"
 #include "app/training/internal_run.hpp"
+#include "app/training/interrupted_run.hpp"
 #include "app/training/judge_run.hpp"
 #include "app/training/public_notes.hpp"
 #include "app/training/recorded_columns.hpp"
@@ -35,13 +37,15 @@
 #include "app/training/run_options.hpp"
 #include "app/training/run_patients.hpp"
 #include "app/training/run_reservations.hpp"
-#include "app/training/train_checkpoints.hpp"
 #include "app/training/train_run.hpp"
+#include "app/training/withdrawal_watch.hpp"
+#include "base/file.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/client/backend/run_engine.hpp"
 #include "federation/client/state/first_adapter.hpp"
 #include "federation/client/state/own_account.hpp"
+#include "federation/client/state/run_leftovers.hpp"
 #include "federation/common/ledger_place.hpp"
 
 namespace hippocrypt::app {
@@ -52,8 +56,8 @@ constexpr const char* preparing_activity = "preparing the model and the notes";
 /// Takes a request through the steps of start_run.
 class RunStarter {
  public:
-  RunStarter(RunRequest request, const RunOptions& options)
-      : request_{std::move(request)}, options_{options}, channel_{options} {
+  RunStarter(RunRequest request, const RunOptions& options, RunChannel& channel)
+      : request_{std::move(request)}, options_{options}, channel_{channel} {
     request_.config.privacy.is_first_use = options.first_use;
     request_.config.privacy.allows_overlap = options.allow_overlap;
     request_.config.privacy.allows_not_private |= options.allow_not_private;
@@ -77,13 +81,24 @@ class RunStarter {
           channel_);
     }
     resources_.engine.reset();  // Metrics open a model of their own.
-    if (result) tell_metrics(*result);
-    if (!result && resumed_) repeat_verdict(*resumed_);
-    const Status closed = channel_.close();
-    // The run's own error says more than a failure to write its events, but less than the exception
-    // that has stopped it.
-    if (!closed && (result || closed.error().code == Errc::cancelled)) return closed.error();
+    if (result && !options_.metrics.empty()) {
+      StartingModel start = start_of_run(result->run_folder, config());
+      // A run that only evaluates keeps no copy.
+      if (config().evaluation.only && !first_adapter_.empty()) start = {first_adapter_};
+      tell_metrics(options_.metrics, {config(), resources_, *result, hospitals_, start}, channel_);
+    }
+    // Whoever tries to resume a finished run hears how it ended.
+    const std::string earlier = !result && resumed_ ? verdict_sentence(*resumed_) : "";
+    if (!earlier.empty()) channel_.note(Notice::info("verdict", earlier));
     return result;
+  }
+
+  /// Returns the folder of a run that has failed or paused, if one of its patients has withdrawn.
+  std::optional<std::filesystem::path> stopped_for_withdrawal() {
+    if (folder_.empty() || !withdrawals_.has_withdrawal()) return std::nullopt;
+    for (const std::size_t hospital : hospitals_)
+      federation::delete_cached_inputs(folder_ / "hospitals" / config().hospitals[hospital].name);
+    return folder_;
   }
 
  private:
@@ -93,16 +108,19 @@ class RunStarter {
     HIPPOCRYPT_TRY(server_site_, load_remote_server(config()));
     HIPPOCRYPT_TRY_VOID(find_earlier_runs());
     keep_recipe();
-    if (request_.kind == RunKind::train) HIPPOCRYPT_TRY_VOID(check_training_evaluation());
+    if (request_.kind == RunKind::train)
+      HIPPOCRYPT_TRY_VOID(check_training_evaluation(request_.config, resumed_, channel_));
     HIPPOCRYPT_TRY_VOID(choose_hospitals());
     const auto runs = request_.site ? request_.site->hospital.folder : options_.runs;
     const std::vector<Notice> raised_limits = take_account_limits(
         request_.config, hospitals_, resumed_ ? std::nullopt : std::optional{runs});
-    HIPPOCRYPT_TRY_VOID(channel_.monitor().prepare(config()));
+    HIPPOCRYPT_TRY_VOID(channel_.prepare_monitor(config()));
     if (!resumed_) recognise_unrecorded_runs(config(), hospitals_, runs);
     resources_.notes = std::make_shared<federation::RunNotes>(config(), std::move(request_.notes));
     HIPPOCRYPT_TRY_VOID(check_notes(intended(), channel_));
     HIPPOCRYPT_TRY_VOID(check_patients(intended(), runs, channel_));
+    HIPPOCRYPT_TRY_VOID(check_not_interrupted(intended(), request_.written, runs));
+    withdrawals_.watch(intended());
     HIPPOCRYPT_TRY_VOID(check_text_of_run(intended(), channel_));
     if (!options_.allow_infinite_account)
       HIPPOCRYPT_TRY_VOID(check_accounts_stay_finite(intended()));
@@ -119,6 +137,7 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(reservations_.reserve(announced, forecasts));
     HIPPOCRYPT_TRY_VOID(config().encryption.engine.is_external() ? start_engine()
                                                                  : choose_backend());
+    is_short_of_budget_ = !forecasts.empty() && !forecasts.begin()->second.covers_run();
     recorded_task_ = task_with_columns(intended());
     channel_.monitor().show(preparing_activity);
     if (request_.kind == RunKind::simulate) return run_simulation();
@@ -143,21 +162,6 @@ class RunStarter {
     const auto file = request_.written->document();
     if (!file) return;
     for (const Notice& notice : changes_from_start(*file, config())) channel_.note(notice);
-  }
-
-  Status check_training_evaluation() {
-    if (config().evaluation.only) {
-      return Error{Errc::invalid_config,
-                   "`train` cannot run with evaluation.only or evaluation.count; use `simulate` "
-                   "for a private result, or `eval` for an exact one"};
-    }
-    // Earlier releases left the section out, and their runs must resume as they began.
-    if (config().evaluation.is_enabled() && resumed_ && began_without_evaluation(*resumed_)) {
-      request_.config.evaluation = {};
-      channel_.note(Notice::warning("evaluation_skipped",
-                                    "this run began without [evaluation], and resumes without it"));
-    }
-    return {};
   }
 
   Status find_earlier_runs() {
@@ -243,7 +247,7 @@ class RunStarter {
     if (!first_adapter_.empty() && !config().evaluation.only)
       HIPPOCRYPT_TRY_VOID(federation::copy_first_adapter(config(), first_adapter_, folder));
     HIPPOCRYPT_TRY_VOID(reservations_.name_run(folder));
-    channel_.attach(folder);
+    channel_.attach(folder_ = folder);
     HIPPOCRYPT_TRY_VOID(public_notes_.record(intended(), folder, channel_));
     HIPPOCRYPT_TRY_VOID(record_patients(intended(), folder, channel_));
     HIPPOCRYPT_TRY_VOID(record_partitions(intended(), folder, channel_));
@@ -264,6 +268,11 @@ class RunStarter {
     engine.config = config();
     engine.resources = resources_;
     engine.resources.pairs_losses = judges_by_losses(config());
+    engine.resources.before_step = [this](const std::atomic<bool>& stop) {
+      if (!withdrawals_.has_withdrawal()) return;
+      channel_.pause();
+      while (!stop) std::this_thread::sleep_for(std::chrono::milliseconds{10});
+    };
     engine.is_capped = is_any_capped(intended());
     engine.stop = &channel_.stop();
     engine.on_event = [this](const Event& event) { channel_.tell(event); };
@@ -318,6 +327,7 @@ class RunStarter {
     engine.inherited = inherited_history(dependencies_.all);
     engine.run = options_.resume;
     engine.may_begin = may_begin_;
+    engine.is_short_of_budget = is_short_of_budget_;
     engine.reload = channel_.monitor().reload;
     engine.connected = channel_.monitor().connected;
     engine.on_run_folder = [this](const std::filesystem::path& folder) -> Status {
@@ -331,62 +341,60 @@ class RunStarter {
     return actors::join_federation(engine);
   }
 
-  /// Tells whoever tries to resume a finished run how it ended.
-  void repeat_verdict(const std::filesystem::path& folder) {
-    std::string sentence = verdict_sentence(folder);
-    if (!sentence.empty()) channel_.note(Notice::info("verdict", std::move(sentence)));
-  }
-
-  /// Runs after the engine has closed its links, so that no other party sees how long it takes.
-  void tell_metrics(const actors::RunResult& result) {
-    if (options_.metrics.empty()) return;
-    channel_.attach(result.run_folder);
-    channel_.monitor().show("evaluating metrics");
-    StartingModel start = start_of_run(result.run_folder, config());
-    // A run that only evaluates keeps no copy.
-    if (config().evaluation.only && !first_adapter_.empty()) start = {first_adapter_};
-    for (const std::size_t hospital : hospitals_) {
-      if (!start.is_lost) tell_metrics_of(hospital, 0, start.adapter);
-      tell_metrics_of(hospital, result.record.rounds, result.run_folder / "adapter");
-    }
-  }
-
-  void tell_metrics_of(std::size_t hospital, std::uint32_t round,
-                       const std::filesystem::path& adapter) {
-    if (channel_.stop()) return;
-    const std::string& name = config().hospitals[hospital].name;
-    for (const MetricOutcome& outcome :
-         evaluate_metrics(options_.metrics, config(), *resources_.notes, hospital, adapter)) {
-      if (outcome.warning.empty()) {
-        channel_.tell(events::MetricValue{name, round, outcome.name, outcome.value});
-      } else {
-        channel_.tell(federation::metrics::event_of(
-            Notice::warning("not_measured", outcome.warning), name, round));
-      }
-    }
-  }
-
   RunRequest request_;
   const RunOptions& options_;
-  RunChannel channel_;
+  RunChannel& channel_;
+  WithdrawalWatch withdrawals_{request_.config};
+  std::filesystem::path folder_;                     ///< is empty until the run has one
   std::optional<federation::SiteFile> server_site_;  ///< that server.site names
   RunDependencies dependencies_;
   PublicNotes public_notes_;
   RunReservations reservations_;
   task::TaskConfig recorded_task_;
   Status may_begin_;
+  bool is_short_of_budget_ = false;
   federation::HospitalResources resources_{.tokens = request_.tokens};
   std::vector<std::size_t> hospitals_;  ///< that this process trains for
   std::optional<std::filesystem::path> resumed_;
   std::filesystem::path first_adapter_;  ///< that RunOptions::from_adapter names
 };
 
+/// After a withdrawal, the run resumes as it would in a new process, which reads the notes again.
+Result<actors::RunResult> run_past_withdrawals(RunRequest request, RunOptions options,
+                                               RunChannel& channel) {
+  // Notes that the caller has supplied are handed over, so they cannot be read again.
+  const bool can_resume = request.notes.by_hospital.empty();
+  while (true) {
+    RunRequest own = std::move(request);
+    request = can_resume ? own : RunRequest{};
+    RunStarter starter{std::move(own), options, channel};
+    auto result = starter.run();
+    const auto folder = result ? std::nullopt : starter.stopped_for_withdrawal();
+    if (!folder || !channel.resume()) return result;
+    if (!can_resume) {
+      return Error{Errc::cancelled, "a patient has withdrawn, so the run has stopped; resume " +
+                                        folder->string() + " to continue without them"};
+    }
+    // A `train` without a checkpoint has charged nothing, and begins again.
+    if (request.kind == RunKind::train && !is_there(*folder / "checkpoints")) continue;
+    options.resume = request.site ? run_name_of(*folder) : folder->string();
+    options.from_adapter.clear();
+    options.first_use = false;
+  }
+}
+
 }  // namespace
 
 Result<actors::RunResult> start_run(RunRequest request, const RunOptions& options) {
   HIPPOCRYPT_CHECK(request.site.has_value() == (request.kind == RunKind::join));
   HIPPOCRYPT_CHECK(request.invocation || request.kind != RunKind::train);
-  return RunStarter{std::move(request), options}.run();
+  RunChannel channel{options};
+  auto result = run_past_withdrawals(std::move(request), options, channel);
+  const Status closed = channel.close();
+  // The run's own error says more than a failure to write its events, but less than the exception
+  // that has stopped it.
+  if (!closed && (result || closed.error().code == Errc::cancelled)) return closed.error();
+  return result;
 }
 
 }  // namespace hippocrypt::app

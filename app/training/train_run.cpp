@@ -65,7 +65,7 @@ class SoloRun {
     HIPPOCRYPT_TRY_VOID(federation::save_run_record(folder_, record_));
     if (!trained) return explained(trained.error());
     if (!ended) return explained(ended.error());
-    site_.delete_cached_inputs();
+    hospital_.end_run();
     HIPPOCRYPT_TRY_VOID(observer_->status());
     if (best_) best_->remove();
     const actors::HeldoutSize size{

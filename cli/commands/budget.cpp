@@ -100,7 +100,7 @@ std::string view_text(const RunView& view, const BudgetFlags& flags) {
 /// States the model's guarantee, and says where the rest is.
 std::string closing_lines(const RunView& view, const BudgetFlags& flags) {
   const std::string practice = flags.is_whole() ? "" : practice_lines(view.model, view.record);
-  std::string text = '\n' + (practice.empty() ? headline_lines(view.model, view.record) : practice);
+  std::string text = '\n' + (practice.empty() ? headline_lines(view.model) : practice);
   const auto is_below_model = [&view](const HospitalBudget& one) {
     return one.report.spent.epsilon < view.model.epsilon.value_or(0) - 0.01;
   };

@@ -37,17 +37,16 @@ void print_task_summary(const std::string& text) {
   std::cout << text << std::flush;
 }
 
-/// A run is refused only if no hospital's budget is enough.
 void warn_of_hopeless_run(const federation::FederationConfig& config) {
   federation::RunNotes notes{config};
-  std::optional<Error> refusal;
+  std::map<std::size_t, federation::BudgetForecast> forecasts;
   for (const std::size_t hospital : config.all_hospitals()) {
-    const auto forecast = federation::forecast_account(notes, hospital);
-    if (!forecast || reaches_learning(config, *forecast)) return;
-    if (!refusal) refusal = hopeless_run(config, hospital, *forecast);
+    auto forecast = federation::forecast_account(notes, hospital);
+    if (!forecast) return;
+    forecasts.emplace(hospital, std::move(*forecast));
   }
-  if (refusal)
-    print_notice(Notice::warning("run_refused", "a run will be refused: " + refusal->detail));
+  if (const Status fits = check_budgets_reach_end(config, forecasts.size(), forecasts); !fits)
+    print_notice(Notice::warning("run_refused", "a run will be refused: " + fits.error().detail));
 }
 
 /// Says which accounts are new, and warns if a run would be refused or would bypass an account.

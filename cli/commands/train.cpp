@@ -103,7 +103,7 @@ void print_training(const StoredResult& result, bool verbose) {
               << '\n'
               << privacy::claim_line(result.unit) << caveat_lines(result.budgets);
   }
-  std::cout << headline_lines(result.statement, record);
+  std::cout << rounds_entry(record, result.rounds) << headline_lines(result.statement);
   std::cout << forward_text(record, result.forward);
   std::cout << fmt::format(
       "{:.1f} s, backend {}; {:.1f} MB to the blind server, {:.1f} MB back\n"

@@ -22,7 +22,7 @@ constexpr const char* contributed = "contributed";
 Json number(double value) { return std::isinf(value) ? Json("unlimited") : Json(value); }
 
 /// Adds who is connected now, which only an aggregator knows.
-void add_connections(const std::filesystem::path& folder, const std::set<std::string>& cut_off,
+void add_connections(const std::filesystem::path& folder, const metrics::AttendanceList& attendance,
                      Json& state) {
   const auto status = actors::load_study_status(folder);
   if (!status) return;
@@ -31,7 +31,7 @@ void add_connections(const std::filesystem::path& folder, const std::set<std::st
     const auto member = std::ranges::find(status->hospitals, text_in(hospital, "name"),
                                           &actors::MemberStatus::name);
     if (member == status->hospitals.end()) continue;
-    const bool is_cut = cut_off.contains(member->name);
+    const bool is_cut = attendance.of(member->name).is_connected == false;
     const bool is_away =
         member->state == actors::MemberState::awaited ||
         (member->state == actors::MemberState::connected && (!is_running || is_cut));
@@ -51,7 +51,6 @@ void LiveRun::take(const metrics::RunStart& event) {
   round_ = event.first_round;
   steps_.clear();
   cause_.clear();
-  cut_off_.clear();
 }
 
 void LiveRun::take(const metrics::Step& event) {
@@ -71,26 +70,21 @@ void LiveRun::take(const metrics::Round& event) {
   round_ = event.round + 1;
   // Hospitals of a real federation say nothing of themselves here.
   for (const std::string& name : event.contributed) {
-    Hospital& hospital = hospitals_[name];
-    ++hospital.rounds;
-    if (hospital.last.round < event.round) hospital.last.status = contributed;
+    if (hospitals_[name].round < event.round) hospitals_[name].status = contributed;
   }
   for (const auto& [name, absence] : event.absent) {
-    hospitals_[name].last.status = absence.cause;
-    hospitals_[name].last.detail = absence.detail;
+    hospitals_[name].status = absence.cause;
+    hospitals_[name].detail = absence.detail;
   }
 }
 
 void LiveRun::take(const metrics::Hospital& event) {
-  hospitals_[event.hospital].last = event;
+  hospitals_[event.hospital] = event;
   server_bytes_ += event.bytes_up + event.bytes_down;
 }
 
 void LiveRun::take(const metrics::Note& event) {
   if (event.code == "check_connected") return;
-  // A session outlives its connection by ten minutes, and only these messages tell the two apart.
-  if (event.code == "connection_lost") cut_off_.insert(event.source);
-  if (event.code == "connected" || event.code == "reconnected") cut_off_.erase(event.source);
   if (notes_.size() == most_notes) notes_.erase(notes_.begin());
   notes_.push_back((event.source.empty() ? "" : event.source + ": ") + event.text);
 }
@@ -134,23 +128,26 @@ Json LiveRun::hospitals(const federation::RunRecord& record) const {
   Json list = Json::array();
   for (const auto& entry : record.hospitals) {
     const auto found = hospitals_.find(entry.name);
-    const Hospital known = found == hospitals_.end() ? Hospital{} : found->second;
+    const auto known = found == hospitals_.end() ? metrics::Hospital{} : found->second;
+    const metrics::Attendance& attended = attendance_.of(entry.name);
     // The last evaluation is charged after the last round's event.
-    const bool has_said = known.last.epsilon > entry.epsilon;
+    const bool has_said = known.epsilon > entry.epsilon;
     list.push_back(
         {{"name", entry.name},
          {"title", entry.title},
-         {"status", entry.failure.empty() ? known.last.status : "failed"},
-         {"detail", entry.failure.empty() ? known.last.detail : entry.failure},
+         {"status", entry.failure.empty() ? known.status : "failed"},
+         {"detail", entry.failure.empty() ? known.detail : entry.failure},
          {"epsilon",
-          entry.ledger.empty() ? Json{} : number(has_said ? known.last.epsilon : entry.epsilon)},
+          entry.ledger.empty() ? Json{} : number(has_said ? known.epsilon : entry.epsilon)},
          {"budget", entry.ledger.empty() ? Json{} : number(entry.budget)},
-         {"loss", known.last.loss},
+         {"loss", known.loss},
          {"loss_before", entry.loss_before},
          {"loss_after", entry.loss_after},
-         {"rounds", known.rounds}});
+         {"rounds", attended.counted.size()},
+         {"late_rounds", attended.late.size()},
+         {"round_seconds", attended.seconds}});
     federation::write_collusion(list.back(),
-                                has_said ? federation::collusion_of(known.last) : entry.collusion);
+                                has_said ? federation::collusion_of(known) : entry.collusion);
   }
   return list;
 }
@@ -177,6 +174,7 @@ Result<Json> LiveRun::look() {
   HIPPOCRYPT_TRY(auto record, federation::load_run_record(folder_));
   add_stopped_charges(record);
   metrics_.news([this](const metrics::Event& news) {
+    attendance_.add(news);
     std::visit([this](const auto& event) { take(event); }, news);
   });
   const bool runs = record.status == federation::RunStatus::running;
@@ -205,7 +203,7 @@ Result<Json> LiveRun::look() {
              {"adapter", record.adapter},
              {"verdict", app::verdict_sentence(folder_)},
              {"failure", cause_}};
-  add_connections(folder_, cut_off_, state);
+  add_connections(folder_, attendance_, state);
   state.update(outcome);
   return state;
 }

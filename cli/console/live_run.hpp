@@ -10,6 +10,7 @@
 #include <set>
 #include "app/records/runs/run_budgets.hpp"
 #include "federation/common/run_record.hpp"
+#include "federation/report/attendance.hpp"
 #include "federation/report/metrics_reader.hpp"
 
 namespace hippocrypt::cli {
@@ -22,16 +23,12 @@ class LiveRun {
 
   /// {run, status, control, oracle, rounds, rounds_planned, progress, seconds, seconds_left, loss,
   /// heldout_loss, server_bytes, aggregator_bytes, hospitals[{name, title, status, detail, epsilon,
-  /// budget, loss, rounds}], notes[], warnings[], failure, step, steps_planned}, the fields of
-  /// run_outcome(), and at an aggregator each hospital's connection and since; what is not known is
-  /// null. Errors: those of load_run_record.
+  /// budget, loss, rounds, late_rounds, round_seconds}], notes[], warnings[], failure, step,
+  /// steps_planned}, the fields of run_outcome(), and at an aggregator each hospital's connection
+  /// and since; what is not known is null. Errors: those of load_run_record.
   Result<nlohmann::ordered_json> look();
 
  private:
-  struct Hospital {
-    federation::metrics::Hospital last;
-    std::uint32_t rounds = 0;  ///< to which it has contributed
-  };
   void take(const federation::metrics::RunStart& event);
   void take(const federation::metrics::Step& event);
   void take(const federation::metrics::Round& event);
@@ -55,9 +52,9 @@ class LiveRun {
   std::uint32_t round_ = 1;                     ///< under way
   std::map<std::string, std::uint32_t> steps_;  ///< of that round, by hospital
   double seconds_ = 0, heldout_loss_ = federation::metrics::unknown;
-  std::uint64_t server_bytes_ = 0, aggregator_bytes_ = 0;  ///< of all hospitals, both ways
-  std::map<std::string, Hospital> hospitals_;
-  std::set<std::string> cut_off_;      ///< hospitals whose connection the aggregator has lost
+  std::uint64_t server_bytes_ = 0, aggregator_bytes_ = 0;           ///< of all hospitals, both ways
+  std::map<std::string, federation::metrics::Hospital> hospitals_;  ///< the last word of each
+  federation::metrics::AttendanceList attendance_;
   std::vector<std::string> notes_;     ///< the latest
   std::vector<std::string> warnings_;  ///< the first ones, each once
   std::string no_noise_;               ///< the one among them that the final statement repeats

@@ -174,6 +174,12 @@ void add_run_routes(net::HttpRouter& router, Workplace& workplace) {
              HIPPOCRYPT_TRY_VOID(workplace.folder_of(call.names.front()));
              return done(workplace.trainings().resume(call.names.front(), workplace.paths()));
            });
+  add_json(router, "POST", "/api/runs/*/finish",
+           [&](const auto& call, const Json&) -> Result<Json> {
+             HIPPOCRYPT_TRY_VOID(workplace.check_control(call.names.front()));
+             HIPPOCRYPT_TRY(const auto folder, workplace.folder_of(call.names.front()));
+             return json_of({"finish", std::filesystem::absolute(folder).string()}, call.exchange);
+           });
 }
 
 }  // namespace hippocrypt::cli

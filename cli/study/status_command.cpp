@@ -5,6 +5,7 @@
 #include "actors/processes/roster_consent.hpp"
 #include "app/common/quantities.hpp"
 #include "app/provision/show.hpp"
+#include "app/records/runs/run_result.hpp"
 #include "app/settings/network/status_request.hpp"
 #include "app/settings/site_config.hpp"
 #include "app/settings/suggest.hpp"
@@ -37,6 +38,7 @@ struct StatusView {
   std::string run, state = "not started";
   std::uint32_t rounds = 0, rounds_planned = 0;
   std::vector<Row> hospitals;
+  std::optional<federation::metrics::AttendanceList> attendance;  ///< at the aggregator
   std::vector<Notice> remarks;
   std::optional<std::uint32_t> needed;  ///< With shared noise, every sum has so many hospitals.
   std::optional<std::string> roster_fingerprint;
@@ -124,6 +126,8 @@ Result<StatusView> status_at_aggregator(const std::filesystem::path& file) {
   if (const auto run = federation::last_written_run(site.aggregator.runs)) {
     HIPPOCRYPT_TRY(const auto record, federation::load_run_record(*run));
     view.add(record);
+    HIPPOCRYPT_TRY(const auto metrics, app::read_run_metrics(*run));
+    view.attendance = attendance_in(metrics);
     const auto status = actors::load_study_status(*run);
     if (!status && status.error().code != Errc::not_found) return status.error();
     if (status) view.add(*status, federation::is_claimed(*run));
@@ -163,12 +167,25 @@ Result<StatusView> status_at_hospital(const std::filesystem::path& folder) {
 }
 
 void print_status(const StatusView& view, bool as_json) {
-  TextTable table{{{"hospital"}, {"state"}, {"since (UTC)"}}};
+  std::vector<TextTable::Column> columns{{"hospital"}, {"state"}, {"since (UTC)"}};
+  for (const char* heading : {"rounds counted", "late", "last round"}) {
+    if (view.attendance) columns.push_back({heading, Align::right});
+  }
+  TextTable table{columns};
   auto hospitals = nlohmann::ordered_json::array();
   for (const auto& [name, state, since] : view.hospitals) {
-    table.add_row(
-        {name, state == "done" ? "has the final adapter" : state, since ? utc_text(*since) : ""});
+    std::vector<std::string> cells{name, state == "done" ? "has the final adapter" : state,
+                                   since ? utc_text(*since) : ""};
     hospitals.push_back({{"name", name}, {"state", state}, {"since", or_null(since)}});
+    if (view.attendance) {
+      const auto& [counted, late, seconds, is_connected] = view.attendance->of(name);
+      cells.insert(cells.end(), {std::to_string(counted.size()), std::to_string(late.size()),
+                                 std::isnan(seconds) ? "-" : duration_text(seconds)});
+      hospitals.back().update({{"rounds_counted", counted.size()},
+                               {"late_rounds", late.size()},
+                               {"round_seconds", seconds}});
+    }
+    table.add_row(std::move(cells));
   }
   std::string text = view.run.empty() ? "No run has started.\n"
                                       : fmt::format("run {}: {}, {} of {} rounds\n", view.run,

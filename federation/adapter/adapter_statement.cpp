@@ -8,6 +8,8 @@
 #include "federation/adapter/statement_json.hpp"
 #include "federation/adapter/weights_hash.hpp"
 #include "federation/common/collusion_fields.hpp"
+#include "federation/common/run_record.hpp"
+#include "federation/common/spare_steps.hpp"
 #include "federation/common/versioned_json.hpp"
 #include "model/files/gguf/own_metadata.hpp"
 #include "model/files/open_weights.hpp"
@@ -62,6 +64,18 @@ Result<AdapterStatement> read_statement_file(const std::filesystem::path& file,
   return statement.value_or(unknown);
 }
 
+/// Release 0.5.0 cut the bound of a run that was finished early, and did not say so. Only the run's
+/// record shows that, so a copy of the adapter elsewhere does not.
+bool lacks_planned_steps(const StatedRun& run, const std::filesystem::path& adapter) {
+  const auto record = load_run_record(adapter / "..");
+  if (!run.bound || !record || record->run != run.run || record->status != RunStatus::finished)
+    return false;
+  std::uint64_t steps = 0;
+  for (const auto& [noise, count] : run.bound->training) steps += count;
+  return record->rounds < record->rounds_planned &&
+         steps < std::uint64_t{record->rounds_planned} * record->steps_per_round + spare_steps;
+}
+
 /// Returns the folder or file of a model, which may be named as on the Hugging Face Hub.
 std::filesystem::path place_of_model(const std::filesystem::path& model) {
   const auto located = model::locate_model(model.string());
@@ -98,7 +112,10 @@ Status write_statement(const AdapterStatement& statement, const std::filesystem:
 
 Result<AdapterStatement> read_statement(const std::filesystem::path& adapter) {
   HIPPOCRYPT_TRY(const std::string hash, hash_of_adapter(adapter));
-  return read_statement_file(adapter / adapter_statement_file, hash);
+  HIPPOCRYPT_TRY(auto history, read_statement_file(adapter / adapter_statement_file, hash));
+  if (!history.runs.empty())
+    history.runs.back().counts_taken_steps |= lacks_planned_steps(history.runs.back(), adapter);
+  return history;
 }
 
 std::optional<privacy::Statement> stored_statement(const std::filesystem::path& adapter) {

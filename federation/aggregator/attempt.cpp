@@ -42,6 +42,8 @@ double Attempt::next_time(const RoundRules& rules, const Membership& members, do
 }
 
 PhaseResult Attempt::close_phase(const Membership& members, double now) {
+  waited_ = waiting_times(now);
+  answered_.clear();
   for (const auto& name : open_answers()) {
     set_aside(members.absence_of(name, now, "it did not finish in time"));
   }
@@ -66,6 +68,13 @@ std::vector<Absence> Attempt::absences(const Membership& members, double now) co
     }
   }
   return absent;
+}
+
+std::map<std::string, double> Attempt::waiting_times(double now) const {
+  auto ends = answered_, times = waited_;
+  for (const auto& name : open_answers()) ends[name] = now;
+  for (const auto& [name, end] : ends) times[name] += end - phase_began_;
+  return times;
 }
 
 bool Attempt::may_remind(const std::string& name, double now, double pause) {

@@ -40,6 +40,10 @@ class Attempt {
   /// Everybody without a contribution, in the config's order, with the cause.
   std::vector<Absence> absences(const Membership& members, double now) const;
   double seconds(double now) const { return now - began_; }
+  /// Call it when a hospital's message of the present phase arrives.
+  void note_message(const std::string& name, double now) { answered_.try_emplace(name, now); }
+  /// Returns how long each hospital has been awaited, in all phases together.
+  std::map<std::string, double> waiting_times(double now) const;
 
   /// Whether a hospital that says it is idle may be reminded: not within `pause` of the last time.
   bool may_remind(const std::string& name, double now, double pause);
@@ -52,6 +56,8 @@ class Attempt {
   double phase_began_;
   std::map<std::string, Absence> aside_;
   std::map<std::string, double> told_;
+  std::map<std::string, double> answered_;  ///< when, in the present phase
+  std::map<std::string, double> waited_;    ///< how long, in the earlier phases
 };
 
 }  // namespace hippocrypt::federation

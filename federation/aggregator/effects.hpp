@@ -3,6 +3,7 @@
 // other: what follows a Persist… effect must not happen before that is durable.
 
 #include <limits>
+#include <map>
 #include <optional>
 #include <string>
 #include <variant>
@@ -48,6 +49,8 @@ struct Send {
 struct RoundClosed {
   RoundSummary summary;
   double aggregation_error = std::numeric_limits<double>::quiet_NaN();  ///< NaN: unknown
+  /// Holds how long each hospital took for its update, or was awaited in vain.
+  std::map<std::string, double> seconds = {};
 };
 /// Tell these hospitals how an attempt ended.
 struct Announce {

@@ -16,8 +16,9 @@ Membership::Membership(std::vector<std::string> hospitals, double grace_s)
 }
 
 void Membership::join(const std::string& name, double now) {
-  sites_.at(name) = {
-      .joined = true, .connected = true, .withdrawn = false, .seen = now, .detail = {}};
+  Site& site = sites_.at(name);
+  site = {
+      .joined = true, .connected = true, .seen = now, .detail = {}, .is_short = site.will_be_short};
 }
 
 void Membership::see(const std::string& name, double now) {
@@ -55,6 +56,11 @@ std::size_t Membership::able(double now) const {
 std::size_t Membership::spent() const {
   return static_cast<std::size_t>(
       std::ranges::count_if(sites_, [](const auto& entry) { return entry.second.is_spent; }));
+}
+
+std::vector<std::string> Membership::short_of_budget(std::vector<std::string> names) const {
+  std::erase_if(names, [this](const auto& name) { return !sites_.at(name).is_short; });
+  return names;
 }
 
 bool Membership::reachable(const std::string& name) const {

@@ -25,6 +25,10 @@ class Membership {
   void withdraw(const std::string& name, const std::string& detail);
   /// Records that its budget allows no round, until it contributes or joins again.
   void set_spent(const std::string& name, bool is_spent) { sites_.at(name).is_spent = is_spent; }
+  /// Records that it cannot pay for all rounds. That holds from its next join to the one after it.
+  void announce_short_budget(const std::string& name) { sites_.at(name).will_be_short = true; }
+  /// Returns those of the hospitals that have joined with such a budget.
+  std::vector<std::string> short_of_budget(std::vector<std::string> names) const;
 
   const std::vector<std::string>& hospitals() const { return hospitals_; }
   bool knows(const std::string& name) const { return sites_.count(name) == 1; }
@@ -55,6 +59,7 @@ class Membership {
     double seen = -std::numeric_limits<double>::infinity();
     std::string detail;  ///< of its loss or withdrawal
     bool is_spent = false;
+    bool is_short = false, will_be_short = false;
   };
   std::vector<std::string> hospitals_;
   double grace_s_;

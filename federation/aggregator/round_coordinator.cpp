@@ -119,6 +119,10 @@ Effects RoundCoordinator::on_join(const std::string& hospital, double now) {
   return settle(now, std::move(effects));
 }
 
+void RoundCoordinator::on_short_budget(const std::string& hospital) {
+  if (members_.knows(hospital)) members_.announce_short_budget(hospital);
+}
+
 void RoundCoordinator::tell_start(const std::string& hospital, double now, Effects& effects) {
   attempt_->told(hospital, now);
   effects.emplace_back(StartRound{round(), attempt_number_, {hospital}, global_});
@@ -175,13 +179,15 @@ Effects RoundCoordinator::on_update(Update update, double now) {
     return settle(now, std::move(effects));
   }
   if (update.status == UpdateStatus::contributed) {
+    attempt_->note_message(hospital, now);
     judge(hospital, attempt_->collector().receive_update(std::move(update)), effects);
   } else {
     const bool sat_out = update.status == UpdateStatus::sat_out;
     members_.set_spent(hospital, sat_out);
     attempt_->set_aside(
         {hospital, sat_out ? AbsenceCause::sat_out : AbsenceCause::failed,
-         sat_out ? "its privacy budget does not allow the round" : "its own log says why"});
+         sat_out ? "its budget is spent, or it has stopped paying for rounds that did not count"
+                 : "its own log says why"});
   }
   return settle(now, std::move(effects));
 }
@@ -190,6 +196,7 @@ Effects RoundCoordinator::on_message(RoundMessage message, double now) {
   Effects effects;
   const std::string hospital = message.hospital;
   if (admit(hospital, message.round, message.attempt, now, effects)) {
+    attempt_->note_message(hospital, now);
     judge(hospital, attempt_->collector().receive(std::move(message)), effects);
   }
   return settle(now, std::move(effects));

@@ -79,6 +79,9 @@ class RoundCoordinator {
   /// It is there, for the first time or again, from where the last RoundStart took it; whoever
   /// calls has checked who it is and that it starts from the same adapter.
   Effects on_join(const std::string& hospital, double now);
+  /// The hospital, which is about to join, cannot pay for all rounds. The first round opens only
+  /// with enough others.
+  void on_short_budget(const std::string& hospital);
   /// Counts once per hospital and round; of another round or attempt, or a second time, it is
   /// refused as stale.
   Effects on_update(Update update, double now);
@@ -129,6 +132,7 @@ class RoundCoordinator {
   Effects settle(double now, Effects effects = {});
   /// One step of what is due; false when there is none.
   bool advance(double now, Effects& effects);
+  std::size_t needed_with_budget() const;
   bool advance_gathering(double now, Effects& effects);
   bool advance_open(double now, Effects& effects);
   void open_attempt(std::vector<std::string> participants, double now, Effects& effects);
@@ -140,7 +144,7 @@ class RoundCoordinator {
   void gather(std::uint32_t attempt, double now, double not_before);
   void fail(RunFailure cause, std::string detail, Effects& effects);
   RoundSummary summarize(RoundOutcome outcome, std::string note, double now) const;
-  void report(const RoundSummary& summary, double aggregation_error, Effects& effects);
+  void report(const RoundSummary& summary, double aggregation_error, double now, Effects& effects);
   double next_time(double now) const;
   double gathering_ends() const {
     return std::max(gathering_began_ + config_.rules.deadline_s, preparing_until_);

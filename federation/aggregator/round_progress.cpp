@@ -7,6 +7,7 @@
 #include "federation/aggregator/measured_strategy.hpp"
 #include "federation/aggregator/round_coordinator.hpp"
 #include "federation/aggregator/strategies/updates.hpp"
+#include "federation/common/quorum.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -39,6 +40,11 @@ bool RoundCoordinator::advance(double now, Effects& effects) {
   return false;
 }
 
+std::size_t RoundCoordinator::needed_with_budget() const {
+  if (rounds_over_ > 0) return 0;  // A run that has begun goes as far as it can.
+  return fewest_with_budget(config_.hospitals.size(), config_.rules.quorum, config_.shares_noise);
+}
+
 bool RoundCoordinator::advance_gathering(double now, Effects& effects) {
   const std::uint32_t quorum = config_.rules.quorum;
   if (members_.not_withdrawn() < quorum && !config_.withdrawn_return) {
@@ -48,19 +54,32 @@ bool RoundCoordinator::advance_gathering(double now, Effects& effects) {
          effects);
     return true;
   }
+  const auto too_short = members_.short_of_budget(config_.hospitals);
+  if (config_.hospitals.size() - too_short.size() < needed_with_budget()) {
+    fail(RunFailure::budgets_exhausted,
+         fmt::format("it needs {} hospitals to its end, and {} cannot pay for all {} rounds; raise "
+                     "hospital.budget there, or agree on a lower privacy.epsilon",
+                     needed_with_budget(), fmt::join(too_short, ", "), config_.rounds),
+         effects);
+    return true;
+  }
   if (now < not_before_) return false;
   // Hospitals pay as soon as a round opens, so it waits until it can reach the quorum.
   const std::size_t able = members_.able(now);
   const bool overdue = gathering_ends() <= now;
   const bool complete = everybody_until_ <= now || members_.everybody_joined() || overdue;
-  if (able >= quorum && complete) {
-    open_attempt(members_.present(now), now, effects);
+  auto present = members_.present(now);
+  const bool can_end =
+      present.size() - members_.short_of_budget(present).size() >= needed_with_budget();
+  if (able >= quorum && can_end && complete) {
+    open_attempt(std::move(present), now, effects);
     return true;
   }
   if (!overdue) return false;
-  void_attempt(
-      std::to_string(able) + " hospitals were present; the quorum is " + std::to_string(quorum),
-      now, effects);
+  void_attempt(able >= quorum
+                   ? "too few of the hospitals that were present can pay for all rounds"
+                   : fmt::format("{} hospitals were present; the quorum is {}", able, quorum),
+               now, effects);
   return true;
 }
 
@@ -158,10 +177,10 @@ void RoundCoordinator::end_round(RoundSummary summary, double now, Effects& effe
   for (const auto& name : summary.contributed) members_.set_spent(name, false);
   ++rounds_over_;
   if (evaluation_) evaluation_->end_round(rounds_over_, global_);
-  attempt_.reset();
   retries_left_ = config_.rules.retry_cap;
   effects.emplace_back(PersistGlobal{rounds_over_, global_, saved_state(), summary});
-  report(summary, aggregation_error, effects);
+  report(summary, aggregation_error, now, effects);
+  attempt_.reset();
   if (needs_no_more_rounds()) {
     state_ = State::finished;
     effects.emplace_back(finish_for(members_.reachable()));
@@ -174,7 +193,7 @@ void RoundCoordinator::void_attempt(const std::string& reason, double now, Effec
   const RoundSummary summary = summarize(RoundOutcome::retried, reason, now);
   const std::size_t sat_out = members_.spent();
   effects.emplace_back(PersistAttempt{round(), attempt_number_ + 1, {}, summary});
-  report(summary, unknown, effects);
+  report(summary, unknown, now, effects);
   gather(attempt_number_ + 1, now, now + config_.rules.heartbeat_s);
   if (config_.hospitals.size() - sat_out < config_.rules.quorum) {
     // Budgets do not grow, so that trying again is of no use.
@@ -231,10 +250,12 @@ RoundSummary RoundCoordinator::summarize(RoundOutcome outcome, std::string note,
   return summary;
 }
 
-void RoundCoordinator::report(const RoundSummary& summary, double aggregation_error,
+void RoundCoordinator::report(const RoundSummary& summary, double aggregation_error, double now,
                               Effects& effects) {
   last_closed_ = summary;
-  effects.emplace_back(RoundClosed{summary, aggregation_error});
+  RoundClosed closed{summary, aggregation_error};
+  if (attempt_) closed.seconds = attempt_->waiting_times(now);
+  effects.emplace_back(std::move(closed));
   effects.emplace_back(Announce{members_.reachable(), summary});
 }
 

@@ -10,7 +10,7 @@
 #include "federation/client/data/task_windows.hpp"
 #include "federation/client/data/text_beginning.hpp"
 #include "federation/client/state/first_adapter.hpp"
-#include "federation/client/state/stored_shares.hpp"
+#include "federation/client/state/run_leftovers.hpp"
 #include "federation/client/training/full_batch.hpp"
 #include "federation/client/training/heldout_loss.hpp"
 #include "federation/common/collusion_fields.hpp"
@@ -123,6 +123,7 @@ Result<std::unique_ptr<Hospital>> Hospital::create(HospitalOptions options, Loca
   HIPPOCRYPT_TRY(hospital->site_, LocalSite::create(site, model.config, model.weights,
                                                     std::move(plan), hospital->oracle_->get()));
   hospital->site_->trainer().keep_to(std::move(allowance));
+  hospital->site_->trainer().call_before_steps(options.resources.before_step);
   hospital->report_.hospital = hospital->site_->name();
   if (config.evaluation.is_enabled() && options.resources.scorer) {
     hospital->evaluator_ = std::make_unique<PrivateEvaluator>(PrivateEvaluator::Parts{
@@ -350,6 +351,11 @@ Report Hospital::account() const {
   return report;
 }
 
+void Hospital::end_run() {
+  site_->model().input_cache.reset();
+  delete_leftovers(folder_);
+}
+
 Report Hospital::leave() {
   const WorkTurn turn{slots_.get()};
   return account();
@@ -358,8 +364,7 @@ Report Hospital::leave() {
 Report Hospital::finish(const FinalAdapter& final) {
   const WorkTurn turn{slots_.get()};
   const auto loss = loss_of_global(final.values, WorkKind::loss_after, 0);
-  site_->delete_cached_inputs();
-  destroy_shares(folder_, UINT32_MAX);
+  end_run();
   Report report = account();
   if (loss) {
     report.loss_after = *loss;

@@ -102,6 +102,8 @@ class Hospital {
   Report finish(const FinalAdapter& final);
   /// The same of a run that ended before its last round: there is no final adapter to measure.
   Report leave();
+  /// Deletes what is stored only for further steps. finish() calls it.
+  void end_run();
   /// The time of a step with privacy.constant_time once measure_start() has found it, or else 0.
   Seconds step_time() const {
     const ConstantTime* const time = site_->trainer().constant_time();

@@ -14,7 +14,8 @@ struct HospitalResources {
   task::TokenMemo* tokens = nullptr;            ///< shared with other runs of this model
   UnitScorer scorer = {};  ///< without one, updates lack the counts of [evaluation]
   WorkListener on_work = {};
-  bool pairs_losses = false;  ///< The verdict will need Hospital::patient_losses.
+  bool pairs_losses = false;    ///< The verdict will need Hospital::patient_losses.
+  BeforeStep before_step = {};  ///< also precedes each private evaluation
 };
 
 }  // namespace hippocrypt::federation

@@ -72,8 +72,6 @@ class LocalSite {
                           const Watcher& watcher);
   /// Returns the values that the run begins with: those of a continued adapter, or start_values().
   Result<std::vector<float>> first_values() const;
-  /// Deletes the stored features, hidden states and inputs, once the run needs no further step.
-  void delete_cached_inputs();
   /// These are the two halves of prepare(), for whoever times them.
   Status prepare_scale(HospitalOracle& oracle);
   Status prepare_states(HospitalOracle& oracle, const Watcher& watcher);
@@ -110,6 +108,7 @@ class LocalSite {
             privacy::Ledger ledger);
   privacy::UniformSource& sampler();
   std::filesystem::path cache_folder() const;
+  Status delete_at_end(const std::filesystem::path& cached) const;
   Status prepare_hidden_states(HospitalOracle& oracle, const Watcher& watcher);
   Status prepare_inputs(HospitalOracle& oracle, const Watcher& watcher);
   Result<HiddenStates> compute_states(const HiddenStates::Source& source, HospitalOracle& oracle,
@@ -138,7 +137,6 @@ class LocalSite {
   std::optional<privacy::PrivacyEngine> engine_;
   std::optional<ForwardInputs> forward_;
   std::optional<HiddenStates> states_;
-  std::filesystem::path states_file_;
   std::optional<LocalModel> model_;  // after the inputs that it uses
   std::optional<LocalTrainer> trainer_;
 };

@@ -13,6 +13,7 @@
 #include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/client/state/first_adapter.hpp"
+#include "federation/client/state/run_leftovers.hpp"
 #include "federation/client/training/full_batch.hpp"
 #include "federation/client/training/head_gradients.hpp"
 #include "federation/common/activated_run.hpp"
@@ -141,12 +142,9 @@ Status LocalSite::prepare_features(HospitalOracle& oracle, const model::LoraAdap
   return {};
 }
 
-void LocalSite::delete_cached_inputs() {
-  if (config().uses_features() && !features_folder().empty()) remove_features(features_folder());
-  std::error_code ignored;  // A file that stays is encrypted, and only takes space.
-  if (config().training.reuse_hidden_states) return;
-  if (states_) std::filesystem::remove(states_file_, ignored);
-  if (model_->input_cache) model_->input_cache->delete_files();
+Status LocalSite::delete_at_end(const std::filesystem::path& cached) const {
+  if (config().training.reuse_hidden_states || features_folder().empty()) return {};
+  return note_cached_inputs(features_folder(), cached);
 }
 
 Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher) {
@@ -172,10 +170,12 @@ Status LocalSite::prepare_inputs(HospitalOracle& oracle, const Watcher& watcher)
       sends_inputs(config()) || config().training.hidden_states != StateKeeping::recompute;
   std::unique_ptr<InputFiles> files;
   if (keeps) {
+    static_cast<void>(create_private_folder(cache_folder()));  // Opening reports a failure.
     auto opened = InputFiles::open(source);
     if (!opened && needs_all) return opened.error();
     if (!opened) watcher.note(inputs_not_stored(opened.error().detail));
     if (opened) files = std::move(opened).value();
+    if (files) HIPPOCRYPT_TRY_VOID(delete_at_end(files->folder()));
   }
   HIPPOCRYPT_TRY_VOID(model_->update_prefix());
   model_->input_cache = std::make_unique<InputCache>(*model_, std::move(files));
@@ -203,6 +203,7 @@ Status LocalSite::prepare_hidden_states(HospitalOracle& oracle, const Watcher& w
       dummy_sequence(filler_tokens(config(), model_->longest_sequence()), nullptr);
   if (source.sequences.empty()) source.sequences.push_back(&filler);
   HIPPOCRYPT_TRY_VOID(adopt_unpacked_states(*this, model_config_, *weights_, source));
+  HIPPOCRYPT_TRY_VOID(delete_at_end(source.file));
 
   Result<HiddenStates> states = HiddenStates::open(source);
   watcher.note(Notice::info(
@@ -211,7 +212,6 @@ Status LocalSite::prepare_hidden_states(HospitalOracle& oracle, const Watcher& w
   if (!states) states = compute_states(source, oracle, watcher);
   if (!states) return states.error();
   remove_layer_files(source);
-  states_file_ = source.file;
   HIPPOCRYPT_TRY(prefix.stream, states->prefix());
   prefix.layers.assign(block, {});
   model_->prefix.reset();

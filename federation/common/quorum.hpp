@@ -11,4 +11,11 @@ namespace hippocrypt::federation {
 /// `hospitals`: then no round can count, and the check of the configuration refuses it.
 std::uint32_t quorum_of(std::uint32_t configured, std::uint32_t hospitals, std::uint32_t least);
 
+/// Returns how many hospitals need the budget for a round. With shared noise, the others can send
+/// noise alone.
+inline std::size_t fewest_with_budget(std::size_t hospitals, std::size_t quorum,
+                                      bool shares_noise) {
+  return shares_noise ? (hospitals + 1) / 2 : quorum;
+}
+
 }  // namespace hippocrypt::federation

@@ -8,7 +8,7 @@
 
 namespace hippocrypt::federation {
 
-/// The six knobs. Everything else about time and chances follows from them.
+/// Everything else about time and retries is derived from these.
 struct RoundRules {
   std::uint32_t quorum = 0;        ///< fewest contributors of a round that counts; 0: derived
   double deadline_s = 3600;        ///< of a round; who shows signs of life is awaited until then
@@ -16,6 +16,7 @@ struct RoundRules {
   std::uint32_t retry_cap = 3;     ///< how often a round without quorum is tried again
   std::uint32_t chunk_kib = 4096;  ///< KiB of a message that travel at once
   double heartbeat_s = 10;         ///< between two signs of life
+  std::uint32_t uncounted_rounds = 2;  ///< that a hospital pays for before it stops paying
 };
 
 /// Secure aggregation (federation/secagg): the aggregator learns only the sum.

@@ -46,6 +46,7 @@ class Page {
 
 void PrometheusPage::add(const Event& event) {
   const std::lock_guard lock{mutex_};
+  attendance_.add(event);
   if (const auto* start = std::get_if<RunStart>(&event)) return take(*start);
   if (const auto* round = std::get_if<Round>(&event)) return take(*round);
   if (const auto* hospital = std::get_if<Hospital>(&event)) return take(*hospital);
@@ -64,11 +65,6 @@ void PrometheusPage::take(const Round& event) {
   bytes_up_ += event.bytes_up;
   bytes_down_ += event.bytes_down;
   for (const auto& [name, absence] : event.absent) ++absences_[absence.cause];
-  if (!event.is_closed()) return;
-  for (const std::string& name : event.contributed) {
-    const auto site = sites_.find(name);  // a hospital's page has none but its own
-    if (site != sites_.end()) ++site->second.rounds;
-  }
 }
 
 void PrometheusPage::take(const Hospital& event) {
@@ -76,7 +72,6 @@ void PrometheusPage::take(const Hospital& event) {
   if (std::isfinite(event.epsilon)) site.epsilon = event.epsilon;
   if (!std::isnan(event.collusion_epsilon)) site.collusion_epsilon = event.collusion_epsilon;
   if (!std::isnan(event.budget)) site.budget = event.budget;
-  if (std::isfinite(event.seconds)) site.seconds = event.seconds;
   site.bytes_up += event.bytes_up;
   site.bytes_down += event.bytes_down;
 }
@@ -128,11 +123,28 @@ std::string PrometheusPage::text(std::uint64_t resident_bytes) const {
   }
   each_site("hippocrypt_epsilon_budget", "gauge", "Largest epsilon that the hospital allows.",
             [](const Site& site) { return site.budget; });
-  each_site("hippocrypt_hospital_rounds_total", "counter",
-            "Rounds that the hospital contributed to.",
-            [&](const Site& site) { return real(site.rounds); });
-  each_site("hippocrypt_hospital_round_seconds", "gauge", "Duration of the hospital's last round.",
-            [](const Site& site) { return site.seconds; });
+  const auto each_attendance = [&](const char* name, const char* type, const char* help,
+                                   auto value) {
+    page.family(name, type, help);
+    for (const auto& [hospital, site] : sites_)
+      page.sample("hospital", hospital, real(value(attendance_.of(hospital))));
+  };
+  each_attendance("hippocrypt_hospital_rounds_total", "counter",
+                  "Rounds that the hospital contributed to.",
+                  [](const Attendance& one) { return one.counted.size(); });
+  each_attendance("hippocrypt_hospital_late_rounds_total", "counter",
+                  "Rounds in which the hospital missed a deadline.",
+                  [](const Attendance& one) { return one.late.size(); });
+  each_attendance("hippocrypt_hospital_round_seconds", "gauge",
+                  "Duration of the hospital's last round.",
+                  [](const Attendance& one) { return one.seconds; });
+  if (std::ranges::any_of(sites_, [this](const auto& one) {
+        return attendance_.of(one.first).is_connected.has_value();
+      })) {
+    each_attendance("hippocrypt_hospital_connected", "gauge",
+                    "1 while the hospital is connected to the aggregator.",
+                    [](const Attendance& one) { return one.is_connected.value_or(false); });
+  }
   each_site("hippocrypt_hospital_sent_bytes_total", "counter", "Bytes to the blind server.",
             [&](const Site& site) { return real(site.bytes_up); });
   each_site("hippocrypt_hospital_received_bytes_total", "counter", "Bytes from the blind server.",

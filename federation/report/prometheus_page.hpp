@@ -7,7 +7,7 @@
 #include <mutex>
 #include <string>
 
-#include "federation/report/metrics_event.hpp"
+#include "federation/report/attendance.hpp"
 
 namespace hippocrypt::federation::metrics {
 
@@ -24,8 +24,7 @@ class PrometheusPage {
 
  private:
   struct Site {
-    double epsilon = unknown, collusion_epsilon = unknown, budget = unknown, seconds = unknown;
-    std::uint64_t rounds = 0;
+    double epsilon = unknown, collusion_epsilon = unknown, budget = unknown;
     std::uint64_t bytes_up = 0, bytes_down = 0;
   };
   void take(const RunStart& event);
@@ -41,6 +40,7 @@ class PrometheusPage {
   std::uint64_t bytes_up_ = 0, bytes_down_ = 0;
   std::map<std::string, std::uint64_t> absences_;  ///< cause → count
   std::map<std::string, Site> sites_;
+  AttendanceList attendance_;
 };
 
 }  // namespace hippocrypt::federation::metrics

@@ -82,7 +82,7 @@ struct Round {
   bool is_closed() const { return outcome == "closed"; }
 };
 
-/// A hospital has finished its part of a round. In a real federation only that hospital gets it.
+/// A hospital has finished its part of a round. A real aggregator knows only its status and time.
 struct Hospital {
   std::string hospital;
   std::uint32_t round = 0;

@@ -129,8 +129,10 @@ const Clauses& assumptions_with_subject() {
        "about these patients"},
       {"separate_cohorts",
        "epsilon is the largest over the cohorts that the runs name, which assumes that each "
-       "hospital has kept its account, that no patient returned with both a new ID and only new "
-       "notes, and that no two patients have the same distinctive note"}};
+       "hospital has kept its account, and that no patient returned under another ID"},
+      {"stopped_early",
+       "a run was stopped early, and its epsilon leaves out the remaining rounds, which holds only "
+       "if neither the notes nor their scores decided when it stopped"}};
   return all;
 }
 
@@ -180,10 +182,6 @@ const Clauses& possible_reservations() {
        "epsilon is that of all cohorts composed"},
       {"own_ledger",
        "this run kept a record of its own, so other training on the same patients is not counted"},
-      {"stopped_early",
-       "the run stopped early, and an epsilon that leaves out its remaining rounds holds only if "
-       "neither the notes nor their scores decided that; the model's epsilon counts those rounds "
-       "if the run planned more than two evaluations"},
       {"unit_is_note",
        "the privacy guarantee is for each note, so it is weaker for a patient with several notes; "
        "where pairs have no patient IDs, an input with all its answers may count as one note"}};

@@ -50,6 +50,7 @@ struct StatedRun {
   /// It is derived from the weights that the run made, once another model depends on those.
   std::string id = {};
   std::vector<std::string> cohorts = {};  ///< that it has charged; empty: the first
+  bool counts_taken_steps = false;  ///< Release 0.5.0 has cut `bound` when the run ended early.
 
   bool operator==(const StatedRun&) const = default;
   /// Returns whether its training, or any on a ledger that it charged, had no noise.

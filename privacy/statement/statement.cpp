@@ -230,6 +230,8 @@ Statement state_model(const ModelHistory& history, const std::optional<PrivacyLo
   statement.further_assumptions = named_assumptions(history);
   if (history.has_cohorts() && std::ranges::none_of(runs, mixes_cohorts))
     statement.further_assumptions.push_back(clause("separate_cohorts"));
+  if (std::ranges::any_of(history.runs, &StatedRun::counts_taken_steps))
+    statement.further_assumptions.push_back(clause("stopped_early"));
   if (!runs.empty() && !statement.epsilon && statement.reservations.empty())
     statement.reservations.push_back(clause("unknown_epsilon"));
   if (!statement.reservations.empty()) statement.status = StatementStatus::unconfirmed;

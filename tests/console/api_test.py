@@ -46,6 +46,15 @@ class ApiTest(unittest.TestCase):
         request = {"work": "table", "run": "labels", "notes": COLUMNS | {"path": file}}
         return f"/api/jobs/{console.ask('/api/jobs', request)['job']}"
 
+    def test_a_stopped_run_is_finished_once(self) -> None:
+        self.train("stopped", "8")
+        record = self.console.folder / "runs/stopped/run.json"
+        record.write_text(json.dumps(json.loads(record.read_text()) | {"status": "interrupted"}))
+        self.console.ask("/api/runs/stopped/finish", {})
+        self.assertEqual(self.console.ask("/api/runs/stopped")["status"], "finished")
+        self.assertIn(b"has already finished", self.console.send("POST", "/api/runs/stopped/finish", {})[1])
+        self.console.send("DELETE", "/api/runs/stopped")
+
     def test_a_mistake_is_a_4xx_with_its_cause(self) -> None:
         for request, body, status, cause in (
                 ("POST /api/notes/check", {"path": "export.csv"}, 400, "no field is known"),

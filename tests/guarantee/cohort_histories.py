@@ -2,7 +2,7 @@
 """Plays years of runs with new, returning and withdrawn patients, crashes and starts.
 
 The test follows each patient by itself. No printed epsilon may be below what dp-accounting gives for the steps that a
-patient could have been in. HIPPOCRYPT_SEEDS=0-20 plays other histories, also those of patient_histories.py.
+patient could have been in. HIPPOCRYPT_SEEDS=0-20 plays other histories, also those of the two imported files.
 """
 
 import csv
@@ -18,6 +18,7 @@ from dataclasses import dataclass
 from front_end import PATIENCE_S, FrontEndTest
 from patient_histories import PatientHistory
 from reference_accountant import GRID, Row, charged_epsilon
+from spending_histories import SpendingHistory
 
 CAP = 30
 FIRST = "first"
@@ -137,7 +138,8 @@ class CohortHistory(FrontEndTest):
 def load_tests(*_: object) -> unittest.TestSuite:
     first, _dash, last = os.environ.get("HIPPOCRYPT_SEEDS", "1").partition("-")
     seeds = range(int(first), int(last or first) + 1)
-    return unittest.TestSuite(history(seed) for seed in seeds for history in (CohortHistory, PatientHistory))
+    kinds = CohortHistory, PatientHistory, SpendingHistory
+    return unittest.TestSuite(history(seed) for seed in seeds for history in kinds)
 
 
 if __name__ == "__main__":

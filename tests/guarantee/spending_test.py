@@ -61,12 +61,11 @@ class ForecastTest(SpendingTest):
         self.assertGreater(float(rest[0]), 0)
         self.assertEqual(rest[1:], whole[1:])
 
-    def test_a_long_run_is_forecast_as_far_as_its_budget_reaches(self) -> None:
+    def test_a_run_that_its_budget_cannot_take_to_its_end_does_not_begin(self) -> None:
         self.write_config("federation.toml", {"st-anna": "notes.csv"}, f"{NOISE}\nbudget = 3", 100_000)
         errors = self.finish("train", "federation.toml", code=3)
-        covered = re.findall(r"covers (\d+) of this run's 100000 rounds", errors)
-        self.assertEqual(covered, re.findall(r"stopped after step (\d+) of", errors))
-        self.assertEqual(len(covered), 1, errors)
+        self.assertRegex(errors, r"covers only \d+ of 100000 rounds")
+        self.assert_nothing_began()
 
     def test_practice_has_no_forecast_and_no_question(self) -> None:
         terminal = Terminal(self, "train", "federation.toml", "--set", "privacy.ledger=run")
@@ -203,7 +202,7 @@ class PreflightTest(SpendingTest):
         self.assertIn(TOY_MODEL, fresh["toy model"])
         self.finish("train", "federation.toml")
         self.assertRegex(self.check(0)["privacy budget"], "WARNING .* covers only [1-7] of 8 rounds")
-        self.assertRegex(self.finish("train", "federation.toml", code=3), "warning: the budget .* covers [1-7] of")
+        self.assertRegex(self.finish("train", "federation.toml", code=3), "error: .* budget covers only [1-7] of")
         self.assertRegex(self.check(1)["privacy budget"], "FAILED .* covers no round")
 
     def test_more_patients_than_the_cap_get_advice_on_share(self) -> None:

@@ -175,13 +175,13 @@ class AccountOfAnEarlierRelease(YearsTest):
         self.assertIn("another form",
                       self.finish("train", self.configure("other", "4\ncohorts = [2025]", "other.csv"), code=1))
         shutil.rmtree(self.folder / "accounts/readings")
-        old_note = (self.folder / "notes.csv").read_text().splitlines()[2].replace("north-1", "north-99")
+        old_notes = (self.folder / "notes.csv").read_text().replace("north-", "north-9").splitlines()[1:16]
         (self.folder / "notes.csv").unlink()
         self.write_second_export()
         with (self.folder / "second.csv").open("a") as export:
-            export.write(old_note + "\n")
-        self.assertRegex(self.finish("train", self.configure("second", "4\ncohorts = [2025]", "second.csv")),
-                         r"under another ID: 1\b")
+            export.write("\n".join(old_notes) + "\n")
+        self.assertIn("used before under other IDs",
+                      self.finish("train", self.configure("second", "4\ncohorts = [2025]", "second.csv"), code=1))
 
 
 class Registry(YearsTest):
@@ -222,7 +222,7 @@ class Registry(YearsTest):
 
     def test_a_rest_that_would_go_on_selecting_words_is_not_spent(self) -> None:
         before = self.succeed("ledger", "export", "one")
-        self.assertIn("little more than the rounds that select words",
+        self.assertIn("so the run does not start and nothing is charged",
                       self.finish("train", "one.toml", "--set=task.selected_words=true",
                                   "--set=privacy.budget=8.3", code=3))
         self.assertEqual(self.succeed("ledger", "export", "one"), before)

@@ -29,8 +29,7 @@ ROUNDED_CELL = re.compile(r"\b(epsilon_text|budget_figure)\(")
 # These are all the exceptions. None of them states the guarantee of a model.
 OTHER_FIGURES = {
     "the arithmetic, and each run's entry in a history": (
-        "privacy/accounting/run_bound.cpp privacy/accounting/run_bound.hpp federation/adapter/adapter_output.cpp "
-        "federation/adapter/early_end.cpp"),
+        "privacy/accounting/run_bound.cpp privacy/accounting/run_bound.hpp federation/adapter/adapter_output.cpp"),
     "a target that the user has typed": (
         "app/compare/arms.cpp cli/commands/budget_plan.cpp cli/commands/budget_what_if.cpp "
         "privacy/accounting/calibration.cpp"),

@@ -16,7 +16,7 @@ from parties import EVERY_PATIENT, HOSPITALS, INVITATION, Process, StudyTest, fr
 from program import MODEL, PROGRAM, SOURCE
 from released_test import ReleasedTest
 
-SPARE_STEPS = 2
+ROUNDS = 300
 
 
 def stored(run: Path, file: str = "run.json") -> dict[str, Any]:
@@ -50,12 +50,16 @@ def readiness(port: str) -> int:
 
 class OneMachine(FrontEndTest):
     def stop_early(self, command: str = "train") -> Path:
-        """Leaves a run of eight rounds that a short budget has stopped."""
-        self.write_notes("notes.csv")
-        self.write_config("short.toml", {"anna": "notes.csv"}, rounds=8)
-        self.start(command, "short.toml", "--set=privacy.budget=5").communicate()
+        """Leaves a run that was interrupted, and that a lower budget has then stopped."""
+        self.write_notes("notes.csv", patients=12)
+        self.write_config("short.toml", {"anna": "notes.csv"}, rounds=ROUNDS)
+        first = Process(self, ".", PROGRAM, command, "short.toml")
+        first.runs_until(lambda: any(self.folder.glob("runs/short/hospitals/anna/ledger.head")))
+        first.process.terminate()
+        first.ends(130)
+        self.start(command, "short.toml", "--resume=short", "--set=privacy.budget=7.5").communicate()
         run = self.folder / "runs/short"
-        self.assertIn(stored(run)["rounds"], range(1, 8))
+        self.assertIn(stored(run)["rounds"], range(1, ROUNDS))
         return run
 
     def edit_notes(self, old: str, new: str) -> None:
@@ -74,16 +78,19 @@ class OneMachine(FrontEndTest):
             self.assertIn("the withdrawals on record do not explain that", self.refusal(*resume))
             (self.folder / "notes.csv").write_text(saved)
         self.assertIn("continues without 2 patients", " ".join(self.finish(*resume).split()))
-        self.assertAlmostEqual(stored(run)["hospitals"][0]["epsilon"], exact_epsilon(run, 8), delta=0.01)
+        self.assertAlmostEqual(stored(run)["hospitals"][0]["epsilon"], exact_epsilon(run, ROUNDS), delta=0.01)
 
-    def test_a_finished_run_states_what_it_has_spent_and_can_be_a_start(self) -> None:
+    def test_a_finished_run_states_its_planned_epsilon_and_can_be_a_start(self) -> None:
         for command in ("train", "simulate"):
             with self.subTest(command):
                 run = self.stop_early(command)
                 (self.folder / "notes.csv").unlink()
                 result = json.loads(self.succeed("finish", "short", "--json"))
                 self.assertEqual(stored(run)["status"], "finished")
-                self.assertAlmostEqual(stated_epsilon(run), exact_epsilon(run, result["rounds"]), delta=0.01)
+                self.assertEqual(stated_epsilon(run), 8)
+                self.assertAlmostEqual(result["epsilon"], exact_epsilon(run, result["rounds_paid"]), delta=0.01)
+                self.assertEqual(result["rounds_counted"], result["rounds"])
+                self.check_earlier_release_has_condition(run)
                 self.assertIn(f"{stated_epsilon(run):.2f}"[:3], (run / "adapter/README.md").read_text())
                 self.assertIn("has already finished", self.refusal("finish", "short"))
                 self.write_notes("others.csv")
@@ -93,6 +100,16 @@ class OneMachine(FrontEndTest):
                     shutil.rmtree(self.folder / name)
                 for marker in self.folder.glob("*.account"):
                     marker.unlink()
+
+    def check_earlier_release_has_condition(self, run: Path) -> None:
+        """Release 0.5.0 cut the bound to the steps that were taken."""
+        file = run / "adapter/privacy_statement.json"
+        saved, statement = file.read_text(), stored(run, "adapter/privacy_statement.json")
+        self.assertNotIn("stopped early", self.succeed("budget", "short", "--statement"))
+        statement["runs"][0]["bound"]["training"][0][1] = stored(run)["rounds"]
+        file.write_text(json.dumps(statement))
+        self.assertIn("stopped early", " ".join(self.succeed("budget", "short", "--statement").split()))
+        file.write_text(saved)
 
     def test_the_kept_model_is_the_one_that_the_run_would_have_written(self) -> None:
         self.write_notes("notes.csv")
@@ -142,21 +159,23 @@ class ServedStudy(StudyTest):
 
 class Federation(ServedStudy):
     sampling = (*EVERY_PATIENT, "--set=run.steps_per_round=1")
-    rounds = 12
+    rounds = 30
 
     def stop_for_want_of_a_hospital(self, *flags: str) -> None:
-        """The budget of the last hospital ends in mid-run, and secure aggregation needs all three."""
+        """The last hospital returns with a budget that ends in mid-run, and secure aggregation needs all three."""
         self.set_up_with_server(*flags)
-        parties = [self.aggregator(), *map(self.join, HOSPITALS[:2]),
-                   Process(self, HOSPITALS[2], PROGRAM, "join", f"../centre/{HOSPITALS[2]}.answer", "--first-use",
-                           "--set=hospital.budget=1.6")]
+        parties = [self.aggregator("--verbose"), *map(self.join, HOSPITALS)]
+        parties[0].runs_until(lambda: any(self.folder.glob(f"{HOSPITALS[2]}/state/*/global/*")))
+        parties[3].process.terminate()
+        parties[3].ends(130)
+        parties[3] = Process(self, HOSPITALS[2], PROGRAM, "join", "site.toml", "--set=hospital.budget=2.5")
         for party in parties:
             self.assertNotEqual(party.process.wait(120), 0, party.log.read_text())
         self.assertIn(f"--finish {self.run_of('centre').name}", " ".join(parties[0].log.read_text().split()))
 
     def check_one_model(self, parties: Sequence[str]) -> list[Path]:
         runs = [self.run_of(party) for party in parties]
-        self.assertIn(stored(runs[0])["rounds"], range(1, 8))
+        self.assertIn(stored(runs[0])["rounds"], range(1, self.rounds))
         for run in runs:
             self.assertEqual((stored(run)["status"], stored(run)["rounds"]), ("finished", stored(runs[0])["rounds"]))
             self.assertEqual(weights(run), weights(runs[0]))
@@ -170,8 +189,7 @@ class Federation(ServedStudy):
         aggregator.process.terminate()
         aggregator.ends()
         for run in self.check_one_model([*HOSPITALS[:2], "centre"]):
-            steps = stored(run)["rounds"] + 1 + SPARE_STEPS
-            self.assertAlmostEqual(stated_epsilon(run), exact_epsilon(run, steps), delta=0.01)
+            self.assertEqual(stated_epsilon(run), 3)
         (curve,) = json.loads(self.at("centre", "budget", "heart", "--json"))["curves"]
         self.assertEqual(len(curve["epsilons"]), stored(run)["rounds"])
         for steps, epsilon in enumerate(curve["epsilons"], 1):
@@ -188,16 +206,25 @@ class Federation(ServedStudy):
         self.set_up_with_server()
         aggregator, first = self.aggregator(), self.join("st-anna")
         first.runs_until(lambda: any(self.folder.glob("st-anna/**/rounds.state")))
-        first.process.kill()
-        first.process.wait()
         self.at("st-anna", "withdraw", "st-anna-3", "--yes")
-        hospitals = [Process(self, "st-anna", PROGRAM, "join", "site.toml"), *map(self.join, HOSPITALS[1:])]
+        hospitals = [first, *map(self.join, HOSPITALS[1:])]
         said = [process.ends() for process in [*hospitals, aggregator]]
         self.assertEqual(["withdraw" in text for text in said], [True, False, False, False])
         self.assertIn("continues without 1 patient", said[0])
         for run in map(self.run_of, HOSPITALS):
             own = stored(run)["hospitals"][0]
             self.assertAlmostEqual(own["epsilon"], exact_epsilon(run, own["steps"]), delta=0.01)
+
+    def test_a_study_that_would_lose_its_quorum_does_not_begin(self) -> None:
+        self.set_up()
+        aggregator, others = self.aggregator(), [self.join(name).says("connected") for name in HOSPITALS[:2]]
+        short = Process(self, HOSPITALS[2], PROGRAM, "join", f"../centre/{HOSPITALS[2]}.answer", "--first-use",
+                        "--set=hospital.budget=1.6")
+        self.assertIn(f"{HOSPITALS[2]} cannot pay for all 30 rounds", " ".join(aggregator.ends(3).split()))
+        for name, party in zip(HOSPITALS, [*others, short], strict=True):
+            self.assertNotEqual(party.process.wait(120), 0)
+            for ledger in (self.folder / name).glob("accounts/hospitals/*/*.sqlite"):
+                self.assertNotIn("poisson", self.succeed("ledger", "export", ledger))
 
     def test_a_waiting_run_reserves_its_budget_until_it_is_killed(self) -> None:
         self.set_up()

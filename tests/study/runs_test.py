@@ -179,7 +179,8 @@ class RunsTest(StudyTest):
         aggregator.ends(130)
         shutil.copy(Path(__file__).with_name("samples") / "status_1.json", next(self.folder.rglob("status.json")))
         self.assertEqual(json.loads(self.at("centre", "study", "status", "--json"))["hospitals"],
-                         [{"name": "st-anna", "state": "done", "since": 1798354800}])
+                         [{"name": "st-anna", "state": "done", "since": 1798354800, "rounds_counted": 0,
+                           "late_rounds": 0, "round_seconds": None}])
 
 
 if __name__ == "__main__":

@@ -71,7 +71,7 @@ std::string privacy_entries(const StoredResult& result) {
   std::string lines = practice_lines(result.statement, result.record);
   if (lines.empty()) {
     lines = (spent.empty() ? "" : spent + ", over all its runs" + scope + ".\n") +
-            headline_lines(result.statement, result.record) + reservation_lines(result);
+            headline_lines(result.statement) + reservation_lines(result);
   }
   std::string text;
   for (std::string_view rest = lines; !rest.empty();)
@@ -83,7 +83,7 @@ std::string privacy_entries(const StoredResult& result) {
 
 std::string brief_summary(const StoredResult& result, const std::string& next, bool shows_a_note) {
   const std::string folder = shell_word(result.folder.string());
-  std::string text = outcome_entries(result.record) +
+  std::string text = outcome_entries(result.record) + rounds_entry(result.record, result.rounds) +
                      entry("trained:", result.training ? result.training->text() : "") +
                      "run:     " + result.folder.string() + '\n' + result_entries(result) +
                      entry("", result.verdict ? hospital_scores_text(*result.verdict) : "") +

@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "app/common/json_output.hpp"
 #include "app/records/runs/run_summary.hpp"
 #include "base/file.hpp"
 #include "base/format_version.hpp"
@@ -12,9 +13,10 @@
 namespace hippocrypt::app {
 namespace {
 
-nlohmann::ordered_json hospital_result_json(const federation::RunRecord& record,
-                                            const federation::HospitalRecord& hospital,
+nlohmann::ordered_json hospital_result_json(const StoredResult& result, std::size_t index,
                                             const char* name_key) {
+  const federation::RunRecord& record = result.record;
+  const federation::HospitalRecord& hospital = record.hospitals[index];
   nlohmann::ordered_json json{{name_key, hospital.name},
                               {"loss_before", hospital.loss_before},
                               {"loss_after", hospital.loss_after},
@@ -24,6 +26,10 @@ nlohmann::ordered_json hospital_result_json(const federation::RunRecord& record,
                               {"steps", hospital.steps},
                               {"rounds_sat_out", hospital.rounds_sat_out},
                               {"failure", hospital.failure}};
+  if (index < result.rounds.size()) {
+    json["rounds_paid"] = or_null(result.rounds[index].paid);
+    json["rounds_counted"] = result.rounds[index].counted;
+  }
   federation::write_collusion(json, hospital.collusion);
   return json;
 }
@@ -62,6 +68,9 @@ Result<StoredResult> read_result(const std::filesystem::path& folder) {
   HIPPOCRYPT_TRY(const auto metrics, read_run_metrics(folder));
   result.statement = statement_of_run(result.record, folder);
   result.curve = learning_curve(metrics, result.record);
+  LedgerRounds ledgers;
+  for (const HospitalBudget& one : result.budgets) ledgers[one.name] = one.report.rows;
+  result.rounds = paid_rounds(result.record, ledgers, metrics);
   std::set<std::string> seen;
   for (const federation::metrics::Line& line : metrics.lines) {
     if (const auto* start = std::get_if<events::RunStart>(&line.event)) {
@@ -81,9 +90,8 @@ nlohmann::ordered_json result_json(const StoredResult& result) {
   // Only `train` keeps checkpoints. Its `run` has always been the folder, not the name.
   const bool is_of_train = is_there(result.folder / "checkpoints");
   nlohmann::ordered_json hospitals = nlohmann::ordered_json::array();
-  for (const auto& hospital : record.hospitals) {
-    hospitals.push_back(hospital_result_json(record, hospital, "name"));
-  }
+  for (std::size_t i = 0; i < record.hospitals.size(); ++i)
+    hospitals.push_back(hospital_result_json(result, i, "name"));
   nlohmann::ordered_json json{{"run", is_of_train ? result.folder.string() : record.run},
                               {"folder", result.folder.string()},
                               {"oracle", record.oracle},
@@ -106,7 +114,7 @@ nlohmann::ordered_json result_json(const StoredResult& result) {
   json["curve"] = curve_json(result.curve);
   json["kept_round"] = record.kept_round > 0 ? nlohmann::ordered_json(record.kept_round) : nullptr;
   if (record.hospitals.size() == 1) {
-    json.update(hospital_result_json(record, record.hospitals.front(), "hospital"));
+    json.update(hospital_result_json(result, 0, "hospital"));
   }
   return json;
 }

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "app/records/result/paid_rounds.hpp"
 #include "app/records/runs/forward_accounts.hpp"
 #include "app/records/runs/learning_curve.hpp"
 #include "app/records/runs/run_budgets.hpp"
@@ -31,6 +32,7 @@ struct StoredResult {
   privacy::Statement statement;
   std::optional<federation::TrainingSize> training = {};  ///< of the rounds that it has trained
   LearningCurve curve = {};
+  std::vector<PaidRounds> rounds = {};  ///< in the order of the record's hospitals
 };
 
 /// Returns the lines of a run's metrics.jsonl, and none if there is no such file yet. Errors: io,

@@ -82,6 +82,7 @@ std::string end_summary(const StoredResult& result) {
                                  to_string(record.status), record.rounds, record.rounds_planned,
                                  record.hospitals.size() - failing.size(), record.hospitals.size());
   for (const auto& line : failing) text += line;
+  text += rounds_entry(record, result.rounds);
   std::optional<std::uint64_t> fit;
   for (const auto& [name, report, last, head] : result.budgets) {
     if (record.rounds_planned > 0 && !has_no_limit(report.budget, report.collusion))
@@ -89,7 +90,7 @@ std::string end_summary(const StoredResult& result) {
   }
   std::string spent = spending_line(result);
   if (!spent.empty()) spent += fit ? fmt::format("; {} more rounds fit\n", *fit) : "\n";
-  return text + "privacy: " + spent + headline_lines(result.statement, record);
+  return text + "privacy: " + spent + headline_lines(result.statement);
 }
 
 std::string_view relation_of(const std::vector<HospitalBudget>& budgets) {
@@ -113,13 +114,11 @@ std::string caveat_lines(const std::vector<HospitalBudget>& budgets) {
   return text;
 }
 
-std::string headline_lines(const privacy::Statement& statement,
-                           const federation::RunRecord& record) {
-  const bool stopped_early = statement.epsilon &&
-                             record.status == federation::RunStatus::finished &&
-                             record.rounds < record.rounds_planned;
-  return without_controls(headline(statement)) + '\n' +
-         (stopped_early ? privacy::clause("stopped_early").sentence() + '\n' : "");
+std::string headline_lines(const privacy::Statement& statement) {
+  const privacy::Clause early = privacy::clause("stopped_early");
+  const bool is_early =
+      std::ranges::count(statement.further_assumptions, early.code, &privacy::Clause::code) > 0;
+  return without_controls(headline(statement)) + '\n' + (is_early ? early.sentence() + '\n' : "");
 }
 
 std::string practice_lines(const privacy::Statement& statement,

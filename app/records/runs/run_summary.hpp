@@ -34,9 +34,8 @@ std::string caveat_lines(const std::vector<HospitalBudget>& budgets);
 /// all held-out notes. The epochs, the batch size and the learning rate precede them.
 std::string verdict_lines(const StoredResult& result);
 
-/// Returns the model's headline, and after an early stop, why the ledgers' figures are smaller.
-std::string headline_lines(const privacy::Statement& statement,
-                           const federation::RunRecord& record);
+/// Returns the model's headline, with the condition of a figure that leaves out planned rounds.
+std::string headline_lines(const privacy::Statement& statement);
 /// Returns the two lines that replace those after all rounds of a practice run, or else nothing.
 std::string practice_lines(const privacy::Statement& statement,
                            const federation::RunRecord& record);

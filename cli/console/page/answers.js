@@ -1,6 +1,6 @@
 // The three answers at the top of a run's page: whether it helped, what it cost, and what comes next.
 
-import { action, duration, element, hint, ifAllCollude, link, named, newTab, number, pageOf, paragraph, percent, row, select, table } from "./elements.js";
+import { action, confirmed, duration, element, hint, ifAllCollude, link, named, newTab, number, pageOf, paragraph, percent, row, select, table } from "./elements.js";
 import { download, post, runPath } from "./server.js";
 import { hasTask } from "./tasks.js";
 
@@ -104,6 +104,11 @@ function adapterActions(state, failures) {
     row(save("peft"), !state.has_head && save("gguf")), row(link("Train further", pageOf("new", run))), ownModelAction(state, failures)];
 }
 
+async function finishRun(run) {
+  const consequence = "The model of its last completed round is kept, and the run cannot resume afterwards.";
+  if (await confirmed(`Finish ${run}?`, consequence, "finish")) await post(runPath(run, "/finish"));
+}
+
 function nextActions(state, failures) {
   if (state.status === "finished" && state.adapter) return adapterActions(state, failures);
   if (state.status === "running" && state.control) {
@@ -115,8 +120,9 @@ function nextActions(state, failures) {
     return [row(action("Stop after this step", stop, failures)), stopping];
   }
   if (state.federated) return paragraph("Others take part in this run. It is started and stopped with ", element("a", { href: "#/study" }, "the study"), ".");
-  if (state.status === "interrupted") return row(action("Resume", () => post(runPath(state.run, "/resume")), failures, { class: "main" }));
-  return state.status !== "starting" && row(link("New training run", "#/new"));
+  const finish = state.rounds > 0 && !state.adapter && action("Finish", () => finishRun(state.run), failures);
+  if (state.status === "interrupted") return row(action("Resume", () => post(runPath(state.run, "/resume")), failures, { class: "main" }), finish);
+  return state.status !== "starting" && row(link("New training run", "#/new"), finish);
 }
 
 export const nextAnswer = (state, failures) => [heading("What next?"), nextActions(state, failures)];

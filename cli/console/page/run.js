@@ -9,7 +9,8 @@ import { get, remove, runPath } from "./server.js";
 const columns = [{ name: "Hospital", css: "name" }, { name: "Last round" }, { name: "Loss", css: "number" },
   { name: "Epsilon spent" }, { name: "Part of budget" }];
 const connectionColumns = [{ name: "Hospital", css: "name" }, { name: "Now" }, { name: "Since" },
-  { name: "Rounds contributed", css: "number" }, { name: "Last absence" }];
+  { name: "Rounds counted", css: "number" }, { name: "Rounds late", css: "number" }, { name: "Last round took", css: "number" },
+  { name: "Last absence" }];
 const mostListed = 30;
 
 function spent(hospital) {
@@ -21,7 +22,8 @@ function spent(hospital) {
 }
 
 const connectionRow = (hospital) => [named(hospital.title || hospital.name), badge(hospital.connection ?? "unknown"),
-  hospital.since ? moment(hospital.since) : "-", String(hospital.rounds), hospital.detail || "-"];
+  hospital.since ? moment(hospital.since) : "-", String(hospital.rounds), String(hospital.late_rounds),
+  hospital.round_seconds === null ? "-" : duration(hospital.round_seconds), hospital.detail || "-"];
 
 /** The detail of a skipped round may begin with a label that repeats the status. */
 const cause = ({ status, detail }) => (detail ? element("span", { class: "soft" }, `: ${status === "sat out" ? detail.replace(/^[a-z ]+: /, "") : detail}`) : null);

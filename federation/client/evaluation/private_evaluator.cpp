@@ -69,6 +69,8 @@ Result<std::vector<float>> PrivateEvaluator::answer(const RoundStart& start,
                                           "adapter was scored in round {}",
                                           next.round, last.round)};
   }
+  if (parts_.resources.before_step) parts_.resources.before_step(stop);
+  if (stop) return Error{Errc::cancelled, "stopped by the user"};
   auto released = release(start, stop);
   if (released) {
     next.values = std::move(*released);

@@ -177,9 +177,4 @@ std::optional<Notice> InputCache::take_warning() {
   return inputs_not_stored(files_->folder().string() + " has no room for them");
 }
 
-void InputCache::delete_files() {
-  std::error_code ignored;  // A file that stays is encrypted, and only takes space.
-  if (files_) std::filesystem::remove_all(files_->folder(), ignored);
-}
-
 }  // namespace hippocrypt::federation

@@ -37,7 +37,6 @@ class InputCache {
 
   /// Returns a warning once, after an input could not be stored.
   std::optional<Notice> take_warning();
-  void delete_files();
 
  private:
   Status compute_pass(const HiddenStates::Sequences& sequences, std::size_t number);

@@ -6,8 +6,6 @@
 namespace hippocrypt::federation {
 namespace {
 
-constexpr const char* input_lock_file = "lock";
-
 std::uint64_t sealed_bytes(std::uint64_t content) { return content + SealedFile::tag_bytes; }
 
 std::uint64_t first_input_place(std::size_t sequences) {

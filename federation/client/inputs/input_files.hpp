@@ -14,6 +14,9 @@
 
 namespace hippocrypt::federation {
 
+/// The run that uses a folder of inputs holds this lock in it.
+inline constexpr const char* input_lock_file = "lock";
+
 /// Holds what a micro-batch gets for one sequence.
 struct SequenceInput {
   model::PastInput past;

@@ -11,7 +11,7 @@ namespace {
 
 constexpr const char* allowance_file = "allowance.state";
 constexpr JsonFormat allowance_format{
-    1, 1U << 10, 2, " is damaged, so the run cannot keep to its epsilon; start a new run"};
+    1, 1U << 20, 3, " is damaged, so the run cannot keep to its epsilon; start a new run"};
 
 }  // namespace
 
@@ -24,6 +24,8 @@ Result<std::optional<StepAllowance>> StepAllowance::load(const std::filesystem::
     stored.next_step_ = next.get<std::uint64_t>();
     stored.repeats_left_ = left.get<std::uint64_t>();
     require_json(stored.repeats_left_ <= spare_steps);
+    if (json.contains("uncounted_rounds"))
+      json["uncounted_rounds"].get_to(stored.uncounted_.emplace());
     return stored;
   });
 }
@@ -33,13 +35,14 @@ Result<std::optional<StepAllowance>> StepAllowance::open(const std::filesystem::
   HIPPOCRYPT_TRY(auto allowance, load(folder));
   if (allowance || is_begun) return allowance;
   allowance.emplace().file_ = folder / allowance_file;
+  allowance->uncounted_.emplace();
   std::error_code ignored;  // save() reports it.
   std::filesystem::create_directories(folder, ignored);
   HIPPOCRYPT_TRY_VOID(allowance->save());
   return allowance;
 }
 
-Status StepAllowance::take(std::uint64_t step) {
+Status StepAllowance::take(std::uint64_t step, std::uint32_t round) {
   HIPPOCRYPT_CHECK(forfeited_from(step) == 0);
   StepAllowance next = *this;
   if (step < next_step_) {
@@ -47,15 +50,21 @@ Status StepAllowance::take(std::uint64_t step) {
   } else {
     next.next_step_ = step + 1;
   }
+  if (round > 0 && uncounted_) next.uncounted_->insert(round);
   HIPPOCRYPT_TRY_VOID(next.save());
   *this = std::move(next);
   return {};
 }
 
+Status StepAllowance::count(std::uint32_t round) {
+  return uncounted_ && uncounted_->erase(round) > 0 ? save() : Status{};
+}
+
 Status StepAllowance::save() const {
-  const nlohmann::json document{{"version", allowance_format.version},
-                                {"next_step", next_step_},
-                                {"repeats_left", repeats_left_}};
+  nlohmann::json document{{"version", allowance_format.version},
+                          {"next_step", next_step_},
+                          {"repeats_left", repeats_left_}};
+  if (uncounted_) document["uncounted_rounds"] = *uncounted_;
   return write_file_atomically(file_, as_bytes(document.dump() + '\n'), Readers::owner);
 }
 

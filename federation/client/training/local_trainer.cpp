@@ -40,7 +40,7 @@ Result<ClippedSum> LocalTrainer::sum_batch(privacy::PrivateRound& round, std::ui
   const auto source = gradient_source(local_, phase);
   const bool is_stored = source->reads_features();
   if (before_batch_) before_batch_(index);
-  if (allowance_) HIPPOCRYPT_TRY_VOID(allowance_->take(index));
+  if (allowance_) HIPPOCRYPT_TRY_VOID(allowance_->take(index, aggregated_round_));
   const privacy::LotRoom room{unit_tokens_, local_.room.lot_capacity()};
   SampledBatch batch;
   HIPPOCRYPT_TRY(batch.indices, is_stored ? round.next_lot() : round.next_lot(room));
@@ -103,6 +103,7 @@ Status LocalTrainer::take_steps(const Stretch& stretch, std::vector<float>& valu
                                                stretch.first_step + lost));
   }
   for (std::uint64_t k = 0; k < stretch.count; ++k) {
+    if (before_step_) before_step_(stop);
     if (stop) return Error{Errc::cancelled, "stopped by the user"};
     HIPPOCRYPT_TRY_VOID(check_converging(values));
     const std::uint64_t index = stretch.first_step + k;
@@ -116,13 +117,26 @@ Status LocalTrainer::take_steps(const Stretch& stretch, std::vector<float>& valu
   return {};
 }
 
+Status LocalTrainer::check_rounds_count(std::uint32_t round) {
+  const std::uint32_t limit = local_.config.rounds.uncounted_rounds;
+  if (!allowance_ || allowance_->may_pay_for(round, limit)) return {};
+  has_stopped_paying_ = true;
+  return Error{Errc::budget_exhausted, "it has stopped paying for rounds that do not count"};
+}
+
+void LocalTrainer::count_round(std::uint32_t round) {
+  // If this is not saved, the hospital only stops paying sooner.
+  if (allowance_) static_cast<void>(allowance_->count(round));
+}
+
 Result<std::vector<float>> LocalTrainer::train_round(std::uint32_t round, std::uint32_t steps,
                                                      const std::vector<float>& global,
                                                      const std::atomic<bool>& stop,
                                                      const StepCallback& on_step,
                                                      const KeptSteps& kept) {
   const std::uint64_t first_step = (std::uint64_t{std::max(round, 1U)} - 1) * steps;
-  has_aggregator_ = true;
+  HIPPOCRYPT_TRY_VOID(check_rounds_count(round));
+  aggregated_round_ = std::max(round, 1U);
   HIPPOCRYPT_TRY(std::vector<float> values, drift_.begin_round(round, global));
   if (drift_.wants_anchor()) {
     local_.load(values);
@@ -162,6 +176,14 @@ std::vector<Notice> LocalTrainer::take_warnings() {
                                       "epsilon allows for, so it continues without {} of its steps",
                                       spare_steps, std::exchange(forfeited_, 0))));
   }
+  if (has_stopped_paying_ && !std::exchange(has_said_so_, true)) {
+    warnings.push_back(Notice::warning(
+        "stopped_paying",
+        fmt::format("this hospital was missing from {} rounds that it had paid for, so it pays for "
+                    "no more; if it is slow, raise federation.deadline_s, and then resume with a "
+                    "higher federation.uncounted_rounds",
+                    local_.config.rounds.uncounted_rounds)));
+  }
   if (auto full = local_.input_cache ? local_.input_cache->take_warning() : std::nullopt)
     warnings.push_back(std::move(*full));
   std::string late = constant_time_ ? constant_time_->take_warning() : "";
@@ -179,7 +201,8 @@ Status LocalTrainer::replay(std::uint64_t step, std::span<const float> update,
   if (local_.phases.at(step).has_public_whitening()) whitening = local_.whitening().matrix.values();
   optimizer_.step(step, {update.begin(), update.end()}, values, whitening,
                   std::bind_front(&DriftCorrection::correct, &drift_));
-  if (!has_aggregator_) finish_selection(local_.config, local_.adapter.config(), step, 1, values);
+  if (aggregated_round_ == 0)
+    finish_selection(local_.config, local_.adapter.config(), step, 1, values);
   ++steps_done_;
   return {};
 }

@@ -12,6 +12,7 @@
 #include "federation/client/training/drift_correction.hpp"
 #include "federation/client/training/gradient_source.hpp"
 #include "federation/client/training/incoming_adapter.hpp"
+#include "federation/client/training/work_report.hpp"
 #include "federation/optimizer/adapter_optimizer.hpp"
 
 namespace hippocrypt::federation {
@@ -74,6 +75,9 @@ class LocalTrainer {
 
   /// Charges only the steps that `allowance` covers. The others get a zero gradient.
   void keep_to(std::optional<StepAllowance> allowance) { allowance_ = std::move(allowance); }
+  /// Records that the update of this round is in its sum.
+  void count_round(std::uint32_t round);
+  void call_before_steps(BeforeStep hook) { before_step_ = std::move(hook); }
   /// Every later step ends with the wait of `time`, or of `stored` if it reads stored features.
   void use_constant_time(ConstantTime time, ConstantTime stored) {
     constant_time_ = time;
@@ -112,6 +116,7 @@ class LocalTrainer {
   model::LoraAdapter adapter_of(const std::vector<float>& values) const;
 
  private:
+  Status check_rounds_count(std::uint32_t round);
   Result<StepReport> step(privacy::PrivateRound& round, std::uint64_t index,
                           std::vector<float>& values);
   /// Samples the step's batch, which charges it, and returns the sum of its clipped gradients.
@@ -127,11 +132,14 @@ class LocalTrainer {
   std::vector<std::uint32_t> unit_tokens_;  ///< length of each unit, for the lots' capacity
   DriftCorrection drift_;
   std::uint64_t steps_done_ = 0;
-  bool has_aggregator_ = false;  ///< It then selects the words, from the sum of all hospitals.
+  /// Is 0 without an aggregator, which selects the words from the sum of all hospitals.
+  std::uint32_t aggregated_round_ = 0;
   UpdateKeeper keep_update_;
   ShareKeeper keep_share_;
   std::optional<ConstantTime> constant_time_, stored_time_;
   std::optional<StepAllowance> allowance_;
+  BeforeStep before_step_;
+  bool has_stopped_paying_ = false, has_said_so_ = false;
   std::uint64_t rejected_units_ = 0, forfeited_ = 0;  ///< since take_warnings()
 };
 

@@ -2,6 +2,7 @@
 // How far a hospital's work has come. Token counts and times depend on its patients, so this is no
 // message and no event: it reaches the hospital's own display by a call, and has no encoding.
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -22,5 +23,8 @@ struct WorkReport {
 
 /// It is called on the thread that does the work, and may be empty.
 using WorkListener = std::function<void(const WorkReport&)>;
+
+/// It is called on that thread before a step. To prevent the step, it waits until `stop` is set.
+using BeforeStep = std::function<void(const std::atomic<bool>& stop)>;
 
 }  // namespace hippocrypt::federation

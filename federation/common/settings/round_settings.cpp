@@ -44,6 +44,9 @@ SettingRows settings_of(RoundRules& config) {
        "least 3 × `heartbeat_s`"},
       {"retry_cap", whole(config.retry_cap, {0, 1000}), Use::other,
        "number of retries of a round without a quorum before the run stops"},
+      {"uncounted_rounds", whole(config.uncounted_rounds, {1, 10000}), Use::other,
+       "number of rounds that a hospital pays for without being in their sum; it then skips the "
+       "remaining rounds"},
       {"chunk_kib", whole(config.chunk_kib, {1, 4096}), Use::other,
        "chunk size in which large messages are sent, in KiB"},
       {"heartbeat_s", real(config.heartbeat_s, above_zero), Use::other,

@@ -1,0 +1,14 @@
+#pragma once
+// Keeps a repeated command from spending the budget that its interrupted run still needs.
+
+#include "app/records/runs/invocation.hpp"
+#include "app/training/before_charging.hpp"
+
+namespace hippocrypt::app {
+
+/// Refuses a new run if a stopped one in `runs` has the same name, settings and notes, and has
+/// charged a privacy account. Errors: mismatch.
+Status check_not_interrupted(const IntendedRun& run, const std::optional<WrittenSettings>& written,
+                             const std::filesystem::path& runs);
+
+}  // namespace hippocrypt::app

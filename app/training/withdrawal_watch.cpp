@@ -1,0 +1,41 @@
+#include "app/training/withdrawal_watch.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "federation/client/data/cohort_selection.hpp"
+#include "federation/common/ledger_place.hpp"
+
+namespace hippocrypt::app {
+
+WithdrawalWatch::WithdrawalWatch(const federation::FederationConfig& config) : config_{config} {
+  if (const auto home = federation::ledger_home(config.privacy.ledger_home)) home_ = *home;
+  stamp_ = privacy::withdrawal_stamp(home_);
+}
+
+void WithdrawalWatch::watch(const IntendedRun& run) {
+  for (const std::size_t hospital : run.hospitals) {
+    const auto own = run.notes.of(hospital);
+    if (!own || !(*own)->participants.check.reading || !(*own)->file.report.has_patients) continue;
+    std::vector<std::string>& ids = patients_[hospital];
+    for (const notes::Note& note : (*own)->file.notes) {
+      if (ids.empty() || ids.back() != note.patient_id) ids.push_back(note.patient_id);
+    }
+  }
+}
+
+bool WithdrawalWatch::has_withdrawal() {
+  if (patients_.empty()) return false;
+  const std::lock_guard lock{mutex_};
+  const std::string stamp = privacy::withdrawal_stamp(home_);
+  if (std::exchange(stamp_, stamp) == stamp) return has_withdrawal_;
+  for (const auto& [hospital, ids] : patients_) {
+    const auto withdrawn = federation::withdrawn_for(config_, hospital, home_);
+    has_withdrawal_ |= !withdrawn || std::ranges::any_of(ids, [&withdrawn](const std::string& id) {
+      return withdrawn->has_id(id);
+    });
+  }
+  return has_withdrawal_;
+}
+
+}  // namespace hippocrypt::app

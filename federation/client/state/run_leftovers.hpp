@@ -1,0 +1,21 @@
+#pragma once
+// What a hospital stores only so that its run can continue, and deletes however the run ends.
+
+#include <filesystem>
+
+#include "hippocrypt/result.hpp"
+
+namespace hippocrypt::federation {
+
+/// Notes in a hospital's folder of a run that the run stores hidden states or inputs at `path`.
+/// Errors: io.
+Status note_cached_inputs(const std::filesystem::path& folder, const std::filesystem::path& path);
+
+/// Deletes the features, and what note_cached_inputs has noted, unless a run is using that. A
+/// resumed run computes them again.
+void delete_cached_inputs(const std::filesystem::path& folder);
+
+/// Also deletes the shares of noise, once the run has ended for good.
+void delete_leftovers(const std::filesystem::path& folder);
+
+}  // namespace hippocrypt::federation
