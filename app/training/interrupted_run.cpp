@@ -43,8 +43,9 @@ Status check_not_interrupted(const IntendedRun& run, const std::optional<Written
       continue;
     return Error{Errc::mismatch,
                  fmt::format("this run has stopped before, and starting again would spend its "
-                             "budget twice, so nothing is charged; add --resume {0} to continue "
-                             "it, or first end it with `hippocrypt finish {0}`",
+                             "budget twice, so nothing is charged; continue it with {0}--resume "
+                             "{1}`, or first end it with `hippocrypt finish {1}`",
+                             run.is_training ? "the same command and `" : "`hippocrypt simulate ",
                              shell_word(folder.string()))};
   }
   return {};

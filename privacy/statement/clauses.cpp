@@ -131,7 +131,7 @@ const Clauses& assumptions_with_subject() {
        "epsilon is the largest over the cohorts that the runs name, which assumes that each "
        "hospital has kept its account, and that no patient returned under another ID"},
       {"stopped_early",
-       "a run was stopped early, and its epsilon leaves out the remaining rounds, which holds only "
+       "a run was stopped early, and an epsilon that leaves out its remaining rounds holds only "
        "if neither the notes nor their scores decided when it stopped"}};
   return all;
 }

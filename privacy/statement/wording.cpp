@@ -248,12 +248,12 @@ std::string odds_sentences(const PrivacyLoss& loss, std::string_view unit) {
   const double factor = std::exp(*loss.epsilon);
   return fmt::format(
       "Whatever someone concludes from the model, that conclusion is at most {} times as likely as "
-      "it would be if any one {} had been left out, plus a margin of {:g} (delta). This holds even "
+      "it would be if any one {} had been left out, plus a margin of {}. This holds even "
       "if they know all other records. It is a limit for the worst case, and not an estimate of "
       "the actual risk.{}",
       factor < 1e9 ? epsilon_text(factor, factor < 100 ? 1 : 0)
                    : "e^" + epsilon_text(*loss.epsilon),
-      unit, loss.delta,
+      unit, delta_text(loss.delta),
       loss.collusion ? " " + shared_noise_sentences(*loss.epsilon, *loss.collusion) : "");
 }
 

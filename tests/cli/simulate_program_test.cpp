@@ -37,7 +37,7 @@ TEST_F(SimulateProgramTest, JsonIsOneDocumentAndProgressGoesToStandardError) {
   for (const auto& hospital : document.at("hospitals")) {
     EXPECT_EQ(keys_of(hospital),
               (Words{"name", "loss_before", "loss_after", "epsilon", "delta_total", "budget",
-                     "steps", "rounds_sat_out", "failure"}));
+                     "steps", "rounds_sat_out", "failure", "rounds_paid", "rounds_counted"}));
     EXPECT_GT(hospital.at("loss_before").get<double>(), 0);
     EXPECT_GT(hospital.at("loss_after").get<double>(), 0);
     EXPECT_GT(hospital.at("epsilon").get<double>(), 0);

@@ -203,6 +203,7 @@ class PreflightTest(SpendingTest):
         self.finish("train", "federation.toml")
         self.assertRegex(self.check(0)["privacy budget"], "WARNING .* covers only [1-7] of 8 rounds")
         self.assertRegex(self.finish("train", "federation.toml", code=3), "error: .* budget covers only [1-7] of")
+        self.write_config("federation.toml", {"st-anna": "notes.csv"}, rounds=1)
         self.assertRegex(self.check(1)["privacy budget"], "FAILED .* covers no round")
 
     def test_more_patients_than_the_cap_get_advice_on_share(self) -> None:

@@ -68,7 +68,7 @@ class EvaluationTest(FrontEndTest):
         evaluation = result["evaluation"]
         self.assertEqual((result["rounds"], result["steps"]), (evaluation["kept_round"] + 5,) * 2)
         self.assertIn("stopped early", evaluation["sentence"])
-        self.assertNotIn("stopped early", self.succeed("budget", "study", "--statement"))
+        self.assertIn("run was stopped early", self.succeed("budget", "study", "--statement"))
         self.assertIn('"code": "stopped_early"', self.succeed("budget", "study", "--statement", "--json"))
         losses = [one["measures"]["loss"]["value"] for one in evaluation["evaluations"][1:]]
         self.assertEqual(evaluation["after"]["value"], min(losses))

@@ -57,7 +57,8 @@ class OneMachine(FrontEndTest):
         first.runs_until(lambda: any(self.folder.glob("runs/short/hospitals/anna/ledger.head")))
         first.process.terminate()
         first.ends(130)
-        self.start(command, "short.toml", "--resume=short", "--set=privacy.budget=7.5").communicate()
+        file = ["short.toml"] if command == "train" else []
+        self.start(command, *file, "--resume=short", "--set=privacy.budget=7.5").communicate()
         run = self.folder / "runs/short"
         self.assertIn(stored(run)["rounds"], range(1, ROUNDS))
         return run

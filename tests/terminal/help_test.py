@@ -128,7 +128,7 @@ class HelpTest(ProgramTest):
                                "--task", "--instruction", "--examples", "--text", "--patient", "--help", "--help-all",
                                "--internal", "--terms", "--codes", "--effort", "--start", "--oracle", "--answer",
                                "--label", "--label-file", "--activated", "--hospitals", "--partition-by",
-                               "--dirichlet"])
+                               "--dirichlet", "--epochs", "--batch-size", "--learning-rate"])
 
     def test_the_flags_of_the_main_jobs_come_first(self) -> None:
         for command, first in (("classify", ["--run", "--model", "--accuracy", "-o"]),

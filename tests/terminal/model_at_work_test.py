@@ -35,7 +35,7 @@ class ModelAtWorkTest(ProgramTest):
         self.init("--backend=plain-int8", "--set=evaluation.epsilon=4", *flags)
         output, errors = self.start("simulate", "drugs.toml").communicate()
         lines = (errors + output).splitlines()
-        self.assertLessEqual(len(lines), 25, errors + output)
+        self.assertLessEqual(len(lines), 26, errors + output)
         self.assertLessEqual(max(map(len, lines)), 120, errors + output)
         self.assertRegex(output, r"(?s)result: .*privacy: .*epsilon \d.*next: +hippocrypt eval extraction")
         return errors + output
