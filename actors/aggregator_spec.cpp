@@ -10,7 +10,6 @@
 #include "federation/aggregator/plain_collector.hpp"
 #include "federation/aggregator/strategies/registered_strategies.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
-#include "federation/common/quorum.hpp"
 #include "federation/common/round_vector.hpp"
 #include "federation/common/shared_noise.hpp"
 #include "federation/optimizer/selecting_strategy.hpp"
@@ -33,10 +32,7 @@ federation::CoordinatorConfig coordinator_config(const FederationConfig& config,
   coordinator.shares_noise = config.shares_noise();
   constexpr double week_s = 7 * 24 * 3600;
   if (config.uses_features()) coordinator.preparation_ends = week_s;
-  const auto hospitals = static_cast<std::uint32_t>(config.hospitals.size());
-  least = std::max(least, federation::fewest_contributors(config.aggregation));
-  coordinator.rules.quorum =
-      std::min(hospitals, federation::quorum_of(config.rounds.quorum, hospitals, least));
+  coordinator.rules.quorum = federation::round_quorum(config, least);
   return coordinator;
 }
 

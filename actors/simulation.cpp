@@ -21,6 +21,7 @@
 #include "federation/client/backend/run_model.hpp"
 #include "federation/client/data/forward_inputs.hpp"
 #include "federation/client/state/ledger_statement.hpp"
+#include "federation/client/state/run_leftovers.hpp"
 #include "federation/client/training/simulation_workers.hpp"
 #include "federation/common/run_settings.hpp"
 #include "federation/report/run_start.hpp"
@@ -159,7 +160,7 @@ Status conclude(const SimulationOptions& options, const SharedStart& start, RunO
       observer.keep_adapter(options.config, start.adapter,
                             federation::run_in_ledgers(options.config, record, result.run_folder)));
   record.status = federation::RunStatus::finished;
-  if (choice) choice->best().remove();
+  federation::delete_leftovers(result.run_folder);
   result.heldout = observer.heldout_sizes();
   return {};
 }

@@ -173,8 +173,11 @@ void exclude_private_weights(DraftOptions& options, const OnNotice& note) {
   if (history && !history->lacks_noise()) return;
   options.measures_weights = false;
   note(Notice::warning("random_factor",
-                       options.model + " was trained without noise, so neither LoRA's frozen "
-                                       "factor nor the scale of its weights is measured on it"));
+                       options.model +
+                           (history ? " was trained without noise"
+                                    : " has a privacy statement that cannot be read") +
+                           ", so neither LoRA's frozen factor nor the scale of its weights is "
+                           "measured on it"));
 }
 
 /// Adds the settings that depend on what the recipe has derived.

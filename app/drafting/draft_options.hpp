@@ -56,7 +56,6 @@ struct DraftOptions {
   // The steps of drafting fill these in.
   std::vector<NotesSource> with_splits;  ///< `notes` with their held-out files, or empty
   std::vector<std::string> frozen_factor;
-  bool measures_model = true;    ///< The file records the scale of its weights, and its tokenizer.
   bool measures_weights = true;  ///< It is false if the weights may hold what patients wrote.
 
   /// Returns `settings`, followed by those for which another option stands.

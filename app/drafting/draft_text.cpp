@@ -226,7 +226,8 @@ std::string draft_text(const DraftOptions& options, const std::vector<NotesSourc
       "patients = {4}  # {7}upper bound on the patients per hospital\n",
       output.filename().string(), name, toml_string(model_from_folder(options.model, folder)),
       epsilon_line(options), toml_number(options.patients), rounds,
-      (options.measures_model ? weight_scale_line(options) + tokenizer_line(options) : "") +
+      (options.model == model::no_encoder ? ""
+                                          : weight_scale_line(options) + tokenizer_line(options)) +
           (is_task_last ? "" : task) + recipe_section(options),
       options.is_internal ? "" : "public ");
   const auto lacks_patients = [](const NotesSource& source) {

@@ -112,8 +112,7 @@ Status settle_model(DraftOptions& options, bool needs_none, const Dialogue& user
     if (!options.start.empty()) HIPPOCRYPT_TRY_VOID(find_adapter("runs", options.start));
     HIPPOCRYPT_TRY(options.model, ask_for_model(user));
   }
-  options.measures_model = options.model != model::no_encoder;
-  if (!options.measures_model && options.oracle == "auto") options.oracle = "plain-int8";
+  if (options.model == model::no_encoder && options.oracle == "auto") options.oracle = "plain-int8";
   HIPPOCRYPT_TRY_VOID(model::open_config(options.model));
   return {};
 }

@@ -7,7 +7,6 @@
 #include "app/planning/run_plan.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
 #include "federation/client/training/simulation_workers.hpp"
-#include "federation/common/quorum.hpp"
 #include "federation/secagg/common/configured.hpp"
 
 namespace hippocrypt::app {
@@ -100,11 +99,8 @@ double RunPlan::run_seconds() const {
 }
 
 std::uint32_t quorum_of_run(const federation::FederationConfig& config) {
-  const auto sites = static_cast<std::uint32_t>(config.hospitals.size());
-  std::uint32_t least = federation::fewest_contributors(config.aggregation);
-  if (const auto secagg = federation::secagg::params_of(config); secagg && config.masks_sums())
-    least = std::max(least, secagg->smallest_sum());
-  return std::min(sites, federation::quorum_of(config.rounds.quorum, sites, least));
+  const auto secagg = federation::secagg::params_of(config);
+  return round_quorum(config, secagg && config.masks_sums() ? secagg->smallest_sum() : 1);
 }
 
 bool RunPlan::budgets_suffice() const {

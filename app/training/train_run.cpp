@@ -20,6 +20,7 @@
 #include "federation/client/backend/caught_server.hpp"
 #include "federation/client/state/best_model.hpp"
 #include "federation/client/state/durable_steps.hpp"
+#include "federation/client/state/run_leftovers.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/report/run_start.hpp"
 
@@ -66,8 +67,8 @@ class SoloRun {
     if (!trained) return explained(trained.error());
     if (!ended) return explained(ended.error());
     hospital_.end_run();
+    federation::delete_leftovers(folder_);
     HIPPOCRYPT_TRY_VOID(observer_->status());
-    if (best_) best_->remove();
     const actors::HeldoutSize size{
         entry().name, site_.heldout().size(), federation::predicted_tokens(site_.heldout()),
         hospital_.patient_losses(), site_.data_report().heldout_notes_unused};

@@ -86,7 +86,7 @@ void add_synth(CLI::App& app, int& exit_code);
 void add_train(CLI::App& app, int& exit_code);
 /// Learns a byte-pair tokenizer from notes.
 void add_train_tokenizer(CLI::App& app, int& exit_code);
-/// Keeps a patient out of later runs.
+/// Keeps a patient out of running and later runs.
 void add_withdraw(CLI::App& app, int& exit_code);
 
 }  // namespace hippocrypt::cli

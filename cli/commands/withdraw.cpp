@@ -1,4 +1,4 @@
-// hippocrypt withdraw: keeps patients out of later runs, and erases what is stored of their notes.
+// hippocrypt withdraw: keeps patients out of training, and erases what is stored of their notes.
 
 #include <fmt/format.h>
 
@@ -64,7 +64,7 @@ Status withdraw(const WithdrawFlags& flags) {
 
 void add_withdraw(CLI::App& app, int& exit_code) {
   CLI::App& command = *app.add_subcommand(
-      "withdraw", "Keep a patient out of later runs, and erase what is stored of their notes");
+      "withdraw", "Stop training on a patient, and erase what is stored of their notes");
   auto& flags = set_work<WithdrawFlags>(command, withdraw, exit_code);
   add_required(command, "patient", flags.patients, "IDs of the patients, as in the notes")
       ->type_name("ID");

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 
 #include "app/common/text_wrap.hpp"
 #include "base/text_table.hpp"
@@ -41,10 +42,10 @@ std::string patient_use_text(std::size_t number, const app::PatientUse& use) {
 }
 
 std::vector<std::string> names_of_runs(const app::WithdrawalScope& scope,
-                                       bool app::KnownRun::*holds) {
+                                       const std::function<bool(const app::KnownRun&)>& holds) {
   std::vector<std::string> names;
   for (const app::KnownRun& run : scope.runs) {
-    if (run.*holds && scope.concerns(run) && std::ranges::count(names, run.about.run) == 0)
+    if (holds(run) && scope.concerns(run) && std::ranges::count(names, run.about.run) == 0)
       names.push_back(run.about.run);
   }
   return names;
@@ -114,6 +115,9 @@ std::string uses_text(const app::WithdrawalScope& scope, const app::PatientUses&
   }
   for (std::size_t i = 0; i < uses.patients.size(); ++i)
     text += patient_use_text(i + 1, uses.patients[i]);
+  const auto is_stopped = [](const app::KnownRun& run) {
+    return run.is_unfinished && !run.is_running;
+  };
   return text +
          list_sentence(
              "These models were trained without noise, so they may hold anything about a "
@@ -125,7 +129,7 @@ std::string uses_text(const app::WithdrawalScope& scope, const app::PatientUses&
          list_sentence(
              "These runs have not finished; when they resume, they continue without these "
              "patients",
-             names_of_runs(scope, &app::KnownRun::is_unfinished));
+             names_of_runs(scope, is_stopped));
 }
 
 std::string outcome_text(const WithdrawalOutcome& outcome) {

@@ -63,20 +63,12 @@ Status CaseStore::add_except(const federation::WithdrawnPatients& withdrawn,
 
 Result<std::set<std::int64_t>> CaseStore::cases_of(const federation::WithdrawnPatients& withdrawn) {
   std::set<std::int64_t> ids;
-  std::set<std::string> patients;
   const auto take = [&](const SqliteStatement& row) -> Status {
     HIPPOCRYPT_TRY(const auto one, review_value<ReviewCase>(row.text(1)));
-    if (!withdrawn.has_id(one.patient)) return {};
-    ids.insert(row.integer(0).value_or(0));
-    if (!one.patient.empty()) patients.insert(patient_key(one.patient));
+    if (withdrawn.has_id(one.patient)) ids.insert(row.integer(0).value_or(0));
     return {};
   };
   HIPPOCRYPT_TRY_VOID(for_each_row(database_, take, "SELECT id, body FROM bodies"));
-  const auto take_of_patient = [&](const SqliteStatement& row) -> Status {
-    if (patients.contains(row.text(1).value_or(""))) ids.insert(row.integer(0).value_or(0));
-    return {};
-  };
-  HIPPOCRYPT_TRY_VOID(for_each_row(database_, take_of_patient, "SELECT id, patient FROM cases"));
   return ids;
 }
 

@@ -353,7 +353,7 @@ Report Hospital::account() const {
 
 void Hospital::end_run() {
   site_->model().input_cache.reset();
-  delete_leftovers(folder_);
+  delete_step_files(folder_);
 }
 
 Report Hospital::leave() {

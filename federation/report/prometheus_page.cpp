@@ -87,7 +87,9 @@ std::string PrometheusPage::text(std::uint64_t resident_bytes) const {
   Page page;
   const auto each_site = [&](const char* name, const char* type, const char* help, auto value) {
     page.family(name, type, help);
-    for (const auto& [hospital, site] : sites_) page.sample("hospital", hospital, value(site));
+    for (const auto& [hospital, site] : sites_) {
+      page.sample("hospital", hospital, static_cast<double>(value(site, attendance_.of(hospital))));
+    }
   };
   const auto real = [](auto value) { return static_cast<double>(value); };
   page.single("hippocrypt_up", "gauge", "1 while the run is under way.", 1);
@@ -114,41 +116,34 @@ std::string PrometheusPage::text(std::uint64_t resident_bytes) const {
   page.single("hippocrypt_training_loss", "gauge", "Mean training loss of the last round.",
               last_.loss);
   each_site("hippocrypt_epsilon", "gauge", "Privacy spent on the hospital's patients.",
-            [](const Site& site) { return site.epsilon; });
+            [](const Site& site, const Attendance&) { return site.epsilon; });
   if (!std::ranges::all_of(
           sites_, [](const auto& one) { return std::isnan(one.second.collusion_epsilon); })) {
     each_site("hippocrypt_collusion_epsilon", "gauge",
               "Privacy spent if all other hospitals collude.",
-              [](const Site& site) { return site.collusion_epsilon; });
+              [](const Site& site, const Attendance&) { return site.collusion_epsilon; });
   }
   each_site("hippocrypt_epsilon_budget", "gauge", "Largest epsilon that the hospital allows.",
-            [](const Site& site) { return site.budget; });
-  const auto each_attendance = [&](const char* name, const char* type, const char* help,
-                                   auto value) {
-    page.family(name, type, help);
-    for (const auto& [hospital, site] : sites_)
-      page.sample("hospital", hospital, real(value(attendance_.of(hospital))));
-  };
-  each_attendance("hippocrypt_hospital_rounds_total", "counter",
-                  "Rounds that the hospital contributed to.",
-                  [](const Attendance& one) { return one.counted.size(); });
-  each_attendance("hippocrypt_hospital_late_rounds_total", "counter",
-                  "Rounds in which the hospital missed a deadline.",
-                  [](const Attendance& one) { return one.late.size(); });
-  each_attendance("hippocrypt_hospital_round_seconds", "gauge",
-                  "Duration of the hospital's last round.",
-                  [](const Attendance& one) { return one.seconds; });
+            [](const Site& site, const Attendance&) { return site.budget; });
+  each_site("hippocrypt_hospital_rounds_total", "counter",
+            "Rounds that the hospital contributed to.",
+            [](const Site&, const Attendance& one) { return one.counted.size(); });
+  each_site("hippocrypt_hospital_late_rounds_total", "counter",
+            "Rounds in which the hospital missed a deadline.",
+            [](const Site&, const Attendance& one) { return one.late.size(); });
+  each_site("hippocrypt_hospital_round_seconds", "gauge", "Duration of the hospital's last round.",
+            [](const Site&, const Attendance& one) { return one.seconds; });
   if (std::ranges::any_of(sites_, [this](const auto& one) {
         return attendance_.of(one.first).is_connected.has_value();
       })) {
-    each_attendance("hippocrypt_hospital_connected", "gauge",
-                    "1 while the hospital is connected to the aggregator.",
-                    [](const Attendance& one) { return one.is_connected.value_or(false); });
+    each_site("hippocrypt_hospital_connected", "gauge",
+              "1 while the hospital is connected to the aggregator.",
+              [](const Site&, const Attendance& one) { return one.is_connected.value_or(false); });
   }
   each_site("hippocrypt_hospital_sent_bytes_total", "counter", "Bytes to the blind server.",
-            [&](const Site& site) { return real(site.bytes_up); });
+            [](const Site& site, const Attendance&) { return site.bytes_up; });
   each_site("hippocrypt_hospital_received_bytes_total", "counter", "Bytes from the blind server.",
-            [&](const Site& site) { return real(site.bytes_down); });
+            [](const Site& site, const Attendance&) { return site.bytes_down; });
   page.single("process_resident_memory_bytes", "gauge", "Resident memory of the process.",
               real(resident_bytes));
   return page.take();

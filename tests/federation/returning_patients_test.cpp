@@ -6,7 +6,9 @@
 #include <random>
 
 #include "federation/client/data/cohort_selection.hpp"
+#include "privacy/registry/account_overlap.hpp"
 #include "privacy/registry/hospital_account.hpp"
+#include "privacy/registry/registry_file.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::federation {
@@ -94,6 +96,17 @@ TEST_F(ReturningPatientsTest, ATenthOfKnownTextsRaisesADoubtAndAFifthStopsTheRun
     EXPECT_TRUE(second.is_in_doubt);
     EXPECT_EQ(second.is_refused, returned == 40);
   }
+}
+
+TEST_F(ReturningPatientsTest, TextsThatOnlyAnEarlierReleaseHasRecordedStillRaiseADoubt) {
+  read_for("one", patients_from(1000));
+  const auto home = folder_.path() / "home";
+  privacy::NoteTags earlier;
+  for (const notes::Note& note : patients_from(5000))
+    earlier.likely.push_back(digest_note(note).whole.tag);
+  const auto key = privacy::RegistryFile::open(home).value().key.for_note_tags();
+  ASSERT_TRUE(privacy::add_tags(privacy::tags_file(home, "anna"), earlier.keyed(key)).has_value());
+  EXPECT_TRUE(read_for("two", with_returned(patients_from(2000), 5000, 15)).is_in_doubt);
 }
 
 TEST_F(ReturningPatientsTest, TemplatesRaiseNoDoubtWhateverTheirNumberAndTheSizeOfTheYears) {

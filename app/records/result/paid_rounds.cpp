@@ -46,10 +46,13 @@ std::vector<PaidRounds> paid_rounds(const federation::RunRecord& record,
   return all;
 }
 
+std::string hospital_list(std::span<const std::string> names) {
+  return names.size() > 12 ? fmt::format("{} hospitals", names.size()) : word_list(names, "and");
+}
+
 std::string rounds_entry(const federation::RunRecord& record,
                          std::span<const PaidRounds> hospitals) {
   if (record.rounds_planned == 0 || hospitals.empty()) return {};
-  constexpr std::size_t most_named = 8;
   std::map<std::pair<std::size_t, std::string>, std::vector<std::string>> groups;
   for (const auto& [name, paid, counted, late] : hospitals) {
     if (!paid && hospitals.size() == 1) return {};
@@ -60,11 +63,8 @@ std::string rounds_entry(const federation::RunRecord& record,
   }
   std::vector<std::string> clauses;
   for (const auto& [figures, names] : groups) {
-    clauses.push_back(fmt::format("{}{} {}",
-                                  names.size() > most_named
-                                      ? fmt::format("{} hospitals", names.size())
-                                      : word_list(names, "and"),
-                                  names.size() > 1 ? " each" : "", figures.second));
+    clauses.push_back(fmt::format("{}{} {}", hospital_list(names), names.size() > 1 ? " each" : "",
+                                  figures.second));
   }
   return wrap_entry("rounds:", 9, fmt::format("{}", fmt::join(clauses, "; ")));
 }

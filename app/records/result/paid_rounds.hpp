@@ -26,6 +26,9 @@ std::vector<PaidRounds> paid_rounds(const federation::RunRecord& record,
                                     const LedgerRounds& ledgers,
                                     const federation::metrics::Metrics& metrics);
 
+/// Returns the names as a list in words, or only their number if they are many.
+std::string hospital_list(std::span<const std::string> names);
+
 /// Returns a summary's entry, such as "rounds:  west paid for 2, of which 0 counted". It is empty
 /// without rounds, and for one hospital without noise.
 std::string rounds_entry(const federation::RunRecord& record,

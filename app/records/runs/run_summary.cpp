@@ -104,13 +104,9 @@ std::string caveat_lines(const std::vector<HospitalBudget>& budgets) {
   for (const auto& budget : budgets) {
     for (const auto& caveat : budget.report.caveats()) hospitals_of[caveat].push_back(budget.name);
   }
-  constexpr std::size_t most_named = 12;
   std::string text;
-  for (const auto& [caveat, names] : hospitals_of) {
-    const std::string who = names.size() > most_named ? fmt::format("{} hospitals", names.size())
-                                                      : word_list(names, "and");
-    text += fmt::format("{}: {}\n", who, caveat);
-  }
+  for (const auto& [caveat, names] : hospitals_of)
+    text += fmt::format("{}: {}\n", hospital_list(names), caveat);
   return text;
 }
 

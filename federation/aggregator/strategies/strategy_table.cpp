@@ -12,6 +12,7 @@
 #include "federation/aggregator/strategies/norm_bound.hpp"
 #include "federation/aggregator/strategies/scaffold.hpp"
 #include "federation/aggregator/strategies/trimmed_mean.hpp"
+#include "federation/common/quorum.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -95,6 +96,12 @@ std::unique_ptr<Strategy> make_strategy(const StrategySetup& setup) {
 std::uint32_t fewest_contributors(const AggregationConfig& config) {
   if (config.strategy != StrategyKind::krum) return 1;
   return static_cast<std::uint32_t>(krum_minimum(config.faulty));
+}
+
+std::uint32_t round_quorum(const FederationConfig& config, std::uint32_t smallest_sum) {
+  const auto hospitals = static_cast<std::uint32_t>(config.hospitals.size());
+  const std::uint32_t least = std::max(smallest_sum, fewest_contributors(config.aggregation));
+  return std::min(hospitals, quorum_of(config.rounds.quorum, hospitals, least));
 }
 
 }  // namespace hippocrypt::federation

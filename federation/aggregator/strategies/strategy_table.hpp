@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "federation/aggregator/strategies/strategy.hpp"
+#include "federation/common/federation_config.hpp"
 
 namespace hippocrypt::federation {
 
@@ -30,5 +31,9 @@ std::unique_ptr<Strategy> make_strategy(const StrategySetup& setup);
 /// Fewest contributors of a round that the strategy can use: 1, or what krum needs for its
 /// guarantee.
 std::uint32_t fewest_contributors(const AggregationConfig& config);
+
+/// Returns the fewest contributors of a round that counts. `smallest_sum` is that of secure
+/// aggregation, or else 1.
+std::uint32_t round_quorum(const FederationConfig& config, std::uint32_t smallest_sum);
 
 }  // namespace hippocrypt::federation

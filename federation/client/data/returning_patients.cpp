@@ -98,15 +98,18 @@ Result<IdStability> stability_of_ids(const std::filesystem::path& home, const st
   TextPairs pairs{members};
   stored.for_each_text_with(present, std::bind_front(&TextPairs::add, &pairs));
   // Releases up to 0.4.0 kept the texts without their patients, so each text stands for one.
-  if (const auto file = privacy::tags_file(home, hospital); stored.empty() && is_there(file)) {
+  if (const auto file = privacy::tags_file(home, hospital); is_there(file)) {
     HIPPOCRYPT_TRY(const privacy::NoteTags earlier, privacy::read_tags(file));
-    pairs.count_at_least(earlier.likely.size());
     const NumberHmac earlier_key{key.for_note_tags()};
     for (const NoteDigest& note : notes) {
       const std::uint64_t text = privacy::tag_of(earlier_key.of(note.whole.tag));
+      if (!privacy::has_tag(earlier.likely, text)) continue;
       const std::uint64_t patient = keys.patient(note.patient);
-      if (privacy::has_tag(earlier.likely, text) && members.standing_of(patient).cohort == nullptr)
-        pairs.add_mixed(text, patient);
+      const privacy::TextOwners indexed = stored.find(keys.text(note.whole.tag));
+      if (indexed.is_stock || !indexed.owners.empty() || members.standing_of(patient).cohort)
+        continue;
+      pairs.count_at_least(earlier.likely.size());
+      pairs.add_mixed(text, patient);
     }
   }
   if (!pairs.exceed_chance()) return IdStability::stable;

@@ -13,7 +13,6 @@ namespace hippocrypt::federation {
 namespace {
 
 /// The file has the format of a checkpoint, whose settings are the hospitals' losses.
-constexpr const char* best_model_file = "best.state";
 
 }  // namespace
 
@@ -59,11 +58,6 @@ Result<bool> BestModel::consider(std::uint32_t round, const HospitalLosses& loss
   losses_ = losses;
   values_ = std::move(kept.values);
   return true;
-}
-
-void BestModel::remove() const {
-  std::error_code ignored;  // A file that stays does no harm.
-  std::filesystem::remove(file_, ignored);
 }
 
 }  // namespace hippocrypt::federation

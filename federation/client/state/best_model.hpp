@@ -11,6 +11,8 @@
 
 namespace hippocrypt::federation {
 
+inline constexpr const char* best_model_file = "best.state";
+
 /// Holds the held-out loss of each hospital by its name.
 using HospitalLosses = std::map<std::string, double>;
 
@@ -31,8 +33,6 @@ class BestModel {
                         const std::vector<float>& values);
   /// Returns whether an adapter is kept whose loss is below `loss`.
   bool beats(double loss) const { return mean_loss(losses_) < loss; }
-  /// Deletes the file, once the run can no longer resume.
-  void remove() const;
 
   std::uint32_t round() const { return round_; }
   const HospitalLosses& losses() const { return losses_; }

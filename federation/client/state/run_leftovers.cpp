@@ -4,6 +4,7 @@
 #include "base/folder_entries.hpp"
 #include "federation/client/features/feature_store.hpp"
 #include "federation/client/inputs/input_files.hpp"
+#include "federation/client/state/best_model.hpp"
 #include "federation/client/state/stored_shares.hpp"
 
 namespace hippocrypt::federation {
@@ -32,9 +33,14 @@ void delete_cached_inputs(const std::filesystem::path& folder) {
   std::filesystem::remove_all(cache_list(folder), ignored);
 }
 
-void delete_leftovers(const std::filesystem::path& folder) {
+void delete_step_files(const std::filesystem::path& folder) {
   delete_cached_inputs(folder);
   destroy_shares(folder, UINT32_MAX);
+}
+
+void delete_leftovers(const std::filesystem::path& run_folder) {
+  for (const auto& folder : folder_entries(run_folder / "hospitals")) delete_step_files(folder);
+  static_cast<void>(remove_file(run_folder / best_model_file));  // A file that stays does no harm.
 }
 
 }  // namespace hippocrypt::federation

@@ -15,7 +15,10 @@ Status note_cached_inputs(const std::filesystem::path& folder, const std::filesy
 /// resumed run computes them again.
 void delete_cached_inputs(const std::filesystem::path& folder);
 
-/// Also deletes the shares of noise, once the run has ended for good.
-void delete_leftovers(const std::filesystem::path& folder);
+/// Also deletes the shares of noise, once the hospital takes no further step.
+void delete_step_files(const std::filesystem::path& folder);
+
+/// Does that for each hospital of a run that has ended for good, and deletes its best model so far.
+void delete_leftovers(const std::filesystem::path& run_folder);
 
 }  // namespace hippocrypt::federation
