@@ -25,7 +25,8 @@ constexpr std::size_t max_hub_json_bytes = std::size_t{16} << 20;
 /// These are fetched where the model has them.
 constexpr std::array optional_hub_files = {"generation_config.json",  "tokenizer_config.json",
                                            "special_tokens_map.json", "added_tokens.json",
-                                           "chat_template.jinja",     "chat_template.json"};
+                                           "chat_template.jinja",     "chat_template.json",
+                                           "base_chat_template.jinja"};
 
 Status create_cache_folder(const fs::path& folder) {
   std::error_code failure;

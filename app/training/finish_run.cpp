@@ -7,8 +7,8 @@
 #include "actors/run_observer.hpp"
 #include "app/inference/session/adapter_source.hpp"
 #include "app/inference/session/run_checkpoint.hpp"
+#include "app/inference/weights/adapter_prompt.hpp"
 #include "app/records/report/reported_view.hpp"
-#include "app/records/result/result_files.hpp"
 #include "app/records/runs/invocation.hpp"
 #include "app/records/runs/run_summary.hpp"
 #include "federation/adapter/early_end.hpp"
@@ -117,9 +117,8 @@ Status finish_run(const std::filesystem::path& run_folder, const OnNotice& note)
   record.adapter = (run_folder / "adapter").string();
   record.status = federation::RunStatus::finished;
   HIPPOCRYPT_TRY_VOID(actors::RunObserver(run_folder, record, {}).end({}));
-  for (const federation::HospitalRecord& hospital : record.hospitals)
-    federation::delete_leftovers(run_folder / "hospitals" / hospital.name);
-  return write_result_files(run_folder);
+  federation::delete_leftovers(run_folder);
+  return write_result_files_with_prompt(run_folder);
 }
 
 }  // namespace hippocrypt::app

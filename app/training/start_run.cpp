@@ -10,11 +10,11 @@
 #include "app/inference/scoring/count_details.hpp"
 #include "app/inference/scoring/unit_counts.hpp"
 #include "app/inference/session/hint_maker.hpp"
+#include "app/inference/weights/adapter_prompt.hpp"
 #include "app/patients/recognition.hpp"
 #include "app/planning/inherited_settings.hpp"
 #include "app/planning/placement/choice.hpp"
 #include "app/planning/remaining_run.hpp"
-#include "app/records/result/result_files.hpp"
 #include "app/records/runs/invocation.hpp"
 #include "app/records/runs/trained_notes.hpp"
 #include "app/records/runs/verdict.hpp"
@@ -70,7 +70,7 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(check_run_options(request_, options_));
     auto result = prepare_and_train();
     if (!result) result = with_written_changes(result.error(), request_, resumed_);
-    const Status shared = result ? write_result_files(result->run_folder) : Status{};
+    const Status shared = result ? write_result_files_with_prompt(result->run_folder) : Status{};
     if (!shared)
       channel_.note(Notice::warning("not_saved",
                                     "the result's page was not written: " + shared.error().detail));
@@ -270,7 +270,7 @@ class RunStarter {
     engine.resources.pairs_losses = judges_by_losses(config());
     engine.resources.before_step = [this](const std::atomic<bool>& stop) {
       if (!withdrawals_.has_withdrawal()) return;
-      channel_.pause();
+      channel_.pause(Notice::info("paused", "the run pauses, because a patient has withdrawn"));
       while (!stop) std::this_thread::sleep_for(std::chrono::milliseconds{10});
     };
     engine.is_capped = is_any_capped(intended());

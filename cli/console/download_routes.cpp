@@ -69,7 +69,7 @@ Status send_adapter(net::HttpCall& call, const Workplace& workplace) {
   HIPPOCRYPT_TRY(const std::string statement, shareable_report_in(adapter.parent_path()));
   HIPPOCRYPT_TRY_VOID(write_file_atomically(files.front(), as_bytes(statement)));
   for (const char* name : {"privacy_statement.json", "adapter_record.json", "README.md",
-                           "result.html", "evaluation.json"}) {
+                           "result.html", "evaluation.json", "chat_template.jinja"}) {
     files.push_back(adapter / name);
   }
   if (format == "peft") {

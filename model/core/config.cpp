@@ -124,7 +124,7 @@ Status check_family_settings(const ModelLiteral& literal) {
   return check_positive("logits_scaling", literal.logit_divisor);
 }
 
-/// Only the families with has_path_targets have these fields, so no released fingerprint changes.
+/// Only the models with has_path_targets() have these fields, so no released fingerprint changes.
 void add_family_settings(const ModelLiteral& literal, Sha256& hash) {
   hash.add_field(family_of(literal).model_type).add_u64(literal.unrotated_dim);
   for (const bool rotates : literal.rope_blocks) hash.add_u64(rotates ? 1 : 0);
@@ -137,7 +137,7 @@ void add_family_settings(const ModelLiteral& literal, Sha256& hash) {
 
 /// Whether every field after qkv_bias has its default.
 bool has_only_llama_parts(const ModelLiteral& literal) {
-  return !literal.is_encoder() && !family_of(literal).has_path_targets && !literal.qk_norm &&
+  return !literal.is_encoder() && !has_path_targets(literal) && !literal.qk_norm &&
          !literal.post_norms && literal.activation == Activation::silu &&
          literal.embedding_scale == 1.0 &&
          literal.query_scalar == static_cast<double>(literal.head_dim) &&
@@ -162,7 +162,7 @@ void add_other_parts(const ModelLiteral& literal, Sha256& hash) {
   hash.add_u64(window.tokens);
   for (const bool is_windowed : window.blocks) hash.add_u64(is_windowed ? 1 : 0);
   if (literal.attention == Attention::gaussian) hash.add_field("gaussian attention");
-  if (family_of(literal).has_path_targets) add_family_settings(literal, hash);
+  if (has_path_targets(literal)) add_family_settings(literal, hash);
   if (!literal.is_encoder()) return;
   hash.add_field("encoder").add_u64(static_cast<std::uint64_t>(literal.encoder));
   for (const bool has : encoder_properties(literal)) hash.add_u64(has ? 1 : 0);
@@ -246,7 +246,7 @@ Result<ModelConfig> ModelConfig::create(ModelLiteral literal) {
   }
   HIPPOCRYPT_CHECK(literal.is_encoder() || encoder_properties(literal) == encoder_properties({}));
   if (literal.is_encoder()) literal.named_modules.matrices = encoder_matrices(literal);
-  if (family_of(literal).has_path_targets) literal.named_modules = path_targets_of(literal);
+  if (has_path_targets(literal)) literal.named_modules = path_targets_of(literal);
   return ModelConfig{std::move(literal)};
 }
 

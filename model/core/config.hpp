@@ -61,7 +61,8 @@ enum class ModelFamily : std::uint8_t {
   granite,
   phi3,
   ministral,
-  ministral3
+  ministral3,
+  granite4
 };
 
 /// Some blocks in which a token sees only the last ones, and in an encoder as many next ones.
@@ -149,7 +150,7 @@ struct ModelLiteral {
   bool has_final_norm = true;
   bool out_bias = false, ffn_bias = false, norm_bias = false;
 
-  /// ModelConfig::create() lists the matrices of encoders and of DecoderFamily::has_path_targets.
+  /// ModelConfig::create() lists the matrices of encoders, and where has_path_targets() holds.
   /// The paths are not part of the fingerprint.
   ForeignLayout named_modules = {};
 

@@ -77,8 +77,7 @@ constexpr DecoderFamily family_table[] = {
      .defaults = {.kv_heads = 4, .max_context = 32768, .rope_theta = 2e6, .tied_head = true},
      .window = WindowRule::by_layer,
      .has_window_switch = true,
-     .has_path_targets = true,
-     .long_rope = RopeScalingKind::yarn,
+     .was_foreign = true,
      .no_rope_interval = 4},
     {.id = ModelFamily::granite,
      .title = "Granite",
@@ -86,7 +85,7 @@ constexpr DecoderFamily family_table[] = {
      .model_type = "granite",
      .model_class = "Granite",
      .gguf = "granite",
-     .has_path_targets = true,
+     .was_foreign = true,
      .has_multipliers = true},
     {.id = ModelFamily::phi3,
      .title = "Phi-3 or Phi-4",
@@ -97,9 +96,9 @@ constexpr DecoderFamily family_table[] = {
      .interleaves_gguf = false,
      .defaults = {.max_context = 4096, .rms_epsilon = 1e-5},
      .window = WindowRule::all_layers,
-     .has_path_targets = true,
-     .long_rope = RopeScalingKind::longrope,
-     .is_fused = true,
+     .was_foreign = true,
+     .has_longrope = true,
+     .group_modules = {"self_attn.qkv_proj", "", "mlp.gate_up_proj", ""},
      .has_partial_rope = true},
     {.id = ModelFamily::ministral,
      .title = "Ministral",
@@ -109,7 +108,7 @@ constexpr DecoderFamily family_table[] = {
      .gguf = "llama",
      .defaults = {.kv_heads = 8, .max_context = 131072, .sliding_window = 4096},
      .window = WindowRule::by_layer,
-     .has_path_targets = true},
+     .was_foreign = true},
     {.id = ModelFamily::ministral3,
      .title = "Ministral 3",
      .name = "ministral3",
@@ -118,9 +117,17 @@ constexpr DecoderFamily family_table[] = {
      .gguf = "mistral3",
      .defaults = {.kv_heads = 8, .head_dim = 128, .max_context = 262144, .rms_epsilon = 1e-5},
      .window = WindowRule::all_layers,
-     .has_path_targets = true,
-     .long_rope = RopeScalingKind::yarn,
+     .was_foreign = true,
      .has_query_growth = true},
+    {.id = ModelFamily::granite4,
+     .title = "Granite 4.0 (dense)",
+     .name = "granite4",
+     .model_type = "granitemoehybrid",
+     .model_class = "GraniteMoeHybrid",
+     .gguf = "granite",
+     .was_foreign = true,
+     .has_multipliers = true,
+     .group_modules = {"", "", "shared_mlp.input_linear", "shared_mlp.output_linear"}},
 };
 
 }  // namespace
@@ -170,16 +177,20 @@ std::vector<ForeignLayout::Module> separate_projections(const ModelLiteral& mode
           {"mlp.down_proj", hidden, ffn, down}};
 }
 
+bool has_path_targets(const ModelLiteral& model) {
+  return family_of(model).was_foreign || model.rope_scaling.kind == RopeScalingKind::yarn;
+}
+
 ForeignLayout path_targets_of(const ModelLiteral& model) {
   ForeignLayout layout{"model.layers", "model.layers"};
   for (const ForeignLayout::Module& matrix : separate_projections(model)) {
-    if (!family_of(model).is_fused || matrix.row_begin == 0) {
-      layout.matrices.push_back(matrix);
+    const auto whole = family_of(model).group_modules.at(static_cast<std::size_t>(matrix.group));
+    if (!whole.empty() && !layout.empty() && layout.matrices.back().name == whole) {
+      layout.matrices.back().out += matrix.out;
       continue;
     }
-    ForeignLayout::Module& fused = layout.matrices.back();
-    fused.name = matrix.group == LinearGroup::qkv ? "self_attn.qkv_proj" : "mlp.gate_up_proj";
-    fused.out += matrix.out;
+    layout.matrices.push_back(matrix);
+    if (!whole.empty()) layout.matrices.back().name = whole;
   }
   std::ranges::sort(layout.matrices, {}, &ForeignLayout::Module::name);
   return layout;

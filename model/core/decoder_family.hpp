@@ -1,6 +1,7 @@
 #pragma once
 // The families of decoders that the built-in engine computes, and what their files leave unsaid.
 
+#include <array>
 #include <span>
 #include <string_view>
 
@@ -41,13 +42,12 @@ struct DecoderFamily {
   bool qkv_bias = false, qk_norm = false, post_norms = false;
   Activation activation = Activation::silu;
   Attention attention = Attention::softmax;
-  /// LoRA targets have the names and the order of a foreign model's. Release 0.4.0 trained these
-  /// families as foreign models, and its runs and configurations depend on both.
-  bool has_path_targets = false;
-  RopeScalingKind long_rope = RopeScalingKind::none;  ///< is allowed besides linear and llama3
+  bool was_foreign = false;          ///< An earlier release trained it only with PyTorch.
+  bool has_longrope = false;         ///< LongRoPE takes the place of YaRN.
   std::size_t no_rope_interval = 0;  ///< By default, every such layer does not rotate.
   bool has_multipliers = false;      ///< of embeddings, scores, branches and logits
-  bool is_fused = false;             ///< A layer has qkv_proj and gate_up_proj.
+  /// Names for each LinearGroup the one module that holds it, where Llama has other modules.
+  std::array<std::string_view, linear_group_count> group_modules = {};
   bool has_partial_rope = false;
   bool has_query_growth = false;
 };
@@ -67,6 +67,10 @@ void set_family_parts(ModelFamily family, ModelLiteral& literal);
 
 /// Returns the matrices q, k, v, o, gate, up and down of a layer, as if none were fused.
 std::vector<ForeignLayout::Module> separate_projections(const ModelLiteral& model);
+
+/// Returns whether LoRA targets have the names and the order of a foreign model's. Earlier releases
+/// trained such models as foreign ones, and their runs and configurations depend on both.
+bool has_path_targets(const ModelLiteral& model);
 
 /// Returns the matrices of a layer, sorted by their paths.
 ForeignLayout path_targets_of(const ModelLiteral& model);

@@ -18,7 +18,7 @@ namespace {
 /// One matrix of the file, which must outlive this.
 struct NamedMatrix {
   std::string name;
-  const Matrix* values = nullptr;
+  ConstMatrixView values;
 };
 
 /// Writes the file atomically, in pieces.
@@ -35,11 +35,12 @@ Status write_gguf(const AdapterGgufOptions& options, const LoraConfig& lora,
   if (lora.is_activated()) header.add_list("adapter.alora.invocation_tokens", lora.invocation());
   const GgmlType type = options.dtype == TensorDtype::f32 ? GgmlType::f32 : GgmlType::f16;
   for (const auto& [name, values] : tensors)
-    header.add_tensor(name, std::array<std::uint64_t, 2>{values->rows(), values->cols()}, type);
+    header.add_tensor(name, std::array<std::uint64_t, 2>{values.rows(), values.cols()}, type);
   HIPPOCRYPT_TRY(AtomicFile file, AtomicFile::create(path));
   HIPPOCRYPT_TRY_VOID(file.append(std::move(header).take()));
   for (const auto& [name, values] : tensors)
-    HIPPOCRYPT_TRY_VOID(append_gguf_tensor(file, {path.string(), name}, values->values(), type));
+    HIPPOCRYPT_TRY_VOID(append_gguf_tensor(file, {path.string(), name},
+                                           {values.data(), values.rows() * values.cols()}, type));
   return file.commit();
 }
 
@@ -60,15 +61,16 @@ Status write_adapter_gguf(const LoraAdapter& adapter, const ModelConfig& model,
   std::deque<Matrix> permuted;  // keeps its elements' places
   for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
     for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
-      const std::string_view module = gguf_module(model, adapter.shapes()[i].target);
       const auto& factors = adapter.at(block, i);
-      const Matrix* b = &factors.b;
-      if (family->interleaves_gguf && is_rotated_module(module)) {
-        b = &permuted.emplace_back(interleave_halves(factors.b, model->head_dim));
+      for (const auto& [module, row_begin, rows] :
+           gguf_matrices(model, adapter.shapes()[i].target)) {
+        ConstMatrixView b = factors.b.view().row_block(row_begin, rows);
+        if (family->interleaves_gguf && is_rotated_module(module))
+          b = permuted.emplace_back(interleave_halves(b, model->head_dim)).view();
+        const std::string stem = gguf_block_tensor(block, module);
+        tensors.push_back({stem + ".weight.lora_a", factors.a.view()});
+        tensors.push_back({stem + ".weight.lora_b", b});
       }
-      const std::string stem = gguf_block_tensor(block, module);
-      tensors.push_back({stem + ".weight.lora_a", &factors.a});
-      tensors.push_back({stem + ".weight.lora_b", b});
     }
   }
   const OutputRows output = output_rows_of(&adapter);
@@ -76,8 +78,8 @@ Status write_adapter_gguf(const LoraAdapter& adapter, const ModelConfig& model,
   const double inverse_scale = static_cast<double>(output.tokens.size()) / adapter.config().alpha();
   const Matrix selection = token_selection(output, model->vocab, static_cast<float>(inverse_scale));
   if (!output.empty()) {
-    tensors.push_back({"output.weight.lora_a", &output.rows});
-    tensors.push_back({"output.weight.lora_b", &selection});
+    tensors.push_back({"output.weight.lora_a", output.rows.view()});
+    tensors.push_back({"output.weight.lora_b", selection.view()});
   }
   return write_gguf(options, adapter.config(), tensors, path);
 }

@@ -15,17 +15,6 @@ namespace {
 
 using Reasons = std::vector<std::string>;
 
-/// The parts that only some models of Gemma 3 have, and that we lack.
-Status list_unsupported_gemma(const JsonObject& config, Reasons& unsupported) {
-  for (const char* key : {"attn_logit_softcapping", "final_logit_softcapping"}) {
-    if (config.find(key) != nullptr)
-      unsupported.push_back(std::string{"capped logits ("} + key + ")");
-  }
-  HIPPOCRYPT_TRY(const bool looks_ahead, config.flag_or("use_bidirectional_attention", false));
-  if (looks_ahead) unsupported.emplace_back("attention without a causal mask");
-  return {};
-}
-
 /// The activation has another key in Gemma 3.
 Status check_activation(const JsonObject& config, const DecoderFamily* family,
                         Reasons& unsupported) {
@@ -96,9 +85,11 @@ Status list_unsupported(const JsonObject& config, const std::string& type, Reaso
   if (family == nullptr) {
     unsupported.push_back("model_type " + shortened(type) + " (" +
                           family_list(&DecoderFamily::model_type) + " are)");
-  } else if (family->id == ModelFamily::gemma3) {
-    HIPPOCRYPT_TRY_VOID(list_unsupported_gemma(config, unsupported));
+  } else {
+    HIPPOCRYPT_TRY_VOID(list_unsupported_parts(config, family->id, unsupported));
   }
+  HIPPOCRYPT_TRY(const bool is_causal, config.flag_or("is_causal", true));
+  if (!is_causal) unsupported.emplace_back("attention without a causal mask (is_causal)");
   HIPPOCRYPT_TRY_VOID(check_activation(config, family, unsupported));
   for (const char* key : {"attention_bias", "mlp_bias"}) {
     HIPPOCRYPT_TRY(const bool has_bias, config.flag_or(key, false));
@@ -190,6 +181,9 @@ Result<HfConfig> parse_hf_config(std::string_view text, const std::string& sourc
   // Another kind of model names its sizes differently, so do not complain about those as well.
   if (!out.unsupported.empty()) return out;
   HIPPOCRYPT_TRY_VOID(read_shape(config, out.literal));
+  const auto part = whole.object("text_config");
+  out.has_conflicting_ties = out.literal.tied_head && part &&
+                             part->json().value("tie_word_embeddings", Json{}) == Json(false);
   return out;
 }
 

@@ -21,6 +21,8 @@ struct HfConfig {
   SpecialTokenIds tokens;
   /// What this model needs that we do not have, one phrase each; empty when there is nothing.
   std::vector<std::string> unsupported;
+  /// The embeddings are tied, although text_config says that they are not.
+  bool has_conflicting_ties = false;
 };
 
 /// Reads the text of a config.json; `source` names it in errors. Absent keys take the values that

@@ -100,6 +100,33 @@ Status read_hf_multipliers(const JsonObject& config, ModelLiteral& literal) {
   return {};
 }
 
+/// The type also covers Mamba layers, experts and attention without positions, and has all three
+/// where its keys are absent.
+Status list_unsupported_granite4(const JsonObject& config, std::vector<std::string>& unsupported) {
+  const Json* layers = config.find("layer_types");
+  if (layers == nullptr) layers = config.find("layers_block_type");
+  const auto attends = [](const Json& one) { return one == "attention" || one == whole_layer; };
+  if (layers == nullptr || !std::all_of(layers->begin(), layers->end(), attends))
+    unsupported.emplace_back("Mamba layers (layer_types)");
+  HIPPOCRYPT_TRY(const auto experts, config.unsigned_or("num_local_experts", 8));
+  if (experts > 0) unsupported.emplace_back("a mixture of experts (num_local_experts)");
+  HIPPOCRYPT_TRY(const std::string positions, config.text_or("position_embedding_type", ""));
+  if (positions != "rope")
+    unsupported.emplace_back("attention without positions (position_embedding_type)");
+  return {};
+}
+
+Status list_unsupported_gemma(const JsonObject& config, std::vector<std::string>& unsupported) {
+  for (const char* key : {"attn_logit_softcapping", "final_logit_softcapping"}) {
+    if (config.find(key) != nullptr)
+      unsupported.push_back(std::string{"capped logits ("} + key + ")");
+  }
+  HIPPOCRYPT_TRY(const bool looks_ahead, config.flag_or("use_bidirectional_attention", false));
+  if (looks_ahead)
+    unsupported.emplace_back("attention without a causal mask (use_bidirectional_attention)");
+  return {};
+}
+
 void render_family_window(const ModelConfig& config, Json& out) {
   const DecoderFamily& family = family_of(config.literal());
   const std::size_t tokens = config->sliding_window.tokens;
@@ -115,10 +142,20 @@ void render_family_window(const ModelConfig& config, Json& out) {
 
 }  // namespace
 
+Status list_unsupported_parts(const JsonObject& config, ModelFamily family,
+                              std::vector<std::string>& unsupported) {
+  if (family == ModelFamily::gemma3) return list_unsupported_gemma(config, unsupported);
+  if (family == ModelFamily::granite4) return list_unsupported_granite4(config, unsupported);
+  return {};
+}
+
 Status read_family_keys(const JsonObject& config, ModelLiteral& literal) {
   const DecoderFamily& family = family_of(literal);
   literal.embedding_scale = embedding_scale_of(family.id, literal.hidden);
   if (family.id == ModelFamily::gemma3) return read_hf_gemma(config, literal);
+  if (family.id == ModelFamily::granite4) {
+    HIPPOCRYPT_TRY(literal.ffn, config.unsigned_or("shared_intermediate_size", 1024));
+  }
   if (family.no_rope_interval > 0) HIPPOCRYPT_TRY_VOID(read_rope_blocks(config, literal));
   if (family.has_multipliers) HIPPOCRYPT_TRY_VOID(read_hf_multipliers(config, literal));
   return read_family_window(config, literal);
@@ -129,7 +166,7 @@ void render_family_keys(const ModelConfig& config, Json& out) {
   if (!family.qkv_bias) out["attention_bias"] = false;
   if (family.id == ModelFamily::llama) out["mlp_bias"] = false;
   // Some classes have a default here, which may lie outside this model's vocabulary.
-  if (family.has_path_targets) out["pad_token_id"] = nullptr;
+  if (family.was_foreign) out["pad_token_id"] = nullptr;
   render_family_window(config, out);
   for (const bool rotates : config->rope_blocks) out["no_rope_layers"].push_back(rotates ? 1 : 0);
   if (family.has_multipliers) {
@@ -137,6 +174,14 @@ void render_family_keys(const ModelConfig& config, Json& out) {
     out["residual_multiplier"] = config->residual_scale;
     out["logits_scaling"] = config->logit_divisor;
     out["attention_multiplier"] = score_multiplier_of(config.literal());
+  }
+  if (family.id == ModelFamily::granite4) {
+    out.update({{"layer_types", std::vector<std::string>(config->blocks, "attention")},
+                {"mamba_n_heads", 1},  // It must divide the width, although no layer uses it.
+                {"num_experts_per_tok", 0},
+                {"num_local_experts", 0},
+                {"position_embedding_type", "rope"},
+                {"shared_intermediate_size", config->ffn}});
   }
   if (family.id != ModelFamily::gemma3) return;
   out["rope_local_base_freq"] = config->sliding_window.rope_theta;

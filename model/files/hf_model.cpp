@@ -1,5 +1,7 @@
 #include "model/files/hf_model.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <deque>
 #include <functional>
@@ -12,6 +14,7 @@
 #include "model/files/hospital_part.hpp"
 #include "model/files/mistaken_file.hpp"
 #include "model/files/model_family.hpp"
+#include "model/files/stored_rows.hpp"
 #include "model/files/tensor_names.hpp"
 
 namespace hippocrypt::model {
@@ -20,7 +23,30 @@ namespace {
 Result<HfConfig> read_config(const std::filesystem::path& folder) {
   const auto path = folder / "config.json";
   HIPPOCRYPT_TRY(const std::string text, read_text_file(path, max_config_json_bytes));
-  return parse_hf_config(text, path.string());
+  HIPPOCRYPT_TRY(HfConfig config, parse_hf_config(text, path.string()));
+  if (!config.has_conflicting_ties) return config;
+  // transformers then takes the output matrix if one is stored.
+  const auto shards = HfShards::open(folder, default_safetensors_limit_bytes);
+  if (shards && shards->contains(head_name)) config.literal.tied_head = false;
+  return config;
+}
+
+/// Some checkpoints of tied models store the embeddings twice.
+Status check_tied_head(const HfShards& shards, const Matrix& embedding,
+                       const std::filesystem::path& folder) {
+  const auto is_head = [](const auto& name) { return language_tensor_name(name) == head_name; };
+  const auto head = StoredRows::find(shards.files(), is_head);
+  bool is_copy = head && head->rows() == embedding.rows();
+  for (std::size_t r = 0; is_copy && r < embedding.rows(); ++r) {
+    const auto row = head->row(r);
+    is_copy = row && std::ranges::equal(*row, embedding.row(r));
+  }
+  if (is_copy) return {};
+  return Error{
+      Errc::mismatch,
+      fmt::format("{}: config.json ties the output matrix to the embeddings, but the "
+                  "tensor {} differs from them; set tie_word_embeddings to false to use it",
+                  folder.string(), head_name)};
 }
 
 /// What files leave out of the gains of norms, which are the only vectors of such a model.
@@ -134,13 +160,13 @@ Result<Model> load_model_folder(const std::filesystem::path& folder,
     }
     return done;
   };
-  HIPPOCRYPT_TRY_VOID(for_each_tensor(
-      config, read,
-      [&](std::uint32_t block) {
-        model.base.blocks[block] = zero_block_weights(config);
-        return Status{};
-      },
-      [&](std::uint32_t block) { return sink ? sink(model, block) : Status{}; }));
+  const auto begin_block = [&](std::uint32_t block) {
+    model.base.blocks[block] = zero_block_weights(config);
+    if (block > 0 || !config->tied_head || !shards.contains(head_name)) return Status{};
+    return check_tied_head(shards, model.client.embedding, folder);
+  };
+  const auto end_block = [&](std::uint32_t block) { return sink ? sink(model, block) : Status{}; };
+  HIPPOCRYPT_TRY_VOID(for_each_tensor(config, read, begin_block, end_block));
   return model;
 }
 

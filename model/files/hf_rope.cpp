@@ -22,13 +22,35 @@ Status read_partial_factor(const JsonObject& object, const DecoderFamily& family
   return {};
 }
 
-bool names_long_rope(const JsonObject& object, const std::string& kind,
-                     const DecoderFamily& family) {
-  if (family.long_rope == RopeScalingKind::longrope) return kind == "longrope" || kind == "su";
+/// Returns the kind of scaling beyond linear and llama3 that the object names, if we have it.
+RopeScalingKind long_rope_in(const JsonObject& object, const std::string& kind,
+                             const DecoderFamily& family) {
+  using enum RopeScalingKind;
+  if (family.has_longrope) return kind == "longrope" || kind == "su" ? longrope : none;
   const bool rounds_ramp = object.json().value("truncate", Json(true)) == Json(true);
-  return family.long_rope == RopeScalingKind::yarn && kind == "yarn" && rounds_ramp &&
-         object.find("factor") != nullptr;
+  return kind == "yarn" && rounds_ramp && object.find("factor") != nullptr ? yarn : none;
 }
+
+/// The last two change nothing, and the others are read wherever they have an effect.
+constexpr std::string_view known_rope_keys[] = {"type",
+                                                "rope_type",
+                                                "rope_theta",
+                                                "factor",
+                                                original_context_key,
+                                                "partial_rotary_factor",
+                                                "low_freq_factor",
+                                                "high_freq_factor",
+                                                "beta_fast",
+                                                "beta_slow",
+                                                "mscale",
+                                                "mscale_all_dim",
+                                                "attention_factor",
+                                                "truncate",
+                                                "short_factor",
+                                                "long_factor",
+                                                "llama_4_scaling_beta",
+                                                "max_position_embeddings",
+                                                "finetuned"};
 
 /// A rope_parameters or rope_scaling object.
 Status read_rope_object(const JsonObject& object, const DecoderFamily& family, RopeScaling& scaling,
@@ -38,16 +60,18 @@ Status read_rope_object(const JsonObject& object, const DecoderFamily& family, R
       unsupported.push_back("rope settings per kind of layer (" + key + ")");
       return {};
     }
+    if (!value.is_null() && std::ranges::count(known_rope_keys, key) == 0)
+      unsupported.push_back("the rope setting " + shortened(key));
   }
   HIPPOCRYPT_TRY(const std::string older, object.text_or("type", "default"));
   HIPPOCRYPT_TRY(const std::string kind, object.text_or("rope_type", older));
   if (kind == "linear" || kind == "llama3") {
     HIPPOCRYPT_TRY(scaling.factor, object.number("factor"));
     scaling.kind = kind == "linear" ? RopeScalingKind::linear : RopeScalingKind::llama3;
-  } else if (names_long_rope(object, kind, family)) {
-    scaling.kind = family.long_rope;
   } else if (kind != "default") {
-    unsupported.push_back("rope scaling of type " + kind);
+    scaling.kind = long_rope_in(object, kind, family);
+    if (scaling.kind == RopeScalingKind::none)
+      unsupported.push_back("rope scaling of type " + kind);
   }
   if (kind == "llama3") {
     HIPPOCRYPT_TRY(scaling.low_frequency, object.number("low_freq_factor"));
@@ -188,6 +212,7 @@ Status read_hf_rope(const JsonObject& config, ModelLiteral& literal, Reasons& un
   if (config.find("rope_scaling") != nullptr) {
     HIPPOCRYPT_TRY(const JsonObject scaling, config.object("rope_scaling"));
     HIPPOCRYPT_TRY_VOID(read_rope_object(scaling, family, literal.rope_scaling, unsupported));
+    HIPPOCRYPT_TRY(literal.rope_theta, scaling.number_or("rope_theta", literal.rope_theta));
   }
   if (config.find("rope_parameters") == nullptr) return {};
   HIPPOCRYPT_TRY(JsonObject parameters, config.object("rope_parameters"));
@@ -204,15 +229,19 @@ Status read_hf_rope(const JsonObject& config, ModelLiteral& literal, Reasons& un
 Status read_hf_rope_sizes(const JsonObject& config, ModelLiteral& literal) {
   auto nested = config.object("rope_scaling");
   if (!nested) nested = config.object("rope_parameters");
+  if (nested && nested->find(whole_layer) != nullptr) nested = nested->object(whole_layer);
   const JsonObject& rope = nested ? *nested : config;
   HIPPOCRYPT_TRY_VOID(read_rotated_part(config, rope, literal));
   if (family_of(literal).has_query_growth) {
     HIPPOCRYPT_TRY(literal.query_growth.beta, rope.number("llama_4_scaling_beta"));
     HIPPOCRYPT_TRY(literal.query_growth.positions, rope.unsigned_value(original_context_key));
   }
-  if (literal.rope_scaling.kind == RopeScalingKind::yarn) return read_yarn(rope, literal);
-  if (literal.rope_scaling.kind == RopeScalingKind::longrope)
-    return read_longrope(config, rope, literal);
+  RopeScaling& scaling = literal.rope_scaling;
+  if (scaling.kind == RopeScalingKind::longrope) return read_longrope(config, rope, literal);
+  if (scaling.kind == RopeScalingKind::yarn) HIPPOCRYPT_TRY_VOID(read_yarn(rope, literal));
+  // As in transformers, the key outside the object takes precedence.
+  HIPPOCRYPT_TRY(scaling.original_context,
+                 config.number_or(original_context_key, scaling.original_context));
   return {};
 }
 

@@ -11,6 +11,7 @@
 #include "model/files/model_family.hpp"
 #include "model/files/model_place.hpp"
 #include "model/files/tensor_names.hpp"
+#include "model/files/vision_family.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -32,31 +33,19 @@ std::string_view without_block(std::string_view name) {
   return name.substr(digits_end + 1);
 }
 
-bool is_known_norm(std::string_view name, const ModelLiteral& literal) {
-  return std::any_of(block_vectors.begin(), block_vectors.end(), [&](BlockVector norm) {
-    return has_norm(literal, norm) && name == norm_name(norm, literal.post_norms);
-  });
-}
-
-bool is_known_tensor(std::string_view name, const ModelLiteral& literal) {
-  if (name == embedding_name || name == final_norm_name || name == head_name) return true;
-  const std::string_view rest = without_block(name);
-  if (rest.size() == name.size()) return false;
-  if (is_known_norm(rest, literal)) return true;
+/// Returns the names of a layer's tensors, without "model.layers.N.".
+std::set<std::string, std::less<>> layer_tensor_names(const ModelLiteral& literal) {
   // Old checkpoints store the rotary frequencies, which follow from rope_theta.
-  if (rest == "self_attn.rotary_emb.inv_freq") return true;
-  const std::size_t dot = rest.find('.');
-  if (dot == std::string_view::npos) return false;
-  const std::string_view module = rest.substr(dot + 1);
-  const std::size_t end = module.find('.');
-  if (end == std::string_view::npos) return false;
-  const std::string_view name_of_module = module.substr(0, end);
-  if (parent_of_module(name_of_module) != rest.substr(0, dot)) return false;
-  const bool is_fused = name_of_module == "qkv_proj" || name_of_module == "gate_up_proj";
-  if (is_fused && !family_of(literal).is_fused) return false;
-  const bool may_have_bias =
-      literal.qkv_bias && rest.substr(0, dot) == "self_attn" && name_of_module != "o_proj";
-  return module.substr(end) == ".weight" || (may_have_bias && module.substr(end) == ".bias");
+  std::set<std::string, std::less<>> names{"self_attn.rotary_emb.inv_freq"};
+  for (const BlockVector norm : block_vectors) {
+    if (has_norm(literal, norm)) names.emplace(norm_name(norm, literal.post_norms));
+  }
+  const ForeignLayout layout = path_targets_of(literal);
+  for (const ForeignLayout::Module& matrix : layout.matrices) {
+    names.insert(matrix.name + ".weight");
+    if (literal.qkv_bias && matrix.group == LinearGroup::qkv) names.insert(matrix.name + ".bias");
+  }
+  return names;
 }
 
 using Shard = std::vector<NamedTensor>;
@@ -183,11 +172,19 @@ Status HfShards::read_into(const std::string& name, std::span<float> out) {
 }
 
 std::vector<std::string> HfShards::unsupported_tensors(const ModelLiteral& literal) const {
+  const auto of_layer = layer_tensor_names(literal);
   std::set<std::string> kinds;
-  for (const auto& [name, stored] : stored_names_) {
-    if (!is_known_tensor(name, literal)) kinds.emplace(without_block(name));
-  }
   std::vector<std::string> phrases;
+  for (const auto& [name, stored] : stored_names_) {
+    if (name == embedding_name || name == final_norm_name || name == head_name) continue;
+    const std::string_view rest = without_block(name);
+    if (rest.size() == name.size() || !of_layer.contains(rest)) {
+      kinds.emplace(rest);
+    } else if (phrases.empty() &&
+               is_past_last_layer(name.substr(plain_layers.size() + 1), literal)) {
+      phrases.push_back(fmt::format("more layers than num_hidden_layers says (tensor {})", name));
+    }
+  }
   for (const std::string& kind : kinds) {
     const bool bias = kind.ends_with(".bias") && kind != ".bias";
     phrases.push_back((bias ? "biases (tensor " : "tensors of another architecture (") + kind +

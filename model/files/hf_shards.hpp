@@ -30,6 +30,7 @@ class HfShards {
   /// As SafetensorsFile::expect and read_into, by the names of the language model alone.
   Status expect(const std::string& name, std::span<const std::uint64_t> shape) const;
   Status read_into(const std::string& name, std::span<float> out);
+  bool contains(std::string_view name) const { return stored_names_.contains(std::string{name}); }
 
   const std::vector<SafetensorsFile>& files() const { return files_; }
 

@@ -6,6 +6,7 @@
 #include <array>
 #include <cmath>
 
+#include "base/parse.hpp"
 #include "model/files/half.hpp"
 
 namespace hippocrypt::model {
@@ -39,6 +40,11 @@ void limit_to_short_context(std::size_t tokens, ModelLiteral& literal) {
 
 bool has_norm(const ModelLiteral& literal, BlockVector norm) {
   return norm != BlockVector::qkv_bias && has_vector(norm, literal);
+}
+
+bool is_past_last_layer(std::string_view name, const ModelLiteral& literal) {
+  const auto layer = parse_number<std::size_t>(name.substr(0, name.find('.')));
+  return literal.blocks > 0 && (!layer || *layer >= literal.blocks);
 }
 
 std::vector<bool> all_but_every(std::size_t period, std::size_t blocks) {

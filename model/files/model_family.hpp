@@ -33,4 +33,7 @@ std::vector<bool> all_but_every(std::size_t period, std::size_t blocks);
 /// The sentence for a model that needs what we lack, with a phrase for each such thing.
 Error unsupported_model(const std::string& source, const std::vector<std::string>& reasons);
 
+/// Takes a tensor's name from its layer's number on. It is false while the layers are not known.
+bool is_past_last_layer(std::string_view name, const ModelLiteral& literal);
+
 }  // namespace hippocrypt::model

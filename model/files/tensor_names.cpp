@@ -5,6 +5,7 @@ namespace hippocrypt::model {
 std::string_view parent_of_module(std::string_view module) {
   if (module == "qkv_proj") return "self_attn";
   if (module == "gate_up_proj") return "mlp";
+  if (module == "input_linear" || module == "output_linear") return "shared_mlp";
   const auto target = lora_target_from_string(module);
   if (!target.has_value()) return {};
   return *target <= LoraTarget::o ? "self_attn" : "mlp";

@@ -10,7 +10,7 @@
 
 namespace hippocrypt::model {
 
-/// "self_attn" for the attention's projections, "mlp" for the others; empty for other names.
+/// Returns the module that holds a projection, such as "self_attn", and nothing for other names.
 std::string_view parent_of_module(std::string_view module);
 
 /// "model.layers.<block>.<rest>"

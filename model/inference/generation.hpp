@@ -29,6 +29,8 @@ struct GenerationOptions {
   /// If it is set, each token is scored, beside so many of the likeliest ones.
   std::optional<std::size_t> logprobs = {};
   bool scores_prompt = false;  ///< The prompt's tokens are scored too.
+  /// As in PEFT, the base model continues a prompt that does not invoke an activated adapter.
+  bool may_skip_adapter = false;
 };
 
 enum class FinishReason : std::uint8_t {

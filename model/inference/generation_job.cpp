@@ -83,7 +83,8 @@ Status GenerationJob::begin(const Decoder& decoder, const KvCache* beginning) {
     if (beginning != nullptr) cache_->begin_with(*beginning);
     HIPPOCRYPT_TRY_VOID(decoder.skip_prefix(*cache_, request_.prompt));
   }
-  HIPPOCRYPT_TRY_VOID(decoder.activate(*cache_, request_.prompt));
+  const Status activated = decoder.activate(*cache_, request_.prompt);
+  if (!request_.options.may_skip_adapter) HIPPOCRYPT_TRY_VOID(activated);
   if (!request_.options.scores_prompt) decoder.restore_prompt(*cache_, request_.prompt);
   if (const std::size_t capacity = negative_capacity_of(request_, decoder.config()->max_context)) {
     HIPPOCRYPT_TRY(NegativeCaches caches,

@@ -87,6 +87,8 @@ std::string_view short_target_name(std::string_view name) {
   constexpr std::array<std::string_view, 9> paths{"self_attn.q",   "self_attn.k", "self_attn.v",
                                                   "self_attn.qkv", "self_attn.o", "mlp.gate",
                                                   "mlp.up",        "mlp.gate_up", "mlp.down"};
+  if (name == "input_linear" || name == "shared_mlp.input_linear") return "gate_up";
+  if (name == "output_linear" || name == "shared_mlp.output_linear") return "down";
   if (!name.ends_with(ending)) return name;
   const std::string_view stem = name.substr(0, name.size() - ending.size());
   const std::size_t dot = stem.find('.');

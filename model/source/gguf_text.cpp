@@ -4,6 +4,7 @@
 #include <limits>
 #include <string_view>
 
+#include "base/text.hpp"
 #include "model/files/gguf/own_metadata.hpp"
 #include "model/tokenizer/tokenizer.hpp"
 
@@ -56,6 +57,13 @@ Result<GgufVocabulary> read_gguf_vocabulary(const GgufFile& file) {
   GgufVocabulary out;
   HIPPOCRYPT_TRY(out.model, metadata.text("tokenizer.ggml.model"));
   HIPPOCRYPT_TRY(out.pre, metadata.text_or("tokenizer.ggml.pre", ""));
+  HIPPOCRYPT_TRY(const std::string architecture, metadata.text_or("general.architecture", ""));
+  // Ollama leaves it unnamed, since its code for this architecture knows no other.
+  if (architecture == "mistral3" && out.pre == "default") out.pre = "tekken";
+  HIPPOCRYPT_TRY(std::string name, metadata.text_or("general.name", ""));
+  name = lower(name);
+  out.is_phi3 = name.find("phi-3") != name.npos || name.find("phi3") != name.npos;
+  HIPPOCRYPT_TRY(out.prefixes_only_start, metadata.flag_or(gguf_start_prefix_key, false));
   HIPPOCRYPT_TRY(out.tokens, read_texts(metadata, "tokenizer.ggml.tokens", max_vocab_size));
   HIPPOCRYPT_TRY(out.types, read_types(metadata));
   if (metadata.has("tokenizer.ggml.scores")) {

@@ -1,8 +1,10 @@
 #include "model/source/write_gguf_vocabulary.hpp"
 
 #include <algorithm>
+#include <set>
 #include <unordered_map>
 
+#include "model/files/gguf/own_metadata.hpp"
 #include "model/tokenizer/gguf_splits.hpp"
 #include "model/tokenizer/gguf_vocabulary.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
@@ -52,7 +54,6 @@ Status add_gguf_tokens(const Tokenizer& tokenizer, std::size_t rows, GgufHeader&
   } else {
     header.add_text("tokenizer.ggml.model", "llama");
     header.add_list("tokenizer.ggml.scores", gguf_token_scores(parts, rows));
-    header.add_flag("tokenizer.ggml.add_space_prefix", parts.dummy_prefix != DummyPrefix::none);
   }
   while (tokens.size() < rows) tokens.push_back("[PAD" + std::to_string(tokens.size()) + ']');
   tokens.resize(rows);
@@ -63,12 +64,36 @@ Status add_gguf_tokens(const Tokenizer& tokenizer, std::size_t rows, GgufHeader&
 
 }  // namespace
 
+std::optional<GgufSpaces> gguf_spaces_of(const TokenizerParts& parts, bool spells_start) {
+  if (parts.kind != TokenizerKind::sentencepiece) return std::nullopt;
+  const bool is_spelled = spells_start && parts.dummy_prefix == DummyPrefix::start_without;
+  GgufSpaces spaces{parts.dummy_prefix != DummyPrefix::none && !is_spelled};
+  // llama.cpp refuses a file of that name that lacks one of these tokens.
+  std::set<std::string_view> missing{"<unk>", "<s>", "</s>", "<|endoftext|>"};
+  bool strips = false;
+  for (const auto* tokens : {&parts.specials, &parts.added}) {
+    for (const auto& token : *tokens) {
+      missing.erase(token.content);
+      strips |= token.strips_right;
+    }
+  }
+  if (strips && missing.empty()) spaces.name = "Phi3";
+  return spaces;
+}
+
 Status add_gguf_vocabulary(const ModelText& text, std::size_t rows,
-                           std::span<const TokenId> beginning, GgufHeader& header) {
+                           std::span<const TokenId> beginning, GgufHeader& header,
+                           bool spells_start) {
   if (!is_bpe(text.tokenizer.parts().kind) || beginning.size() > 1)
     return Error{Errc::unsupported,
                  "GGUF cannot describe this model's tokenizer; use the model as a folder"};
   HIPPOCRYPT_TRY_VOID(add_gguf_tokens(text.tokenizer, rows, header));
+  if (const auto spaces = gguf_spaces_of(text.tokenizer.parts(), spells_start)) {
+    header.add_flag("tokenizer.ggml.add_space_prefix", spaces->adds_prefix);
+    if (!spaces->name.empty()) header.add_text("general.name", spaces->name);
+    if (text.tokenizer.parts().dummy_prefix == DummyPrefix::start_without)
+      header.add_flag(gguf_start_prefix_key, true);
+  }
   const auto add_id = [&](const std::string& name, std::optional<std::uint64_t> id) {
     if (id && *id < rows) header.add_count("tokenizer.ggml." + name + "_token_id", *id);
   };

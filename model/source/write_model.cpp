@@ -13,6 +13,7 @@
 #include "model/files/ollama_store.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/source/gguf_description.hpp"
+#include "model/tokenizer/folder_tokenizer.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
 
 namespace hippocrypt::model {
@@ -23,12 +24,20 @@ constexpr const char* tokenizer_name = "tokenizer.json";
 constexpr const char* tokenizer_config_name = "tokenizer_config.json";
 constexpr const char* generation_name = "generation_config.json";
 /// What other software looks for beside the weights, besides config.json.
-constexpr std::array<const char*, 13> text_files = {
-    tokenizer_name,       tokenizer_config_name, "special_tokens_map.json",
-    "tokenizer.model",    generation_name,       "chat_template.jinja",
-    "chat_template.json", "added_tokens.json",   "vocab.json",
-    "merges.txt",         "vocab.txt",           "sentencepiece.bpe.model",
-    "spm.model"};
+constexpr std::array<const char*, 14> text_files = {tokenizer_name,
+                                                    tokenizer_config_name,
+                                                    "special_tokens_map.json",
+                                                    "tokenizer.model",
+                                                    generation_name,
+                                                    chat_template_file,
+                                                    "chat_template.json",
+                                                    "added_tokens.json",
+                                                    "vocab.json",
+                                                    "merges.txt",
+                                                    "vocab.txt",
+                                                    "sentencepiece.bpe.model",
+                                                    "spm.model",
+                                                    base_chat_template_file};
 
 /// Where a bundle came from.
 struct Source {

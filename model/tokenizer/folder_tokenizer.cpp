@@ -153,7 +153,9 @@ Result<Tokenizer> read_folder_tokenizer(const fs::path& folder) {
 
 Result<std::string> read_chat_template(const fs::path& folder) {
   constexpr std::size_t max_bytes = std::size_t{1} << 20;
-  const auto jinja = read_text_file(folder / "chat_template.jinja", max_bytes);
+  if (is_there(folder / base_chat_template_file))
+    return read_text_file(folder / base_chat_template_file, max_bytes);
+  const auto jinja = read_text_file(folder / chat_template_file, max_bytes);
   if (!jinja && jinja.error().code != Errc::not_found) return jinja.error();
   if (jinja && !jinja->empty()) return *jinja;
   HIPPOCRYPT_TRY(const JsonObject config, read_tokenizer_config(folder));

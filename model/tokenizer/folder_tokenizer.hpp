@@ -17,9 +17,13 @@ namespace hippocrypt::model {
 /// parse_sentencepiece_file and JsonObject::read.
 Result<Tokenizer> read_folder_tokenizer(const std::filesystem::path& folder);
 
-/// The Jinja text in `folder`'s chat_template.jinja, or else in its tokenizer_config.json (of
-/// several the one named "default"); empty where there is none. Errors: io, malformed,
-/// limit_exceeded (a template of more than 1 MiB, or a config of more than 2 MiB).
+inline constexpr const char* chat_template_file = "chat_template.jinja";
+/// A merged model keeps its base's template in this file, since its own is the prompt of its task.
+inline constexpr const char* base_chat_template_file = "base_chat_template.jinja";
+
+/// The Jinja text in the second of these files, or in the first, or else in its
+/// tokenizer_config.json (of several the one named "default"); empty where there is none. Errors:
+/// io, malformed, limit_exceeded (a template of more than 1 MiB, or a config of more than 2 MiB).
 Result<std::string> read_chat_template(const std::filesystem::path& folder);
 
 }  // namespace hippocrypt::model

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace hippocrypt::model {
@@ -33,6 +34,13 @@ struct GgufVocabulary {
   std::optional<bool> add_eos;                               ///< tokenizer.ggml.add_eos_token
   std::optional<bool> add_space_prefix;                      ///< tokenizer.ggml.add_space_prefix
   std::string chat_template;                                 ///< tokenizer.chat_template
+  bool is_phi3 = false;  ///< general.name says so, and llama.cpp then follows phi3_strips_after()
+  bool prefixes_only_start = false;  ///< Our own key says so, which other software does not know.
 };
+
+/// Returns whether llama.cpp drops the white space after this special or added token of Phi-3.
+inline bool phi3_strips_after(std::string_view token) {
+  return token != "<unk>" && token != "<s>" && token != "<|endoftext|>";
+}
 
 }  // namespace hippocrypt::model

@@ -24,6 +24,7 @@ Status set_kind(const GgufVocabulary& vocabulary, TokenizerParts& parts) {
   parts.kind = TokenizerKind::sentencepiece;
   parts.dummy_prefix =
       vocabulary.add_space_prefix.value_or(true) ? DummyPrefix::every_stretch : DummyPrefix::none;
+  if (vocabulary.prefixes_only_start) parts.dummy_prefix = DummyPrefix::start_without;
   return {};
 }
 
@@ -161,6 +162,11 @@ Result<TokenizerParts> tokenizer_parts_from_gguf(GgufVocabulary vocabulary) {
   }
   vocabulary.merges = {};
   HIPPOCRYPT_TRY_VOID(set_tokens(vocabulary, parts));
+  if (vocabulary.is_phi3 && parts.kind == TokenizerKind::sentencepiece) {
+    for (auto* tokens : {&parts.specials, &parts.added}) {
+      for (auto& token : *tokens) token.strips_right = phi3_strips_after(token.content);
+    }
+  }
   parts.bos = vocabulary.bos;
   parts.eos = vocabulary.eos;
   parts.unknown = vocabulary.unknown;

@@ -13,10 +13,11 @@ ExportedDecoding export_decoding(const Decoding& decoding, OtherSoftware softwar
   using Keys = std::set<std::string>;
   const bool is_llama = software == OtherSoftware::llama_cpp;
   const Keys of_sampling{"temperature", "top_k", "top_p", "min_p"};
-  const Keys lacking =
+  Keys lacking =
       is_llama ? Keys{"num_beams", "length_penalty", "no_repeat_ngram_size", "guidance_scale",
                       "loop_guard"}
                : Keys{"presence_penalty", "frequency_penalty", "guidance_scale", "loop_guard"};
+  if (software == OtherSoftware::activated_peft) lacking.insert({"num_beams", "length_penalty"});
   ExportedDecoding exported;
   if (!is_llama) exported.settings.emplace_back("do_sample", fmt::to_string(decoding.samples()));
   if (is_llama && !decoding.samples()) exported.settings.emplace_back("temperature", "0");

@@ -12,7 +12,11 @@ namespace hippocrypt::task {
 /// By default, llama.cpp penalises only the last 64 tokens.
 inline constexpr std::size_t llama_penalty_window = 4096;
 
-enum class OtherSoftware : std::uint8_t { transformers, llama_cpp };
+enum class OtherSoftware : std::uint8_t {
+  transformers,
+  activated_peft,  ///< is transformers with an activated LoRA, for which PEFT refuses a beam search
+  llama_cpp
+};
 
 struct ExportedDecoding {
   /// Holds names with numbers, or with "true" or "false". Ollama has the names of llama.cpp.

@@ -176,7 +176,8 @@ Result<model::GenerationCall> TextWriter::call_of(std::span<const Prompt> prompt
       .filter = filter,
       .tokenizer = &codec_.tokenizer,
       .logprobs = options.logprobs,
-      .scores_prompt = options.scores_prompt};
+      .scores_prompt = options.scores_prompt,
+      .may_skip_adapter = options.may_skip_adapter};
   model::GenerationCall call{{},
                              // Each beam takes a place in the batch.
                              std::max<std::size_t>(options.side_by_side / decoding.num_beams, 1),

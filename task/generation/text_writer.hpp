@@ -12,7 +12,7 @@ namespace hippocrypt::task {
 struct WritingOptions : GenerateOptions {
   std::vector<std::string> stop_texts = {};  ///< A text ends before the first of them.
   std::optional<std::size_t> logprobs = {};  ///< as in model::GenerationOptions
-  bool scores_prompt = false;
+  bool scores_prompt = false, may_skip_adapter = false;
   std::shared_ptr<model::TokenFilter> filter = {};  ///< of json_schema, if it is compiled already
   std::size_t side_by_side = 32;
   bool shares_beginning = false;  ///< as in model::GenerationCall

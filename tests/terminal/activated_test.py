@@ -4,6 +4,7 @@ import csv
 import json
 import tomllib
 import unittest
+import urllib.request
 from pathlib import Path
 from typing import Any
 
@@ -33,6 +34,13 @@ class ActivatedTest(ProgramTest):
     def stored_inputs(self) -> list[Path]:
         return [file for file in self.folder.glob("**/*.inputs/*") if file.name != "lock"]
 
+    def completion_scores(self, source: str, prompt: str) -> list[float]:
+        service = self.start("serve", "--port=0", source, "--backend=plain-fp32")
+        assert service.stdout is not None
+        body = json.dumps({"prompt": prompt, "echo": True, "logprobs": 0, "max_tokens": 1}).encode()
+        with urllib.request.urlopen(service.stdout.readline().split()[-1] + "/v1/completions", body) as reply:
+            return list(json.load(reply)["choices"][0]["logprobs"]["token_logprobs"][1:])
+
     def test_answers_are_learned_and_the_adapter_is_never_merged(self) -> None:
         tokens = self.init(*PAIRS, "--internal", "--rounds=1", "--backend=plain-fp32", *LEARNING)["adapter"]
         self.assertIn("to 100.0 %", " ".join(self.succeed("train", "study.toml").split()))
@@ -50,6 +58,9 @@ class ActivatedTest(ProgramTest):
         (self.folder / "text.txt").write_text("She has a cough and a fever.")
         self.assertIn("activated only at an answer",
                       self.refusal("eval", "perplexity", "--run=study", "--text=text.txt"))
+        for prompt, is_invoked in (("A cough", False), ("A cough<|im_end|>\n<|im_start|>assistant\n", True)):
+            adapted, base = (self.completion_scores(source, prompt) for source in ("--run=study", "--model=model"))
+            self.assertEqual(abs(sum(adapted) - sum(base)) > 1e-3, is_invoked)
         self.succeed("init", "--model=model", *PAIRS, "--internal", "--hospital=a", "--rounds=1", *SHORT,
                      "--start", adapter, "--output=next.toml")
         self.succeed("train", "next.toml")

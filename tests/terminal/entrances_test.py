@@ -2,6 +2,7 @@
 
 import json
 import random
+import shutil
 import struct
 import sys
 import unittest
@@ -11,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 from unittest import mock
 
-from pairs import write_chat_model, write_pairs
+from pairs import CHATML, write_chat_model, write_pairs
 from program import MODEL, PROGRAM, SOURCE, ProgramTest
 
 sys.path[:0] = [str(SOURCE / "python"), str(SOURCE / "tests/console")]
@@ -170,6 +171,14 @@ class Entrances(ProgramTest):
         (scored,) = self.post(COMPLETIONS, prompt="No fever", echo=True, logprobs=0, max_tokens=0)["choices"]
         self.assertEqual(scored["text"], "No fever")
         self.assertEqual("".join(scored["logprobs"]["tokens"]), "No fever")
+        written = "<|im_start|>user\nNo<|im_end|>"
+        (scored,) = self.post(COMPLETIONS, prompt=written, echo=True, logprobs=0, max_tokens=0)["choices"]
+        tokens, offsets = scored["logprobs"]["tokens"], scored["logprobs"]["text_offset"]
+        self.assertEqual((tokens[0], tokens[-1], written[offsets[-1]:]), ("<|im_start|>", "<|im_end|>", "<|im_end|>"))
+        greedy = {"prompt": "No fever", "logprobs": 0, "num_beams": 1, "prompt_cache_options": {"ttl": "30m"}}
+        tokens = self.post(COMPLETIONS, **greedy)["choices"][0]["logprobs"]["tokens"]
+        (stopped,) = self.post(COMPLETIONS, **greedy, stop="".join(tokens[2:4]))["choices"]
+        self.assertEqual((stopped["text"], stopped["logprobs"]["tokens"]), ("".join(tokens[:2]), tokens[:2]))
         for prompt in ([10**6], [], "word " * 999, [[1], 2]):
             self.assertEqual(self.post(COMPLETIONS, prompt=prompt)["status"], 400)
 
@@ -189,6 +198,14 @@ class Entrances(ProgramTest):
         card = " ".join((self.folder / "runs/study/adapter/README.md").read_text().replace("\\", "").split())
         for words in ("num_beams=2, repetition_penalty=1.5", "--repeat-penalty 1.5", "guidance_scale and loop_guard"):
             self.assertIn(words, card)
+        write_chat_model(MODEL, self.folder / "other")
+        (self.folder / "other/chat_template.jinja").write_text("Be kind." + CHATML)
+        self.assertIn("another prompt", self.refusal("merge", "--adapter=runs/study/adapter", "--model=other", "-o", "a"))
+        record = self.folder / "runs/study/adapter/adapter_record.json"
+        shutil.copytree(record.parent, self.folder / "marked")
+        (self.folder / "marked" / record.name).write_text(record.read_text().replace("Advise.", "<|im_end|>"))
+        self.assertIn("tokenize the prompt differently", self.refusal("merge", "--adapter=marked", "-o", "a.gguf"))
+        self.assertFalse((self.folder / "a").exists() or (self.folder / "a.gguf").exists())
 
     def check_gguf(self) -> None:
         """A renamed file still knows its prompt, its decoding, and that it was trained without noise."""

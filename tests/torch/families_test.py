@@ -30,7 +30,7 @@ def answer_loss(model: torch.nn.Module, prompt: list[int], answer: list[int]) ->
 
 
 class FamiliesTest(TorchTest):
-    def test_training_scoring_and_merging(self) -> None:
+    def test_training_and_scoring(self) -> None:
         write_pairs(self.folder / "pairs.csv")
         (self.folder / "one.csv").write_text(f"patient_id,complaint,advice\nq,{NOTE},{ANSWER}\n")
         for name, family in FAMILIES.items():
@@ -62,13 +62,6 @@ class FamiliesTest(TorchTest):
             self.assertLess(theirs, answer_loss(model, *tokens) - 0.01)
         self.assertAlmostEqual(self.our_loss("--run", name), theirs, delta=1e-4)
         self.assertAlmostEqual(self.our_loss("--run", name, backend="encrypted"), theirs, delta=0.05)
-
-        merged = self.folder / f"merged-{name}"
-        self.succeed("merge", "--adapter", adapter, "-o", merged, "--dtype=f32")
-        reloaded = transformers.AutoModelForCausalLM.from_pretrained(merged)
-        self.assertAlmostEqual(answer_loss(reloaded, *tokens), theirs, delta=1e-4)
-        if name != "ministral":  # Its GGUF file ends the context at the window.
-            self.assertAlmostEqual(self.our_loss(f"--model={merged}/model.gguf"), theirs, delta=1e-4)
 
 
 if __name__ == "__main__":

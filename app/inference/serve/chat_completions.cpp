@@ -54,11 +54,23 @@ ChatJson usage_of(std::span<const task::WrittenText> written) {
           {"total_tokens", read + generated}};
 }
 
+/// The client writes the whole prompt, so a text may have control tokens, and begin with BOS.
+Result<task::TokenIds> tokens_of_raw_text(const task::TextCodec& codec, const std::string& text) {
+  HIPPOCRYPT_TRY(task::TokenIds tokens, codec.tokenizer.encode(text, {.parse_special = true}));
+  const task::TokenIds beginning = codec.beginning();
+  if (std::ranges::mismatch(beginning, tokens).in1 != beginning.end())
+    tokens.insert(tokens.begin(), beginning.begin(), beginning.end());
+  return tokens;
+}
+
 Result<task::TokenIds> tokens_of_raw_prompt(
-    const task::TextCodec& codec, const std::variant<std::string, task::TokenIds>& given) {
-  if (const auto* text = std::get_if<std::string>(&given)) return codec.start_with(*text);
-  const auto& tokens = std::get<task::TokenIds>(given);
-  if (std::ranges::max(tokens) < codec.tokenizer.vocab_size()) return tokens;
+    const task::TextWriter& writer, const std::variant<std::string, task::TokenIds>& given) {
+  const auto* text = std::get_if<std::string>(&given);
+  HIPPOCRYPT_TRY(task::TokenIds tokens, text != nullptr ? tokens_of_raw_text(writer.codec(), *text)
+                                                        : std::get<task::TokenIds>(given));
+  const std::size_t known =
+      std::min(writer.codec().tokenizer.vocab_size(), writer.task_model().config()->vocab);
+  if (tokens.empty() || std::ranges::max(tokens) < known) return tokens;
   return Error{Errc::out_of_range,
                "a prompt has a token that the model lacks; use the model's own tokenizer"};
 }
@@ -128,7 +140,7 @@ Result<std::vector<task::Prompt>> ChatCompletions::prepare(ChatRequest& request)
                    prompt_of_messages(writer_, request.messages, request.options));
   }
   for (const auto& given : request.prompts) {
-    HIPPOCRYPT_TRY(prompts.emplace_back().tokens, tokens_of_raw_prompt(writer_.codec(), given));
+    HIPPOCRYPT_TRY(prompts.emplace_back().tokens, tokens_of_raw_prompt(writer_, given));
   }
   if (const Status fits = writer_.check(prompts, request.options); !fits)
     return Error{Errc::out_of_range, fits.error().detail};
@@ -152,7 +164,8 @@ ChatJson ChatCompletions::new_reply(const ChatRequest& request) {
 }
 
 /// Returns the fields that a choice gets when it has ended.
-ChatJson ChatCompletions::ending_of(const ChatRequest& request, const task::Prompt& prompt,
+ChatJson ChatCompletions::ending_of(const ChatRequest& request, std::size_t index,
+                                    const task::Prompt& prompt,
                                     const task::WrittenText& written) const {
   ChatJson ending{{"finish_reason", written.is_cut() ? "length" : "stop"},
                   {"input_cut", prompt.is_cut},
@@ -160,8 +173,12 @@ ChatJson ChatCompletions::ending_of(const ChatRequest& request, const task::Prom
   if (!request.options.logprobs) return ending;
   const model::Tokenizer& tokenizer = writer_.codec().tokenizer;
   const auto echoed = std::span{prompt.tokens}.first(request.echoes ? prompt.tokens.size() : 0);
-  ending["logprobs"] = request.is_chat() ? chat_logprobs(tokenizer, written)
-                                         : completion_logprobs(tokenizer, echoed, written);
+  const auto scores = scores_before_stop(tokenizer, written.scores, request.options.stop_texts);
+  ending["logprobs"] =
+      request.is_chat()
+          ? chat_logprobs(tokenizer, scores)
+          : completion_logprobs(tokenizer, {echoed, written.prompt_scores, echo_of(request, index)},
+                                scores);
   return ending;
 }
 
@@ -213,7 +230,7 @@ Status ChatCompletions::stream(const ChatRequest& request, const task::Prompt& p
     return written.error();
   }
   ChatJson last = choice_with(request, 0, "");
-  last.update(ending_of(request, prompt, written->front()));
+  last.update(ending_of(request, 0, prompt, written->front()));
   send_choice(last);
   if (request.streams_usage) {
     chunk["choices"] = ChatJson::array();
@@ -235,7 +252,7 @@ Result<ChatJson> ChatCompletions::complete(const ChatRequest& request,
   ChatJson reply = new_reply(request);
   for (std::size_t i = 0; i < written.size(); ++i) {
     ChatJson choice = choice_with(request, i, echo_of(request, i) + written[i].generation.text());
-    choice.update(ending_of(request, prompts[i], written[i]));
+    choice.update(ending_of(request, i, prompts[i], written[i]));
     reply["choices"].push_back(std::move(choice));
   }
   reply["usage"] = usage_of(written);

@@ -45,7 +45,8 @@ class ChatCompletions {
   Status stream(const ChatRequest& request, const task::Prompt& prompt,
                 net::HttpExchange& exchange);
   nlohmann::ordered_json new_reply(const ChatRequest& request);
-  nlohmann::ordered_json ending_of(const ChatRequest& request, const task::Prompt& prompt,
+  nlohmann::ordered_json ending_of(const ChatRequest& request, std::size_t index,
+                                   const task::Prompt& prompt,
                                    const task::WrittenText& written) const;
   std::string echo_of(const ChatRequest& request, std::size_t index) const;
 

@@ -87,10 +87,11 @@ Status check_unimplemented(const std::string& name, const nlohmann::json& value)
     "n": 1, "best_of": 1, "logit_bias": {}, "modalities": ["text"], "echo": false, "suffix": "",
     "verbosity": "medium", "typical_p": 1, "min_tokens": 0, "ignore_eos": false, "think": false,
     "chat_template_kwargs": {"enable_thinking": false}})");
-  if (notes::is_among({"user", "metadata", "safety_identifier", "prompt_cache_key",
-                       "prompt_cache_retention", "cache_prompt", "keep_alive", "store",
-                       "service_tier", "parallel_tool_calls", "prediction", "reasoning_effort"},
-                      name))
+  if (notes::is_among(
+          {"user", "metadata", "safety_identifier", "prompt_cache_key", "prompt_cache_retention",
+           "prompt_cache_options", "cache_prompt", "keep_alive", "store", "service_tier",
+           "parallel_tool_calls", "prediction", "reasoning_effort"},
+          name))
     return {};
   if (notes::is_among({"tools", "tool_choice", "functions", "function_call"}, name))
     return check_tool_parameter(name, value);

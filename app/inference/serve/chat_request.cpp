@@ -111,6 +111,7 @@ Result<ChatRequest> read_completion_request(const nlohmann::json& body,
                                             const std::string& body_text) {
   ChatRequest request;
   request.options.max_tokens = 16;  // This is the default of OpenAI's API.
+  request.options.may_skip_adapter = true;
   HIPPOCRYPT_TRY_VOID(read_raw_prompts(request_field(body, "prompt"), request));
   HIPPOCRYPT_TRY_VOID(read_chat_parameters(body, body_text, request));
   return request;

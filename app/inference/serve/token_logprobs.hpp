@@ -7,12 +7,22 @@
 
 namespace hippocrypt::app {
 
-nlohmann::ordered_json chat_logprobs(const model::Tokenizer& tokenizer,
-                                     const task::WrittenText& written);
+using TokenScores = std::span<const model::TokenScore>;
 
-/// `echoed` is the prompt if it was scored, and else empty. Its first token has no score.
+/// Leaves out the tokens from the first stop text on, as the reply's text does.
+TokenScores scores_before_stop(const model::Tokenizer& tokenizer, TokenScores scores,
+                               std::span<const std::string> stop_texts);
+
+nlohmann::ordered_json chat_logprobs(const model::Tokenizer& tokenizer, TokenScores scores);
+
+/// It is empty unless the prompt was scored. Its first token has no score.
+struct EchoedPrompt {
+  std::span<const std::uint32_t> tokens;
+  TokenScores scores;
+  std::string text;
+};
+
 nlohmann::ordered_json completion_logprobs(const model::Tokenizer& tokenizer,
-                                           std::span<const std::uint32_t> echoed,
-                                           const task::WrittenText& written);
+                                           const EchoedPrompt& echoed, TokenScores written);
 
 }  // namespace hippocrypt::app

@@ -5,6 +5,7 @@
 #include "app/inference/weights/generation_config.hpp"
 #include "app/inference/weights/merged_gguf.hpp"
 #include "app/inference/weights/ollama_modelfile.hpp"
+#include "app/inference/weights/trained_prompt.hpp"
 #include "app/records/result/result_files.hpp"
 #include "base/file.hpp"
 #include "base/owner_only.hpp"
@@ -17,15 +18,17 @@
 #include "model/files/open_weights.hpp"
 #include "model/files/selector_file.hpp"
 #include "model/source/write_model.hpp"
+#include "model/tokenizer/folder_tokenizer.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
 constexpr const char* gguf_in_folder = "model.gguf";
 
-/// Writes the model card of weights that are derived from an adapter.
-Status write_card(const ModelOptions& found, const federation::AdapterStatement& history,
-                  const std::filesystem::path& card, bool is_peft_folder) {
+/// Returns what the model card says of weights that are derived from an adapter.
+Result<SharedResult> card_facts(const ModelOptions& found,
+                                const federation::AdapterStatement& history,
+                                const std::filesystem::path& folder) {
   const bool is_checkpoint = is_run_checkpoint(found.adapter);
   const auto source =
       is_checkpoint ? run_of_checkpoint(found.adapter) : std::filesystem::path{found.adapter};
@@ -34,7 +37,7 @@ Status write_card(const ModelOptions& found, const federation::AdapterStatement&
       history.runs.empty() ? "Model" : history.runs.back().run,
       record ? std::move(*record) : federation::make_adapter_record({}, found.model), history,
       state_model(history), std::nullopt};
-  result.is_peft_folder = is_peft_folder;
+  result.is_peft_folder = false;
   const auto adapter = is_checkpoint ? source / "adapter" : source;
   result.is_activated = !model::invocation_of_adapter(adapter).empty();
   result.adds_quotes = model::has_active_selector(adapter);
@@ -42,26 +45,60 @@ Status write_card(const ModelOptions& found, const federation::AdapterStatement&
   if (!is_checkpoint) {
     HIPPOCRYPT_TRY(result.evaluation, federation::load_evaluation(source));
   }
-  if (is_there(card.parent_path() / "head.json")) {
-    HIPPOCRYPT_TRY(result.head, model::read_head_description(card.parent_path()));
+  if (is_there(folder / "head.json")) {
+    HIPPOCRYPT_TRY(result.head, model::read_head_description(folder));
   }
-  return write_file_atomically(card, as_bytes(model_card(result)));
+  return result;
+}
+
+Status write_card(const ModelOptions& found, const federation::AdapterStatement& history,
+                  const std::filesystem::path& card) {
+  HIPPOCRYPT_TRY(const SharedResult facts, card_facts(found, history, card.parent_path()));
+  return write_file_atomically(card, as_bytes(model_card(facts)));
 }
 
 /// Follows the weights at once, so that no later failure leaves them without their statement.
 Status write_folder_records(const ModelOptions& found, const federation::AdapterStatement& history,
-                            const std::filesystem::path& folder, bool is_peft_folder = false) {
+                            const std::filesystem::path& folder) {
   HIPPOCRYPT_TRY_VOID(copy_adapter_record(found, folder));
   HIPPOCRYPT_TRY_VOID(federation::write_statement(history, folder));
-  return write_card(found, history, folder / "README.md", is_peft_folder);
+  return write_card(found, history, folder / "README.md");
+}
+
+Status write_peft_folder(const ModelOptions& found, const model::LoraAdapter& adapter,
+                         const federation::AdapterStatement& history,
+                         const std::filesystem::path& folder) {
+  HIPPOCRYPT_TRY(auto prompt, prompt_with_base(found));
+  HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(adapter, found.model, folder));
+  HIPPOCRYPT_TRY_VOID(copy_adapter_record(found, folder));
+  HIPPOCRYPT_TRY_VOID(federation::write_statement(history, folder));
+  HIPPOCRYPT_TRY(SharedResult facts, card_facts(found, history, folder));
+  facts.is_peft_folder = true;
+  facts.prompt = std::move(prompt);
+  return write_adapter_card(facts, folder);
+}
+
+/// Makes the trained prompt the folder's chat template, and checks it with the folder's tokenizer.
+Status write_folder_prompt(const DecoderMerge& merge, const task::ExportedPrompt& prompt,
+                           const std::filesystem::path& folder, MergedModel& merged) {
+  HIPPOCRYPT_TRY_VOID(write_file_atomically(folder / model::base_chat_template_file,
+                                            as_bytes(model::in_jinja(merge.text.chat_template))));
+  HIPPOCRYPT_TRY_VOID(
+      write_file_atomically(folder / model::chat_template_file, as_bytes(prompt.chat_template)));
+  HIPPOCRYPT_TRY_VOID(write_generation_config(merge.task, prompt, folder));
+  for (const char* name :
+       {model::chat_template_file, model::base_chat_template_file, generation_config_file}) {
+    if (std::ranges::count(merged.text_files, name) == 0) merged.text_files.emplace_back(name);
+  }
+  HIPPOCRYPT_TRY(const auto written, model::read_folder_tokenizer(folder));
+  return check_written_prompt(merge.codec(), prompt.chat_template, written);
 }
 
 /// Writes the Modelfile for `merged`, which lies beside it.
 Status write_modelfile(const DecoderMerge& merge, const std::filesystem::path& path,
                        MergedModel& merged) {
   const std::string name = std::filesystem::path{merged.gguf}.filename().string();
-  HIPPOCRYPT_TRY(const std::string text,
-                 ollama_modelfile(merge.codec(), name.empty() ? "." : "./" + name));
+  HIPPOCRYPT_TRY(const std::string text, ollama_modelfile(merge, name.empty() ? "." : "./" + name));
   merged.text_files.push_back(path.filename().string());
   return write_file_atomically(path, as_bytes(text));
 }
@@ -81,8 +118,8 @@ Result<model::Model> write_merged_folder(const DecoderMerge& merge, const MergeT
   return std::move(bundle.model);
 }
 
-/// Adds what other software needs to write answers. The folder is of use even without a GGUF file.
-Status add_answer_files(const DecoderMerge& merge, const MergeTarget& to, model::Model whole,
+/// The folder is of use even without a GGUF file.
+Status add_ollama_files(const DecoderMerge& merge, const MergeTarget& to, model::Model whole,
                         MergedModel& merged) {
   const auto path = to.path / gguf_in_folder;
   Status written =
@@ -96,10 +133,7 @@ Status add_answer_files(const DecoderMerge& merge, const MergeTarget& to, model:
     merge.observer.tell(Notice::warning(
         "not_saved", path.string() + " was not written for Ollama: " + written.error().detail));
   }
-  HIPPOCRYPT_TRY_VOID(write_modelfile(merge, to.path / "Modelfile", merged));
-  if (std::ranges::count(merged.text_files, generation_config_file) == 0)
-    merged.text_files.emplace_back(generation_config_file);
-  return write_generation_config(merge.task, to.path);
+  return write_modelfile(merge, to.path / "Modelfile", merged);
 }
 
 void warn_of_lost_quotes(const ModelOptions& found, const model::AdapterFolder& adapter) {
@@ -130,18 +164,25 @@ Result<MergedModel> merge_into_decoder(const ModelOptions& found,
     merged.matrices_per_block -= static_cast<std::size_t>(
         std::ranges::count(adapter.config.target_modules, model::output_module));
   }
-  const DecoderMerge merge{found.model, std::move(text), std::move(adapter),
-                           task,        history,         {found.on_notice, to.is_stopped}};
+  HIPPOCRYPT_TRY(auto prompt, prompt_of_adapter(found.adapter, codec_of(text, task)));
+  const DecoderMerge merge{found.model,
+                           std::move(text),
+                           std::move(adapter),
+                           task,
+                           history,
+                           {found.on_notice, to.is_stopped},
+                           std::move(prompt)};
   if (to.is_gguf_file()) {
     HIPPOCRYPT_TRY_VOID(write_merged_gguf(merge, to.gguf_type, to.path));
     merged.gguf = to.path.string();
-    if (task.writes_answers())
+    if (merge.prompt)
       HIPPOCRYPT_TRY_VOID(write_modelfile(merge, merged.gguf + ".Modelfile", merged));
   } else {
     HIPPOCRYPT_TRY(model::Model whole, write_merged_folder(merge, to, merged));
     HIPPOCRYPT_TRY_VOID(write_folder_records(found, history, to.path));
-    if (task.writes_answers())
-      HIPPOCRYPT_TRY_VOID(add_answer_files(merge, to, std::move(whole), merged));
+    if (!merge.prompt) return merged;
+    HIPPOCRYPT_TRY_VOID(write_folder_prompt(merge, *merge.prompt, to.path, merged));
+    HIPPOCRYPT_TRY_VOID(add_ollama_files(merge, to, std::move(whole), merged));
   }
   return merged;
 }
@@ -251,7 +292,7 @@ Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportT
                                    .privacy_statement = federation::statement_file_text(statement)},
                                   to.gguf));
     if (std::filesystem::is_regular_file(to.gguf))
-      HIPPOCRYPT_TRY_VOID(write_card(found, statement, to.gguf + ".md", false));
+      HIPPOCRYPT_TRY_VOID(write_card(found, statement, to.gguf + ".md"));
     exported.paths.push_back(to.gguf);
     if (files.output && config->tied_head && std::filesystem::is_regular_file(to.gguf)) {
       HIPPOCRYPT_TRY(auto base, write_untied_base(found, to.gguf));
@@ -259,8 +300,7 @@ Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportT
     }
   }
   if (!to.peft.empty()) {
-    HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(adapter, found.model, to.peft));
-    HIPPOCRYPT_TRY_VOID(write_folder_records(found, statement, to.peft, true));
+    HIPPOCRYPT_TRY_VOID(write_peft_folder(found, adapter, statement, to.peft));
     exported.paths.push_back(to.peft);
   }
   return exported;
@@ -285,7 +325,7 @@ Result<MergedModel> merge_adapter(const ModelOptions& source, const MergeTarget&
                                          ? merge_into_encoder(found, statement, to)
                                          : merge_into_decoder(found, statement, to));
   if (to.is_gguf_file()) {
-    HIPPOCRYPT_TRY_VOID(write_card(found, statement, merged.gguf + ".md", false));
+    HIPPOCRYPT_TRY_VOID(write_card(found, statement, merged.gguf + ".md"));
     merged.text_files.push_back(to.path.filename().string() + ".md");
   }
   return merged;

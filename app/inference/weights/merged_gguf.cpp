@@ -1,6 +1,7 @@
 #include "app/inference/weights/merged_gguf.hpp"
 
 #include "app/inference/weights/trained_prompt.hpp"
+#include "base/file.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "model/files/adapter_fold.hpp"
 #include "model/files/adapter_lora.hpp"
@@ -8,7 +9,9 @@
 #include "model/files/gguf/save_gguf_model.hpp"
 #include "model/files/model_cache.hpp"
 #include "model/lora/lora_merge.hpp"
+#include "model/source/gguf_text.hpp"
 #include "model/source/write_gguf_vocabulary.hpp"
+#include "model/tokenizer/tokenizer_gguf.hpp"
 #include "task/config/exported_decoding.hpp"
 #include "task/generation/answer_prompt.hpp"
 
@@ -31,24 +34,48 @@ Result<model::GgufHeader> merged_gguf_header(const DecoderMerge& merge, std::siz
   federation::AdapterRecord record = federation::make_adapter_record(merge.task, merge.base);
   record.base_path.clear();
   header.add_text(model::gguf_record_key, adapter_record_text(record));
-  const task::TextCodec codec = merge.codec();
   model::ModelText text = merge.text;
-  task::TokenIds beginning = codec.beginning();
   header.add_text(model::gguf_base_template_key, text.chat_template);
-  if (merge.task.writes_answers()) {
-    HIPPOCRYPT_TRY(text.chat_template, trained_chat_template(codec));
-    text.special.eos = task::end_of_answer(codec);
-    if (merge.task.format == task::PromptFormat::chat) beginning = text.tokenizer.parts().prefix;
-    if (uses_own_template(codec)) beginning.clear();  // The template writes BOS itself.
+  if (merge.prompt) {
+    text.chat_template = merge.prompt->chat_template;
+    if (!merge.prompt->end_tokens.empty()) text.special.eos = merge.prompt->end_tokens.front();
     add_gguf_sampling(merge.task.decoding, header);
   } else {
     text.chat_template = model::in_jinja(text.chat_template);
   }
-  HIPPOCRYPT_TRY_VOID(add_gguf_vocabulary(text, vocab, beginning, header));
+  HIPPOCRYPT_TRY_VOID(
+      add_gguf_vocabulary(text, vocab, merge.gguf_beginning(), header, merge.prompt.has_value()));
   return header;
 }
 
+/// Reads the file as llama.cpp does, which knows none of our own keys.
+Status check_gguf_prompt(const DecoderMerge& merge, const std::filesystem::path& path) {
+  HIPPOCRYPT_TRY(const auto file, model::GgufFile::open(path));
+  HIPPOCRYPT_TRY(model::GgufVocabulary vocabulary, model::read_gguf_vocabulary(file));
+  vocabulary.prefixes_only_start = false;
+  HIPPOCRYPT_TRY(const auto tokenizer, tokenizer_from_gguf(std::move(vocabulary), file.source()));
+  HIPPOCRYPT_TRY(const std::string chat_template, file.metadata().text("tokenizer.chat_template"));
+  return check_written_prompt(merge.codec(), chat_template, tokenizer, tokenizer.parts().prefix);
+}
+
+Status save_checked_gguf(const DecoderMerge& merge, const model::ModelConfig& config,
+                         const model::LayerSource& source, model::GgmlType type,
+                         const std::filesystem::path& path) {
+  HIPPOCRYPT_TRY(model::GgufHeader header, merged_gguf_header(merge, config->vocab));
+  HIPPOCRYPT_TRY_VOID(save_gguf_model(config, source, std::move(header), type, path));
+  if (!merge.prompt || !std::filesystem::is_regular_file(path)) return {};
+  Status checked = check_gguf_prompt(merge, path);
+  if (!checked) HIPPOCRYPT_TRY_VOID(remove_file(path));
+  return checked;
+}
+
 }  // namespace
+
+task::TokenIds DecoderMerge::gguf_beginning() const {
+  if (!prompt || task.format == task::PromptFormat::plain) return codec().beginning();
+  // A model's own template writes BOS itself.
+  return uses_own_template(codec()) ? task::TokenIds{} : text.tokenizer.parts().prefix;
+}
 
 Status write_merged_gguf(const DecoderMerge& merge, model::GgmlType type,
                          const std::filesystem::path& path) {
@@ -63,7 +90,6 @@ Status write_merged_gguf(const DecoderMerge& merge, model::GgmlType type,
     HIPPOCRYPT_TRY_VOID(fold_adapter(merge.adapter, whole));
     return write_folded_gguf(merge, std::move(whole), type, path);
   }
-  HIPPOCRYPT_TRY(model::GgufHeader header, merged_gguf_header(merge, config->vocab));
   HIPPOCRYPT_TRY(const model::LoraAdapter lora, to_lora_adapter(merge.adapter, config));
   const auto source = [&](const model::BlockSink& sink) {
     return model::read_by_layer(base, config, 0, merge.observer, "merging",
@@ -72,13 +98,12 @@ Status write_merged_gguf(const DecoderMerge& merge, model::GgmlType type,
                                   return sink(read, block);
                                 });
   };
-  return save_gguf_model(config, source, std::move(header), type, path);
+  return save_checked_gguf(merge, config, source, type, path);
 }
 
 Status write_folded_gguf(const DecoderMerge& merge, model::Model whole, model::GgmlType type,
                          const std::filesystem::path& path) {
   const model::ModelConfig config = whole.config;
-  HIPPOCRYPT_TRY(model::GgufHeader header, merged_gguf_header(merge, config->vocab));
   const auto source = [&](const model::BlockSink& sink) -> Result<model::Model> {
     for (std::uint32_t block = 0; block < config->blocks; ++block) {
       HIPPOCRYPT_TRY_VOID(merge.observer.check());
@@ -86,7 +111,7 @@ Status write_folded_gguf(const DecoderMerge& merge, model::Model whole, model::G
     }
     return std::move(whole);
   };
-  return save_gguf_model(config, source, std::move(header), type, path);
+  return save_checked_gguf(merge, config, source, type, path);
 }
 
 }  // namespace hippocrypt::app

@@ -2,9 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "app/inference/weights/trained_prompt.hpp"
 #include "task/config/exported_decoding.hpp"
-#include "task/generation/answer_prompt.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -27,21 +25,26 @@ std::string go_template_text(std::string_view text) {
 
 }  // namespace
 
-Result<std::string> ollama_modelfile(const task::TextCodec& codec, const std::string& weights) {
-  const task::TaskConfig& task = codec.task;
-  HIPPOCRYPT_TRY(const auto pieces, prompt_pieces(codec, {"user"}));
+Result<std::string> ollama_modelfile(const DecoderMerge& merge, const std::string& weights) {
+  HIPPOCRYPT_CHECK(merge.prompt.has_value());
+  const task::TaskConfig& task = merge.task;
+  const task::ExportedPrompt& prompt = *merge.prompt;
+  const model::Tokenizer& tokenizer = merge.text.tokenizer;
+  // Ollama adds the file's BOS, also if the template has written one.
+  HIPPOCRYPT_TRY(const std::string added,
+                 tokenizer.decode(merge.gguf_beginning(), {.keep_special = true}));
   std::string text = fmt::format(
       "FROM {}\n"
       "TEMPLATE \"\"\"{}{{{{ .Prompt }}}}{}\"\"\"\n",
-      weights, go_template_text(pieces.front()), go_template_text(pieces.back()));
+      weights, go_template_text(prompt.opening.substr(added.size())),
+      go_template_text(prompt.closing));
   const auto exported = export_decoding(task.decoding, task::OtherSoftware::llama_cpp);
   for (const auto& [key, value] : exported.settings)
     text += fmt::format("PARAMETER {} {}\n", key, value);
   text += fmt::format("PARAMETER num_predict {}\n", task.max_answer_tokens);
-  const auto end = end_of_answer(codec);
-  if (task.format != task::PromptFormat::chat || !end) return text;
+  if (task.format != task::PromptFormat::chat || prompt.end_tokens.empty()) return text;
   HIPPOCRYPT_TRY(const std::string name,
-                 codec.tokenizer.decode(std::array{*end}, {.keep_special = true}));
+                 tokenizer.decode(std::array{prompt.end_tokens.front()}, {.keep_special = true}));
   // A name that would break the line is left out, since the GGUF file also ends at this token.
   if (name.find_first_of("\"\r\n") == name.npos) text += fmt::format("PARAMETER stop {}\n", name);
   return text;

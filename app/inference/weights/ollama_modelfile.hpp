@@ -3,12 +3,11 @@
 
 #include <string>
 
-#include "task/sequences/text_codec.hpp"
+#include "app/inference/weights/merged_gguf.hpp"
 
 namespace hippocrypt::app {
 
-/// The codec's task is generation, and `weights` is a path from the Modelfile. Errors: those of
-/// task::render_prompt.
-Result<std::string> ollama_modelfile(const task::TextCodec& codec, const std::string& weights);
+/// The merge has a prompt, and `weights` is a path from the Modelfile. Errors: the tokenizer's.
+Result<std::string> ollama_modelfile(const DecoderMerge& merge, const std::string& weights);
 
 }  // namespace hippocrypt::app

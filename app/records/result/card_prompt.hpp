@@ -11,7 +11,7 @@ namespace hippocrypt::app {
 /// Shows spaces and line breaks, in a form that JSON and Python both read.
 std::string string_literal(std::string_view text);
 
-/// Returns the messages of a chat in that form. `content` is the user's, as code.
+/// Returns the messages of a chat in that form. `content` is the user's, as a literal.
 std::string messages_literal(const task::TaskConfig& task, const std::string& content);
 
 /// Returns the lines that set `ids` to a plain prompt. `text` is the filled template, as code.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "model/files/gguf/gguf_names.hpp"
 #include "task/config/exported_decoding.hpp"
 
 namespace hippocrypt::app {
@@ -20,7 +21,14 @@ std::string llama_decoding_flags(const Decoding& decoding) {
 
 }  // namespace
 
-Passage llama_cpp_lines(const char* served) {
+/// In a longer context, llama.cpp takes the long factors of LongRoPE for every prompt.
+std::string llama_context_flag(const model::ModelConfig& config) {
+  if (config->is_encoder()) return {};
+  const std::size_t context = gguf_context_of(config);
+  return context < config.with_long_context()->max_context ? fmt::format(" -c {}", context) : "";
+}
+
+Passage llama_cpp_lines(const std::string& served) {
   return {.heading = "With llama.cpp",
           .paragraphs = {"base.gguf is the base model as GGUF, and prompt.txt holds the whole "
                          "prompt. Only the export needs Hippocrypt. Nothing limits the answer to "
@@ -32,7 +40,7 @@ Passage llama_cpp_lines(const char* served) {
               served)};
 }
 
-Passage llama_server_prompt_lines() {
+Passage llama_server_prompt_lines(const std::string& served) {
   return {
       .heading = "With llama.cpp",
       .paragraphs = {"base.gguf is the base model as GGUF. Send the whole prompt to this "
@@ -40,7 +48,8 @@ Passage llama_server_prompt_lines() {
                      "an adapter. Nothing limits the answer to the labels or the words of a note."},
       .code =
           "hippocrypt adapter export --model base.gguf --adapter ADAPTER --gguf adapter.gguf\n"
-          "llama-server -m base.gguf --lora adapter.gguf --temp 0 -n 128"};
+          "llama-server -m " +
+          served + " --lora adapter.gguf --temp 0 -n 128"};
 }
 
 Passage ollama_lines() {
@@ -58,23 +67,23 @@ ollama create study
 ollama run study "$(cat prompt.txt)")sh"};
 }
 
-Passage llama_server_lines(const task::TaskConfig& task, const char* served) {
-  const bool is_chat = task.format == task::PromptFormat::chat;
-  return {
-      .heading = "With llama.cpp",
-      .paragraphs =
-          {fmt::format(
-               "base.gguf is the base model as GGUF. Send the prompt above to this server's {}.",
-               is_chat ? "/v1/chat/completions" : "/v1/completions") +
-           (task.chat_date.empty() ? ""
-                                   : " It writes the current date into the prompt, while a merged "
-                                     "GGUF file keeps the trained one.") +
-           missing_decoding_remark(task.decoding, task::OtherSoftware::llama_cpp)},
-      .code = fmt::format(
-          "hippocrypt adapter export --model base.gguf --adapter ADAPTER --gguf adapter.gguf\n"
-          "llama-server -m {} --lora adapter.gguf {}-n {}{}",
-          served, llama_decoding_flags(task.decoding), task.max_answer_tokens,
-          is_chat ? " --jinja --reasoning off" : "")};
+Passage llama_server_lines(const task::TaskConfig& task, const task::ExportedPrompt& prompt,
+                           const std::string& served, bool is_activated) {
+  std::string text =
+      "base.gguf is the base model as GGUF. The chat template adds the prompt, so send only an "
+      "input to this server's /v1/chat/completions.";
+  if (is_activated)
+    text += " It activates the adapter one token earlier than PEFT, so some answers differ.";
+  text += missing_decoding_remark(task.decoding, task::OtherSoftware::llama_cpp);
+  return {.heading = "With llama.cpp",
+          .paragraphs = {text},
+          .code = fmt::format(
+              "hippocrypt adapter export --model base.gguf --adapter ADAPTER --gguf adapter.gguf\n"
+              "llama-server -m {} --lora adapter.gguf {}-n {} \\\n"
+              "    --jinja --chat-template-file ADAPTER/chat_template.jinja --reasoning off \\\n"
+              "    --override-kv {}",
+              served, llama_decoding_flags(task.decoding), task.max_answer_tokens,
+              fmt::join(prompt.gguf_overrides, ","))};
 }
 
 Passage ollama_answer_lines(const task::TaskConfig& task) {

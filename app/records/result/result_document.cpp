@@ -133,16 +133,15 @@ std::vector<Passage> result_sections(const SharedResult& result) {
   const std::string& base =
       result.record.base_path.empty() ? result.record.base_name : result.record.base_path;
   if (!is_count && result.is_peft_folder)
-    std::ranges::move(
-        usage_passages(task, result.head, base, result.is_activated, result.has_output),
-        std::back_inserter(sections));
+    std::ranges::move(usage_passages(task, result.head, base, result.is_activated,
+                                     result.has_output, result.prompt),
+                      std::back_inserter(sections));
   if (!result.is_peft_folder && type_of(task).has_key("format")) {
     sections.push_back(answer_prompt_passage(task));
-    sections.back().paragraphs.emplace_back(result.is_activated
-                                                ? activated_adapter_remark
-                                                : "A merged GGUF file and its Modelfile add this "
-                                                  "prompt themselves, so their chats need only "
-                                                  "the input.");
+    sections.back().paragraphs.emplace_back(
+        result.is_activated ? activated_adapter_remark
+                            : "A merged model's chat template and its Modelfile add this prompt "
+                              "themselves, so their chats need only the input.");
   }
   if (result.evaluation && is_count) {
     sections.insert(sections.begin(), count_passage(*result.evaluation));

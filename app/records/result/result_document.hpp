@@ -9,6 +9,7 @@
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/evaluation/evaluation_result.hpp"
 #include "model/files/head_adapter.hpp"
+#include "task/config/exported_prompt.hpp"
 
 namespace hippocrypt::app {
 
@@ -25,6 +26,7 @@ struct SharedResult {
   bool is_activated = false;   ///< The adapter is an activated LoRA.
   bool adds_quotes = false;    ///< The adapter has an active sentence selector.
   bool has_output = false;     ///< It has an output adapter.
+  std::optional<task::ExportedPrompt> prompt = {};
 };
 
 std::vector<Passage> result_sections(const SharedResult& result);

@@ -85,15 +85,28 @@ std::string model_card(const SharedResult& result) {
   return text + "\nThis was made with Hippocrypt " + markdown_text(result.release) + ".\n";
 }
 
-Status write_result_files(const std::filesystem::path& run_folder) {
+Status write_adapter_card(const SharedResult& result, const std::filesystem::path& folder,
+                          Readers readers) {
+  if (result.prompt) {
+    HIPPOCRYPT_TRY_VOID(write_file_atomically(folder / "chat_template.jinja",
+                                              as_bytes(result.prompt->chat_template), readers));
+  }
+  return write_file_atomically(folder / "README.md", as_bytes(model_card(result)), readers);
+}
+
+Status write_result_files(const std::filesystem::path& run_folder,
+                          const std::optional<task::ExportedPrompt>& prompt) {
   const auto adapter = run_folder / "adapter";
   if (!is_there(adapter)) return {};
-  HIPPOCRYPT_TRY(const auto result, read_shared_result(run_folder));
+  HIPPOCRYPT_TRY(auto result, read_shared_result(run_folder));
   const Readers readers = result.history.lacks_noise() ? Readers::owner : Readers::usual;
-  HIPPOCRYPT_TRY_VOID(
-      write_file_atomically(adapter / "README.md", as_bytes(model_card(result)), readers));
-  if (!result.evaluation) return {};
-  return write_file_atomically(adapter / result_page_file, as_bytes(result_page(result)), readers);
+  // The page leaves the prompt out, so that every party has the same one.
+  if (result.evaluation) {
+    HIPPOCRYPT_TRY_VOID(
+        write_file_atomically(adapter / result_page_file, as_bytes(result_page(result)), readers));
+  }
+  result.prompt = prompt;
+  return write_adapter_card(result, adapter, readers);
 }
 
 std::string result_sharing_line(const std::filesystem::path& run_folder) {

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "app/records/result/result_document.hpp"
+#include "base/file.hpp"
 
 namespace hippocrypt::app {
 
@@ -17,9 +18,15 @@ std::string result_page(const SharedResult& result);
 /// Returns Markdown with the metadata that the Hugging Face Hub reads.
 std::string model_card(const SharedResult& result);
 
-/// Writes the card beside the run's adapter, and the page if it has a result. Errors: io, those of
-/// load_shared_result.
-Status write_result_files(const std::filesystem::path& run_folder);
+/// Writes the card into an adapter's folder, with the chat template that its lines name. Errors:
+/// io.
+Status write_adapter_card(const SharedResult& result, const std::filesystem::path& folder,
+                          Readers readers = Readers::usual);
+
+/// Does that for the run's adapter, and adds the page if it has a result. An aggregator has no
+/// tokenizer, and so no prompt. Errors: io, those of load_shared_result.
+Status write_result_files(const std::filesystem::path& run_folder,
+                          const std::optional<task::ExportedPrompt>& prompt = {});
 
 /// Returns the lines with which a program ends such a run.
 std::string result_lines(const federation::EvaluationResult& evaluation,

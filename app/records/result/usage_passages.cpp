@@ -6,7 +6,6 @@
 #include "app/records/result/gguf_passages.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/files/vision_family.hpp"
-#include "model/tokenizer/chat.hpp"
 #include "task/config/answer_lengths.hpp"
 #include "task/config/exported_decoding.hpp"
 #include "task/config/head_traits.hpp"
@@ -189,25 +188,21 @@ constexpr const char* card_input_lines =
 places = tokenizer(text, add_special_tokens=False, return_offsets_mapping=True)["offset_mapping"]
 if len(places) > {0}:
     text = text[:places[{1}][0]] + {2} + text[places[-{1}][0]:]
-text = {3}.replace("{{text}}", text)
 )";
 
-constexpr const char* card_chat_lines = R"(from datetime import date
-ids = tokenizer.apply_chat_template(
-    {},
-    add_generation_prompt=True, return_dict=False, enable_thinking=False,
-    strftime_now=date.fromisoformat("{}").strftime)  # as in training, if the template has a date
-)";
-
-constexpr const char* card_writing_lines =
-    R"(output = model.generate(
+constexpr const char* card_writing_lines = R"(opening = {}
+closing = {}
+ids = tokenizer.encode(opening + text + closing, add_special_tokens=False)
+ends = [{}]
+output = model.generate(
     torch.tensor([ids]), attention_mask=torch.ones(1, len(ids), dtype=torch.long),
-    {}max_new_tokens={})
-answer = tokenizer.decode(output[0, len(ids):], skip_special_tokens=True).strip())";
+    {}max_new_tokens={}, eos_token_id=ends)
+written = [token for token in output[0, len(ids):].tolist() if token not in ends]
+answer = tokenizer.decode(written, skip_special_tokens=True).strip())";
 
-std::string generate_keywords(const Decoding& decoding) {
+std::string generate_keywords(const Decoding& decoding, task::OtherSoftware software) {
   std::string words;
-  for (auto [key, value] : export_decoding(decoding, task::OtherSoftware::transformers).settings) {
+  for (auto [key, value] : export_decoding(decoding, software).settings) {
     if (value == "true") value = "True";
     if (value == "false") value = "False";
     words += fmt::format("{}={}, ", key, value);
@@ -215,14 +210,23 @@ std::string generate_keywords(const Decoding& decoding) {
   return words;
 }
 
-std::string card_written_answer_lines(const task::TaskConfig& task) {
+std::string card_written_answer_lines(const task::TaskConfig& task,
+                                      const task::ExportedPrompt& prompt,
+                                      task::OtherSoftware software) {
   return fmt::format(card_input_lines, task.window, task.window / 2,
-                     string_literal(task::omission_mark), string_literal(template_of(task))) +
-         (task.format == task::PromptFormat::chat
-              ? fmt::format(card_chat_lines, messages_literal(task, "text"),
-                            task.chat_date.empty() ? model::default_template_date : task.chat_date)
-              : plain_prompt_lines(task, "text")) +
-         fmt::format(card_writing_lines, generate_keywords(task.decoding), task.max_answer_tokens);
+                     string_literal(task::omission_mark)) +
+         fmt::format(card_writing_lines, string_literal(prompt.opening),
+                     string_literal(prompt.closing), fmt::join(prompt.end_tokens, ", "),
+                     generate_keywords(task.decoding, software), task.max_answer_tokens);
+}
+
+std::string card_plain_lines(const task::TaskConfig& task) {
+  const std::string text =
+      type_of(task).has_answers
+          ? fmt::format("{}.replace({}, NOTE)", string_literal(template_of(task)),
+                        string_literal(task::text_placeholder))
+          : "NOTE";
+  return plain_prompt_lines(task, text) + card_answer_lines(task);
 }
 
 /// Returns the sentence that says how an input is made of columns, if it is.
@@ -232,26 +236,26 @@ std::string composed_input_remark(const task::TaskConfig& task) {
                      string_literal(task.input));
 }
 
-Passage transformers_lines(const task::TaskConfig& config, const std::string& base_model) {
+/// `asking` has the lines that follow the loading of the model.
+Passage transformers_lines(const task::TaskConfig& config, const std::string& base_model,
+                           task::OtherSoftware software, const std::string& asking) {
   const char* const loader = model::vision_family_of(base_model) == model::VisionFamily::image_text
                                  ? "AutoModelForImageTextToText"
                                  : "AutoModelForCausalLM";
-  const std::string prompt =
-      type_of(config).has_answers
-          ? fmt::format("{}.replace({}, NOTE)", string_literal(template_of(config)),
-                        string_literal(task::text_placeholder))
-          : "NOTE";
-  const std::string asking = config.writes_answers()
-                                 ? card_written_answer_lines(config)
-                                 : plain_prompt_lines(config, prompt) + card_answer_lines(config);
   return {.heading = "With transformers",
           .paragraphs =
               {"NOTE is a text, and BASE must be in Hugging Face's format. If the run "
                "used a GGUF file or a hospital's part of Gemma 3 or Ministral 3, first export the "
                "adapter for BASE with hippocrypt adapter export." +
-               composed_input_remark(config) +
-               missing_decoding_remark(config.decoding, task::OtherSoftware::transformers)},
+               composed_input_remark(config) + missing_decoding_remark(config.decoding, software)},
           .code = fmt::format(card_decoder_lines, loader) + asking};
+}
+
+Passage export_lines() {
+  return {.heading = "With transformers or llama.cpp",
+          .paragraphs = {"Their lines need the base model's tokenizer. This command writes a copy "
+                         "of the adapter whose model card has them."},
+          .code = "hippocrypt adapter export --model BASE --adapter ADAPTER --peft FOLDER"};
 }
 
 constexpr const char* tied_output_remark =
@@ -259,11 +263,6 @@ constexpr const char* tied_output_remark =
     "embeddings. Merge it with hippocrypt merge, because PEFT's merge_and_unload would change the "
     "embeddings too. For llama.cpp, the export also writes adapter.base.gguf, which is the base "
     "model with a separate output matrix.";
-
-bool has_tied_embeddings(const std::string& base_model) {
-  const auto shape = model::open_config(base_model);
-  return shape && (*shape)->tied_head;
-}
 
 std::string decoding_words(const Decoding& decoding) {
   if (decoding == Decoding{}) return "greedily";
@@ -291,7 +290,8 @@ Passage answer_prompt_passage(const task::TaskConfig& task) {
 std::vector<Passage> usage_passages(const task::TaskConfig& task,
                                     const model::HeadDescription& head,
                                     const std::string& base_model, bool is_activated,
-                                    bool has_output) {
+                                    bool has_output,
+                                    const std::optional<task::ExportedPrompt>& prompt) {
   if (!head_traits(task).loads_in_peft) return name_head_passages();
   const task::TaskType& type = type_of(task);
   std::vector<Passage> passages{
@@ -302,13 +302,20 @@ std::vector<Passage> usage_passages(const task::TaskConfig& task,
                            type.has_answers ? type.command : "generate",
                            type.has_answers ? "notes.csv" : "--prompt 'The patient'")}};
   if (is_activated) passages.front().paragraphs.emplace_back(activated_adapter_remark);
-  const bool needs_untying = has_output && has_tied_embeddings(base_model);
+  const auto shape = model::open_config(base_model);
+  const bool needs_untying = has_output && shape && (*shape)->tied_head;
   if (needs_untying) passages.front().paragraphs.emplace_back(tied_output_remark);
-  const char* const served = needs_untying ? "adapter.base.gguf" : "base.gguf";
+  const std::string served = (needs_untying ? "adapter.base.gguf" : "base.gguf") +
+                             (shape ? llama_context_flag(*shape) : "");
+  const auto in_peft =
+      is_activated ? task::OtherSoftware::activated_peft : task::OtherSoftware::transformers;
   if (task.writes_answers()) {
-    passages.insert(passages.end(),
-                    {answer_prompt_passage(task), transformers_lines(task, base_model),
-                     llama_server_lines(task, served)});
+    passages.push_back(answer_prompt_passage(task));
+    passages.push_back(prompt
+                           ? transformers_lines(task, base_model, in_peft,
+                                                card_written_answer_lines(task, *prompt, in_peft))
+                           : export_lines());
+    if (prompt) passages.push_back(llama_server_lines(task, *prompt, served, is_activated));
     if (!is_activated) passages.push_back(ollama_answer_lines(task));
     return passages;
   }
@@ -338,8 +345,8 @@ std::vector<Passage> usage_passages(const task::TaskConfig& task,
   }
   if (type.has_answers && head.shape.layer > 0)
     return {passages.front(), peft_lines(head), pipeline_lines(task, head.shape)};
-  passages.push_back(transformers_lines(task, base_model));
-  passages.push_back(is_activated ? llama_server_prompt_lines() : llama_cpp_lines(served));
+  passages.push_back(transformers_lines(task, base_model, in_peft, card_plain_lines(task)));
+  passages.push_back(is_activated ? llama_server_prompt_lines(served) : llama_cpp_lines(served));
   if (!is_activated) passages.push_back(ollama_lines());
   if (!type.has_answers) return passages;
   passages.push_back(

@@ -3,6 +3,7 @@
 
 #include "app/records/result/passage_formats.hpp"
 #include "model/files/head_adapter.hpp"
+#include "task/config/exported_prompt.hpp"
 #include "task/config/task_config.hpp"
 
 namespace hippocrypt::app {
@@ -17,7 +18,8 @@ inline constexpr const char* activated_adapter_remark =
 std::vector<Passage> usage_passages(const task::TaskConfig& task,
                                     const model::HeadDescription& head = {},
                                     const std::string& base_model = {}, bool is_activated = false,
-                                    bool has_output = false);
+                                    bool has_output = false,
+                                    const std::optional<task::ExportedPrompt>& prompt = {});
 
 /// Returns the exact prompt of the task generation.
 Passage answer_prompt_passage(const task::TaskConfig& task);

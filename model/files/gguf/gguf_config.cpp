@@ -18,17 +18,22 @@ constexpr std::size_t max_window_blocks = 4096;
 /// Of what is not supported, so many phrases are listed.
 constexpr std::size_t max_phrases = 16;
 
-/// Settings of other models that share these architectures; each changes what is computed.
-constexpr std::array<std::string_view, 10> foreign_settings{"logit_scale",
-                                                            "residual_scale",
-                                                            "embedding_scale",
-                                                            "attention.scale",
-                                                            "attention.clamp_kqv",
-                                                            "attn_logit_softcapping",
-                                                            "final_logit_softcapping",
-                                                            "attention.temperature_scale",
-                                                            "attention.temperature_length",
-                                                            "rope.scaling.attn_factor"};
+/// Settings that begin like this change nothing in a dense model for text. Most describe parts that
+/// would show in the tensors too.
+constexpr std::string_view harmless_settings[] = {"vocab_size",
+                                                  "tensor_data_layout",
+                                                  "pooling_type",
+                                                  "expert_",
+                                                  "leading_dense_block_count",
+                                                  "ssm.",
+                                                  "vision.",
+                                                  "mm.",
+                                                  "image_token_index",
+                                                  "spatial_merge_size",
+                                                  "attention.layer_norm_epsilon",
+                                                  "attention.sliding_window_pattern",
+                                                  "rope.scaling.finetuned",
+                                                  "rope.scaling.original_context_length"};
 
 constexpr std::array<std::string_view, 7> block_weights{
     "attn_q.weight",   "attn_k.weight", "attn_v.weight",  "attn_output.weight",
@@ -67,6 +72,7 @@ class ConfigReader {
       HIPPOCRYPT_TRY_VOID(read_attention());
       HIPPOCRYPT_TRY_VOID(read_rope());
       HIPPOCRYPT_TRY_VOID(read_scales());
+      list_unused_settings();
     }
     if (is_known_) list_tensors();
     if (out_.unsupported.empty()) {
@@ -76,16 +82,17 @@ class ConfigReader {
   }
 
  private:
-  std::string key(std::string_view rest) const { return architecture_ + "." + std::string{rest}; }
+  /// Returns the whole name of a setting, which counts as used from then on.
+  std::string key(std::string_view rest) const {
+    return *used_.insert(architecture_ + "." + std::string{rest}).first;
+  }
   void refuse(std::string phrase) { out_.unsupported.push_back(std::move(phrase)); }
 
-  /// Ollama keeps Gemma 3's image encoder in the same file as the language model.
-  bool has_vision() const {
-    return family_ == ModelFamily::gemma3 && metadata_.has(key("vision.block_count"));
-  }
+  /// Ollama keeps the image encoder in the same file as the language model.
+  bool has_vision() const { return metadata_.has(key("vision.block_count")); }
   bool has_ollama_keys() const {
-    return has_vision() ||
-           (family_ == ModelFamily::gemma3 && metadata_.has(key("rope.local.freq_base")));
+    return family_ == ModelFamily::gemma3 &&
+           (has_vision() || metadata_.has(key("rope.local.freq_base")));
   }
   /// Recognises one of Google's sizes as Ollama does: by its layers and its sliding window.
   bool is_ollama_gemma(std::size_t blocks) const {
@@ -96,9 +103,12 @@ class ConfigReader {
 
   /// An architecture of llama.cpp covers several families of transformers.
   Result<ModelFamily> family_within(const DecoderFamily& named) const {
+    if (named.id == ModelFamily::granite && metadata_.has(key(gguf_shared_width)))
+      return ModelFamily::granite4;
     HIPPOCRYPT_TRY(const std::string scaling, metadata_.text_or(key("rope.scaling.type"), ""));
     const bool is_earlier_mistral = named.id == ModelFamily::ministral3 && scaling != "yarn" &&
-                                    !metadata_.has(key("attention.temperature_scale"));
+                                    !metadata_.has(key("attention.temperature_scale")) &&
+                                    !metadata_.has(key("rope.scaling_beta"));
     if (named.id != ModelFamily::llama && named.id != ModelFamily::qwen2 && !is_earlier_mistral)
       return named.id;
     const bool has_biases = std::ranges::any_of(file_.tensors(), [](const auto& tensor) {
@@ -130,11 +140,16 @@ class ConfigReader {
 
   /// A size that some architectures give block by block.
   Status read_size(std::string_view rest, std::size_t& out) {
-    if (metadata_.is_list(key(rest))) {
-      refuse("a list in " + key(rest) + " (layers of different shapes)");
+    if (!metadata_.is_list(key(rest))) {
+      HIPPOCRYPT_TRY(out, metadata_.unsigned_value(key(rest)));
       return {};
     }
-    HIPPOCRYPT_TRY(out, metadata_.unsigned_value(key(rest)));
+    HIPPOCRYPT_TRY(const auto sizes, metadata_.integers(key(rest), max_window_blocks));
+    if (sizes.empty() || std::ranges::min(sizes) != std::ranges::max(sizes)) {
+      refuse("a list in " + key(rest) + " (layers of different shapes)");
+    } else {
+      out = static_cast<std::size_t>(sizes.front());
+    }
     return {};
   }
 
@@ -150,8 +165,8 @@ class ConfigReader {
       HIPPOCRYPT_TRY_VOID(read_size("attention.head_count_kv", literal.kv_heads));
     }
     const std::string epsilon = key("attention.layer_norm_rms_epsilon");
-    HIPPOCRYPT_TRY(literal.rms_epsilon,
-                   has_vision() ? metadata_.number_or(epsilon, 1e-6) : metadata_.number(epsilon));
+    HIPPOCRYPT_TRY(literal.rms_epsilon, has_ollama_keys() ? metadata_.number_or(epsilon, 1e-6)
+                                                          : metadata_.number(epsilon));
     literal.embedding_scale = embedding_scale_of(family_, literal.hidden);
     HIPPOCRYPT_TRY(const auto experts, metadata_.unsigned_or(key("expert_count"), 0));
     if (experts > 0) refuse("a mixture of " + std::to_string(experts) + " experts");
@@ -218,15 +233,15 @@ class ConfigReader {
     HIPPOCRYPT_TRY(const double older,
                    metadata_.number_or(key("rope.scale_linear"), is_stretched ? 8.0 : 1.0));
     HIPPOCRYPT_TRY(const double factor, metadata_.number_or(key("rope.scaling.factor"), older));
-    HIPPOCRYPT_TRY(const std::string kind,
+    HIPPOCRYPT_TRY(std::string kind,
                    metadata_.text_or(key("rope.scaling.type"), factor == 1.0 ? "none" : "linear"));
+    if (kind.empty() || kind == "default") kind = "none";  // Ollama writes these.
     const bool has_divisors = file_.tensors().contains(rope_divisors_name);
-    const RopeScalingKind long_rope = family_of(literal).long_rope;
-    const bool is_yarn = long_rope == RopeScalingKind::yarn && kind == "yarn";
-    const bool is_longrope =
-        long_rope == RopeScalingKind::longrope && file_.tensors().contains(short_divisors_name);
-    if ((is_yarn || is_longrope) && !has_divisors) {
-      literal.rope_scaling.kind = long_rope;
+    const bool has_longrope = family_of(literal).has_longrope;
+    if (has_longrope && file_.tensors().contains(short_divisors_name) && !has_divisors) {
+      literal.rope_scaling.kind = RopeScalingKind::longrope;
+    } else if (!has_longrope && kind == "yarn" && !has_divisors) {
+      literal.rope_scaling.kind = RopeScalingKind::yarn;
     } else if (kind == "linear" && has_divisors) {
       refuse("linear rope scaling together with " + std::string{rope_divisors_name});
     } else if (kind == "linear") {
@@ -242,17 +257,27 @@ class ConfigReader {
 
   Status read_scales() {
     HIPPOCRYPT_TRY(const auto taken, read_gguf_family_keys(metadata_, out_.literal));
-    if (family_ == ModelFamily::granite) {
+    for (const std::string_view setting : taken) key(setting);
+    if (family_of(out_.literal).has_multipliers) {
       HIPPOCRYPT_TRY(const bool rotates, metadata_.flag_or(key("rope.scaling.finetuned"), true));
       if (!rotates) refuse("attention without positions");
     }
-    for (const std::string_view setting : foreign_settings) {
-      // Ollama's gemma3:1b has a cap that the model never had, and Ollama ignores it.
-      if (setting == "final_logit_softcapping" && is_ollama_gemma(26)) continue;
-      if (metadata_.has(key(setting)) && !contains(taken, setting))
-        refuse("the setting " + key(setting));
-    }
+    // Ollama's gemma3:1b has a cap that the model never had, and Ollama ignores it.
+    if (is_ollama_gemma(26)) key("final_logit_softcapping");
     return {};
+  }
+
+  /// Refuses the architecture's settings that nothing has read. The number 0 switches one off.
+  void list_unused_settings() {
+    const std::string prefix = architecture_ + '.';
+    for (const auto& [name, value] : metadata_.values()) {
+      if (!name.starts_with(prefix) || used_.contains(name)) continue;
+      const std::string_view setting = name.substr(prefix.size());
+      const auto begins_it = [setting](std::string_view one) { return setting.starts_with(one); };
+      const auto number = metadata_.number(name);
+      if (std::ranges::none_of(harmless_settings, begins_it) && (!number || *number != 0.0))
+        add_phrase("the setting " + printable(name));
+    }
   }
 
   /// Tensors that this model does not have (leaving them out would silently give another model),
@@ -260,6 +285,7 @@ class ConfigReader {
   void list_tensors() {
     std::set<std::string> unknown;
     std::set<std::string> types;
+    std::string surplus;
     for (const auto& [name, tensor] : file_.tensors()) {
       if (has_vision() && (name.starts_with("v.") || name.starts_with("mm."))) continue;
       const std::string_view part = block_part(name);
@@ -270,6 +296,9 @@ class ConfigReader {
       if (!is_known && part != rotary_table) {
         unknown.insert(printable(part.empty() ? std::string_view{name} : part));
       }
+      if (is_known && !part.empty() && surplus.empty() &&
+          is_past_last_layer(name.substr(name.find('.') + 1), out_.literal))
+        surplus = printable(name);
       if (is_known && tensor.type == nullptr) types.insert(ggml_type_name(tensor.type_number));
     }
     for (const auto& type : types) {
@@ -277,6 +306,7 @@ class ConfigReader {
                  " (take the file in another quantisation, such as Q4_K_M)");
     }
     for (const auto& name : unknown) add_phrase("tensor " + name);
+    if (!surplus.empty()) add_phrase("more layers than block_count says (tensor " + surplus + ")");
   }
   bool is_known_rope(std::string_view name) const {
     if (out_.literal.rope_scaling.kind != RopeScalingKind::longrope)
@@ -285,8 +315,8 @@ class ConfigReader {
   }
 
   bool is_known_matrix(std::string_view part) const {
-    return family_of(out_.literal).is_fused ? contains(fused_block_weights, part)
-                                            : contains(block_weights, part);
+    return family_ == ModelFamily::phi3 ? contains(fused_block_weights, part)
+                                        : contains(block_weights, part);
   }
 
   bool is_known_norm(std::string_view part) const {
@@ -327,6 +357,7 @@ class ConfigReader {
   std::string architecture_;
   ModelFamily family_ = ModelFamily::llama;
   bool is_known_ = false;  ///< the architecture
+  mutable std::set<std::string, std::less<>> used_;
   GgufConfig out_;
 };
 

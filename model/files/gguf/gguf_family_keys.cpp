@@ -24,7 +24,7 @@ class FamilyKeyReader {
       literal_.rope_blocks = all_but_every(family.no_rope_interval, literal_.blocks);
     if (family.has_multipliers) HIPPOCRYPT_TRY_VOID(read_multipliers());
     if (family.has_query_growth) {
-      HIPPOCRYPT_TRY(literal_.query_growth.beta, take(gguf_query_growth, 0.0));
+      HIPPOCRYPT_TRY(literal_.query_growth.beta, take(gguf_query_growth, 0.0, "rope.scaling_beta"));
       HIPPOCRYPT_TRY(literal_.query_growth.positions, original_context());
     }
     RopeScaling& scaling = literal_.rope_scaling;
@@ -38,8 +38,13 @@ class FamilyKeyReader {
   }
 
  private:
-  Result<double> take(std::string_view name, double otherwise) {
+  /// Ollama has names of its own for some keys, and writes 0 for those that a model lacks.
+  Result<double> take(std::string_view name, double otherwise, std::string_view in_ollama = {}) {
     taken_.push_back(name);
+    if (!in_ollama.empty()) {
+      HIPPOCRYPT_TRY(const double value, take(in_ollama, 0.0));
+      if (value != 0.0) otherwise = value;
+    }
     return metadata_.number_or(gguf_family_key(literal_, name), otherwise);
   }
 
@@ -61,12 +66,18 @@ class FamilyKeyReader {
     HIPPOCRYPT_TRY(scaling.factor, take("rope.scaling.factor", 1.0));
     HIPPOCRYPT_TRY(const auto tokens, original_context());
     scaling.original_context = static_cast<double>(tokens);
-    HIPPOCRYPT_TRY(scaling.high_frequency, take("rope.scaling.yarn_beta_fast", 32.0));
-    HIPPOCRYPT_TRY(scaling.low_frequency, take("rope.scaling.yarn_beta_slow", 1.0));
-    HIPPOCRYPT_TRY(const double weight, take("rope.scaling.yarn_log_multiplier", 0.0));
+    HIPPOCRYPT_TRY(scaling.high_frequency,
+                   take("rope.scaling.yarn_beta_fast", 32.0, "rope.scaling.beta_fast"));
+    HIPPOCRYPT_TRY(scaling.low_frequency,
+                   take("rope.scaling.yarn_beta_slow", 1.0, "rope.scaling.beta_slow"));
+    HIPPOCRYPT_TRY(const double weight,
+                   take("rope.scaling.yarn_log_multiplier", 0.0, "rope.scaling.mscale_all_dim"));
+    HIPPOCRYPT_TRY(const double above, take("rope.scaling.mscale", 0.0));
+    const bool has_both_weights = above != 0.0 && weight != 0.0;
     HIPPOCRYPT_TRY(const double further, take(gguf_attention_factor, 1.0));
-    scaling.attention_factor = further * yarn_attention_factor(scaling.factor) /
-                               yarn_attention_factor(scaling.factor, weight);
+    scaling.attention_factor =
+        further * yarn_attention_factor(scaling.factor, has_both_weights ? above : 1.0) /
+        yarn_attention_factor(scaling.factor, weight);
     return {};
   }
 
@@ -93,6 +104,8 @@ void add_gguf_family_keys(const ModelLiteral& literal, GgufHeader& header) {
     add("logit_scale", literal.logit_divisor);
     add("attention.scale", score_multiplier_of(literal));
   }
+  if (family.id == ModelFamily::granite4)
+    header.add_count(gguf_family_key(literal, gguf_shared_width), literal.ffn);
   const RopeScaling& scaling = literal.rope_scaling;
   const std::string context_key = gguf_family_key(literal, gguf_original_context);
   if (family.has_query_growth) {

@@ -52,6 +52,7 @@ class GgufMetadata {
   static Result<GgufMetadata> read(ByteReader& reader, std::uint64_t count, std::string source);
 
   bool has(std::string_view key) const { return values_.contains(key); }
+  const std::map<std::string_view, GgufValue>& values() const { return values_; }
   /// Whether the value is a list.
   bool is_list(std::string_view key) const;
 

@@ -16,25 +16,24 @@ void add_block_slots(const ModelConfig& config, std::uint32_t block, std::vector
   }
   for (const LoraTarget target : all_lora_targets(config->modules())) {
     const LoraTargetShape shape = lora_target_shape(config, target);
-    const std::string_view module = gguf_module(config, target);
-    const bool is_rotated = is_rotated_module(module);
-    const std::string stem = gguf_block_tensor(block, module);
-    slots.push_back({stem + ".weight",
-                     {shape.out, shape.in},
-                     [block, shape](Model& m) {
-                       return m.base.at({block, shape.group})
-                           .values()
-                           .subspan(shape.row_begin * shape.in, shape.out * shape.in);
-                     },
-                     is_rotated});
+    for (const auto& [module, row_begin, rows] : gguf_matrices(config, target)) {
+      const std::size_t first = (shape.row_begin + row_begin) * shape.in, count = rows * shape.in;
+      slots.push_back({gguf_block_tensor(block, module) + ".weight",
+                       {rows, shape.in},
+                       [site = LinearSite{block, shape.group}, first, count](Model& m) {
+                         return m.base.at(site).values().subspan(first, count);
+                       },
+                       is_rotated_module(module)});
+    }
     if (!config->qkv_bias || shape.group != LinearGroup::qkv) continue;
-    slots.push_back({stem + ".bias",
+    const std::string_view module = gguf_module(config, target);
+    slots.push_back({gguf_block_tensor(block, module) + ".bias",
                      {shape.out},
                      [block, shape](Model& m) {
                        return std::span{m.client.qkv_bias[block]}.subspan(shape.row_begin,
                                                                           shape.out);
                      },
-                     is_rotated});
+                     is_rotated_module(module)});
   }
 }
 

@@ -33,14 +33,6 @@ std::map<std::string, std::vector<float>> rope_tensors_of(const ModelConfig& con
   return {{rope_divisors_name, divisors}};
 }
 
-/// Only Gemma has windows in llama.cpp, so another model's context ends where its window begins to
-/// matter.
-std::size_t gguf_context_of(const ModelConfig& config) {
-  const std::size_t window = config->sliding_window.tokens;
-  if (window == 0 || config->family == ModelFamily::gemma3) return config->max_context;
-  return std::min(config->max_context, window);
-}
-
 /// llama.cpp derives these properties from the architecture, whatever a file says.
 Status check_gguf_can_describe(const ModelConfig& config) {
   const auto refuse = [](const std::string& what) {
@@ -51,6 +43,10 @@ Status check_gguf_can_describe(const ModelConfig& config) {
   if (config->attention != Attention::softmax) return refuse("attention");
   if (family.gguf != "llama" && rope_tensors_of(config).contains(rope_divisors_name))
     return refuse("RoPE scaling");
+  const RopeScaling& scaling = config->rope_scaling;
+  if (scaling.kind == RopeScalingKind::yarn && !family.has_query_growth &&
+      (scaling.high_frequency != 32.0 || scaling.low_frequency != 1.0))
+    return refuse("beta_fast and beta_slow");
   const SlidingWindow& window = config->sliding_window;
   if (family.id == ModelFamily::gemma3 && window.tokens > 0 &&
       window.blocks != all_but_every(6, config->blocks))

@@ -236,6 +236,23 @@ TEST_F(HfModelTest, RefusesTensorsThatALlamaModelDoesNotHave) {
   EXPECT_EQ(loaded.error().detail.find("inv_freq"), std::string::npos);
 }
 
+TEST_F(HfModelTest, NoStoredTensorIsDropped) {
+  ModelLiteral untied = small_literal();
+  untied.tied_head = false;
+  Model model = small_model(untied);
+  const auto load_tied = [&] {
+    EXPECT_TRUE(save_model_folder(model, folder_.path()).has_value());
+    update_json(folder_ / "config.json", {{"tie_word_embeddings", true}});
+    return load();
+  };
+  model.client.head = model.client.embedding;
+  EXPECT_TRUE(load_tied().has_value());
+  model.client.head.values().back() += 1.0F;
+  expect_error(load_tied(), Errc::mismatch, "lm_head.weight differs");
+  save_with({{"num_hidden_layers", 1}});
+  expect_error(load(), Errc::unsupported, "model.layers.1.");
+}
+
 TEST_F(HfModelTest, RefusesWeightsThatDoNotFitTheConfig) {
   save_with({{"vocab_size", 12}});
   expect_error(load(), Errc::mismatch, "embed_tokens");

@@ -60,7 +60,7 @@ class SmallReference : public testing::TestWithParam<const char*> {};
 
 INSTANTIATE_TEST_SUITE_P(Families, SmallReference,
                          testing::Values("llama", "mistral", "qwen2", "qwen3", "gemma3", "smollm3",
-                                         "granite", "phi3", "ministral", "ministral3"));
+                                         "granite", "phi3", "ministral", "ministral3", "granite4"));
 
 TEST_P(SmallReference, LogitsAreThoseOfTransformers) {
   const Reference reference{GetParam()};
@@ -84,7 +84,7 @@ Model through_gguf(const Reference& reference) {
 }
 
 TEST(FamilyFiles, GgufKeepsTheSettingsOfAFamily) {
-  for (const char* family : {"smollm3", "granite", "phi3", "ministral3"}) {
+  for (const char* family : {"smollm3", "granite", "phi3", "ministral3", "granite4"}) {
     const Reference reference{family};
     const Model read = through_gguf(reference);
     EXPECT_EQ(read.config->family, reference.model.config->family) << family;
@@ -101,13 +101,30 @@ TEST(FamilyFiles, OnlyAnExternalEngineHasTheLongContextOfLongRope) {
 
 TEST(FamilyFiles, TargetsKeepTheNamesAndTheOrderThatTheyHadInAForeignModel) {
   for (const DecoderFamily& family : decoder_families()) {
-    if (!family.has_path_targets) continue;
+    if (!family.was_foreign) continue;
     const Reference reference{family.name};
     const ForeignLayout before = load_foreign_config(reference.folder).value()->foreign;
     const auto name = &ForeignLayout::Module::name;
     EXPECT_TRUE(std::ranges::equal(before.matrices, reference.model.config->modules().matrices, {},
                                    name, name))
         << family.name;
+  }
+}
+
+TEST(FamilyFiles, TheStoredTensorsDecideWhereTheTwoTiesOfAVisionModelDiffer) {
+  const Reference reference{"ministral3"};
+  const TemporaryFolder folder;
+  for (const bool is_stored : {true, false}) {
+    ModelLiteral literal = reference.model.config.literal();
+    literal.tied_head = !is_stored;
+    Model model = reference.model;
+    model.config = ModelConfig::create(literal).value();
+    ASSERT_TRUE(save_model_folder(model, folder.path()).has_value());
+    update_json(folder / "config.json",
+                {{"model_type", "mistral3"},
+                 {"tie_word_embeddings", true},
+                 {"text_config", json_in(reference.folder / "config.json")}});
+    EXPECT_EQ(load_model_folder(folder.path()).value().config->tied_head, !is_stored);
   }
 }
 
@@ -118,6 +135,10 @@ TEST(FamilyFiles, WrongSettingsAreNamed) {
       {"granite", "logits_scaling", -1},
       {"granite", "attention_multiplier", 0},
       {"phi3", "original_max_position_embeddings", 0},
+      {"llama", "is_causal", false},
+      {"granite4", "layer_types", Json::array({"attention", "mamba"})},
+      {"granite4", "num_local_experts", 4},
+      {"granite4", "position_embedding_type", "nope"},
       {"ministral", "layer_types", "all"}};
   for (const auto& [family, key, value] : cases) {
     const TemporaryFolder folder;

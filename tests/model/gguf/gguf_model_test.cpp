@@ -249,11 +249,30 @@ TEST(GgufModel, IgnoresWhatChangesNothing) {
     file.u32("llama.rope.dimension_count", 6);
     file.u32("llama.expert_count", 0);
     file.text("llama.rope.scaling.type", "none");
+    file.f32("llama.attention.max_alibi_bias", 0.0F);
+    file.u32("llama.vision.block_count", 1);
     const std::vector<float> table(3);
     file.floats("blk.0.attn_rot_embd.weight", {3}, table);
+    file.floats("v.encoder_norm.weight", {3}, table);
   });
   ASSERT_TRUE(loaded.has_value()) << to_string(loaded.error());
   EXPECT_EQ(loaded->config->rope_scaling.kind, RopeScalingKind::none);
+}
+
+TEST(GgufModel, ReadsYarnUnderOllamasNamesToo) {
+  const auto yarn = [](const std::string& beta, const std::string& weight) {
+    const auto loaded = loaded_with([&](GgufBuilder& file) {
+      file.text("llama.rope.scaling.type", "yarn");
+      file.f32("llama.rope.scaling.factor", 4.0F);
+      file.f32("llama.rope.scaling." + beta, 16.0F);
+      file.f32("llama.rope.scaling." + weight, 1.0F);
+    });
+    return loaded.value().config;
+  };
+  const ModelConfig config = yarn("beta_fast", "mscale_all_dim");
+  EXPECT_EQ(config->rope_scaling.high_frequency, 16.0);
+  EXPECT_EQ(config->rope_scaling.attention_factor, 1.0);
+  EXPECT_EQ(config.fingerprint(), yarn("yarn_beta_fast", "yarn_log_multiplier").fingerprint());
 }
 
 TEST(GgufModel, CutsTheContextToASlidingWindow) {
@@ -273,6 +292,8 @@ TEST(GgufModel, NamesEverythingUnsupportedAtOnce) {
     file.u32("llama.rope.dimension_count", 2);
     file.flag("llama.attention.causal", false);
     file.f32("llama.logit_scale", 2.0F);
+    file.f32("llama.attention.of_the_future", 8.0F);
+    file.floats("blk.99.attn_q.weight", {1}, one);
     file.floats("blk.0.attn_q_norm.weight", {1}, one);
     file.floats("blk.1.attn_q_norm.weight", {1}, one);
     file.floats("blk.0.attn_output.bias", {1}, one);
@@ -283,7 +304,7 @@ TEST(GgufModel, NamesEverythingUnsupportedAtOnce) {
        {"rope scaling of type yarn", "a mixture of 8 experts",
         "values with a different length than keys", "a part of each head", "without a causal mask",
         "the setting llama.logit_scale", "tensor attn_q_norm.weight", "tensor attn_output.bias",
-        "tensor cls.weight",
+        "tensor cls.weight", "the setting llama.attention.of_the_future", "blk.99.attn_q.weight",
         "tensors of type NVFP4 (take the file in another quantisation, such as Q4_K_M)"}) {
     expect_error(more, Errc::unsupported, reason);
   }

@@ -17,7 +17,8 @@ from transformers import AutoConfig, AutoModelForCausalLM, Gemma3ForCausalLM, Ge
 
 RANK = 2
 ALPHA = 3.0
-TARGETS = ["q_proj", "k_proj", "v_proj", "o_proj", "gate_proj", "up_proj", "down_proj", "qkv_proj", "gate_up_proj"]
+TARGETS = ["q_proj", "k_proj", "v_proj", "o_proj", "gate_proj", "up_proj", "down_proj", "qkv_proj", "gate_up_proj",
+           "input_linear", "output_linear"]
 TOKENS = [(7 * i * i + 3 * i + 1) % 29 for i in range(20)]
 # The width is no square, so that the rounded root of it matters.
 SHAPE = {
@@ -46,13 +47,17 @@ FAMILIES: dict[str, dict[str, Any]] = {
     "phi3": {"head_dim": 12, "original_max_position_embeddings": 32, "rope_parameters": LONGROPE},
     "ministral": {"sliding_window": 6, "layer_types": ["sliding_attention", "full_attention"], "rope_theta": 50.0},
     "ministral3": {"rope_parameters": YARN},
+    "granite4": {"embedding_multiplier": 3.0, "residual_multiplier": 0.22, "attention_multiplier": 0.15,
+                 "logits_scaling": 2.5, "layer_types": ["attention"] * 2, "num_local_experts": 0, "mamba_n_heads": 1,
+                 "position_embedding_type": "rope", "shared_intermediate_size": 28},
 }
 
 
 def of_family(family: str) -> PreTrainedModel:
     tokens = dict.fromkeys(["pad_token_id", "bos_token_id", "eos_token_id"])
+    model_type = "granitemoehybrid" if family == "granite4" else family
     model: PreTrainedModel = AutoModelForCausalLM.from_config(
-        AutoConfig.for_model(family, **SHAPE | tokens | FAMILIES[family]))
+        AutoConfig.for_model(model_type, **SHAPE | tokens | FAMILIES[family]))
     return model
 
 
