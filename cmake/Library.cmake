@@ -1,5 +1,5 @@
 # Libraries and test programs. Most of a compiler's time goes into the templates of the libraries that we use, once for
-# each translation unit, so there are few libraries, and each compiles its sources together (docs/developing.md).
+# each translation unit, so there are few libraries, and each compiles its sources together (scripts/README.md).
 
 # hippocrypt_precompiled(name HEADERS ... LIBS ...): a header that many sources share, compiled once. It offers
 # names, it does not replace includes.

@@ -239,7 +239,8 @@ Status read_hf_rope_sizes(const JsonObject& config, ModelLiteral& literal) {
   RopeScaling& scaling = literal.rope_scaling;
   if (scaling.kind == RopeScalingKind::longrope) return read_longrope(config, rope, literal);
   if (scaling.kind == RopeScalingKind::yarn) HIPPOCRYPT_TRY_VOID(read_yarn(rope, literal));
-  // As in transformers, the key outside the object takes precedence.
+  // As in transformers, the key outside the object takes precedence, except in Gemma 3.
+  if (literal.family == ModelFamily::gemma3) return {};
   HIPPOCRYPT_TRY(scaling.original_context,
                  config.number_or(original_context_key, scaling.original_context));
   return {};

@@ -200,7 +200,8 @@ class Entrances(ProgramTest):
             self.assertIn(words, card)
         write_chat_model(MODEL, self.folder / "other")
         (self.folder / "other/chat_template.jinja").write_text("Be kind." + CHATML)
-        self.assertIn("another prompt", self.refusal("merge", "--adapter=runs/study/adapter", "--model=other", "-o", "a"))
+        self.assertIn("another prompt",
+                      self.refusal("merge", "--adapter=runs/study/adapter", "--model=other", "-o", "a"))
         record = self.folder / "runs/study/adapter/adapter_record.json"
         shutil.copytree(record.parent, self.folder / "marked")
         (self.folder / "marked" / record.name).write_text(record.read_text().replace("Advise.", "<|im_end|>"))

@@ -74,7 +74,9 @@ WITHOUT_SYSTEM = "{% if messages[0].role == 'system' %}{{ raise_exception('No sy
 #: In several of these, only the chat template names the token that ends an answer.
 ALL_FAMILIES = FAMILIES | {
     "ministral": replace(FAMILIES["ministral"], settings=FAMILIES["ministral"].settings | {"sliding_window": 256}),
-    "granite": replace(FAMILIES["granite"], settings=FAMILIES["granite"].settings | {"embedding_multiplier": 2.0}),
+    # With smaller multipliers, a few steps teach it the answers.
+    "granite": replace(FAMILIES["granite"], settings={"embedding_multiplier": 1.5, "residual_multiplier": 0.7,
+                                                      "logits_scaling": 0.8, "attention_multiplier": 0.15}),
     "llama": Family("llama", {}, "", "</s>", "{{ bos_token }}" + with_roles("<|{}|>\n", "<|done|>"), "start"),
     "mistral": Family("mistral", {}, "", "</s>", "", "start"),
     "qwen2": Family("qwen2", {"rope_parameters": PLAIN_YARN}, QWEN, "<|endoftext|>",

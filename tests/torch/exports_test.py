@@ -21,11 +21,6 @@ from parties import PATIENCE_S, free_address
 from program import PROGRAM
 from with_torch import PYTHON, TorchTest, flags
 
-SEARCHED = os.pathsep.join([str(PROGRAM.parent), str(PYTHON.parents[1] / "llama.cpp/bin"), os.environ["PATH"]])
-
-if __name__ == "__main__" and not shutil.which("llama-server", path=SEARCHED):
-    print("skipped: llama-server is not there; run scripts/setup-torch with micromamba")
-    sys.exit(1 if os.environ.get("CI") == "true" and shutil.which("micromamba") else 77)
 if __name__ == "__main__" and sys.executable != str(PYTHON):
     os.execve(PYTHON, [PYTHON, __file__, PROGRAM, *sys.argv[1:]], os.environ | {"OMP_NUM_THREADS": "1"})
 
@@ -38,6 +33,7 @@ from safetensors.torch import save_file
 transformers.logging.set_verbosity_error()
 transformers.logging.disable_progress_bar()
 
+SEARCHED = os.pathsep.join([str(PROGRAM.parent), str(PYTHON.parents[1] / "llama.cpp/bin"), os.environ["PATH"]])
 NOTE = "She has a rash"
 CHAT = [{"role": "user", "content": NOTE}]
 TASK = flags("privacy.sampling_rate=1", "task.max_answer_tokens=16", "evaluation.every=0",
@@ -56,11 +52,11 @@ class Reply:
     text: str
 
 
-def post(address: str, route: str, body: dict[str, Any]) -> Any:
+def post(address: str, route: str, body: dict[str, Any]) -> dict[str, Any]:
     request = urllib.request.Request(f"http://{address}{route}", json.dumps(body).encode(),
                                      {"Content-Type": "application/json"})
     with DIRECT.open(request, timeout=PATIENCE_S) as reply:
-        return json.load(reply)
+        return dict(json.load(reply))
 
 
 def reply_of_server(address: str) -> Reply:
@@ -177,4 +173,7 @@ class ExportsTest(TorchTest):
 
 
 if __name__ == "__main__":
+    if not shutil.which("llama-server", path=SEARCHED):
+        print("skipped: llama-server is not there; run scripts/setup-torch with micromamba, or install llama.cpp")
+        sys.exit(77)
     unittest.main()

@@ -65,7 +65,7 @@ SettingRows settings_of(EncryptionConfig& config) {
       {"exact_channels", whole(config.exact_channels, {0, 4096}), Use::result,
        "number of input channels per matrix, at most a sixteenth of them, whose int8 quantization "
        "error the hospital corrects ([why](decisions/009-exact-channels.md)); 0 turns it off. A "
-       "[packed model](explanation/local-compute.md) does not use it"},
+       "[packed model](reference/glossary.md) does not use it"},
       {"pad_mib", whole(config.pad_mib, {0, 1 << 20}), Use::other,
        "MiB of encryption pads that a hospital precomputes on a separate thread; useful if cores "
        "are idle. They are dropped at every reconnect, but a machine that is restored from a "
@@ -91,7 +91,7 @@ SettingRows settings_of(ServerConfig& config) {
        "number of threads of the blind server; 0 uses all cores"},
       {"hint_cache", path(config.hint_cache), Use::other,
        "folder that keeps the server's weights, hints and masks between runs. Without it, those of "
-       "a model that is large enough to be [packed](explanation/local-compute.md#packed-models) "
+       "a model that is large enough to be [packed](reference/glossary.md) "
        "are kept in the user's cache",
        "(the cache)"},
       {"site", path(config.site), Use::other,

@@ -74,7 +74,8 @@ SettingRows settings_of(PrivacyConfig& config) {
        "`train` only, as `--public`: the notes are [public or synthetic](how-to/start-adapter.md), "
        "so they are learned without noise and at no privacy cost"},
       {"internal", flag(config.is_internal), Use::result_if_set,
-       "`train` only, as `--internal`: the model [stays in the hospital](how-to/own-model.md), so "
+       "`train` only, as `--internal`: the model [stays in the hospital](how-to/start-adapter.md), "
+       "so "
        "it "
        "is trained without noise and charges no account"},
       {"ledger_home", path(config.ledger_home), Use::other,

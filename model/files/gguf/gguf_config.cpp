@@ -82,7 +82,7 @@ class ConfigReader {
   }
 
  private:
-  /// Returns the whole name of a setting, which counts as used from then on.
+  /// Returns the whole name of a setting, which counts as read from then on.
   std::string key(std::string_view rest) const {
     return *used_.insert(architecture_ + "." + std::string{rest}).first;
   }

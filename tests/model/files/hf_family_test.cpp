@@ -119,12 +119,13 @@ TEST(HfFamily, NamesAnotherArchitectureAlone) {
   const auto loaded = load_model_folder(folder.path());
   expect_error(loaded, Errc::unsupported,
                "model_type qwen3_moe (llama, mistral, qwen2, qwen3, gemma3_text, smollm3, granite, "
-               "phi3, ministral and ministral3 are)");
+               "phi3, ministral, ministral3 and granitemoehybrid are)");
   EXPECT_EQ(loaded.error().detail.find("q_norm"), std::string::npos);
-  update_json(folder / "config.json", {{"model_type", "qwen3"},
-                                       {"rope_scaling", {{"rope_type", "yarn"}, {"factor", 4.0}}}});
+  update_json(
+      folder / "config.json",
+      {{"model_type", "qwen3"}, {"rope_scaling", {{"rope_type", "dynamic"}, {"factor", 4.0}}}});
   const auto stretched = load_model_folder(folder.path());
-  expect_error(stretched, Errc::unsupported, "rope scaling of type yarn");
+  expect_error(stretched, Errc::unsupported, "rope scaling of type dynamic");
   EXPECT_EQ(stretched.error().detail.find("q_norm"), std::string::npos);
 }
 
@@ -194,7 +195,14 @@ TEST(HfFamily, ReadsRopeScalingOfBothGenerations) {
   const auto linear = config_with({{"rope_scaling", {{"type", "linear"}, {"factor", 2.0}}}});
   EXPECT_EQ(linear.literal.rope_scaling.kind, RopeScalingKind::linear);
   EXPECT_EQ(linear.literal.rope_scaling.factor, 2.0);
-  for (const char* kind : {"yarn", "dynamic", "longrope", "mrope"}) {
+  Json yarn{{"rope_type", "yarn"}, {"factor", 2.0}, {"rope_theta", 500.0}};
+  const auto stretched = config_with({{"rope_scaling", yarn}, {"rope_theta", 100.0}}).literal;
+  EXPECT_EQ(stretched.rope_scaling.kind, RopeScalingKind::yarn);
+  EXPECT_EQ(stretched.rope_theta, 500.0);
+  yarn["attn_factor"] = 0.9;
+  EXPECT_EQ(config_with({{"rope_scaling", yarn}}).unsupported,
+            std::vector<std::string>{"the rope setting attn_factor"});
+  for (const char* kind : {"dynamic", "longrope", "mrope"}) {
     const auto other = config_with({{"rope_scaling", {{"rope_type", kind}, {"factor", 2.0}}}});
     EXPECT_EQ(other.unsupported,
               std::vector<std::string>{std::string{"rope scaling of type "} + kind});

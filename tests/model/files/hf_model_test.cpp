@@ -207,13 +207,13 @@ TEST_F(HfModelTest, NamesEverythingUnsupportedAtOnce) {
              {"attention_bias", true},
              {"quantization_config", Json::object()},
              {"partial_rotary_factor", 0.5},
-             {"rope_scaling", {{"type", "yarn"}, {"factor", 2.0}}}});
+             {"rope_scaling", {{"type", "dynamic"}, {"factor", 2.0}}}});
   Json config = json_in(folder_ / "config.json");
   config.erase("hidden_size");
   write_text(folder_ / "config.json", json_text(config));
   const auto loaded = load();
   for (const char* reason : {"gemma", "gelu", "attention_bias", "quantised", "a part of each head",
-                             "rope scaling of type yarn"}) {
+                             "rope scaling of type dynamic"}) {
     expect_error(loaded, Errc::unsupported, reason);
   }
   EXPECT_TRUE(load_special_token_ids(folder_.path()));  // The PyTorch engine needs them.

@@ -73,7 +73,7 @@ TEST_F(HostileFolderTest, ConfigsOfOtherNumbersThanThereCanBe) {
     }
   }
   for (const Json& scaling :
-       {Json{{"rope_type", "llama3"}}, Json{{"rope_type", "yarn"}, {"factor", 4}},
+       {Json{{"rope_type", "llama3"}}, Json{{"rope_type", "yarn"}, {"factor", 0}},
         Json{{"type", 3}}, Json{{"rope_type", "linear"}, {"factor", 0}},
         Json{{"rope_type", "linear"}, {"factor", -1}}, Json("linear"), Json::array({1, 2})}) {
     Json changed = config;
