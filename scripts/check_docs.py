@@ -2,8 +2,9 @@
 """Checks the Markdown files: links that lead nowhere, examples that no longer hold.
 
   check_docs.py links                             links, anchors, names of sources and of CMake
-                                                  targets, outdated terms in the manual, and
-                                                  how-to pages that open without a command
+                                                  targets, outdated terms in the manual, how-to
+                                                  pages that open without a command, and the
+                                                  limit of 50,000 written words in docs/
   check_docs.py commands --program PATH PAGE...   the examples of these pages
 
 An example is a fenced block of type `console`. Lines that start with `$ ` are run (a
@@ -34,6 +35,10 @@ from urllib.parse import unquote
 
 ROOT = Path(__file__).resolve().parent.parent
 SKIPPED = {"build", ".git", ".cache", "runs", "PHEE"}
+MAX_WORDS = 50_000
+# write_references.py writes these parts of the references. They do not count as written words.
+GENERATED = re.compile(r"<!-- generated: (\w+) -->.*?<!-- end of generated -->", re.DOTALL)
+REFERENCES = {f"docs/reference/{name}.md" for name in ("commands", "configuration", "notices", "python-api")}
 
 FENCE = re.compile(r"^ {0,3}(```+|~~~+)\s*(\w*)")
 COMMENT = re.compile(r"^<!--\s*(not run|add|exact|file)(?::\s*(.*?))?\s*-->$")
@@ -190,6 +195,16 @@ def opens_with_a_command(page: Path) -> bool:
     return False
 
 
+def written_words(root: Path) -> int:
+    """Counts the words of the manual as `wc -w` does, without the generated parts of its references."""
+    count = 0
+    for page in root.glob("docs/**/*.md"):
+        text = page.read_text(encoding="utf-8")
+        is_reference = page.relative_to(root).as_posix() in REFERENCES
+        count += len((GENERATED.sub("", text) if is_reference else text).split())
+    return count
+
+
 def check_links(root: Path) -> int:
     files = files_under(root)
     names = {file.name for file in files}
@@ -208,6 +223,9 @@ def check_links(root: Path) -> int:
         for number, subject, problem in sorted(problems):
             print(f"{name}:{number}: {subject}: {problem}")
         count += len(problems)
+    if (words := written_words(root)) > MAX_WORDS:
+        print(f"docs: {words:,} written words: the manual may have at most {MAX_WORDS:,}")
+        count += 1
     return count
 
 
@@ -315,7 +333,7 @@ def main() -> int:
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     tasks = parser.add_subparsers(dest="task", required=True)
-    links = tasks.add_parser("links", help="check links, names and terms")
+    links = tasks.add_parser("links", help="check links, names, terms and the length")
     links.add_argument("--root", type=Path, default=ROOT, help="the tree to check")
     commands = tasks.add_parser("commands", help="run the examples of pages")
     commands.add_argument("--program", type=Path, required=True, help="hippocrypt")

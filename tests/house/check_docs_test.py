@@ -91,6 +91,20 @@ class CheckDocsTest(unittest.TestCase):
         self.assertEqual(code, 1)
         self.assertIn('README.md:1: lot: the manual says "batch"', output)
 
+    def test_the_manual_has_at_most_50000_written_words(self) -> None:
+        reference = self.folder / "docs/reference"
+        reference.mkdir(parents=True)
+        generated = "<!-- generated: help -->\nfree words\n<!-- end of generated -->\n"
+        (reference.parent / "long.md").write_text("word\n" * 49_999, encoding="utf-8")
+        (reference / "commands.md").write_text("written\n" + generated, encoding="utf-8")
+        self.assertEqual(self.links("Words outside of the manual do not count.\n"), (0, ""))
+        (reference / "commands.md").write_text(f"written\n{generated}between\n{generated}", encoding="utf-8")
+        code, output = self.links("")
+        self.assertEqual(code, 1)
+        self.assertIn("docs: 50,001 written words", output)
+        (reference / "commands.md").rename(reference / "other.md")
+        self.assertIn("docs: 50,023 written words", self.links("")[1], "only four pages are generated")
+
     def test_exact_examples_compare_numbers(self) -> None:
         block = "<!-- exact -->\n```console\n$ hippocrypt '780  MB'\n{} MB\n```\n"
         self.assertEqual(self.example(block.format(780))[0], 0)

@@ -57,7 +57,7 @@ class MessageMatchingTest(unittest.TestCase):
 
     def test_the_manual_lists_the_reasons(self) -> None:
         reasons = self.files["include/hippocrypt/result.hpp"].split("enum class ErrorReason")[1].split("};")[0]
-        manual = (SOURCE / "docs/reference/notices.md").read_text(encoding="utf-8")
+        manual = (SOURCE / "docs/reference/notices.md").read_text(encoding="utf-8").split("## Codes")[0]
         self.assertEqual(set(re.findall(r"^  (\w+),", reasons, re.MULTILINE)) - {"none"},
                          set(re.findall(r"^\| `(\w+)` \|", manual, re.MULTILINE)))
 
