@@ -30,9 +30,9 @@ if(TARGET hippocrypt)
   hippocrypt_tests_run(hippocrypt hippocrypt-server hippocrypt-aggregator actors_test)
   add_test(NAME House.ExamplesInDocumentation
            COMMAND Python3::Interpreter ${scripts}/check_docs.py commands --program $<TARGET_FILE:hippocrypt>
-                   README.md docs/tutorials/1-ideas.md docs/tutorials/registry.md docs/tutorials/terms.md
+                   README.md docs/tutorials/1-ideas.md docs/tutorials/registry.md
                    docs/how-to/simulate.md docs/how-to/models.md docs/how-to/budgets.md docs/how-to/deidentify.md
-                   docs/reference/notes.md docs/reference/patients.md docs/how-to/codes.md
+                   docs/reference/notes.md docs/reference/patients.md docs/how-to/terms.md
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   # CTest gives a folder's label only to the tests that run in it.
   set_tests_properties(House.ExamplesInDocumentation PROPERTIES LABELS "slow;tests/house" TIMEOUT 600)
