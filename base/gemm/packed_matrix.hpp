@@ -6,7 +6,7 @@
 //   - The others are scaled, so that weights and activations share the range (Xiao et al. 2023).
 //   - Inputs and outputs are rotated by Hadamard matrices of 64 (Ashkboos et al. 2024). Rotating
 //     both sides lets one copy of the weights serve both directions.
-// base/gemm/README.md has the measurements.
+// base/gemm/README.md has the reasons, and model/linear/README.md the measurements.
 
 #include <cstddef>
 #include <cstdint>

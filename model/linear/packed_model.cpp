@@ -11,7 +11,7 @@ constexpr std::uint64_t least_packed_weights = std::uint64_t{1} << 24;
 /// An encoder has no output head, which takes most of a small decoder's time.
 constexpr std::uint64_t least_packed_encoder_weights = std::uint64_t{1} << 22;
 /// Up to this PackedWeights::coarse_error, single bytes give LoRA gradients a cosine of 0.996 with
-/// those of float32 (base/gemm/README.md).
+/// those of float32 (model/linear/README.md).
 constexpr float most_coarse_error = 0.055F;
 
 /// Later layers amplify the errors of the first ones, so the first third gets a second byte for
