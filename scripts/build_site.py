@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-"""Builds the manual as a searchable site in build/site, with MkDocs, which it installs into build/site-tools.
+"""Builds the manual as a searchable site in build/site.
 
-The site holds docs/, all READMEs and every file that they link to. docs/README.md gives the navigation.
+It installs MkDocs into build/site-tools. The site holds docs/, all READMEs and every file that
+they link to. docs/README.md gives the navigation.
 """
 
 import argparse
@@ -24,7 +25,14 @@ SITE = ROOT / "build/site"
 CONTENTS = ROOT / "docs/README.md"
 
 COPIED = {".svg", ".png", ".jpg", ".gif", ".ipynb", ".gz", ".safetensors"}
-LANGUAGES = {".cpp": "cpp", ".hpp": "cpp", ".inl": "cpp", ".py": "python", ".toml": "toml", ".js": "js"}
+LANGUAGES = {
+    ".cpp": "cpp",
+    ".hpp": "cpp",
+    ".inl": "cpp",
+    ".py": "python",
+    ".toml": "toml",
+    ".js": "js",
+}
 LIST_ITEM = re.compile(r"(?:[-*]|\d+\.) ")
 
 
@@ -35,12 +43,15 @@ def install() -> None:
         return
     print("installing MkDocs into build/site-tools", flush=True)
     subprocess.run([sys.executable, "-m", "venv", "--clear", TOOLS], check=True)
-    subprocess.run([TOOLS / "bin/pip", "install", "--quiet", "--disable-pip-version-check", "-r", wanted], check=True)
+    subprocess.run(
+        [TOOLS / "bin/pip", "install", "--quiet", "--disable-pip-version-check", "-r", wanted],
+        check=True,
+    )
     shutil.copy(wanted, installed)
 
 
 def place_of(target: Path) -> Path:
-    """Returns the path on the site of a file or folder of the repository. MkDocs ignores names with a leading dot."""
+    """Returns a file's or folder's path on the site. MkDocs ignores names with a leading dot."""
     place = Path(*(part.lstrip(".") for part in target.relative_to(ROOT).parts))
     if target.is_dir():
         return place / "README.md"
@@ -48,7 +59,7 @@ def place_of(target: Path) -> Path:
 
 
 def relinked(line: str, page: Path, targets: list[Path]) -> str:
-    """Points the links of a line to places on the site, and adds the files that they name to `targets`."""
+    """Points a line's links to places on the site, and adds their files to `targets`."""
     code = [found.span() for found in CODE.finditer(line)]
 
     def replace(found: re.Match[str]) -> str:
@@ -66,10 +77,12 @@ def relinked(line: str, page: Path, targets: list[Path]) -> str:
 
 
 def adapted_lines(page: Path, targets: list[Path]) -> Iterator[str]:
-    """Yields a page of GitHub's Markdown for MkDocs, which wants an empty line before a list and indents of four."""
+    """Yields a page for MkDocs, which wants an empty line before a list, and indents of four."""
     prose = {number for number, _ in text_of(page)}
     is_in_list, previous, padding = False, "", ""
-    is_after_gap = False  # An item that has several paragraphs or a block must end with an empty line.
+    is_after_gap = (
+        False  # An item that has several paragraphs or a block must end with an empty line.
+    )
     for number, written in enumerate(page.read_text(encoding="utf-8").splitlines(), 1):
         line = relinked(written, page, targets) if number in prose else written
         if number in prose and (item := LIST_ITEM.match(line)):
@@ -93,13 +106,17 @@ def listing_of(target: Path) -> str:
         text = "\n".join(sorted(entry.name for entry in target.iterdir()))
     else:
         text = target.read_text(encoding="utf-8").rstrip()
-    return (f"---\nsearch: {{exclude: true}}\nhide: [toc]\n---\n# `{target.relative_to(ROOT)}`\n\n"
-            f"``````{LANGUAGES.get(target.suffix, 'text')}\n{text}\n``````\n")
+    return (
+        f"---\nsearch: {{exclude: true}}\nhide: [toc]\n---\n# `{target.relative_to(ROOT)}`\n\n"
+        f"``````{LANGUAGES.get(target.suffix, 'text')}\n{text}\n``````\n"
+    )
 
 
 def copy_pages() -> None:
     shutil.rmtree(SOURCE, ignore_errors=True)
-    targets = [file for file in files_under(ROOT) if file.name == "README.md"] + list(ROOT.glob("docs/**/*.md"))
+    targets = [file for file in files_under(ROOT) if file.name == "README.md"] + list(
+        ROOT.glob("docs/**/*.md")
+    )
     while targets:
         target = targets.pop()
         copy = SOURCE / place_of(target)
@@ -110,8 +127,12 @@ def copy_pages() -> None:
             shutil.copy(target, copy)
         elif target.suffix == ".md":
             # The search ranks the manual before the READMEs of the code.
-            head = "" if target.is_relative_to(CONTENTS.parent) else "---\nsearch: {boost: 0.3}\n---\n"
-            copy.write_text(head + "\n".join(adapted_lines(target, targets)) + "\n", encoding="utf-8")
+            head = (
+                "" if target.is_relative_to(CONTENTS.parent) else "---\nsearch: {boost: 0.3}\n---\n"
+            )
+            copy.write_text(
+                head + "\n".join(adapted_lines(target, targets)) + "\n", encoding="utf-8"
+            )
         else:
             copy.write_text(listing_of(target), encoding="utf-8")
     shutil.copy(SETTINGS / "style.css", SOURCE)
@@ -121,26 +142,58 @@ def navigation() -> list[object]:
     """Returns a chapter for each heading of docs/README.md, with the pages that it links to."""
     chapters: list[object] = [{"Home": "README.md"}, {"Contents": "docs/README.md"}]
     for section in "\n".join(line for _, line in text_of(CONTENTS)).split("\n## ")[1:]:
-        pages = [{title: place_of((CONTENTS.parent / link).resolve()).as_posix()}
-                 for title, link in re.findall(r"\[([^\]]+)\]\(([^)#]+)\)", section)]
+        pages = [
+            {title: place_of((CONTENTS.parent / link).resolve()).as_posix()}
+            for title, link in re.findall(r"\[([^\]]+)\]\(([^)#]+)\)", section)
+        ]
         chapters.append({section.splitlines()[0]: pages})
     return chapters
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--serve", type=int, nargs="?", const=8000, metavar="PORT",
-                        help="then serve it at http://127.0.0.1:PORT (default: 8000)")
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument(
+        "--serve",
+        type=int,
+        nargs="?",
+        const=8000,
+        metavar="PORT",
+        help="then serve it at http://127.0.0.1:PORT (default: 8000)",
+    )
     options = parser.parse_args()
     install()
     copy_pages()
     configuration = ROOT / "build/mkdocs.yml"  # JSON is a subset of YAML.
-    configuration.write_text(json.dumps({"INHERIT": str(SETTINGS / "theme.yml"), "docs_dir": str(SOURCE),
-                                         "site_dir": str(SITE), "nav": navigation()}), encoding="utf-8")
-    built = subprocess.run([TOOLS / "bin/mkdocs", "build", "--strict", "--config-file", configuration], check=False)
+    configuration.write_text(
+        json.dumps(
+            {
+                "INHERIT": str(SETTINGS / "theme.yml"),
+                "docs_dir": str(SOURCE),
+                "site_dir": str(SITE),
+                "nav": navigation(),
+            }
+        ),
+        encoding="utf-8",
+    )
+    built = subprocess.run(
+        [TOOLS / "bin/mkdocs", "build", "--strict", "--config-file", configuration], check=False
+    )
     if built.returncode == 0 and options.serve is not None:
-        os.execv(sys.executable, [sys.executable, "-m", "http.server", "--bind", "127.0.0.1",
-                                  "--directory", str(SITE), str(options.serve)])
+        os.execv(
+            sys.executable,
+            [
+                sys.executable,
+                "-m",
+                "http.server",
+                "--bind",
+                "127.0.0.1",
+                "--directory",
+                str(SITE),
+                str(options.serve),
+            ],
+        )
     return built.returncode
 
 

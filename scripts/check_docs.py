@@ -38,7 +38,8 @@ SKIPPED = {"build", ".git", ".cache", "runs", "PHEE"}
 MAX_WORDS = 50_000
 # write_references.py writes these parts of the references. They do not count as written words.
 GENERATED = re.compile(r"<!-- generated: (\w+) -->.*?<!-- end of generated -->", re.DOTALL)
-REFERENCES = {f"docs/reference/{name}.md" for name in ("commands", "configuration", "notices", "python-api")}
+REFERENCES = {f"docs/reference/{name}.md"
+              for name in ("commands", "configuration", "notices", "python-api")}
 
 FENCE = re.compile(r"^ {0,3}(```+|~~~+)\s*(\w*)")
 COMMENT = re.compile(r"^<!--\s*(not run|add|exact|file)(?::\s*(.*?))?\s*-->$")
@@ -196,7 +197,7 @@ def opens_with_a_command(page: Path) -> bool:
 
 
 def written_words(root: Path) -> int:
-    """Counts the words of the manual as `wc -w` does, without the generated parts of its references."""
+    """Counts the manual's words as `wc -w` does, without the generated parts."""
     count = 0
     for page in root.glob("docs/**/*.md"):
         text = page.read_text(encoding="utf-8")

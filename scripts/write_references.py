@@ -6,7 +6,7 @@
   notices.md         the notices and the reasons of errors in the C++ sources
   python-api.md      the signatures and docstrings of the Python module
 
-It replaces the text between `<!-- generated: NAME -->` and `<!-- end of generated -->`, and keeps the rest.
+It replaces the text between `<!-- generated: NAME -->` and `<!-- end of generated -->`.
 """
 
 import argparse
@@ -34,18 +34,25 @@ GAP = "…"
 
 def output_of(program: Path, *arguments: str) -> str:
     """Runs a program with an empty environment, so that no variable changes what it prints."""
-    return subprocess.run([program, *arguments], env={}, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                          encoding="utf-8", check=True).stdout
+    return subprocess.run(
+        [program, *arguments],
+        env={},
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        encoding="utf-8",
+        check=True,
+    ).stdout
 
 
 def help_sections(program: Path, words: tuple[str, ...] = ()) -> Iterator[str]:
-    """Yields the help of a command and of its subcommands, with the short list of the flags for reading notes."""
+    """Yields the help of a command and its subcommands, with only the main reading flags."""
     short = output_of(program, *words, "--help")
     commands = COMMAND.findall(short)
     text = short if commands else output_of(program, *words, "--help-all")
     if reading := READING_FLAGS.search(short):
         text = READING_FLAGS.sub(lambda _: reading[0], text)
-    yield f"{'#' * (2 + len(words))} {' '.join([program.name, *words])}\n\n```text\n{text.rstrip()}\n```\n"
+    heading = " ".join(["#" * (2 + len(words)), program.name, *words])
+    yield f"{heading}\n\n```text\n{text.rstrip()}\n```\n"
     for command in commands:
         yield from help_sections(program, (*words, command))
 
@@ -79,7 +86,11 @@ def message_of(tokens: list[str]) -> str:
         return re.sub(f"{GAP}+", GAP, "".join(map(message_of, terms)))
     if tokens[:2] == ["fmt::format", "("]:
         pattern = message_of(split_at(",", tokens[2:])[0])
-        return re.sub(r"\{\{|\}\}|\{[^{}]*\}", lambda found: {"{{": "{", "}}": "}"}.get(found[0], GAP), pattern)
+        return re.sub(
+            r"\{\{|\}\}|\{[^{}]*\}",
+            lambda found: {"{{": "{", "}}": "}"}.get(found[0], GAP),
+            pattern,
+        )
     if all(token.startswith('"') for token in tokens):
         return re.sub(r"\\(.)", r"\1", "".join(token[1:-1] for token in tokens).replace("\\n", " "))
     return GAP
@@ -88,7 +99,9 @@ def message_of(tokens: list[str]) -> str:
 def notices_in(source: str) -> Iterator[tuple[str, str, str]]:
     """Yields the code, level and message of each notice whose code is a literal."""
     for call in NOTICE.finditer(source):
-        tokens = [token for token in TOKEN.findall(source, call.end()) if not token.startswith("//")]
+        tokens = [
+            token for token in TOKEN.findall(source, call.end()) if not token.startswith("//")
+        ]
         codes, *message = split_at(",", tokens)
         for code in codes:
             if code.startswith('"'):
@@ -103,7 +116,11 @@ def cell(text: str) -> str:
 
 
 def codes_text() -> str:
-    folders = [file.parent for file in ROOT.glob("*/README.md") if file.parent.name not in {"tests", "benchmarks"}]
+    folders = [
+        file.parent
+        for file in ROOT.glob("*/README.md")
+        if file.parent.name not in {"tests", "benchmarks"}
+    ]
     messages: dict[tuple[str, str], set[str]] = defaultdict(set)
     files: dict[tuple[str, str], set[str]] = defaultdict(set)
     for file in (file for folder in folders for file in folder.rglob("*.[ch]pp")):
@@ -113,35 +130,53 @@ def codes_text() -> str:
                 messages[code, level].add(cell(message))
     rows = ["| code | level | message |\n|---|---|---|\n"]
     for code, level in sorted(files):
-        text = "<br>".join(sorted(messages[code, level])) or f"(see {', '.join(sorted(files[code, level]))})"
+        text = (
+            "<br>".join(sorted(messages[code, level]))
+            or f"(see {', '.join(sorted(files[code, level]))})"
+        )
         rows.append(f"| `{code}` | {level} | {text} |\n")
     return "".join(rows)
 
 
 def reasons_text() -> str:
     header = (ROOT / "include/hippocrypt/result.hpp").read_text(encoding="utf-8")
-    reasons = re.findall(r"(\w+), +///< (.*)", header.split("enum class ErrorReason")[1].split("};")[0])
-    return "| reason | meaning |\n|---|---|\n" + "".join(f"| `{name}` | {cell(text)} |\n" for name, text in reasons)
+    reasons = re.findall(
+        r"(\w+), +///< (.*)", header.split("enum class ErrorReason")[1].split("};")[0]
+    )
+    return "| reason | meaning |\n|---|---|\n" + "".join(
+        f"| `{name}` | {cell(text)} |\n" for name, text in reasons
+    )
 
 
 def signature_of(name: str, function: ast.FunctionDef) -> str:
     """Returns a signature without `self`, with one parameter on each line if it is long."""
+
     def parameter(argument: ast.arg, default: ast.expr | None = None) -> str:
         return ast.unparse(argument) + (f" = {ast.unparse(default)}" if default else "")
 
     given = function.args
     defaults = [None] * (len(given.args) - len(given.defaults)) + given.defaults
-    parameters = [parameter(*pair) for pair in zip(given.args, defaults, strict=True) if pair[0].arg != "self"]
+    parameters = [
+        parameter(*pair) for pair in zip(given.args, defaults, strict=True) if pair[0].arg != "self"
+    ]
     if given.vararg or given.kwonlyargs:
         parameters.append("*" + (parameter(given.vararg) if given.vararg else ""))
     parameters += map(parameter, given.kwonlyargs, given.kw_defaults)
     if given.kwarg:
         parameters.append("**" + parameter(given.kwarg))
-    result = f" -> {ast.unparse(function.returns)}" if function.returns and function.name != "__init__" else ""
+    result = (
+        f" -> {ast.unparse(function.returns)}"
+        if function.returns and function.name != "__init__"
+        else ""
+    )
     if any(ast.unparse(decorator) == "property" for decorator in function.decorator_list):
         return name + result.replace(" ->", ":")
     line = f"{name}({', '.join(parameters)}){result}"
-    return line if len(line) <= 90 else f"{name}(\n" + "".join(f"    {one},\n" for one in parameters) + f"){result}"
+    return (
+        line
+        if len(line) <= 90
+        else f"{name}(\n" + "".join(f"    {one},\n" for one in parameters) + f"){result}"
+    )
 
 
 def docstring_of(node: ast.FunctionDef | ast.ClassDef) -> Iterator[str]:
@@ -154,15 +189,22 @@ def docstring_of(node: ast.FunctionDef | ast.ClassDef) -> Iterator[str]:
 
 
 def attributes_of(node: ast.ClassDef, lines: list[str]) -> Iterator[str]:
-    """Yields table rows for the annotated fields of a class, and for other attributes with a `#:` comment."""
+    """Yields a table row for each attribute that has an annotation or a `#:` comment."""
     assignments: list[tuple[str, str, int]] = [
         (ast.unparse(field.target), cell(f"`{ast.unparse(field.annotation)}`"), field.lineno)
-        for field in node.body if isinstance(field, ast.AnnAssign)]
-    assignments += [(ast.unparse(field.targets[0]).removeprefix("self."), "", field.lineno)
-                    for field in ast.walk(node) if isinstance(field, ast.Assign)]
+        for field in node.body
+        if isinstance(field, ast.AnnAssign)
+    ]
+    assignments += [
+        (ast.unparse(field.targets[0]).removeprefix("self."), "", field.lineno)
+        for field in ast.walk(node)
+        if isinstance(field, ast.Assign)
+    ]
     for name, annotation, number in assignments:
         above = lines[number - 2].strip()
-        comment = lines[number - 1].partition("#:")[2] or (above[2:] if above.startswith("#:") else "")
+        comment = lines[number - 1].partition("#:")[2] or (
+            above[2:] if above.startswith("#:") else ""
+        )
         if not name.startswith("_") and (annotation or comment):
             yield f"| `{name}` | {annotation} | {cell(comment)} |\n"
 
@@ -186,7 +228,7 @@ def class_parts(node: ast.ClassDef, lines: list[str]) -> Iterator[str]:
 
 
 def python_text() -> str:
-    """Describes the names in the module's `__all__`. It parses the module and does not import it."""
+    """Describes the names in the module's `__all__`, without importing it."""
     exported: list[str] = []
     definitions: dict[str, tuple[ast.FunctionDef | ast.ClassDef, list[str]]] = {}
     package = ROOT / "python/hippocrypt"
@@ -209,14 +251,21 @@ def python_text() -> str:
 
 def parts_from_sources() -> dict[str, dict[str, str]]:
     """Returns the generated parts that need no program, by page and name."""
-    return {"notices.md": {"reasons": reasons_text(), "codes": codes_text()}, "python-api.md": {"api": python_text()}}
+    return {
+        "notices.md": {"reasons": reasons_text(), "codes": codes_text()},
+        "python-api.md": {"api": python_text()},
+    }
 
 
 def parts_from_programs(folder: Path) -> dict[str, dict[str, str]]:
     program = folder / PROGRAMS[0]
-    return {"commands.md": {"help": commands_text(folder)},
-            "configuration.md": {"run": output_of(program, "config", "reference"),
-                                 "site": output_of(program, "config", "reference", "--site")}}
+    return {
+        "commands.md": {"help": commands_text(folder)},
+        "configuration.md": {
+            "run": output_of(program, "config", "reference"),
+            "site": output_of(program, "config", "reference", "--site"),
+        },
+    }
 
 
 def with_parts(page: str, parts: dict[str, str]) -> str:
@@ -224,30 +273,47 @@ def with_parts(page: str, parts: dict[str, str]) -> str:
     if sorted(GENERATED.findall(page)) != sorted(parts):
         raise ValueError(f"the page must mark exactly these generated parts: {', '.join(parts)}")
     return GENERATED.sub(
-        lambda found: f"<!-- generated: {found[1]} -->\n\n{parts[found[1]]}\n<!-- end of generated -->", page)
+        lambda found: (
+            f"<!-- generated: {found[1]} -->\n\n{parts[found[1]]}\n<!-- end of generated -->"
+        ),
+        page,
+    )
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--program", type=Path,
-                        help="hippocrypt in a build folder that has all three programs; "
-                             "without it, commands.md and configuration.md are left out")
-    parser.add_argument("--check", action="store_true", help="change nothing, and exit with 1 if a page is outdated")
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument(
+        "--program",
+        type=Path,
+        help="hippocrypt in a build folder that has all three programs; "
+        "without it, commands.md and configuration.md are left out",
+    )
+    parser.add_argument(
+        "--check", action="store_true", help="change nothing, and exit with 1 if a page is outdated"
+    )
     options = parser.parse_args()
-    pages = parts_from_sources() | (parts_from_programs(options.program.resolve().parent) if options.program else {})
+    pages = parts_from_sources() | (
+        parts_from_programs(options.program.resolve().parent) if options.program else {}
+    )
     is_outdated = False
     for name, parts in pages.items():
         old = (REFERENCE / name).read_text(encoding="utf-8")
         new = with_parts(old, parts)
         if new != old and options.check:
             is_outdated = True
-            sys.stdout.writelines(difflib.unified_diff(old.splitlines(True), new.splitlines(True), name, name, n=0))
+            sys.stdout.writelines(
+                difflib.unified_diff(old.splitlines(True), new.splitlines(True), name, name, n=0)
+            )
         elif new != old:
             (REFERENCE / name).write_text(new, encoding="utf-8")
             print(f"wrote docs/reference/{name}")
     if is_outdated:
-        print("To update the references, run scripts/write_references.py",
-              *(["--program", options.program] if options.program else []))
+        print(
+            "To update the references, run scripts/write_references.py",
+            *(["--program", options.program] if options.program else []),
+        )
     return 1 if is_outdated else 0
 
 
