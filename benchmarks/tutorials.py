@@ -31,11 +31,12 @@ from check_docs import Example, is_shown, prepare, walk_page
 PAGES = ROOT / "docs/tutorials"
 TOLERANCE = 5.0  # in percentage points
 COMMAND_SECONDS = 2400
+NEISS_SAMPLE = "NEISS_17-21_sample.csv"
 PERCENTAGE = re.compile(r"(\d+(?:\.\d+)?) %(?: \((\d+\.\d+) to (\d+\.\d+)\))?")
 
 
 class Shell:
-    """One bash for several pages, which keeps its variables, folder and jobs between commands."""
+    """One bash for a page, which keeps its variables, folder and jobs between commands."""
 
     def __init__(self, folder: Path, environment: dict[str, str]) -> None:
         self.output = folder / ".output"
@@ -67,27 +68,10 @@ def link(place: Path, target: Path) -> None:
     place.symlink_to(target)
 
 
-def link_phee(corpora: Path, folder: Path) -> None:
-    link(folder / "PHEE/data/clean", find(corpora, "data/clean"))
-
-
-def write_meqsum(corpora: Path, folder: Path) -> None:
-    """Writes our copy of MeQSum as a workbook with the published file's name and columns."""
-    import openpyxl  # type: ignore[import-untyped]  # noqa: PLC0415 (only this tutorial needs it)
-
-    book = openpyxl.Workbook()
-    sheet = book.worksheets[0]
-    sheet.append(["File", "CHQ", "Summary"])
-    for row in rows_of(find(corpora, "meqsum") / "questions.csv"):
-        sheet.append([row["patient_id"], row["message"], row["summary"]])
-    (folder / "MeQSum").mkdir()
-    book.save(folder / "MeQSum/MeQSum_ACL2019_BenAbacha_Demner-Fushman.xlsx")
-
-
-def link_cohort_corpora(corpora: Path, folder: Path) -> None:
-    for place in ("ncbi-disease/standoff", "negex/Annotations-1-120-random.txt",
-                  "MTS-Dialog/Main-Dataset/MTS-Dialog-TrainingSet.csv"):
-        link(folder / place, find(corpora, Path(place).name))
+def link_neiss(corpora: Path, folder: Path) -> None:
+    """Replaces the page's `cp` and `git clone`."""
+    link(folder / "prepare_neiss.py", ROOT / "scripts/prepare_neiss.py")
+    link(folder / "neiss-injury-project/data" / NEISS_SAMPLE, find(corpora, NEISS_SAMPLE))
 
 
 def link_real_registry(corpora: Path, folder: Path) -> None:
@@ -115,23 +99,17 @@ def registry_lesson(folder: Path, _: str) -> Iterator[str]:
         yield "some grade should be left for review"
 
 
-def terms_lesson(folder: Path, _: str) -> Iterator[str]:
-    found = {row["term"].lower() for row in rows_of(folder / "found.csv")}
-    yield from (f"the model should add {drug}" for drug in ("ticagrelor", "clopidogrel") if drug not in found)
-
-
-def cohort_lesson(_: Path, printed: str) -> Iterator[str]:
-    surplus = {code: int(present) - int(absent)
-               for code, present, absent in re.findall(r"^(\w+) (\d+) present, (\d+) absent", printed, re.M)}
-    if surplus["R07"] >= 0 or surplus["I10"] <= 0:
-        yield "chest pain should be mostly denied, and hypertension mostly not"
+def fine_tune_lesson(_: Path, printed: str) -> Iterator[str]:
+    exact = [int(count) for count in re.findall(r"Exact matches: (\d+) of 978", printed)]
+    if len(exact) != 2 or exact[0] < 350 or exact[1] > exact[0] / 2:
+        yield f"the federation should code 350 visits exactly, and twice as many as the median hospital; got {exact}"
 
 
 @dataclass(frozen=True)
 class Tutorial:
-    """Pages that share a folder and a shell."""
+    """A page, with what it needs and what it should teach."""
 
-    pages: tuple[str, ...]
+    page: str
     get_data: Callable[[Path, Path], None] | None = None
     lesson: Callable[[Path, str], Iterator[str]] | None = None
     ports: tuple[int, ...] = ()
@@ -139,16 +117,12 @@ class Tutorial:
 
 
 TUTORIALS = {
-    "ideas": Tutorial(("1-ideas.md",)),
-    "fine-tune": Tutorial(("fine-tune.md",), write_meqsum, ports=(8480,)),
-    "remote-server": Tutorial(("remote-server.md",), ports=(8441,)),
-    "real-federation": Tutorial(("real-federation.md",), ports=(8443, 8444)),
-    "registry": Tutorial(("registry.md",), lesson=registry_lesson),
-    "tcga-registry": Tutorial(("registry.md",), link_real_registry, registry_lesson, has_the_data_of_its_page=False),
-    "terms": Tutorial(("terms.md",), lesson=terms_lesson),
-    "phee": Tutorial(("2-one-hospital.md", "3-study.md", "4-own-model.md", "6-service.md"), link_phee,
-                     ports=(8443, 8480)),
-    "cohort": Tutorial(("5-cohort.md",), link_cohort_corpora, cohort_lesson),
+    "ideas": Tutorial("1-ideas.md"),
+    "fine-tune": Tutorial("fine-tune.md", link_neiss, fine_tune_lesson),
+    "remote-server": Tutorial("remote-server.md", ports=(8441,)),
+    "real-federation": Tutorial("real-federation.md", ports=(8443, 8444)),
+    "registry": Tutorial("registry.md", lesson=registry_lesson),
+    "tcga-registry": Tutorial("registry.md", link_real_registry, registry_lesson, has_the_data_of_its_page=False),
 }
 
 
@@ -185,21 +159,20 @@ def run_tutorial(name: str, folder: Path, options: argparse.Namespace) -> Genera
         require_free(port)
     transcript = ""
     with contextlib.closing(Shell(folder, environment)) as shell:
-        for page in tutorial.pages:
-            start = time.monotonic()
-            for example in walk_page(PAGES / page, folder):
-                code, printed = shell.run(example.command)
-                transcript += printed
-                if options.verbose:
-                    print(f"$ {example.command}\n{printed}", end="", flush=True)
-                place = f"{page}:{example.line}"
-                if not example.holds(code, printed):
-                    yield f"{place}: prints something else, exit code {code}:\n{printed}"
-                    if code != 0:
-                        return
-                elif tutorial.has_the_data_of_its_page:
-                    yield from (f"{place}: {problem}" for problem in distant_percentages(example, printed))
-            print(f"{name:<16} {page:<20} {time.monotonic() - start:5.0f} s", flush=True)
+        start = time.monotonic()
+        for example in walk_page(PAGES / tutorial.page, folder):
+            code, printed = shell.run(example.command)
+            transcript += printed
+            if options.verbose:
+                print(f"$ {example.command}\n{printed}", end="", flush=True)
+            place = f"{tutorial.page}:{example.line}"
+            if not example.holds(code, printed):
+                yield f"{place}: prints something else, exit code {code}:\n{printed}"
+                if code != 0:
+                    return
+            elif tutorial.has_the_data_of_its_page:
+                yield from (f"{place}: {problem}" for problem in distant_percentages(example, printed))
+        print(f"{name:<16} {tutorial.page:<20} {time.monotonic() - start:5.0f} s", flush=True)
     if tutorial.lesson:
         yield from (f"{name}: {problem}" for problem in tutorial.lesson(folder, transcript))
 
@@ -209,7 +182,7 @@ def main() -> int:
     add = parser.add_argument
     add("corpora", type=Path, help="Folder that holds the unpacked corpora, at any depth")
     add("--only", nargs="+", choices=TUTORIALS, default=list(TUTORIALS),
-        help="Tutorials to run; phee stands for 2, 3, 4 and 6 (default: all)")
+        help="Tutorials to run (default: all)")
     add("--verbose", action="store_true", help="Print all output of the tutorials' commands")
     add("--program", type=Path, default=ROOT / "build/release/cli/hippocrypt",
         help="Our program, in the build folder of all three (default: the one in build/release)")
