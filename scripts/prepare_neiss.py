@@ -1,13 +1,14 @@
 #!/usr/bin/env python3
-"""Turns the public sample of NEISS into the tables of docs/tutorials/fine-tune.md, in the current folder.
+"""Turns the public sample of NEISS into the first tutorial's tables, in the current folder.
 
   all.csv      the training visits of all hospitals
   median.csv   the training visits of one hospital of median size
   largest.csv  the training visits of the largest hospital
   scoring.csv  the development visits, on which the models are scored
 
-The first three tables also have 100 of the development visits, marked as held out, for a run's own verdict.
-A hash of the case number gives the split of docs/reference/results.md. Its test visits are left out.
+The first three tables also have 100 of the development visits, marked as held out, for a run's own
+verdict. A hash of the case number gives the split of docs/reference/results.md. Its test visits are
+left out.
 """
 
 import argparse
@@ -43,8 +44,9 @@ def read_visits(source: Path) -> list[Visit]:
     try:
         with source.open(encoding="utf-8", newline="") as file:
             rows = csv.DictReader(file, restval="")
-            if missing := [column for column in SOURCE_COLUMNS if column not in (rows.fieldnames or ())]:
-                raise SystemExit(f"{source} is not the sample of NEISS: it has no column {missing[0]}")
+            for column in SOURCE_COLUMNS:
+                if column not in (rows.fieldnames or ()):
+                    raise SystemExit(f"{source} is not NEISS's sample: it has no column {column}")
             return [visit_of(row) for row in rows]
     except (OSError, UnicodeDecodeError) as error:
         raise SystemExit(f"cannot read {source}: {error}") from None
@@ -65,7 +67,8 @@ def write_training_table(table: Path, training: list[Visit], development: list[V
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argparse.ArgumentParser(description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("source", type=Path, help="the file NEISS_17-21_sample.csv")
     source = parser.parse_args().source
     visits = read_visits(source)
@@ -73,10 +76,13 @@ def main() -> None:
     development = [visit for visit in visits if split_of(visit) == "development"]
     if not training or not development:
         raise SystemExit(f"{source} has too few visits for a training and a development split")
-    by_size = [name for name, _ in collections.Counter(visit["hospital"] for visit in training).most_common()]
+    sizes = collections.Counter(visit["hospital"] for visit in training)
+    by_size = [name for name, _ in sizes.most_common()]
     write_training_table(Path("all.csv"), training, development)
-    for table, hospital in (("median.csv", by_size[len(by_size) // 2]), ("largest.csv", by_size[0])):
-        write_training_table(Path(table), [visit for visit in training if visit["hospital"] == hospital], development)
+    chosen = {"median.csv": by_size[len(sizes) // 2], "largest.csv": by_size[0]}
+    for table, hospital in chosen.items():
+        own = [visit for visit in training if visit["hospital"] == hospital]
+        write_training_table(Path(table), own, development)
     write_visits(Path("scoring.csv"), development)
     print(f"wrote scoring.csv, with {len(development)} other visits")
 

@@ -34,6 +34,9 @@ if(TARGET hippocrypt)
                    docs/how-to/simulate.md docs/how-to/models.md docs/how-to/budgets.md docs/how-to/deidentify.md
                    docs/reference/notes.md docs/reference/patients.md docs/how-to/terms.md
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+  add_test(NAME House.GeneratedReferences
+           COMMAND Python3::Interpreter ${scripts}/write_references.py --check --program $<TARGET_FILE:hippocrypt>)
+  set_tests_properties(House.GeneratedReferences PROPERTIES LABELS unit TIMEOUT 120)
   # CTest gives a folder's label only to the tests that run in it.
   set_tests_properties(House.ExamplesInDocumentation PROPERTIES LABELS "slow;tests/house" TIMEOUT 600)
 endif()
