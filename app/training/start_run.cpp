@@ -270,7 +270,7 @@ class RunStarter {
     engine.resources.pairs_losses = judges_by_losses(config());
     engine.resources.before_step = [this](const std::atomic<bool>& stop) {
       if (!withdrawals_.has_withdrawal()) return;
-      channel_.pause(Notice::info("paused", "the run pauses, because a patient has withdrawn"));
+      channel_.pause();
       while (!stop) std::this_thread::sleep_for(std::chrono::milliseconds{10});
     };
     engine.is_capped = is_any_capped(intended());

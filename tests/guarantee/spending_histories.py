@@ -86,6 +86,7 @@ class SpendingHistory(FrontEndTest):
         known = len(self.rows("south"))
         said = "".join(process.communicate(timeout=PATIENCE_S))
         self.assertEqual(process.returncode, 0, said)
+        self.assertIn("paused", [event["code"] for event in self.events(run, "warning")])
         rows = self.rows("south")
         began_with = next(row["dataset"] for row in rows if row["run"] == run)
         # One step may have begun before the withdrawal was recorded.

@@ -120,8 +120,10 @@ class OneMachine(FrontEndTest):
         before = weights(run), stated_epsilon(run)
         shutil.rmtree(run / "adapter")
         (run / "run.json").write_text(json.dumps(stored(run) | {"status": "running"}))
+        (run / "best.state").touch()
         self.finish("finish", "whole")
         self.assertEqual((weights(run), stated_epsilon(run)), before)
+        self.assertFalse((run / "best.state").exists())
 
 
 class KilledRun(FrontEndTest):
