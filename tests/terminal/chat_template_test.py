@@ -48,6 +48,7 @@ class ChatTemplate(ProgramTest):
         record = self.folder / "runs/first/adapter/adapter_record.json"
         self.assertEqual(json.loads(record.read_text())["version"], 10)
         shutil.copy(SOURCE / "tests/terminal/adapter_record_10.json", record)
+        record.with_name("chat_template.jinja").unlink()  # The release that wrote this record stored no prompt.
         self.assertIn("02 January 2027<|im_start|>system", self.exported_prompt("first"))
 
     def test_the_settings_of_a_released_adapter_keep_the_built_in_format(self) -> None:
