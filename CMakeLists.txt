@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(hippocrypt VERSION 0.5.0 LANGUAGES CXX)
+project(hippocrypt VERSION 0.6.0 LANGUAGES CXX)
 if(NOT CMAKE_SYSTEM_NAME STREQUAL "Linux")
   message(FATAL_ERROR "Hippocrypt builds only on Linux, "
     "so use the container instead (docs/how-to/install.md).")

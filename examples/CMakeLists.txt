@@ -2,7 +2,7 @@
 cmake_minimum_required(VERSION 3.18)
 project(hippocrypt_examples LANGUAGES CXX)
 
-find_package(Hippocrypt 0.5 REQUIRED)
+find_package(Hippocrypt 0.6 REQUIRED)
 
 foreach(example 01_simulate 02_strategy 04_metric)
   add_executable(${example} ${example}.cpp)

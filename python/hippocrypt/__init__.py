@@ -35,7 +35,7 @@ from hippocrypt._settings import Settings
 from hippocrypt._strategy import Contributions, Strategy, StrategyServer
 from hippocrypt._tasks import classify, evaluate, extract, generate_table
 
-__version__ = "0.5.0"
+__version__ = "0.6.0"
 __all__ = ["Comparison", "Contributions", "HippocryptError", "HippocryptWarning", "HospitalBudget", "HospitalResult",
            "Model", "Plan", "Report", "Round", "RoundBudget", "Run", "Strategy", "Table", "call", "classify", "compare",
            "download", "evaluate", "extract", "generate", "generate_table", "plan", "print_round", "simulate", "train"]

@@ -136,7 +136,7 @@ class Library(Scratch):
                   *(f"{header.stem}.cpp" for header in headers), folder=self.folder)
 
     def test_the_library_exports_the_api_and_nothing_else(self) -> None:
-        library = PREFIX / "lib/libhippocrypt.so.0.5"
+        library = PREFIX / "lib/libhippocrypt.so.0.6"
         text = "".join(header.read_text(encoding="utf-8") for header in (PREFIX / "include/hippocrypt").iterdir())
         functions = set(re.findall(r"^[\w\[][^(=\n]*[ *&](\w+)\(", text, re.M)) - {"get"}  # It is a template.
         classes = set(re.findall(r"^(?:class|struct) (\w+) \{", text, re.M))

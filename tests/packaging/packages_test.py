@@ -150,7 +150,7 @@ class Packages(Scratch):
         packages = list((self.folder / "packages").glob("*.deb"))
         self.assertEqual({package.name.split("_")[0] for package in packages},
                          {"hippocrypt", "hippocrypt-aggregator", "hippocrypt-server", "hippocrypt-dev",
-                          "libhippocrypt0.5"})
+                          "libhippocrypt0.6"})
         self.assertEqual(output_of("lintian", "--allow-root", *packages), "")
 
     @unittest.skipUnless(os.geteuid() == 0, "only root can make a root file system")
