@@ -15,7 +15,7 @@ constexpr std::size_t device_repeats = 3;
 /// The sum of a batch is exact, but it is compared as floats.
 constexpr double float_sum_tolerance = 1e-6;
 
-/// Returns the relative error that rounding may cause. docs/how-to/gpu.md has the measured ones.
+/// Returns the relative error that rounding may cause. model/engine/README.md has measurements.
 double gradient_tolerance(federation::Precision precision) {
   if (precision == federation::Precision::fp32) return 0.002;
   return precision == federation::Precision::fp16 ? 0.1 : 0.5;

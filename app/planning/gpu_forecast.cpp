@@ -9,7 +9,7 @@
 namespace hippocrypt::app {
 namespace {
 
-// These are assumptions, which docs/how-to/gpu.md states.
+// These are assumptions, which app/planning/README.md states.
 constexpr double gpu_flops = 30e12, core_flops = 0.1e12;
 constexpr double launch_seconds_per_layer = 0.004, worker_start_seconds = 30;
 constexpr double gradient_bytes_per_second = 1e9, noise_seconds_per_value = 50e-9;

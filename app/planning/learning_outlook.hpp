@@ -1,6 +1,6 @@
 #pragma once
 // Whether a run is likely to learn its task, from its public settings alone. The limits come from
-// the measurements in docs/explanation/recipe.md.
+// the measurements in app/settings/README.md.
 
 #include <cstdint>
 

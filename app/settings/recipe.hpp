@@ -1,7 +1,7 @@
 #pragma once
 // The training recipe: steps, batch size, adapter and learning rate from public constants. Parties
 // compare the results, so nothing here may depend on notes or on the machine. The rules of a
-// released version never change. docs/explanation/recipe.md has the experiments behind them.
+// released version never change. app/settings/README.md has the experiments behind them.
 
 #include <cstddef>
 

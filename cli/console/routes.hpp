@@ -1,5 +1,5 @@
 #pragma once
-// Internal to cli/console: what can be asked of it. docs/how-to/console.md describes the API.
+// Internal to cli/console: what can be asked of it. cli/console/README.md describes the API.
 
 #include <filesystem>
 #include <map>

@@ -1,6 +1,6 @@
 #pragma once
 // How well found facts agree with the true ones: strictly (the same words) and leniently
-// (overlapping words), as the n2c2 shared tasks count them. docs/reference/measures.md has the
+// (overlapping words), as the n2c2 shared tasks count them. task/scoring/README.md has the
 // rules.
 
 #include <cstddef>

@@ -14,7 +14,7 @@ struct LabelOutcome {
   KnownLabels known;  ///< has the same notes and labels for every model
 };
 
-/// Returns the document that docs/reference/measures.md describes. `outcomes` must not be empty.
+/// Returns the document that task/scoring/README.md describes. `outcomes` must not be empty.
 nlohmann::ordered_json label_outcomes_json(const std::vector<LabelOutcome>& outcomes);
 
 /// Returns the tables of that document: details of the model `detailed`, then all models.

@@ -16,7 +16,7 @@ struct AssertionCounts {
            double threshold);
 };
 
-/// Returns a table, and the fields that docs/how-to/assertion.md describes for one model.
+/// Returns a table, and the fields that clinical/heads/README.md describes for one model.
 Report assertion_report(const ScoredModel& model);
 
 }  // namespace hippocrypt::task

@@ -38,7 +38,7 @@ struct FactOutcome {
   notes::CountsByKind counts() const;
 };
 
-/// Returns the document that docs/reference/measures.md describes.
+/// Returns the document that task/scoring/README.md describes.
 nlohmann::ordered_json outcomes_json(const std::vector<FactOutcome>& outcomes, std::size_t notes);
 
 /// Returns the kinds of the models up to `detailed`, its mentions and thresholds, and all models.

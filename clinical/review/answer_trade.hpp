@@ -7,7 +7,7 @@
 
 namespace hippocrypt::app {
 
-/// Returns the lists "answered" and "in_use" of docs/reference/measures.md, and warns of a target
+/// Returns the lists "answered" and "in_use" of task/scoring/README.md, and warns of a target
 /// that is missed in use. With a target in `options`, it first stores the notes' scores. Errors:
 /// those of review_goal, store_scores and ReviewQueue.
 Result<task::Report> answer_trade(const ReviewOptions& options, const Pipeline& pipeline,

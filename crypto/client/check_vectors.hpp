@@ -1,6 +1,6 @@
 #pragma once
 // Secret vectors r with v = rᵀM, by which a hospital checks products with a matrix M that it does
-// not hold: r·(M·x) = v·x (Freivalds). docs/explanation/threat-model.md derives what the checks
+// not hold: r·(M·x) = v·x (Freivalds). crypto/client/README.md derives what the checks
 // catch.
 
 #include <cstdint>

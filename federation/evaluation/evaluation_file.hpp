@@ -12,7 +12,7 @@ namespace hippocrypt::federation {
 
 inline constexpr const char* evaluation_file = "evaluation.json";
 
-/// Returns the document that docs/how-to/evaluation.md describes.
+/// Returns the document that federation/report/README.md describes.
 nlohmann::ordered_json evaluation_json(const EvaluationResult& result);
 Bytes encode_evaluation(const EvaluationResult& result);
 

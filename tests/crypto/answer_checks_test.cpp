@@ -1,4 +1,4 @@
-// How often the checks let a lie pass, beside the rates that docs/explanation/threat-model.md
+// How often the checks let a lie pass, beside the rates that crypto/client/README.md
 // derives.
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 #pragma once
-// Fits LoRA's factor A to public gradients, as docs/explanation/recipe.md describes.
+// Fits LoRA's factor A to public gradients, as app/settings/README.md describes.
 
 #include "model/lora/lora_adapter.hpp"
 
