@@ -3,7 +3,8 @@
 
   commands.md        the help of the three programs and of all their commands
   configuration.md   the output of `hippocrypt config reference`
-  notices.md         the notices and the reasons of errors in the C++ sources
+  notices.md         the notices and the reasons of errors in the C++ sources, and the
+                     sentences of scripts/notice_descriptions.toml
   python-api.md      the signatures and docstrings of the Python module
 
 It replaces the text between `<!-- generated: NAME -->` and `<!-- end of generated -->`.
@@ -15,7 +16,7 @@ import difflib
 import re
 import subprocess
 import sys
-from collections import defaultdict
+import tomllib
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -30,6 +31,7 @@ LITERAL = r'"(?:[^"\\]|\\.)*"'
 TOKEN = re.compile(rf"{LITERAL}|'(?:[^'\\]|\\.)'|//.*|[\w:]+|\S")
 NOTICE = re.compile(r"Notice::(info|warning)\(")
 GAP = "…"
+DESCRIPTIONS = "scripts/notice_descriptions.toml"
 
 
 def output_of(program: Path, *arguments: str) -> str:
@@ -115,25 +117,37 @@ def cell(text: str) -> str:
     return "".join(parts).replace("|", "\\|").strip()
 
 
+def read_descriptions(computed_codes: set[str]) -> dict[str, str]:
+    """Returns a sentence for each of these codes, and exits unless the file has exactly these."""
+    descriptions: dict[str, str] = tomllib.loads((ROOT / DESCRIPTIONS).read_text(encoding="utf-8"))
+    for code in sorted(computed_codes):
+        if not descriptions.get(code):
+            sys.exit(f"Describe `{code}` in {DESCRIPTIONS}, because all its messages are computed.")
+    for code in descriptions:
+        if code not in computed_codes:
+            sys.exit(
+                f"Remove `{code}` from {DESCRIPTIONS}, because it is gone or has a literal message."
+            )
+    return descriptions
+
+
 def codes_text() -> str:
     folders = [
         file.parent
         for file in ROOT.glob("*/README.md")
         if file.parent.name not in {"tests", "benchmarks"}
     ]
-    messages: dict[tuple[str, str], set[str]] = defaultdict(set)
-    files: dict[tuple[str, str], set[str]] = defaultdict(set)
+    messages: dict[tuple[str, str], set[str]] = {}
     for file in (file for folder in folders for file in folder.rglob("*.[ch]pp")):
         for code, level, message in notices_in(file.read_text(encoding="utf-8")):
-            files[code, level].add(f"`{file.relative_to(ROOT).as_posix()}`")
+            literals = messages.setdefault((code, level), set())
             if re.search(r"[a-z]{3}", message):
-                messages[code, level].add(cell(message))
+                literals.add(cell(message))
+    computed_codes = {code for (code, _), literals in messages.items() if not literals}
+    descriptions = read_descriptions(computed_codes)
     rows = ["| code | level | message |\n|---|---|---|\n"]
-    for code, level in sorted(files):
-        text = (
-            "<br>".join(sorted(messages[code, level]))
-            or f"(see {', '.join(sorted(files[code, level]))})"
-        )
+    for (code, level), literals in sorted(messages.items()):
+        text = "<br>".join(sorted(literals)) if literals else f"*{cell(descriptions[code])}*"
         rows.append(f"| `{code}` | {level} | {text} |\n")
     return "".join(rows)
 
