@@ -270,6 +270,7 @@ class Watch {
   void wait_for_leave() {
     const auto until = Clock::now() + patience;
     while (!aggregation_.ingress().present().empty() && Clock::now() < until) hear();
+    hear_the_rest();
   }
   Ending stop() {
     aggregation_.ingress().stop("the aggregator was stopped; it will continue the same run");

@@ -7,6 +7,7 @@
 #include <fstream>
 #include <limits>
 #include <map>
+#include <thread>
 
 #include "base/file.hpp"
 #include "federation/adapter/adapter_factory.hpp"
@@ -338,16 +339,28 @@ TEST_F(SimulationTest, StoppingKeepsWhatWasCommitted) {
   std::atomic<bool> stop{false};
   SimulationOptions options = options_of(tiny);
   options.stop = &stop;
-  options.on_event = [&stop](const Event& event) {
+  const auto newest_kept_round = [folder = options.runs / "tiny/global"] {
+    unsigned long newest = 0;
+    for (const auto& file : std::filesystem::directory_iterator{folder}) {
+      const std::string name = file.path().filename();
+      if (name.starts_with("round_") && name.ends_with(".bin"))
+        newest = std::max(newest, std::stoul(name.substr(6)));
+    }
+    return newest;
+  };
+  options.on_event = [&](const Event& event) {
     const auto* round = std::get_if<events::Round>(&event);
-    if (round != nullptr && round->round == 2) stop = true;
+    if (round == nullptr || round->round != 2) return;
+    // The aggregator closes two more rounds before their events are read.
+    while (newest_kept_round() < 4) std::this_thread::sleep_for(std::chrono::milliseconds{1});
+    stop = true;
   };
   const auto result = simulate(options);
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().code, Errc::cancelled);
   const auto record = federation::load_run_record(options.runs / "tiny").value();
   EXPECT_EQ(record.status, federation::RunStatus::interrupted);
-  EXPECT_GE(record.rounds, 2U);
+  EXPECT_EQ(record.rounds, newest_kept_round());
 }
 
 }  // namespace simulation_test
