@@ -36,9 +36,10 @@ transformers.logging.disable_progress_bar()
 SEARCHED = os.pathsep.join([str(PROGRAM.parent), str(PYTHON.parents[1] / "llama.cpp/bin"), os.environ["PATH"]])
 NOTE = "She has a rash"
 CHAT = [{"role": "user", "content": NOTE}]
+#: Some chat templates write the date, which must not change what the models learn.
 TASK = flags("privacy.sampling_rate=1", "task.max_answer_tokens=16", "evaluation.every=0",
-             'task.example_inputs=["Well"]', 'task.example_answers=["rest"]')
-LORA = ("--internal", "--rounds=1", *flags("run.steps_per_round=60", "training.learning_rate=0.01"))
+             'task.chat_date="2025-03-04"', 'task.example_inputs=["Well"]', 'task.example_answers=["rest"]')
+LORA = ("--internal", "--rounds=1", *flags("run.steps_per_round=150", "training.learning_rate=0.004"))
 KINDS = {"lora": LORA, "activated": (*LORA, "--activated"),
          "output": ("--practice", "--epsilon=inf", "--patients=3",
                     *flags("head.output_tokens=32", "head.rounds=24", "head.learning_rate=10"))}
