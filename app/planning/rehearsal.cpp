@@ -29,7 +29,7 @@ Error real_notes_error(const std::filesystem::path& file, const char* holder) {
 }
 
 Status check_other_notes(const FederationConfig& real, const std::string& path) {
-  if (real.privacy.ledger == federation::LedgerPlace::run && !real.privacy.is_internal) return {};
+  if (real.privacy.ledger == federation::LedgerPlace::run) return {};
   for (const federation::HospitalConfig& hospital : real.hospitals) {
     std::error_code ignored;
     if (!std::filesystem::equivalent(hospital.notes, path, ignored)) continue;
@@ -103,6 +103,12 @@ Result<Rehearsal> write_rehearsal(const std::filesystem::path& config,
                      "which are in federation.toml"};
   }
   HIPPOCRYPT_TRY(const FederationConfig real, read_config(document, {.all_notes = true}));
+  if (real.privacy.is_internal) {
+    return Error{Errc::invalid_config,
+                 config.string() +
+                     " trains without noise and spends no privacy budget, so it needs no "
+                     "rehearsal; run it with `hippocrypt train`"};
+  }
   HIPPOCRYPT_TRY_VOID(check_other_notes(real, notes.path));
   Rehearsal rehearsal{config.parent_path() / (config.stem().string() + "-rehearsal.toml")};
   HIPPOCRYPT_TRY_VOID(check_replaceable(rehearsal.file));

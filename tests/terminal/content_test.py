@@ -55,6 +55,9 @@ class Content(ProgramTest):
         self.assertIn("federation.toml", self.refusal("rehearse", "site.toml", "--notes=few.csv"))
         (self.folder / "study-rehearsal.toml").write_text("# Mine.\n")
         self.assertIn("rename it", self.refusal("rehearse", "study.toml", "--notes=few.csv"))
+        self.succeed("init", "--model", MODEL, "--notes=real.csv", "--text=complaint", "--answer=advice", "--internal",
+                     "--backend=plain-int8", "--output=own.toml")
+        self.assertIn("needs no rehearsal", self.refusal("rehearse", "own.toml", "--notes=few.csv"))
 
     def test_the_forecast_promises_only_the_form(self) -> None:
         self.write_notes("real", 20)
