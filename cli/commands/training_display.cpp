@@ -33,10 +33,14 @@ TrainingDisplay::TrainingDisplay(Progress& progress, std::size_t hospitals, std:
 void TrainingDisplay::hear(const federation::WorkReport& report) {
   const std::lock_guard lock{mutex_};
   if (report.kind == WorkKind::scoring) {
+    if (!scoring_began_) scoring_began_ = now_();
     return progress_.show({"evaluation with noise",
                            static_cast<double>(report.done) / static_cast<double>(report.total),
                            fmt::format("{}/{}", report.done, report.total)});
   }
+  // An evaluation can take longer than all steps together, so it does not count as their time.
+  if (const auto began = std::exchange(scoring_began_, std::nullopt); began && phase_)
+    phase_->began += now_() - *began;
   if (report.kind == WorkKind::features) return show_features(report);
   if (features_ && report.kind == WorkKind::loss_before) return;  // It is computed from them.
   if (phase_ && report.kind < phase_->kind) return;  // This hospital is behind the others.

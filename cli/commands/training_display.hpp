@@ -57,7 +57,7 @@ class TrainingDisplay {
   const LoraPhase lora_;
   std::mutex mutex_;
   std::optional<Phase> features_, phase_;
-  std::optional<double> lora_seconds_;
+  std::optional<double> lora_seconds_, scoring_began_;
 };
 
 }  // namespace hippocrypt::cli

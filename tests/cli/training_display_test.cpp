@@ -43,6 +43,16 @@ TEST_F(TrainingDisplayTest, StepsOfAnEarlierProcessDoNotCountAsSpeed) {
               ::testing::HasSubstr("step 94/100, 100 tokens/s, 60 s left"));
 }
 
+TEST_F(TrainingDisplayTest, AnEvaluationWithNoiseDoesNotCountAsTheTimeOfSteps) {
+  at(0, {Kind::training, 0, 1, 0, 5, 0});
+  at(1, {Kind::training, 0, 1, 1, 5, 100});
+  at(1, {Kind::scoring, 0, 0, 1, 20});
+  at(400, {Kind::scoring, 0, 0, 20, 20});
+  at(400, {Kind::training, 1, 1, 0, 5, 0});
+  EXPECT_THAT(at(401, {Kind::training, 1, 1, 1, 5, 100}),
+              ::testing::HasSubstr("step 2/100, 100 tokens/s, 98 s left"));
+}
+
 TEST_F(TrainingDisplayTest, TheForecastCoversTheLoraRoundsFromTheStart) {
   // Five steps each take half of 1,000 tokens, at twice the 10 ms that a token's features take.
   TrainingDisplay display{progress_, 1, 10, [this] { return now_; }, {6, 5, 0.5, 1e9, 2}};
