@@ -1,10 +1,27 @@
 #include "actors/run_folder.hpp"
 
+#include <algorithm>
+
 #include "federation/adapter/adapter_statement.hpp"
+#include "federation/report/metrics_reader.hpp"
+#include "federation/report/metrics_writer.hpp"
+#include "federation/report/round_event.hpp"
 
 namespace hippocrypt::actors {
 
 namespace {
+
+namespace metrics = federation::metrics;
+
+std::uint32_t last_round_in(const metrics::Metrics& written) {
+  std::uint32_t last = 0;
+  for (const metrics::Line& line : written.lines) {
+    const auto* round = std::get_if<metrics::Round>(&line.event);
+    if (round != nullptr && round->outcome != to_string(federation::RoundOutcome::retried))
+      last = std::max(last, round->round);
+  }
+  return last;
+}
 
 /// With a folder that is claimed, and the journal that was begun, or begins, with these settings.
 /// Errors: those of claim_run and RunJournal::open.
@@ -36,7 +53,28 @@ Result<OpenRun> open_run(const federation::FederationConfig& config,
   HIPPOCRYPT_TRY(auto run, open_folder(config, settings, folder));
   run.result.record.rounds = before.rounds;
   run.result.record.seconds = before.seconds;
+  catch_up_with_journal(run);
   return run;
+}
+
+void catch_up_with_journal(OpenRun& run) {
+  const auto saved = run.journal->load();
+  if (!saved || !*saved) return;
+  federation::RunRecord& record = run.result.record;
+  record.rounds = std::max(record.rounds, std::min((*saved)->round, record.rounds_planned));
+  add_missing_rounds(run.result.run_folder, record);
+}
+
+void add_missing_rounds(const std::filesystem::path& run_folder,
+                        const federation::RunRecord& record) {
+  const auto file = run_folder / "metrics.jsonl";
+  const auto written = metrics::read_metrics(file);
+  if (!written) return;
+  const auto missing =
+      federation::RunJournal::summaries_in(run_folder, last_round_in(*written) + 1, record.rounds);
+  if (!missing) return;
+  metrics::MetricsWriter out{file, record.run};
+  for (const federation::RoundSummary& summary : *missing) out.write(metrics::round_of(summary));
 }
 
 Status keep_origin_of(const OpenRun& run, const std::filesystem::path& continues) {

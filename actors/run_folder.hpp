@@ -38,6 +38,15 @@ Result<OpenRun> open_run(const federation::FederationConfig& config,
                          const std::optional<std::filesystem::path>& resume,
                          bool may_have_ended = false);
 
+/// The journal stores a round before the observer hears of it, and a stop or a crash can come in
+/// between. This adds such rounds to the record and the metrics, while no aggregator is running. If
+/// the journal cannot be read, nothing changes, and the next aggregator reports the error.
+void catch_up_with_journal(OpenRun& run);
+
+/// Appends to the metrics those of the record's rounds that only the aggregator's journal has.
+void add_missing_rounds(const std::filesystem::path& run_folder,
+                        const federation::RunRecord& record);
+
 /// Keeps the statement of the adapter that the run begins from (empty: a fresh one), unless the run
 /// has already begun. Errors: those of RunJournal::load and federation::keep_origin.
 Status keep_origin_of(const OpenRun& run, const std::filesystem::path& continues);

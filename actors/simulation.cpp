@@ -85,17 +85,6 @@ Result<bool> listen(caf::scoped_actor& self, RunObserver& observer,
   return true;
 }
 
-/// The aggregator may have closed more rounds than `listen` has heard of. They are in the model, so
-/// the run's record and its metrics need them too.
-void hear_last_rounds(caf::scoped_actor& self, RunObserver& observer) {
-  const auto hear = [&observer](deliver_atom, const HeardPointer& heard) {
-    const auto* round = std::get_if<events::Round>(std::get_if<Event>(heard.get()));
-    if (round != nullptr && round->is_closed()) observer.hear(*heard);
-  };
-  for (bool is_over = false; !is_over;)
-    self->receive(hear, caf::after(std::chrono::seconds{0}) >> [&is_over] { is_over = true; });
-}
-
 /// Errors: budget_exhausted when nobody took a step and somebody had no budget for it.
 Status check_somebody_could_spend(const federation::RunRecord& record) {
   const auto& all = record.hospitals;
@@ -198,19 +187,12 @@ Result<bool> hold_run(const SimulationOptions& options, const SharedStart& start
   caf::scoped_actor self{threads.system};
   const auto rounds_over = std::make_shared<std::atomic<std::uint32_t>>(result.record.rounds);
   const auto has_enough = choice ? choice->has_enough() : nullptr;
-  HIPPOCRYPT_TRY(auto actors,
+  HIPPOCRYPT_TRY(const auto actors,
                  SimulatedFederation::create(
                      threads.system, {options, result.run_folder, start, run.journal,
                                       caf::actor_cast<caf::actor>(self), rounds_over, has_enough}));
-  const auto aggregator = actors->aggregator();
-  self->monitor(aggregator);
-  HIPPOCRYPT_TRY(const bool has_ended,
-                 listen(self, observer, choice, result.record, *rounds_over, *options.stop));
-  if (has_ended) return true;
-  actors.reset();
-  self->wait_for(aggregator);
-  hear_last_rounds(self, observer);
-  return false;
+  self->monitor(actors->aggregator());
+  return listen(self, observer, choice, result.record, *rounds_over, *options.stop);
 }
 
 }  // namespace
@@ -233,6 +215,7 @@ Result<SimulationResult> simulate(const SimulationOptions& options) {
   RunObserver observer{result.run_folder, record, own.on_event};
   observer.begin(federation::metrics::run_start(own.config, record.rounds + 1, own.is_capped));
   const auto completed = hold_run(own, start, run, observer, choice);
+  if (!observer.final_adapter()) catch_up_with_journal(run);
   record.seconds += seconds_since(began);
   Status outcome;
   if (!completed) {

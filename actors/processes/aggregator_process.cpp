@@ -270,7 +270,6 @@ class Watch {
   void wait_for_leave() {
     const auto until = Clock::now() + patience;
     while (!aggregation_.ingress().present().empty() && Clock::now() < until) hear();
-    hear_the_rest();
   }
   Ending stop() {
     aggregation_.ingress().stop("the aggregator was stopped; it will continue the same run");
@@ -344,6 +343,7 @@ Result<RunResult> run_aggregator(const AggregatorProcessOptions& options) {
   RunObserver observer{result.run_folder, record, own.on_event};
   observer.begin(federation::metrics::run_start(own.config, record.rounds + 1));
   const auto ending = hold_run(own, start, run, observer);
+  if (!observer.final_adapter()) catch_up_with_journal(run);
   record.seconds += seconds_since(began);
   if (!ending) record.status = federation::RunStatus::failed;
   const Status outcome = ending ? conclude(own, start, *ending, observer, result) : ending.error();

@@ -1,7 +1,5 @@
 #include "actors/processes/aggregator_run.hpp"
 
-#include <algorithm>
-
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/early_end.hpp"
 #include "federation/adapter/start_adapter.hpp"
@@ -66,8 +64,6 @@ Result<OpenRun> open_aggregator_run(const AggregatorProcessOptions& options) {
       options.config.task, options.config.model.path, run.result.run_folder));
   HIPPOCRYPT_TRY_VOID(federation::keep_start(options.config, run.result.run_folder));
   auto& record = run.result.record;
-  // The record of a killed run lacks the rounds of its last process.
-  record.rounds = std::max(record.rounds, std::min(closed, record.rounds_planned));
   for (auto& hospital : record.hospitals) hospital.ledger.clear();  // it stays there
   HIPPOCRYPT_TRY_VOID(federation::save_run_record(run.result.run_folder, record));
   return run;

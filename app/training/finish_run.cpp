@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "actors/run_folder.hpp"
 #include "actors/run_observer.hpp"
 #include "app/inference/session/adapter_source.hpp"
 #include "app/inference/session/run_checkpoint.hpp"
@@ -116,6 +117,7 @@ Status finish_run(const std::filesystem::path& run_folder, const OnNotice& note)
     HIPPOCRYPT_TRY_VOID(federation::mark_early_end(run_folder, record.rounds));
   record.adapter = (run_folder / "adapter").string();
   record.status = federation::RunStatus::finished;
+  actors::add_missing_rounds(run_folder, record);
   HIPPOCRYPT_TRY_VOID(actors::RunObserver(run_folder, record, {}).end({}));
   federation::delete_leftovers(run_folder);
   return write_result_files_with_prompt(run_folder);

@@ -35,8 +35,6 @@ void RunChannel::tell(const Event& event) {
 bool RunChannel::resume() {
   stop_ = false;
   if (is_cancelled_) stop_ = true;
-  // The engine cannot tell a pause from a stop, and has recorded the latter.
-  if (!stop_) note(Notice::warning("paused", "the run was stopped by a patient's withdrawal"));
   return !stop_;
 }
 

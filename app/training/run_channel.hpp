@@ -40,9 +40,9 @@ class RunChannel {
 
   /// Is set by the stop token, by `hippocrypt stop` and by an exception in the event callback.
   const std::atomic<bool>& stop() const { return stop_; }
-  /// Stops the engine after a withdrawal, so that the run can resume in this process.
+  /// Stops the engine, so that the run can resume in this process.
   void pause() { stop_ = true; }
-  /// Undoes pause(), tells its cause, and returns whether the run may continue.
+  /// Undoes pause(), and returns whether the run may continue.
   bool resume();
 
   /// Names the run's folder, which this process has claimed.

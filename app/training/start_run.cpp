@@ -1,8 +1,5 @@
 #include "app/training/start_run.hpp"
 
-#include <fmt/format.h>
-
-#include <algorithm>
 #include <thread>
 
 #include "actors/processes/hospital_process.hpp"
@@ -23,7 +20,6 @@
 #include "app/settings/recipe.hpp"
 #include "app/settings/run_lookup.hpp"
 #include "app/settings/site_config.hpp"
-#include "app/settings/suggest.hpp"
 #include "app/training/account_limits.hpp"
 #include "app/training/before_charging.hpp"
 #include "app/training/consent.hpp"
@@ -371,6 +367,8 @@ Result<actors::RunResult> run_past_withdrawals(RunRequest request, RunOptions op
     auto result = starter.run();
     const auto folder = result ? std::nullopt : starter.stopped_for_withdrawal();
     if (!folder || !channel.resume()) return result;
+    // The engine cannot tell a pause from a stop, and has recorded the latter.
+    channel.note(Notice::warning("paused", "the run was stopped by a patient's withdrawal"));
     if (!can_resume) {
       return Error{Errc::cancelled, "a patient has withdrawn, so the run has stopped; resume " +
                                         folder->string() + " to continue without them"};

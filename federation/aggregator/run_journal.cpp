@@ -16,12 +16,22 @@ constexpr const char* journal_schema =
     "CREATE TABLE participant (position INTEGER PRIMARY KEY, name TEXT NOT NULL);"
     "CREATE TABLE entry (position INTEGER PRIMARY KEY, kind INTEGER NOT NULL, body BLOB);";
 
+/// Releases before 0.6.0 ignore this table, so they can still resume the run.
+constexpr const char* summary_schema =
+    "CREATE TABLE IF NOT EXISTS round_summary (round INTEGER PRIMARY KEY, summary BLOB NOT NULL)";
+
 constexpr JournalFormat format{"run's journal", 1, journal_schema, std::size_t{1} << 30};
 
 Status keep_summary(SqliteDatabase& database, const std::optional<RoundSummary>& summary) {
   if (!summary) return {};
   const Bytes bytes = encode(*summary);
   return database.run("INSERT OR REPLACE INTO closed VALUES (0, ?)", ByteView{bytes});
+}
+
+Result<RoundSummary> summary_of(const SqliteStatement& row) {
+  const Bytes summary = row.blob(0).value_or(Bytes{});
+  HIPPOCRYPT_TRY(const auto frame, protocol::open_stored_frame(summary));
+  return federation::decode<RoundSummary>(frame);
 }
 
 Status forget_attempt(SqliteDatabase& database) {
@@ -57,6 +67,7 @@ Status load_attempt(SqliteDatabase& database, SavedRun& saved) {
 Result<RunJournal> RunJournal::open(const std::filesystem::path& run_folder,
                                     const std::vector<Setting>& settings) {
   HIPPOCRYPT_TRY(auto database, open_journal(file_in(run_folder), format, settings));
+  HIPPOCRYPT_TRY_VOID(database.execute(summary_schema));
   return RunJournal{std::move(database), RunStore{run_folder}};
 }
 
@@ -66,6 +77,31 @@ std::filesystem::path RunJournal::file_in(const std::filesystem::path& run_folde
 
 Result<std::vector<Setting>> RunJournal::settings_in(const std::filesystem::path& run_folder) {
   return journal_settings(file_in(run_folder));
+}
+
+Result<std::vector<RoundSummary>> RunJournal::summaries_in(const std::filesystem::path& run_folder,
+                                                           std::uint32_t first,
+                                                           std::uint32_t last) {
+  HIPPOCRYPT_TRY(
+      auto database,
+      SqliteDatabase::open_to_read(
+          file_in(run_folder), {.largest_value_bytes = format.largest_bytes, .kind = format.kind}));
+  HIPPOCRYPT_TRY(
+      const auto tables,
+      database.query_integer("SELECT count(*) FROM sqlite_master WHERE name = 'round_summary'"));
+  std::vector<RoundSummary> summaries;
+  if (tables == 0) return summaries;
+  HIPPOCRYPT_TRY(
+      auto select,
+      database.prepare(
+          "SELECT summary FROM round_summary WHERE round BETWEEN ? AND ? ORDER BY round"));
+  select.bind(std::uint64_t{first});
+  select.bind(std::uint64_t{last});
+  while (true) {
+    HIPPOCRYPT_TRY(const bool row, select.step());
+    if (!row) return summaries;
+    HIPPOCRYPT_TRY(summaries.emplace_back(), summary_of(select));
+  }
 }
 
 Result<std::optional<SavedRun>> RunJournal::load() {
@@ -80,14 +116,18 @@ Result<std::optional<SavedRun>> RunJournal::load() {
   HIPPOCRYPT_TRY(auto closed, database_.prepare("SELECT summary FROM closed"));
   HIPPOCRYPT_TRY(const bool has_closed, closed.step());
   if (has_closed) {
-    const Bytes summary = closed.blob(0).value_or(Bytes{});
-    HIPPOCRYPT_TRY(const auto frame, protocol::open_stored_frame(summary));
-    HIPPOCRYPT_TRY(saved.last_closed, federation::decode<RoundSummary>(frame));
+    HIPPOCRYPT_TRY(saved.last_closed, summary_of(closed));
   }
   return std::optional<SavedRun>{std::move(saved)};
 }
 
 Status RunJournal::keep(const PersistGlobal& effect) {
+  // `finish` takes the newest vector even if its round was not committed, and needs its summary.
+  if (effect.summary) {
+    const Bytes summary = encode(*effect.summary);
+    HIPPOCRYPT_TRY_VOID(database_.run("INSERT OR REPLACE INTO round_summary VALUES (?, ?)",
+                                      std::uint64_t{effect.round}, ByteView{summary}));
+  }
   HIPPOCRYPT_TRY_VOID(store_.save_global(effect.round, effect.values));
   const auto write = [&]() -> Status {
     HIPPOCRYPT_TRY_VOID(database_.run("INSERT OR REPLACE INTO state VALUES (0, ?, ?)",

@@ -25,10 +25,16 @@ class RunJournal {
   /// Returns the settings with which the run began. Errors: those of journal_settings.
   static Result<std::vector<Setting>> settings_in(const std::filesystem::path& run_folder);
 
+  /// Returns the summaries of the rounds from `first` to `last`, in order. It lacks the rounds that
+  /// a release before 0.6.0 has closed.
+  static Result<std::vector<RoundSummary>> summaries_in(const std::filesystem::path& run_folder,
+                                                        std::uint32_t first, std::uint32_t last);
+
   /// Where the run stands; nothing before its start was kept. Errors also: malformed.
   Result<std::optional<SavedRun>> load();
 
-  /// The vector first, in its file. Of old rounds' vectors every tenth is kept.
+  /// Stores the summary, then the vector in its file, and then commits the round. Every tenth of
+  /// the older vectors is kept.
   Status keep(const PersistGlobal& effect);
   Status keep(const PersistAttempt& effect);
   Status keep(const PersistEntry& effect);

@@ -7,13 +7,14 @@
 #include <fstream>
 #include <limits>
 #include <map>
-#include <thread>
 
 #include "base/file.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
+#include "federation/report/attendance.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "tests/actors/server_rig.hpp"
 #include "tests/support/event_line.hpp"
 #include "tests/support/tiny_federation.hpp"
 #include "tests/testing_program/step_prf.hpp"
@@ -339,28 +340,26 @@ TEST_F(SimulationTest, StoppingKeepsWhatWasCommitted) {
   std::atomic<bool> stop{false};
   SimulationOptions options = options_of(tiny);
   options.stop = &stop;
-  const auto newest_kept_round = [folder = options.runs / "tiny/global"] {
-    unsigned long newest = 0;
-    for (const auto& file : std::filesystem::directory_iterator{folder}) {
-      const std::string name = file.path().filename();
-      if (name.starts_with("round_") && name.ends_with(".bin"))
-        newest = std::max(newest, std::stoul(name.substr(6)));
-    }
-    return newest;
-  };
+  const auto folder = options.runs / "tiny";
   options.on_event = [&](const Event& event) {
     const auto* round = std::get_if<events::Round>(&event);
     if (round == nullptr || round->round != 2) return;
-    // The aggregator closes two more rounds before their events are read.
-    while (newest_kept_round() < 4) std::this_thread::sleep_for(std::chrono::milliseconds{1});
+    // The observer is held up here, so it never hears of the next rounds.
+    EXPECT_TRUE(eventually([&folder] {
+      const auto fifth = federation::RunJournal::summaries_in(folder, 5, 5);
+      return fifth && !fifth->empty();
+    }));
     stop = true;
   };
   const auto result = simulate(options);
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().code, Errc::cancelled);
-  const auto record = federation::load_run_record(options.runs / "tiny").value();
+  const auto record = federation::load_run_record(folder).value();
   EXPECT_EQ(record.status, federation::RunStatus::interrupted);
-  EXPECT_EQ(record.rounds, newest_kept_round());
+  EXPECT_GE(record.rounds, 5U);
+  const auto attendance =
+      attendance_in(federation::metrics::read_metrics(folder / "metrics.jsonl").value());
+  EXPECT_GE(attendance.of(record.hospitals[0].name).counted.size(), 5U);
 }
 
 }  // namespace simulation_test

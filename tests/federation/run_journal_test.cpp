@@ -63,6 +63,23 @@ TEST_F(RunJournalTest, AClosedRoundForgetsItsAttemptAndOldVectors) {
   }
 }
 
+TEST_F(RunJournalTest, AJournalOfAnEarlierReleaseKeepsSummariesFromItsNextRoundOn) {
+  ASSERT_TRUE(open().value().keep(PersistGlobal{1, {1}, {}, summary(1)}));
+  auto database = SqliteDatabase::open(RunJournal::file_in(folder_.path()), {}).value();
+  ASSERT_TRUE(database.execute("DROP TABLE round_summary"));
+  EXPECT_TRUE(RunJournal::summaries_in(folder_.path(), 1, 9).value().empty());
+
+  auto journal = open().value();
+  EXPECT_EQ(journal.load().value()->last_closed->round, 1U);
+  for (std::uint32_t round = 2; round <= 4; ++round)
+    ASSERT_TRUE(journal.keep(PersistGlobal{round, {1}, {}, summary(round)}));
+  const auto summaries = RunJournal::summaries_in(folder_.path(), 1, 3).value();
+  ASSERT_EQ(summaries.size(), 2U);
+  EXPECT_EQ(summaries[0].round, 2U);
+  EXPECT_EQ(summaries[1].round, 3U);
+  EXPECT_EQ(summaries[1].contributed, summary(3).contributed);
+}
+
 TEST_F(RunJournalTest, OtherSettingsAndNewerVersionsAreRefused) {
   ASSERT_TRUE(open());
   settings_[0].value = "10";

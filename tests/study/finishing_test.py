@@ -31,6 +31,13 @@ def weights(run: Path) -> bytes:
     return (run / "adapter/adapter_model.safetensors").read_bytes()
 
 
+def drop_rounds_from_metrics(run: Path) -> None:
+    """Leaves the metrics as a process does that is killed before it has written any round's event."""
+    file = run / "metrics.jsonl"
+    lines = file.read_text().splitlines(keepends=True)
+    file.write_text("".join(line for line in lines if json.loads(line)["event"] != "round"))
+
+
 def exact_epsilon(run: Path, steps: int) -> float:
     """Returns the epsilon of the run's Gaussian steps without sampling, by Balle and Wang's formula."""
     record, cdf = stored(run), NormalDist().cdf
@@ -86,6 +93,7 @@ class OneMachine(FrontEndTest):
             with self.subTest(command):
                 run = self.stop_early(command)
                 (self.folder / "notes.csv").unlink()
+                drop_rounds_from_metrics(run)
                 result = json.loads(self.succeed("finish", "short", "--json"))
                 self.assertEqual(stored(run)["status"], "finished")
                 self.assertEqual(stated_epsilon(run), 8)
@@ -186,13 +194,15 @@ class Federation(ServedStudy):
 
     def test_the_coordinator_finishes_without_a_hospital_that_never_returns(self) -> None:
         self.stop_for_want_of_a_hospital("--set=evaluation.epsilon=1")
+        drop_rounds_from_metrics(self.run_of("centre"))
         aggregator = self.aggregator("--finish", "heart")
         for process in [Process(self, name, PROGRAM, "join", "site.toml") for name in HOSPITALS[:2]]:
             process.ends()
         aggregator.process.terminate()
-        aggregator.ends()
+        summary = " ".join(aggregator.ends().split())
         for run in self.check_one_model([*HOSPITALS[:2], "centre"]):
             self.assertEqual(stated_epsilon(run), 3)
+        self.assertIn(f"each counted in {stored(run)['rounds']} ", summary)
         (curve,) = json.loads(self.at("centre", "budget", "heart", "--json"))["curves"]
         self.assertEqual(len(curve["epsilons"]), stored(run)["rounds"])
         for steps, epsilon in enumerate(curve["epsilons"], 1):
