@@ -175,7 +175,7 @@ def signature_of(name: str, function: ast.FunctionDef) -> str:
     ]
     if given.vararg or given.kwonlyargs:
         parameters.append("*" + (parameter(given.vararg) if given.vararg else ""))
-    parameters += map(parameter, given.kwonlyargs, given.kw_defaults)
+    parameters += map(parameter, given.kwonlyargs, given.kw_defaults, strict=True)
     if given.kwarg:
         parameters.append("**" + parameter(given.kwarg))
     result = (

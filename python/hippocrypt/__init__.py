@@ -9,11 +9,10 @@ Notes may be pandas DataFrames or Parquet files, and results become DataFrames b
 command of the program.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any
 
 from hippocrypt._compare import Comparison, compare
 from hippocrypt._config import configuration

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import warnings
-from typing import TYPE_CHECKING, Hashable, Iterable, Union
+from collections.abc import Hashable, Iterable
+from typing import TYPE_CHECKING
 
 from hippocrypt._program import HippocryptWarning
 
 if TYPE_CHECKING:
     from hippocrypt._rows import GivenNotes
 
-Cases = Union[str, Iterable[Hashable], None]
+type Cases = str | Iterable[Hashable] | None
 
 
 def positions_by_case(given: GivenNotes, case: Cases, learned: str) -> list[list[int]] | None:
@@ -25,7 +26,7 @@ def positions_by_case(given: GivenNotes, case: Cases, learned: str) -> list[list
         return None
     patients = given.frame[given.ids["patient"]].tolist() if "patient" in given.ids else None
     cases: dict[Hashable, list[int]] = {}
-    for place, ids in enumerate(zip(*columns)):
+    for place, ids in enumerate(zip(*columns, strict=True)):
         is_blank = any(str(one).strip() in ("", "None", "nan", "NaT", "<NA>") for one in ids)
         cases.setdefault(place if is_blank else (str(patients[place]) if patients else "", ids), []).append(place)
     return list(cases.values())

@@ -1,10 +1,9 @@
 """Compares simulations that differ in some of their settings."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, Iterable, Mapping
+from typing import Any
 
 from hippocrypt._config import configuration
 from hippocrypt._curves import write_tensorboard

@@ -1,10 +1,9 @@
 """Gives a run its configuration: the caller's file, or one that `hippocrypt init` writes from keywords."""
 
-from __future__ import annotations
-
 import warnings
+from collections.abc import Mapping
 from pathlib import Path
-from typing import Mapping, cast
+from typing import cast
 
 from hippocrypt._notes import HospitalNotes, NoteFiles, Notes, ReadOptions, is_frame, mark_of
 from hippocrypt._program import HippocryptError, HippocryptWarning, call, depth_of_caller, with_keywords

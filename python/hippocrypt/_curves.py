@@ -1,9 +1,8 @@
 """Writes learning curves for TensorBoard."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Mapping
 from pathlib import Path
-from typing import Any, Iterable, Mapping
+from typing import Any
 
 TAGS = {"loss": "train/loss", "heldout_loss": "eval/loss", "epsilon": "privacy/epsilon"}
 

@@ -1,7 +1,5 @@
 """Loads a model for its first process, and once in every other process that it is sent to."""
 
-from __future__ import annotations
-
 import functools
 import os
 import tempfile

@@ -5,8 +5,9 @@ from __future__ import annotations
 import os
 import time
 import warnings
+from collections.abc import Iterable, Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Iterable, Iterator, Optional, Union
+from typing import TYPE_CHECKING, Any
 
 from hippocrypt._cases import Cases, positions_by_case
 from hippocrypt._loading import LoadedModel
@@ -18,7 +19,7 @@ from hippocrypt._tasks import with_assertion_folder
 if TYPE_CHECKING:
     import pandas
 
-Texts = Union[str, Iterable[Optional[str]], "pandas.Series", "pandas.DataFrame"]
+type Texts = str | Iterable[str | None] | pandas.Series | pandas.DataFrame
 #: A request ends at the first of these limits, so that the worker's memory does not grow with the input.
 REQUEST_NOTES, REQUEST_CHARACTERS = 512, 1 << 20
 
@@ -169,14 +170,15 @@ class Model:
                 raise ValueError("the threshold must be between 0 and 1")
             request["threshold"] = float(threshold)
         texts = given.texts()
-        ids = list(zip(given.id_texts("patient", [""] * len(texts)), given.id_texts("note", range(len(texts)))))
+        patients = given.id_texts("patient", [""] * len(texts))
+        ids = list(zip(patients, given.id_texts("note", range(len(texts))), strict=True))
         by_note: dict[int, list[dict[str, Any]]] = {}
         for piece in pieces_of(texts, cases or [[place] for place in range(len(texts))]):
             places = [place for case in piece for place in case]
             answer = self._loaded.ask({**request, "texts": [texts[place] for place in places],
                                        "ids": [ids[place] for place in places], "has_note_ids": "note" in given.ids,
                                        "cases": list(map(len, piece)), "are_prompts": "prompt" in given.fields})
-            by_note.update(zip(places, answer["rows"]))
+            by_note.update(zip(places, answer["rows"], strict=True))
         return [(place, row) for place in range(len(texts)) for row in by_note[place]], answer["columns"]
 
 

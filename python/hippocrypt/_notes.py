@@ -7,8 +7,9 @@ import json
 import os
 import shutil
 import sys
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Iterable, Iterator, List, Mapping, Union
+from typing import TYPE_CHECKING, Any
 
 from hippocrypt._parquet import parquet_lines, parquet_parts
 from hippocrypt._settings import flags_of, plain_scalar
@@ -17,10 +18,10 @@ if TYPE_CHECKING:
     import pandas
 
 #: a DataFrame, or the path of a file or folder
-Notes = Union["pandas.DataFrame", str, Path]
+type Notes = pandas.DataFrame | str | Path
 #: the same for one hospital, a DataFrame with a column "hospital", notes by the hospital's name, or for a new
 #: configuration a list of paths, as `init --notes` takes it
-HospitalNotes = Union[Notes, Mapping[str, Notes], List[Union[str, Path]]]
+type HospitalNotes = Notes | Mapping[str, Notes] | list[str | Path]
 #: the keys that `notes = {path = ...}` has in a configuration, such as {"patient": "PATNR", "sheet": "2024"}
 ReadOptions = Mapping[str, object]
 
@@ -160,7 +161,7 @@ def lines_of(frame: pandas.DataFrame) -> Iterator[bytes]:
     names = [str(name) for name in frame.columns]
     cells = frame.astype(object).where(frame.notna(), None)
     for row in cells.itertuples(index=False, name=None):
-        yield json.dumps(dict(zip(names, row)), sort_keys=True, default=json_of).encode() + b"\n"
+        yield json.dumps(dict(zip(names, row, strict=True)), sort_keys=True, default=json_of).encode() + b"\n"
 
 
 def json_of(cell: Any) -> object:  # noqa: ANN401

@@ -1,14 +1,13 @@
 """Reads Parquet files and folders of parts as JSON Lines, in batches. pyarrow is imported only when it is needed."""
 
-from __future__ import annotations
-
 import json
 import math
 import os
 import re
+from collections.abc import Iterator, Sequence
 from decimal import Decimal
 from pathlib import Path
-from typing import Any, Iterator, Sequence
+from typing import Any
 from urllib.parse import unquote
 
 BATCH_ROWS = 1024
@@ -69,7 +68,7 @@ def parquet_lines(path: Path, parts: Sequence[Path], columns: Sequence[str] | No
     names = [part.relative_to(path) for part in parts]
     # Parts of one split only would leave no patient to evaluate with, so the program then draws them.
     has_splits = len({split_of(name) for name in names}) > 1
-    for number, (part, name) in enumerate(zip(parts, names), 1):
+    for number, (part, name) in enumerate(zip(parts, names, strict=True), 1):
         place = f"{path}: part {number}" if part != path else str(path)
         partitions = {key: value for key, value in partitions_of(name).items() if columns is None or key in columns}
         try:
@@ -99,8 +98,8 @@ def rows_of(part: Path, columns: Sequence[str] | None) -> Iterator[dict[str, obj
         if missing := next((column for column in columns or () if column not in names), None):
             raise ColumnError(f"there is no column {missing!r}; the columns are {', '.join(map(repr, names))}")
         for batch in file.iter_batches(BATCH_ROWS, columns=columns, use_threads=False):
-            cells = [cells_of(name, column) for name, column in zip(batch.schema.names, batch.columns)]
-            yield from (dict(zip(batch.schema.names, row)) for row in zip(*cells))
+            cells = [cells_of(name, column) for name, column in zip(batch.schema.names, batch.columns, strict=True)]
+            yield from (dict(zip(batch.schema.names, row, strict=True)) for row in zip(*cells, strict=True))
 
 
 def cells_of(name: str, column: Any) -> list[object]:  # noqa: ANN401

@@ -1,7 +1,5 @@
 """Starts the programs, which come with this package or are on the PATH."""
 
-from __future__ import annotations
-
 import json
 import os
 import re
@@ -13,9 +11,10 @@ import subprocess
 import sys
 import tempfile
 import warnings
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack
 from pathlib import Path
-from typing import IO, Any, Callable, Iterator, Mapping, NamedTuple, NoReturn, Sequence
+from typing import IO, Any, NamedTuple, NoReturn
 
 HERE = Path(__file__).resolve().parent
 LOADER = next(HERE.glob("lib/ld-linux-*"), None)

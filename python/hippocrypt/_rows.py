@@ -5,7 +5,8 @@ from __future__ import annotations
 import json
 import os
 import sys
-from typing import TYPE_CHECKING, Any, Callable, Dict, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
+from typing import TYPE_CHECKING, Any
 
 from hippocrypt._notes import flat_frame, is_frame, lines_of
 from hippocrypt._run import Table
@@ -20,7 +21,7 @@ DTYPES = {"begin": "int64", "end": "int64", "tokens": "int64", "in_note": "bool"
           "is_standard": "boolean", "input_cut": "bool", "answer_cut": "bool"}
 
 
-class Rows(Table[Dict[str, Any]]):
+class Rows(Table[dict[str, Any]]):
     """Results about notes. Their DataFrame has the index of the notes."""
 
     def __init__(self, rows: Iterable[dict[str, Any]], columns: list[str]) -> None:

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import html
 import json
+from collections.abc import Iterable
 from dataclasses import asdict, dataclass, field, fields, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Iterable, List, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from hippocrypt._curves import write_tensorboard
 from hippocrypt._program import HippocryptError, call
@@ -17,7 +18,7 @@ if TYPE_CHECKING:
 Row = TypeVar("Row")
 
 
-class Table(List[Row]):
+class Table(list[Row]):
     """A list of results that is also a table: to_pandas() gives a DataFrame, and a notebook shows it as one."""
 
     def __init__(self, rows: Iterable[Row] = (), kind: type | None = None) -> None:

@@ -1,9 +1,8 @@
 """Turns Python and NumPy values into the program's --set flags."""
 
-from __future__ import annotations
-
 import json
-from typing import Any, Mapping
+from collections.abc import Mapping
+from typing import Any
 
 Settings = Mapping[str, object]
 

@@ -7,8 +7,9 @@ import json
 import socket
 import struct
 import threading
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Mapping
+from typing import TYPE_CHECKING, Any
 
 from hippocrypt._settings import Settings
 

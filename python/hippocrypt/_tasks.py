@@ -1,13 +1,12 @@
 """Applies a model to notes: written answers, labels, facts, and their measures."""
 
-from __future__ import annotations
-
 import csv
 import json
 import os
+from collections.abc import Iterable, Mapping
 from contextlib import closing, suppress
 from pathlib import Path
-from typing import Any, Iterable, Mapping
+from typing import Any
 
 from hippocrypt._notes import Notes, ReadOptions, flat_frame, is_frame, lines_of
 from hippocrypt._parquet import parquet_lines, parquet_parts
@@ -165,7 +164,8 @@ def rows_of(command: str, notes: Notes | Iterable[str], output: str | Path | Non
         sources.pop("patient", None)
     if "note" in sources and command == "classify" and any("; " in row["note"] for row in rows):
         del sources["note"]  # The row of a case lists all its notes.
-    sources.update((column, name) for column, name in zip(reversed(columns), reversed(keep)) if given.has(name))
+    kept = zip(reversed(columns), reversed(keep), strict=False)  # They are the last columns.
+    sources.update((column, name) for column, name in kept if given.has(name))
     return given.result([(int(row.pop(last)), row) for row in rows], columns + marks, sources,
                         indexed="note" in columns)
 

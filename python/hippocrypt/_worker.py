@@ -1,7 +1,5 @@
 """Talks over pipes to the process that keeps a model loaded (cli/python/README.md)."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

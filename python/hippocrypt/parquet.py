@@ -1,13 +1,11 @@
 """Converts a Parquet file, or a folder of parts, to JSON Lines that every command reads."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import sys
 import tempfile
+from collections.abc import Sequence
 from pathlib import Path
-from typing import Sequence
 
 from hippocrypt._parquet import parquet_lines, parquet_parts
 

@@ -1,7 +1,5 @@
 """A console in a folder of its own, and a browser that looks at it."""
 
-from __future__ import annotations
-
 import contextlib
 import http.client
 import json
@@ -50,7 +48,7 @@ def need_a_browser() -> None:
     """Skips what cannot run here; on the machine that checks every change, that is a failure."""
     missing = [name for name in ("chromium", "chromedriver") if shutil.which(name) is None]
     if webdriver is None:
-        missing.append("python3-selenium")
+        missing.append("selenium")
     if missing and os.environ.get("CI") == "true":
         raise AssertionError(f"{', '.join(missing)}: not installed; scripts/setup --test does it")
     if missing:

@@ -1,8 +1,6 @@
 #!/usr/bin/env python3
 """The console in a real browser: from an empty folder to a sentence of the new model, and what comes in between."""
 
-from __future__ import annotations
-
 import csv
 import gzip
 import json

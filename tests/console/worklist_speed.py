@@ -1,6 +1,6 @@
 """Times the review page in a browser, with 100,000 waiting cases of six fields, and prints medians in milliseconds.
 
-usage: /usr/bin/python3 tests/console/worklist_speed.py BUILD CORPORA WORK
+usage: build/dev/tests/console/selenium/bin/python tests/console/worklist_speed.py BUILD CORPORA WORK
 
 It is a measurement and no test. It repeats the reports of CORPORA/tcga-registry under new IDs, and keeps them in WORK.
 """

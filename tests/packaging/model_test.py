@@ -137,7 +137,8 @@ class Models(ModuleScratch):
         self.assertRaisesRegex(TypeError, "epsilon=", hippocrypt.train, "three_hospitals", epsilon=1)
         self.assertRaisesRegex(HippocryptError, "accept_found=", hippocrypt.train, notes=self.labelled, **STUDY)
         self.assertEqual(list(Path("runs/.notes").glob("*-*")), [])
-        study = STUDY | {"labels": ["lung", "skin"], "settings": {"privacy.budget": 9, "privacy.ledger_home": "mine"}}
+        settings = {"privacy.budget": 9, "privacy.ledger_home": "mine"}
+        study: dict[str, Any] = {**STUDY, "labels": ["lung", "skin"], "settings": settings}
         with self.assertWarnsRegex(HippocryptWarning, "hospital="):
             first = hippocrypt.train(notes=self.labelled, **study).budget()[0]
         second = hippocrypt.train(notes=self.labelled.assign(ward=1), **study).budget()[0]

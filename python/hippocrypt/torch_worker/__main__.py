@@ -1,7 +1,5 @@
 """Prepares the process, runs the worker, and turns any failure into one line for the program."""
 
-from __future__ import annotations
-
 import os
 import resource
 import select

@@ -4,8 +4,6 @@ For gradients and losses, each sequence goes through the model alone and without
 on another patient.
 """
 
-from __future__ import annotations
-
 import inspect
 from functools import cached_property, partial
 from typing import Any

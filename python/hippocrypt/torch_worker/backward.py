@@ -1,9 +1,7 @@
 """Computes the gradient of one sequence. Nothing here carries over from one sequence to the next."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from functools import partial
-from typing import Callable
 
 import torch
 from torch.utils.checkpoint import checkpoint

@@ -1,7 +1,5 @@
 """Carries requests from the program to all ranks, and their results back. model/engine/README.md has the format."""
 
-from __future__ import annotations
-
 import json
 import os
 import socket

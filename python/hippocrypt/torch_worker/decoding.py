@@ -1,7 +1,5 @@
 """Continues texts. Those of one request share a pass, so the rounding of one may depend on the others."""
 
-from __future__ import annotations
-
 import abc
 import copy
 from collections import Counter, defaultdict
@@ -41,7 +39,7 @@ class Decoder(abc.ABC):
         if not scores:
             return list(torch.cat(found).cpu())
         new = [torch.tensor(sequence["tokens"][sequence["past"]:], device=self._device) for sequence in sequences]
-        return [token_losses(logits[:-1], tokens[1:]) for logits, tokens in zip(found, new)]
+        return [token_losses(logits[:-1], tokens[1:]) for logits, tokens in zip(found, new, strict=True)]
 
     @abc.abstractmethod
     def logits(self, sequences: list[dict[str, Any]], scores: bool) -> list[torch.Tensor]:
@@ -72,7 +70,7 @@ class BatchDecoder(Decoder):
         pasts = [self._past_of(sequence) for sequence in sequences]
         rows = place(pasts, [len(sequence["tokens"]) for sequence in sequences], list(self._caches.values()))
         texts, wanted, is_input, end = [], {}, [], 0
-        for cached, past, sequence in sorted(zip(rows, pasts, sequences), key=lambda text: text[0].row):
+        for cached, past, sequence in sorted(zip(rows, pasts, sequences, strict=True), key=lambda text: text[0].row):
             self._caches[sequence["id"]] = cached
             known = 0 if past is None else past.tokens
             texts.append(NewTokens(cached.row, known, sequence["tokens"][known:]))
@@ -86,7 +84,7 @@ class BatchDecoder(Decoder):
                 shared.tokens, torch.cat(list(wanted.values())).to(self._device), is_input,
                 position_ids=shared.positions[None], attention_mask=torch.ones_like(shared.tokens)[None],
                 use_cache=False)
-        return dict(zip(wanted, logits.split([len(places) for places in wanted.values()])))
+        return dict(zip(wanted, logits.split([len(places) for places in wanted.values()]), strict=True))
 
 
 class SerialDecoder(Decoder):

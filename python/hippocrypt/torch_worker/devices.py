@@ -1,7 +1,5 @@
 """Chooses the device of a rank, and says why a GPU is not used."""
 
-from __future__ import annotations
-
 import os
 import warnings
 

@@ -4,12 +4,11 @@ Only inference pads sequences. Otherwise each goes through the model alone, so t
 and no patient needs more memory for activations than the longest sequence does.
 """
 
-from __future__ import annotations
-
 import contextlib
 import inspect
+from collections.abc import Iterator
 from functools import partial
-from typing import Any, Iterator
+from typing import Any
 
 import torch
 import transformers
@@ -106,5 +105,5 @@ def send_states(channel: Channel, model: AdaptedEncoder, request: dict[str, Any]
                 elif channel.rank == 0:
                     channel.relay(index % channel.ranks, torch.empty(len(tokens), model.width))
         elif channel.rank == 0:
-            for states, tokens in zip(model.states(sequences).cpu(), sequences):
+            for states, tokens in zip(model.states(sequences).cpu(), sequences, strict=True):
                 channel.answer(states[:len(tokens)])

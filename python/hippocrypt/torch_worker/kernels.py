@@ -1,7 +1,5 @@
 """Steers PyTorch to kernels that are deterministic, and to attention whose memory is linear in the tokens."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import torch

@@ -1,7 +1,5 @@
 """Holds the keys and values of texts that are continued together. Each text has a row, which grows in place."""
 
-from __future__ import annotations
-
 import itertools
 from typing import NamedTuple
 
@@ -72,11 +70,11 @@ def place(pasts: list[Cached | None], lengths: list[int], kept: list[Cached]) ->
             ends[cached.row] = max(cached.tokens, ends.get(cached.row, 0))
     free = (row for row in itertools.count() if row not in ends)
     texts = []
-    for past, length in zip(pasts, lengths):
+    for past, length in zip(pasts, lengths, strict=True):
         row = past.row if past is not None and past.pool is pool and ends[past.row] == past.tokens else next(free)
         ends[row] = length
         texts.append(Cached(pool, row, length))
     pool.reserve(max(ends) + 1, max(lengths))
-    for text, past in zip(texts, pasts):
+    for text, past in zip(texts, pasts, strict=True):
         pool.prepare(text, past)
     return texts

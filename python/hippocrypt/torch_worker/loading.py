@@ -1,13 +1,12 @@
 """Opens a base model on a device."""
 
-from __future__ import annotations
-
 import contextlib
 import importlib.util
 import io
 import logging
 import re
-from typing import Any, Iterator
+from collections.abc import Iterator
+from typing import Any
 
 import torch
 import transformers

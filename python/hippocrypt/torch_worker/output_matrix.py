@@ -1,8 +1,6 @@
 """The output matrix (lm_head) of a decoder, with the program's output adapter."""
 
-from __future__ import annotations
-
-from typing import Callable
+from collections.abc import Callable
 
 import torch
 

@@ -1,7 +1,5 @@
 """Words what the user must hear. The program shows nothing else that the worker or its libraries print."""
 
-from __future__ import annotations
-
 PACKAGES = {"torch", "transformers", "peft", "accelerate", "numpy"}
 MEMORY_SIGNS = ("out of memory", "can't allocate memory", "_ALLOC_FAILED", "bad_alloc", "MemoryError")
 LESS_MEMORY = {"gradients": "set engine.gradient_checkpointing = true, lower training.max_note_tokens, ",

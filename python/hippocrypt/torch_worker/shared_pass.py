@@ -4,13 +4,12 @@ The model sees them as one sequence without padding. Only attention tells the te
 the interface that transformers has for inference servers.
 """
 
-from __future__ import annotations
-
 import contextlib
 import itertools
 import math
 import sys
-from typing import Callable, Iterator, NamedTuple
+from collections.abc import Callable, Iterator
+from typing import NamedTuple
 
 import torch
 import transformers

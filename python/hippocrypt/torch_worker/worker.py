@@ -1,11 +1,10 @@
 """Answers the program's requests until it ends."""
 
-from __future__ import annotations
-
 import hashlib
 import json
+from collections.abc import Callable
 from functools import partial
-from typing import Any, Callable, NoReturn
+from typing import Any, NoReturn
 
 import torch
 
