@@ -147,7 +147,7 @@ def require_free(port: int) -> None:
                 raise SystemExit(f"the tutorials need port {port}, which is in use") from None
 
 
-def run_tutorial(name: str, folder: Path, options: argparse.Namespace) -> Generator[str, None, None]:
+def run_tutorial(name: str, folder: Path, options: argparse.Namespace) -> Generator[str]:
     """Yields the problems. It stops at a command that fails, because the later ones depend on it."""
     tutorial, program = TUTORIALS[name], options.program.resolve()
     environment = prepare(folder, program) | {"HF_HUB_OFFLINE": "1", "no_proxy": "*"}

@@ -1,9 +1,30 @@
 # What `cmake --install` copies. Programs find their data in ../share/hippocrypt, so that any prefix will do.
 
-# hippocrypt_install(PROGRAM COMPONENT UNIT...): a program, its manual and completion, and the units that run it.
+# A distribution's C++ runtime may be older than the compiler's, so the compiler's is installed with the programs.
+set(gcc_runtime "")
+foreach(name libstdc++.so.6 libgcc_s.so.1)
+  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=${name} OUTPUT_VARIABLE file OUTPUT_STRIP_TRAILING_WHITESPACE)
+  list(APPEND gcc_runtime ${file})
+endforeach()
+
+# hippocrypt_install_runtime(FOLDER COMPONENT [EXCLUDE_FROM_ALL]): that runtime, without its debug information.
+function(hippocrypt_install_runtime folder component)
+  foreach(file IN LISTS gcc_runtime)
+    cmake_path(GET file FILENAME name)
+    file(REAL_PATH ${file} file)
+    install(FILES ${file} DESTINATION ${folder} RENAME ${name} COMPONENT ${component} ${ARGN})
+    install(CODE "execute_process(COMMAND \"${CMAKE_STRIP}\" --strip-unneeded
+      \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${folder}/${name}\" COMMAND_ERROR_IS_FATAL ANY)" COMPONENT ${component} ${ARGN})
+  endforeach()
+endfunction()
+
+# hippocrypt_install(PROGRAM COMPONENT UNIT...): a program, its runtime, manual and completion, and the units that run it.
 function(hippocrypt_install program component)
   list(JOIN ARGN " " units)
+  # Otherwise CMake would reserve room for the path with empty entries, which make the loader search the current folder.
+  set_target_properties(${program} PROPERTIES INSTALL_RPATH $ORIGIN/../lib/${program} BUILD_WITH_INSTALL_RPATH ON)
   install(TARGETS ${program} COMPONENT ${component})
+  hippocrypt_install_runtime(lib/${program} ${component})
   install(CODE "
     set(root \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}\")
     foreach(unit ${units})

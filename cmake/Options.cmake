@@ -12,7 +12,7 @@ target_compile_options(hippocrypt_options INTERFACE
   # Several sources compile as one: names of one file must not count as shadowed by another's,
   # nor anonymous types as if they stood in a header.
   $<IF:$<CXX_COMPILER_ID:GNU>,-Wshadow=local;-Wno-subobject-linkage,-Wshadow>
-  # GCC 12 is wrong about the inside of std::string and std::variant.
+  # GCC is wrong about the inside of std::string and std::variant.
   $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized;-Wno-array-bounds;-Wno-restrict>)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # GCC spends a twentieth of its time collecting garbage. With this, it collects only in units that reach 1 GB.
@@ -31,12 +31,8 @@ else()
 endif()
 if(HIPPOCRYPT_WERROR)
   target_compile_options(hippocrypt_options INTERFACE -Werror)
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
-    # There, GCC 12 is wrong about std::string with -O2 too.
-    target_compile_options(hippocrypt_options INTERFACE -Wno-error=stringop-overread)
-  endif()
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
-    # Debian 13's Expat deprecates a function whose successor Debian 12 lacks, and its GCC mistakes
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    # Debian 13's Expat deprecates a function whose successor Debian 12 lacks, and GCC mistakes
     # views for dangling references.
     target_compile_options(hippocrypt_options INTERFACE
       -Wno-error=deprecated-declarations -Wno-error=dangling-reference)
@@ -57,8 +53,8 @@ if(HIPPOCRYPT_FUZZERS)
 endif()
 
 # Three kinds of code. HOT code has the options of the build type. VECTORIZED code has loops that must become vector
-# instructions, most of which -O2 of GCC 12 leaves scalar. In COLD code nothing computes for long, and -O1 compiles it in
-# half the time, though GCC 12 is then wrong about std::string. The linker may take its inline functions for everybody,
+# instructions, most of which -O2 leaves scalar. In COLD code nothing computes for long, and -O1 compiles it in
+# half the time, though GCC is then wrong about std::string. The linker may take its inline functions for everybody,
 # and without -ffinite-loops those count through every vector with an allocator of its own that they free.
 set(HIPPOCRYPT_VECTORIZED_OPTIONS $<$<NOT:$<CONFIG:Debug>>:-O3>)
 set(HIPPOCRYPT_COLD_OPTIONS $<$<CONFIG:Release>:-O1> -ffinite-loops
@@ -69,9 +65,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_EXPORT_COMPILE_COMMANDS)  
   list(APPEND HIPPOCRYPT_COLD_OPTIONS -fno-inline-functions-called-once -fno-tree-pta -fno-ipa-modref -fno-dse
     -fno-tree-dse -fno-tree-dominator-opts -fno-forward-propagate -fira-region=one)
 endif()
-# From GCC 13 on, -O2 implies these, and a precompiled header is ignored where they differ.
-if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU"
-   AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+# -O2 implies these, and a precompiled header is ignored where they differ.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   target_compile_options(hippocrypt_options INTERFACE -munroll-only-small-loops -mvzeroupper)
 endif()
 

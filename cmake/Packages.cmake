@@ -22,12 +22,13 @@ set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 # slim container images do not unpack.
 function(hippocrypt_package component name section summary text)
   string(TOUPPER ${component} key)
+  list(JOIN gcc_runtime " " runtime)
   install(CODE "
     execute_process(COMMAND \"${PROJECT_SOURCE_DIR}/packaging/install_documents\" ${name} ${PROJECT_VERSION}
       \"${CPACK_PACKAGE_CONTACT}\" \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/share/doc/${name}\" COMMAND_ERROR_IS_FATAL ANY)
     execute_process(COMMAND \"${PROJECT_SOURCE_DIR}/packaging/install_licences.py\"
       \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/share/licenses/${name}\" ${PROJECT_VERSION}
-      ${libgomp} COMMAND_ERROR_IS_FATAL ANY)"
+      ${CMAKE_CXX_COMPILER_VERSION} ${libgomp} ${runtime} COMMAND_ERROR_IS_FATAL ANY)"
     COMPONENT ${component})
   set(CPACK_DEBIAN_${key}_PACKAGE_NAME ${name} PARENT_SCOPE)
   set(CPACK_DEBIAN_${key}_PACKAGE_SECTION ${section} PARENT_SCOPE)
@@ -82,6 +83,6 @@ set(CPACK_DEBIAN_LIBRARY_PACKAGE_CONTROL_EXTRA
   ${PROJECT_BINARY_DIR}/packaging/shlibs ${PROJECT_SOURCE_DIR}/packaging/debian/triggers)
 set(CPACK_DEBIAN_DEV_PACKAGE_SHLIBDEPS OFF)
 set(CPACK_DEBIAN_DEV_PACKAGE_DEPENDS "libhippocrypt${abi} (= ${PROJECT_VERSION})")
-set(CPACK_DEBIAN_DEV_PACKAGE_SUGGESTS "cmake, g++, libsqlite3-dev")
+set(CPACK_DEBIAN_DEV_PACKAGE_SUGGESTS "cmake (>= 4.4), g++ (>= 4:16), libsqlite3-dev")
 
 include(CPack)

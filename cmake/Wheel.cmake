@@ -15,9 +15,10 @@ install(CODE "
   endforeach()
   get_filename_component(curl_folder \"\${curl}\" DIRECTORY)
   execute_process(COMMAND \"${PROJECT_SOURCE_DIR}/packaging/install_licences.py\"
-    \"\${CMAKE_INSTALL_PREFIX}/licenses\" ${PROJECT_VERSION} ${libgomp} \${libraries}
+    \"\${CMAKE_INSTALL_PREFIX}/licenses\" ${PROJECT_VERSION} ${CMAKE_CXX_COMPILER_VERSION} ${libgomp} \${libraries}
     \"\${curl_folder}/libcurl.so.4\" \"/usr/lib/${CMAKE_LIBRARY_ARCHITECTURE}/gconv\"
     COMMAND_ERROR_IS_FATAL ANY)
   # The C library loads its character sets as modules, which other distributions keep elsewhere.
   file(COPY \"/usr/lib/${CMAKE_LIBRARY_ARCHITECTURE}/gconv\" DESTINATION \"\${CMAKE_INSTALL_PREFIX}/lib\"
     PATTERN *.cache EXCLUDE)" COMPONENT wheel EXCLUDE_FROM_ALL)
+hippocrypt_install_runtime(lib wheel EXCLUDE_FROM_ALL)

@@ -1,5 +1,5 @@
 # A project of its own, which needs only the installed library.
-cmake_minimum_required(VERSION 3.18)
+cmake_minimum_required(VERSION 4.4)
 project(hippocrypt_examples LANGUAGES CXX)
 
 find_package(Hippocrypt 0.6 REQUIRED)

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Writes the licence texts of all that a package bundles, and a list of those components.
 
-Versions and texts come from the Debian packages of the machine that builds.
+Versions and texts come from the Debian packages of the machine that builds. GCC may come from
+elsewhere, so its runtime libraries get the compiler's version, and the licence text of Debian's.
 """
 
 import argparse
@@ -18,6 +19,7 @@ COMMON_LICENCES = Path("/usr/share/common-licenses")
 HEADERS = ["boost/version.hpp", "caf/all.hpp", "cereal/cereal.hpp", "CL/cl.h", "CL/opencl.hpp",
            "CLI/CLI.hpp", "eigen3/Eigen/Core", "fmt/format.h", "nlohmann/json.hpp", "re2/re2.h",
            "toml++/toml.h"]
+GCC_RUNTIME = ("libgomp.", "libstdc++.", "libgcc_s.")
 
 
 class Component(NamedTuple):
@@ -73,6 +75,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("folder", type=Path, help="where to write")
     parser.add_argument("version", help="Hippocrypt's version")
+    parser.add_argument("gcc", help="the compiler's version")
     parser.add_argument("libraries", nargs="*", type=Path, help="linked or bundled library files")
     options = parser.parse_args()
     (options.folder / "common-licenses").mkdir(parents=True, exist_ok=True)
@@ -80,7 +83,10 @@ def main() -> None:
         shutil.copyfile(own, options.folder / own.name)
     files = [Path("/usr/include", header) for header in HEADERS] + options.libraries
     packages = packages_of(files)
-    others = sorted(copy_licence(file, packages.get(file, ""), options.folder) for file in files)
+    others = sorted(
+        copy_licence(file, "libgcc-s1", options.folder)._replace(name="gcc", version=options.gcc)
+        if file.name.startswith(GCC_RUNTIME) else copy_licence(file, packages.get(file, ""), options.folder)
+        for file in files)
     ours = Component("hippocrypt", options.version, "LICENSE", "code and data")
     table = "".join("\t".join(row) + "\n" for row in [Component._fields, ours, *EMBEDDED, *others])
     (options.folder / "components.tsv").write_text(table, encoding="utf-8")

@@ -87,9 +87,6 @@ MAX_COLUMNS = 100
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]')
 COMMENT = re.compile(r"/\*.*?\*/|//[^\n]*", re.DOTALL)
-# Each is missing from one of the two compilers that must accept the code.
-FORBIDDEN_HEADERS = {"format", "expected", "source_location"}
-FORBIDDEN_CODE = re.compile(r"\bstd::(ranges::)?views\b")
 # It deletes the test for NaN on which clipping relies.
 FORBIDDEN_FLAGS = re.compile(
     r"-?ffast-math|-Ofast|-fassociative-math|-ffinite-math-only|\"fast-math")
@@ -184,9 +181,6 @@ class Checker:
         # Comments become blank, but keep their line ends, so that the line numbers hold.
         code = COMMENT.sub(lambda found: "\n" * found[0].count("\n"), text)
         self.check_flags(path, code)
-        for number, line in enumerate(code.splitlines(), 1):
-            if FORBIDDEN_CODE.search(line):
-                self.complain(path, number, "std::views is not in clang 14's library")
 
     def check_own_include(self, path: PurePath, number: int, target: PurePath) -> None:
         if is_under(path, FREE) and (self.root / path.parent / target).is_file():
@@ -227,8 +221,6 @@ class Checker:
     def check_foreign_include(self, path: PurePath, number: int, header: str) -> None:
         if header.startswith("caf/") and not is_under(path, CAF_FOLDERS):
             self.complain(path, number, f"only actors/ may include <{header}>")
-        if header in FORBIDDEN_HEADERS:
-            self.complain(path, number, f"<{header}> is not in both compilers' libraries")
 
     def check_flags(self, path: PurePath, text: str) -> None:
         for number, line in enumerate(text.splitlines(), 1):

@@ -95,7 +95,7 @@ def main() -> int:
     changed = changed_lines(arguments.since)
     line_filter = [{"name": path, "lines": ranges} for path, ranges in changed.items()]
     command = [
-        "clang-tidy",
+        "clang-tidy-22",
         "-quiet",
         "-config-file=.clang-tidy",
         "-checks=" + ",".join(f"-{check}" for check in LEFT_OUT),

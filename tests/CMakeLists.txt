@@ -4,7 +4,11 @@ hippocrypt_precompiled(hippocrypt_tests_precompiled ${gtest})
 hippocrypt_precompiled(hippocrypt_tests_unoptimized ${gtest})
 target_compile_options(hippocrypt_tests_unoptimized PRIVATE -O0)
 find_program(GOLD_LINKER ld.gold)
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
+# The tests take the python3 of the clone, which a version manager chooses by .python-version.
+execute_process(COMMAND python3 -c "import sys; print(sys.executable, end='')"
+  WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE Python3_EXECUTABLE)
+find_package(Python3 3.14 REQUIRED COMPONENTS Interpreter)
+set(with_package ${CMAKE_CURRENT_SOURCE_DIR}/support/with_package.sh)
 
 # `scripts/test NAME` builds the target tests/NAME/all and runs the label tests/NAME.
 function(hippocrypt_test_folder name)

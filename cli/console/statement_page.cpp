@@ -101,13 +101,13 @@ std::string statement_appendix(const Json& account, const Json& model) {
     rows.push_back({"Hash of the keys in run " + text_in(run, "run"), text_in(run, "roster")});
   }
   const std::vector<std::string> remarks = texts_in(account, "remarks");
-  return html_section(
-      "Appendix: technical terms",
-      html_paragraph(text_in(model, "headline")) +
-          html_paragraph(privacy::claim_sentence(text("unit"))) +
-          html_table({{"term"}, {"value", "text"}}, rows) +
-          (remarks.empty() ? "" : passages_html({{.heading = "Remarks", .items = remarks}}, 3)) +
-          passages_html({privacy::technical_assumptions()}, 3));
+  const std::vector<privacy::Passage> remark_passages{{.heading = "Remarks", .items = remarks}};
+  return html_section("Appendix: technical terms",
+                      html_paragraph(text_in(model, "headline")) +
+                          html_paragraph(privacy::claim_sentence(text("unit"))) +
+                          html_table({{"term"}, {"value", "text"}}, rows) +
+                          (remarks.empty() ? "" : passages_html(remark_passages, 3)) +
+                          passages_html({privacy::technical_assumptions()}, 3));
 }
 
 }  // namespace

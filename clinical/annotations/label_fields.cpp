@@ -219,7 +219,8 @@ std::string_view value_named(const std::vector<JsonField>& fields, std::string_v
 std::vector<JsonField> entries_of(const JsonField& field) {
   if (!field.is_nested()) return {field};
   auto entries = split_json(field.value);
-  return entries ? std::move(*entries) : std::vector<JsonField>{{.name = {}}};
+  if (entries) return std::move(*entries);
+  return {JsonField{.name = {}}};
 }
 
 JsonField parsed_cell(JsonField cell) {

@@ -1,7 +1,7 @@
 # The shared library with the public API, its headers and its CMake package. It is linked from the programs' objects.
 add_library(hippocrypt_shared SHARED $<TARGET_OBJECTS:app_hospital_cold>)
 target_link_libraries(hippocrypt_shared PRIVATE hippocrypt_options app_hospital)
-target_compile_features(hippocrypt_shared INTERFACE cxx_std_20)
+target_compile_features(hippocrypt_shared INTERFACE cxx_std_20)  # Programs for earlier releases need no change.
 target_include_directories(hippocrypt_shared INTERFACE
   $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:include>)
 set(exports ${CMAKE_CURRENT_SOURCE_DIR}/exports.map)

@@ -192,7 +192,8 @@ Result<TokenIds> prompt_prefix(const TextCodec& codec) {
 }
 
 Result<TokenIds> single_text_prompt(const TextCodec& codec, const std::string& text) {
-  return codec.task.writes_answers() ? whole_prompt(codec, {{"user", text}}) : codec.prompt(text);
+  if (codec.task.writes_answers()) return whole_prompt(codec, {{"user", text}});
+  return codec.prompt(text);
 }
 
 Result<TokenIds> public_beginning(const TextCodec& codec) {

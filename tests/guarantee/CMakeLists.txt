@@ -9,8 +9,8 @@ endforeach()
 foreach(pair IN ITEMS histories:random origins:origin headlines:headline cohorts:cohort)
   string(REGEX MATCH "(.*):(.*)" pair ${pair})
   add_test(NAME Guarantee.${CMAKE_MATCH_1}
-           COMMAND ${PROJECT_SOURCE_DIR}/tests/support/with_package.sh ${CMAKE_CURRENT_BINARY_DIR}/dp_accounting
-                   dp_accounting==0.6.0 ${CMAKE_CURRENT_SOURCE_DIR}/${CMAKE_MATCH_2}_histories.py $<TARGET_FILE:hippocrypt>)
+           COMMAND ${with_package} ${CMAKE_CURRENT_BINARY_DIR}/dp_accounting
+                   dp_accounting==0.7.0 ${CMAKE_CURRENT_SOURCE_DIR}/${CMAKE_MATCH_2}_histories.py $<TARGET_FILE:hippocrypt>)
   set_tests_properties(Guarantee.${CMAKE_MATCH_1} PROPERTIES LABELS slow+privacy TIMEOUT 900 SKIP_RETURN_CODE 77
                        RESOURCE_LOCK dp_accounting
                        ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/terminal:${PROJECT_SOURCE_DIR}/tests/study)

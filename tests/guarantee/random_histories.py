@@ -38,7 +38,7 @@ SEEN: Counter[str] = Counter()
 class Run:
     name: str
     command: str
-    parent: "Run | None" = field(repr=False)
+    parent: Run | None = field(repr=False)
     start: str
     privacy: str
     evaluation: str

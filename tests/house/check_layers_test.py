@@ -16,7 +16,7 @@ MOST_INTO_CLINICAL = 61  # Lower it when the list shrinks, and never raise it.
 SOUND = {
     "base/CMakeLists.txt": "# -ffast-math is not used here\n",
     "base/README.md": "# base\n",
-    "base/result.hpp": "#pragma once\n#include <string>\n// std::views is not used here\n",
+    "base/result.hpp": "#pragma once\n#include <string>\n// -ffast-math is not used here\n",
     **{f"{layer}/README.md": "" for layer in
        ("actors", "crypto/client", "crypto/server", "model/core", "model/files",
         "federation/protocol/server")},
@@ -144,12 +144,6 @@ class CheckLayersTest(unittest.TestCase):
 
     def test_a_folder_without_a_layer_is_found(self) -> None:
         self.expect_found({"utils/a.hpp": "#pragma once\n"}, "no layer is known")
-
-    def test_missing_library_features_are_found(self) -> None:
-        self.expect_found({"base/a.cpp": "#include <format>\n"}, "<format> is not in both")
-        self.expect_found({"base/a.cpp": "#include <expected>\n"}, "<expected> is not in both")
-        self.expect_found({"base/a.cpp": "/*\n*/ auto x = std::views::iota(1);\n"},
-                          "base/a.cpp:2: std::views")
 
     def test_fast_math_is_found(self) -> None:
         self.expect_found({"base/CMakeLists.txt": "\nadd_compile_options(-ffast-math)\n"},

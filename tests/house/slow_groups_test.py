@@ -20,7 +20,7 @@ set_property(DIRECTORY PROPERTY LABELS tests/{0})
 PROJECT = {
     ".gitignore": "/build/\n__pycache__/\n",
     "CMakeLists.txt": """
-        cmake_minimum_required(VERSION 3.25)
+        cmake_minimum_required(VERSION 4.4)
         set(CMAKE_CXX_COMPILER_WORKS ON)
         project(small CXX)
         enable_testing()

@@ -1,19 +1,18 @@
 # Installing, the packages that are made of it, and their clients: the Python module and the C++ examples.
-find_program(SYSTEM_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH)
 foreach(name call frames install model module packages wheel)
   set(python Python3::Interpreter)
-  if(name MATCHES "frames|model" AND SYSTEM_PYTHON)
-    set(python ${SYSTEM_PYTHON})  # Debian's own Python has Debian's pandas.
+  if(name MATCHES "frames|model")
+    set(python ${with_package} ${CMAKE_CURRENT_BINARY_DIR}/pandas pandas,openpyxl)
   endif()
   add_test(NAME Packaging.${name} COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${PROJECT_BINARY_DIR})
-  set_tests_properties(Packaging.${name} PROPERTIES LABELS slow TIMEOUT 900)
+  set_tests_properties(Packaging.${name} PROPERTIES LABELS slow TIMEOUT 900 SKIP_RETURN_CODE 77)
 endforeach()
 add_test(NAME Packaging.parquet
-         COMMAND ${PROJECT_SOURCE_DIR}/tests/support/with_package.sh ${CMAKE_CURRENT_BINARY_DIR}/pyarrow pyarrow
+         COMMAND ${with_package} ${CMAKE_CURRENT_BINARY_DIR}/pyarrow pyarrow
                  ${CMAKE_CURRENT_SOURCE_DIR}/parquet_test.py ${PROJECT_BINARY_DIR})
 set_tests_properties(Packaging.parquet PROPERTIES LABELS slow TIMEOUT 900 SKIP_RETURN_CODE 77)
 add_test(NAME Packaging.research
-         COMMAND ${PROJECT_SOURCE_DIR}/tests/support/with_package.sh ${CMAKE_CURRENT_BINARY_DIR}/research
+         COMMAND ${with_package} ${CMAKE_CURRENT_BINARY_DIR}/research
                  flwr,tensorboard,pandas,matplotlib,safetensors ${CMAKE_CURRENT_SOURCE_DIR}/research_test.py
                  ${PROJECT_BINARY_DIR})
 set_tests_properties(Packaging.research PROPERTIES LABELS slow TIMEOUT 900 SKIP_RETURN_CODE 77)

@@ -130,7 +130,7 @@ class Packages(Scratch):
 
     def check_licences_and_service(self, image: Image) -> None:
         licences = image.root / "usr/share/licenses"
-        self.assertIn("libgomp.a", licensed_parts(next(licences.glob("hippocrypt*"))))
+        self.assertLessEqual({"libgomp.a", "libstdc++.so.6"}, licensed_parts(next(licences.glob("hippocrypt*"))))
         texts = {row["part"]: row["licence"] for row in components_in(licences)}
         self.assertIn("libc6", texts)
         unit = next(image.root.glob("usr/lib/systemd/system/hippocrypt-*.service"))

@@ -12,7 +12,8 @@ from scratch import SOURCE, need
 TOOLS = ("bash", "cat", "dpkg", "grep", "mktemp", "rm", "sed", "tail")
 DEBIAN = {"uname": '[ "$1" = -s ] && echo Linux || echo aarch64', "id": "echo 0",
           "apt-get": 'echo "$@" >>calls', "apt-cache": "exit 100", "dpkg-query": "exit 1",
-          "cmake": "echo cmake version 4.0.1", "g++": "echo 'g++ (Debian 14.2.0-19) 14.2.0'"}
+          "cmake": "echo cmake version 4.10.1", "g++": "echo 'g++ (Debian 16.2.0-1) 16.2.0'",
+          "python3": "echo Python 3.15.1"}
 
 
 def setup(changes: dict[str, str], *flags: str, **variables: str) -> tuple[int, str, str]:
@@ -37,10 +38,9 @@ class Setup(unittest.TestCase):
         systems = {
             "not on Darwin": {"uname": "echo Darwin", "apt-get": ""},
             "no apt": {"apt-get": ""},
-            "cmake 3.25 or later, but this system has 3.9": {"cmake": "echo cmake version 3.9.6"},
-            "g++ 12 or later": {"g++": "", "apt-cache": "echo Version: 4:11.2.0-1ubuntu1"},
-            # It has no package lists before the first update.
-            "has 3.22": {"cmake": "", "apt-cache": "[ -s calls ] && echo Version: 3.22.1-1"},
+            "cmake 4.4 or later, but this system has 3.25": {"cmake": "echo cmake version 3.25.1"},
+            "g++ 16 or later, but this system has none, so run scripts/setup-toolchain": {"g++": ""},
+            "python3 3.14 or later, but this system has 3.9": {"python3": "echo Python 3.9.2"},
         }
         for cause, changes in systems.items():
             with self.subTest(cause):
@@ -53,10 +53,10 @@ class Setup(unittest.TestCase):
     def test_libraries_that_were_installed_by_hand_can_be_used(self) -> None:
         self.assertEqual(setup({"apt-get": ""}, HIPPOCRYPT_SKIP_SETUP="1"), (0, "", ""))
 
-    def test_a_recent_system_gets_its_own_clang(self) -> None:
+    def test_a_recent_system_gets_the_libraries_and_clang(self) -> None:
         code, _, calls = setup({}, "--dev")
         self.assertEqual(code, 0)
-        self.assertLessEqual({"install", "libcaf-dev", "clang-tidy"}, set(calls.split()))
+        self.assertLessEqual({"install", "libcaf-dev", "clang-tidy-22"}, set(calls.split()))
 
     def test_runtime_libraries_have_the_names_of_the_distribution(self) -> None:
         depends = 'printf "  Depends: %s\\n" libc6-dev libcurl4t64 libcaf-io0.17 libcaf-core0.17'

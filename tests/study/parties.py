@@ -65,7 +65,7 @@ class Process:
             self.test.assertTrue(self.process.poll() is None and time.monotonic() < deadline, self.log.read_text())
             time.sleep(0.1)
 
-    def says(self, text: str) -> "Process":
+    def says(self, text: str) -> Process:
         self.runs_until(lambda: text in self.log.read_text())
         return self
 
