@@ -29,7 +29,9 @@ function(hippocrypt_precompile target)
       set_source_files_properties(${source} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
     endif()
   endforeach()
-  target_precompile_headers(${target} REUSE_FROM hippocrypt_precompiled)
+  if(NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
+    target_precompile_headers(${target} REUSE_FROM hippocrypt_precompiled)
+  endif()
 endfunction()
 
 # hippocrypt_sources(out places...): a place is a file, or a folder. A folder stands for all the sources in and below it
@@ -92,7 +94,9 @@ function(hippocrypt_program name)
   add_executable(${name} ${sources})
   target_compile_options(${name} PRIVATE ${HIPPOCRYPT_COLD_OPTIONS})
   target_link_libraries(${name} PRIVATE hippocrypt_options ${ARG_LIBS})
-  target_precompile_headers(${name} REUSE_FROM ${ARG_PRECOMPILED})
+  if(NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
+    target_precompile_headers(${name} REUSE_FROM ${ARG_PRECOMPILED})
+  endif()
 endfunction()
 
 # hippocrypt_paths(name programs...): gives a program the paths of tests/support/paths.hpp, and builds those programs

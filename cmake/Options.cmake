@@ -17,6 +17,12 @@ target_compile_options(hippocrypt_options INTERFACE
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # GCC spends a twentieth of its time collecting garbage. With this, it collects only in units that reach 1 GB.
   target_compile_options(hippocrypt_options INTERFACE --param=ggc-min-heapsize=524288)
+else()
+  # Clang would take the distribution's standard library, which may be older than that of g++.
+  execute_process(COMMAND g++ -print-libgcc-file-name OUTPUT_VARIABLE libgcc COMMAND_ERROR_IS_FATAL ANY)
+  cmake_path(GET libgcc PARENT_PATH gcc_folder)
+  target_compile_options(hippocrypt_options INTERFACE --gcc-install-dir=${gcc_folder})
+  target_link_options(hippocrypt_options INTERFACE --gcc-install-dir=${gcc_folder})
 endif()
 # HIPPOCRYPT_FOREIGN_KERNELS matches the sources for the other processor family.
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")

@@ -100,7 +100,6 @@ def main() -> int:
         "-config-file=.clang-tidy",
         "-checks=" + ",".join(f"-{check}" for check in LEFT_OUT),
         f"-line-filter={json.dumps(line_filter)}",
-        "-extra-arg=-Wno-unknown-warning-option",  # GCC's own names mean nothing to clang
     ]
 
     def check(unit: Unit) -> tuple[int, str]:

@@ -70,7 +70,7 @@ TEST_F(RunJournalTest, AJournalOfAnEarlierReleaseKeepsSummariesFromItsNextRoundO
   EXPECT_TRUE(RunJournal::summaries_in(folder_.path(), 1, 9).value().empty());
 
   auto journal = open().value();
-  EXPECT_EQ(journal.load().value()->last_closed->round, 1U);
+  EXPECT_EQ(journal.load().value().value_or(SavedRun{}).round, 1U);
   for (std::uint32_t round = 2; round <= 4; ++round)
     ASSERT_TRUE(journal.keep(PersistGlobal{round, {1}, {}, summary(round)}));
   const auto summaries = RunJournal::summaries_in(folder_.path(), 1, 3).value();
