@@ -138,8 +138,7 @@ function(hippocrypt_test name)
   hippocrypt_paths(${name} ${ARG_RUNS})
   # Discovery would take a list apart. CTest looks for -L anywhere in a label, so that one is enough.
   list(JOIN ARG_LABELS "+" labels)
-  gtest_discover_tests(${name} DISCOVERY_TIMEOUT 60
-    PROPERTIES LABELS "${labels}" TIMEOUT ${ARG_TIMEOUT} SKIP_REGULAR_EXPRESSION "\\[  SKIPPED \\]")
+  gtest_discover_tests(${name} DISCOVERY_TIMEOUT 60 PROPERTIES LABELS "${labels}" TIMEOUT ${ARG_TIMEOUT})
 endfunction()
 
 # hippocrypt_tests_run(targets...): says which programs the scripts in this folder of tests run.

@@ -1,6 +1,6 @@
 # Tells CTest which tests are slow, so that it starts the longest first and scripts/test can leave some out.
 # slow_tests.txt lists them with their seconds; tests/schedule/update writes it from the last run.
-cmake_policy(VERSION 3.25)
+cmake_policy(VERSION 4.4)
 execute_process(COMMAND nproc OUTPUT_VARIABLE processors OUTPUT_STRIP_TRAILING_WHITESPACE)
 set(take_all_processors "^(Real(Training|Lean|Encrypted|Text|Model)|ShippedRunTest|TopGradientTest|TfheBootstrap)")
 
