@@ -22,6 +22,7 @@
 #include "federation/client/state/durable_steps.hpp"
 #include "federation/client/state/run_leftovers.hpp"
 #include "federation/common/collusion_fields.hpp"
+#include "federation/report/attendance.hpp"
 #include "federation/report/run_start.hpp"
 
 namespace hippocrypt::app {
@@ -188,6 +189,12 @@ class SoloRun {
     });
     tell(start);
     if (!options_.resume) tell(events::Evaluation{0, state_.loss_before});
+    // A process can be killed after it has kept a round's last step, and before it has reported it.
+    const std::uint32_t kept = rounds_in(site_.trainer().steps_done());
+    if (kept == 0) return;
+    const auto written = federation::metrics::read_metrics(folder_ / "metrics.jsonl");
+    if (written && !attendance_in(*written).of(entry().name).counted.contains(kept))
+      close_round(kept, 0);
   }
 
   Status train() {
@@ -232,13 +239,17 @@ class SoloRun {
     part.seconds = seconds_since(std::exchange(round_began_, std::chrono::steady_clock::now()));
     part.heldout_loss = std::exchange(round_loss_, events::unknown);
     tell(part);
+    close_round(number, part.seconds);
+    std::ranges::for_each(hospital_.take_warnings(), note_);
+  }
+
+  void close_round(std::uint32_t number, double seconds) {
     events::Round round;
     round.round = number;
     round.outcome = "closed";
     round.contributed = {entry().name};
-    round.seconds = part.seconds;
+    round.seconds = seconds;
     tell(round);
-    std::ranges::for_each(hospital_.take_warnings(), note_);
   }
 
   Status keep() {

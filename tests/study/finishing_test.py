@@ -31,11 +31,12 @@ def weights(run: Path) -> bytes:
     return (run / "adapter/adapter_model.safetensors").read_bytes()
 
 
-def drop_rounds_from_metrics(run: Path) -> None:
-    """Leaves the metrics as a process does that is killed before it has written any round's event."""
+def drop_rounds_from_metrics(run: Path, first: int = 1) -> None:
+    """Leaves the metrics as a process does that is killed before it has written the event of round `first`."""
     file = run / "metrics.jsonl"
     lines = file.read_text().splitlines(keepends=True)
-    file.write_text("".join(line for line in lines if json.loads(line)["event"] != "round"))
+    events = zip(lines, map(json.loads, lines), strict=True)
+    file.write_text("".join(line for line, event in events if event["event"] != "round" or event["round"] < first))
 
 
 def exact_epsilon(run: Path, steps: int) -> float:
@@ -88,12 +89,19 @@ class OneMachine(FrontEndTest):
         self.assertIn("continues without 2 patients", " ".join(self.finish(*resume).split()))
         self.assertAlmostEqual(stored(run)["hospitals"][0]["epsilon"], exact_epsilon(run, ROUNDS), delta=0.01)
 
+    def test_a_round_that_was_kept_but_not_reported_counts_after_resuming(self) -> None:
+        run = self.stop_early()
+        drop_rounds_from_metrics(run, first=stored(run)["rounds"])
+        result = json.loads(self.succeed("train", "short.toml", "--resume=short", "--set=privacy.budget=8", "--json"))
+        self.assertEqual((result["rounds_paid"], result["rounds_counted"]), (ROUNDS, ROUNDS))
+
     def test_a_finished_run_states_its_planned_epsilon_and_can_be_a_start(self) -> None:
         for command in ("train", "simulate"):
             with self.subTest(command):
                 run = self.stop_early(command)
                 (self.folder / "notes.csv").unlink()
-                drop_rounds_from_metrics(run)
+                if command == "simulate":  # `train` reports a round before it keeps its model.
+                    drop_rounds_from_metrics(run)
                 result = json.loads(self.succeed("finish", "short", "--json"))
                 self.assertEqual(stored(run)["status"], "finished")
                 self.assertEqual(stated_epsilon(run), 8)
