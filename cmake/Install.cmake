@@ -21,10 +21,11 @@ endfunction()
 # hippocrypt_install(PROGRAM COMPONENT UNIT...): a program, its runtime, manual and completion, and the units that run it.
 function(hippocrypt_install program component)
   list(JOIN ARGN " " units)
-  # Otherwise CMake would reserve room for the path with empty entries, which make the loader search the current folder.
-  set_target_properties(${program} PROPERTIES INSTALL_RPATH $ORIGIN/../lib/${program} BUILD_WITH_INSTALL_RPATH ON)
+  set(runtime lib/${program}/gcc)  # One level higher, CPack would take it for a public library.
+  # The build has the path too. CMake would otherwise reserve room for it with empty entries, which mean the current folder.
+  set_target_properties(${program} PROPERTIES INSTALL_RPATH $ORIGIN/../${runtime} BUILD_WITH_INSTALL_RPATH ON)
   install(TARGETS ${program} COMPONENT ${component})
-  hippocrypt_install_runtime(lib/${program} ${component})
+  hippocrypt_install_runtime(${runtime} ${component})
   install(CODE "
     set(root \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}\")
     foreach(unit ${units})

@@ -74,15 +74,11 @@ training, and to generate text with the result.")
 hippocrypt_package(dev hippocrypt-dev libdevel "private federated fine-tuning of language models (headers)"
 "The headers, the CMake package and example programs of the C++ library, for
 aggregation strategies, note sources and metrics of your own.")
-# The package hippocrypt has the library's data, and depends on all that the library links except OpenMP. With
-# dpkg-shlibdeps, CPack would add scripts that call ldconfig, where Debian asks for a trigger.
-set(CPACK_DEBIAN_LIBRARY_PACKAGE_SHLIBDEPS OFF)
-set(CPACK_DEBIAN_LIBRARY_PACKAGE_DEPENDS "hippocrypt (= ${PROJECT_VERSION}), libc6, libgomp1")
+set(CPACK_DEBIAN_LIBRARY_PACKAGE_DEPENDS "hippocrypt (= ${PROJECT_VERSION})")  # It has the library's data.
 file(CONFIGURE OUTPUT packaging/shlibs CONTENT "libhippocrypt ${abi} libhippocrypt${abi} (>= ${PROJECT_VERSION})\n")
-set(CPACK_DEBIAN_LIBRARY_PACKAGE_CONTROL_EXTRA
-  ${PROJECT_BINARY_DIR}/packaging/shlibs ${PROJECT_SOURCE_DIR}/packaging/debian/triggers)
+set(CPACK_DEBIAN_LIBRARY_PACKAGE_CONTROL_EXTRA ${PROJECT_BINARY_DIR}/packaging/shlibs)
 set(CPACK_DEBIAN_DEV_PACKAGE_SHLIBDEPS OFF)
 set(CPACK_DEBIAN_DEV_PACKAGE_DEPENDS "libhippocrypt${abi} (= ${PROJECT_VERSION})")
-set(CPACK_DEBIAN_DEV_PACKAGE_SUGGESTS "cmake (>= 4.4), g++ (>= 4:16), libsqlite3-dev")
+set(CPACK_DEBIAN_DEV_PACKAGE_SUGGESTS "cmake, g++, libsqlite3-dev")
 
 include(CPack)

@@ -89,7 +89,7 @@ def run_ctest(command: list[str], note: str) -> int:
     """Prints CTest's output with the note above its summary."""
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, errors="replace") as ctest:
         for line in ctest.stdout or ():
-            is_summary = re.match(r"\d+% tests passed, |Total Tests: ", line)
+            is_summary = re.match(r"\d+% tests passed|Total Tests: ", line)
             print(note + line if is_summary else line, end="", flush=True)
     return ctest.returncode
 
