@@ -14,7 +14,7 @@ namespace hippocrypt::actors {
 namespace {
 
 /// A hospital that answers nothing and ends when it is told anything.
-HospitalActor::behavior_type silent_hospital(HospitalActor::pointer self) {
+HospitalActor::behavior_type silent_hospital(HospitalActor::pointer self, caf::unit_t) {
   return {[self](deliver_atom, const Frame&) { self->quit(); }, [](join_atom) {}};
 }
 
@@ -43,7 +43,8 @@ Ending hear_of_a_join(const Hash256& start) {
   caf::actor_system system{config};
   caf::scoped_actor observer{system};
   const auto aggregator = system.spawn(fedavg_aggregator, spec_of({"a"}, folder.path(), observer));
-  const auto hospital = system.spawn(silent_hospital);
+  // Without any argument, CAF dereferences a null pointer, which libstdc++'s assertions catch.
+  const auto hospital = system.spawn(silent_hospital, caf::unit);
   caf::anon_send(aggregator, join_atom::value, hospital,
                  frame_of(federation::Join{"a", start, {}}));
   bool timed_out = false;

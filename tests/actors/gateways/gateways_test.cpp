@@ -264,24 +264,26 @@ struct SlowState {
   std::vector<caf::response_promise> owed;
 };
 
+caf::behavior slow_aggregator(caf::stateful_actor<SlowState>* self, std::atomic<int>* taken) {
+  return {
+      [self, taken](deliver_atom, const Frame&) {
+        self->state.owed.push_back(self->make_response_promise());
+        ++*taken;
+        return self->state.owed.back();
+      },
+      [self](tick_atom) {
+        for (auto& promise : self->state.owed) promise.deliver(caf::unit_t{});
+        self->state.owed.clear();
+      },
+  };
+}
+
 TEST(GatewaysTest, ACreditIsKeptUntilTheMessageWasDealtWith) {
   caf::actor_system_config config;
   caf::actor_system system{config};
   caf::scoped_actor observer{system};
   std::atomic<int> taken{0};
-  const auto slow = system.spawn([&taken](caf::stateful_actor<SlowState>* self) -> caf::behavior {
-    return {
-        [self, &taken](deliver_atom, const Frame&) {
-          self->state.owed.push_back(self->make_response_promise());
-          ++taken;
-          return self->state.owed.back();
-        },
-        [self](tick_atom) {
-          for (auto& promise : self->state.owed) promise.deliver(caf::unit_t{});
-          self->state.owed.clear();
-        },
-    };
-  });
+  const auto slow = system.spawn(slow_aggregator, &taken);
   const auto far = std::make_shared<LinkRecorder>();
   net::LinkLimits limits;
   limits.inbound_messages = 2;
