@@ -127,7 +127,8 @@ const RE2* box_pattern(std::string_view note) {
   static const RE2 tick{R"(\b_+[xX]_+\b)"}, usual{pattern("", "")};
   static const RE2 with_underscores{pattern(R"(|\b__+\b)", '|' + tick.pattern())};
   const auto has = [note](const char* part) { return note.find(part) != note.npos; };
-  if ((has("_X_") || has("_x_")) && RE2::PartialMatch(note, tick)) return &with_underscores;
+  if ((has("_X_") || has("_x_")) && RE2::PartialMatch({note.data(), note.size()}, tick))
+    return &with_underscores;
   return std::ranges::any_of(std::array{"[ ", "[]", "[_", "( ", "☐", "□"}, has) ? &usual : nullptr;
 }
 
