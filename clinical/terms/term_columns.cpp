@@ -5,6 +5,7 @@
 #include "base/text.hpp"
 #include "clinical/terms/term_formats.hpp"
 #include "clinical/terms/term_words.hpp"
+#include "task/notes/pattern_places.hpp"
 #include "task/notes/reading/fields.hpp"
 
 namespace hippocrypt::task {
@@ -84,7 +85,7 @@ std::optional<TermColumns> term_columns_of(std::vector<std::string> names, bool 
 bool begins_as_table(std::string_view start) {
   static const RE2 cells{R"(\S\t+\S|[;|]\S|[^\d\s],\S|\d,[^\d\s]|(?i)^terms?[,;] )"};
   const std::string_view line = start.substr(0, start.find_first_of("\r\n"));
-  return RE2::PartialMatch({line.data(), line.size()}, cells);
+  return notes::has_match(line, cells);
 }
 
 }  // namespace
