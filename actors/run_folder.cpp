@@ -58,10 +58,10 @@ Result<OpenRun> open_run(const federation::FederationConfig& config,
 }
 
 void catch_up_with_journal(OpenRun& run) {
-  const auto saved = run.journal->load();
-  if (!saved || !*saved) return;
+  const auto closed = run.journal->closed_rounds();
+  if (!closed) return;
   federation::RunRecord& record = run.result.record;
-  record.rounds = std::max(record.rounds, std::min((*saved)->round, record.rounds_planned));
+  record.rounds = std::max(record.rounds, std::min(*closed, record.rounds_planned));
   add_missing_rounds(run.result.run_folder, record);
 }
 

@@ -104,6 +104,12 @@ Result<std::vector<RoundSummary>> RunJournal::summaries_in(const std::filesystem
   }
 }
 
+Result<std::uint32_t> RunJournal::closed_rounds() {
+  HIPPOCRYPT_TRY(auto state, database_.prepare("SELECT round FROM state"));
+  HIPPOCRYPT_TRY(const bool is_begun, state.step());
+  return is_begun ? number(state, 0) : 0U;
+}
+
 Result<std::optional<SavedRun>> RunJournal::load() {
   HIPPOCRYPT_TRY(auto state, database_.prepare("SELECT round, strategy FROM state"));
   HIPPOCRYPT_TRY(const bool is_begun, state.step());

@@ -30,6 +30,9 @@ class RunJournal {
   static Result<std::vector<RoundSummary>> summaries_in(const std::filesystem::path& run_folder,
                                                         std::uint32_t first, std::uint32_t last);
 
+  /// Returns the number of committed rounds, without reading the vector.
+  Result<std::uint32_t> closed_rounds();
+
   /// Where the run stands; nothing before its start was kept. Errors also: malformed.
   Result<std::optional<SavedRun>> load();
 
