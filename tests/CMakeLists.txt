@@ -9,6 +9,7 @@ execute_process(COMMAND python3 -c "import sys; print(sys.executable, end='')"
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE Python3_EXECUTABLE)
 find_package(Python3 3.14 REQUIRED COMPONENTS Interpreter)
 set(with_package ${CMAKE_CURRENT_SOURCE_DIR}/support/with_package.sh)
+set(with_pandas ${with_package} ${CMAKE_CURRENT_BINARY_DIR}/pandas pandas,openpyxl)
 
 # `scripts/test NAME` builds the target tests/NAME/all and runs the label tests/NAME.
 function(hippocrypt_test_folder name)

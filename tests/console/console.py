@@ -22,7 +22,7 @@ try:
     from selenium.webdriver.chrome.service import Service
     from selenium.webdriver.common.by import By
     from selenium.webdriver.remote.webelement import WebElement
-except ImportError:
+except ImportError:  # The tests of the terminal use Console without a browser.
     webdriver = None
 
 SOURCE = Path(__file__).resolve().parents[2]
@@ -47,8 +47,7 @@ addEventListener("click", window.watchClick, true);
 def need_a_browser() -> None:
     """Skips what cannot run here; on the machine that checks every change, that is a failure."""
     missing = [name for name in ("chromium", "chromedriver") if shutil.which(name) is None]
-    if webdriver is None:
-        missing.append("selenium")
+    assert webdriver is not None, "selenium is not installed; run this test with scripts/test console"
     if missing and os.environ.get("CI") == "true":
         raise AssertionError(f"{', '.join(missing)}: not installed; scripts/setup --test does it")
     if missing:

@@ -2,7 +2,7 @@
 foreach(name call frames install model module packages wheel)
   set(python Python3::Interpreter)
   if(name MATCHES "frames|model")
-    set(python ${with_package} ${CMAKE_CURRENT_BINARY_DIR}/pandas pandas,openpyxl)
+    set(python ${with_pandas})
   endif()
   add_test(NAME Packaging.${name} COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${PROJECT_BINARY_DIR})
   set_tests_properties(Packaging.${name} PROPERTIES LABELS slow TIMEOUT 900 SKIP_RETURN_CODE 77)

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
-from module_scratch import ModuleScratch, need_pandas
+from module_scratch import ModuleScratch
 from scratch import SOURCE
 
 # isort: split
@@ -34,10 +34,6 @@ secagg.enabled = false
 [[hospital]]
 name = "north"
 """
-
-
-def setUpModule() -> None:
-    need_pandas()
 
 
 class Frames(ModuleScratch):

@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from module_scratch import ModuleScratch, need_pandas
+from module_scratch import ModuleScratch
 from scratch import SOURCE
 
 # isort: split
@@ -35,7 +35,6 @@ def task_of_a_worker(sent: bytes) -> tuple[object, set[int]]:
 
 class Models(ModuleScratch):
     def setUp(self) -> None:
-        need_pandas()
         import pandas  # noqa: PLC0415
 
         self.same = pandas.testing.assert_frame_equal

@@ -1,9 +1,7 @@
 """Makes the Python module importable, over the program of the build folder that the command line names."""
 
-import importlib.util
 import os
 import sys
-import unittest
 from pathlib import Path
 
 from scratch import BUILD, SOURCE, Scratch
@@ -21,10 +19,3 @@ class ModuleScratch(Scratch):
         cls.addClassCleanup(os.chdir, Path.cwd())
         os.chdir(cls.folder)
         os.environ["HIPPOCRYPT_HOME"] = str(cls.folder / "home")
-
-
-def need_pandas() -> None:
-    """Skips what needs pandas where it is missing; on the machine that checks every change, that is a failure."""
-    if importlib.util.find_spec("pandas") is None:
-        problem = AssertionError if os.environ.get("CI") == "true" else unittest.SkipTest
-        raise problem("pandas: not installed; scripts/setup --test does it")

@@ -1,7 +1,6 @@
 """The columns of the task generation, from `init` to a copy of the adapter."""
 
 import http.client
-import importlib.util
 import json
 import shutil
 import sys
@@ -47,8 +46,7 @@ class Columns(ProgramTest):
         self.check_stored_scores()
         self.assertIn(columns, self.said(*INIT, "--internal", "--start=copy", "--answer=advice", "--output=next.toml"))
         self.check_service()
-        if importlib.util.find_spec("pandas"):
-            self.check_python()
+        self.check_python()
 
     def check_stored_scores(self) -> None:
         stored = self.folder / "runs/study/generation.json"
