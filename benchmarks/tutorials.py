@@ -101,8 +101,8 @@ def registry_lesson(folder: Path, _: str) -> Iterator[str]:
 
 def fine_tune_lesson(_: Path, printed: str) -> Iterator[str]:
     exact = [int(count) for count in re.findall(r"Exact matches: (\d+) of 978", printed)]
-    if len(exact) != 2 or exact[0] < 350 or exact[1] > exact[0] / 2:
-        yield f"the federation should code 350 visits exactly, and twice as many as the median hospital; got {exact}"
+    if len(exact) != 2 or exact[0] < 300 or exact[1] > exact[0] / 2:
+        yield f"the federation should code 300 visits exactly, and twice as many as the median hospital; got {exact}"
 
 
 @dataclass(frozen=True)

@@ -2,11 +2,12 @@
 """Turns the public sample of NEISS into the first tutorial's tables, in the current folder.
 
   all.csv      the training visits of all hospitals
+  half.csv     every second one of them, which the tutorial trains on to save time
   median.csv   the training visits of one hospital of median size
   largest.csv  the training visits of the largest hospital
   scoring.csv  the development visits, on which the models are scored
 
-The first three tables also have 100 of the development visits, marked as held out, for a run's own
+The first four tables also have 100 of the development visits, marked as held out, for a run's own
 verdict. A hash of the case number gives the split of docs/reference/results.md. Its test visits are
 left out.
 """
@@ -79,6 +80,7 @@ def main() -> None:
     sizes = collections.Counter(visit["hospital"] for visit in training)
     by_size = [name for name, _ in sizes.most_common()]
     write_training_table(Path("all.csv"), training, development)
+    write_training_table(Path("half.csv"), training[::2], development)
     chosen = {"median.csv": by_size[len(sizes) // 2], "largest.csv": by_size[0]}
     for table, hospital in chosen.items():
         own = [visit for visit in training if visit["hospital"] == hospital]
