@@ -12,19 +12,21 @@ namespace {
 
 namespace fs = std::filesystem;
 
-fs::path log_of(const fs::path& database) { return database.string() + "-wal"; }
+/// Names the database itself, its rollback journal, and the write-ahead log of an older file.
+constexpr std::array file_endings{"", "-journal", "-wal"};
 
-/// What changes when somebody writes to either file.
+/// What changes when somebody writes to any of these files.
 struct State {
-  std::array<std::uintmax_t, 2> sizes{};
-  std::array<fs::file_time_type, 2> times{};
+  std::array<std::uintmax_t, file_endings.size()> sizes{};
+  std::array<fs::file_time_type, file_endings.size()> times{};
   friend bool operator==(const State&, const State&) = default;
 
   static State of(const fs::path& database) {
     State state;
     std::size_t i = 0;
-    for (const fs::path& file : {database, log_of(database)}) {
-      std::error_code missing;  // a database that was closed has no log
+    for (const char* ending : file_endings) {
+      const fs::path file = database.string() + ending;
+      std::error_code missing;  // a database that was closed has no journal
       state.sizes.at(i) = fs::file_size(file, missing);
       state.times.at(i++) = fs::last_write_time(file, missing);
     }
@@ -41,11 +43,14 @@ std::error_code copy_one(const fs::path& from, const fs::path& to) {
 }
 
 std::error_code copy_database(const fs::path& from, const fs::path& to) {
-  std::error_code failure = copy_one(from, to);
-  if (failure) return failure;
-  fs::remove(log_of(to), failure);  // of an earlier try
-  failure = copy_one(log_of(from), log_of(to));
-  return failure == std::errc::no_such_file_or_directory ? std::error_code{} : failure;
+  for (const std::string ending : file_endings) {
+    std::error_code failure;
+    fs::remove(to.string() + ending, failure);  // of an earlier try
+    failure = copy_one(from.string() + ending, to.string() + ending);
+    if (failure && (ending.empty() || failure != std::errc::no_such_file_or_directory))
+      return failure;
+  }
+  return {};
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 #pragma once
-// A database and its write-ahead log in a folder of our own, for readers who may not write beside
-// the original.
+// A database and its journal in a folder of our own, for readers who may not write beside the
+// original.
 
 #include <filesystem>
 #include <memory>

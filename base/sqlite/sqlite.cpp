@@ -2,6 +2,8 @@
 
 #include <sqlite3.h>
 
+#include <thread>
+
 #include <fmt/core.h>
 
 #include "base/parse.hpp"
@@ -117,7 +119,24 @@ SqliteDatabase::SqliteDatabase(sqlite3* database, std::string name, const char* 
 
 Result<SqliteDatabase> SqliteDatabase::open(const std::filesystem::path& path,
                                             const Options& options) {
-  return connect(path, SQLITE_OPEN_READWRITE, options);
+  const auto deadline = std::chrono::steady_clock::now() + options.patience;
+  while (true) {
+    auto database = connect_to_write(path, options);
+    const bool is_in_use = !database && database.error().code == Errc::unavailable;
+    if (!is_in_use || std::chrono::steady_clock::now() >= deadline) return database;
+    // A write-ahead log can only be ended by the file's sole connection, and SQLite does not wait
+    // for that. Each try is a new connection, so that two processes do not block each other.
+    std::this_thread::sleep_for(std::chrono::milliseconds{20});
+  }
+}
+
+Result<SqliteDatabase> SqliteDatabase::connect_to_write(const std::filesystem::path& path,
+                                                        const Options& options) {
+  HIPPOCRYPT_TRY(auto database, connect(path, SQLITE_OPEN_READWRITE, options));
+  if (sqlite3_db_readonly(database.database_.get(), "main") == 1) return database;
+  // Deleting the journal commits a transaction, and only EXTRA flushes that deletion.
+  HIPPOCRYPT_TRY_VOID(database.execute("PRAGMA synchronous = EXTRA; PRAGMA journal_mode = DELETE"));
+  return database;
 }
 
 Result<SqliteDatabase> SqliteDatabase::open_to_read(const std::filesystem::path& path,

@@ -77,10 +77,11 @@ class SqliteDatabase {
     /// Each text of SQL is compiled only once, so no such text may contain values.
     bool caches_statements = false;
   };
+  /// Writes with a rollback journal, and each commit is durable on return. A write-ahead log is
+  /// first moved into the file, because SQLite's WAL-reset bug can lose rows in that mode.
   static Result<SqliteDatabase> open(const std::filesystem::path& path, const Options& options);
-  /// For readers who may not write: what is executed cannot change the file. SQLite needs to write
-  /// beside a database to read its write-ahead log, so where that is impossible, as in a snapshot,
-  /// a private copy is read instead.
+  /// For readers who may not write: what is executed cannot change the file. If SQLite would have
+  /// to write, as it does to undo a killed transaction, a private copy is read instead.
   static Result<SqliteDatabase> open_to_read(const std::filesystem::path& path,
                                              const Options& options);
   /// Reads and changes a private copy, which goes when the connection does.
@@ -114,6 +115,8 @@ class SqliteDatabase {
   SqliteDatabase(sqlite3* database, std::string name, const char* kind);
   static Result<SqliteDatabase> connect(const std::filesystem::path& path, int flags,
                                         const Options& options);
+  static Result<SqliteDatabase> connect_to_write(const std::filesystem::path& path,
+                                                 const Options& options);
 
   std::shared_ptr<const void> copy_;  ///< removes the private copy, after the connection is closed
   std::unique_ptr<sqlite3, Close> database_;

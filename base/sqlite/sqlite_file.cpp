@@ -30,9 +30,6 @@ Status create_sqlite_file(const std::filesystem::path& path,
   ::close(file);
   const auto make = [&]() -> Status {
     HIPPOCRYPT_TRY(auto database, SqliteDatabase::open(temporary, options));
-    // The mode is kept in the file; set here, two processes cannot race for it later.
-    HIPPOCRYPT_TRY_VOID(database.execute("PRAGMA journal_mode = WAL"));
-    HIPPOCRYPT_TRY_VOID(database.execute("PRAGMA synchronous = FULL"));
     HIPPOCRYPT_TRY_VOID(fill(database));
     return database.close();
   };

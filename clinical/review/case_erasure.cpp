@@ -21,14 +21,8 @@ Result<bool> CaseStore::is_withdrawn(const std::string& patient) {
 }
 
 Status CaseStore::overwrite_free_space() {
-  // Free pages and the log also hold earlier forms of the cases, even of those that were removed.
-  HIPPOCRYPT_TRY_VOID(database_.execute("VACUUM"));
-  HIPPOCRYPT_TRY(const auto is_busy, database_.query_integer("PRAGMA wal_checkpoint(TRUNCATE)"));
-  if (is_busy == 0) return {};
-  return Error{Errc::unavailable,
-               fmt::format("another command is reading {}, so the removed texts are not yet "
-                           "overwritten; run this command again when that has ended",
-                           file_.string())};
+  // Free pages also hold earlier forms of the cases, even of those that were removed.
+  return database_.execute("VACUUM");
 }
 
 Result<std::size_t> CaseStore::drop_texts() {

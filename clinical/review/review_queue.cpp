@@ -47,7 +47,7 @@ Status move_cases_to_store(SqliteDatabase& old, const std::filesystem::path& run
     return CaseStore::create_tables(old, link_to(store));
   };
   HIPPOCRYPT_TRY_VOID(old.in_transaction(move));
-  return old.execute("VACUUM; PRAGMA wal_checkpoint(TRUNCATE)");
+  return old.execute("VACUUM");
 }
 
 Status upgrade_review_file(const std::filesystem::path& file) {

@@ -11,7 +11,7 @@ Result<SqliteDatabase> open_review_file(const std::filesystem::path& file) {
   HIPPOCRYPT_TRY(const std::int64_t version, database.query_integer("PRAGMA user_version"));
   HIPPOCRYPT_TRY_VOID(check_version(file.string(), static_cast<std::uint64_t>(version),
                                     KnownVersions{1, review_file_version}));
-  HIPPOCRYPT_TRY_VOID(database.execute("PRAGMA synchronous = FULL; PRAGMA secure_delete = ON"));
+  HIPPOCRYPT_TRY_VOID(database.execute("PRAGMA secure_delete = ON"));
   return database;
 }
 

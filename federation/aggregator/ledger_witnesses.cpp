@@ -38,7 +38,6 @@ Result<std::unique_ptr<LedgerWitnesses>> LedgerWitnesses::open(const std::filesy
   HIPPOCRYPT_TRY(const std::int64_t version, database.query_integer("PRAGMA user_version"));
   HIPPOCRYPT_TRY_VOID(
       check_version(path.string(), static_cast<std::uint64_t>(version), schema_version));
-  HIPPOCRYPT_TRY_VOID(database.execute("PRAGMA synchronous = NORMAL"));
   return std::unique_ptr<LedgerWitnesses>{new LedgerWitnesses{std::move(database)}};
 }
 

@@ -1,6 +1,5 @@
 #pragma once
-// What the aggregator must not forget of a run, beside the global vectors in their files: SQLite
-// (WAL, synchronous=FULL).
+// What the aggregator must not forget of a run, beside the global vectors in their files: SQLite.
 
 #include <filesystem>
 #include <optional>

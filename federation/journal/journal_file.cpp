@@ -47,7 +47,6 @@ Result<SqliteDatabase> open_journal(const std::filesystem::path& path, const Jou
     HIPPOCRYPT_TRY_VOID(create_sqlite_file(path, fill_all, options));
   }
   HIPPOCRYPT_TRY(auto database, SqliteDatabase::open(path, options));
-  HIPPOCRYPT_TRY_VOID(database.execute("PRAGMA synchronous = FULL"));
   HIPPOCRYPT_TRY(const auto version, database.query_integer("PRAGMA user_version"));
   HIPPOCRYPT_TRY_VOID(check_version(path.string(), static_cast<std::uint64_t>(version),
                                     static_cast<std::uint64_t>(format.version)));

@@ -17,8 +17,8 @@ struct JournalFormat {
   std::size_t largest_bytes;  ///< of one value
 };
 
-/// The journal at `path`, whole and durable (WAL, synchronous=FULL); made there with its folder if
-/// there is none. Errors: those of SqliteDatabase; unsupported (another version); mismatch, naming
+/// The journal at `path`, whole and durable; made there with its folder if there is none.
+/// Errors: those of SqliteDatabase; unsupported (another version); mismatch, naming
 /// the first of `settings` that is not as it was when the journal was made.
 Result<SqliteDatabase> open_journal(const std::filesystem::path& path, const JournalFormat& format,
                                     const std::vector<Setting>& settings);

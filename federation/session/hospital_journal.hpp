@@ -1,7 +1,6 @@
 #pragma once
-// What a hospital must not forget of a run's secure aggregation, and as whom it takes part: SQLite
-// (WAL, synchronous=FULL). Updates, which are large, lie in files beside it; of a masked one the
-// hash is kept.
+// What a hospital must not forget of a run's secure aggregation, and as whom it takes part: SQLite.
+// Updates, which are large, lie in files beside it; of a masked one the hash is kept.
 
 #include <array>
 #include <filesystem>

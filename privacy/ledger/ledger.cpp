@@ -275,13 +275,6 @@ Result<Ledger> Ledger::open(const std::filesystem::path& path, LedgerMode mode,
   HIPPOCRYPT_TRY(auto database, SqliteDatabase::open(path, {.patience = patience}));
   const std::string name = path.filename().string();
   HIPPOCRYPT_TRY_VOID(ledger_schema.check(database, name));
-  HIPPOCRYPT_TRY(const std::string journal, database.query_text("PRAGMA journal_mode = WAL"));
-  if (journal != "wal") {
-    return Error{Errc::io, fmt::format("{} lies on a file system without shared memory, where a "
-                                       "write-ahead log is impossible; move it to a local disk",
-                                       name)};
-  }
-  HIPPOCRYPT_TRY_VOID(database.execute("PRAGMA synchronous = FULL"));
   HIPPOCRYPT_TRY_VOID(ledger_schema.upgrade(database));
   Ledger ledger{std::move(database), name};
   HIPPOCRYPT_TRY_VOID(ledger.refresh());

@@ -1,11 +1,10 @@
 #pragma once
-// The privacy ledger of a hospital: an append-only, hash-chained table in SQLite (WAL,
-// synchronous=FULL). Charge first, then release: a crash may waste budget and never overspends it.
+// The privacy ledger of a hospital: an append-only, hash-chained table in SQLite. Charge first,
+// then release: a crash may waste budget and never overspends it.
 //
 // What the chain is worth: it shows damage, and edits by anyone who does not recompute every later
 // hash. It has no key, so whoever may rewrite the whole file can forge it; note head_hash()
 // elsewhere (a printed statement, the aggregator's log) to notice that, and a restored backup too.
-// The file PATH-wal belongs to the ledger: a copy needs both, or the copy of a closed ledger.
 
 #include <chrono>
 #include <filesystem>

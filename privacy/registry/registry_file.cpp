@@ -138,7 +138,6 @@ Result<RegistryFile> RegistryFile::open(const std::filesystem::path& home) {
   if (!is_there) HIPPOCRYPT_TRY_VOID(create(path, key));
   HIPPOCRYPT_TRY(auto database, SqliteDatabase::open(path, {.patience = patience}));
   HIPPOCRYPT_TRY_VOID(registry_schema.check(database, path.string()));
-  HIPPOCRYPT_TRY_VOID(database.execute("PRAGMA synchronous = FULL"));
   HIPPOCRYPT_TRY_VOID(registry_schema.upgrade(database));
   std::string id;
   {
@@ -167,15 +166,10 @@ Result<std::optional<LedgerHead>> RegistryFile::head_of(const std::string& hospi
 }
 
 Status RegistryFile::note_head(const LedgerHead& head) {
-  // Not flushed: it survives a killed process, and after a power cut it may name an earlier head,
-  // which the ledger still holds.
-  HIPPOCRYPT_TRY_VOID(database.execute("PRAGMA synchronous = NORMAL"));
-  Status noted = database.run(
+  return database.run(
       "INSERT INTO heads VALUES (?, ?, ?) ON CONFLICT(hospital) DO UPDATE SET "
       "rows = excluded.rows, hash = excluded.hash WHERE excluded.rows > rows",
       std::string_view{head.hospital}, head.rows, ByteView{head.hash});
-  HIPPOCRYPT_TRY_VOID(database.execute("PRAGMA synchronous = FULL"));
-  return noted;
 }
 
 Result<bool> RegistryFile::has_imported(const Hash256& row) {

@@ -205,7 +205,7 @@ TEST_F(TrainCrashTest, ARefundOnRestoreIsSeenAsUnderCounting) {
     ASSERT_TRUE(train_in_child(false, points / 2));
     EXPECT_FALSE(account().is_under_counted());
     if (refunds) {  // as of the checkpoint at step 0
-      for (const char* suffix : {"", "-wal", "-shm"}) {
+      for (const char* suffix : {"", "-journal"}) {
         std::filesystem::remove(ledger().string() + suffix);
       }
       ASSERT_TRUE(privacy::Ledger::open(ledger()));

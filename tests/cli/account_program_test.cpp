@@ -158,13 +158,8 @@ TEST_F(AccountProgramTest, ASnapshotOfAKilledRunShowsAllThatWasCharged) {
   child.kill();
   EXPECT_EQ(child.wait().signal, SIGKILL);
   const auto ledger = home() / "hospitals" / "cardiology" / "ledger.sqlite";
-  ASSERT_TRUE(std::filesystem::exists(ledger.string() + "-wal"));
   const auto snapshot = folder() / "snapshot";
-  std::filesystem::create_directories(snapshot);
-  for (const char* suffix : {"", "-wal"}) {  // a copy leaves shared memory behind
-    std::filesystem::copy_file(ledger.string() + suffix,
-                               snapshot / ("ledger.sqlite" + std::string{suffix}));
-  }
+  std::filesystem::copy(ledger.parent_path(), snapshot);
   make_read_only(snapshot);
   std::filesystem::permissions(folder(), std::filesystem::perms{0755});
   const Outcome verified = succeeded(

@@ -79,7 +79,6 @@ TEST_F(AuditProgramTest, RefusesInOneSentence) {
   const auto ledger = run_folder() / "hospitals" / "cardiology" / "ledger.sqlite";
   ASSERT_TRUE(std::filesystem::exists(ledger));
   std::filesystem::remove(ledger);
-  std::filesystem::remove(ledger.string() + "-wal");
   EXPECT_EQ(run({"audit", "out/tiny", "--quick"}).exit_code, 1);
 }
 

@@ -107,25 +107,9 @@ int unlock(sqlite3_file* file, int level) {
   at_call("unlock", file);
   return real_of(file)->pMethods->xUnlock(real_of(file), level);
 }
-int shm_map(sqlite3_file* file, int page, int bytes, int extend, void volatile** out) {
-  at_call("map shm of", file);
-  return real_of(file)->pMethods->xShmMap(real_of(file), page, bytes, extend, out);
-}
-int shm_lock(sqlite3_file* file, int offset, int count, int flags) {
-  at_call("lock shm of", file);
-  return real_of(file)->pMethods->xShmLock(real_of(file), offset, count, flags);
-}
-void shm_barrier(sqlite3_file* file) {
-  at_call("barrier shm of", file);
-  real_of(file)->pMethods->xShmBarrier(real_of(file));
-}
-int shm_unmap(sqlite3_file* file, int remove) {
-  at_call("unmap shm of", file);
-  return real_of(file)->pMethods->xShmUnmap(real_of(file), remove);
-}
 
-// Version 2: no memory mapping, so that every change of a file is a call.
-const sqlite3_io_methods methods{2,
+// Version 1: no memory mapping, so that every change of a file is a call.
+const sqlite3_io_methods methods{1,
                                  close_file,
                                  pass_on<&sqlite3_io_methods::xRead>,
                                  write,
@@ -138,10 +122,10 @@ const sqlite3_io_methods methods{2,
                                  pass_on<&sqlite3_io_methods::xFileControl>,
                                  pass_on<&sqlite3_io_methods::xSectorSize>,
                                  pass_on<&sqlite3_io_methods::xDeviceCharacteristics>,
-                                 shm_map,
-                                 shm_lock,
-                                 shm_barrier,
-                                 shm_unmap,
+                                 nullptr,
+                                 nullptr,
+                                 nullptr,
+                                 nullptr,
                                  nullptr,
                                  nullptr};
 
@@ -149,7 +133,7 @@ int open_file(sqlite3_vfs*, const char* name, sqlite3_file* out, int flags, int*
   void* address = out;
   File* file = static_cast<File*>(address);
   file->base.pMethods = nullptr;
-  file->kind = (flags & SQLITE_OPEN_WAL) != 0 ? "wal" : "database";
+  file->kind = (flags & SQLITE_OPEN_MAIN_JOURNAL) != 0 ? "journal" : "database";
   void* memory = ::operator new(static_cast<std::size_t>(system_vfs->szOsFile));
   std::memset(memory, 0, static_cast<std::size_t>(system_vfs->szOsFile));
   file->real = static_cast<sqlite3_file*>(memory);
@@ -164,6 +148,8 @@ int open_file(sqlite3_vfs*, const char* name, sqlite3_file* out, int flags, int*
 
 int delete_file(sqlite3_vfs*, const char* name, int sync_folder) {
   if (is_last("delete", "file")) FailingVfs::die(death_kind);
+  // A power cut could bring back a journal whose deletion is not flushed, and undo the commit.
+  if (sync_folder == 0) names.emplace_back("unflushed deletion");
   return system_vfs->xDelete(system_vfs, name, sync_folder);
 }
 

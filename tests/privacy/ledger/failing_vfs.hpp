@@ -21,7 +21,7 @@ struct FailingVfs {
   static void arm(std::uint64_t at, Death death);
   /// Dies now.
   [[noreturn]] static void die(Death death);
-  /// "write wal", "sync wal", "lock shm" ... since arm().
+  /// "write journal", "sync database", "delete file" ... since arm().
   static const std::vector<std::string>& calls();
 };
 

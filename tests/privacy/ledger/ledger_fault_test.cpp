@@ -62,8 +62,9 @@ class LedgerFaultTest : public LedgerTest {
   }
 
   std::uint64_t rows_left() const {
+    const std::uint64_t rows = Ledger::open_to_read(path_).value().rows().size();
     Ledger ledger = open_or_die(LedgerMode::must_exist);
-    const std::uint64_t rows = ledger.rows().size();
+    EXPECT_EQ(ledger.rows().size(), rows) << "a reader sees what the next writer recovers";
     EXPECT_TRUE(ledger.charge(sample_entry(9)).has_value()) << "the ledger is usable";
     return rows;
   }
@@ -110,7 +111,8 @@ TEST_F(LedgerFaultTest, NeverUnderCountsAndOverCountsByOneLotWhereverItDies) {
   ASSERT_GT(whole.calls.size(), 10U);
   std::map<std::string, int> kinds;
   for (const std::string& call : whole.calls) ++kinds[call];
-  ASSERT_GT(kinds["sync wal"], 0) << "a charge is flushed";
+  ASSERT_GT(kinds["sync database"], 0) << "a charge is flushed";
+  ASSERT_EQ(kinds["unflushed deletion"], 0);
   std::printf("%zu points in a charge:\n", whole.calls.size());
   for (std::size_t i = 0; i < whole.calls.size(); ++i) {
     std::printf("  %zu %s\n", i, whole.calls[i].c_str());
@@ -139,12 +141,12 @@ TEST_F(LedgerFaultTest, KeepsAReturnedChargeThroughAPowerCut) {
 
 TEST_F(LedgerFaultTest, ACommitThatIsNotFlushedIsSeenToBeLost) {
   // What the test above would see if the ledger did not flush: the power cut takes the commit.
-  for (const char* pragma : {"PRAGMA synchronous = NORMAL", "PRAGMA synchronous = FULL"}) {
+  for (const char* pragma : {"PRAGMA synchronous = OFF", "PRAGMA synchronous = EXTRA"}) {
     start_over();
     const Said said = charge_and_die(never, Death::power_cut, pragma);
     ASSERT_TRUE(said.was_killed && said.has_returned);
     const bool is_lost = reopen().has_value();  // the head is as it was
-    EXPECT_EQ(is_lost, std::string_view{pragma}.ends_with("NORMAL"));
+    EXPECT_EQ(is_lost, std::string_view{pragma}.ends_with("OFF"));
   }
 }
 

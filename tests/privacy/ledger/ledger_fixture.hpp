@@ -86,9 +86,7 @@ class LedgerTest : public ::testing::Test {
   Result<Ledger> reopen() const { return Ledger::open(path_, LedgerMode::must_exist); }
 
   /// Removes what SQLite keeps beside the ledger.
-  void remove_logs() const {
-    for (const char* suffix : {"-wal", "-shm"}) std::filesystem::remove(path_.string() + suffix);
-  }
+  void remove_logs() const { std::filesystem::remove(path_.string() + "-journal"); }
 
   test_support::TemporaryFolder temporary_;
   std::filesystem::path folder_ = temporary_.path();

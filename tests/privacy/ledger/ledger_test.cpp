@@ -41,10 +41,37 @@ TEST_F(LedgerTest, ContinuesItsChainAfterReopening) {
   EXPECT_EQ(open_or_die().rows().size(), 4U);
 }
 
-TEST_F(LedgerTest, IsWrittenWithWalAndFullSync) {
+TEST_F(LedgerTest, AWriteAheadLogMovesIntoTheFileWithAllItsRows) {
+  const auto read_mode = [this] {
+    return SqliteDatabase::open_to_read(path_, {})->query_text("PRAGMA journal_mode").value();
+  };
   make_ledger(1);
-  auto database = SqliteDatabase::open(path_, {}).value();
-  EXPECT_EQ(database.query_text("PRAGMA journal_mode").value(), "wal");
+  EXPECT_EQ(read_mode(), "delete");
+  const pid_t killed_writer = in_child([this] {
+    Ledger ledger = open_or_die();
+    if (raw_sql("PRAGMA journal_mode = WAL") != SQLITE_OK) ::_exit(1);
+    ::_exit(ledger.charge(sample_entry(2)).has_value() ? 0 : 2);
+  });
+  ASSERT_EQ(end_of(killed_writer), 0);
+  ASSERT_GT(std::filesystem::file_size(path_.string() + "-wal"), 0U);
+  {
+    const Ledger reader = Ledger::open_to_read(path_).value();
+    EXPECT_EQ(reader.rows().size(), 2U);
+    EXPECT_TRUE(
+        fails_with(Ledger::open(path_, LedgerMode::must_exist, std::chrono::milliseconds{10}),
+                   Errc::unavailable));
+  }
+  EXPECT_EQ(open_or_die().rows().size(), 2U);
+  EXPECT_EQ(read_mode(), "delete");
+  EXPECT_FALSE(std::filesystem::exists(path_.string() + "-wal"));
+}
+
+TEST_F(LedgerTest, AnOpenReaderFollowsAWriter) {
+  Ledger writer = open_or_die();
+  Ledger reader = Ledger::open_to_read(path_).value();
+  ASSERT_TRUE(writer.charge(sample_entry(1)).has_value());
+  ASSERT_TRUE(reader.refresh());
+  EXPECT_EQ(reader.head_hash(), writer.head_hash());
 }
 
 TEST_F(LedgerTest, KeepsValuesBitByBit) {

@@ -21,12 +21,7 @@ class AccountTamperTest : public AccountTest {
     return account->open_ledger();
   }
   static void copy_database(const std::filesystem::path& from, const std::filesystem::path& to) {
-    for (const char* suffix : {"", "-wal", "-shm"}) {
-      std::filesystem::remove(to.string() + suffix);
-      if (std::filesystem::exists(from.string() + suffix)) {
-        std::filesystem::copy_file(from.string() + suffix, to.string() + suffix);
-      }
-    }
+    std::filesystem::copy_file(from, to, std::filesystem::copy_options::overwrite_existing);
   }
   void back_up() const {
     std::filesystem::copy(home_, folder_ / "backup", std::filesystem::copy_options::recursive);
