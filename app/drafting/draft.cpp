@@ -225,8 +225,8 @@ Result<Draft> draft_config(const DraftOptions& given, const Dialogue& user, Note
 
   const bool is_interview = options.model.empty();
   HIPPOCRYPT_TRY(const auto sources, choose_task(options, inherited, user, survey));
+  HIPPOCRYPT_TRY_VOID(check_no_split_is_trained(sources, options.hospitals));
   HIPPOCRYPT_TRY(auto names, name_hospitals(sources, options, user));
-  warn_of_trained_splits(sources, names, user.note);
   inherit_hospital_settings(inherited, names);
   const bool derives_patients =
       options.patients.empty() && (options.partition.is_asked() || options.is_internal);

@@ -21,20 +21,39 @@ std::string split_of_path(const std::string& text) {
 
 bool is_heldout_word(const std::string& split) { return !split.empty() && split != "train"; }
 
-/// Returns null if there is no training file, or if several are equally near.
+/// Returns null unless one source is nearest, and is named like a training file.
 NotesSource* nearest_training_file(const std::string& path, std::vector<NotesSource>& sources) {
   const std::vector<std::string> words = notes::words_of_path_part(path);
   NotesSource* nearest = nullptr;
-  std::ptrdiff_t most = -1;
+  std::pair<std::ptrdiff_t, bool> most{-1, false};
   for (NotesSource& source : sources) {
-    if (split_of_path(source.path) != "train") continue;
+    const std::string split = split_of_path(source.path);
+    if (is_heldout_word(split)) continue;
     const std::ptrdiff_t shared = std::ranges::count_if(
         notes::words_of_path_part(source.path),
         [&words](const std::string& word) { return std::ranges::count(words, word) > 0; });
-    if (shared >= most) nearest = shared > most ? &source : nullptr;
-    most = std::max(most, shared);
+    const bool is_train = split == "train";
+    const std::pair nearness{shared, is_train};
+    if (nearness >= most) nearest = nearness > most && is_train ? &source : nullptr;
+    most = std::max(most, nearness);
   }
   return nearest;
+}
+
+/// Returns the first source that is named like a held-out split, or null. A folder that holds all
+/// sources, such as ~/dev, tells none of them apart.
+const NotesSource* first_heldout_source(std::span<const NotesSource> sources) {
+  const auto path_of = [](const NotesSource& source) {
+    return (std::filesystem::path{source.path} / "").parent_path();
+  };
+  const bool share_folder = std::ranges::all_of(sources, [&](const NotesSource& source) {
+    return path_of(source).parent_path() == path_of(sources.front()).parent_path();
+  });
+  for (const NotesSource& source : sources) {
+    const std::string name = share_folder ? path_of(source).filename().string() : source.path;
+    if (is_heldout_word(split_of_path(name))) return &source;
+  }
+  return nullptr;
 }
 
 }  // namespace
@@ -75,18 +94,26 @@ Status join_split_files(DraftOptions& options, const OnNotice& note) {
   return {};
 }
 
-void warn_of_trained_splits(const std::vector<NotesSource>& sources,
-                            const std::vector<HospitalName>& names, const OnNotice& note) {
-  for (std::size_t i = 0; sources.size() > 1 && i < sources.size(); ++i) {
-    const notes::NamedSplit of_name = notes::split_in_name(names[i].name);
-    const std::string split = of_name.is_whole_name ? of_name.word : split_of_path(sources[i].path);
-    if (sources[i].path.empty() || !is_heldout_word(split)) continue;
-    note(Notice::warning(
-        "split_is_trained",
-        fmt::format("{} becomes the hospital {} and is trained on, although its name suggests a "
-                    "held-out split; to hold it out, give it as --test-file",
-                    sources[i].path, names[i].name)));
+Status check_no_split_is_trained(std::span<const NotesSource> sources,
+                                 std::span<const std::string> hospitals) {
+  if (sources.size() < 2 || sources.front().path.empty()) return {};
+  for (const std::string& hospital : hospitals) {
+    const notes::NamedSplit split = notes::split_in_name(hospital);
+    if (!split.is_whole_name || !is_heldout_word(split.word)) continue;
+    return Error{Errc::invalid_config,
+                 fmt::format("the notes of the hospital '{}' would be trained on, although it is "
+                             "named like a held-out split; hold them out with --test-file, or "
+                             "give the hospital another name",
+                             hospital)};
   }
+  const NotesSource* heldout = first_heldout_source(sources);
+  if (heldout == nullptr || hospitals.size() == sources.size()) return {};
+  return Error{Errc::invalid_config,
+               fmt::format("{} is named like a held-out split, but would be trained on as a "
+                           "hospital of its own; give it as --test-file or --validation-file, "
+                           "leave it out and score it later with `eval`, or name each file's "
+                           "hospital with --hospital",
+                           heldout->path)};
 }
 
 }  // namespace hippocrypt::app

@@ -12,15 +12,16 @@
 namespace hippocrypt::app {
 
 /// Returns one source for each hospital. A path that is named like a held-out split joins the
-/// training file with which it has the most words in common, unless several have as many.
+/// training file with which it has the most words in common, unless another source is as near.
 std::vector<NotesSource> sources_of_paths(std::span<const std::string> paths);
 
 /// Moves such paths from options.notes to options.with_splits, unless each path has a hospital of
 /// its own. Errors: invalid_config (one held-out file is given for several hospitals).
 Status join_split_files(DraftOptions& options, const OnNotice& note);
 
-/// Warns of each hospital that is named like a held-out split, and yet will be trained on.
-void warn_of_trained_splits(const std::vector<NotesSource>& sources,
-                            const std::vector<HospitalName>& names, const OnNotice& note);
+/// Refuses to make one of several hospitals of a path that is named like a held-out split, unless
+/// `hospitals` names each source. Errors: invalid_config (also if one of those names is a split's).
+Status check_no_split_is_trained(std::span<const NotesSource> sources,
+                                 std::span<const std::string> hospitals);
 
 }  // namespace hippocrypt::app
