@@ -3,14 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <optional>
 #include <span>
 
 #include "base/file.hpp"
-#include "base/parse.hpp"
-#include "base/text.hpp"
 #include "base/text_table.hpp"
-#include "base/trim.hpp"
 #include "base/utf8.hpp"
 #include "federation/common/versioned_json.hpp"
 
@@ -39,30 +35,6 @@ std::string frequent_values_text(const Partition::Part& part) {
     value = fmt::format("{} {:.0f} %", without_controls(shown(value, 24)), 100 * share);
   }
   return fmt::format("{}", fmt::join(values, ", "));
-}
-
-/// Returns a value without what usually differs by mistake, as in "North " and "NORTH", or 7.0
-/// and 7.
-std::string plain_spelling(const std::string& value) {
-  const std::string text = lower(without_outer_spaces(value));
-  const auto number = parse_number<double>(text);
-  return number ? fmt::to_string(*number) : text;
-}
-
-std::optional<Notice> spelling_warning(const Partition& partition) {
-  std::map<std::string, std::vector<std::string>> spellings;
-  for (const std::string& value : partition.values())
-    spellings[plain_spelling(value)].push_back("'" + value + "'");
-  std::vector<std::string> alike;
-  for (const auto& [plain, values] : spellings) {
-    if (values.size() > 1) alike.push_back(word_list(values, "and"));
-  }
-  if (alike.empty()) return {};
-  return Notice::warning(
-      "values_alike",
-      fmt::format("the values {} of the column {} count as different ones when the table is "
-                  "divided; spell them alike if they mean the same",
-                  shown(fmt::to_string(fmt::join(alike, "; ")), 300), shown(partition.column)));
 }
 
 }  // namespace
@@ -113,7 +85,6 @@ std::string Partition::table() const {
 std::vector<Notice> partition_warnings(const std::vector<Partition>& partitions) {
   std::vector<Notice> warnings;
   for (const Partition& partition : partitions) {
-    if (const auto alike = spelling_warning(partition)) warnings.push_back(*alike);
     if (partition.skew_key.empty() || partition.values().size() > 1) continue;
     warnings.push_back(Notice::warning(
         "no_label_skew",
@@ -126,6 +97,14 @@ std::vector<Notice> partition_warnings(const std::vector<Partition>& partitions)
 
 Status save_partitions(const std::filesystem::path& run_folder,
                        const std::vector<Partition>& partitions) {
+  const auto begun = load_partitions(run_folder);
+  if (begun && !begun->empty() &&
+      !std::ranges::equal(*begun, partitions, {}, &Partition::parts, &Partition::parts)) {
+    return Error{Errc::mismatch,
+                 "the table is divided differently than when the run began, so its hospitals would "
+                 "resume with other patients; restore the table if it has changed, or else end the "
+                 "run with `hippocrypt finish`"};
+  }
   using Json = nlohmann::ordered_json;
   Json groups = Json::array();
   for (const Partition& partition : partitions) {

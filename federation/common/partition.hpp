@@ -19,6 +19,7 @@ struct Partition {
     std::size_t heldout = 0;
 
     std::size_t size() const;
+    bool operator==(const Part&) const = default;
   };
 
   std::string column;
@@ -35,11 +36,10 @@ struct Partition {
   std::string table() const;
 };
 
-/// Warns of values that differ only in spelling, and of each setting for skew that has nothing to
-/// act on.
+/// Warns of each setting for skew that has nothing to act on.
 std::vector<Notice> partition_warnings(const std::vector<Partition>& partitions);
 
-/// Errors: io.
+/// Errors: mismatch (the run began with other parts), io.
 Status save_partitions(const std::filesystem::path& run_folder,
                        const std::vector<Partition>& partitions);
 /// Returns none for a run without the file. Errors: those of load_json.

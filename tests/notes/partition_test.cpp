@@ -64,5 +64,15 @@ TEST(PartitionTest, NoHospitalIsLeftWithoutPatients) {
   EXPECT_FALSE(partition_by_dirichlet(patients_with(1, 100), 10, 0.001, 1));
 }
 
+TEST(LabelSpellingsTest, GivesAllSpellingsOfALabelTheFirst) {
+  LabelSpellings spellings;
+  for (const char* same : {" Zürich Nord", "ZÜRICH NORD", "zürich\u00A0 nord "})
+    EXPECT_EQ(spellings.first_spelling(same), "Zürich Nord");
+  for (const char* same : {"7", "7.0", "07", "07.00"})
+    EXPECT_EQ(spellings.first_spelling(same), "7");
+  for (const char* own : {"7.1", "7.10", "70", "東京", "大阪", ""})
+    EXPECT_EQ(spellings.first_spelling(own), own);
+}
+
 }  // namespace partition_test
 }  // namespace hippocrypt::notes

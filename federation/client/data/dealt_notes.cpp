@@ -7,7 +7,6 @@
 #include <map>
 #include <utility>
 
-#include "base/trim.hpp"
 #include "task/notes/partition.hpp"
 
 namespace hippocrypt::federation {
@@ -23,6 +22,7 @@ struct Pools {
   std::vector<std::vector<notes::Note>> patients;  // the notes of each
   std::vector<notes::DealtPatient> cards;          // as many
   std::map<std::string, std::size_t> file_of_patient;
+  notes::LabelSpellings spellings;
   notes::NoteFileReport report;  // holds what is said about all files together
 };
 
@@ -35,16 +35,18 @@ void add_report(notes::NoteFileReport& all, const notes::NoteFileReport& one) {
   for (const auto& [finding, count] : one.findings) all.count(finding, count);
   all.origins.insert(one.origins.begin(), one.origins.end());
   all.doubts.insert(all.doubts.end(), one.doubts.begin(), one.doubts.end());
+  all.cases.warnings.append_range(one.cases.warnings);
 }
 
 /// Returns the most frequent value of the patient's notes in the column that was kept, or else the
 /// first note's speciality.
-std::string value_of_patient(const std::vector<notes::Note>& own) {
+std::string value_of_patient(const std::vector<notes::Note>& own,
+                             notes::LabelSpellings& spellings) {
   std::map<std::string, std::size_t> counts;
   for (const notes::Note& note : own) {
-    if (note.kept) ++counts[std::string{without_outer_spaces(note.kept->back())}];
+    if (note.kept) ++counts[spellings.first_spelling(note.kept->back())];
   }
-  if (counts.empty()) return own.front().speciality;
+  if (counts.empty()) return spellings.first_spelling(own.front().speciality);
   counts.erase("");
   if (counts.empty()) return "(blank)";
   return std::ranges::max_element(counts, {}, [](const auto& one) { return one.second; })->first;
@@ -61,7 +63,8 @@ Status add_last_pool(Pools& pools, NoteFile read) {
       auto& own = pools.patients.emplace_back();
       own.reserve(positions.size());
       for (const std::uint32_t at : positions) own.push_back(std::move(read.notes[at]));
-      pools.cards.push_back({file, value_of_patient(own), split == Split::heldout});
+      pools.cards.push_back(
+          {file, value_of_patient(own, pools.spellings), split == Split::heldout});
       const auto [twin, is_new] = pools.file_of_patient.emplace(own.front().patient_id, file);
       if (is_new) continue;
       return Error{
