@@ -36,12 +36,11 @@ Status add_term_file(std::string_view named, const ModelOptions& options,
   std::string fallback = task.kinds.size() == 1 ? task.kinds[0] : name.substr(0, name.find('.'));
   if (!given.empty()) fallback = given;
   HIPPOCRYPT_TRY(const auto coder, MentionCoder::open(own, {}, given));
-  HIPPOCRYPT_TRY(auto table, is_public ? task::PublicTable::inspect(file) : task::PublicTable{});
+  if (is_public) HIPPOCRYPT_TRY_VOID(task::check_table_is_public(file));
   std::set<std::string> kinds;
   Status status;
   coder.for_each_term(given, [&](const task::ListedTerm& one) {
     const std::string kind = given.empty() && !one.domain.empty() ? lower(one.domain) : fallback;
-    if (!table.admits(one.text) || (kind != fallback && !table.admits(kind))) return;
     if (status && kinds.insert(kind).second) status = check_kind_of_terms(list, kind, file);
     if (!status) return;
     lists.is_drawn_from_notes |= one.vocabulary == vocabulary_of_notes;
@@ -49,8 +48,6 @@ Status add_term_file(std::string_view named, const ModelOptions& options,
     const std::string shortened = task::without_optional_words(one.text);
     if (shortened.size() < one.text.size()) list.add(kind, after_spaces(shortened));
   });
-  if (const auto warning = table.warning(); warning && options.on_notice)
-    options.on_notice(*warning);
   if (!coder.terminology().has_codes()) return status;
   if (!lists.coder) lists.coder = coder;
   for (const std::string& kind : kinds) lists.coder->take_for_kind(kind, coder);

@@ -21,8 +21,8 @@ struct TermLists {
 };
 
 /// Joins options.terms and the terms of `task`, without options.skipped_terms. A term without a
-/// kind gets the task's only one, or else its file's name. With `is_public`, only what PublicTable
-/// admits is taken. Errors: invalid_config; those of MentionCoder::open and PublicTable::inspect.
+/// kind gets the task's only one, or else its file's name. Errors: invalid_config; those of
+/// MentionCoder::open, and with `is_public` of check_table_is_public.
 Result<TermLists> open_term_lists(const ModelOptions& options, const task::TaskConfig& task,
                                   bool is_public = false);
 

@@ -25,7 +25,7 @@ namespace {
 /// Collects the names of a file for the labels that they belong to.
 class NameCollector {
  public:
-  NameCollector(const TaskConfig& task, PublicTable source) : table{std::move(source)} {
+  explicit NameCollector(const TaskConfig& task) {
     for (const LabelField& field : label_fields(task)) {
       labels_.emplace("", FieldLabel{lower(field.name), field.column()});
       for (const std::string& label : field.of(task.labels)) {
@@ -52,7 +52,6 @@ class NameCollector {
   }
 
   void add_entry(const std::string& label, std::string_view name, std::set<std::string>& counted) {
-    if (!table.admits(name)) return;
     std::string entry = fmt::format("{}: {}", label, name);
     // A cell may be wrapped or hold a tab, and a configuration takes no control character.
     std::ranges::replace_if(
@@ -61,7 +60,6 @@ class NameCollector {
     counted.insert(label);
   }
 
-  PublicTable table;
   std::set<std::string> entries, named, named_fields;
   std::vector<std::string> warnings;  ///< of a terminology
   std::string first_unused;  ///< It is the value of a table's first row that fits no label.
@@ -161,15 +159,13 @@ Status read_terminology_names(const std::filesystem::path& path, const TaskConfi
 }  // namespace
 
 Status add_labels_of_file(const std::filesystem::path& file, TaskConfig& task, bool is_public) {
-  HIPPOCRYPT_TRY(PublicTable table, is_public ? PublicTable::inspect(file) : PublicTable{});
+  if (is_public) HIPPOCRYPT_TRY_VOID(check_table_is_public(file));
   const std::vector<std::string> chosen = task.fields;
   std::vector<std::string> labels;
   const auto add_label = [&](const NameRow& row) {
     const auto& fields = chosen.empty() ? task.fields : chosen;
     const auto place = notes::place_of_field(fields, row.field);
-    if (row.value.empty() || (!place && !chosen.empty()) || !table.admits(row.value) ||
-        (!row.field.empty() && !table.admits(row.field)))
-      return;
+    if (row.value.empty() || (!place && !chosen.empty())) return;
     const std::string field{place ? fields[*place] : row.field};
     if (!place && !field.empty()) task.fields.push_back(field);
     labels.push_back((field.empty() ? "" : field + '=') + std::string{row.value});
@@ -184,14 +180,12 @@ Status add_labels_of_file(const std::filesystem::path& file, TaskConfig& task, b
 
 Result<std::vector<Notice>> add_names_of_file(const std::filesystem::path& file, TaskConfig& task,
                                               bool is_public) {
-  HIPPOCRYPT_TRY(PublicTable table, is_public ? PublicTable::inspect(file) : PublicTable{});
-  NameCollector names{task, std::move(table)};
+  if (is_public) HIPPOCRYPT_TRY_VOID(check_table_is_public(file));
+  NameCollector names{task};
   HIPPOCRYPT_TRY(const bool is_table, for_each_name_row(file, [&names](const NameRow& row) {
                    add_name_row(row, names);
                  }));
   if (!is_table) HIPPOCRYPT_TRY_VOID(read_terminology_names(file, task, names));
-  const std::optional<Notice> of_patients = names.table.warning();
-  if (names.entries.empty() && of_patients) return Error{Errc::invalid_config, of_patients->text};
   if (names.entries.empty()) {
     return Error{Errc::invalid_config,
                  fmt::format("{} names none of the labels, such as '{}'; write its fields and "
@@ -205,7 +199,6 @@ Result<std::vector<Notice>> add_names_of_file(const std::filesystem::path& file,
   std::vector<Notice> notices;
   for (const std::string& one : names.warnings)
     notices.push_back(Notice::warning("terminology", file.string() + ": " + one));
-  if (of_patients) notices.push_back(*of_patients);
   const std::string summary = fmt::format(
       "{} names {} of the {} labels{}{}.", file.string(), names.named.size(), task.labels.size(),
       names.named_fields.empty() ? ""
