@@ -58,6 +58,9 @@ TEST(ParticipantsTest, WarnsOfLotsThatDoNotFit) {
   EXPECT_THAT(texts_of(training_warnings(config, {}, 34, 512)),
               ElementsAre(HasSubstr("batches of 0.68 patients on average")));
   config.privacy.expected_lot = 60;
+  EXPECT_THAT(texts_of(training_warnings(config, {}, 600, 512)), IsEmpty())
+      << "a run that charges an account gets no advice to fit the setting to its patients";
+  config.privacy.ledger = LedgerPlace::run;
   EXPECT_THAT(texts_of(training_warnings(config, {}, 600, 512)),
               ElementsAre(HasSubstr("privacy.expected_lot (the expected batch size) is 60")));
 }
@@ -68,7 +71,8 @@ TEST(ParticipantsTest, WarnsOfADeltaThatGivesPatientsAway) {
   config.privacy.expected_lot = 17;
   config.privacy.delta = 0.1;
   EXPECT_THAT(texts_of(training_warnings(config, {}, 34, 512)),
-              ElementsAre(HasSubstr("delta 0.1 is more than 1 / 34")));
+              ElementsAre(testing::AllOf(HasSubstr("delta 0.1 is so large"),
+                                         testing::Not(HasSubstr("34")))));
 }
 
 TEST(ParticipantsTest, WarnsOfTextThatIsCutOff) {
@@ -78,6 +82,9 @@ TEST(ParticipantsTest, WarnsOfTextThatIsCutOff) {
   report.tokens = 1000;
   report.lost_tokens = 900;
   report.longest_note = 2310;
+  EXPECT_THAT(texts_of(training_warnings(config, report, 100, 4096)),
+              ElementsAre(testing::Not(HasSubstr("2310"))));
+  config.privacy.ledger = LedgerPlace::run;
   EXPECT_THAT(texts_of(training_warnings(config, report, 100, 4096)),
               ElementsAre(testing::AllOf(HasSubstr("90 %"), HasSubstr("training.max_note_tokens"),
                                          HasSubstr("2310"))));

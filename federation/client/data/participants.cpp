@@ -60,6 +60,12 @@ std::string cap_advice(const FederationConfig& config, const HospitalConfig& hos
 
 const char* noun(PrivacyUnit unit) { return unit == PrivacyUnit::patient ? "patients" : "notes"; }
 
+/// Settings become public, so a run that charges an account gets no advice to fit one to the
+/// hospital's patients or notes.
+bool may_fit_settings(const FederationConfig& config) {
+  return config.privacy.ledger != LedgerPlace::dataset;
+}
+
 void add_lot_warnings(std::vector<Notice>& warnings, const FederationConfig& config,
                       std::size_t units) {
   const PrivacyConfig& privacy = config.privacy;
@@ -69,11 +75,13 @@ void add_lot_warnings(std::vector<Notice>& warnings, const FederationConfig& con
     warnings.push_back(Notice::warning(
         "batch_size",
         fmt::format("{} {} at privacy.sampling_rate {:g} give batches of {:.2g} {} on average, so "
-                    "{}; raise the rate",
+                    "{}{}",
                     units, people, privacy.sampling_rate, mean, people,
                     is_private(privacy) ? "most steps add only noise"
-                                        : "many of this hospital's batches are empty")));
-  } else if (privacy.expected_lot > 3 * mean || mean > 3 * privacy.expected_lot) {
+                                        : "many of this hospital's batches are empty",
+                    may_fit_settings(config) ? "; raise the rate" : "")));
+  } else if (may_fit_settings(config) &&
+             (privacy.expected_lot > 3 * mean || mean > 3 * privacy.expected_lot)) {
     warnings.push_back(Notice::warning(
         "batch_size",
         fmt::format("batches have {:.2g} {} on average, but privacy.expected_lot (the expected "
@@ -81,13 +89,13 @@ void add_lot_warnings(std::vector<Notice>& warnings, const FederationConfig& con
                     "be; set it to about sampling_rate × {}",
                     mean, people, privacy.expected_lot, mean / privacy.expected_lot, people)));
   }
-  const double largest = 1 / static_cast<double>(units);
-  if (is_private(privacy) && privacy.delta > largest) {
+  if (is_private(privacy) && privacy.delta > 1 / static_cast<double>(units)) {
     warnings.push_back(Notice::warning(
         "large_delta",
-        fmt::format("privacy.delta {:g} is more than 1 / {} {}, so the privacy guarantee would "
-                    "allow one of them to be revealed completely; choose it well below {:.2g}",
-                    privacy.delta, units, people, largest)));
+        fmt::format("privacy.delta {:g} is so large that the privacy guarantee would allow one of "
+                    "the {} to be revealed completely; choose it well below 1 divided by a public "
+                    "upper bound on their number",
+                    privacy.delta, people)));
   }
 }
 
@@ -227,23 +235,26 @@ std::vector<Notice> training_warnings(const FederationConfig& config, const Data
   if (units > 0) add_lot_warnings(warnings, config, units);
   const double lost = static_cast<double>(report.lost_tokens) /
                       static_cast<double>(std::max<std::size_t>(report.tokens, 1));
+  const std::string longest = may_fit_settings(config)
+                                  ? fmt::format(" (the longest note has {})", report.longest_note)
+                                  : "";
   if (lost >= 0.25) {
     const bool by_model = max_context <= config.training.max_note_tokens;
     warnings.push_back(Notice::warning(
         "notes_cut",
-        fmt::format(
-            "{:.0f} % of the notes' text is cut off, because {} {} tokens of each; {}", 100 * lost,
-            by_model ? "the model reads only" : "training.max_note_tokens keeps only",
-            by_model ? max_context : config.training.max_note_tokens,
-            by_model ? "choose a model with a longer context, or split the notes"
-                     : fmt::format("raise it (the longest note has {})", report.longest_note))));
+        fmt::format("{:.0f} % of the notes' text is cut off, because {} {} tokens of each; {}",
+                    100 * lost,
+                    by_model ? "the model reads only" : "training.max_note_tokens keeps only",
+                    by_model ? max_context : config.training.max_note_tokens,
+                    by_model ? "choose a model with a longer context, or split the notes"
+                             : "raise it" + longest)));
   } else if (20 * report.truncated_answers > report.notes) {
     warnings.push_back(Notice::warning(
         "notes_cut",
         fmt::format(
             "{} of {} completions are cut off, so the model does not learn how they end; raise "
-            "training.max_note_tokens (the longest note has {})",
-            report.truncated_answers, report.notes, report.longest_note)));
+            "training.max_note_tokens{}",
+            report.truncated_answers, report.notes, longest)));
   }
   if (10 * report.unannotated_notes > report.notes) {
     warnings.push_back(Notice::warning(
