@@ -39,6 +39,7 @@ Result<std::string> ask_about_uncoded(const notes::CaseReport& cases, const Dial
 /// Reads the notes, and prints how they are joined with their labels.
 Result<notes::NoteFile> read_and_show_cases(NotesSource& source, const Dialogue& user) {
   HIPPOCRYPT_TRY(auto file, notes::read_notes(source.path, source.fields));
+  HIPPOCRYPT_TRY_VOID(notes::check_labels_are_settled(file.report, source.path));
   const std::vector<Notice> warnings = notes::case_warnings(file.report, source.path);
   if (user.has_person && std::ranges::count(warnings, "uncoded_cases", &Notice::code) > 0) {
     HIPPOCRYPT_TRY(source.fields.uncoded,

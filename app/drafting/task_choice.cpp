@@ -1,6 +1,7 @@
 // Chooses the model and the task from the options and the notes.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "app/drafting/start.hpp"
 #include "app/drafting/steps.hpp"
@@ -69,6 +70,16 @@ Result<std::vector<NotesSource>> survey_for_task(DraftOptions& options,
   return sources;
 }
 
+/// Takes a template whose columns the notes did not all have. Errors: invalid_config.
+Status check_template_is_filled(const std::string& form) {
+  const std::vector<std::string> names = columns_in_template(form);
+  if (names.empty()) return {};
+  return Error{Errc::invalid_config,
+               fmt::format("nothing fills {{{}}} in the template; spell each column as the notes "
+                           "do, or put literal braces into --instruction",
+                           shown(fmt::to_string(fmt::join(names, "}, {")), 200))};
+}
+
 /// Returns the task that the options and the notes give together. Errors: invalid_config.
 Result<task::TaskProposal> propose_task(const DraftOptions& options, const task::TaskConfig& given,
                                         const task::TaskConfig& of_start,
@@ -121,6 +132,10 @@ Result<std::vector<NotesSource>> choose_by_notes(DraftOptions& options,
   HIPPOCRYPT_TRY_VOID(survey.matches.summary());
   inherit_mention_details(of_start, given);
   HIPPOCRYPT_TRY(auto proposal, propose_task(options, given, of_start, survey, user));
+  if (!proposal.task.labels.empty())
+    HIPPOCRYPT_TRY_VOID(check_unlabelled_code(given, of_start, survey));
+  if (proposal.task.writes_answers() && given.prompt_template != of_start.prompt_template)
+    HIPPOCRYPT_TRY_VOID(check_template_is_filled(given.prompt_template));
   survey.has_suggested_task = proposal.task.is_declared() && given == task::TaskConfig{};
   survey.remark = std::move(proposal.remark);
   options.task = std::move(proposal.task);

@@ -10,6 +10,8 @@
 #include "task/config/label_fields.hpp"
 #include "task/config/name_list.hpp"
 #include "task/config/note_words.hpp"
+#include "task/notes/reading/option_help.hpp"
+#include "task/notes/reading/patient_id.hpp"
 #include "task/notes/words.hpp"
 
 namespace hippocrypt::app {
@@ -125,6 +127,22 @@ Status read_labels_of_tables(DraftOptions& options) {
   options.task.fields = given.fields;
   for (const std::string& file : options.name_tables)
     HIPPOCRYPT_TRY_VOID(task::add_labels_of_file(file, options.task, options.publishes_task()));
+  return {};
+}
+
+Status check_unlabelled_code(const task::TaskConfig& given, const task::TaskConfig& of_start,
+                             const NotesSurvey& survey) {
+  for (const std::string& label : survey.spellings) {
+    const std::string value = notes::plain_id(label.substr(label.find('=') + 1));
+    if (value != "-1" || std::ranges::contains(given.labels, label) ||
+        std::ranges::contains(of_start.labels, label))
+      continue;
+    return Error{Errc::invalid_config,
+                 fmt::format("the label {0} often marks unlabelled rows, as in Hugging Face's "
+                             "datasets; if it is a class, list it in --labels, and otherwise leave "
+                             "such rows out with {1}",
+                             shown(label), notes::how_to_set("not_recorded", shown(label)))};
+  }
   return {};
 }
 

@@ -15,6 +15,10 @@ Status read_labels_of_tables(DraftOptions& options);
 /// options say that an uncoded case has none.
 void use_newest_matching(DraftOptions& options);
 
+/// Errors: invalid_config (the notes have the label -1, which neither task lists).
+Status check_unlabelled_code(const task::TaskConfig& given, const task::TaskConfig& of_start,
+                             const NotesSurvey& survey);
+
 /// Adds the tables of --names to the task. Errors: those of add_names_of_file.
 Status read_label_names(DraftOptions& options, const Dialogue& user);
 

@@ -337,6 +337,16 @@ void CaseReader::warn_of_other_cases() {
                                    shown(found), shown(asked), how_to_set("case", shown(found)))));
 }
 
+void CaseReader::doubt_blank_field(const std::string& field) {
+  constexpr std::size_t least_cases = 10;  // Fewer may all lack a value by chance.
+  const CaseReport& cases = report_.cases;
+  if (cases.cases - cases.uncoded < least_cases || options_.uncoded == "none") return;
+  doubt_labels(report_,
+               fmt::format("the field '{}' is blank in every row, which teaches that no case has a "
+                           "value for it; say that it is unknown instead with {}",
+shown(field), how_to_set("not_recorded", shown(field) + '=')));
+}
+
 void CaseReader::warn_of_missing_fields() {
   for (const std::string& field : options_.asked.fields) {
     const auto known = has_value_.find(field);
@@ -347,11 +357,7 @@ void CaseReader::warn_of_missing_fields() {
                                     "case; name the column with {}",
                                     shown(field), how_to_set("label", shown(field) + "=COLUMN"))));
     } else if (known != has_value_.end() && !known->second) {
-      warn(report_, Notice::warning(
-                        "field_missing",
-                        fmt::format("the field '{}' is blank in every row, so no case has a value "
-                                    "for it; if it was never recorded, say so with {}",
-                                    shown(field), how_to_set("not_recorded", shown(field) + '='))));
+      doubt_blank_field(field);
     }
   }
 }

@@ -53,6 +53,7 @@ class CaseReader {
   bool settle_labels(CaseLabels& all, bool is_blank_unknown);
   void warn_of_uncoded();
   void warn_of_other_cases();
+  void doubt_blank_field(const std::string& field);
   void warn_of_missing_fields();
 
   const ReadOptions& options_;

@@ -197,7 +197,7 @@ struct LabelFile::Matcher {
     return true;
   }
 
-  void warn_of_icd_versions() const {
+  void doubt_icd_versions() const {
     const auto column = std::ranges::find_if(names, is_icd_version);
     std::set<std::string> versions;
     for (std::size_t i = 0; column != names.end() && i < file.rows_.size() && versions.size() < 2;
@@ -207,13 +207,12 @@ struct LabelFile::Matcher {
       if (!version.empty()) versions.insert(shown(version));
     }
     if (versions.size() < 2) return;
-    warn(report,
-         Notice::warning(
-             "code_versions",
-             fmt::format(
-                 "the label file has codes of the ICD versions {}, so one disease has two labels, "
-                 "and a code such as E872 two meanings; keep only the rows of one version",
-                 fmt::join(versions, " and "))));
+    doubt_labels(
+        report,
+        fmt::format(
+            "the label file has codes of the ICD versions {}, so one disease has two "
+            "labels, and a code such as E872 two meanings; keep only the rows of one version",
+            fmt::join(versions, " and ")));
   }
 
   std::uint32_t match(Note& note, const Cells& cells, std::size_t line) {
@@ -334,7 +333,7 @@ Result<JoinedLabels> LabelFile::join(GatheredNotes& gathered, const CellColumns&
   }
   Matcher matcher{*this, std::move(chosen), report};
   HIPPOCRYPT_TRY_VOID(matcher.check_other_patients(gathered.notes));
-  matcher.warn_of_icd_versions();
+  matcher.doubt_icd_versions();
   matcher.group_rows();
   std::string{}.swap(cells_);
   std::vector<bool> has_note(matcher.groups.size());

@@ -176,19 +176,18 @@ struct JoinChooser {
     are_keys_inferred = true;
     if (reads_by_note(options) && !join.keys.empty()) {
       if (join.keys.front() != plain) {
-        warn(report, Notice::warning("doubtful_join",
-                                     fmt::format("the label file is not joined on '{}', so notes "
-                                                 "may get the labels of another case; {}",
-                                                 shown(names[join.keys.front()]), enable_cases)));
+        doubt_labels(report, fmt::format("the label file is not joined on '{}', so notes may get "
+                                         "the labels of another case; {}",
+                                         shown(names[join.keys.front()]), enable_cases));
       }
       join.keys = join.keys_of_notes = {};
     } else if (!join.keys.empty()) {
       join.note.reset();
     } else if (is_row_id && join.patient) {
-      warn(report, Notice::warning("doubtful_join",
-                                   "the label file's row ID is taken for that of a note, which "
-                                   "--note confirms; if it only numbers the table's rows, use " +
-                                       how_to_set("case", "patient")));
+      doubt_labels(report,
+                   fmt::format("the label file's '{0}' may name a note, or only number its own "
+                               "rows; say the first with --note {0}, and the second with {1}",
+                               shown(names[*join.note]), how_to_set("case", "patient")));
     }
     return {};
   }

@@ -34,6 +34,17 @@ std::vector<std::string> describe_join(const NoteFileReport& report) {
   return out;
 }
 
+void doubt_labels(NoteFileReport& report, const std::string& text) {
+  warn(report, Notice::warning("notes_doubt", text));
+}
+
+Status check_labels_are_settled(const NoteFileReport& report, const std::string& name) {
+  for (const auto& [code, text] : report.cases.warnings) {
+    if (code == "notes_doubt") return Error{Errc::invalid_config, name + ": " + text};
+  }
+  return {};
+}
+
 std::vector<std::uint32_t> first_notes_of_cases(std::span<const Note> notes) {
   const std::hash<std::string> hash;
   return first_equals(

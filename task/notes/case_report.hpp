@@ -29,6 +29,13 @@ inline void warn(NoteFileReport& report, const Notice& warning) {
   report.cases.warnings.emplace_back(warning.code, warning.text);
 }
 
+/// Records that the labels may be wrong, with an explicit way to settle that. Reading goes on, so
+/// that stored runs resume and can be scored, but check_labels_are_settled refuses a new run.
+void doubt_labels(NoteFileReport& report, const std::string& text);
+
+/// Errors: invalid_config (the first doubt of doubt_labels, behind the `name` of the notes).
+Status check_labels_are_settled(const NoteFileReport& report, const std::string& name);
+
 /// Returns for each note the position of the first note of its case.
 std::vector<std::uint32_t> first_notes_of_cases(std::span<const Note> notes);
 

@@ -138,7 +138,26 @@ TEST_F(Cases, NaaccrXmlGivesARowForEachTumour) {
 TEST_F(Cases, CodesOfTwoIcdVersionsAreDoubted) {
   EXPECT_EQ(cases(three, "mrn,icd_code,icd_version\n1,E872,9\n2,E872,10\n3,I10,10\n",
                   {.label = "icd_code"}),
-            "1:E872 2:E872 3:I10 code_versions");
+            "1:E872 2:E872 3:I10 notes_doubt");
+  EXPECT_THAT(check_labels_are_settled(last.report, "notes").error().detail,
+              HasSubstr("ICD versions 10 and 9"));
+}
+
+TEST_F(Cases, ARowIdJoinsOnlyOnceItIsConfirmed) {
+  const std::string notes = "ROW_ID,mrn,text\n1,1,A.\n2,1,B.\n", table = "ROW_ID,mrn,y\n1,1,a\n";
+  EXPECT_EQ(cases(notes, table, {.label = "y"}), "1:a 2:? notes_doubt");
+  EXPECT_EQ(cases(notes, table, {.note = "ROW_ID", .label = "y"}), "1:a 2:?");
+  EXPECT_EQ(cases(notes, table, {.label = "y", .case_field = "patient"}), "1:a 1:a");
+  EXPECT_TRUE(check_labels_are_settled(last.report, "notes"));
+}
+
+TEST_F(Cases, AFieldThatIsAlwaysBlankIsDoubted) {
+  std::string notes = "mrn,text,a,b\n";
+  for (int i = 1; i <= 10; ++i) notes += fmt::format("{0},Day {0}.,x,\n", i);
+  EXPECT_THAT(cases(notes, "", {.asked = {.fields = {"a", "b"}}}),
+              ::testing::EndsWith("a=x+b= notes_doubt"));
+  EXPECT_THAT(cases(notes, "", {.not_recorded = {"b="}, .asked = {.fields = {"a", "b"}}}),
+              ::testing::EndsWith(":a=x"));
 }
 
 TEST_F(Cases, AValueMapReplacesSpellings) {
@@ -184,7 +203,7 @@ TEST_F(Cases, OtherCasesThanTheTasksAreDoubted) {
 TEST_F(Cases, ATaskWithoutCasesKeepsItsJoin) {
   EXPECT_EQ(cases(stays, "mrn,hadm_id,y\n1,11,\"x, z\"\n1,12,b\n",
                   {.label = "y", .asked = {.is_by_note = true}}),
-            ":x+z+b :x+z+b :x+z+b : : doubtful_join uncoded_cases");
+            ":x+z+b :x+z+b :x+z+b : : notes_doubt uncoded_cases");
 }
 
 TEST_F(Cases, SeveralColumnsAreFields) {
@@ -195,7 +214,7 @@ TEST_F(Cases, SeveralColumnsAreFields) {
   EXPECT_EQ(cases(three, table, {.label = fields, .not_recorded = {"t=", "site=c18"}}),
             "1:t=T3 2:site=C50 3:?");
   EXPECT_EQ(cases(three, "mrn,a,b\n1,x,\n2,y,\n", {.asked = {.fields = {"a", "b"}}}),
-            "1:a=x+b= 2:a=y+b= 3:? field_missing");
+            "1:a=x+b= 2:a=y+b= 3:?");
   EXPECT_EQ(cases(three, table, {.label = fields, .uncoded = "none"}),
             "1:site=C18+t=T3 2:site=C50+t= 3:site=+t=");
   EXPECT_EQ(cases(three, table, {.label = "dx=dx1,dx=dx2", .uncoded = "unknown"}), "1:a+b 2:a 3:?");

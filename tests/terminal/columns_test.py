@@ -97,7 +97,7 @@ class Columns(ProgramTest):
         self.write("pairs.csv", "patient_id,who,note,answer", [(f"p{at}", *row) for at, row in enumerate(ROWS)])
         init = (*INIT, "--internal", "--answer=answer")
         self.assertIn("'whom'", self.refusal(*init, "--template={whom} {note}"))
-        self.assertIn("nothing fills {whom}", self.said(*init, "--template={whom} {text}"))
+        self.assertIn("nothing fills {whom}", self.refusal(*init, "--template={whom} {text}"))
         for at, flag in enumerate((r"--template=Who: {who}\nSign: {text}", "--set=task.template={who} {note}")):
             self.assertIn("the columns who, note", self.said(*init, flag, f"--output={at}.toml"))
 

@@ -123,12 +123,26 @@ class DraftingTest(ProgramTest):
         self.assertEqual([[one["notes"].get(key) for key in ("path", "validation_file", "test_file")]
                           for one in config["hospital"]], [[notes[0], notes[3], notes[4]], [notes[1], None, notes[2]]])
 
-    def test_a_test_file_that_is_trained_on_or_shares_a_patient_is_named(self) -> None:
+    def test_a_test_file_that_shares_a_patient_is_named(self) -> None:
         notes = [self.write_table("train.csv", range(40)), self.write_table("test.csv", range(39, 60))]
         options = RUN | {"notes": notes, "patients": 50}
         self.assertRegex(self.refusal("init", *flags_of(options)), r"train\.csv.*test\.csv|test\.csv.*train\.csv")
-        said = self.start("init", *flags_of(options | {"hospital": ["a", "b"]})).communicate()[1]
-        self.assertIn("test.csv becomes the hospital b and is trained on", " ".join(said.split()))
+
+    def test_a_held_out_file_becomes_a_hospital_only_by_name(self) -> None:
+        (self.folder / "dev").mkdir()
+        names = ["notes", "train", "test", "external_test", "north-train", "south", "south-val", "dev/a", "dev/b"]
+        paths = {name: self.write_table(f"{name}.csv", range(20 * at, 20 * at + 20)) for at, name in enumerate(names)}
+
+        def options(*chosen: str) -> Config:
+            return RUN | {"notes": [paths[name] for name in chosen], "patients": 50}
+
+        for chosen in (("notes", "test"), ("train", "test", "external_test"), ("north-train", "south", "south-val")):
+            self.assertIn(f"{chosen[-1]}.csv is named like a held-out split",
+                          self.refusal("init", *flags_of(options(*chosen))))
+        self.assertIn("the hospital 'test' would be trained on",
+                      self.refusal("init", *flags_of(options("train", "test") | {"hospital": ["train", "test"]})))
+        for allowed in (options("train", "test") | {"hospital": ["a", "b"]}, options("dev/a", "dev/b")):
+            self.assertEqual([one["name"] for one in self.by_init(allowed)["hospital"]], ["a", "b"])
 
     def test_an_example_may_not_repeat_a_note_of_the_test_file(self) -> None:
         note = "She fell from the ladder in her garden on Tuesday, and has not been able to lift her left arm since."
@@ -140,11 +154,27 @@ class DraftingTest(ProgramTest):
         del options["practice"]
         self.assertRegex(self.refusal("init", *flags_of(options)), "example 1 .*note")
 
-    def test_values_that_differ_only_in_spelling_are_named(self) -> None:
+    def test_spellings_of_a_site_are_one_hospital(self) -> None:
         notes = self.write_table("all.csv", range(80), ("mrn", "text", "part", "advice", "site"))
-        said = self.start("init", *flags_of(RUN | {"notes": notes, "partition_by": "site"})).communicate()[1]
-        self.assertRegex(" ".join(said.split()),
-                         r"('7(\.0)?'( and |; )){2}('(NORTH|North)'( and | )){2}of the column site")
+        (group,) = self.by_init(RUN | {"notes": notes, "partition_by": "site"})["group"]
+        self.assertEqual(group["count"], 2)
+
+    def test_a_run_does_not_resume_with_another_division(self) -> None:
+        self.by_init(RUN | {"notes": self.write_table("all.csv", range(80)), "partition_by": "part", "hospitals": 2})
+        self.succeed("simulate", "study.toml", "--set=run.rounds=1", "--set=run.steps_per_round=1")
+        file = self.folder / "runs/study/partition.json"
+        file.write_text(begun := file.read_text().replace('"eye"', '"EYE"'))
+        self.assertIn("divided differently", self.refusal("simulate", "--resume", "study"))
+        self.assertEqual(file.read_text(), begun)
+
+    def test_the_label_minus_one_is_a_class_only_if_it_is_listed(self) -> None:
+        rows = "".join(f"p{at},Visit {at}.,{at % 3 - 1}\n" for at in range(30))
+        (self.folder / "notes.csv").write_text("mrn,text,label\n" + rows)
+        init = ("init", "--notes=notes.csv", "--effort=quick", "--internal")
+        self.assertIn("--not-recorded -1", self.refusal(*init))
+        for at, (flag, labels) in enumerate((("--not-recorded=-1", "0 1"), ("--labels=-1,0,1", "-1 0 1"))):
+            self.succeed(*init, flag, f"--output={at}.toml")
+            self.assertEqual(sorted(self.read(f"{at}.toml")["task"]["labels"]), labels.split())
 
     def converted(self, name: str, *flags: str) -> list[Config]:
         self.succeed("notes", "convert", name, *flags, "-o", f"{name}.out.jsonl")

@@ -4,6 +4,7 @@
 
 #include "base/file.hpp"
 #include "clinical/classification/unlisted_values.hpp"
+#include "task/notes/case_report.hpp"
 #include "task/notes/reading/option_help.hpp"
 
 namespace hippocrypt::federation {
@@ -33,6 +34,8 @@ std::vector<Notice> unlisted_value_warnings(const task::TaskConfig& task,
 Status check_values_fit(const FederationConfig& config, const HospitalNotes& own) {
   const bool is_charged = config.privacy.ledger == LedgerPlace::dataset;
   const HospitalConfig& hospital = config.hospitals[own.index];
+  if (!config.task.labels.empty())
+    HIPPOCRYPT_TRY_VOID(notes::check_labels_are_settled(own.file.report, hospital.notes_name()));
   for (const task::UnlistedValues& one : task::unlisted_values(own.file.notes, config.task)) {
     const std::size_t unfit = is_charged && !one.field.multi_label ? one.lost : one.misspelled;
     if (2 * unfit <= one.cases || unfit < least_unfit_cases) continue;
