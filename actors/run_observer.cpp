@@ -48,7 +48,7 @@ Status RunObserver::keep_evaluation(const federation::FederationConfig& config) 
   // An earlier process may have held some rounds.
   const auto early_end = federation::early_end_of(run_folder_);
   record_.rounds = std::min(early_end.value_or(UINT32_MAX), record_.rounds_planned);
-  if (!config.evaluation.is_enabled() || early_end) return {};
+  if (!config.evaluation.is_enabled() || (early_end && evaluation_.empty())) return {};
   HIPPOCRYPT_TRY(auto result, with_history(federation::EvaluationResult::of(config), evaluation_));
   if (const auto origin = federation::read_kept_origin(run_folder_); origin && !origin->empty())
     result.starts_untrained = false;

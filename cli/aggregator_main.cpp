@@ -115,7 +115,7 @@ Status run_aggregator_program(const AggregatorFlags& flags) {
     const auto record = federation::load_run_record(folder);
     std::string how;
     if (record && options.finishes) {
-      how = ", ends with the model of its last completed round";
+      how = ", ends after its last completed round";
     } else if (record && record->rounds > 0) {
       how = fmt::format(", continues after round {} of {}", record->rounds, record->rounds_planned);
     } else if (!options.continues.empty()) {
@@ -158,7 +158,7 @@ int run(int argc, const char* const* argv) {
                                 "finished run serves its adapter again");
   auto* finish = app.add_option("--finish", flags.finish,
                                 "Stopped run to end after its last completed round; the hospitals "
-                                "get that round's model")
+                                "get its best model")
                      ->excludes(resume);
   app.add_option("--run", flags.options.name, "Name of the run; default: run.name")
       ->check(plain_name)

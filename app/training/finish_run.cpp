@@ -12,11 +12,14 @@
 #include "app/records/report/reported_view.hpp"
 #include "app/records/runs/invocation.hpp"
 #include "app/records/runs/run_summary.hpp"
+#include "app/training/stopped_result.hpp"
+#include "base/file.hpp"
 #include "federation/adapter/early_end.hpp"
 #include "federation/adapter/reported_run.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
 #include "federation/client/state/run_leftovers.hpp"
 #include "federation/client/state/step_journal.hpp"
+#include "federation/evaluation/evaluation_file.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/open_weights.hpp"
 
@@ -52,7 +55,8 @@ void take_ledger_figures(const federation::StatedRun& run, federation::RunRecord
 Result<federation::AdapterStatement> final_statement(const ModelOptions& kept,
                                                      const std::filesystem::path& folder,
                                                      federation::RunRecord& record) {
-  HIPPOCRYPT_TRY(federation::AdapterStatement statement, statement_of_adapter(kept));
+  HIPPOCRYPT_TRY(federation::AdapterStatement statement,
+                 statement_of_steps(kept.adapter, kept.model));
   if (statement.runs.empty() || statement.runs.back().run != record.run) {
     return Error{Errc::malformed,
                  fmt::format("the privacy records in {} are of another run than {}; restore the "
@@ -79,14 +83,22 @@ void warn_of_untrained_output(const model::LoraAdapter& adapter, const OnNotice&
                        "changes no answer; only a new run can train one"));
 }
 
-Status write_kept_adapter(const ModelOptions& kept, const federation::AdapterStatement& statement,
+/// A `train` that ran out of budget may have left the scores of another result.
+Status write_scores(const StoppedResult& chosen, const std::filesystem::path& file) {
+  if (!chosen.evaluation) return is_there(file) ? remove_file(file) : Status{};
+  return write_file_atomically(file, encode_evaluation(*chosen.evaluation));
+}
+
+Status write_kept_adapter(const ModelOptions& kept, const StoppedResult& chosen,
+                          const federation::AdapterStatement& statement,
                           const std::filesystem::path& target) {
   HIPPOCRYPT_TRY(const auto shape, model::open_config(kept.model));
-  HIPPOCRYPT_TRY(const auto files, open_adapter(kept));
+  HIPPOCRYPT_TRY(const auto files, read_run_checkpoint(kept.adapter, shape, chosen.values));
   HIPPOCRYPT_TRY(const auto adapter, model::expect_lora_adapter(files, kept.adapter, shape));
   warn_of_untrained_output(adapter, kept.on_notice);
   HIPPOCRYPT_TRY_VOID(copy_adapter_record(kept, target));
   HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(adapter, kept.model, target));
+  HIPPOCRYPT_TRY_VOID(write_scores(chosen, target / federation::evaluation_file));
   return federation::write_statement(statement, target);
 }
 
@@ -109,10 +121,11 @@ Status finish_run(const std::filesystem::path& run_folder, const OnNotice& note)
   }
   HIPPOCRYPT_TRY(const KeptModel last, last_kept_model(run_folder, record));
   record.rounds = last.rounds;
+  HIPPOCRYPT_TRY(const StoppedResult chosen, choose_stopped_result(run_folder, record));
   ModelOptions kept{.adapter = last.file.string(), .on_notice = note};
   HIPPOCRYPT_TRY(kept.model, find_base_configuration(kept.adapter));
   HIPPOCRYPT_TRY(const auto statement, final_statement(kept, run_folder, record));
-  HIPPOCRYPT_TRY_VOID(write_kept_adapter(kept, statement, run_folder / "adapter"));
+  HIPPOCRYPT_TRY_VOID(write_kept_adapter(kept, chosen, statement, run_folder / "adapter"));
   if (has_no_ledgers(record))
     HIPPOCRYPT_TRY_VOID(federation::mark_early_end(run_folder, record.rounds));
   record.adapter = (run_folder / "adapter").string();

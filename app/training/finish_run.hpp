@@ -11,7 +11,7 @@ namespace hippocrypt::app {
 /// Counts the steps of a killed `train` that are in its journal, but not yet in a checkpoint.
 std::uint64_t steps_after_checkpoint(const std::filesystem::path& run_folder);
 
-/// Makes the last kept model the run's adapter, with its card and statement. Errors: mismatch (the
+/// Makes the best kept model the run's adapter, with its card and statement. Errors: mismatch (the
 /// run has finished), unavailable (it is under way), not_found (it has kept no trained model),
 /// those of reading the run's folder, its ledgers and the base model's configuration.
 Status finish_run(const std::filesystem::path& run_folder, const OnNotice& note);

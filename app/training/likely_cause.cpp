@@ -10,6 +10,7 @@
 #include "app/planning/noise_advice.hpp"
 #include "app/records/runs/learning_curve.hpp"
 #include "app/records/runs/run_result.hpp"
+#include "app/training/verdict_remarks.hpp"
 #include "base/file.hpp"
 
 namespace hippocrypt::app {
@@ -94,6 +95,10 @@ const char* shared_noise_remedy(const federation::FederationConfig& config) {
 
 std::string likely_cause(const federation::FederationConfig& config, const actors::RunResult& run,
                          double loss_before, double loss_after) {
+  if (!may_advise(config)) {
+    return "exact scores must not choose the settings of a private model, so look for the cause "
+           "in a --practice run on synthetic notes";
+  }
   const LossCurves curves = loss_curves_of(run);
   const std::string course = fmt::format("from {:.2f} to {:.2f}", curves.first, curves.last);
   const bool has_fallen =

@@ -9,6 +9,25 @@
 #include "federation/evaluation/evaluation_file.hpp"
 
 namespace hippocrypt::app {
+namespace {
+
+Error damaged_evaluation_state(const std::filesystem::path& file) {
+  return {Errc::tampered, file.string() + " is damaged; restore it, or start a new run"};
+}
+
+}  // namespace
+
+std::filesystem::path evaluation_state_file(const std::filesystem::path& run_folder) {
+  return run_folder / "checkpoints" / "evaluations.state";
+}
+
+Result<Bytes> read_evaluation_state(const std::filesystem::path& file) {
+  HIPPOCRYPT_TRY(const Bytes bytes, read_file(file, federation::max_checkpoint_bytes));
+  const ByteView hash = ByteView{bytes}.last(std::min(bytes.size(), sizeof(Hash256)));
+  const ByteView saved = ByteView{bytes}.first(bytes.size() - hash.size());
+  if (!std::ranges::equal(sha256(saved), hash)) return damaged_evaluation_state(file);
+  return Bytes(saved.begin(), saved.end());
+}
 
 TrainEvaluation::TrainEvaluation(federation::Hospital& hospital, std::filesystem::path file,
                                  OnNotice note)
@@ -20,15 +39,11 @@ TrainEvaluation::TrainEvaluation(federation::Hospital& hospital, std::filesystem
 
 Status TrainEvaluation::restore() {
   if (!is_there(file_)) return {};
-  HIPPOCRYPT_TRY(const Bytes bytes, read_file(file_, federation::max_checkpoint_bytes));
-  const ByteView hash = ByteView{bytes}.last(std::min(bytes.size(), sizeof(Hash256)));
-  const ByteView saved = ByteView{bytes}.first(bytes.size() - hash.size());
-  Error damaged{Errc::tampered, file_.string() + " is damaged; restore it, or start a new run"};
-  if (!std::ranges::equal(sha256(saved), hash)) return damaged;
+  HIPPOCRYPT_TRY(const Bytes saved, read_evaluation_state(file_));
   HIPPOCRYPT_TRY(const Bytes values, tracker_.restore(saved));
   HIPPOCRYPT_TRY(round_start_, ByteReader{values}.read_list<float>(round_start_.size()));
   const std::size_t kept = tracker_.result().history.kept_round > 0 ? round_start_.size() : 0;
-  return tracker_.kept_adapter().size() == kept ? Status{} : damaged;
+  return tracker_.kept_adapter().size() == kept ? Status{} : damaged_evaluation_state(file_);
 }
 
 Status TrainEvaluation::score(std::uint32_t round, const std::atomic<bool>& stop) {
@@ -57,15 +72,19 @@ Result<bool> TrainEvaluation::end_round(std::uint32_t round, const std::vector<f
   return round < scored || !tracker_.is_out_of_patience();
 }
 
-Result<std::vector<float>> TrainEvaluation::finish(const std::vector<float>& values,
-                                                   const std::filesystem::path& adapter,
-                                                   const std::atomic<bool>& stop) {
+Status TrainEvaluation::finish(const std::vector<float>& values, const std::atomic<bool>& stop) {
   const std::uint32_t last = tracker_.result().rounds_planned;
   HIPPOCRYPT_TRY(const bool has_patience, end_round(last, values, stop));
-  if (has_patience) HIPPOCRYPT_TRY_VOID(score(last + 1, stop));
-  HIPPOCRYPT_TRY_VOID(write_file_atomically(adapter / federation::evaluation_file,
-                                            encode_evaluation(tracker_.result())));
-  return tracker_.kept_adapter();
+  return has_patience ? score(last + 1, stop) : Status{};
+}
+
+Status TrainEvaluation::choose(std::vector<float>& values,
+                               const std::filesystem::path& adapter) const {
+  const auto file = adapter / federation::evaluation_file;
+  // A run that has run out of budget before may have left the scores of another result.
+  if (!tracker_.has_result()) return is_there(file) ? remove_file(file) : Status{};
+  values = tracker_.kept_adapter();
+  return write_file_atomically(file, encode_evaluation(tracker_.result()));
 }
 
 }  // namespace hippocrypt::app

@@ -7,6 +7,11 @@
 
 namespace hippocrypt::app {
 
+/// Returns the file in which a run of `train` keeps its scores and its best adapter.
+std::filesystem::path evaluation_state_file(const std::filesystem::path& run_folder);
+/// Returns what EvaluationTracker::save has left in that file. Errors: io, tampered.
+Result<Bytes> read_evaluation_state(const std::filesystem::path& file);
+
 class TrainEvaluation {
  public:
   /// `hospital` must have an evaluator and outlive the object, whose state is kept in `file`.
@@ -18,11 +23,11 @@ class TrainEvaluation {
   /// Returns whether training continues. Errors: io, those of PrivateEvaluator::answer.
   Result<bool> end_round(std::uint32_t round, const std::vector<float>& values,
                          const std::atomic<bool>& stop);
-  /// Scores what is left after training, and writes the result into the folder `adapter`. Returns
-  /// the values that scored best. Errors: as above.
-  Result<std::vector<float>> finish(const std::vector<float>& values,
-                                    const std::filesystem::path& adapter,
-                                    const std::atomic<bool>& stop);
+  /// Scores what is left after training. Errors: as above.
+  Status finish(const std::vector<float>& values, const std::atomic<bool>& stop);
+  /// Replaces the last values with those that scored best, if any did, and then writes the scores
+  /// into the folder `adapter`. Errors: io.
+  Status choose(std::vector<float>& values, const std::filesystem::path& adapter) const;
 
  private:
   Status score(std::uint32_t round, const std::atomic<bool>& stop);

@@ -48,8 +48,8 @@ class SoloRun {
       HIPPOCRYPT_TRY_VOID(measure_start());
     entry().loss_before = state_.loss_before;
     if (hospital_.evaluator() != nullptr) {
-      evaluation_ = std::make_unique<TrainEvaluation>(
-          hospital_, folder_ / "checkpoints" / "evaluations.state", note_);
+      evaluation_ =
+          std::make_unique<TrainEvaluation>(hospital_, evaluation_state_file(folder_), note_);
       HIPPOCRYPT_TRY_VOID(evaluation_->restore());
     }
     if (config_.keeps_best()) {
@@ -201,10 +201,7 @@ class SoloRun {
     HIPPOCRYPT_TRY_VOID(hospital_.train_alone(
         state_.values, [this](const auto& report) { on_step(report); }, [this] { return keep(); },
         [this](std::uint32_t round) { return before_round(round); }));
-    if (!evaluation_) return {};
-    HIPPOCRYPT_TRY(state_.values,
-                   evaluation_->finish(state_.values, folder_ / "adapter", *options_.stop));
-    return {};
+    return evaluation_ ? evaluation_->finish(state_.values, *options_.stop) : Status{};
   }
 
   /// Only public settings decide when it evaluates, and a blind server gets one padded batch.
@@ -304,6 +301,7 @@ class SoloRun {
 
   /// Leaves the values of the last step, or of the best round.
   Status choose_result() {
+    if (evaluation_) HIPPOCRYPT_TRY_VOID(evaluation_->choose(state_.values, folder_ / "adapter"));
     // A run that has stopped early has just measured its last model, and knows a better one.
     const bool has_stopped = best_ && best_->beats(round_loss_);
     if (!has_stopped) {

@@ -32,10 +32,14 @@ bool training_loss_fell(const LearningCurve& curve, double round) {
 
 }  // namespace
 
+bool may_advise(const federation::FederationConfig& config) {
+  return !is_private(config.privacy) || config.privacy.ledger != federation::LedgerPlace::dataset;
+}
+
 std::string curve_remarks(const federation::FederationConfig& config,
                           const federation::RunRecord& record, const LearningCurve& curve) {
   const std::vector<Point> heldout = curve_points(curve, &RoundLosses::heldout);
-  if (heldout.size() < 3) return {};
+  if (heldout.size() < 3 || !may_advise(config)) return {};
   const Point lowest = *std::ranges::min_element(heldout, {}, &Point::y), last = heldout.back();
   std::string text;
   // Clipping makes a head or an output adapter overconfident, which raises its loss too.

@@ -73,8 +73,8 @@ void add_finish(CLI::App& app, int& exit_code) {
   add_required(command, "run", flags.run, "Name or folder of the run");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer(
-      "Writes the model of the last completed round, with its card and privacy statement. It\n"
-      "charges nothing, and needs no other party.\n"
+      "Writes the model of the last completed round, or of an earlier one that the run has found\n"
+      "better, with its card and privacy statement. It charges nothing, and needs no other party.\n"
       "Example:\n  hippocrypt finish three_hospitals");
 }
 

@@ -50,27 +50,22 @@ bool is_flag_of_role(const CLI::Option& option, const std::string& role) {
                                 is_among({"--notes", "--aggregator", "--server"}));
 }
 
-/// Writes the file of one party, and warns of every flag that has no place in it.
+/// Writes the file of one party, and refuses a flag that has no place in it.
 Status init_role(const CLI::App& command, const InitFlags& flags) {
   const std::string& role = flags.party.role;
   for (const CLI::Option* option : command.get_options()) {
     if (option->count() == 0 || is_flag_of_role(*option, role)) continue;
-    print_notice(Notice::warning(
-        "flag_ignored",
-        fmt::format("{} is ignored with --role {}; --name names the party, and settings that all "
-                    "parties share belong in {}",
-                    option->get_name(), role, flags.party.federation)));
+    return Error{Errc::invalid_config,
+                 fmt::format("{} has no effect with --role {}, so leave it out; --name names the "
+                             "party, and settings that all parties share belong in {}",
+                             option->get_name(), role, flags.party.federation)};
   }
   const std::vector<NotesSource> sources = sources_of_paths(flags.notes);
   NotesSource notes{sources.empty() ? "" : sources.front().path, flags.fields};
   if (!sources.empty()) notes.take_split_files(sources.front());
-  if (role == "hospital" && sources.size() > 1) {
-    print_notice(Notice::warning(
-        "flag_ignored",
-        fmt::format(
-            "a hospital has one source of notes, so only {} is used; merge the files to train "
-            "on all of them",
-            notes.path)));
+  if (sources.size() > 1) {
+    return Error{Errc::invalid_config,
+                 "a hospital has one source of notes; merge the files, or give their folder"};
   }
   if (role == "hospital" && flags.party.name.empty()) {
     if (const auto home = federation::ledger_home({})) offer_accounts(*home, terminal_dialogue());

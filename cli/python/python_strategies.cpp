@@ -84,7 +84,6 @@ class PythonStrategy final : public Strategy {
                                  {"summed", contributions.summed},
                                  {"updates", contributions.updates.size()}};
     HIPPOCRYPT_TRY_VOID(channel_.send(as_bytes(request.dump())));
-    HIPPOCRYPT_TRY_VOID(channel_.send(state_));
     HIPPOCRYPT_TRY_VOID(channel_.send(raw_bytes(global)));
     for (const std::vector<float>& update : contributions.updates)
       HIPPOCRYPT_TRY_VOID(channel_.send(raw_bytes(update)));
@@ -94,9 +93,14 @@ class PythonStrategy final : public Strategy {
   }
 
   std::vector<std::uint8_t> save() const override { return state_; }
+  /// Asks Python at once, so that a state that it cannot restore costs no round.
   Status restore(std::span<const std::uint8_t> state) override {
     state_.assign(state.begin(), state.end());
-    is_new_ = true;
+    is_new_ = false;
+    const nlohmann::json request{{"strategy", name_}, {"restores", true}};
+    HIPPOCRYPT_TRY_VOID(channel_.send(as_bytes(request.dump())));
+    HIPPOCRYPT_TRY_VOID(channel_.send(state_));
+    HIPPOCRYPT_TRY_VOID(channel_.receive<std::uint8_t>(0));
     return {};
   }
 
@@ -104,7 +108,7 @@ class PythonStrategy final : public Strategy {
   PythonChannel channel_;
   std::string name_;
   std::vector<std::uint8_t> state_;
-  bool is_new_ = true;  ///< Python must copy the user's object, and give it `state_`.
+  bool is_new_ = true;  ///< Python must copy the user's object.
 };
 
 }  // namespace

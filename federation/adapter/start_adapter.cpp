@@ -174,6 +174,15 @@ Result<std::vector<Notice>> start_adapter_warnings(const FederationConfig& confi
             "does not keep; give examples that fit the task with `hippocrypt init --examples`",
             name)));
   }
+  return warnings;
+}
+
+Status check_base_of_start(const FederationConfig& config,
+                           const std::filesystem::path& first_adapter) {
+  const auto& folder = first_adapter.empty() ? config.adapter.start : first_adapter;
+  if (folder.empty()) return {};
+  HIPPOCRYPT_TRY(const auto record, read_adapter_record(folder));
+  if (!record) return {};
   const model::ModelSample here = model::sample_model(config.model.path.string());
   std::string difference = model::sample_difference(record->base_sample, here);
   for (const auto& [option, was_on] : record->base_sample.tokenizer_options) {
@@ -181,14 +190,12 @@ Result<std::vector<Notice>> start_adapter_warnings(const FederationConfig& confi
     if (difference.empty() && own != here.tokenizer_options.end() && own->second != was_on)
       difference = fmt::format("tokenizer ({} was {} in tokenizer_config.json)", option, was_on);
   }
-  if (!difference.empty()) {
-    warnings.push_back(Notice::warning(
-        "other_base_model", fmt::format("adapter.start ({}) was trained on a base model that "
-                                        "differs from model.path in its {}, so "
-                                        "it may do harm; start from an adapter of this model",
-                                        name, difference)));
-  }
-  return warnings;
+  if (difference.empty()) return {};
+  return Error{Errc::mismatch,
+               fmt::format("the starting adapter {} was trained on a base model that differs from "
+                           "model.path in its {}; give the model that it was trained on, or start "
+                           "from an adapter of this model",
+                           folder.string(), difference)};
 }
 
 }  // namespace hippocrypt::federation

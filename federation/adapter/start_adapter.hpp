@@ -44,8 +44,13 @@ Result<std::vector<privacy::Dependency>> initial_dependencies(
 /// A run without noise of its own claims no privacy, so it accepts every model.
 privacy::NotPrivate decision_on_privacy(const FederationConfig& config, bool is_joining);
 
-/// Warns if the start was trained on another base model, or with examples that the run lacks.
+/// Warns if the start was trained with examples that the run lacks.
 /// Errors: those of read_adapter_record.
 Result<std::vector<Notice>> start_adapter_warnings(const FederationConfig& config);
+
+/// Refuses a new run whose `first_adapter`, or else its adapter.start, records another base model.
+/// Errors: mismatch, those of read_adapter_record.
+Status check_base_of_start(const FederationConfig& config,
+                           const std::filesystem::path& first_adapter);
 
 }  // namespace hippocrypt::federation

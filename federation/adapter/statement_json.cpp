@@ -62,6 +62,7 @@ nlohmann::ordered_json stated_runs_json(const std::vector<privacy::StatedRun>& r
     if (!run.id.empty()) entry["id"] = run.id;
     if (!run.cohorts.empty()) entry["cohorts"] = run.cohorts;
     if (run.counts_taken_steps) entry["counts_taken_steps"] = true;
+    if (run.is_checkpoint) entry["checkpoint"] = true;
     write_collusion(entry, run.collusion);
     if (run.bound) {
       run_bound_fields(JsonFieldWriter{entry["bound"]}, *run.bound);
@@ -87,6 +88,7 @@ std::vector<privacy::StatedRun> stated_runs_in(const nlohmann::json& list) {
     stated_run_fields(JsonFieldReader{entry}, run);
     run.id = entry.value("id", "");
     run.counts_taken_steps = entry.value("counts_taken_steps", false);
+    run.is_checkpoint = entry.value("checkpoint", false);
     run.cohorts = entry.value("cohorts", run.cohorts);
     require_json(run.cohorts.size() <= privacy::most_cohorts_of_run &&
                  std::ranges::all_of(run.cohorts, privacy::is_cohort_name));

@@ -76,6 +76,7 @@ Result<std::vector<Notice>> admit_start(const FederationConfig& config,
                                         const std::filesystem::path& first_adapter,
                                         const std::optional<std::filesystem::path>& begun) {
   HIPPOCRYPT_TRY(auto models, initial_dependencies(config, first_adapter));
+  if (!begun) HIPPOCRYPT_TRY_VOID(check_base_of_start(config, first_adapter));
   if (begun) {
     HIPPOCRYPT_TRY(auto kept, read_kept_origin(*begun));
     if (kept.lacks_noise())

@@ -65,6 +65,13 @@ bool EvaluationTracker::is_out_of_patience() const {
   return result_.settings.patience > 0 && worse >= result_.settings.patience;
 }
 
+bool EvaluationTracker::has_result() const {
+  const EvaluationHistory& history = result_.history;
+  if (kept_.empty()) return false;
+  return history.kept_round == result_.rounds_planned ||
+         (!history.rounds.empty() && history.rounds.back().round > history.kept_round);
+}
+
 Bytes EvaluationTracker::save(ByteView strategy_state) const {
   const Bytes history = encode_evaluation(result_);
   ByteWriter writer;
@@ -84,6 +91,16 @@ Result<Bytes> EvaluationTracker::restore(ByteView saved) {
   HIPPOCRYPT_TRY(const auto values, reader.read<std::uint64_t>());
   HIPPOCRYPT_TRY(kept_, reader.read_list<float>(values));
   return reader.read_list<std::uint8_t>(reader.left());
+}
+
+Result<EvaluationTracker> EvaluationTracker::read(ByteView saved) {
+  ByteReader reader{saved};
+  HIPPOCRYPT_TRY(const auto history_bytes, reader.read<std::uint64_t>());
+  HIPPOCRYPT_TRY(const ByteView history, reader.take(history_bytes));
+  HIPPOCRYPT_TRY(auto result, decode_evaluation(history));
+  EvaluationTracker tracker{std::move(result)};
+  HIPPOCRYPT_TRY_VOID(tracker.restore(saved));
+  return tracker;
 }
 
 }  // namespace hippocrypt::federation

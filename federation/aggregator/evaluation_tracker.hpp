@@ -25,13 +25,17 @@ class EvaluationTracker {
   /// Returns whether evaluation.patience evaluations in a row have brought no gain.
   bool is_out_of_patience() const;
   const EvaluationResult& result() const { return result_; }
-  /// Is the run's result once the run is over.
+  /// Returns whether kept_adapter() is the result of a run that ends here: it is the final one, or
+  /// a later one has scored worse. Otherwise the result is the last adapter, which has no score.
+  bool has_result() const;
   const std::vector<float>& kept_adapter() const { return kept_; }
 
   /// Returns its own state followed by the strategy's, so that both are stored at once.
   Bytes save(ByteView strategy_state) const;
   /// Returns the strategy's part of what save() gave. Errors: malformed, unsupported.
   Result<Bytes> restore(ByteView saved);
+  /// Reads what save() gave, for a reader without the run's settings. Errors: the same.
+  static Result<EvaluationTracker> read(ByteView saved);
 
  private:
   bool replaces_kept(const EvaluatedRound& evaluated) const;

@@ -36,7 +36,8 @@ Bytes RoundCoordinator::saved_state() const {
 }
 
 Finish RoundCoordinator::finish_for(std::vector<std::string> hospitals) const {
-  if (!evaluation_ || config_.has_ended_early) return {std::move(hospitals), global_};
+  if (!evaluation_ || (config_.has_ended_early && !evaluation_->has_result()))
+    return {std::move(hospitals), global_};
   return {std::move(hospitals), evaluation_->kept_adapter(),
           encode_evaluation(evaluation_->result())};
 }

@@ -45,7 +45,7 @@ struct CoordinatorConfig {
   /// Hospitals without budget then still contribute, so the strategy says when budgets are
   /// exhausted.
   bool shares_noise = false;
-  bool has_ended_early = false;  ///< It then only hands out the model of the last closed round.
+  bool has_ended_early = false;  ///< It then holds no round, and only hands out the result.
   /// If it returns true when a round ends, that round is the last. It may be empty.
   std::function<bool()> has_enough = {};
 };

@@ -175,6 +175,16 @@ EvaluationResult with_history_in(const nlohmann::json& document, EvaluationResul
   return result;
 }
 
+EvaluationResult whole_evaluation_in(const nlohmann::json& document) {
+  return with_history_in(document, evaluation_settings_in(document));
+}
+
+JsonFormat any_evaluation_format() {
+  JsonFormat any = content_scores_format;
+  any.version = evaluation_format.version;
+  return any;
+}
+
 }  // namespace
 
 EvaluationJson evaluation_json(const EvaluationResult& result) {
@@ -229,13 +239,13 @@ Result<EvaluationResult> with_history(EvaluationResult own, ByteView encoded) {
                      });
 }
 
+Result<EvaluationResult> decode_evaluation(ByteView encoded) {
+  return decode_json(std::string{encoded.begin(), encoded.end()}, "the run's evaluation",
+                     any_evaluation_format(), &whole_evaluation_in);
+}
+
 Result<std::optional<EvaluationResult>> load_evaluation(const std::filesystem::path& adapter) {
-  const auto read = [](const nlohmann::json& json) {
-    return with_history_in(json, evaluation_settings_in(json));
-  };
-  JsonFormat any = content_scores_format;
-  any.version = evaluation_format.version;
-  return load_json(adapter / evaluation_file, any, read);
+  return load_json(adapter / evaluation_file, any_evaluation_format(), &whole_evaluation_in);
 }
 
 }  // namespace hippocrypt::federation

@@ -20,6 +20,9 @@ Bytes encode_evaluation(const EvaluationResult& result);
 /// unsupported (a newer version).
 Result<EvaluationResult> with_history(EvaluationResult own, ByteView encoded);
 
+/// Returns a result with its own settings, for a reader without the run's. Errors: as above.
+Result<EvaluationResult> decode_evaluation(ByteView encoded);
+
 /// Returns nothing if the adapter's folder has no result. Errors: io, those of with_history.
 Result<std::optional<EvaluationResult>> load_evaluation(const std::filesystem::path& adapter);
 

@@ -180,6 +180,9 @@ const Clauses& possible_reservations() {
       {"ids_in_doubt",
        "patients who seemed new may be those of an earlier cohort under other IDs, so their "
        "epsilon is that of all cohorts composed"},
+      {"chosen_checkpoint",
+       "a checkpoint was picked in place of the run's result, and epsilon does not cover what "
+       "that choice reveals"},
       {"own_ledger",
        "this run kept a record of its own, so other training on the same patients is not counted"},
       {"unit_is_note",

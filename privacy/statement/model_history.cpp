@@ -24,6 +24,7 @@ constexpr std::array hospital_weaknesses{
 
 /// Each party's copy of a run knows the weaknesses of other hospitals.
 void add_weaknesses(const StatedRun& from, StatedRun& to) {
+  to.is_checkpoint |= from.is_checkpoint;
   for (StatedHospital& hospital : to.hospitals) {
     const auto same = std::ranges::find(from.hospitals, hospital.name, &StatedHospital::name);
     if (same == from.hospitals.end()) continue;

@@ -51,6 +51,7 @@ struct StatedRun {
   std::string id = {};
   std::vector<std::string> cohorts = {};  ///< that it has charged; empty: the first
   bool counts_taken_steps = false;  ///< Release 0.5.0 has cut `bound` when the run ended early.
+  bool is_checkpoint = false;  ///< The weights are a state that was picked in place of its result.
 
   bool operator==(const StatedRun&) const = default;
   /// Returns whether its training, or any on a ledger that it charged, had no noise.

@@ -161,6 +161,7 @@ void add_reservations(const StatedRun& run, bool has_noise, Clauses& found) {
     add("unknown_epsilon",
         [&](const auto& one) { return !run.bound && !one.epsilon && !one.no_noise; });
     add("seeded", &StatedHospital::seeded);
+    if (run.is_checkpoint) found.push_back(clause("chosen_checkpoint", "run " + run.run));
   } else {
     found.push_back(clause("no_noise", "run " + run.run));
   }

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import copy
+import inspect
 import json
 import socket
 import struct
@@ -12,6 +13,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from hippocrypt._settings import Settings
+from hippocrypt._strategy_state import STATE_START, AttributeState
 
 if TYPE_CHECKING:
     import numpy
@@ -49,12 +51,60 @@ class Strategy:
         raise NotImplementedError
 
     def save(self) -> bytes:
-        """Returns what the strategy carries from round to round, such as momentum, so that a run can resume."""
+        """Returns what the strategy carries from round to round, such as momentum, so that a run can resume.
+
+        Without this method, the attributes that have changed are saved, if they hold numbers, texts or NumPy arrays.
+        """
         return b""
 
     def restore(self, state: bytes) -> None:
         """Restores what save() returned."""
         raise NotImplementedError(f"{type(self).__name__} saves a state, so it needs a method restore()")
+
+
+def has_own(strategy: Strategy, method: str) -> bool:
+    return getattr(getattr(strategy, method), "__func__", None) is not getattr(Strategy, method)
+
+
+def check_strategy(strategy: Strategy) -> None:
+    """Raises what would otherwise stop the run after its first round, which is charged by then."""
+    import numpy  # noqa: F401, PLC0415
+
+    name = type(strategy).__name__
+    if not has_own(strategy, "apply"):
+        raise TypeError(f"{name} needs a method apply(values, contributions), which returns the next global values")
+    if has_own(strategy, "save") != has_own(strategy, "restore"):
+        raise TypeError(f"{name} needs both save() and restore(state), or neither")
+    for method, arguments in (("apply", ["values", "contributions"]), ("save", []), ("restore", ["state"])):
+        function = getattr(strategy, method)
+        try:
+            inspect.signature(function).bind(*arguments)
+        except TypeError as error:
+            raise TypeError(f"{name} cannot be called as {method}({', '.join(arguments)}): {error}") from None
+        if inspect.iscoroutinefunction(function):
+            raise TypeError(f"{name}.{method}() must not be async")
+    trial = copy.deepcopy(strategy)
+    try:
+        state: object = trial.save()
+    except Exception:  # A strategy may have nothing to save before its first round.
+        return
+    if isinstance(state, (str, dict, float)):
+        raise TypeError(f"{name}.save() must return bytes, not {type(state).__name__}")
+
+
+class RunningStrategy:
+    """A run's own copy of a strategy, which continues from `state` unless that is empty."""
+
+    def __init__(self, original: Strategy, state: bytes = b"") -> None:
+        self.strategy = copy.deepcopy(original)
+        self._attributes = AttributeState(self.strategy)
+        if state.startswith(STATE_START):
+            self._attributes.restore(state)
+        elif state:
+            self.strategy.restore(state)
+
+    def save(self) -> bytes:
+        return bytes(self.strategy.save()) if has_own(self.strategy, "save") else self._attributes.save()
 
 
 class StrategyServer:
@@ -71,6 +121,7 @@ class StrategyServer:
         if isinstance(strategy, type) and issubclass(strategy, Strategy):
             strategy = strategy()
         if isinstance(strategy, Strategy):
+            check_strategy(strategy)
             name = "".join(one for one in type(strategy).__name__ if one.isascii())[:48]
             name = f"python.{name}" + (f"-{len(self._strategies) + 1}" if f"python.{name}" in self._strategies else "")
             self._strategies[name] = strategy
@@ -101,7 +152,7 @@ class StrategyServer:
 
     def _serve(self, connection: socket.socket) -> None:
         """Closing the connection makes the program stop its run, which can then be resumed."""
-        copies: dict[str, Strategy] = {}
+        copies: dict[str, RunningStrategy] = {}
         with connection, connection.makefile("rb") as reader:
 
             def receive() -> bytearray:
@@ -114,21 +165,23 @@ class StrategyServer:
             while self._failure is None:
                 try:
                     request = json.loads(receive())
-                    parts = [receive() for _ in range(2 + request["updates"])]
+                    parts = [receive() for _ in range(1 + request.get("updates", 0))]
                     for part in self._answer(request, parts, copies):
                         connection.sendall(LENGTH.pack(len(part)) + part)
                 except ConnectionError:
                     return  # The program has ended.
 
-    def _answer(self, request: Mapping[str, Any], parts: list[bytearray], copies: dict[str, Strategy]) -> list[bytes]:
-        """Returns the next values and the state, or nothing after a failure."""
+    def _answer(self, request: Mapping[str, Any], parts: list[bytearray],
+                copies: dict[str, RunningStrategy]) -> list[bytes]:
+        """Returns the next values and the state, an empty part for a restored state, or nothing after a failure."""
         name = request["strategy"]
         try:
+            if request.get("restores"):
+                copies[name] = RunningStrategy(self._strategies[name], bytes(parts[0]))
+                return [b""]
             if request["is_new"]:
-                copies[name] = copy.deepcopy(self._strategies[name])
-                if parts[0]:
-                    copies[name].restore(bytes(parts[0]))
-            return [next_values(copies[name], request, parts[1:]), bytes(copies[name].save())]
+                copies[name] = RunningStrategy(self._strategies[name])
+            return [next_values(copies[name].strategy, request, parts), copies[name].save()]
         except BaseException as error:  # The caller's thread raises it again.
             self._failure = error
             return []

@@ -129,11 +129,12 @@ class InitTest(FrontEndTest):
         self.assertEqual(self.written("site.toml")["hospital"]["notes"],
                          {"path": "cases.csv", "patient": "MRN", "text": "Brief"})
 
-    def test_a_role_warns_of_every_flag_that_it_ignores(self) -> None:
-        errors = self.finish(*ROLE, "--notes", "jan.csv", "feb.csv", "--epsilon", "1", "--practice", "--set", "a.b=1")
-        for part in ("--epsilon is ignored", "--practice is ignored", "--set is ignored", "only jan.csv is used"):
-            self.assertIn(part, errors)
-        self.assertIn("--patient is ignored", self.finish("init", "--role", "server", "--name", "s", "--patient", "a"))
+    def test_a_role_refuses_a_flag_that_it_would_ignore(self) -> None:
+        for flag in ("--epsilon=1", "--practice", "--set=a.b=1"):
+            self.assertIn(flag.partition("=")[0] + " has no effect", self.refusal(*ROLE, flag))
+        self.assertIn("one source of notes", self.refusal(*ROLE, "--notes", "jan.csv", "feb.csv"))
+        self.assertIn("--patient has no effect", self.refusal("init", "--role=server", "--name=s", "--patient=a"))
+        self.assertEqual(list(self.folder.glob("s*.toml")), [])
 
 
 if __name__ == "__main__":

@@ -3,8 +3,10 @@
 
 import json
 import os
+import types
 import unittest
 import warnings
+from collections.abc import Callable
 from typing import Any
 
 import flwr
@@ -59,6 +61,23 @@ class Momentum(hippocrypt.Strategy):
         self.velocity = numpy.frombuffer(state, numpy.float32)
 
 
+class PlainMomentum(hippocrypt.Strategy):
+    """Has no save(), and keeps its velocity in `holder`."""
+
+    def __init__(self, holder: object) -> None:
+        self.holder, self.rounds = holder, 0
+
+    def apply(self, values: Any, contributions: hippocrypt.Contributions) -> Any:  # noqa: ANN401
+        state = self.holder if isinstance(self.holder, dict) else vars(self.holder)
+        state["velocity"] = 0.9 * state.get("velocity", 0) + contributions.mean()
+        self.rounds += 1
+        return values + state["velocity"] / self.rounds
+
+
+def interrupt(finished: hippocrypt.Round) -> None:
+    raise KeyboardInterrupt
+
+
 def values_of(run: hippocrypt.Run) -> Any:  # noqa: ANN401
     tensors = safetensors.numpy.load_file(run.adapter / "adapter_model.safetensors")
     return numpy.concatenate([tensors[name].ravel() for name in sorted(tensors)])
@@ -70,12 +89,12 @@ class Research(ModuleScratch):
         warnings.simplefilter("ignore", hippocrypt.HippocryptWarning)
 
     def simulate(self, settings: dict[str, object], hospitals: tuple[str, ...] = HOSPITALS,
-                 rounds: int = 3) -> hippocrypt.Run:
+                 rounds: int = 3, on_round: Callable[[hippocrypt.Round], None] | None = None) -> hippocrypt.Run:
         """Takes five local steps in a round, without noise."""
         usual = {"run.steps_per_round": 5, "adapter.blocks": "last:1", "evaluation.every": 0, "secagg.enabled": False,
                  "task.max_answer_tokens": 4}
         return hippocrypt.simulate(notes={name: self.notes(name) for name in hospitals}, model=SOURCE / "data/model",
-                                   practice=True, epsilon="inf", patients=40, rounds=rounds, on_round=None,
+                                   practice=True, epsilon="inf", patients=40, rounds=rounds, on_round=on_round,
                                    settings=usual | settings)
 
     def notes(self, name: str) -> str:
@@ -119,6 +138,36 @@ class Research(ModuleScratch):
             self.simulate({"aggregation.strategy": Momentum(failing_round=2), "run.name": "failing"}, rounds=30)
         run = hippocrypt.simulate(resume="failing", settings={"aggregation.strategy": Momentum()}, on_round=None)
         self.assertEqual((run.metrics()[-1].round, run.metrics()[-1].outcome), (30, "closed"))
+
+    def test_a_strategy_without_save_resumes_to_the_same_weights(self) -> None:
+        whole = self.simulate({"aggregation.strategy": PlainMomentum({})}, rounds=30)
+        with self.assertRaises(KeyboardInterrupt):
+            self.simulate({"aggregation.strategy": PlainMomentum({}), "run.name": "parted"}, rounds=30,
+                          on_round=interrupt)
+        parted = hippocrypt.simulate(resume="parted", settings={"aggregation.strategy": PlainMomentum({})},
+                                     on_round=None)
+        numpy.testing.assert_array_equal(values_of(parted), values_of(whole))
+
+    def test_a_state_that_was_not_saved_refuses_to_resume_before_any_step(self) -> None:
+        settings: dict[str, object] = {"aggregation.strategy": PlainMomentum(types.SimpleNamespace())}
+        with self.assertRaises(KeyboardInterrupt):
+            self.simulate(settings | {"run.name": "lost"}, rounds=300, on_round=interrupt)
+        metrics = hippocrypt.Run("lost").folder / "metrics.jsonl"
+        steps = metrics.read_text().count('"event":"step"')
+        with self.assertRaisesRegex(TypeError, r"no save\(\) and its attribute 'holder'"):
+            hippocrypt.simulate(resume="lost", settings=settings, on_round=None)
+        self.assertGreater(steps, 0)
+        self.assertEqual(metrics.read_text().count('"event":"step"'), steps)
+
+    def test_a_broken_strategy_is_refused_before_a_run_begins(self) -> None:
+        works = {"apply": PlainMomentum.apply}
+        for methods, said in (({"aggregate_fit": Momentum.apply}, "needs a method apply"),
+                              ({"apply": Momentum.restore}, r"called as apply\(values, contributions\)"),
+                              (works | {"save": Momentum.save}, "needs both save"),
+                              (works | {"save": lambda _: {}, "restore": Momentum.restore}, "must return bytes")):
+            with self.assertRaisesRegex(TypeError, said):
+                self.simulate({"aggregation.strategy": type("Own", (hippocrypt.Strategy,), methods), "run.name": "bad"})
+        self.assertFalse((self.folder / "runs/bad").exists())
 
     def test_curves_reach_metrics_and_tensorboard(self) -> None:
         run = self.simulate({"simulation.evaluate_every": 2})

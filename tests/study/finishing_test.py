@@ -221,7 +221,11 @@ class Federation(ServedStudy):
         for party in HOSPITALS:
             self.at(party, "finish", "heart")
         self.at("centre", "finish", self.run_of("centre"))
-        self.assertEqual([stated_epsilon(run) for run in self.check_one_model([*HOSPITALS, "centre"])], [3] * 4)
+        centre = self.run_of("centre")
+        runs = self.check_one_model(HOSPITALS)
+        self.assertEqual([stated_epsilon(run) for run in [*runs, centre]], [3] * 4)
+        # Only the aggregator has the scores, which may favour an earlier round.
+        self.assertEqual(weights(centre) != weights(runs[0]), (centre / "adapter/evaluation.json").exists())
 
     def test_the_study_goes_on_after_a_withdrawal(self) -> None:
         self.set_up_with_server()

@@ -224,10 +224,32 @@ class CheckpointTest(AdapterTest):
         self.assertNotEqual(self.weights("out"), last)
         self.assertEqual(self.generate("--adapter", earlier), self.generate("--adapter", "out"))
         stated = self.read("out/privacy_statement.json")
-        self.assertEqual((stated["status"], stated["epsilon"]), ("private", final["epsilon"]))
+        self.assertEqual((stated["status"], stated["epsilon"]), ("unconfirmed", final["epsilon"]))
         shutil.copy(self.folder / earlier, self.folder / "copy.ckpt")
         self.assertIn("adapter export",
                       self.refusal("generate", "--model", MODEL, "--adapter", "copy.ckpt", "--prompt", NOTE))
+
+    def test_a_picked_checkpoint_and_all_that_descends_from_it_are_not_called_private(self) -> None:
+        def caveats(folder: str) -> list[str]:
+            return [one["code"] for one in self.read(f"{folder}/privacy_statement.json")["reservations"]]
+
+        for command, earlier in (("train", "checkpoints/step_000000000002.ckpt"), ("simulate", "global/round_0001.bin")):
+            self.train(command=command)
+            self.assertNotIn("chosen_checkpoint", caveats(ADAPTER))
+            self.succeed("adapter", "export", "--adapter", f"runs/study/{earlier}", "--peft", "picked")
+            self.succeed("merge", "--adapter", f"runs/study/{earlier}", "-o", "merged")
+            self.succeed("train", "study.toml", "--hospital=a", "--set=run.name=next", "--set=adapter.start=picked")
+            for folder in ("picked", "merged", "runs/next/adapter"):
+                self.assertIn("chosen_checkpoint", caveats(folder), folder)
+            shutil.rmtree(self.folder / "runs")
+
+    def test_a_run_does_not_start_from_an_adapter_of_another_base_model(self) -> None:
+        self.train(command="simulate")
+        self.succeed("merge", "--adapter", ADAPTER, "-o", "merged")
+        for start in ("--set=adapter.start=runs/study", "--from-adapter=study"):
+            self.assertIn("differs from model.path in its weights",
+                          self.refusal("simulate", "study.toml", "--set=model.path=merged", start))
+        self.assertEqual([run.name for run in (self.folder / "runs").glob("study*")], ["study"])
 
     def test_a_checkpoint_without_noise_is_not_called_private(self) -> None:
         self.train("privacy.noise_multiplier=0")

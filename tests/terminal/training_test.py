@@ -4,6 +4,8 @@
 import csv
 import json
 import random
+import signal
+import time
 import unittest
 from typing import Any
 
@@ -91,11 +93,7 @@ class Training(ProgramTest):
         self.assertAlmostEqual(sum(after) / len(after), losses[kept])
         self.assertIn(f"The adapter is that of round {kept}", result["verdict"]["sentence"])
         self.assertIn("has finished", self.refusal(command, "--resume", result["folder"]))
-        # With a constant rate, a shorter run ends with the same weights.
-        short = self.result(command, f"--set=run.rounds={kept}", "--set=evaluation.every=0")
-        adapters = {(self.folder / one["adapter"] / "adapter_model.safetensors").read_bytes()
-                    for one in (result, short)}
-        self.assertEqual(len(adapters), 1)
+        self.check_adapter_is_of_round(command, result, kept)
 
     def test_train_keeps_the_best_model_and_stops(self) -> None:
         self.init("--notes", self.random_pairs("a.csv", 24), "--internal", *OVERFITTING,
@@ -107,6 +105,41 @@ class Training(ProgramTest):
         self.init("--notes", *(self.random_pairs(f"{name}.csv", 12) for name in "abc"), "--practice", "--epsilon=inf",
                   "--patients=12", *OVERFITTING, "--set=training.schedule=constant", "--set=training.warmup_steps=0")
         self.check_best_is_kept("simulate")
+
+    def stop_and_finish(self, command: str, *flags: str) -> dict[str, Any]:
+        """Interrupts a very long run after its eighth round, and returns the result of `finish`."""
+        metrics = self.folder / f"runs/{command}/metrics.jsonl"
+        process = self.start(command, "study.toml", f"--set=run.name={command}", "--set=run.rounds=500", *flags)
+        while process.poll() is None and not (metrics.exists() and metrics.read_text().count('"closed"') >= 8):
+            time.sleep(0.02)
+        process.send_signal(signal.SIGINT)
+        _, log = process.communicate()
+        self.assertEqual(process.returncode, 130, log)
+        return dict(json.loads(self.succeed("finish", command, "--json")))
+
+    def check_adapter_is_of_round(self, command: str, result: dict[str, Any], kept: int) -> None:
+        """With a constant rate, a shorter run ends with the same weights."""
+        short = self.result(command, f"--set=run.rounds={kept}", "--set=evaluation.every=0")
+        self.assertEqual(*((self.folder / one["adapter"] / "adapter_model.safetensors").read_bytes()
+                           for one in (result, short)))
+
+    def test_finish_delivers_the_round_with_the_lowest_loss(self) -> None:
+        self.init("--notes", self.random_pairs("a.csv", 24), "--practice", "--epsilon=inf", "--patients=24",
+                  *OVERFITTING, "--set=training.schedule=constant", "--set=training.warmup_steps=0")
+        for command in ("train", "simulate"):
+            result = self.stop_and_finish(command, "--set=evaluation.patience=0")
+            losses = {point["round"]: point["heldout_loss"] for point in result["curve"] if point["heldout_loss"]}
+            kept = min(losses, key=losses.__getitem__)
+            self.assertEqual((result["kept_round"], result["loss_after"]), (kept, losses[kept]))
+            self.check_adapter_is_of_round(command, result, kept)
+
+    def test_a_run_on_an_account_gets_no_advice_from_its_exact_losses(self) -> None:
+        self.init("--notes", self.random_pairs("a.csv", 40), "--hospital=a", "--epsilon=8", "--patients=40",
+                  "--rounds=4", "--learning-rate=0.5")
+        verdict = self.result("train", "--yes")["verdict"]
+        self.assertEqual(verdict["outcome"], "worse")
+        self.assertRegex(verdict["likely_cause"], r"^\D*--practice\D*$")
+        self.assertNotRegex(verdict["sentence"], "round|epochs")
 
     def test_overfitting_is_named_where_the_last_model_is_delivered(self) -> None:
         self.init("--notes", self.random_pairs("a.csv", 24), "--internal", *OVERFITTING[:2], "--learning-rate=0.005",

@@ -23,6 +23,7 @@
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/common/round_vector.hpp"
 #include "federation/common/run_settings.hpp"
+#include "federation/evaluation/evaluation_file.hpp"
 #include "federation/journal/journal_file.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "task/config/head_outputs.hpp"
@@ -146,6 +147,18 @@ void state_bypassed_accounts(const std::filesystem::path& folder, federation::St
   }
 }
 
+/// Returns whether a finished run has delivered this very state.
+bool is_result_of(const federation::RunRecord& record, const std::filesystem::path& file) {
+  if (record.status != federation::RunStatus::finished) return false;
+  const auto folder = run_of_checkpoint(file);
+  const auto last = last_kept_model(folder, record);
+  const auto evaluation = federation::load_evaluation(folder / "adapter");
+  if (!last || !evaluation) return false;
+  const std::uint32_t delivered = *evaluation ? (*evaluation)->history.kept_round : record.rounds;
+  std::error_code ignored;
+  return last->rounds == delivered && std::filesystem::equivalent(last->file, file, ignored);
+}
+
 }  // namespace
 
 bool is_run_checkpoint(const std::filesystem::path& path) {
@@ -188,7 +201,8 @@ Result<KeptModel> last_kept_model(const std::filesystem::path& run_folder,
 }
 
 Result<model::AdapterFolder> read_run_checkpoint(const std::filesystem::path& file,
-                                                 const model::ModelConfig& config) {
+                                                 const model::ModelConfig& config,
+                                                 std::span<const float> other_values) {
   HIPPOCRYPT_TRY(auto state, load_stored_state(file));
   std::map<std::string, std::string> stored;
   for (const auto& [key, value] : state.settings) stored[key] = value;
@@ -208,8 +222,9 @@ Result<model::AdapterFolder> read_run_checkpoint(const std::filesystem::path& fi
   HIPPOCRYPT_TRY(auto adapter,
                  first_adapter_of(run_of_checkpoint(file), stored, *settings, config));
   const auto trainable = federation::trainable_of(settings->adapter.mode);
-  const auto values =
-      federation::adapter_part(settings->aggregation.strategy, std::move(state.values));
+  auto values = federation::adapter_part(settings->aggregation.strategy, std::move(state.values));
+  if (!other_values.empty())  // Any control variates follow the adapter's values.
+    values.assign_range(other_values.first(std::min(other_values.size(), values.size())));
   if (values.size() != model::trainable_count(config, adapter.config(), trainable)) {
     return Error{Errc::mismatch, file.string() +
                                      " was trained on a model of other shapes; give that model "
@@ -219,8 +234,8 @@ Result<model::AdapterFolder> read_run_checkpoint(const std::filesystem::path& fi
   return model::to_adapter_folder(adapter, "");
 }
 
-Result<federation::AdapterStatement> checkpoint_statement(const std::filesystem::path& file,
-                                                          const std::string& base_model) {
+Result<federation::AdapterStatement> statement_of_steps(const std::filesystem::path& file,
+                                                        const std::string& base_model) {
   const auto folder = run_of_checkpoint(file);
   if (!is_there(folder / "run.json")) return federation::AdapterStatement{{}, true};
   HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder));
@@ -244,6 +259,17 @@ Result<federation::AdapterStatement> checkpoint_statement(const std::filesystem:
   federation::StatedRun run = federation::run_in_ledgers(record, folder);
   state_bypassed_accounts(folder, run);
   statement.add(std::move(run));
+  return statement;
+}
+
+Result<federation::AdapterStatement> checkpoint_statement(const std::filesystem::path& file,
+                                                          const std::string& base_model) {
+  HIPPOCRYPT_TRY(auto statement, statement_of_steps(file, base_model));
+  if (statement.runs.empty()) return statement;
+  HIPPOCRYPT_TRY(const auto record, federation::load_run_record(run_of_checkpoint(file)));
+  federation::StatedRun& last = statement.runs.back();
+  if (last.run == record.run && is_private(record))
+    last.is_checkpoint = !is_result_of(record, file);
   return statement;
 }
 

@@ -35,7 +35,20 @@ std::string outcome_entries(const federation::RunRecord& record) {
   return text;
 }
 
+/// Names the round of a run that has ended early, or with an earlier adapter.
+std::string delivered_round(const federation::RunRecord& record) {
+  if (record.status != federation::RunStatus::finished) return {};
+  if (record.kept_round > 0) {
+    return fmt::format("The adapter is that of round {}, which had the lowest held-out loss.",
+                       record.kept_round);
+  }
+  if (record.rounds == 0 || record.rounds == record.rounds_planned) return {};
+  return fmt::format("The adapter is that of round {}, which was the last.", record.rounds);
+}
+
 std::string result_entries(const StoredResult& result) {
+  if (!result.verdict && !result.evaluation)
+    return entry("result:", delivered_round(result.record));
   const std::string local = result.verdict ? result.verdict->sentence : "";
   if (!result.evaluation) return entry("result:", local);
   const auto& shared = *result.evaluation;

@@ -105,7 +105,7 @@ function adapterActions(state, failures) {
 }
 
 async function finishRun(run) {
-  const consequence = "The model of its last completed round is kept, and the run cannot resume afterwards.";
+  const consequence = "Its best model so far is kept, and the run cannot resume afterwards.";
   if (await confirmed(`Finish ${run}?`, consequence, "finish")) await post(runPath(run, "/finish"));
 }
 

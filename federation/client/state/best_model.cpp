@@ -10,11 +10,6 @@
 #include "federation/client/state/checkpoint_store.hpp"
 
 namespace hippocrypt::federation {
-namespace {
-
-/// The file has the format of a checkpoint, whose settings are the hospitals' losses.
-
-}  // namespace
 
 double mean_loss(const HospitalLosses& losses) {
   if (losses.empty()) return std::numeric_limits<double>::quiet_NaN();
@@ -26,15 +21,22 @@ double mean_loss(const HospitalLosses& losses) {
 Result<BestModel> BestModel::open(const FederationConfig& config,
                                   const std::filesystem::path& run_folder, std::size_t size) {
   HIPPOCRYPT_CHECK(config.keeps_best(), "exact losses must not choose a private model");
+  HIPPOCRYPT_TRY(BestModel best, read(run_folder, config.run.steps_per_round));
+  if (best.round_ > 0 && best.values_.size() != size)
+    return Error{Errc::mismatch, best.file_.string() + " belongs to another adapter; delete it"};
+  best.rounds_of_patience_ = std::uint64_t{config.evaluation.patience} * config.evaluation.every;
+  return best;
+}
+
+/// The file has the format of a checkpoint, whose settings are the hospitals' losses.
+Result<BestModel> BestModel::read(const std::filesystem::path& run_folder,
+                                  std::uint32_t steps_per_round) {
   BestModel best;
   best.file_ = run_folder / best_model_file;
-  best.steps_per_round_ = config.run.steps_per_round;
-  best.rounds_of_patience_ = std::uint64_t{config.evaluation.patience} * config.evaluation.every;
+  best.steps_per_round_ = steps_per_round;
   if (!is_there(best.file_)) return best;
   HIPPOCRYPT_TRY(const Bytes bytes, read_file(best.file_, max_checkpoint_bytes));
   HIPPOCRYPT_TRY(Checkpoint kept, decode_checkpoint(bytes, best.file_.string()));
-  if (kept.values.size() != size)
-    return Error{Errc::mismatch, best.file_.string() + " belongs to another adapter; delete it"};
   best.round_ = static_cast<std::uint32_t>(kept.steps_done / best.steps_per_round_);
   best.values_ = std::move(kept.values);
   for (const auto& [hospital, loss] : kept.settings)

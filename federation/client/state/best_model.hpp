@@ -25,13 +25,18 @@ class BestModel {
   /// Errors: io, those of decode_checkpoint; mismatch (it has not `size` values).
   static Result<BestModel> open(const FederationConfig& config,
                                 const std::filesystem::path& run_folder, std::size_t size);
+  /// Reads what a stopped run without noise has kept, if anything. Errors: io, those of
+  /// decode_checkpoint.
+  static Result<BestModel> read(const std::filesystem::path& run_folder,
+                                std::uint32_t steps_per_round);
 
   /// Keeps the adapter that `round` rounds have trained if it is the best so far, and returns
   /// whether training should continue. The start and losses that are not finite are never kept.
   /// Errors: io.
   Result<bool> consider(std::uint32_t round, const HospitalLosses& losses,
                         const std::vector<float>& values);
-  /// Returns whether an adapter is kept whose loss is below `loss`.
+  /// Returns whether an adapter is kept whose loss is below `loss`. However a run ends, its result
+  /// is the kept adapter if that beats the newest measured loss, and otherwise the last adapter.
   bool beats(double loss) const { return mean_loss(losses_) < loss; }
 
   std::uint32_t round() const { return round_; }
