@@ -20,7 +20,8 @@ file(CONFIGURE OUTPUT ${boost}.cpp CONTENT [[
 hippocrypt_library(net VECTORIZED ${boost}_mask.cpp COLD ${boost}.cpp net LIBS base boost_network)
 
 hippocrypt_library(base_sqlite COLD sqlite LIBS base PRIVATE PkgConfig::SQLITE)
-hippocrypt_library(base VECTORIZED gemm/matrix_packing.cpp HOT . LIBS OpenSSL::Crypto Threads::Threads PRIVATE Eigen3::Eigen OpenMP::OpenMP_CXX)
+hippocrypt_library(base VECTORIZED gemm/matrix_packing.cpp HOT . LIBS OpenSSL::Crypto Threads::Threads
+  PRIVATE Eigen3::Eigen OpenMP::OpenMP_CXX PkgConfig::UTF8PROC)
 
 # One translation unit per instruction set; what it may contain is explained in gemm_kernels.hpp.
 hippocrypt_kernels(gemm/gemm gemm/gemm_int16 gemm/gemm_int8)

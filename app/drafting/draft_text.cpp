@@ -10,6 +10,7 @@
 #include "app/settings/model_scales.hpp"
 #include "app/settings/recipe.hpp"
 #include "base/file.hpp"
+#include "base/plain_name.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
 #include "federation/adapter/adapter_record.hpp"

@@ -7,6 +7,7 @@
 
 #include "app/drafting/steps.hpp"
 #include "base/plain_name.hpp"
+#include "base/utf8.hpp"
 #include "privacy/registry/account_list.hpp"
 #include "privacy/registry/registry_file.hpp"
 #include "privacy/statement/spending.hpp"
@@ -28,19 +29,27 @@ std::string marked_hospital(const NotesSource& source) {
   return marker && *marker ? (*marker)->hospital : std::string{};
 }
 
-/// Errors: invalid_config (no name, or that of an earlier hospital).
+/// Errors: invalid_config (no usable name, or that of an earlier hospital).
 Result<HospitalName> chosen_name(const std::string& text, const HospitalNames& earlier) {
-  if (text.empty()) return Error{Errc::invalid_config, "a hospital needs a name, such as st-anna"};
   HospitalName chosen{text, {}};
-  if (!is_plain_name(text)) chosen = {plain_name_of(text), text};
+  if (!is_plain_name(text)) chosen = {hyphenated(text), text};
+  if (chosen.name.empty())
+    return Error{Errc::invalid_config, "a hospital needs a name, such as st-anna"};
+  if (!is_plain_name(chosen.name)) {
+    return Error{
+        Errc::invalid_config,
+        fmt::format("the hospital's name '{}' has more than {} bytes; choose a shorter one",
+                    shown(text, 2 * max_plain_name_bytes), max_plain_name_bytes)};
+  }
   if (!is_taken(chosen.name, earlier)) return chosen;
   return Error{Errc::invalid_config,
                fmt::format("two sources of notes would have the account '{}'; merge the notes of "
                            "one hospital, and give different hospitals names that differ in their "
-                           "ASCII letters or digits",
+                           "letters or digits",
                            chosen.name)};
 }
 
+/// Names a hospital that has no account.
 HospitalName name_of_file(const NotesSource& source, const HospitalNames& earlier) {
   const std::filesystem::path path{source.path};
   // An export names the same account whether it is compressed or not.
@@ -68,19 +77,14 @@ Result<HospitalName> ask_for_hospital(const NotesSource& source, const HospitalN
   }
 }
 
-HospitalName assume_hospital(const NotesSource& source, const HospitalNames& earlier,
-                             const Dialogue& user) {
-  HospitalName assumed = name_of_file(source, earlier);
+/// A file's name would give next year's export another account. Errors: invalid_config.
+Result<HospitalName> marked_name(const NotesSource& source, const HospitalNames& earlier) {
   const std::string marked = marked_hospital(source);
-  if (marked == assumed.name) return assumed;
-  if (!marked.empty() && !is_taken(marked, earlier)) return {marked, {}};
-  user.note(Notice::warning(
-      "name_assumed",
-      fmt::format(
-          "the hospital and its privacy account are called '{}', after the file; name it with "
-          "--hospital, so that all exports of its patients share one account",
-          assumed.name)));
-  return assumed;
+  if (!marked.empty()) return chosen_name(marked, earlier);
+  return Error{Errc::invalid_config,
+               "this run charges a privacy account, which needs the hospital's name; give "
+               "--hospital NAME, the same for every export of its patients, or --practice for "
+               "synthetic or public notes"};
 }
 
 }  // namespace
@@ -109,8 +113,16 @@ Result<std::vector<HospitalName>> name_hospitals(const std::vector<NotesSource>&
       HIPPOCRYPT_TRY(next, chosen_name(given[names.size()], names));
     } else if (asks) {
       HIPPOCRYPT_TRY(next, ask_for_hospital(source, names, user));
+    } else if (!home.empty()) {
+      HIPPOCRYPT_TRY(next, marked_name(source, names));
     } else {
-      next = home.empty() ? name_of_file(source, names) : assume_hospital(source, names, user);
+      next = name_of_file(source, names);
+    }
+    if (!home.empty() && !next.title.empty()) {
+      user.note(Notice::info(
+          "account", fmt::format("the privacy account of {} is called '{}'; give that name to "
+                                 "other commands",
+                                 shown(next.title, 2 * max_plain_name_bytes), next.name)));
     }
     names.push_back(std::move(next));
   }

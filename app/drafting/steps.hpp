@@ -50,7 +50,7 @@ Status add_invocation(const federation::FederationConfig& draft, DraftOptions& o
 
 // hospital_names.cpp
 /// Returns the hospital of each source: the one that the options name, else a person's answer, else
-/// that of the notes' mark or the name of their file.
+/// that of the notes' mark. Only a run without an account takes it from the name of their file.
 Result<std::vector<HospitalName>> name_hospitals(const std::vector<NotesSource>& sources,
                                                  const DraftOptions& options, const Dialogue& user);
 

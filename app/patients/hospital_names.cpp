@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "app/planning/notes_source.hpp"
+#include "base/plain_name.hpp"
 #include "privacy/registry/account_list.hpp"
 #include "privacy/registry/account_overlap.hpp"
 #include "privacy/registry/overlap_record.hpp"

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "base/plain_name.hpp"
 #include "task/notes/option_table.hpp"
 
 namespace hippocrypt::app {
@@ -25,17 +24,6 @@ std::string notes_value(const NotesSource& notes) {
     if (!value.empty()) fields += fmt::format(", {} = {}", row.key, value);
   }
   return fields.empty() ? path : fmt::format("{{path = {}{}}}", path, fields);
-}
-
-std::string plain_name_of(const std::string& text) {
-  std::string name;
-  for (const char c : text) {
-    const bool is_plain = is_plain_name(std::string{'x', c});
-    if (is_plain || name.empty() || name.back() != '-') name.push_back(is_plain ? c : '-');
-  }
-  name.erase(0, std::min(name.find_first_not_of("-."), name.size()));
-  name.resize(std::min(name.size(), max_plain_name_bytes / 2));
-  return name.empty() ? "hospital" : name;
 }
 
 }  // namespace hippocrypt::app

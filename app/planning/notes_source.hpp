@@ -24,7 +24,4 @@ struct NotesSource {
 /// Returns the value of a `notes` key: the path, or a table where there are reading options.
 std::string notes_value(const NotesSource& notes);
 
-/// Returns a name that a folder can have, derived from any text.
-std::string plain_name_of(const std::string& text);
-
 }  // namespace hippocrypt::app

@@ -1,12 +1,11 @@
 """Gives a run its configuration: the caller's file, or one that `hippocrypt init` writes from keywords."""
 
-import warnings
 from collections.abc import Mapping
 from pathlib import Path
 from typing import cast
 
-from hippocrypt._notes import HospitalNotes, NoteFiles, Notes, ReadOptions, is_frame, mark_of
-from hippocrypt._program import HippocryptError, HippocryptWarning, call, depth_of_caller, with_keywords
+from hippocrypt._notes import HospitalNotes, NoteFiles, Notes, ReadOptions, is_frame
+from hippocrypt._program import HippocryptError, call, with_keywords
 from hippocrypt._rows import names_of
 from hippocrypt._run import Run
 from hippocrypt._settings import Settings, flags_of, plain_scalar
@@ -57,7 +56,9 @@ def configuration(config: str | Path | None, study: Settings, settings: Settings
     if divides and not isinstance(notes, (list, tuple, Mapping)):  # A column "hospital" stays in the table.
         words += words_of({"notes": files.path_of(notes), "hospital": named})
     else:
-        words += notes_flags(files, notes, named, several=several, is_practice=bool(answers.get("practice")))
+        charges_account = not (answers.get("practice") or answers.get("internal")
+                               or settings.get("privacy.ledger") == "run")
+        words += notes_flags(files, notes, named, several=several, charges_account=charges_account)
     later = {key: settings.pop(key) for key in list(settings) if key.startswith(WRITTEN_BY_INIT)}
     if str(settings.get("aggregation.strategy")).startswith("python."):  # Only the simulation knows that name.
         later["aggregation.strategy"] = settings.pop("aggregation.strategy")
@@ -69,24 +70,18 @@ def configuration(config: str | Path | None, study: Settings, settings: Settings
 
 
 def notes_flags(files: NoteFiles, notes: HospitalNotes, named: object, *, several: bool,
-                is_practice: bool) -> list[str]:
+                charges_account: bool) -> list[str]:
     """Returns the flags --notes and --hospital. `init` finds out which files of a list are one hospital's splits."""
     if isinstance(notes, (list, tuple)):
         if any(map(is_frame, notes)):
             raise TypeError("a list of notes holds paths; pass DataFrames as {hospital: notes}, or as test_file=")
         paths = [files.path_of(one, keeps_name=True) for one in notes]
-        if named is None and not is_practice and any(map(files.is_copy, paths)):
-            raise ValueError("name the privacy account of these Parquet files with hospital=")
         return words_of({"notes": paths, "hospital": named})
     words: list[str] = []
     for name, path in files.paths(notes, None if named is None else str(named), several).items():
-        # `init` would call the account after a copy's random name, and so open a new one for each DataFrame.
-        needs_name = name is None and files.is_copy(path) and not mark_of(path).exists()
-        if needs_name and not is_practice:
-            warnings.warn(HippocryptWarning("the privacy account is called 'hospital'; name yours with hospital=, so "
-                                            "that all runs on its patients share one account", "name_assumed"),
-                          stacklevel=depth_of_caller())
-        words += words_of({"notes": path, "hospital": "hospital" if needs_name else name})
+        # Without an account, `init` would call the hospital after a copy's random name.
+        is_nameless = name is None and files.is_copy(path) and not charges_account
+        words += words_of({"notes": path, "hospital": "hospital" if is_nameless else name})
     return words
 
 

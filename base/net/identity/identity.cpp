@@ -1,8 +1,11 @@
 #include "base/net/identity/identity.hpp"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <array>
 
+#include "base/percent_encoding.hpp"
 #include "base/plain_name.hpp"
 #include "hippocrypt/check.hpp"
 
@@ -17,6 +20,22 @@ Error no_identity(std::string_view what) {
                "a certificate's identity must be urn:hippocrypt:FEDERATION:ROLE:"
                "NAME; " +
                    std::string{what}};
+}
+
+/// A URI is ASCII, so the other bytes of a name are percent-encoded.
+std::string uri_part(std::string_view name) {
+  std::string part;
+  for (const char c : name) {
+    const auto byte = static_cast<unsigned char>(c);
+    part += byte < 0x80 ? std::string{c} : fmt::format("%{:02X}", byte);
+  }
+  return part;
+}
+
+/// Returns the name, or an empty text unless uri_part has written `part`.
+std::string name_in_uri(std::string_view part) {
+  const auto name = percent_decoded(part);
+  return name && uri_part(*name) == part ? *name : std::string{};
 }
 
 }  // namespace
@@ -34,8 +53,8 @@ Result<Role> parse_role(std::string_view name) {
 
 std::string to_uri(const Identity& identity) {
   HIPPOCRYPT_CHECK(is_plain_name(identity.federation) && is_plain_name(identity.name));
-  return std::string{prefix} + identity.federation + ':' + to_string(identity.role) + ':' +
-         identity.name;
+  return std::string{prefix} + uri_part(identity.federation) + ':' + to_string(identity.role) +
+         ':' + uri_part(identity.name);
 }
 
 Result<Identity> parse_identity(std::string_view uri) {
@@ -45,8 +64,8 @@ Result<Identity> parse_identity(std::string_view uri) {
   const auto second = first == std::string_view::npos ? first : uri.find(':', first + 1);
   if (second == std::string_view::npos) return no_identity("this one has fewer parts");
   Identity identity;
-  identity.federation = uri.substr(0, first);
-  identity.name = uri.substr(second + 1);
+  identity.federation = name_in_uri(uri.substr(0, first));
+  identity.name = name_in_uri(uri.substr(second + 1));
   HIPPOCRYPT_TRY(identity.role, parse_role(uri.substr(first + 1, second - first - 1)));
   if (!is_plain_name(identity.federation) || !is_plain_name(identity.name)) {
     return no_identity("names consist of letters, digits, '-', '_' and '.', at most 64");

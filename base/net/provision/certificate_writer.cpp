@@ -23,7 +23,7 @@ void set_time(ASN1_TIME* time, std::chrono::system_clock::time_point value) {
 }
 
 void add_part(X509_NAME* name, const char* part, const std::string& value) {
-  must(X509_NAME_add_entry_by_txt(name, part, MBSTRING_ASC,
+  must(X509_NAME_add_entry_by_txt(name, part, MBSTRING_UTF8,
                                   reinterpret_cast<const unsigned char*>(value.data()),
                                   static_cast<int>(value.size()), -1, 0) == 1);
 }
