@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cmath>
 
-#include "app/common/quantities.hpp"
 #include "app/planning/run_plan.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "federation/common/quorum.hpp"
@@ -35,14 +34,15 @@ bool has_other_cohorts(const privacy::StatedRun& run, const std::vector<std::str
   return privacy::cohorts_or_first(run.cohorts) != own;
 }
 
-std::optional<Notice> raised_collusion_budget(const federation::HospitalRecord& last,
-                                              double budget) {
-  if (budget <= last.collusion_budget) return std::nullopt;
-  return Notice::warning(
-      "limit_raised",
-      fmt::format("{}: this run raises the collusion_budget from {}, which its last run had, to "
-                  "{}; to keep that limit, state it in every run",
-                  last.name, budget_text(last.collusion_budget), budget_text(budget)));
+void take_recorded_collusion_limit(const federation::FederationConfig& config,
+                                   std::span<const privacy::LedgerRow> rows,
+                                   const std::optional<federation::HospitalRecord>& last,
+                                   federation::HospitalConfig& hospital) {
+  const auto limits = privacy::RecordedLimits{rows}.for_run(config.charged_cohorts(), 1, true);
+  double limit =
+      std::ranges::min(limits, {}, &privacy::CohortLimit::collusion_limit).collusion_limit;
+  if (std::isinf(limit) && last) limit = last->collusion_budget;
+  if (std::isfinite(limit)) hospital.collusion_budget = limit;
 }
 
 void take_recorded_limit(const federation::FederationConfig& config,
@@ -88,25 +88,20 @@ Error hopeless_run(const federation::FederationConfig& config, std::size_t hospi
 
 }  // namespace
 
-std::vector<Notice> take_account_limits(federation::FederationConfig& config,
-                                        std::span<const std::size_t> hospitals,
-                                        const std::optional<std::filesystem::path>& runs) {
-  std::vector<Notice> raised;
+void take_account_limits(federation::FederationConfig& config,
+                         std::span<const std::size_t> hospitals,
+                         const std::optional<std::filesystem::path>& runs) {
   for (const std::size_t index : hospitals) {
     federation::HospitalConfig& hospital = config.hospitals[index];
-    const bool has_default = config.has_default_budget(hospital);
-    if (!has_default && !runs) continue;
     const auto rows = federation::rows_before(config, index);
     if (!rows) continue;  // The run meets the same error, and reports it.
     std::optional<federation::HospitalRecord> last;
     if (runs)
       last = part_in_last_run(*rows, *runs, federation::ledger_of(config.privacy, hospital.name));
-    if (has_default) take_recorded_limit(config, *rows, last, hospital);
-    if (!last) continue;
-    if (auto notice = raised_collusion_budget(*last, config.collusion_budget_of(hospital)))
-      raised.push_back(std::move(*notice));
+    if (config.has_default_budget(hospital)) take_recorded_limit(config, *rows, last, hospital);
+    if (std::isinf(config.collusion_budget_of(hospital)))
+      take_recorded_collusion_limit(config, *rows, last, hospital);
   }
-  return raised;
 }
 
 std::vector<std::string> cohorts_to_name(const federation::FederationConfig& config) {

@@ -8,17 +8,16 @@
 #include <vector>
 
 #include "federation/plan/budget_forecast.hpp"
-#include "hippocrypt/notice.hpp"
 #include "privacy/statement/model_history.hpp"
 
 namespace hippocrypt::app {
 
-/// Gives each of these hospitals that states no budget the limit of its account. Earlier releases
-/// recorded none in the ledger, so for a new run it is that of the last run in `runs`. Returns a
-/// warning for each collusion_budget that is looser than in that run, whose record alone keeps it.
-std::vector<Notice> take_account_limits(federation::FederationConfig& config,
-                                        std::span<const std::size_t> hospitals,
-                                        const std::optional<std::filesystem::path>& runs);
+/// Gives each of these hospitals the limits of its account where it states no budget or no
+/// collusion_budget. If the ledger is of a release that did not record one, it is that of the last
+/// run in `runs`.
+void take_account_limits(federation::FederationConfig& config,
+                         std::span<const std::size_t> hospitals,
+                         const std::optional<std::filesystem::path>& runs);
 
 /// Returns the run's cohorts, or nothing if the accounts have no other than the first.
 std::vector<std::string> cohorts_to_name(const federation::FederationConfig& config);

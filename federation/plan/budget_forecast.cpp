@@ -133,9 +133,9 @@ BudgetForecast with_bounds(BudgetForecast out, const privacy::DpAccount& account
   out.at_most = worst_epsilon(out, account, worst, progress.repeats);
   auto round = account.entry(0, 0, params.noise_schedule.steps, params.clip);
   round.steps = run.steps_per_round;
-  if (!out.covers_run() && std::isfinite(params.collusion_budget) &&
+  if (!out.covers_run() && std::isfinite(account.collusion_budget()) &&
       worst.account_for(round).fits(round.event(), out.delta, out.budget)) {
-    out.short_collusion_budget = params.collusion_budget;
+    out.short_collusion_budget = account.collusion_budget();
   }
   evaluation.steps = out.evaluations_wanted - out.evaluations;
   if (!out.covers_evaluations()) worst.add(evaluation);
@@ -268,10 +268,9 @@ std::string raise_words(const privacy::LimitRaise& raise) {
   };
   const std::string from = limit(raise.from, raise.from_delta),
                     to = limit(raise.to, raise.to_delta);
-  if (raise.is_new_cohort)
-    return fmt::format("raises the limit from {} to {} for the new cohort {}", from, to,
-                       raise.cohort);
-  return fmt::format("raises the limit from {} to {} for the cohort {}", from, to, raise.cohort);
+  return fmt::format("raises the {} from {} to {} for the {}cohort {}",
+                     raise.is_collusion ? "collusion_budget" : "limit", from, to,
+                     raise.is_new_cohort ? "new " : "", raise.cohort);
 }
 
 std::vector<Notice> raise_notices(const std::string& hospital, const BudgetForecast& forecast) {

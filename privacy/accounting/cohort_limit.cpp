@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 
 #include "base/plain_name.hpp"
 #include "base/text.hpp"
@@ -21,17 +22,22 @@ std::vector<std::string> cohorts_or_first(std::vector<std::string> named) {
 
 std::string cohort_limits_text(std::span<const CohortLimit> limits) {
   std::string text;
-  for (const CohortLimit& one : limits)
+  for (const CohortLimit& one : limits) {
     text += fmt::format("{}{}={}", text.empty() ? "" : ",", one.cohort, one.limit);
+    if (std::isfinite(one.collusion_limit)) text += fmt::format("/{}", one.collusion_limit);
+  }
   return text;
 }
 
 std::optional<std::vector<CohortLimit>> parse_cohort_limits(std::string_view text) {
   std::vector<CohortLimit> limits;
   for (std::string_view rest = text; !rest.empty();) {
-    std::string_view number = cut_at(rest, ',');
-    CohortLimit& one = limits.emplace_back(CohortLimit{std::string{cut_at(number, '=')}});
-    std::from_chars(number.data(), number.data() + number.size(), one.limit);
+    std::string_view part = cut_at(rest, ',');
+    CohortLimit& one = limits.emplace_back(CohortLimit{std::string{cut_at(part, '=')}});
+    for (double* limit : {&one.limit, &one.collusion_limit}) {
+      const std::string_view number = cut_at(part, '/');
+      std::from_chars(number.data(), number.data() + number.size(), *limit);
+    }
   }
   if (cohort_limits_text(limits) != text) return std::nullopt;
   return limits;

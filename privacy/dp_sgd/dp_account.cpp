@@ -26,7 +26,12 @@ DpAccount::DpAccount(const DpSgdParams& params, Ledger& ledger, const DatasetId&
 }
 
 std::vector<CohortLimit> DpAccount::limits() const {
-  return recorded_.for_run(params_.cohorts, params_.budget, params_.is_budget_default);
+  return recorded_.for_run(params_.cohorts, params_.budget, params_.is_budget_default,
+                           params_.collusion_budget);
+}
+
+double DpAccount::collusion_budget() const {
+  return std::ranges::min(limits(), {}, &CohortLimit::collusion_limit).collusion_limit;
 }
 
 LedgerEntry DpAccount::entry(std::uint64_t round, std::uint64_t first_step, std::uint64_t steps,
@@ -85,11 +90,11 @@ Status DpAccount::check_collusion_fits(LedgerAccountant& accountant, const Ledge
   if (!planned.sharing.is_shared() && !accountant.has_shared_noise()) return {};
   BudgetAccountant& account = accountant.collusion_account_for(planned);
   const SampledGaussian event = planned.collusion_event();
-  if (account.fits(event, params_.delta, params_.collusion_budget)) return {};
-  return Error{Errc::budget_exhausted,
-               over_collusion_budget(
-                   what, {account.spent(params_.delta).epsilon, {}, params_.collusion_budget},
-                   account.spent_with(event, 1, params_.delta).epsilon, params_.delta)};
+  if (account.fits(event, params_.delta, collusion_budget())) return {};
+  return Error{
+      Errc::budget_exhausted,
+      over_collusion_budget(what, {account.spent(params_.delta).epsilon, {}, collusion_budget()},
+                            account.spent_with(event, 1, params_.delta).epsilon, params_.delta)};
 }
 
 Status DpAccount::check_fits(const LedgerEntry& planned, const std::string& what) {
@@ -180,7 +185,7 @@ std::optional<Collusion> DpAccount::collusion() {
     if (own.accountant.has_shared_noise())
       second = worse_collusion(second, own.accountant.collusion(params_.delta), spent().epsilon);
   }
-  if (second) second->budget = params_.collusion_budget;
+  if (second) second->budget = collusion_budget();
   return second;
 }
 
@@ -203,7 +208,7 @@ BudgetStatus DpAccount::status(std::uint64_t steps_per_round) {
   for (auto& [cohort, limit, accountant] : cohorts_) {
     status.rounds_that_fit =
         std::min(status.rounds_that_fit,
-                 accountant.rounds_that_fit(round, params_.delta, limit, params_.collusion_budget));
+                 accountant.rounds_that_fit(round, params_.delta, limit, collusion_budget()));
   }
   status.collusion = collusion();
   return status;

@@ -94,6 +94,8 @@ class DpAccount {
   std::optional<Collusion> collusion();
   /// Returns the limit that belongs beside spent().
   double budget();
+  /// Returns the lowest of the cohorts' limits on the second epsilon.
+  double collusion_budget() const;
   /// BudgetStatus::steps and delta_total, without counting the rounds that fit, which takes long.
   std::uint64_t steps() const { return cohorts_.front().accountant.training_steps(); }
   double delta_total() const { return std::min(delta_total_, 1.0); }

@@ -46,8 +46,18 @@ RecordedLimits::RecordedLimits(std::span<const LedgerRow> rows) {
 
 void RecordedLimits::add(const LedgerEntry& entry) {
   if (entry.cohorts.empty()) return;
-  for (const CohortLimit& one : entry.cohorts) limits_[one.cohort] = {one.limit, entry.delta};
-  newest_ = {std::ranges::min_element(entry.cohorts, {}, &CohortLimit::limit)->limit, entry.delta};
+  Limit lowest{HUGE_VAL, entry.delta, HUGE_VAL};
+  for (const CohortLimit& one : entry.cohorts) {
+    limits_[one.cohort] = {one.limit, entry.delta, one.collusion_limit};
+    lowest.epsilon = std::min(lowest.epsilon, one.limit);
+    lowest.collusion = std::min(lowest.collusion, one.collusion_limit);
+  }
+  newest_ = lowest;
+}
+
+std::optional<RecordedLimits::Limit> RecordedLimits::before(const std::string& cohort) const {
+  const auto found = limits_.find(cohort);
+  return found == limits_.end() ? newest_ : found->second;
 }
 
 std::optional<double> RecordedLimits::of(const std::string& cohort) const {
@@ -61,10 +71,13 @@ std::optional<double> RecordedLimits::delta_of(const std::string& cohort) const 
 }
 
 std::vector<CohortLimit> RecordedLimits::for_run(std::span<const std::string> cohorts,
-                                                 double budget, bool is_default) const {
+                                                 double budget, bool is_default,
+                                                 double collusion_budget) const {
   std::vector<CohortLimit> limits;
   for (const std::string& cohort : cohorts) {
-    double& limit = limits.emplace_back(CohortLimit{cohort, budget}).limit;
+    const bool keeps_collusion = std::isinf(collusion_budget) && newest_;
+    const double collusion = keeps_collusion ? before(cohort)->collusion : collusion_budget;
+    double& limit = limits.emplace_back(CohortLimit{cohort, budget, collusion}).limit;
     if (!is_default) continue;
     const std::optional<double> recorded = of(cohort);
     if (recorded && std::isfinite(*recorded)) limit = *recorded;
@@ -78,11 +91,14 @@ std::vector<LimitRaise> RecordedLimits::raised_by(std::span<const CohortLimit> l
   std::vector<LimitRaise> raises;
   if (!newest_) return raises;
   for (const CohortLimit& one : limits) {
-    const auto recorded = limits_.find(one.cohort);
-    const bool is_new = recorded == limits_.end();
-    const Limit before = is_new ? *newest_ : recorded->second;
-    if (one.limit > before.epsilon || (delta > before.delta && std::isfinite(before.epsilon)))
-      raises.push_back({one.cohort, before.epsilon, one.limit, before.delta, delta, is_new});
+    const bool is_new = !limits_.contains(one.cohort);
+    const Limit old = *before(one.cohort);
+    if (one.limit > old.epsilon || (delta > old.delta && std::isfinite(old.epsilon)))
+      raises.push_back({one.cohort, old.epsilon, one.limit, old.delta, delta, is_new});
+    if (one.collusion_limit > old.collusion) {
+      raises.push_back(
+          {one.cohort, old.collusion, one.collusion_limit, old.delta, delta, is_new, true});
+    }
   }
   return raises;
 }

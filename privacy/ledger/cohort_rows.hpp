@@ -1,6 +1,7 @@
 #pragma once
 // Which rows of a ledger belong to a cohort, and the limit that holds for it.
 
+#include <cmath>
 #include <map>
 #include <optional>
 #include <span>
@@ -28,6 +29,7 @@ struct LimitRaise {
   double from = 0, to = 0;
   double from_delta = 0, to_delta = 0;
   bool is_new_cohort = false;  ///< The earlier limit is then the account's newest.
+  bool is_collusion = false;   ///< It is the cohort's collusion_limit.
 };
 
 /// Follows the limits that a ledger's rows record. A cohort's limit is that of its last row, and
@@ -42,15 +44,19 @@ class RecordedLimits {
   std::optional<double> delta_of(const std::string& cohort) const;
   /// Returns the limits under which a run is charged. A stated budget becomes the limit of all its
   /// cohorts. A default changes no finite limit, and gives a new cohort at most the newest one.
+  /// The same holds for `collusion_budget`, which is stated if it is finite.
   std::vector<CohortLimit> for_run(std::span<const std::string> cohorts, double budget,
-                                   bool is_default) const;
+                                   bool is_default, double collusion_budget = HUGE_VAL) const;
   /// Returns those of `limits` that are, at `delta`, looser than the recorded ones.
   std::vector<LimitRaise> raised_by(std::span<const CohortLimit> limits, double delta) const;
 
  private:
   struct Limit {
-    double epsilon = 0, delta = 0;
+    double epsilon = 0, delta = 0, collusion = 0;
   };
+
+  /// Returns the cohort's limit, or for a new cohort the newest one.
+  std::optional<Limit> before(const std::string& cohort) const;
 
   std::map<std::string, Limit> limits_;
   std::optional<Limit> newest_;  ///< the lowest of the last row that has any

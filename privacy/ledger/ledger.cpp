@@ -38,7 +38,7 @@ CREATE TRIGGER entries_never_change BEFORE UPDATE ON entries
 CREATE TRIGGER entries_never_go BEFORE DELETE ON entries
   BEGIN SELECT RAISE(ABORT, 'the privacy ledger is append-only'); END;
 PRAGMA application_id = 1213221959;
-PRAGMA user_version = 7;
+PRAGMA user_version = 8;
 COMMIT;
 )sql";
 
@@ -69,16 +69,19 @@ PRAGMA user_version = 5;
 constexpr const char* from_schema_5 = "PRAGMA user_version = 6;";
 // So has schema 7, which adds the mechanisms of an output adapter.
 constexpr const char* from_schema_6 = "PRAGMA user_version = 7;";
+// So has schema 8, whose cohorts may have a second limit.
+constexpr const char* from_schema_7 = "PRAGMA user_version = 8;";
 
 constexpr Schema ledger_schema{
     .application_id = 0x48504c47,  // "HPLG"
-    .version = 7,
+    .version = 8,
     .from_version_1 = from_schema_1,
     .from_version_2 = from_schema_2,
     .from_version_3 = from_schema_3,
     .from_version_4 = from_schema_4,
     .from_version_5 = from_schema_5,
     .from_version_6 = from_schema_6,
+    .from_version_7 = from_schema_7,
     .refusal = "is not a privacy ledger, or was cut short; restore the ledger from a backup"};
 static_assert(ledger_schema.application_id == 1213221959);
 

@@ -64,10 +64,12 @@ Status check_claim(const LedgerEntry& entry) {
 Status check_cohorts(const std::vector<CohortLimit>& cohorts) {
   if (cohorts.size() > most_cohorts_of_run)
     return not_allowed("number of cohorts", cohorts.size(), "at most 64");
-  for (const auto& [name, limit] : cohorts) {
+  for (const auto& [name, limit, collusion_limit] : cohorts) {
     if (!is_cohort_name(name) || std::ranges::count(cohorts, name, &CohortLimit::cohort) > 1)
       return not_allowed("cohort", name, "a plain name that stands once");
-    if (!(limit > 0)) return not_allowed("limit", limit, "a value above 0, or infinity");
+    for (const double one : {limit, collusion_limit}) {
+      if (!(one > 0)) return not_allowed("limit", one, "a value above 0, or infinity");
+    }
   }
   return {};
 }

@@ -20,6 +20,7 @@ struct Schema {
   const char* from_version_4 = nullptr;  ///< likewise
   const char* from_version_5 = nullptr;  ///< likewise
   const char* from_version_6 = nullptr;  ///< likewise
+  const char* from_version_7 = nullptr;  ///< likewise
   const char* refusal;  ///< what is said of a file of another kind, behind its name
 
   /// Whether this program can read the file; `name` is for messages. Errors also: malformed,
@@ -49,7 +50,8 @@ struct Schema {
       if (now <= 3 && version > 3) HIPPOCRYPT_TRY_VOID(database.execute(from_version_3));
       if (now <= 4 && version > 4) HIPPOCRYPT_TRY_VOID(database.execute(from_version_4));
       if (now <= 5 && version > 5) HIPPOCRYPT_TRY_VOID(database.execute(from_version_5));
-      return now <= 6 && version > 6 ? database.execute(from_version_6) : Status{};
+      if (now <= 6 && version > 6) HIPPOCRYPT_TRY_VOID(database.execute(from_version_6));
+      return now <= 7 && version > 7 ? database.execute(from_version_7) : Status{};
     });
   }
 };

@@ -134,7 +134,7 @@ class ReleasedWithdrawal(WithdrawalTest):
         self.assertEqual(self.account(), before | {"withdrawals": [True, False]})
         self.assertIn("2 patients have withdrawn", self.succeed("budget", "first"))
         with closing(sqlite3.connect(home / "hospitals/st-anna/ledger.sqlite")) as ledger:
-            self.assertEqual(ledger.execute("PRAGMA user_version").fetchone(), (7,))
+            self.assertEqual(ledger.execute("PRAGMA user_version").fetchone(), (8,))
         self.assertIn("has withdrawn before", self.withdraw("S-0109", "--hospital=st-anna"))
         self.assertEqual(self.account()["withdrawals"], [False, False])
 

@@ -130,7 +130,8 @@ ordered_json cohort_json(const CohortHistory& cohort) {
                               {"to", raise.to},
                               {"from_delta", raise.from_delta},
                               {"to_delta", raise.to_delta},
-                              {"new_cohort", raise.is_new_cohort}});
+                              {"new_cohort", raise.is_new_cohort},
+                              {"collusion", raise.is_collusion}});
   }
   return json;
 }

@@ -192,10 +192,10 @@ TEST_F(LedgerTest, RefusesTruncatedFiles) {
 
 TEST_F(LedgerTest, RefusesANewerSchema) {
   make_ledger(1);
-  ASSERT_EQ(raw_sql("PRAGMA user_version = 8"), SQLITE_OK);
+  ASSERT_EQ(raw_sql("PRAGMA user_version = 9"), SQLITE_OK);
   EXPECT_TRUE(fails_with(reopen(), Errc::unsupported));
   EXPECT_EQ(reopen().error().detail,
-            "ledger.db" + test_support::newer_sentence(8, "versions 1 to 7"));
+            "ledger.db" + test_support::newer_sentence(9, "versions 1 to 8"));
 }
 
 TEST_F(LedgerTest, SaysThatItIsLocked) {

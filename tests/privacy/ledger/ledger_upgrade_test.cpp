@@ -98,7 +98,7 @@ TEST_F(LedgerUpgradeTest, AReleasedLedgerKeepsItsHashesAndTakesSharedRows) {
   EXPECT_FALSE(guarantee_of(ledger.rows().first(4), 1e-5).collusion);
   // Earlier releases refuse any version above 3.
   EXPECT_EQ(SqliteDatabase::open(path_, {}).value().query_integer("PRAGMA user_version").value(),
-            7);
+            8);
   force_sql("UPDATE entries SET contributors = 3 WHERE id = 1");
   EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 1 "}));
 }
